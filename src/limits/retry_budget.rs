@@ -37,8 +37,11 @@ impl RetryBudget {
 
     /// Records the first attempt of a call.
     pub fn earn(&mut self, now: impl Into<Instant>) {
-        self.pay(now.into());
-        self.saved = (self.saved + self.ratio).min(self.burst);
+        // The budget is nearly always full.
+        if self.saved < self.burst {
+            self.pay(now.into());
+            self.saved = (self.saved + self.ratio).min(self.burst);
+        }
     }
 
     /// Spends one retry. Returns false if the budget is empty.

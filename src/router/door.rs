@@ -26,7 +26,7 @@ use futures::future::join_all;
 use parking_lot::Mutex;
 
 use super::freshness::{Freshness, Reached};
-use super::metrics;
+use super::metrics::Requests;
 use super::routing::{Context, Routed, Routing, copies_may_answer};
 use crate::catalog::TableEntry;
 use crate::keyspace::of_view;
@@ -52,6 +52,7 @@ pub struct Router {
     pub(super) freshness: Arc<Freshness>,
     pub(super) limits: Limits,
     fitness: Arc<Fitness>,
+    requests: Requests,
     /// When each unknown table name was last looked up.
     unknown_tables: Mutex<HashMap<String, Instant>>,
 }
@@ -65,7 +66,15 @@ impl Router {
         fitness: Arc<Fitness>,
         limits: Limits,
     ) -> Router {
-        Router { member, routing, freshness, limits, fitness, unknown_tables: Mutex::default() }
+        Router {
+            member,
+            routing,
+            freshness,
+            limits,
+            fitness,
+            requests: Requests::look_up(),
+            unknown_tables: Mutex::default(),
+        }
     }
 
     /// Executes one request about the data of one table.
@@ -83,23 +92,23 @@ impl Router {
         let request = if entry.descriptor.view.is_some() { of_view(request) } else { request };
         match request {
             Request::Write(write) => {
-                ::metrics::counter!(metrics::REQUESTS, "kind" => "write").increment(1);
+                self.requests.write.increment(1);
                 self.write(&entry, write, context).await.map(Response::Written)
             }
             Request::Read(read) => {
-                ::metrics::counter!(metrics::REQUESTS, "kind" => "read").increment(1);
+                self.requests.read.increment(1);
                 self.read(&entry, read, context).await.map(Response::Values)
             }
             Request::Scan(scan) => {
-                ::metrics::counter!(metrics::REQUESTS, "kind" => "scan").increment(1);
+                self.requests.scan.increment(1);
                 Box::pin(self.scan(&entry, scan, context)).await.map(Response::Page)
             }
             Request::History { key, before, rows_max } => {
-                ::metrics::counter!(metrics::REQUESTS, "kind" => "history").increment(1);
+                self.requests.history.increment(1);
                 Box::pin(self.history(&entry, key, before, rows_max, context)).await.map(Response::Page)
             }
             Request::Changes(changes) => {
-                ::metrics::counter!(metrics::REQUESTS, "kind" => "changes").increment(1);
+                self.requests.changes.increment(1);
                 Box::pin(self.changes(&entry, changes, context)).await.map(Response::Changes)
             }
         }

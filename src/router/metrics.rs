@@ -1,17 +1,38 @@
 //! The metrics of requests for data.
 
+use metrics::Counter;
+
 /// Requests forwarded to another node.
 pub const FORWARDED: &str = "trivet_door_forwarded_total";
 /// Requests, by kind.
 pub const REQUESTS: &str = "trivet_door_requests_total";
-/// The kinds of requests.
-pub const REQUEST_KINDS: [&str; 5] = ["write", "read", "scan", "history", "changes"];
 
 /// Registers the descriptions of the metrics, and initial values for some.
 pub fn describe() {
     metrics::describe_counter!(FORWARDED, "Requests forwarded to the node that can answer them");
     metrics::describe_counter!(REQUESTS, "Requests for data by kind");
-    for kind in REQUEST_KINDS {
-        metrics::counter!(REQUESTS, "kind" => kind).increment(0);
+    Requests::look_up();
+}
+
+/// The handles of [`REQUESTS`]. Looking one up for each request would take about 2 % of the time of a read.
+pub(super) struct Requests {
+    pub(super) write: Counter,
+    pub(super) read: Counter,
+    pub(super) scan: Counter,
+    pub(super) history: Counter,
+    pub(super) changes: Counter,
+}
+
+impl Requests {
+    /// Registers the counters with the installed recorder.
+    pub(super) fn look_up() -> Requests {
+        let of = |kind: &'static str| metrics::counter!(REQUESTS, "kind" => kind);
+        Requests {
+            write: of("write"),
+            read: of("read"),
+            scan: of("scan"),
+            history: of("history"),
+            changes: of("changes"),
+        }
     }
 }

@@ -41,12 +41,12 @@ impl Kv {
         Kv { edge }
     }
 
-    async fn unary<Q, A>(&self, method: Method, request: Request<Q>) -> Result<Response<A>, Status>
+    fn unary<Q, A>(&self, method: Method, request: Request<Q>) -> impl Future<Output = Result<Response<A>, Status>>
     where
         Q: Question,
         A: TryFrom<types::Response, Error = Error> + Message,
     {
-        self.within(Room::on_stream(false), method, request).await
+        self.within(Room::on_stream(false), method, request)
     }
 
     /// Like `unary`, but `room` limits the length of the response.
@@ -71,7 +71,8 @@ impl Kv {
         let context = Context::new(deadline, rank);
         let answered = match self.edge.processor().admit(rank) {
             Ok(_admitted) => match older {
-                Some(age) => room.ask_or_older(&self.edge, &table, question, context, age, fallback).await,
+                // Boxed, because the future of every call would otherwise have space for this rare one.
+                Some(age) => Box::pin(room.ask_or_older(&self.edge, &table, question, context, age, fallback)).await,
                 None => room.ask(&self.edge, &table, question, context).await,
             },
             Err(error) => {

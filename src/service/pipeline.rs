@@ -72,7 +72,8 @@ where
     let stopping = Box::pin(edge.stopping().clone().cancelled_owned());
     edge.meters().pipelines.increment(1);
     let mut pipeline = Pipeline {
-        serve: serve_call,
+        // Without the box, `FuturesUnordered::push` would copy the large future several times.
+        serve: |started| Box::pin(serve_call(started)),
         incoming: Some(incoming),
         waiting: VecDeque::new(),
         running: FuturesUnordered::new(),

@@ -1,6 +1,6 @@
 //! The replicas that a node hosts, by shard.
 
-use std::collections::HashMap;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use arc_swap::ArcSwap;
@@ -12,7 +12,7 @@ use crate::types::ShardId;
 /// The hosted replicas. Reads take no lock. A change copies the map, which is cheap enough because changes are rare.
 #[derive(Default)]
 pub struct Registry {
-    replicas: ArcSwap<HashMap<ShardId, Arc<Shard>>>,
+    replicas: ArcSwap<BTreeMap<ShardId, Arc<Shard>>>,
     changed: watch::Sender<u64>,
 }
 
@@ -24,16 +24,14 @@ impl Registry {
 
     /// All replicas, ordered by shard id.
     pub fn all(&self) -> Vec<Arc<Shard>> {
-        let mut all: Vec<_> = self.replicas.load().values().cloned().collect();
-        all.sort_by_key(|shard| shard.id());
-        all
+        self.replicas.load().values().cloned().collect()
     }
 
     /// Adds a replica. The registry must not contain one of the same shard.
     pub fn insert(&self, shard: Arc<Shard>) {
         self.replicas.rcu(|replicas| {
             assert!(!replicas.contains_key(&shard.id()), "a node hosts one replica of {}", shard.id());
-            let mut replicas = HashMap::clone(replicas);
+            let mut replicas = BTreeMap::clone(replicas);
             replicas.insert(shard.id(), shard.clone());
             replicas
         });
@@ -43,7 +41,7 @@ impl Registry {
     /// Removes the replica of a shard.
     pub fn remove(&self, shard: ShardId) {
         self.replicas.rcu(|replicas| {
-            let mut replicas = HashMap::clone(replicas);
+            let mut replicas = BTreeMap::clone(replicas);
             replicas.remove(&shard);
             replicas
         });
