@@ -8,6 +8,7 @@ use futures::future::{Either, select};
 use parking_lot::Mutex;
 
 use super::changes::Beginnings;
+use super::hot::Hot;
 use super::known_rules::Manner;
 use super::map::{Anchor, ShardState};
 use super::near::Near;
@@ -19,7 +20,7 @@ use super::{Caller, Connection, Options, ReadFrom, metrics};
 use crate::limits::RetryBudget;
 use crate::runtime::{self, Clock, Instant, random_u64};
 use crate::types::{
-    Epoch, Error, Header, Kind, NodeId, ReadLevel, Reason, Request, RequestId, Response, Result, Role, ShardId,
+    Class, Epoch, Error, Header, Kind, NodeId, ReadLevel, Reason, Request, RequestId, Response, Result, Role, ShardId,
     TableId, TableRef,
 };
 
@@ -42,13 +43,15 @@ pub(super) struct Core {
     pub(super) beginnings: Arc<Beginnings>,
     /// The near cache, if the client has one.
     pub(super) near: Option<Near>,
+    pub(super) hot: Hot,
     client: u64,
     sequence: AtomicU64,
     /// Number of calls without a user.
     drawn: AtomicU64,
     budget: Mutex<RetryBudget>,
-    /// Limits the retries of calls that were refused because of overload. They would prolong it.
-    refused: Mutex<RetryBudget>,
+    /// Limits the retries of calls that were refused because of overload. They would prolong it. Each class has its own
+    /// budget, so that refused bulk work cannot use up the retries of critical calls.
+    refused: [Mutex<RetryBudget>; 3],
 }
 
 /// The node and shard that an attempt is sent to.
@@ -74,12 +77,13 @@ impl Core {
     pub(super) fn new(topologies: Arc<Topologies>, options: Options, clock: Clock) -> Core {
         let (ratio, now) = (RETRY_PERCENT / 100.0, clock.now());
         let budget = Mutex::new(RetryBudget::new(ratio, RETRY_BURST, now));
-        let refused = Mutex::new(RetryBudget::new(ratio, RETRY_BURST, now).with_gain(REFUSED_RETRIES_PER_SECOND));
+        let refused = Class::ALL
+            .map(|_| Mutex::new(RetryBudget::new(ratio, RETRY_BURST, now).with_gain(REFUSED_RETRIES_PER_SECOND)));
         let (client, sequence, drawn) = (random_u64(), AtomicU64::new(1), AtomicU64::new(0));
         let near =
             Some(options.near_cache_bytes).filter(|bytes| *bytes > 0).map(|bytes| Near::new(bytes, clock.clone()));
-        let beginnings = Arc::default();
-        Core { topologies, options, clock, beginnings, near, client, sequence, drawn, budget, refused }
+        let (beginnings, hot) = (Arc::default(), Hot::new());
+        Core { topologies, options, clock, beginnings, near, hot, client, sequence, drawn, budget, refused }
     }
 
     /// A unique id for a write. Its time comes from this machine's wall clock, which must be correct to within minutes:
@@ -148,22 +152,26 @@ impl Core {
             Request::Write(write) => (ReadLevel::Linearizable, write.request.is_some()),
         };
         let is_read = matches!(request, Request::Read(_) | Request::Scan(_) | Request::Changes(_));
-        let begun = self.clock.now();
-        self.budget.lock().earn(begun);
-        self.refused.lock().earn(begun);
-        let mut trouble = Trouble::new(repeatable, begun, deadline);
+        let mut now = self.clock.now();
+        self.budget.lock().earn(now);
+        let ruled = self.manner(table, request, origin).class;
+        let refused = &self.refused[origin.class_of(request, ruled) as usize];
+        refused.lock().earn(now);
+        let mut trouble = Trouble::new(repeatable, now, deadline);
         loop {
             let wish = Wish { level, read_from: if is_read { read_from } else { ReadFrom::Leader } };
             let target = match self.target(table, anchor, wish, &trouble)? {
                 Some(target) => target,
-                None => self.target_of_new_table(table, anchor, wish, &trouble, deadline).await?,
+                None => {
+                    let target = Box::pin(self.target_of_new_table(table, anchor, wish, &trouble, deadline)).await?;
+                    now = self.clock.now();
+                    target
+                }
             };
-            let now = self.clock.now();
             let until = trouble.attempt_until(now, deadline);
             let result = if self.options.pipelined {
                 let table = TableRef { name: table, id: Some(target.table) };
                 let rank = |class| origin.rank(request, class, &self.drawn, || self.clock.wall_ms());
-                let ruled = self.manner(table.name, request, origin).class;
                 let caller = Caller {
                     rank: rank(None),
                     ruled: ruled.map(|class| rank(Some(class))),
@@ -171,8 +179,13 @@ impl Core {
                 };
                 target.connection.call_for(table, request, until, false, caller).await
             } else {
-                target.connection.call_unary_for(origin, table, request, until).await
+                // Boxed, so that this large future does not enlarge that of every pipelined call.
+                Box::pin(target.connection.call_unary_for(origin, table, request, until)).await
             };
+            // A shard's verdict, such as "too little is left", shows free capacity as well as a success does.
+            if trouble.was_refused() && result.as_ref().err().is_none_or(|error| error.reason.is_verdict()) {
+                refused.lock().refund();
+            }
             let error = match result {
                 Ok(response) => {
                     // A request for changes waits at the node until there is something to return, so its duration says
@@ -181,15 +194,11 @@ impl Core {
                         target.connection.note_latency(self.clock.now().saturating_duration_since(now));
                     }
                     target.learn(&response);
-                    if trouble.was_refused() {
-                        // There is capacity again: let another refused call try.
-                        self.refused.lock().refund();
-                    }
                     return Ok(response);
                 }
                 Err(error) => error,
             };
-            let now = self.clock.now();
+            now = self.clock.now();
             // A second timeout may have another cause. For example, a leader with a stalled disk still answers some
             // calls.
             let slow = now >= until && !trouble.has_timed_out() && target.is_leader_alive();
@@ -212,9 +221,10 @@ impl Core {
                     target.pause(pause).await;
                     self.spend(&mut trouble, &target, deadline).await;
                 }
-                Next::BackOff(pause) => self.back_off(pause, &mut trouble).await,
+                Next::BackOff(pause) => self.back_off(refused, pause, &mut trouble).await,
             }
-            if trouble.is_late(self.clock.now()) {
+            now = self.clock.now();
+            if trouble.is_late(now) {
                 return Err(trouble.give_up());
             }
             ::metrics::counter!(metrics::RETRIES).increment(1);
@@ -281,12 +291,12 @@ impl Core {
 
     /// Waits until the budget for calls that were refused because of overload allows a retry, or until it is too late
     /// for one. Answers to other callers do not shorten the wait, because they say nothing about the overload.
-    async fn back_off(&self, first: Duration, trouble: &mut Trouble) {
+    async fn back_off(&self, budget: &Mutex<RetryBudget>, first: Duration, trouble: &mut Trouble) {
         let mut pause = first;
         loop {
             runtime::sleep(pause).await;
             let now = self.clock.now();
-            if trouble.is_late(now) || self.refused.lock().try_spend(now) {
+            if trouble.is_late(now) || budget.lock().try_spend(now) {
                 return;
             }
             ::metrics::counter!(metrics::THROTTLED).increment(1);

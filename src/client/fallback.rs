@@ -1,8 +1,9 @@
 //! Reads that prefer an older state or a default value to an error.
 //!
 //! A read first tries to get what its level asks for, for half of its time. Then it accepts an older state from any
-//! replica, and finally a default value. Such answers are marked as `degraded`. While a shard fails, only one read per
-//! second waits for it ([`Outages`](super::outage::Outages)); the others continue with the next step at once.
+//! replica, then from the near cache, and finally a default value. Such answers are marked as `degraded`. While a shard
+//! fails, only one read per second waits for it ([`Outages`](super::outage::Outages)); the others continue with the
+//! next step at once.
 
 use std::time::Duration;
 
@@ -72,6 +73,7 @@ impl Table {
         let deadline = now + self.patience;
         let older = self.fallback.older.and_then(|age| request.older(age));
         let has_default = self.fallback.value.is_some() && matches!(request, Request::Read(_));
+        let copy = || self.copy_for(older.as_ref()?, self.fallback.older?);
         let prefers_older = older.is_some() && self.core.manner(&self.name, request, &self.origin).fallback;
         let mut last = None;
         if !prefers_older && (self.may_try(level, anchor, now) || (older.is_none() && !has_default)) {
@@ -83,12 +85,15 @@ impl Table {
         }
         if let Some(older) = &older
             && let Some(accepted) = older.level()
-            && (self.may_try(accepted, anchor, now) || !has_default)
+            && (self.may_try(accepted, anchor, now) || (!has_default && copy().is_none()))
         {
             match self.attempt(older, accepted, anchor, deadline).await {
                 Err(error) if error.is_outage() => last = Some(error),
                 done => return done.map(|response| response.degraded(level)),
             }
+        }
+        if let Some(copy) = copy() {
+            return Ok(Response::Values(vec![copy]).degraded(level));
         }
         Err(last.unwrap_or_else(|| {
             Error::new(Reason::NoQuorum, "the shard has just failed to answer other reads; try again in a second")
@@ -118,7 +123,20 @@ impl Table {
     }
 
     async fn execute_until(&self, request: &Request, anchor: Anchor<'_>, deadline: Instant) -> Result<Response> {
+        // Only pipelined streams tell the client about rules that forbid sharing.
+        let shares = self.core.options.share_reads && self.core.options.pipelined;
+        let reader = if shares { self.core.hot.count(request) } else { None };
+        if reader.as_ref().is_some_and(|reader| reader.is_hot)
+            && let Some(result) = Box::pin(self.read_shared(request, deadline)).await
+        {
+            return result;
+        }
         self.core.execute(&self.name, request, anchor, self.read_from, &self.origin, deadline).await
+    }
+
+    /// Sends a read of this key as it is, without a fallback and without sharing it.
+    pub(super) async fn read_alone(&self, request: &Request, key: &[u8], deadline: Instant) -> Result<Response> {
+        self.core.execute(&self.name, request, Anchor::Key(key), self.read_from, &self.origin, deadline).await
     }
 
     /// The default value of the handle, if it has one and this error of a read at this level allows it.

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use arc_swap::ArcSwap;
 
 use crate::runtime::planted::{self, Bug};
-use crate::types::{Class, Facts, Request, Rule, RuleSet, Verb};
+use crate::types::{Class, Facts, Matches, Request, Rule, RuleSet, Verb};
 
 /// The newest rules that any node has sent.
 #[derive(Default)]
@@ -23,6 +23,8 @@ struct Known {
     all: RuleSet,
     /// The rules that the client applies to its own calls.
     applied: Vec<(String, Rule)>,
+    /// The rules that refuse or limit calls, widened to all addresses.
+    restricting: Vec<(String, Rule)>,
 }
 
 /// How to send a call, according to the rules.
@@ -42,7 +44,9 @@ impl KnownRules {
         let applies = |rule: &Rule| (rule.class.is_some() || rule.fallback) && !rule.observe && !names_address(rule);
         let applied = all.rules.iter().filter(|(_, rule)| applies(rule));
         let applied = applied.map(|(name, rule)| (name.clone(), rule.clone())).collect();
-        let new = Arc::new(Known { all, applied });
+        let restricting = all.rules.iter().filter(|(_, rule)| rule.refuse || rule.limit.is_some());
+        let restricting = restricting.map(|(name, rule)| (name.clone(), for_any_address(rule.clone()))).collect();
+        let new = Arc::new(Known { all, applied, restricting });
         self.newest.rcu(|known| {
             let is_older = known.all.revision > new.all.revision && !planted::is(Bug::OlderRules);
             if is_older { known.clone() } else { new.clone() }
@@ -54,6 +58,19 @@ impl KnownRules {
         let known = self.newest.load();
         let rule = known.all.rules.get(name).filter(|rule| !rule.has_ended(now_ms))?;
         Some(rule.is_on_for(name, user, now_ms))
+    }
+
+    /// Whether a rule may refuse a call, or count it for a limit.
+    pub(super) fn restrict(
+        &self,
+        table: &str,
+        request: &Request,
+        class: Option<Class>,
+        user: Option<&str>,
+        now_ms: u64,
+    ) -> bool {
+        let call = facts(table, request, class, user);
+        self.newest.load().restricting.iter().any(|(name, rule)| rule.concerns(name, &call, now_ms))
     }
 
     /// Applies the rules to a call, and returns how to send it.
@@ -70,15 +87,26 @@ impl KnownRules {
         if known.applied.is_empty() {
             return manner;
         }
-        let class = class.unwrap_or_else(|| Class::of(request));
-        let call = Facts { table, verb: Verb::of(request), user, class, address: None };
-        let now_ms = now_ms();
+        let (call, now_ms) = (facts(table, request, class, user), now_ms());
         for (_, rule) in known.applied.iter().filter(|(name, rule)| rule.concerns(name, &call, now_ms)) {
             manner.class = manner.class.max(rule.class);
             manner.fallback |= rule.fallback;
         }
         manner
     }
+}
+
+fn facts<'a>(table: &'a str, request: &Request, class: Option<Class>, user: Option<&'a str>) -> Facts<'a> {
+    Facts { table, verb: Verb::of(request), user, class: class.unwrap_or_else(|| Class::of(request)), address: None }
+}
+
+/// A rule that concerns a call if `rule` concerns this call from any address.
+fn for_any_address(mut rule: Rule) -> Rule {
+    rule.matches.address.clear();
+    if !rule.except.address.is_empty() {
+        rule.except = Matches::default();
+    }
+    rule
 }
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 //! A [`Map`] is immutable and is replaced by a newer one. The leader of a shard, and the number of callers that wait
 //! for it, change more often. They are stored in a [`ShardState`], which the next map inherits.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 
@@ -34,7 +34,7 @@ pub(super) struct Map {
     pub(super) nodes: HashMap<NodeId, Connection>,
     /// The zone of each node that has one.
     pub(super) zones: HashMap<NodeId, String>,
-    tables: HashMap<String, Arc<TableEntry>>,
+    tables: BTreeMap<String, Arc<TableEntry>>,
 }
 
 /// A table of the cluster map. All its shards are known.
@@ -43,7 +43,7 @@ pub(super) struct TableEntry {
     pub(super) is_view: bool,
     pub(super) layout: Layout,
     pub(super) shards: ShardMap,
-    states: HashMap<ShardId, Arc<ShardState>>,
+    states: BTreeMap<ShardId, Arc<ShardState>>,
 }
 
 /// What the client has learned about a shard from responses.

@@ -19,6 +19,10 @@ pub const BROKEN: &str = "trivet_client_connections_broken_total";
 
 /// Reads that used the near cache, by result.
 pub const NEAR: &str = "trivet_near_total";
+/// Keys whose callers share their reads now.
+pub const HOT_KEYS: &str = "trivet_hot_keys";
+/// Reads of hot keys that a shared request has answered.
+pub const SHARED_READS: &str = "trivet_shared_reads_total";
 
 /// Registers the descriptions of these metrics.
 pub fn describe() {
@@ -30,5 +34,7 @@ pub fn describe() {
     metrics::describe_counter!(REFRESHES, "Topology fetches");
     metrics::describe_counter!(CONNECTED, "Connections to nodes opened");
     metrics::describe_counter!(NEAR, "Reads that used the near cache, by result: hit or miss");
+    metrics::describe_gauge!(HOT_KEYS, "Keys whose callers share their reads now");
+    metrics::describe_counter!(SHARED_READS, "Reads of hot keys that a shared request has answered");
     metrics::describe_counter!(BROKEN, "Connections to nodes that broke or could not be opened");
 }

@@ -34,7 +34,8 @@
 //! version at which several tables can be read together (`snapshot`).
 //!
 //! A client can keep recent answers in its memory (`near`). Clients follow the rules of operators (`known_rules`).
-//! Reads can accept an older state or a default value during an outage (`fallback`).
+//! Reads can accept an older state or a default value during an outage (`fallback`). Callers of a hot key share
+//! their reads (`hot`).
 //!
 //! Not supported: hedged reads, and batches across shards. A batch that spans shards is refused with `CROSS_SHARD`.
 
@@ -47,6 +48,7 @@ mod channel;
 mod core;
 mod fallback;
 pub(crate) mod following;
+mod hot;
 mod known_rules;
 mod map;
 mod near;
@@ -131,6 +133,22 @@ impl Client {
     /// Returns a client whose calls are made on behalf of this end user: see [`Table::on_behalf_of`].
     pub fn on_behalf_of(&self, user: impl Into<Arc<str>>) -> Client {
         Client { core: self.core.clone(), origin: Origin { user: Some(user.into()), ..self.origin.clone() } }
+    }
+
+    /// Returns a client with this class and this user, where given.
+    pub(crate) fn called_by(&self, class: Option<Class>, user: Option<&str>) -> Client {
+        let user = user.map(Arc::from).or_else(|| self.origin.user.clone());
+        Client { core: self.core.clone(), origin: Origin { class: class.or(self.origin.class), user } }
+    }
+
+    /// The client's clock.
+    pub(crate) fn clock(&self) -> &Clock {
+        &self.core.clock
+    }
+
+    /// The default timeout of a data call.
+    pub(crate) fn deadline(&self) -> Duration {
+        self.core.options.deadline
     }
 
     /// Returns a client with this class and user, where this one has none.

@@ -25,7 +25,7 @@ use super::origin::Origin;
 use super::{Table, metrics};
 use crate::runtime::planted::{self, Bug};
 use crate::runtime::{self, Clock, Instant, random_u64, timeout_at};
-use crate::types::{Answer, ReadLevel, Result, TableId, Versioned, Write};
+use crate::types::{Answer, Read, ReadLevel, Request, Result, TableId, Versioned, Write};
 
 /// Reads that allow a shorter age do not use the cache, because their callers could rarely share an entry.
 const AGE_MIN: Duration = Duration::from_millis(20);
@@ -124,7 +124,7 @@ impl Near {
         if age > age_max {
             return None;
         }
-        let is_due = |stored: &Stored| !stored.renewed && age > age_max.mul_f64(stored.renewal);
+        let is_due = |stored: &Stored| !stored.renewed && age.div_duration_f64(age_max) > stored.renewal;
         let renew = is_due(&found)
             && matches!(
                 self.cache.entry(key, Some(Duration::ZERO), |_, entry| {
@@ -254,6 +254,19 @@ impl Table {
             runtime::spawn(async move { table.renew_near(place, age_max).await });
         }
         Some(answer)
+    }
+
+    /// Returns a copy that is at most this old, for a read of one key that no replica answers.
+    pub(super) fn copy_for(&self, request: &Request, age_max: Duration) -> Option<Found> {
+        let (Some(near), Request::Read(Read { keys, .. })) = (&self.core.near, request) else { return None };
+        let [key] = keys.as_slice() else { return None };
+        let Entry::Stored(stored) = near.cache.get(&(self.core.table_id(&self.name)?, key.clone()))? else {
+            return None;
+        };
+        let age = stored.age(near.clock.now());
+        let mut answer = stored.answer;
+        answer.header.age = Some(age);
+        (age <= age_max).then_some(answer)
     }
 
     async fn renew_near(&self, place: Key, age_max: Duration) {

@@ -35,6 +35,9 @@ pub struct Options {
     /// Memory for a near cache, in bytes. It answers reads of single keys with the level `max_age` from recent answers,
     /// as long as these are young enough, without asking the cluster. The default is 0: no cache.
     pub near_cache_bytes: usize,
+    /// If true (the default), callers that read the same key at the same time share their reads. Each answer is as fresh
+    /// as without sharing. Only pipelined clients share reads.
+    pub share_reads: bool,
 }
 
 impl Default for Options {
@@ -46,6 +49,7 @@ impl Default for Options {
             read_from: ReadFrom::default(),
             zone: None,
             near_cache_bytes: 0,
+            share_reads: true,
         }
     }
 }

@@ -15,6 +15,11 @@ pub(super) struct Origin {
 }
 
 impl Origin {
+    /// The class of a request. `ruled` is the class that a rule gives it.
+    pub(super) fn class_of(&self, request: &Request, ruled: Option<Class>) -> Class {
+        ruled.or(self.class).unwrap_or_else(|| Class::of(request))
+    }
+
     /// The rank of a request at this wall time. `ruled` is the class that a rule gives the request. `drawn` counts the
     /// calls without a user.
     pub(super) fn rank(
@@ -24,7 +29,7 @@ impl Origin {
         drawn: &AtomicU64,
         wall_ms: impl FnOnce() -> u64,
     ) -> Rank {
-        let class = ruled.or(self.class).unwrap_or_else(|| Class::of(request));
+        let class = self.class_of(request, ruled);
         match &self.user {
             Some(user) => Rank::of_user(class, user, wall_ms()),
             None => Rank::drawn(class, drawn),

@@ -87,7 +87,7 @@ impl Table {
     }
 
     /// Whether replicas other than the leader may answer all reads of this handle.
-    fn any_replica(&self) -> bool {
+    pub(super) fn any_replica(&self) -> bool {
         self.read_from != ReadFrom::Leader
     }
 
@@ -100,12 +100,16 @@ impl Table {
     pub async fn get(&self, key: impl Into<Bytes>) -> Result<Answer<Option<Versioned>>> {
         let key = self.stored(key.into());
         let level = self.level_for(&key);
-        self.get_with(key, level).await
+        self.get_stored(key, level).await
     }
 
     /// Reads one key at exactly this level.
     pub async fn get_with(&self, key: impl Into<Bytes>, level: ReadLevel) -> Result<Answer<Option<Versioned>>> {
-        let key = self.stored(key.into());
+        self.get_stored(self.stored(key.into()), level).await
+    }
+
+    /// Reads one key, given in its stored form.
+    async fn get_stored(&self, key: Bytes, level: ReadLevel) -> Result<Answer<Option<Versioned>>> {
         match level {
             ReadLevel::MaxAge(age) if self.core.near.is_some() => Box::pin(self.get_near(key, age)).await,
             _ => self.get_from_cluster(key, level).await,
@@ -258,8 +262,11 @@ impl Table {
         let request = Request::Write(write);
         self.core.beginnings.settled(&self.name).await;
         let result = self.execute(&request, Anchor::Key(&anchor)).await;
-        // A write that failed may have taken effect.
-        self.forget_near(&written);
+        // The attempts to buy a sold-out item change nothing, and must not keep its stock out of the cache. But a
+        // failed condition shows that a copy may be outdated.
+        if result.as_ref().err().is_none_or(|error| error.kind().leaves_open()) {
+            self.forget_near(&written);
+        }
         match result? {
             Response::Written(answer) => {
                 self.note(&answer.header);

@@ -85,15 +85,15 @@ fn endpoints(nodes: &[&FakeNode]) -> Vec<String> {
     nodes.iter().map(|node| node.address.clone()).collect()
 }
 
-async fn connect(nodes: &[&FakeNode]) -> Client {
+pub(super) async fn connect(nodes: &[&FakeNode]) -> Client {
     Client::connect(&endpoints(nodes), Options::default()).await.expect("connected")
 }
 
-fn ok(node: u64, seen: &Seen) -> Act {
+pub(super) fn ok(node: u64, seen: &Seen) -> Act {
     Act::Answer(Ok(plain_answer(header(node, 1), &seen.request)))
 }
 
-fn fail(reason: Reason) -> Act {
+pub(super) fn fail(reason: Reason) -> Act {
     Act::Answer(Err(Error::new(reason, "for a test")))
 }
 
@@ -103,7 +103,7 @@ fn willing(node: u64) -> FakeNode {
 }
 
 /// A topology with one table `t` of one shard, with a replica on each node. The first node leads.
-fn one_shard(nodes: &[&FakeNode]) -> Topology {
+pub(super) fn one_shard(nodes: &[&FakeNode]) -> Topology {
     let ids: Vec<u64> = (1..=nodes.len() as u64).collect();
     topology(1, nodes, vec![table(2, "t", Partitioning::Hash, &[(1, &ids)])])
 }
@@ -365,6 +365,51 @@ async fn calls_refused_because_of_overload_are_rarely_retried() {
         // A tenth of the calls, five more per second, and in the first round the 300 that were saved.
         let allowed = if round == 0 { 450 } else { 150 };
         assert!(retries <= allowed, "{retries} retries of 1,000 calls in round {round}");
+    }
+}
+
+/// A node that refuses all writes to the key `never`, and the first attempt of any other write. The second attempt gets
+/// the verdict `NOT_AN_INTEGER`.
+fn refusing_once() -> FakeNode {
+    let known = Mutex::new(HashSet::new());
+    let node = FakeNode::start(move |seen| match &seen.request {
+        Request::Write(write) if write.operations[0].key != "never" && !known.lock().insert(write.request) => {
+            fail(Reason::NotAnInteger)
+        }
+        _ => fail(Reason::Overloaded),
+    });
+    tell(&[&node], &one_shard(&[&node]));
+    node
+}
+
+/// Makes many writes at once, and counts those that fail because of overload.
+async fn overloaded(table: Table, key: &'static str, calls: usize) -> usize {
+    let results = futures::future::join_all((0..calls).map(|_| table.put(key, "v"))).await;
+    results.into_iter().filter(|result| result.as_ref().is_err_and(|error| error.reason == Reason::Overloaded)).count()
+}
+
+#[tokio::test]
+async fn a_retry_that_gets_a_verdict_returns_to_the_budget() {
+    let node = refusing_once();
+    let table = connect(&[&node]).await.table("t").within(Duration::from_secs(20));
+    assert_eq!(overloaded(table, "k", 700).await, 0, "more calls than the budget holds");
+}
+
+#[tokio::test]
+async fn refused_bulk_work_leaves_the_retries_of_critical_calls() {
+    let node = refusing_once();
+    let table = connect(&[&node]).await.table("t");
+    let bulk = table.class(Class::Bulk).within(Duration::from_secs(60));
+    let critical = async {
+        // The first attempts, and all saved retries.
+        while node.seen().len() < 800 {
+            sleep(Duration::from_millis(10)).await;
+        }
+        overloaded(table.class(Class::Critical), "k", 100).await
+    };
+    tokio::select! {
+        _ = overloaded(bulk, "never", 500) => panic!("the bulk work waits for its retries"),
+        failed = critical => assert_eq!(failed, 0),
     }
 }
 

@@ -83,9 +83,7 @@ impl Orders {
     /// Returns a copy of this handle for a caller that has this class and acts on behalf of this user, where it says so:
     /// see [`Table::class`] and [`Table::on_behalf_of`].
     pub fn called_by(&self, class: Option<Class>, user: Option<&str>) -> Orders {
-        let client = class.map_or_else(|| self.client.clone(), |class| self.client.class(class));
-        let client = user.map_or_else(|| client.clone(), |user| client.on_behalf_of(user));
-        Orders { client, ..self.clone() }
+        Orders { client: self.client.called_by(class, user), ..self.clone() }
     }
 
     /// Returns a copy of this handle for the steps of one critical call, which an overloaded cluster accepts or refuses

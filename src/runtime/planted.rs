@@ -66,11 +66,17 @@ pub enum Bug {
     OlderRules,
     /// An entry of the near cache states the age that it had when it was stored.
     CopyNeverAges,
+    /// A caller of a hot key shares a read that the client has already sent.
+    JoinsSentRead,
+    /// A queue accepts the token of any delivery of a job, not only of the newest.
+    OldTokenAccepted,
+    /// A client schedules a job without regard to the floor of its lane.
+    JobBeforeHead,
 }
 
 impl Bug {
     /// All planted faults.
-    pub const ALL: [Bug; 28] = [
+    pub const ALL: [Bug; 31] = [
         Bug::UnconfirmedRead,
         Bug::FollowerRead,
         Bug::OutcomesLostInSnapshot,
@@ -99,6 +105,9 @@ impl Bug {
         Bug::RefusedAfterSending,
         Bug::OlderRules,
         Bug::CopyNeverAges,
+        Bug::JoinsSentRead,
+        Bug::OldTokenAccepted,
+        Bug::JobBeforeHead,
     ];
 
     /// The name of the fault in `TRIVET_PLANTED`.
@@ -132,6 +141,9 @@ impl Bug {
             Bug::RefusedAfterSending => "refused-after-sending",
             Bug::OlderRules => "older-rules",
             Bug::CopyNeverAges => "copy-never-ages",
+            Bug::JoinsSentRead => "joins-sent-read",
+            Bug::OldTokenAccepted => "old-token-accepted",
+            Bug::JobBeforeHead => "job-before-head",
         }
     }
 }

@@ -36,10 +36,18 @@ async fn a_near_cache_answers_without_the_cluster_until_its_copies_are_too_old()
     })
     .await;
 
+    client.table("t").increment_at_least("absent", -1, 0).await.expect("refused, so the copy stays");
     cluster.kill(1);
     let value = read("k").await.expect("the copy is young enough").expect("a value");
     assert!(["v3", "v4"].iter().any(|written| value == written.as_bytes()), "{value:?}");
     assert_eq!(read("absent").await.expect("the copy is young enough"), None);
     sleep(Duration::from_secs(1)).await;
     read_within("k", Duration::from_secs(1)).await.expect_err("the copy is too old, and no node runs");
+
+    let older = |age| client.table("t").within(Duration::from_millis(200)).or_older(age).or_value("default");
+    for (age_s, expected) in [(600, &value[..]), (1, b"default")] {
+        let answer = older(Duration::from_secs(age_s)).get("k").await.expect("an answer");
+        assert!(answer.header.degraded, "{answer:?}");
+        assert_eq!(answer.body.expect("a value").value, expected, "a copy that is young enough comes first");
+    }
 }

@@ -21,13 +21,15 @@ use super::queue::{Queue, Queued};
 use crate::client::metrics;
 use crate::runtime::planted::{self, Bug};
 use crate::runtime::{Clock, Instant};
-use crate::types::{Error, Rank, Reason, Result};
+use crate::types::{Class, Error, Rank, Reason, Result};
 use crate::wire::proto::v1;
 use crate::wire::{encode_patience, waits_for_changes};
 
 /// Maximum number of calls that are queued or unanswered on one connection. Further calls fail with `OVERLOADED`, so
 /// that they do not slow down an overloaded node even more.
 const IN_FLIGHT_MAX: usize = 8_192;
+/// Number of further places for critical calls, so that less important calls cannot crowd them out.
+const CRITICAL_RESERVE: usize = 4_096;
 /// Maximum number of bytes of queued calls. The queue only becomes this long while the connection is being opened, or
 /// if the node does not read from it.
 const QUEUE_BYTES_MAX: usize = 32 << 20;
@@ -123,8 +125,8 @@ impl Flight {
         if !state.queue.admits(rank, now) {
             return Err(self.overloaded());
         }
-        state.drop_abandoned(weight);
-        if state.is_full(weight) {
+        state.drop_abandoned(weight, rank);
+        if state.is_full(weight, rank) {
             let text = format!("too many calls to {} are in flight: retry when some have completed", self.address);
             return Err(Error::new(Reason::Overloaded, text));
         }
@@ -331,15 +333,16 @@ impl State {
         self.queue.reset(now);
     }
 
-    fn is_full(&self, weight: usize) -> bool {
-        self.waiters.len() >= IN_FLIGHT_MAX || (self.queue.bytes() + weight > QUEUE_BYTES_MAX && self.queued > 0)
+    fn is_full(&self, weight: usize, rank: Rank) -> bool {
+        let places = IN_FLIGHT_MAX + if rank.class() == Class::Critical { CRITICAL_RESERVE } else { 0 };
+        self.waiters.len() >= places || (self.queue.bytes() + weight > QUEUE_BYTES_MAX && self.queued > 0)
     }
 
     /// Removes abandoned calls from the queue, if they are more than half of it or if it has no space for another call
     /// of this size.
-    fn drop_abandoned(&mut self, weight: usize) {
+    fn drop_abandoned(&mut self, weight: usize, rank: Rank) {
         let abandoned = self.queue.len() - self.queued;
-        if abandoned > self.queued.max(FLUSH_CALLS_MAX) || (abandoned > 0 && self.is_full(weight)) {
+        if abandoned > self.queued.max(FLUSH_CALLS_MAX) || (abandoned > 0 && self.is_full(weight, rank)) {
             let waiters = &self.waiters;
             self.queue.retain(|call| waiters.contains_key(key(call.id)));
         }
@@ -489,7 +492,7 @@ mod tests {
     use futures::task::noop_waker;
 
     use super::*;
-    use crate::types::{Class, Kind};
+    use crate::types::Kind;
 
     fn flight() -> (Arc<Flight>, Clock) {
         let clock = Clock::system();
@@ -634,8 +637,10 @@ mod tests {
     #[test]
     fn the_number_of_calls_in_flight_is_bounded() {
         let (flight, clock) = flight();
-        let held: Vec<_> = (0..IN_FLIGHT_MAX).map(|_| submit(&flight, &clock, false, 1_000)).collect();
+        let mut held: Vec<_> = (0..IN_FLIGHT_MAX).map(|_| submit(&flight, &clock, false, 1_000)).collect();
         let deadline = clock.now() + Duration::from_secs(1);
+        assert!(flight.submit(v1::Call::default(), 10, true, deadline, Rank::new(Class::Normal, 0)).is_err());
+        held.extend((0..CRITICAL_RESERVE).map(|_| submit(&flight, &clock, false, 1_000)));
         let refused = flight.submit(v1::Call::default(), 10, true, deadline, Rank::TOP).err().expect("too many");
         assert_eq!(refused.reason, Reason::Overloaded);
         drop(held);
