@@ -27,10 +27,11 @@ pub mod client;
 #[cfg(feature = "server")]
 pub mod raft;
 
-// Floor 4: the rows of the system table, orders (an application that uses only the client), and the replicated
+// Floor 4: the rows of the system table, orders and queues (which use only the client), and the replicated
 // key-value state machine
 pub mod catalog;
 pub mod orders;
+pub mod queue;
 #[cfg(feature = "server")]
 pub mod shard;
 

@@ -20,7 +20,7 @@ const FLOORS: &[&[&str]] = &[
     &["keyspace", "limits", "projection", "runtime"],
     &["placement", "storage", "wire"],
     &["client", "raft"],
-    &["catalog", "orders", "shard"],
+    &["catalog", "orders", "queue", "shard"],
     &["peers"],
     &["membership"],
     &["replicas", "rules"],
@@ -451,8 +451,8 @@ fn the_command_line_accesses_the_cluster_only_through_the_client() {
                 let offline = used == "recover" && (path == "cli/debug.rs" || path == "cli/render/recovery.rs");
                 let develops = (path == "cli/dev.rs" && ["testing", "ops"].contains(&&*used))
                     || (path.starts_with("backup/") && used == "testing");
-                // The module `orders` uses only the client, like any application.
-                let application = used == "orders";
+                // The modules `orders` and `queue` use only the client, like any application.
+                let application = used == "orders" || used == "queue";
                 if (floor > 3 || used == "raft" || used == "storage")
                     && !serves
                     && !develops

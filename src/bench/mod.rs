@@ -15,10 +15,13 @@ mod etcd;
 mod journal;
 mod pace;
 mod processes;
+mod queue;
 mod record;
 #[cfg(feature = "peers")]
 mod redis;
 mod report;
+mod sale;
+mod stampede;
 mod switch;
 mod target;
 mod unary;
@@ -67,7 +70,10 @@ Examples:
   trivet bench --switches 20 --clients 50
   trivet bench --verify journal.jsonl --time 60s
   trivet bench --verify-only journal.jsonl")]
+#[command(args_conflicts_with_subcommands = true)]
 pub struct Args {
+    #[command(subcommand)]
+    scenario: Option<Scenario>,
     /// Table to use; created as a hash table if it does not exist
     #[arg(long, value_name = "TABLE", default_value = "bench")]
     table: String,
@@ -89,7 +95,7 @@ pub struct Args {
     /// Rows per scan [default: a random number up to 100]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=SCAN_ROWS_MAX))]
     scan_rows: Option<u64>,
-    /// Distribution of the chosen keys: uniform or zipfian:THETA
+    /// Distribution of the chosen keys: uniform, zipfian:THETA, or hot:SHARE (one key gets this share)
     #[arg(long, value_name = "D", default_value = "uniform")]
     distribution: Distribution,
     /// Operations and their weights [default: read=95,write=5; with --verify: write=50,incr=40,read=10]
@@ -143,6 +149,9 @@ pub struct Args {
     /// Keep recent answers in the memory of each client, for reads with the level max-age
     #[arg(long, value_name = "MIB", default_value_t = 0, hide_default_value = true, conflicts_with = "spread", value_parser = clap::value_parser!(u16))]
     near_cache: u16,
+    /// Send every read, also if other workers of the client read the same key at the same time
+    #[arg(long)]
+    no_shared_reads: bool,
     /// Write the report to this file as JSON
     #[arg(long, value_name = "FILE")]
     json: Option<PathBuf>,
@@ -168,6 +177,14 @@ pub struct Args {
     #[cfg(feature = "peers")]
     #[arg(long)]
     wait_aof: bool,
+}
+
+/// Loads that do not use the measuring loop.
+#[derive(Clone, Debug, clap::Subcommand)]
+enum Scenario {
+    Sale(sale::Args),
+    Queue(queue::Args),
+    Stampede(stampede::Args),
 }
 
 /// Stores that the same loop can measure.
@@ -223,6 +240,12 @@ impl Args {
 
 /// Runs `bench`.
 pub async fn run(args: Args, global: &Global) -> Ended {
+    match &args.scenario {
+        Some(Scenario::Sale(args)) => return Box::pin(sale::run(args, global)).await,
+        Some(Scenario::Queue(args)) => return queue::run(args, global).await,
+        Some(Scenario::Stampede(args)) => return stampede::run(args, global).await,
+        None => {}
+    }
     if let Some(journal) = &args.verify_only {
         return verify::check_only(journal, global).await;
     }
@@ -268,7 +291,13 @@ async fn targets(args: &Args, mix: &Mix, global: &Global) -> Ended<(String, Vec<
     }
     let _ = mix;
     let near_cache_bytes = usize::from(args.near_cache) << 20;
-    let options = Options { deadline: global.deadline, pipelined: !args.unary, near_cache_bytes, ..Options::default() };
+    let options = Options {
+        deadline: global.deadline,
+        pipelined: !args.unary,
+        share_reads: !args.no_shared_reads,
+        near_cache_bytes,
+        ..Options::default()
+    };
     let client = global.connect_with(options.clone()).await?;
     table(&client, &args.table, args.shards.unwrap_or(0)).await?;
     if args.spread {

@@ -57,13 +57,15 @@ fn mix(number: u64) -> u64 {
     z ^ (z >> 31)
 }
 
-/// Distribution of the chosen keys, parsed from `uniform` or `zipfian:0.99`.
+/// Distribution of the chosen keys, parsed from `uniform`, `zipfian:0.99` or `hot:0.6`.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Distribution {
     /// All keys are equally likely.
     Uniform,
     /// The key with rank r is chosen with a probability proportional to 1 / r^theta.
     Zipfian(f64),
+    /// One key is chosen with this probability. Otherwise all keys are equally likely.
+    Hot(f64),
 }
 
 impl FromStr for Distribution {
@@ -73,8 +75,12 @@ impl FromStr for Distribution {
         let theta = match text.split_once(':') {
             None if text == "uniform" => return Ok(Distribution::Uniform),
             None if text == "zipfian" => 0.99,
+            Some(("hot", share)) => {
+                let share = share.parse().ok().filter(|share| (0.0..=1.0).contains(share));
+                return share.map(Distribution::Hot).ok_or_else(|| "hot needs a share from 0 to 1, such as 0.6".into());
+            }
             Some(("zipfian", theta)) => theta.parse().map_err(|_| format!("'{theta}' is not a number"))?,
-            _ => return Err(format!("'{text}' is not a distribution: write uniform or zipfian:0.99")),
+            _ => return Err(format!("'{text}' is not a distribution: write uniform, zipfian:0.99 or hot:0.6")),
         };
         if theta > 0.0 && theta < 1.0 {
             Ok(Distribution::Zipfian(theta))
@@ -89,6 +95,7 @@ impl std::fmt::Display for Distribution {
         match self {
             Distribution::Uniform => write!(f, "uniform"),
             Distribution::Zipfian(theta) => write!(f, "zipfian:{theta}"),
+            Distribution::Hot(share) => write!(f, "hot:{share}"),
         }
     }
 }
@@ -98,6 +105,8 @@ impl std::fmt::Display for Distribution {
 pub struct Chooser {
     bound: u64,
     zipf: Option<Zipf>,
+    /// The probability of the number 0, if it is hot.
+    hot: Option<f64>,
 }
 
 /// Precomputed constants for Gray's method.
@@ -113,7 +122,7 @@ impl Chooser {
     /// Creates a chooser for numbers below `bound`, which must be above 0.
     pub fn new(distribution: Distribution, bound: u64) -> Chooser {
         let zipf = match distribution {
-            Distribution::Uniform => None,
+            Distribution::Uniform | Distribution::Hot(_) => None,
             Distribution::Zipfian(theta) => {
                 let zeta_of = |n: u64| (1..=n).map(|rank| (rank as f64).powf(-theta)).sum::<f64>();
                 let zeta = zeta_of(bound);
@@ -121,11 +130,15 @@ impl Chooser {
                 Some(Zipf { alpha: 1.0 / (1.0 - theta), zeta, eta, half: 1.0 + 0.5f64.powf(theta) })
             }
         };
-        Chooser { bound, zipf }
+        let hot = if let Distribution::Hot(share) = distribution { Some(share) } else { None };
+        Chooser { bound, zipf, hot }
     }
 
     /// The next chosen number.
     pub fn choose(&self, numbers: &mut Numbers) -> u64 {
+        if self.hot.is_some_and(|share| numbers.unit() < share) {
+            return 0;
+        }
         let Some(zipf) = &self.zipf else { return numbers.below(self.bound) };
         let unit = numbers.unit();
         let scaled = unit * zipf.zeta;
@@ -449,7 +462,7 @@ mod tests {
         }
         assert_eq!("zipfian:0.5".parse(), Ok(Distribution::Zipfian(0.5)));
         assert_eq!("zipfian".parse(), Ok(Distribution::Zipfian(0.99)));
-        for wrong in ["", "zipf", "zipfian:1", "zipfian:0", "zipfian:x", "uniform:1"] {
+        for wrong in ["", "zipf", "zipfian:1", "zipfian:0", "zipfian:x", "uniform:1", "hot:60"] {
             assert!(wrong.parse::<Distribution>().is_err(), "{wrong}");
         }
     }
@@ -476,6 +489,7 @@ mod tests {
             counts.into_values().max().expect("some key")
         };
         assert!(hottest(Distribution::Uniform) < 180);
+        assert!((59_000..61_000).contains(&hottest(Distribution::Hot(0.6))));
         // The hottest key gets a share of 1 / zeta(1000, 0.99), which is 13 %.
         let zipf = hottest(Distribution::Zipfian(0.99));
         assert!((12_000..15_000).contains(&zipf), "{zipf}");

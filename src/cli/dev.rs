@@ -1,14 +1,13 @@
 //! `trivet dev`: a cluster of one node for development and tests, alone or around a command.
 
-use std::os::unix::process::ExitStatusExt;
 use std::path::PathBuf;
-use std::process::ExitStatus;
 
+use rustix::process::{Pid, Signal, kill_process};
 use tokio::process::Command;
-use tokio::signal::unix::{SignalKind, signal};
 use trivet::testing::Cluster;
 
 use super::Global;
+use super::child::{Signals, code};
 use super::exit::{Ended, Exit, Stop};
 
 /// Runs a cluster of one node, for development and tests.
@@ -36,8 +35,7 @@ pub struct Args {
 pub async fn run(args: Args, global: &Global) -> Ended {
     trivet::ops::logs::install(&args.log, trivet::ops::logs::Format::Text)
         .map_err(|error| Stop::usage(format!("--log: {error}")))?;
-    let mut terminate = signal(SignalKind::terminate())?;
-    let mut interrupt = signal(SignalKind::interrupt())?;
+    let mut signals = Signals::catch()?;
     let started = match &args.data {
         Some(directory) => Cluster::start_with_data(directory).await,
         None => Cluster::start().await,
@@ -55,10 +53,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
                     cluster.http_address()
                 );
             }
-            tokio::select! {
-                _ = terminate.recv() => {}
-                _ = interrupt.recv() => {}
-            }
+            signals.next().await;
             Ok(None)
         }
         Some((program, rest)) => {
@@ -70,11 +65,10 @@ pub async fn run(args: Args, global: &Global) -> Ended {
                     tokio::select! {
                         status = child.wait() => break status.map(Some).map_err(Stop::from),
                         // A terminal sends Ctrl-C to the command too, so only wait until it has ended.
-                        _ = interrupt.recv() => {}
-                        _ = terminate.recv() => {
-                            let pid = child.id().and_then(|pid| rustix::process::Pid::from_raw(pid.cast_signed()));
+                        signal = signals.next() => if signal == Signal::TERM {
+                            let pid = child.id().and_then(|pid| Pid::from_raw(pid.cast_signed()));
                             // An error means that the command has just ended.
-                            let _ = pid.map(|pid| rustix::process::kill_process(pid, rustix::process::Signal::TERM));
+                            let _ = pid.map(|pid| kill_process(pid, signal));
                         }
                     }
                 },
@@ -86,9 +80,4 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         Some(status) if !status.success() => std::process::exit(code(status)),
         _ => Ok(Exit::Ok),
     }
-}
-
-/// The exit code that a shell gives for this status.
-fn code(status: ExitStatus) -> i32 {
-    status.code().unwrap_or_else(|| 128 + status.signal().unwrap_or_default())
 }

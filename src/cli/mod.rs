@@ -37,6 +37,7 @@ macro_rules! say_text {
 
 mod batch;
 mod checkpoint;
+mod child;
 mod cluster;
 mod completions;
 pub mod data;
@@ -47,10 +48,12 @@ mod export;
 #[cfg(test)]
 pub mod golden;
 mod import;
+mod lease;
 mod loads;
 mod merge;
 mod node;
 mod orders;
+pub mod queue;
 pub mod render;
 mod rule;
 mod scan;
@@ -257,6 +260,10 @@ enum Verb {
     #[command(subcommand)]
     Order(orders::Verb),
     #[command(subcommand)]
+    Queue(queue::Verb),
+    #[command(subcommand)]
+    Lease(lease::Verb),
+    #[command(subcommand)]
     Shard(shard::Verb),
     #[command(subcommand)]
     Node(node::Verb),
@@ -357,6 +364,8 @@ async fn run(verb: Verb, global: &Global) -> Ended {
         Verb::Table(verb) => table::run(verb, global).await,
         Verb::View(verb) => view::run(verb, global).await,
         Verb::Order(verb) => orders::run(verb, global).await,
+        Verb::Queue(verb) => queue::run(verb, global).await,
+        Verb::Lease(verb) => lease::run(verb, global).await,
         Verb::Shard(verb) => shard::run(verb, global).await,
         Verb::Node(verb) => node::run(verb, global).await,
         Verb::Rule(verb) => rule::run(verb, global).await,
@@ -450,6 +459,8 @@ mod tests {
             "trivet shard checksum --all",
             "trivet rule apply - --dry-run",
             "trivet rule on new-cart --share 12.5% --for 2h",
+            "trivet queue work mails --concurrency 4 -- sh -c true",
+            "trivet bench sale --items 5 -o json",
             "trivet rule off a b",
             "trivet get t k --or-older any --on-behalf-of user-7",
             "trivet cluster status --wait 60s -o json",
@@ -494,6 +505,10 @@ mod tests {
             "trivet order list 42 --limit 0",
             "trivet order archive",
             "trivet shard checksum",
+            "trivet queue work mails",
+            "trivet queue revive mails",
+            "trivet bench queue q --put 1 --take 1",
+            "trivet bench --rate 5 sale",
             "trivet rule off",
             "trivet rule on a --share 10",
             "trivet get t k --as-of 7 --or-older 5m",

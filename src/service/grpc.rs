@@ -18,14 +18,19 @@ use super::door::Door;
 use super::edge::Edge;
 use super::explain::{self, Explained};
 use super::kv::Kv;
+use super::library::Library;
 use super::listen::{self, Connections};
-use super::orders::{Library, Orders};
+use super::orders::Orders;
+use super::queue::Queues;
+use super::queue_gauges;
 use super::rule::Rule;
 use crate::node::PeerService;
 use crate::runtime::{self, Clock, Instant, Task};
 use crate::types::Limits;
 use crate::wire;
 use crate::wire::proto::orders::v1::orders_server::OrdersServer;
+use crate::wire::proto::queue::v1::leases_server::LeasesServer;
+use crate::wire::proto::queue::v1::queue_server::QueueServer;
 use crate::wire::proto::{DESCRIPTORS, v1};
 
 /// Maximum number of concurrent unary calls and streams on one connection. Further ones wait at the client. A client
@@ -50,7 +55,7 @@ const MESSAGE_OVERHEAD_BYTES: usize = 1 << 20;
 const ABORT_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The names under which health is reported: one for each service, and the empty name for the whole server.
-const HEALTH_NAMES: [&str; 7] = [
+const HEALTH_NAMES: [&str; 9] = [
     "",
     "trivet.v1.Kv",
     "trivet.v1.Table",
@@ -58,6 +63,8 @@ const HEALTH_NAMES: [&str; 7] = [
     "trivet.v1.Cluster",
     "trivet.v1.Rule",
     "trivet.orders.v1.Orders",
+    "trivet.queue.v1.Queue",
+    "trivet.queue.v1.Leases",
 ];
 
 /// The open gRPC port.
@@ -79,13 +86,17 @@ impl Grpc {
         let edge = Edge::new(door, limits, clock.clone());
         let health = HealthReporter::new();
         let (connections, closing) = (Connections::default(), CancellationToken::new());
-        let incoming = listen::accept(listener, connections.clone(), closing.clone(), clock.clone());
+        let incoming = listen::accept(listener, connections.clone(), closing.clone(), clock);
 
         runtime::spawn({
             let edge = edge.clone();
             async move { edge.stopping().run_until_cancelled(edge.processor().watch()).await }
         });
-        let library = Library::of(address, clock);
+        let library = Library::of(address, edge.clone());
+        runtime::spawn({
+            let library = library.clone();
+            async move { library.edge().stopping().run_until_cancelled(queue_gauges::report(&library)).await }
+        });
         let router = server().add_routes(routes(&edge, &library, &health)?);
         let signal = closing.clone().cancelled_owned();
         let served = runtime::spawn(async move {
@@ -172,7 +183,7 @@ fn request_bytes_max(limits: &Limits) -> usize {
     wire::REQUEST_BYTES_MAX.max(batch + MESSAGE_OVERHEAD_BYTES)
 }
 
-/// The services that a simulation serves on its own network: all except orders, health and reflection.
+/// The services that a simulation serves on its own network: all except orders, queues, health and reflection.
 pub fn services(door: Door, limits: Limits, clock: Clock) -> Routes {
     core_services(&Edge::new(door, limits, clock)).routes()
 }
@@ -213,7 +224,9 @@ fn routes(edge: &Edge, library: &Library, health: &HealthReporter) -> io::Result
     };
     let mut routes = core_services(edge);
     routes
-        .add_service(bounded!(edge, OrdersServer::new(Orders::new(edge.clone(), library.clone()))))
+        .add_service(bounded!(edge, OrdersServer::new(Orders(library.clone()))))
+        .add_service(bounded!(edge, QueueServer::new(Queues(library.clone()))))
+        .add_service(bounded!(edge, LeasesServer::new(Queues(library.clone()))))
         .add_service(HealthServer::new(HealthService::from_health_reporter(health.clone())))
         .add_service(reflection().build_v1().map_err(io::Error::other)?)
         .add_service(reflection().build_v1alpha().map_err(io::Error::other)?);

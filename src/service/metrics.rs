@@ -32,6 +32,10 @@ pub const CONNECTIONS_REFUSED: &str = "trivet_connections_turned_away_total";
 
 /// Calls that were refused because of overload, by class.
 pub const REFUSED: &str = "trivet_refused_total";
+/// Jobs, by queue and state.
+pub const QUEUE_JOBS: &str = "trivet_queue_jobs";
+/// How long the oldest ready job has been due, by queue.
+pub const QUEUE_OLDEST: &str = "trivet_queue_oldest_seconds";
 
 /// The protocols of refused connections, as values of the label `spoke`.
 pub const PROTOCOLS: [&str; 4] = ["nothing", "tls", "http1", "other"];
@@ -51,6 +55,8 @@ pub fn describe() {
         "Connections to the gRPC port that were refused, by the protocol that they spoke."
     );
     describe_counter!(REFUSED, Unit::Count, "Unary calls refused because of overload, by class.");
+    describe_gauge!(QUEUE_JOBS, Unit::Count, "Jobs by state, of the queues whose first shard this node leads.");
+    describe_gauge!(QUEUE_OLDEST, Unit::Seconds, "How long the oldest ready job of a queue has been due.");
     for class in Class::ALL {
         counter!(REFUSED, "class" => class.as_str()).increment(0);
     }
@@ -108,6 +114,11 @@ methods! {
     UserStats = "user_stats",
     Archive = "archive",
     GetProduct = "get_product",
+    QueuePut = "queue_put",
+    QueueTake = "queue_take",
+    QueueStep = "queue_step",
+    QueueRead = "queue_read",
+    Lease = "lease",
 }
 
 impl Method {

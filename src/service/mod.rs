@@ -15,9 +15,9 @@
 //! - `parts` shortens or refuses responses that are longer than the client accepts. `explain` adds a reason to the
 //!   errors that tonic itself returns. `older` serves reads that accept an older state during an outage.
 //!
-//! Administrative calls (`admin`, `rule`) are admitted in the same way and go to `control`. The orders service has
-//! the same port, but it reaches the tables through a client, as applications do (`orders`). The port also serves
-//! grpc.health.v1, reflection, and the traffic between nodes, which the module `node` handles.
+//! Administrative calls (`admin`, `rule`) are admitted in the same way and go to `control`. The services `orders` and
+//! `queue` have the same port, but reach the tables through a client, as applications do (`library`). The port also
+//! serves grpc.health.v1, reflection, and the traffic between nodes, which the module `node` handles.
 //!
 //! To stop the service, first call [`Grpc::drain`], which refuses new calls and waits for those in flight. Then call
 //! [`Grpc::close`], which ends the connections.
@@ -35,6 +35,7 @@ mod follow;
 mod grpc;
 mod importance;
 mod kv;
+mod library;
 mod listen;
 pub mod metrics;
 mod older;
@@ -42,6 +43,8 @@ mod orders;
 mod parts;
 mod pipeline;
 mod processor;
+mod queue;
+mod queue_gauges;
 mod rule;
 mod snapshot;
 mod steering;

@@ -141,7 +141,7 @@ reasons! {
     Conflict = 45, "CONFLICT", BackOff;
     /// A rule refuses these calls.
     RefusedByRule = 46, "REFUSED_BY_RULE", Invalid;
-    /// A service on top of the tables has no document (an order, a product) with this id.
+    /// A service on top of the tables has no document (an order, a product, a job) with this id.
     UnknownDocument = 60, "UNKNOWN_DOCUMENT", NotFound;
     /// The document does not have the state or version that the request requires; the message gives the current one.
     PreconditionFailed = 61, "PRECONDITION_FAILED", Invalid;

@@ -14,10 +14,18 @@ pub mod orders {
     }
 }
 
+/// The services for queues and leases, `trivet.queue`.
+pub mod queue {
+    /// Version 1.
+    pub mod v1 {
+        tonic::include_proto!("trivet.queue.v1");
+    }
+}
+
 /// Messages that nodes store or send to each other, `trivet.internal`.
 pub mod internal {
     tonic::include_proto!("trivet.internal");
 }
 
-/// The file descriptors of `trivet.v1` and `trivet.orders.v1`, for server reflection.
+/// The file descriptors of all public services, for server reflection.
 pub const DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/trivet_v1.bin"));

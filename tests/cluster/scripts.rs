@@ -1,5 +1,5 @@
-//! Runs cluster/up with the demo, which is the README's first command, twice, and then cluster/down. Also runs the
-//! scripts that measure a cluster.
+//! Runs cluster/up with the demo, which is the README's first command, twice, then cluster/sale and cluster/down.
+//! Also runs the scripts that measure a cluster.
 
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
@@ -124,6 +124,10 @@ async fn the_startup_script_starts_a_cluster_and_loads_the_demo_data() {
 
     frugal(&local.data);
 
+    let sale = local.script("sale", &["--buyers", "3000", "--items", "1000", "--time", "6s"]);
+    assert!(sale.code == 0 && sale.out.contains("kill -9 of node"), "{sale:?}");
+    assert!(sale.out.contains("1000 reservations, 1000 orders, stock 0\nproven"), "{sale:?}");
+
     let stopped = local.script("down", &[]);
     assert_eq!(stopped.code, 0, "{stopped:?}");
     assert_eq!(stopped.err.matches(" stopped").count(), 3, "all nodes must exit by themselves: {}", stopped.err);
@@ -143,10 +147,14 @@ async fn the_startup_script_starts_a_cluster_and_loads_the_demo_data() {
 /// times.
 #[tokio::test(flavor = "multi_thread")]
 async fn each_benchmark_script_prints_its_result_table() {
-    let scripts: [(&str, &[&str], &str, usize); 6] = [
+    let binary = binary_path().display().to_string();
+    let scripts: [(&str, &[&str], &str, usize); 9] = [
         ("backups", &["--rows", "400", "--rounds", "1", "--seconds", "1"], " a backup | ", 2),
+        ("cost", &[&binary, "--rounds", "1", "--seconds", "1"], " | nodes | ", 3),
         ("failover", &["--kills", "1", "--shards", "4", "--clients", "4"], "| 1 | 4 | ", 1),
+        ("hot", &["--rounds", "1", "--seconds", "1", "--callers", "64", "--cores", "0"], "shared, first", 3),
         ("idle", &["--groups", "8", "--seconds", "1"], " | 9 | ", 3),
+        ("jobs", &["--jobs", "5000", "--kills", "1", "--takes", "2", "--lease", "2s"], "| lost jobs | 0 |", 1),
         ("pauses", &["--times", "1", "--keys", "400", "--rate", "50"], " | 1 | ", 5),
         ("switch", &["--clients", "2", "--switches", "2", "--seconds", "1"], "still off", 1),
         ("views", &["--rounds", "1", "--seconds", "1", "--orders", "400", "--rows", "2000"], " | 100% |", 1),

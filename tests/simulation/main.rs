@@ -16,6 +16,7 @@
 #![allow(clippy::disallowed_methods, reason = "the driver runs in real time, outside of the program that it tests")]
 
 mod cluster;
+mod crowd;
 mod driver;
 mod entropy;
 mod flood;
@@ -25,6 +26,7 @@ mod nemesis;
 mod network;
 mod oracle;
 mod plan;
+mod queue;
 mod rules;
 mod run;
 mod views;
@@ -114,6 +116,9 @@ mod planted {
         a_write_refused_after_it_was_sent_is_found: RefusedAfterSending, 0;
         a_client_that_returns_to_older_rules_is_found: OlderRules, 0;
         an_entry_of_the_near_cache_that_never_ages_is_found: CopyNeverAges, 0;
+        a_caller_that_shares_a_read_already_sent_is_found: JoinsSentRead, 0;
+        a_job_acknowledged_with_an_old_token_is_found: OldTokenAccepted, 0;
+        a_job_scheduled_before_the_head_of_its_queue_is_found: JobBeforeHead, 0;
     }
 }
 

@@ -122,12 +122,16 @@ pub struct Plan {
     pub rules: Option<RulePlan>,
     /// Whether the clients keep recent answers in a near cache.
     pub near: bool,
+    /// Whether a crowd reads a hot key.
+    pub crowd: bool,
+    /// Whether clients use a job queue.
+    pub queue: bool,
 }
 
 impl Plan {
-    /// Draws the plan of a seed. Views, floods, rules and near caches have their own random numbers, so they do not
-    /// change the rest of the plan.
-    pub fn draw(random: &mut Random, [mut of_views, mut of_floods, mut of_rules, mut of_caches]: [Random; 4]) -> Plan {
+    /// Draws the plan of a seed. Views, floods, rules and the features of clients have their own random numbers, so
+    /// they do not change the rest of the plan.
+    pub fn draw(random: &mut Random, [mut of_views, mut of_floods, mut of_rules, mut of_clients]: [Random; 4]) -> Plan {
         let ms = Duration::from_millis;
         let heartbeat = *random.pick(&[50, 100, 200]);
         let timers = Timers {
@@ -176,7 +180,9 @@ impl Plan {
             views: ViewPlan::draw(&mut of_views),
             flood: FloodPlan::draw(&mut of_floods),
             rules: RulePlan::draw(&mut of_rules),
-            near: of_caches.per_mille(300),
+            near: of_clients.per_mille(300),
+            crowd: of_clients.per_mille(80),
+            queue: of_clients.per_mille(100),
         }
     }
 }

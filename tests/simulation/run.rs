@@ -15,6 +15,7 @@ use trivet::types::{Kind, Reason, ShardId, Timestamp};
 use trivet::wire::admin::NewTable;
 
 use super::cluster::Cluster;
+use super::crowd;
 use super::entropy::{self, Random};
 use super::flood;
 use super::follow::Follower;
@@ -23,6 +24,7 @@ use super::nemesis::Nemesis;
 use super::network::Network;
 use super::oracle::{self, Clocks, Found, Versions};
 use super::plan::Plan;
+use super::queue::Queueing;
 use super::rules::Ruling;
 use super::views::{self, stage::Clerks};
 use super::workload::{self, History, TABLE, Worker};
@@ -220,6 +222,9 @@ async fn phases(seed: u64, plan: Plan, report: &Report) -> Result<(), String> {
     let flood = flood.map(|flood| flood::begin(flood, &cluster.network, cluster.addresses(), report.clone()));
 
     let ruling = plan.rules.clone().map(|rules| Ruling::begin(rules, &clients, &stop, report));
+    let crowd = if plan.crowd { crowd::begin(seed, &clients, &stop, report) } else { Vec::new() };
+    let queueing =
+        plan.queue.then(|| Queueing::begin(seed, (&cluster.network, cluster.addresses()), &clients, &stop, report));
 
     nemesis.storm(&mut cluster, &mut watch).await;
     nemesis.heal(&mut cluster);
@@ -228,7 +233,7 @@ async fn phases(seed: u64, plan: Plan, report: &Report) -> Result<(), String> {
     }
     recover(&mut cluster, &mut watch, &mut nemesis, report).await?;
     stop.store(true, Ordering::Relaxed);
-    for worker in workers {
+    for worker in workers.into_iter().chain(crowd) {
         timeout(Duration::from_secs(30), worker)
             .await
             .ok_or("a call outlives its deadline")?
@@ -247,6 +252,9 @@ async fn phases(seed: u64, plan: Plan, report: &Report) -> Result<(), String> {
     };
     if let Some(ruling) = ruling {
         ruling.finish(&clients).await?;
+    }
+    if let Some(queueing) = queueing {
+        queueing.finish(&clients[0].1, report).await?;
     }
     if let Some(flood) = flood {
         let flooded =
@@ -288,6 +296,16 @@ const NEAR_BYTES: usize = 1 << 20;
 /// The clients, each with the scope in which it runs.
 pub type Clients = Vec<(Scope, Client)>;
 
+/// Connects a client, however long that takes.
+pub async fn connect(addresses: &[String], options: Options) -> Client {
+    loop {
+        match Client::connect(addresses, options.clone()).await {
+            Ok(client) => return client,
+            Err(_) => sleep(Duration::from_millis(200)).await,
+        }
+    }
+}
+
 /// Waits until the cluster serves, then creates the clients and the tables.
 async fn form(
     plan: &Plan,
@@ -306,15 +324,7 @@ async fn form(
         let addresses = addresses.clone();
         let near_cache_bytes = if plan.near { NEAR_BYTES } else { 0 };
         let options = Options { deadline: Duration::from_secs(5), near_cache_bytes, ..Options::default() };
-        let connecting = async move {
-            loop {
-                match Client::connect(&addresses, options.clone()).await {
-                    Ok(client) => return client,
-                    Err(_) => sleep(Duration::from_millis(200)).await,
-                }
-            }
-        };
-        tasks.push((scope, scope.spawn(connecting)));
+        tasks.push((scope, scope.spawn(async move { connect(&addresses, options).await })));
     }
     let (nodes, shards, read_replicas) = (plan.nodes, plan.shards, plan.read_replicas);
     let views = plan.views.clone();

@@ -13,6 +13,7 @@ pub mod catalog;
 pub mod changes;
 pub mod counter;
 pub mod past;
+pub mod queue;
 pub mod refusals;
 pub mod register;
 pub mod scan;

@@ -18,10 +18,14 @@ const OPERATION_MAX: Duration = Duration::from_secs(9);
 const SHOWN: usize = 3;
 /// Operations to which [`OPERATION_MAX`] does not apply, because they make many calls, each with its own deadline. Each
 /// entry is the name of a history (`None` for all) and the name of the operation. Most of them read a table or a view
-/// page by page, `load` writes its rows one by one, and `verify` checks a view shard by shard.
-const MANY_CALLS: [(Option<&str>, &str); 6] = [
+/// page by page, `load` writes its rows one by one, and `verify` checks a view shard by shard. The steps of a queue
+/// repeat their writes after conflicts.
+const MANY_CALLS: [(Option<&str>, &str); 9] = [
     (None, "scan"),
     (None, "final"),
+    (Some("queue"), "ack"),
+    (Some("queue"), "put"),
+    (Some("queue"), "take"),
     (Some("scan"), "load"),
     (Some("set"), "read"),
     (Some("views"), "settle"),

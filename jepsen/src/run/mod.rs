@@ -85,7 +85,7 @@ pub struct Arguments {
     #[arg(long, value_name = "FILE")]
     older: Option<PathBuf>,
     /// Target rate of all workloads together, in operations per second
-    #[arg(long, default_value_t = 400.0)]
+    #[arg(long, default_value_t = 435.0)]
     rate: f64,
 }
 

@@ -14,6 +14,7 @@ use std::time::Duration;
 use anyhow::Context as _;
 use bytes::Bytes;
 use trivet::client::{Admin, Changes, Client, Connection, Options, ReadFrom, Table};
+use trivet::queue::Queue;
 use trivet::runtime::Clock;
 use trivet::types::{
     Answer, ChangesPage, ChangesRequest, Error, Kind, Outcome, Page, Read, ReadLevel, Reason, Request, RequestId,
@@ -46,7 +47,8 @@ impl Lost {
         Lost { error, unknown: false }
     }
 
-    fn of_write(error: Error) -> Lost {
+    /// The error of a call that writes.
+    pub fn of_write(error: Error) -> Lost {
         let unknown = error.kind().leaves_open();
         Lost { error, unknown }
     }
@@ -60,6 +62,8 @@ impl fmt::Display for Lost {
 
 /// Size of the near cache of each client, in bytes. Reads with a maximum age use it.
 const NEAR_BYTES: usize = 1 << 20;
+/// Number of concurrent callers that make a key hot.
+const CROWD: usize = 8;
 
 /// Creates a new and unique id for each request.
 struct Ids {
@@ -71,7 +75,7 @@ struct Ids {
 pub struct TableAccess {
     table: Arc<str>,
     routing: Table,
-    admin: Admin,
+    client: Client,
     connections: Vec<Connection>,
     ids: Arc<Ids>,
     clock: Clock,
@@ -92,14 +96,7 @@ impl TableAccess {
         };
         let connections = context.nodes.iter().map(|node| Connection::new(node.as_str(), clock.clone())).collect();
         let ids = Arc::new(Ids { client: trivet::runtime::random_u64(), sequence: AtomicU64::new(1) });
-        Ok(TableAccess {
-            table: table.into(),
-            routing: client.table(table),
-            admin: client.admin(),
-            connections,
-            ids,
-            clock,
-        })
+        Ok(TableAccess { table: table.into(), routing: client.table(table), client, connections, ids, clock })
     }
 
     /// Access through the routing client.
@@ -127,6 +124,11 @@ impl TableAccess {
         self.routing.changes(ScanBounds::All)
     }
 
+    /// A new handle to a queue, through the routing client.
+    pub fn queue(&self, name: &str) -> Result<Queue, Error> {
+        self.client.queue(name)
+    }
+
     /// The table's name.
     pub fn table(&self) -> &str {
         &self.table
@@ -134,7 +136,7 @@ impl TableAccess {
 
     /// The client for administration, with this timeout for each call.
     pub fn admin(&self, patience: Duration) -> Admin {
-        self.admin.within(patience)
+        self.client.admin().within(patience)
     }
 
     /// The connection to one node.
@@ -195,6 +197,14 @@ impl Access {
     pub async fn read(&self, key: impl Into<Bytes>, level: ReadLevel) -> Result<Answer<Option<Versioned>>, Lost> {
         let mut answers = self.read_all(vec![key.into()], level).await?;
         answers.pop().ok_or_else(|| Lost::of_read(Error::internal("the response has no value")))
+    }
+
+    /// Reads one key as the last of several concurrent callers. For the routing client, the key is then hot, and the
+    /// answer comes from a shared read.
+    pub async fn read_in_crowd(&self, key: &str, level: ReadLevel) -> Result<Answer<Option<Versioned>>, Lost> {
+        let callers = if matches!(self.way, Way::Routing(_)) { CROWD } else { 1 };
+        let mut answers = futures::future::join_all((0..callers).map(|_| self.read(key.to_owned(), level))).await;
+        answers.pop().expect("a crowd has a caller")
     }
 
     /// Reads some keys of one shard, one after the other. The answers may come from different points in time.

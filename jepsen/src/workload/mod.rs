@@ -20,6 +20,7 @@ mod changes;
 mod counter;
 mod follower;
 mod past;
+mod queue;
 mod register;
 mod scan;
 mod set;
@@ -133,5 +134,6 @@ pub fn all() -> Vec<Box<dyn Workload>> {
         Box::<changes::Changes>::default(),
         Box::new(views::Views),
         Box::new(catalog::Catalog),
+        Box::new(queue::Jobs),
     ]
 }

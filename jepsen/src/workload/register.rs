@@ -192,7 +192,7 @@ async fn step(worker: &mut Worker, group: &Group, serial: &AtomicI64, reader: bo
 /// Reads a key; `None` if the key is absent.
 async fn read(process: &mut Process, access: &Access, key: &str) -> Result<Option<(i64, Timestamp)>, ()> {
     let pending = process.invoke("read", key, Value::Null);
-    match access.read(key.to_owned(), ReadLevel::Linearizable).await {
+    match access.read_in_crowd(key, ReadLevel::Linearizable).await {
         Ok(answer) => {
             let (value, extra) = sight(answer.body.as_ref(), provenance(&answer.header));
             pending.ok_with(value.clone(), extra);

@@ -1,0 +1,65 @@
+//! Formats jobs and the counts of queues.
+
+use serde_json::{Value, json};
+use trivet::queue::{Counts, Job};
+
+use crate::cli::render::Table;
+use crate::cli::{text, time};
+
+/// A table shows this many characters of a body. JSON contains all of it.
+const BODY_WIDTH: usize = 60;
+
+/// Jobs as a table.
+pub fn jobs(jobs: &[Job]) -> String {
+    let mut table = Table::new(&["key", "state", "due", "attempts", "token", "body", "error"]);
+    for job in jobs {
+        table.row(vec![
+            text::show(job.key.as_bytes()),
+            job.state.as_str().to_owned(),
+            time::show_time_ms(job.due_ms),
+            format!("{}/{}", job.attempts, job.attempts_max),
+            if job.token == 0 { "-".to_owned() } else { job.token.to_string() },
+            text::show_within(&job.body, Some(BODY_WIDTH)),
+            text::show(job.error.as_bytes()),
+        ]);
+    }
+    table.render()
+}
+
+/// A job as JSON.
+pub fn job_json(job: &Job) -> Value {
+    let mut value = json!({
+        "key": job.key,
+        "state": job.state.as_str(),
+        "due_ms": job.due_ms,
+        "attempts": job.attempts,
+        "attempts_max": job.attempts_max,
+        "token": job.token.to_string(),
+        "error": job.error,
+    });
+    text::insert(value.as_object_mut().expect("made as an object"), "body", &job.body);
+    value
+}
+
+/// The counts of queues as a table.
+pub fn counts(queues: &[(String, Counts)]) -> String {
+    let mut table = Table::new(&["queue", "ready", "leased", "delayed", "dead", "oldest"]);
+    for (name, counts) in queues {
+        let mut cells = vec![name.clone()];
+        cells.extend([counts.ready, counts.leased, counts.delayed, counts.dead].map(|jobs| jobs.to_string()));
+        cells.push(if counts.ready == 0 {
+            "-".into()
+        } else {
+            time::show_duration_ms(counts.oldest.as_secs() * 1_000)
+        });
+        table.row(cells);
+    }
+    table.render()
+}
+
+/// The counts of a queue as JSON.
+pub fn counts_json(name: &str, counts: &Counts) -> Value {
+    let Counts { ready, leased, delayed, dead, oldest, .. } = counts;
+    let oldest_ms = oldest.as_millis() as u64;
+    json!({"queue": name, "ready": ready, "leased": leased, "delayed": delayed, "dead": dead, "oldest_ms": oldest_ms})
+}
