@@ -197,9 +197,13 @@ fn a_change_cursor_older_than_the_history_is_refused() {
     assert_eq!(ask(&position(Timestamp::ZERO)).expect("nothing is gone").body.changes.len(), 2);
 
     let life = house.life(leader).expect("it runs");
-    shard.set_history_ms(0);
-    life.runtime.block_on(shard.maintain(None, house.node(leader).clock().now() + PATIENCE));
-    assert!(shard.state().horizon >= second);
+    // One try may not suffice: the reconciler restores the table's window, and the clock must pass the last write.
+    while shard.state().horizon < second {
+        assert!(Instant::now() < deadline, "the history is not trimmed");
+        std::thread::sleep(LOOK_EVERY);
+        shard.set_history_ms(0);
+        life.runtime.block_on(shard.maintain(None, house.node(leader).clock().now() + PATIENCE));
+    }
     assert_eq!(
         ask(&position(first)).expect_err("changes after this position may have been trimmed").reason,
         Reason::CursorTrimmed
