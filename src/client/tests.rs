@@ -481,9 +481,9 @@ async fn concurrent_callers_share_topology_fetches() {
     let client = connect(&all).await;
     tell(&all, &topology(2, &all, vec![table(2, "t", Partitioning::Hash, &[(9, &[2])])]));
     let before = first.topologies() + second.topologies();
-    let callers = (0..50).map(|_| {
+    let callers = (0..50).map(|number| {
         let orders = client.table("t");
-        spawn(async move { orders.get("k").await.expect("answered") })
+        spawn(async move { orders.get(format!("k{number}")).await.expect("answered") })
     });
     for caller in callers.collect::<Vec<_>>() {
         caller.await.expect("no failure");
