@@ -126,6 +126,8 @@ pub struct Plan {
     pub crowd: bool,
     /// Whether clients use a job queue.
     pub queue: bool,
+    /// Whether clients send most writes to one node, with deadlines that end during an election.
+    pub hasty: bool,
 }
 
 impl Plan {
@@ -183,6 +185,7 @@ impl Plan {
             near: of_clients.per_mille(300),
             crowd: of_clients.per_mille(80),
             queue: of_clients.per_mille(100),
+            hasty: of_clients.per_mille(100),
         }
     }
 }

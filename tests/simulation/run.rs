@@ -403,7 +403,11 @@ async fn recover(
             return Ok(());
         }
         if now() >= until {
-            return Err(format!("{RECOVERED_WITHIN:?} after all faults were repaired: {}", problems.join("; ")));
+            let replicas = standing(cluster, |_| true);
+            return Err(format!(
+                "{RECOVERED_WITHIN:?} after all faults were repaired: {}{replicas}",
+                problems.join("; ")
+            ));
         }
         nemesis.pass(cluster, watch, Duration::from_millis(100)).await;
         if !report.goes_on() {

@@ -262,7 +262,7 @@ impl Worker {
             self.note(id, one);
             self.note(id, again);
             self.report.count("writes sent twice at once");
-        } else if self.random.per_mille(300) {
+        } else if self.random.per_mille(if self.plan.hasty { 900 } else { 300 }) {
             let result = self.write_at_one_node(write).await;
             self.report.count("writes sent to one node only");
             self.note(id, result);
@@ -276,7 +276,7 @@ impl Worker {
     async fn write_at_one_node(&mut self, write: Write) -> trivet::types::Result<Answer<Outcome>> {
         let door = self.random.pick(&self.doors).clone();
         let patience = self.random.span(Duration::from_secs(1), Duration::from_secs(5));
-        let deadline = Clock::system().now() + patience;
+        let deadline = Clock::system().now() + if self.plan.hasty { patience / 16 } else { patience };
         match door.call(TABLE, &Request::Write(write), deadline, false).await? {
             Response::Written(answer) => Ok(answer),
             other => Err(Error::internal(format!("a write got the response {other:?}"))),
