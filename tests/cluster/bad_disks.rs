@@ -163,10 +163,9 @@ async fn dropping_a_table_on_full_disks_makes_writes_possible_again() {
         cluster.healthy().await;
     }
 
-    for disk in &disks {
-        disk.fill_but(NEARLY_FULL_BYTES);
-    }
     eventually("writes are refused", || async {
+        // Fill the disks each time, because a node may still free space after its restart.
+        disks.iter().for_each(|disk| disk.fill_but(NEARLY_FULL_BYTES));
         match cluster.kv(1).put(put("t", "row-000000", "new")).await {
             Err(refusal) if refusal.message().contains("disk") => Ok(()),
             other => Err(format!("{other:?}")),
