@@ -17,7 +17,7 @@ use crate::types::{Error, Result};
 
 /// Maximum number of jobs that one worker handles at the same time.
 pub const CONCURRENCY_MAX: usize = 4_096;
-/// A worker has one take in flight for this many concurrent jobs, and at most [`TAKES_MAX`].
+/// A worker starts one fetch loop per this many concurrent jobs, and at most [`TAKES_MAX`] loops.
 const JOBS_PER_TAKE: usize = 64;
 const TAKES_MAX: usize = 8;
 /// A lease is renewed this many times within its length, so that one renewal may fail.
@@ -35,7 +35,7 @@ pub struct Work {
     pub concurrency: usize,
     /// If the worker's process ends, other workers get its jobs after at most this time.
     pub lease: Duration,
-    /// The pause after a failed attempt. `None`: see [`Queue::fail`].
+    /// The pause after a failed attempt. With `None`, it doubles with each attempt, from a second to an hour.
     pub retry_after: Option<Duration>,
     /// When this fires, the worker takes no further jobs, finishes those that it has, and returns.
     pub stop: CancellationToken,
@@ -78,7 +78,7 @@ impl Queue {
         })
     }
 
-    /// Keeps up to `places` jobs in progress, with one take in flight.
+    /// Runs one fetch loop: it fetches one batch at a time, and handles up to `places` jobs concurrently.
     async fn run(&self, work: &Work, places: usize, handler: Handler<'_, '_>) -> Result<()> {
         let (mut running, mut result) = (FuturesUnordered::new(), Ok(()));
         while !work.stop.is_cancelled() {

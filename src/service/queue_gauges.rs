@@ -14,7 +14,7 @@ use crate::queue::{Counts, queue_of_table};
 use crate::runtime::sleep;
 use crate::types::Class;
 
-/// A count stops after about this many jobs of each kind.
+/// The node counts at most this many due jobs, this many later jobs, and this many dead letters of a queue.
 pub const COUNTED_MAX: u64 = 65_536;
 /// Shortest pause between two counts.
 const EVERY: Duration = Duration::from_secs(5);

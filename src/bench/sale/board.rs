@@ -63,7 +63,7 @@ impl Board {
         self.0.lock().second.refused[class as usize] += 1;
     }
 
-    /// Counts a buyer who has an answer. `winner` names a buyer who has got an item.
+    /// Counts a finished checkout. `winner` is the buyer's name if the checkout reserved an item.
     pub fn note_buyer(&self, winner: Option<String>) {
         let mut figures = self.0.lock();
         figures.second.buyers += 1;
