@@ -118,6 +118,7 @@ impl Group {
 
     /// Bootstraps a new group. `members` are the first members of the shard: this replica and others that have no log
     /// yet either. Each of them may make this call with the same members, and may repeat it after it has succeeded.
+    /// The call has no effect on a replica that has voted; see [`write_first_entry`](super::write_first_entry).
     pub async fn found(&self, members: BTreeMap<ReplicaId, NodeId>) -> Result<(), GroupError> {
         let members: BTreeMap<u64, NodeId> = members.into_iter().map(|(replica, node)| (replica.0, node)).collect();
         match self.inner.raft.initialize(members).await {

@@ -51,6 +51,7 @@ mod birth;
 mod cache;
 mod codec;
 mod error;
+mod first_entry;
 #[cfg(feature = "fuzzing")]
 pub(crate) mod fuzz;
 mod group;
@@ -77,6 +78,7 @@ pub(crate) use recovery::testing;
 
 pub use birth::InitialState;
 pub use error::{ChangeError, GroupError, LeaderHint, ProposeError, ReadError, SnapshotError, TransferError};
+pub use first_entry::write_first_entry;
 pub use group::Group;
 pub use machine::{Cut, Cutter, Entry, Machine};
 pub use options::{LogBounds, Options, Timers};

@@ -13,8 +13,8 @@ use super::removal::{self, destroy};
 use super::{members, merges, metrics, splits};
 use crate::catalog::Directory;
 use crate::membership::recovery;
-use crate::raft::Status;
-use crate::runtime::{Instant, sleep};
+use crate::raft::{Status, write_first_entry};
+use crate::runtime::{Instant, sleep, spawn_blocking};
 use crate::shard::{Record, Shard, survivors};
 use crate::types::{Error, NodeId, Reason, ReplicaId, Result, ShardDescriptor, ShardId, TableDescriptor, TableState};
 
@@ -263,9 +263,35 @@ async fn found(
     let now = host.member.clock().now();
     let since = *memory.leaderless.entry(shard.id()).or_insert(now);
     let preferred = preferred_founder(descriptor) == Some(shard.replica());
-    if preferred || now.saturating_duration_since(since) >= FOUND_AFTER {
+    let overdue = now.saturating_duration_since(since) >= FOUND_AFTER;
+    if overdue && status.term > 0 {
+        if let Err(error) = found_after_vote(host, shard, descriptor).await {
+            tracing::warn!(shard = %descriptor.id, %error, "cannot bootstrap the group yet");
+        }
+    } else if preferred || overdue {
         found_group(shard, descriptor).await;
     }
+}
+
+/// Restarts a replica with the first members in its log. The replica has voted for a candidate that sent no entry.
+async fn found_after_vote(host: &Host, shard: &Arc<Shard>, descriptor: &ShardDescriptor) -> Result<()> {
+    let Some(members) = first_members(descriptor) else { return Ok(()) };
+    // A snapshot that is being installed may bring the members. The next round checks again.
+    let Ok(_alone) = host.ranges.try_write() else { return Ok(()) };
+    let hosted = host.replicas().get(shard.id()).is_some_and(|hosted| Arc::ptr_eq(&hosted, shard));
+    let record = Record::load(&**host.member.engine(), shard.id())?;
+    let Some(record) = record.filter(|record| hosted && !record.tombstone) else { return Ok(()) };
+    tracing::info!(shard = %shard.id(), "the first candidate of the group is silent; bootstrapping the group here");
+    host.replicas().remove(shard.id());
+    shard.stop().await;
+    host.drain_log_of(shard.id()).await?;
+    if shard.group().applied() == 0 {
+        let (engine, id, replica) = (host.member.engine().clone(), shard.id(), shard.replica());
+        spawn_blocking(move || write_first_entry(&*engine, id, replica, &members))
+            .await
+            .map_err(|_| Error::internal("writing the first log entry was cancelled"))??;
+    }
+    host.start(&record).await.map(drop)
 }
 
 async fn found_group(shard: &Arc<Shard>, descriptor: &ShardDescriptor) {

@@ -123,7 +123,7 @@ impl Host {
 
     /// Waits until the queued log writes of a stopped replica are on disk. Call it before its record and log are
     /// removed.
-    async fn drain_log_of(&self, shard: ShardId) -> Result<()> {
+    pub(super) async fn drain_log_of(&self, shard: ShardId) -> Result<()> {
         let (done, written) = oneshot::channel();
         self.writer.submit(LogOp {
             group: shard,

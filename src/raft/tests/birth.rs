@@ -6,9 +6,10 @@ use std::time::Duration;
 
 use super::{Base, Cluster, Host, On, SHARD, TestMachine, prefix, until};
 use crate::keyspace::{side, version};
-use crate::raft::{InitialState, LogBounds};
+use crate::raft::types::Vote;
+use crate::raft::{InitialState, LogBounds, codec, write_first_entry};
 use crate::runtime;
-use crate::storage::{Batch, Family};
+use crate::storage::{Batch, Family, log_keys};
 use crate::types::{NodeId, ReplicaId, Timestamp};
 
 /// Adds replica 10n on node n. With `birth`, the replica starts with one inherited payload. Otherwise it needs a
@@ -134,4 +135,32 @@ async fn invalid_initial_members_are_refused() {
     batch.put(Family::Data, side::applied(SHARD), birth(1).mark());
     base.engine().write(batch).expect("written");
     assert_eq!(TestMachine::open(SHARD, base.engine()).mark, Some(birth(1).mark()));
+}
+
+#[tokio::test]
+async fn replicas_that_voted_for_a_lost_first_candidate_elect_another_leader() {
+    let mut cluster = Cluster { net: Default::default(), bounds: LogBounds::default(), hosts: Vec::new() };
+    let members: BTreeMap<ReplicaId, NodeId> = (1..=3).map(|node| (ReplicaId(10 * node), NodeId(node))).collect();
+    for (at, node) in [(0, 2), (1, 3)] {
+        cluster.add(On::Memory, NodeId(node), ReplicaId(10 * node)).await;
+        cluster.crash(at, false).await;
+        let mut batch = Batch::new();
+        batch.put(Family::Raft, log_keys::vote(SHARD), codec::encode_vote(&Vote::new(1, 10)));
+        cluster.hosts[at].base.engine().write(batch).expect("written");
+        cluster.restart(at).await;
+        cluster.hosts[at].group.found(members.clone()).await.expect("it runs");
+        assert!(cluster.hosts[at].status().voters.is_empty(), "openraft refuses the bootstrap");
+    }
+    // In the second round the logs have entries, which must stay.
+    for round in 1..=2 {
+        for at in 0..2 {
+            cluster.crash(at, false).await;
+            let host = &cluster.hosts[at];
+            write_first_entry(&*host.base.engine(), SHARD, host.replica, &members).expect("written");
+            cluster.restart(at).await;
+        }
+        let index = cluster.write("payload").await;
+        assert!(cluster.agree_all(index).await.len() >= round);
+    }
+    cluster.stop().await;
 }
