@@ -50,6 +50,11 @@ impl Window {
     /// The window of a new stream.
     pub const FIRST: usize = 128;
 
+    /// Whether a node is busy if every call waits at least this long for its turn.
+    pub fn is_busy(shortest: Duration) -> bool {
+        shortest > TURN_MAX
+    }
+
     /// The window of a new stream.
     pub fn new(now: impl Into<Instant>) -> Window {
         Window {
@@ -105,7 +110,7 @@ impl Window {
         let rate = f64::from(self.answered) / passed.as_secs_f64();
         self.rate = if self.rate == 0.0 { rate } else { self.rate + NEWEST * (rate - self.rate) };
         let shortest = self.shortest;
-        self.size = if shortest > TURN_MAX {
+        self.size = if Window::is_busy(shortest) {
             // By Little's law, the node answers this many calls in progress in time.
             let in_time = self.rate * ANSWER_MAX.as_secs_f64();
             self.size * (in_time / self.size).clamp(CHANGE.0, CHANGE.1) + FAIRNESS

@@ -1,8 +1,10 @@
 //! Connects the gRPC service with its node.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use crate::control::Control;
+use crate::limits::Window;
 use crate::node::Node;
 use crate::router::Context;
 use crate::types::{Request, Response, Result};
@@ -21,6 +23,13 @@ pub enum Door {
 }
 
 impl Door {
+    /// Notes the shortest time that calls have waited for the processor lately. A busy node defers work of its storage.
+    pub(super) fn note_wait(&self, shortest: Duration) {
+        if let Some((node, _)) = self.node().filter(|_| Window::is_busy(shortest)) {
+            node.member().engine().yield_processor();
+        }
+    }
+
     /// The node and its control module. `None` in tests without a node.
     pub fn node(&self) -> Option<(&Arc<Node>, &Arc<Control>)> {
         match self {

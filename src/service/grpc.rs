@@ -90,7 +90,9 @@ impl Grpc {
 
         runtime::spawn({
             let edge = edge.clone();
-            async move { edge.stopping().run_until_cancelled(edge.processor().watch()).await }
+            async move {
+                edge.stopping().run_until_cancelled(edge.processor().watch(|wait| edge.door().note_wait(wait))).await
+            }
         });
         let library = Library::of(address, edge.clone());
         runtime::spawn({

@@ -296,6 +296,7 @@ where
         self.window.note_calls(self.calls());
         if let Some(shortest) = self.window.note_wait(now.saturating_duration_since(due), now) {
             self.edge.meters().turn_wait.record(shortest);
+            self.edge.door().note_wait(shortest);
         }
         if self.active || self.window.is_tight(self.calls()) {
             self.probe();

@@ -96,8 +96,9 @@ impl Processor {
         }
     }
 
-    /// Measures how long tasks wait for a turn. Rests while no unary calls arrive.
-    pub async fn watch(&self) {
+    /// Measures how long tasks wait for a turn. Rests while no unary calls arrive. Calls `report` with the shortest
+    /// wait of each interval.
+    pub async fn watch(&self, report: impl Fn(Duration)) {
         let waits = ::metrics::histogram!(QUEUE_WAIT, "queue" => "task");
         let mut since = self.clock.now();
         loop {
@@ -106,6 +107,7 @@ impl Processor {
             let now = self.clock.now();
             if let Some(shortest) = self.admission.note_wait(now.saturating_duration_since(due), now) {
                 waits.record(shortest);
+                report(shortest);
             }
             if now.saturating_duration_since(since) >= QUIET_AFTER {
                 since = now;

@@ -1,6 +1,6 @@
 //! Metrics of storage: names and descriptions.
 
-use metrics::{Histogram, Unit, describe_gauge, describe_histogram};
+use metrics::{Histogram, Unit, describe_counter, describe_gauge, describe_histogram};
 
 /// Time to make the log durable.
 pub const SYNC_SECONDS: &str = "trivet_storage_sync_seconds";
@@ -24,6 +24,8 @@ pub const DATA_KEYS: &str = "trivet_storage_data_keys";
 pub const COMPACTION_PENDING_BYTES: &str = "trivet_storage_compaction_pending_bytes";
 /// 1 while RocksDB blocks writers until compaction catches up, else 0.
 pub const WRITES_STOPPED: &str = "trivet_storage_writes_stopped";
+/// Pauses of flushes and compactions.
+pub const BACKGROUND_PAUSES: &str = "trivet_storage_background_pauses_total";
 /// Number of open storage snapshots.
 pub const SNAPSHOTS: &str = "trivet_storage_snapshots";
 /// Bytes of the block cache in use.
@@ -50,6 +52,7 @@ pub fn describe() {
     describe_gauge!(DATA_KEYS, Unit::Count, "Entries of the data family, estimated");
     describe_gauge!(COMPACTION_PENDING_BYTES, Unit::Bytes, "Bytes that compaction still has to rewrite, estimated");
     describe_gauge!(WRITES_STOPPED, Unit::Count, "1 while writers wait for compaction");
+    describe_counter!(BACKGROUND_PAUSES, "Pauses of flushes and compactions while calls waited for the processor");
     describe_gauge!(SNAPSHOTS, Unit::Count, "Open storage snapshots: of readers, snapshot transfers and checksums");
     describe_gauge!(BLOCK_CACHE_BYTES, Unit::Bytes, "Block cache in use");
     describe_gauge!(ROW_CACHE_BYTES, Unit::Bytes, "Row cache in use");

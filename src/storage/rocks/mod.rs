@@ -11,10 +11,12 @@
 //! - the store's directory, with a precise error when it cannot be opened (`directory.rs`);
 //! - the trimming of history (`../filter.rs`);
 //! - a cache of rows, which answers most reads of single keys (`rows.rs`);
+//! - pauses of flushes and compactions while the node is overloaded (`background.rs`);
 //! - atomic installs. The files of a snapshot are ingested together with small files that each hold only a range
 //!   deletion. RocksDB gives the deletions lower sequence numbers than the snapshot's files, and adds all files by one
 //!   record of its manifest. So no reader ever finds a range that is empty or partly old, not even after a crash.
 
+mod background;
 mod directory;
 mod mark;
 mod options;
@@ -33,6 +35,7 @@ use rocksdb::{
     WriteBatch, WriteOptions,
 };
 
+use self::background::PACER;
 use self::directory::Directory;
 pub use self::options::Options;
 use self::reader::{PointReads, RocksSnapshot};
@@ -46,6 +49,10 @@ use crate::types::Level;
 
 /// Bytes that a change needs in a RocksDB write batch besides its key and value.
 const CHANGE_OVERHEAD_BYTES: usize = 12;
+/// Flushes stop pausing when the next memtable is this full, in percent. Writers wait when it is completely full.
+const MEMTABLE_URGENT_PERCENT: usize = 75;
+/// Compactions stop pausing when a family has this many files on level 0. RocksDB delays writers at 20.
+const NEW_FILES_URGENT: u64 = 12;
 
 /// The open database, with everything that must live at least as long. Snapshots may keep it open after the engine is
 /// dropped.
@@ -75,6 +82,7 @@ pub struct Rocks {
     /// than this still need the removed data.
     erased: AtomicU64,
     path: PathBuf,
+    options: Options,
     /// Held by an install, by the removal of a replica's data, and by a sweep, so that only one of them runs at a time.
     replacing: Mutex<()>,
 }
@@ -109,6 +117,7 @@ impl Rocks {
             synced: AtomicU64::new(synced),
             erased: AtomicU64::new(0),
             path,
+            options: options.clone(),
             replacing: Mutex::new(()),
         }))
     }
@@ -194,6 +203,7 @@ impl Rocks {
 impl Drop for Rocks {
     /// Closes the store cleanly: all writes and the mark become durable.
     fn drop(&mut self) {
+        let _hurry = PACER.hurry();
         let closed = self.sync().and_then(|()| self.database.directory.lock().mark.sync());
         if let Err(error) = closed {
             tracing::error!(%error, "storage was not closed cleanly; no acknowledged write is lost");
@@ -236,6 +246,7 @@ impl Engine for Rocks {
             }
         }
         let written = self.db().write_opt(writes, &self.writes);
+        PACER.written(bytes);
         self.rows.written(&batch);
         written.map_err(Into::into)
     }
@@ -262,6 +273,7 @@ impl Engine for Rocks {
     }
 
     fn install(&self, name: &str, ranges: &Ranges, files: &[PathBuf]) -> Result<()> {
+        let _hurry = PACER.hurry();
         let _one_at_a_time = self.replacing.lock();
         // The ingested files are durable at once, so earlier writes must become durable first.
         self.sync()?;
@@ -305,6 +317,7 @@ impl Engine for Rocks {
     }
 
     fn compact(&self, start: &[u8], end: &[u8]) -> Result<()> {
+        let _hurry = PACER.hurry();
         self.sync()?;
         {
             let _not_while_replacing = self.replacing.lock();
@@ -326,6 +339,7 @@ impl Engine for Rocks {
     }
 
     fn reclaim(&self, unowned: &Ranges, urgent: bool) -> Result<bool> {
+        let _hurry = PACER.hurry();
         self.rewrite_deleted(unowned, urgent)
     }
 
@@ -341,6 +355,21 @@ impl Engine for Rocks {
 
     fn bytes_in(&self, start: &[u8], end: &[u8]) -> Result<u64> {
         Ok(self.file_bytes(Family::Data, &[(start, end)]))
+    }
+
+    fn yield_processor(&self) {
+        let spare = |family, memtable_bytes: usize| {
+            if self.property(family, "rocksdb.num-files-at-level0") >= NEW_FILES_URGENT {
+                return 0;
+            }
+            let flushing = self.property(family, "rocksdb.num-immutable-mem-table") > 0;
+            let filled = if flushing { self.property(family, "rocksdb.cur-size-active-mem-table") } else { 0 };
+            (memtable_bytes / 100 * MEMTABLE_URGENT_PERCENT).saturating_sub(filled as usize)
+        };
+        let memtable = self.options.memtable_bytes();
+        // Family `Raft` gets few of the bytes, but its flush waits behind those of the other families.
+        let urgent = spare(Family::Raft, self.options.raft_memtable_bytes()) == 0;
+        PACER.slow_down(if urgent { 0 } else { spare(Family::Log, memtable).min(spare(Family::Data, memtable)) });
     }
 
     fn gauges(&self) -> Vec<(&'static str, f64)> {

@@ -11,6 +11,7 @@ use rocksdb::{
 
 use super::super::filter::Factory;
 use super::super::{Family, Horizons};
+use super::background::PACER;
 
 /// Settings of a store.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,6 +40,17 @@ impl Options {
             write_buffer_bytes: 48 << 20,
             background_jobs: 2,
         }
+    }
+
+    /// Size of a memtable of family `Raft`.
+    pub(super) fn raft_memtable_bytes(&self) -> usize {
+        (self.write_buffer_bytes / RAFT_MEMTABLE_PART).min(RAFT_MEMTABLE_BYTES_MAX)
+    }
+
+    /// Size of a memtable of the families `Log` and `Data`. Log entries and versions hold the same bytes and are written
+    /// at the same rate, so both get the same memory.
+    pub(super) fn memtable_bytes(&self) -> usize {
+        (self.write_buffer_bytes / MEMTABLES - self.raft_memtable_bytes()) / 2
     }
 }
 
@@ -118,9 +130,7 @@ pub(super) fn database(options: &Options) -> rocksdb::Options {
 
 /// The families with their options. They share one block cache.
 pub(super) fn families(options: &Options, cache: &Cache, horizons: &Arc<Horizons>) -> Vec<ColumnFamilyDescriptor> {
-    let raft_memtable = (options.write_buffer_bytes / RAFT_MEMTABLE_PART).min(RAFT_MEMTABLE_BYTES_MAX);
-    // Log entries and versions hold the same bytes and are written at the same rate, so both get the same memory.
-    let memtable = (options.write_buffer_bytes / MEMTABLES - raft_memtable) / 2;
+    let (raft_memtable, memtable) = (options.raft_memtable_bytes(), options.memtable_bytes());
 
     let mut data = data_tables(cache);
     data.set_write_buffer_size(memtable);
@@ -130,7 +140,9 @@ pub(super) fn families(options: &Options, cache: &Cache, horizons: &Arc<Horizons
     data.set_periodic_compaction_seconds(PERIODIC_COMPACTION_SECONDS);
 
     // Entries live only until the next purge, mostly in memory, so compressing them is not worthwhile.
-    let mut log = tables(cache, DBCompressionType::None, false);
+    let mut log = tables(cache, DBCompressionType::None, true);
+    // No key has a prefix, so the filter stays empty. It exists because RocksDB then calls `has_no_prefix` for each key.
+    log.set_prefix_extractor(SliceTransform::create("trivet.none", |key| key, Some(has_no_prefix)));
     log.set_write_buffer_size(memtable);
     log.set_level_zero_file_num_compaction_trigger(LOG_FILES_BEFORE_COMPACTION);
     // This style merges files of similar size. So an entry that survives several purges is rewritten once or twice, not
@@ -189,6 +201,14 @@ fn without_timestamp(key: &[u8]) -> &[u8] {
     &key[..key.len() - TIMESTAMP_BYTES]
 }
 
+// The next two functions are the only code of ours that RocksDB calls during a flush, so its threads pause in them.
+
 fn has_timestamp(key: &[u8]) -> bool {
+    PACER.before_key();
     key.len() >= TIMESTAMP_BYTES
+}
+
+fn has_no_prefix(_: &[u8]) -> bool {
+    PACER.before_key();
+    false
 }
