@@ -8,10 +8,10 @@
 
 use std::io;
 use std::net::SocketAddr;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use axum::extract::{RawQuery, State};
+use axum::extract::{RawQuery, Request, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
@@ -21,6 +21,7 @@ use serde_json::{Map, Value, json};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio_util::sync::CancellationToken;
+use tower::ServiceExt;
 
 use super::{Checks, Recorder};
 use crate::runtime::{self, Guarded, Task};
@@ -51,7 +52,11 @@ pub struct Http {
     address: SocketAddr,
     closing: CancellationToken,
     served: Task<()>,
+    pages: Pages,
 }
+
+/// Further routes, which exist only once the node has started.
+type Pages = Arc<OnceLock<Router>>;
 
 impl Http {
     /// Serves HTTP on this listener until [`Http::close`] is called.
@@ -60,13 +65,19 @@ impl Http {
         let closing = CancellationToken::new();
         let signal = closing.clone().cancelled_owned();
         let bounded = Bounded { listener, places: Arc::new(Semaphore::new(CONNECTIONS_MAX)) };
-        let serve = axum::serve(bounded, router(endpoints)).with_graceful_shutdown(signal);
+        let pages = Pages::default();
+        let serve = axum::serve(bounded, router(endpoints, pages.clone())).with_graceful_shutdown(signal);
         let served = runtime::spawn(async move {
             if let Err(error) = serve.await {
                 tracing::error!(%error, "the HTTP port has failed: metrics and health checks are unavailable until the node is restarted");
             }
         });
-        Ok(Http { address, closing, served })
+        Ok(Http { address, closing, served, pages })
+    }
+
+    /// Serves these routes too. Only the first call has an effect.
+    pub fn mount(&self, pages: Router) {
+        let _ = self.pages.set(pages.fallback(not_found));
     }
 
     /// The address that the port listens on.
@@ -84,7 +95,11 @@ impl Http {
     }
 }
 
-fn router(endpoints: Endpoints) -> Router {
+async fn not_found() -> Response {
+    (StatusCode::NOT_FOUND, "not found; see / for the valid paths\n").into_response()
+}
+
+fn router(endpoints: Endpoints, pages: Pages) -> Router {
     Router::new()
         .route("/", get(page))
         .route("/metrics", get(metrics))
@@ -93,7 +108,12 @@ fn router(endpoints: Endpoints) -> Router {
             "/readyz",
             get(|State(e): State<Arc<Endpoints>>, RawQuery(query)| async move { health(&e.ready, query) }),
         )
-        .fallback(|| async { (StatusCode::NOT_FOUND, "not found; see / for the valid paths\n") })
+        .fallback(|request: Request| async move {
+            match pages.get() {
+                Some(pages) => pages.clone().oneshot(request).await.into_response(),
+                None => not_found().await,
+            }
+        })
         .with_state(Arc::new(endpoints))
 }
 
