@@ -43,7 +43,9 @@ pub mod peers;
 #[cfg(feature = "server")]
 pub mod membership;
 
-// Floor 7: manages the replicas of this node and their leaderships; rules for calls
+// Floor 7: measurements of calls; manages the replicas of this node and their leaderships; rules for calls
+#[cfg(feature = "server")]
+pub mod monitor;
 #[cfg(feature = "server")]
 pub mod replicas;
 #[cfg(feature = "server")]

@@ -58,6 +58,7 @@ pub mod render;
 mod rule;
 mod scan;
 mod shard;
+mod slow;
 mod snapshot;
 mod table;
 pub mod text;
@@ -271,6 +272,7 @@ enum Verb {
     Rule(rule::Verb),
     #[command(subcommand)]
     Cluster(cluster::Verb),
+    Slow(slow::Args),
     Bench(Box<bench::Args>),
     #[command(subcommand)]
     Debug(debug::Verb),
@@ -370,6 +372,7 @@ async fn run(verb: Verb, global: &Global) -> Ended {
         Verb::Node(verb) => node::run(verb, global).await,
         Verb::Rule(verb) => rule::run(verb, global).await,
         Verb::Cluster(verb) => cluster::run(verb, global).await,
+        Verb::Slow(args) => slow::run(args, global).await,
         Verb::Bench(args) => bench::run(*args, global).await,
         Verb::Debug(verb) => debug::run(verb, global),
         Verb::Dev(args) => dev::run(args, global).await,

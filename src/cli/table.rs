@@ -72,12 +72,12 @@ pub struct Create {
 
 /// Lists the tables.
 ///
-/// With --sort, the command measures for one second and also shows the size of each table, its requests per second, and
-/// the keys that clients write per second.
+/// With --sort, the command also shows the estimated rows and the size on disk of each table, and its reads and writes
+/// per second over the last five seconds.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:\n  trivet table list\n  trivet table list --sort size")]
 pub struct List {
-    /// Show sizes and rates; sort by name, size, requests or writes
+    /// Show sizes and rates; sort by name, rows, size, reads, writes or requests
     #[arg(long, value_enum, value_name = "COLUMN", hide_possible_values = true)]
     sort: Option<SortBy>,
 }

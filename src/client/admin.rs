@@ -12,8 +12,8 @@ use crate::runtime::{self, Instant};
 use crate::types::{Error, Kind, NodeId, Reason, Result, RuleSet, ShardId};
 use crate::wire::admin::{
     BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, RulesChange,
-    RulesReport, ShardDetails, SplitPoint, SplitReport, TableChange, TableDetails, Topology, ViewDetails,
-    ViewVerification,
+    RulesReport, ShardDetails, SlowCalls, SplitPoint, SplitReport, TableChange, TableDetails, TableLoads, Topology,
+    ViewDetails, ViewVerification,
 };
 
 /// First and longest pause before all nodes are tried again.
@@ -50,6 +50,17 @@ impl Admin {
     /// Returns the state of the cluster as one of the nodes sees it.
     pub async fn status(&self) -> Result<ClusterStatus> {
         self.ask(Some(QUESTION_MAX), |node, until| async move { node.status(until).await }).await
+    }
+
+    /// Returns the newest slow calls of all nodes that ended within the `last` time: at most `limit`, and at most 1,000.
+    /// Zero means no restriction, for both parameters.
+    pub async fn slow_calls(&self, last: Duration, limit: u32) -> Result<SlowCalls> {
+        self.ask(Some(QUESTION_MAX), |node, until| async move { node.slow_calls(last, limit, until).await }).await
+    }
+
+    /// Returns rows, size and calls per second of every table and view.
+    pub async fn table_loads(&self) -> Result<TableLoads> {
+        self.ask(Some(QUESTION_MAX), |node, until| async move { node.table_loads(until).await }).await
     }
 
     /// Returns all tables with their shards.

@@ -176,6 +176,7 @@ impl Core {
                     rank: rank(None),
                     ruled: ruled.map(|class| rank(Some(class))),
                     user: origin.user.as_deref(),
+                    trace: origin.trace.as_ref(),
                 };
                 target.connection.call_for(table, request, until, false, caller).await
             } else {

@@ -81,7 +81,7 @@ pub use table::Table;
 use self::core::Core;
 use self::origin::Origin;
 use crate::runtime::Clock;
-use crate::types::{Class, ClusterId, Epoch, NodeId, Result, ShardId};
+use crate::types::{Class, ClusterId, Epoch, NodeId, Result, ShardId, TraceParent};
 use topologies::Topologies;
 
 /// A client of one cluster. Clones and the handles made from them share connections and state. These are released when
@@ -135,10 +135,18 @@ impl Client {
         Client { core: self.core.clone(), origin: Origin { user: Some(user.into()), ..self.origin.clone() } }
     }
 
+    /// Returns a client whose calls belong to this span: see [`Table::traced`].
+    pub fn traced(&self, parent: TraceParent) -> Client {
+        Client { core: self.core.clone(), origin: Origin { trace: Some(parent), ..self.origin.clone() } }
+    }
+
     /// Returns a client with this class and this user, where given.
     pub(crate) fn called_by(&self, class: Option<Class>, user: Option<&str>) -> Client {
         let user = user.map(Arc::from).or_else(|| self.origin.user.clone());
-        Client { core: self.core.clone(), origin: Origin { class: class.or(self.origin.class), user } }
+        Client {
+            core: self.core.clone(),
+            origin: Origin { class: class.or(self.origin.class), user, trace: self.origin.trace },
+        }
     }
 
     /// The client's clock.
@@ -153,8 +161,8 @@ impl Client {
 
     /// Returns a client with this class and user, where this one has none.
     pub(crate) fn unless_said(&self, class: Class, user: &str) -> Client {
-        let Origin { class: said, user: named } = self.origin.clone();
-        let origin = Origin { class: said.or(Some(class)), user: named.or_else(|| Some(user.into())) };
+        let Origin { class: said, user: named, trace } = self.origin.clone();
+        let origin = Origin { class: said.or(Some(class)), user: named.or_else(|| Some(user.into())), trace };
         Client { core: self.core.clone(), origin }
     }
 

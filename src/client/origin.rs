@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 
-use crate::types::{Class, Rank, Request};
+use crate::types::{Class, Rank, Request, TraceParent};
 
 /// The class and the end user of all calls of a handle. An overloaded node uses it to decide which calls to refuse.
 #[derive(Clone, Debug, Default)]
@@ -12,6 +12,8 @@ pub(super) struct Origin {
     pub(super) class: Option<Class>,
     /// The end user.
     pub(super) user: Option<Arc<str>>,
+    /// The span within which the calls are made.
+    pub(super) trace: Option<TraceParent>,
 }
 
 impl Origin {

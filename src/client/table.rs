@@ -16,7 +16,7 @@ use super::{Changes, ReadFrom};
 use crate::keyspace::{bounds_of_view, key_of_view};
 use crate::types::{
     Action, Answer, BoundedIncrement, Class, Condition, Error, Operation, Outcome, Page, Read, ReadLevel, Reason,
-    Request, Response, Result, ScanBounds, ScanRequest, ShardId, Test, Timestamp, Versioned, Write,
+    Request, Response, Result, ScanBounds, ScanRequest, ShardId, Test, Timestamp, TraceParent, Versioned, Write,
 };
 
 /// Maximum number of keys in one read request. Even if each value has 1 MiB, the response takes only half of the
@@ -80,6 +80,12 @@ impl Table {
     /// completely and refuses others, so that those that it serves can finish what they have begun.
     pub fn on_behalf_of(&self, user: impl Into<Arc<str>>) -> Table {
         Table { origin: Origin { user: Some(user.into()), ..self.origin.clone() }, ..self.clone() }
+    }
+
+    /// Returns a handle whose calls belong to this span of a distributed trace. If the span is sampled, nodes with a
+    /// `trace.endpoint` export a child span for each call.
+    pub fn traced(&self, parent: TraceParent) -> Table {
+        Table { origin: Origin { trace: Some(parent), ..self.origin.clone() }, ..self.clone() }
     }
 
     pub(super) fn with_fallback(&self, fallback: Fallback) -> Table {

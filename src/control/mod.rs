@@ -14,6 +14,7 @@
 //! - `views`: creates, describes and compares views; `documents`: reports bad documents, which a view cannot use.
 //! - `status`: combines the reports of the nodes and lists problems; `clocks`: notes about clocks; `copies`: how many
 //!   voters each table has and how many are desired.
+//! - `problems`: finds problems for the status and the metrics; `activity`: slow calls and table loads of all nodes.
 //! - `recovery`: completes a recovery from a lost quorum once the nodes run again.
 //! - `duties`: automatic work of the leader of shard 0: writes the first rows of a new cluster, replaces replicas whose
 //!   disk was lost, finishes drops; `editions`: has views repaired after the rules for their rows have changed;
@@ -22,6 +23,7 @@
 //!
 //! Out of scope: carrying out the changes (the reconciler in `replicas`), and deciding what to move (`placement`).
 
+mod activity;
 mod alter;
 mod arrivals;
 mod balance;
@@ -35,6 +37,7 @@ mod levels;
 mod members;
 mod merges;
 mod moves;
+mod problems;
 mod recovery;
 mod rules;
 mod shards;

@@ -1,15 +1,14 @@
 //! The cluster's status: the reports of all nodes, combined, and the problems found in them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use futures::future::join_all;
 
-use super::{Control, clocks, copies, holds, levels, recovery};
-use crate::membership::Bootstrap;
+use super::{Control, clocks, copies, holds, levels, problems, recovery};
 use crate::node::{NodeReport, ShardReport};
 use crate::runtime::timeout;
-use crate::types::{NodeId, ReplicaRole, ShardDescriptor, ShardId, TableId};
+use crate::types::{NodeId, Problem, Severity, ShardDescriptor, ShardId, TableId};
 use crate::wire::admin::{BalanceReport, ClusterStatus, NodeDetails, ShardDetails, ShardLoad, TableDetails, Topology};
 
 /// Timeout of the request for the balance, which the leader of shard 0 reports.
@@ -57,33 +56,17 @@ impl Control {
         let balance = balance.and_then(Result::ok);
         let reports: BTreeMap<NodeId, NodeReport> =
             reports.into_iter().flatten().map(|report| (report.node, report)).collect();
-        let mut problems = Vec::new();
-        if directory.cluster().is_none() {
-            problems.push("the cluster is not bootstrapped yet: start a majority of its initial members".to_owned());
-        }
-        if let Bootstrap::Found { peers } = &self.node.options().bootstrap {
-            // An initial member that was decommissioned is not missing.
-            let missing = |founder: &&NodeId| !ids.contains(founder) && directory.left(**founder).is_none();
-            for founder in peers.keys().filter(missing) {
-                problems
-                    .push(format!("node {} is one of the initial members and has not joined yet: start it", founder.0));
-            }
-        }
+        let mut findings = self.problems_in_catalog(&directory);
         for id in &ids {
-            let Some(report) = reports.get(id) else {
-                problems.push(format!(
-                    "node {} does not respond: check that it runs and that this node can reach it",
-                    id.0
-                ));
-                continue;
-            };
-            let told = [&report.disk, &report.clock].into_iter().flatten();
-            problems.extend(told.map(|problem| format!("node {}: {problem}", id.0)));
+            match reports.get(id) {
+                Some(report) => findings.extend(problems::of_node(report)),
+                None => findings.push(problems::node_down(*id)),
+            }
         }
         let mut tables = Vec::new();
         let mut system = None;
         for shard in directory.shards() {
-            let details = shard_status(shard, &reports, &mut problems);
+            let details = shard_status(shard, &reports, &mut findings);
             if shard.id == ShardId::SYSTEM {
                 system = Some(details);
                 continue;
@@ -112,7 +95,14 @@ impl Control {
         notes.extend(levels::note(&directory));
         notes.extend(holds::notes(&directory, now_ms));
         notes.extend(clocks::notes(&reports));
+        // Several nodes may report the same view.
+        let mut seen = BTreeSet::new();
+        findings.retain(|problem| seen.insert(problem.sentence.clone()));
+        findings.sort_by_key(|problem| problem.severity);
+        let errors = findings.iter().filter(|problem| problem.severity == Severity::Error);
+        let problems: Vec<String> = errors.map(|problem| problem.sentence.clone()).collect();
         ClusterStatus {
+            findings,
             notes,
             cluster: self.node.member().identity().map(|identity| identity.cluster).unwrap_or_default(),
             node: self.node.id(),
@@ -170,12 +160,12 @@ fn notes(balance: &BalanceReport, reports: &BTreeMap<NodeId, NodeReport>) -> Vec
     notes
 }
 
-/// Describes a shard as its leader reports it, and adds a sentence to `problems` for each difference from the desired
+/// Describes a shard as its leader reports it, and adds a problem to `findings` for each difference from the desired
 /// state.
 fn shard_status(
     shard: &ShardDescriptor,
     reports: &BTreeMap<NodeId, NodeReport>,
-    problems: &mut Vec<String>,
+    findings: &mut Vec<Problem>,
 ) -> ShardDetails {
     let mut details = ShardDetails::of(shard);
     let of_shard = |report: &NodeReport| report.shards.iter().find(|reported| reported.shard == shard.id).cloned();
@@ -185,12 +175,10 @@ fn shard_status(
         .filter(|(_, reported)| reported.part == "leader")
         .max_by_key(|(_, reported)| reported.term);
     for report in reports.values() {
-        if let Some(failure) = of_shard(report).and_then(|reported| reported.failure) {
-            problems.push(format!("shard {}: the replica on node {} has failed: {failure}", shard.id.0, report.node.0));
-        }
+        findings.extend(of_shard(report).and_then(|reported| problems::failed(report.node, &reported)));
     }
     let Some((node, reported)) = leader else {
-        problems.push(format!("shard {} has no leader: start the nodes that hold its replicas", shard.id.0));
+        findings.push(problems::no_leader(shard.id));
         return details;
     };
     details.leader = Some(node);
@@ -202,15 +190,6 @@ fn shard_status(
     let (requests, written) =
         replicas.fold((0, 0), |(requests, written), one| (requests + one.requests, written + one.written));
     details.load = Some(ShardLoad { bytes: reported.bytes, requests, written });
-    for wanted in &shard.replicas {
-        let real = match wanted.role {
-            ReplicaRole::Voter => reported.voters.contains(&wanted.id),
-            ReplicaRole::Learner => reported.learners.contains(&wanted.id),
-        };
-        if !real {
-            problems
-                .push(format!("shard {}: the replica on node {} is not a full member yet", shard.id.0, wanted.node.0));
-        }
-    }
+    findings.extend(problems::joining(shard, &reported));
     details
 }

@@ -9,6 +9,7 @@ use super::node::Node;
 use super::report::ReportAsk;
 use crate::membership::lineage::{self, StartAsk};
 use crate::membership::{LevelAsk, RevisionAsk, level};
+use crate::monitor::{LoadAsk, SlowAsk};
 use crate::peers::Sign;
 use crate::peers::ask::{
     ASK_TIMEOUT, Answers, IdentityAnswer, Introduction, JoinAnswer, JoinAsk, Question, ShardAsk, decode, encode, reply,
@@ -102,6 +103,8 @@ impl Answers for Node {
                 Introduction::KIND => reply::<Introduction>(Ok(self.meet(decode(&body).ok()))),
                 StartAsk::KIND => reply::<StartAsk>(self.admit(&decode(&body)?)),
                 ReportAsk::KIND => reply::<ReportAsk>(Ok(self.report())),
+                SlowAsk::KIND => reply::<SlowAsk>(Ok(self.monitor().slow_calls(decode(&body)?))),
+                LoadAsk::KIND => reply::<LoadAsk>(Ok(self.monitor().load().await)),
                 LevelAsk::KIND => reply::<LevelAsk>(level::answer(member, decode(&body)?)),
                 RevisionAsk::KIND => reply::<RevisionAsk>(member.confirmed_revision(deadline).await),
                 NoteChecksumAsk::KIND => {

@@ -10,6 +10,7 @@ use super::formation;
 use super::options::NodeOptions;
 use crate::catalog::Directory;
 use crate::membership::{self, Member, MemberClocks, MemberOptions, Reach};
+use crate::monitor::{Monitor, Notices};
 use crate::peers::ask::Answers;
 use crate::replicas::{self, DiskSpace, Fitness, Handover, Host, SIGNS_MAX, Takeover};
 use crate::router::{Freshness, Router, Routing};
@@ -34,6 +35,8 @@ pub struct Node {
     freshness: Arc<Freshness>,
     router: Router,
     views: Views,
+    monitor: Monitor,
+    notices: Notices,
     rules: Arc<Rules>,
     /// Answers the requests that change the cluster.
     control: RwLock<Option<Arc<dyn Answers>>>,
@@ -61,6 +64,7 @@ impl Node {
         let fitness = Fitness::new(member.clone(), clocks.clone(), handover.clone(), space, writer.clone());
         let fitness = Arc::new(fitness);
         let takeover = Arc::new(Takeover::new(member.clone(), fitness.clone()));
+        let monitor = Monitor::new(member.clone(), writer.clone());
         let (host, news) = Host::new(member.clone(), fitness.clone(), writer, (options.timers, options.log));
         replicas::start(&host, &takeover, signs_seen, news);
 
@@ -84,6 +88,8 @@ impl Node {
             freshness,
             router,
             views,
+            monitor,
+            notices: Notices::default(),
             rules,
             control: RwLock::default(),
             admitting: Mutex::default(),
@@ -161,6 +167,16 @@ impl Node {
     /// How fresh the views are.
     pub fn freshness(&self) -> &Freshness {
         &self.freshness
+    }
+
+    /// The measurements of this node's calls.
+    pub fn monitor(&self) -> &Monitor {
+        &self.monitor
+    }
+
+    /// The problems of this node that higher floors raise and clear.
+    pub fn notices(&self) -> &Notices {
+        &self.notices
     }
 
     /// The maintenance of views.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::node::Node;
 use crate::peers::ask::Question;
-use crate::types::{Epoch, NodeId, ReplicaId, ReplicaRole, ShardDescriptor, ShardId, Timestamp};
+use crate::types::{Epoch, NodeId, Problem, ReplicaId, ReplicaRole, ShardDescriptor, ShardId, Timestamp};
 
 /// One replica's report.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -95,6 +95,9 @@ pub struct NodeReport {
     /// The load of the node's processors, if it can be read.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub processors: Option<ProcessorReport>,
+    /// The node's problems other than `disk` and `clock`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub problems: Vec<Problem>,
     /// The node's replicas.
     pub shards: Vec<ShardReport>,
 }
@@ -157,6 +160,9 @@ impl Node {
                 failure: status.failure,
             }
         });
+        let mut problems = self.notices().problems(self.id());
+        problems.extend(self.monitor().slow_disk());
+        problems.extend(self.views().problems());
         NodeReport {
             node: self.id(),
             revision: directory.revision(),
@@ -165,6 +171,7 @@ impl Node {
             disk: self.fitness().check_disk().err().map(|error| error.message),
             clock: self.clocks().problem(),
             clock_off_ms: self.clocks().off_ms(),
+            problems,
             shards: shards.collect(),
         }
     }

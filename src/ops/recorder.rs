@@ -6,7 +6,7 @@
 //! Histograms keep every sample until it is added to a bucket. That must happen regularly, even if no scraper reads the
 //! metrics: see [`Recorder::fold_samples`].
 
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use metrics::{Unit, describe_gauge, gauge};
@@ -44,12 +44,15 @@ const COUNT_BUCKETS: [f64; 14] = [
     67_108_864.0,
 ];
 
-static PROCESS: OnceLock<Recorder> = OnceLock::new();
+static PROCESS: OnceLock<PrometheusHandle> = OnceLock::new();
+
+type Appendix = Box<dyn Fn() -> String + Send + Sync>;
 
 /// The metrics recorder of this process.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct Recorder {
     handle: PrometheusHandle,
+    appendix: Arc<OnceLock<Appendix>>,
 }
 
 /// Describes the metrics of `ops`.
@@ -66,23 +69,27 @@ fn set_build_info() {
 impl Recorder {
     /// Returns the recorder of this process. The first call creates it and connects it to the `metrics` facade.
     pub fn install() -> Recorder {
-        PROCESS
-            .get_or_init(|| {
-                let recorder = builder().build_recorder();
-                let handle = recorder.handle();
-                if metrics::set_global_recorder(recorder).is_err() {
-                    tracing::warn!("another metrics recorder is already installed: /metrics will be empty");
-                }
-                Recorder { handle }
-            })
-            .clone()
+        let handle = PROCESS.get_or_init(|| {
+            let recorder = builder().build_recorder();
+            let handle = recorder.handle();
+            if metrics::set_global_recorder(recorder).is_err() {
+                tracing::warn!("another metrics recorder is already installed: /metrics will be empty");
+            }
+            handle
+        });
+        Recorder { handle: handle.clone(), appendix: Arc::default() }
+    }
+
+    /// Appends more Prometheus text to every page that this value or a clone renders. Call it once.
+    pub fn append(&self, text: impl Fn() -> String + Send + Sync + 'static) {
+        assert!(self.appendix.set(Box::new(text)).is_ok(), "a recorder has only one appendix");
     }
 
     /// Updates the metrics of the process, and renders all metrics as Prometheus text.
     pub fn render(&self) -> String {
         metrics_process::Collector::default().collect();
         set_build_info();
-        self.handle.render()
+        self.handle.render() + &self.appendix.get().map(|text| text()).unwrap_or_default()
     }
 
     /// Adds samples to buckets at regular intervals, forever. Run it in a task of its own.
@@ -117,7 +124,7 @@ mod tests {
             histogram!("x_seconds").record(0.003);
             histogram!("x_entries").record(5.0);
             counter!("x_total", "kind" => "a").increment(2);
-            let text = Recorder { handle: handle.clone() }.render();
+            let text = Recorder { handle: handle.clone(), appendix: Arc::default() }.render();
             for line in [
                 "# HELP x_seconds How long x took.",
                 "# TYPE x_seconds histogram",

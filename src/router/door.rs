@@ -33,7 +33,7 @@ use crate::keyspace::of_view;
 use crate::membership::Member;
 use crate::replicas::Fitness;
 use crate::runtime::planted::{self, Bug};
-use crate::runtime::{Instant, timeout_at};
+use crate::runtime::{Instant, Wait, timeout_at, waiting};
 use crate::shard::{Served, Shard};
 use crate::types::{
     Answer, Error, Header, Limits, Outcome, Page, Read, ReadLevel, Reason, Request, Response, Result, Row,
@@ -293,8 +293,8 @@ impl Router {
             match &entry.descriptor.view {
                 None => shard.read(descriptor.epoch, keys, level, context.deadline).await,
                 Some(view) => {
-                    let reached =
-                        Box::pin(self.freshness.reach_view(entry, view, &shard, level, context.deadline)).await?;
+                    let reach = Box::pin(self.freshness.reach_view(entry, view, &shard, level, context.deadline));
+                    let reached = waiting(Wait::View, reach).await?;
                     let served = shard.read(descriptor.epoch, keys, reached.level, context.deadline).await?;
                     Ok(self.aged(served, reached))
                 }

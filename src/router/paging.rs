@@ -16,6 +16,7 @@ use crate::catalog::TableEntry;
 use crate::keyspace::ScanCursor;
 use crate::projection;
 use crate::runtime::planted::{self, Bug};
+use crate::runtime::{Wait, waiting};
 use crate::shard::{PageRequest, Shard};
 use crate::types::{Answer, Page, Reason, Request, Response, Result, Row, ScanRequest, ShardDescriptor};
 
@@ -76,8 +77,9 @@ impl Router {
                     let Some(view) = &entry.descriptor.view else {
                         return shard.scan(descriptor.epoch, request, context.deadline).await;
                     };
-                    let reached =
-                        self.freshness.reach_view(&entry, view, &shard, request.level, context.deadline).await?;
+                    let reach =
+                        Box::pin(self.freshness.reach_view(&entry, view, &shard, request.level, context.deadline));
+                    let reached = waiting(Wait::View, reach).await?;
                     let request = PageRequest { level: reached.level, ..request };
                     let served = shard.scan(descriptor.epoch, request, context.deadline).await?;
                     Ok(self.aged(served, reached))

@@ -20,7 +20,7 @@ use crate::client::{Caller, Connection};
 use crate::membership::Member;
 use crate::raft::Status;
 use crate::runtime::planted::{self, Bug};
-use crate::runtime::{Instant, random_u64, timeout_at};
+use crate::runtime::{Instant, Stopwatch, Wait, random_u64, timeout_at, waiting};
 use crate::shard::{Served, Shard};
 use crate::types::{
     Attempts, Error, Kind, NodeId, Rank, ReadLevel, Reason, ReplicaId, Request, Response, Result, ShardDescriptor,
@@ -172,6 +172,7 @@ impl Routing {
         let mut leads: Option<ShardId> = None;
         loop {
             let descriptor = entry.shards.locate(anchor).clone();
+            Stopwatch::note_place(entry.descriptor.id, descriptor.id);
             let believed = self.member.replicas().get(descriptor.id).and_then(|shard| shard.leader());
             let error = match self.place(&descriptor, copies, hint.take(), failed.take(), context.forwarded) {
                 Target::Here(shard) => match local(shard, descriptor.clone()).await {
@@ -189,8 +190,12 @@ impl Routing {
                     let asked = match self.connection(node) {
                         Ok(connection) => {
                             // The rules were applied by this node, so the other one need not know the user.
-                            let caller = Caller { rank: context.rank, ruled: None, user: None };
-                            Box::pin(connection.call_for(table, &remote(), deadline, true, caller)).await
+                            let caller = Caller { rank: context.rank, ruled: None, user: None, trace: None };
+                            waiting(
+                                Wait::Forward,
+                                Box::pin(connection.call_for(table, &remote(), deadline, true, caller)),
+                            )
+                            .await
                         }
                         Err(error) => Err(error),
                     };
@@ -236,11 +241,15 @@ impl Routing {
                 Some(hosted) if error.reason != Reason::WrongEpoch => {
                     // Wait only once: if the leader refuses for another reason, it will do so again.
                     let begins = hosted.is_leader() && leads.replace(descriptor.id) != Some(descriptor.id);
-                    Box::pin(self.wait_for_another_leader(&hosted, believed, begins, wait)).await;
+                    waiting(Wait::Leader, Box::pin(self.wait_for_another_leader(&hosted, believed, begins, wait)))
+                        .await;
                 }
                 // The shard's range has changed, or this node has no replica of the shard. In both cases, only the
                 // catalog shows when to try again.
-                _ => Box::pin(self.wait_for_another_range(&entry, anchor, &descriptor, wait)).await,
+                _ => {
+                    waiting(Wait::Leader, Box::pin(self.wait_for_another_range(&entry, anchor, &descriptor, wait)))
+                        .await
+                }
             }
             // The range may have changed meanwhile.
             if let Some(newer) = self.member.directory().table(entry.descriptor.id) {

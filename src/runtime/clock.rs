@@ -69,15 +69,21 @@ impl Clock {
 
     /// The machine's wall clock, uncorrected. Use it only to check that clock, and [`Clock::wall_ms`] for everything
     /// else.
-    #[allow(clippy::disallowed_methods)]
     pub fn machine_ms(&self) -> u64 {
+        u64::try_from(self.machine_time().as_millis()).unwrap_or(u64::MAX)
+    }
+
+    /// The machine's wall clock in microseconds. Spans use it, because other programs stamp theirs with this clock.
+    pub fn machine_us(&self) -> u64 {
+        u64::try_from(self.machine_time().as_micros()).unwrap_or(u64::MAX)
+    }
+
+    #[allow(clippy::disallowed_methods)]
+    fn machine_time(&self) -> Duration {
         match &self.manual {
-            Some(manual) => manual.wall_ms.load(Ordering::Relaxed),
-            None if simulation::active() => simulation::wall_ms(),
-            None => {
-                let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or(Duration::ZERO);
-                u64::try_from(since.as_millis()).unwrap_or(u64::MAX)
-            }
+            Some(manual) => Duration::from_millis(manual.wall_ms.load(Ordering::Relaxed)),
+            None if simulation::active() => Duration::from_millis(simulation::wall_ms()),
+            None => SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or(Duration::ZERO),
         }
     }
 }

@@ -11,18 +11,21 @@
 //!
 //! [`Guarded`] is a stream that holds a permit while it is open, and that can be closed from outside. Both servers,
 //! gRPC and HTTP, use it. [`Lifecycle`] notifies the tasks of a node when the node stops.
+//! [`Stopwatch`] measures what a call waits for.
 
 mod clock;
 mod guarded;
 mod lifecycle;
 pub mod planted;
 pub mod simulation;
+mod stopwatch;
 mod tasks;
 mod timekeeper;
 
 pub use clock::{Clock, ManualClock};
 pub use guarded::{Guard, Guarded};
 pub use lifecycle::Lifecycle;
+pub use stopwatch::{Stopwatch, Wait, waiting};
 pub use tasks::{Task, random_u64, sleep, sleep_until, spawn, spawn_blocking, timeout, timeout_at, yield_now};
 pub use timekeeper::{Timekeeper, lead_of};
 pub use tokio::time::Instant;

@@ -10,6 +10,7 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
+use crate::monitor::Collector;
 use crate::ops::logs;
 use crate::types::{Limits, NodeId, split_address, split_target};
 
@@ -48,6 +49,8 @@ pub struct Config {
     pub worker_threads: u64,
     /// The node's log output.
     pub log: Log,
+    /// The export of traces.
+    pub trace: Trace,
     /// Intervals and time limits.
     pub timers: Timers,
     /// When shards are split and merged automatically.
@@ -102,6 +105,24 @@ pub struct Log {
     pub level: String,
     /// The format of a log line.
     pub format: logs::Format,
+    /// A call that takes this many milliseconds enters the slow log; 0 turns the slow log off.
+    pub slow_ms: u64,
+}
+
+/// The export of traces.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Trace {
+    /// `host:port` of an OpenTelemetry collector (OTLP over gRPC); if empty, the node exports nothing.
+    pub endpoint: String,
+    /// One in this many calls without a trace context begins a trace; 0 means none.
+    pub sample_one_in: u64,
+}
+
+impl Default for Trace {
+    fn default() -> Trace {
+        Trace { endpoint: String::new(), sample_one_in: 10_000 }
+    }
 }
 
 /// Intervals and time limits, all in milliseconds.
@@ -138,6 +159,7 @@ impl Default for Config {
             write_buffer_mb: 128,
             worker_threads: 0,
             log: Log::default(),
+            trace: Trace::default(),
             timers: Timers::default(),
             split: Split::default(),
             views: Views::default(),
@@ -148,7 +170,7 @@ impl Default for Config {
 
 impl Default for Log {
     fn default() -> Log {
-        Log { level: "info".into(), format: logs::Format::Text }
+        Log { level: "info".into(), format: logs::Format::Text, slow_ms: 300 }
     }
 }
 
@@ -299,6 +321,9 @@ impl Config {
         size("limits.page_bytes_max", limits.page_bytes_max, 1_024, BATCH_BYTES_CEILING);
         size("limits.batch_get_keys_max", limits.batch_get_keys_max, 1, COUNT_CEILING);
 
+        if let Err(why) = Collector::parse(&self.trace.endpoint) {
+            problem("trace.endpoint", why);
+        }
         if let Err(why) = logs::check(&self.log.level) {
             problem("log.level", why);
         }
@@ -471,6 +496,9 @@ mod tests {
             ["limits.value_bytes_max: is 5242880, must be from 1 to 4194304"]
         );
         assert!(why_not(|c| c.log.level = "trivet=loud".into())[0].starts_with("log.level: "));
+        for wrong in ["localhost", "https://localhost:4317", "localhost:0", "localhost:4318/v1/traces"] {
+            assert!(why_not(|c| c.trace.endpoint = wrong.into())[0].starts_with("trace.endpoint: "), "{wrong}");
+        }
         assert!(why_not(|c| c.zone = "z".repeat(65))[0].starts_with("zone: "));
     }
 

@@ -1,6 +1,6 @@
 //! The metrics of all modules.
 
-use crate::{client, membership, ops, peers, raft, replicas, router, rules, service, shard, storage, views};
+use crate::{client, membership, monitor, ops, peers, raft, replicas, router, rules, service, shard, storage, views};
 
 /// Registers the metrics of every module, with their descriptions. /metrics then shows all of them, even if they have
 /// no samples yet.
@@ -16,6 +16,7 @@ fn describe() {
     shard::metrics::describe();
     peers::metrics::describe();
     membership::metrics::describe();
+    monitor::metrics::describe();
     replicas::metrics::describe();
     rules::metrics::describe();
     router::metrics::describe();

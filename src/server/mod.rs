@@ -19,6 +19,7 @@ mod config;
 mod flags;
 mod layers;
 pub mod metrics;
+mod monitoring;
 mod running;
 mod signals;
 #[cfg(test)]

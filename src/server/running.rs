@@ -138,6 +138,7 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
     let started = Node::start(options, engine.clone(), writer.clone()).await;
     let node = started.inspect_err(|_| writer.stop())?;
     let control = Control::start(node.clone());
+    super::monitoring::start(&config, &node, &control, &recorder);
     check_node(&live, &ready, &node);
 
     let door = Door::Node(node.clone(), control);

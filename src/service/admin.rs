@@ -248,6 +248,22 @@ impl cluster_server::Cluster for Cluster {
         self.edge.administer(request.metadata(), Effect::None, answer).await
     }
 
+    async fn slow_calls(
+        &self,
+        request: Request<v1::SlowCallsRequest>,
+    ) -> Result<Response<v1::SlowCallsResponse>, Status> {
+        let (last, limit) = (Duration::from_millis(request.get_ref().last_ms), request.get_ref().limit as usize);
+        let answer = async |control: &Control| Ok(control.slow_calls(last, limit).await);
+        self.edge.administer(request.metadata(), Effect::None, answer).await
+    }
+
+    async fn table_loads(
+        &self,
+        request: Request<v1::TableLoadsRequest>,
+    ) -> Result<Response<v1::TableLoadsResponse>, Status> {
+        self.edge.administer(request.metadata(), Effect::None, async |control| Ok(control.table_loads().await)).await
+    }
+
     async fn describe_shard(
         &self,
         request: Request<v1::DescribeShardRequest>,

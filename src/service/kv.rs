@@ -2,7 +2,7 @@
 //! `follow` implements the streams of changes, and `pipeline` the pipelined streams.
 
 use std::net::IpAddr;
-use std::pin::Pin;
+use std::pin::{Pin, pin};
 use std::time::Duration;
 
 use futures::stream::{self, Stream};
@@ -14,6 +14,7 @@ use super::deadline;
 use super::edge::{Edge, stopping_error};
 use super::follow::Follower;
 use super::importance::Importance;
+use super::measure::trace_of;
 use super::metrics::Method;
 use super::parts::{ASK_FOR_LESS, Caller, Room};
 use super::pipeline::pipeline;
@@ -72,8 +73,14 @@ impl Kv {
         let answered = match self.edge.processor().admit(rank) {
             Ok(_admitted) => match older {
                 // Boxed, because the future of every call would otherwise have space for this rare one.
-                Some(age) => Box::pin(room.ask_or_older(&self.edge, &table, question, context, age, fallback)).await,
-                None => room.ask(&self.edge, &table, question, context).await,
+                Some(age) => {
+                    let work = Box::pin(room.ask_or_older(&self.edge, &table, question, context, age, fallback));
+                    self.edge.measure(method, started, false, trace_of(&metadata), work).await
+                }
+                None => {
+                    let work = pin!(room.ask(&self.edge, &table, question, context));
+                    self.edge.measure(method, started, false, trace_of(&metadata), work).await
+                }
             },
             Err(error) => {
                 self.edge.meters().failed(&error);
@@ -256,6 +263,8 @@ struct Pages {
     address: Option<IpAddr>,
     /// How important the scan is.
     rank: Rank,
+    /// The trace context that the caller sent.
+    trace: Option<types::TraceParent>,
     /// Whether the first page has been requested.
     begun: bool,
     over: bool,
@@ -276,7 +285,8 @@ impl Pages {
         let importance = Importance::of(&metadata)?;
         let rank = importance.rank(&edge, class);
         let (user, address) = (importance.user, Caller::address(&extensions));
-        Ok(Pages { edge, table, scan, wanted, deadline, user, address, rank, begun: false, over: false })
+        let trace = trace_of(&metadata);
+        Ok(Pages { edge, table, scan, wanted, deadline, user, address, rank, trace, begun: false, over: false })
     }
 
     fn is_over(&self) -> bool {
@@ -294,7 +304,8 @@ impl Pages {
         // Only the first page can be refused. Otherwise the work for the earlier pages would be wasted.
         let is_first = !std::mem::replace(&mut self.begun, true);
         let _admitted = if is_first { Some(self.edge.processor().admit(rank)?) } else { None };
-        let response = self.edge.call(Method::Scan, &self.table, request, self.patience(), rank).await?;
+        let work = Box::pin(self.edge.call(Method::Scan, &self.table, request, self.patience(), rank));
+        let response = self.edge.measure(Method::Scan, self.edge.clock().now(), false, self.trace, work).await?;
         let page = v1::ScanResponse::try_from(response)?;
         self.scan.cursor.clone_from(&page.cursor);
         self.wanted = self.wanted.map(|wanted| wanted.saturating_sub(page.count));

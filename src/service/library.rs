@@ -14,11 +14,12 @@ use tonic::{Response, Status};
 use super::deadline::{self, Effect};
 use super::edge::Edge;
 use super::importance::Importance;
+use super::measure::trace_of;
 use super::metrics::Method;
 use crate::client::{Client, Options};
 use crate::orders::Orders;
 use crate::queue::{Leases, Queue};
-use crate::runtime::timeout_at;
+use crate::runtime::{Wait, timeout_at, waiting};
 use crate::types::{Class, Rank, Result};
 use crate::wire::to_status;
 
@@ -110,9 +111,9 @@ impl Library {
             rank = importance.rank(&self.edge, default);
             let _place = self.edge.admit()?;
             let _admitted = self.edge.processor().admit(rank)?;
-            timeout_at(started + patience, work(Call { library: self.clone(), importance, patience }))
-                .await
-                .unwrap_or_else(|| Err(effect.too_late(UNANSWERED, UNCONFIRMED)))
+            let work = std::pin::pin!(work(Call { library: self.clone(), importance, patience }));
+            let work = self.edge.measure(method, started, false, trace_of(&metadata), waiting(Wait::Forward, work));
+            timeout_at(started + patience, work).await.unwrap_or_else(|| Err(effect.too_late(UNANSWERED, UNCONFIRMED)))
         }
         .await;
         if let Err(error) = &result {

@@ -25,7 +25,7 @@
 use std::collections::VecDeque;
 use std::future::Future;
 use std::net::IpAddr;
-use std::pin::Pin;
+use std::pin::{Pin, pin};
 use std::task::{Context, Poll};
 use std::time::Duration;
 
@@ -42,7 +42,7 @@ use super::parts::{ASK_FOR_LESS, Room};
 use super::steering::{Asker, Steered};
 use crate::limits::Window;
 use crate::router;
-use crate::runtime::{self, Instant};
+use crate::runtime::{self, Instant, Wait, waiting};
 use crate::types::{Class, Verb};
 use crate::wire::proto::v1::{self, Answer, Call, PipelineRequest, PipelineResponse};
 use crate::wire::{self, IncomingCall, to_failure, to_status};
@@ -148,7 +148,7 @@ async fn serve_call(started: Started) -> Finished {
         }
     };
     // Taken apart, because the future would otherwise keep the whole call.
-    let IncomingCall { id, question, single, partial, patience, forwarded, table: table_id, rank, user, older } =
+    let IncomingCall { id, question, single, partial, patience, forwarded, table: table_id, rank, user, older, trace } =
         wire::call(*call, edge.limits());
     let (method, result) = match question {
         Ok((table, request)) => {
@@ -168,20 +168,23 @@ async fn serve_call(started: Started) -> Finished {
                     let context = router::Context { deadline, forwarded, table: table_id, rank };
                     let room = Room::on_stream(partial);
                     match older {
-                        None if wait.is_zero() => room.ask(&edge, &table, request, context).await,
+                        None if wait.is_zero() => {
+                            let work = pin!(room.ask(&edge, &table, request, context));
+                            edge.measure(method, at, forwarded, trace, work).await
+                        }
                         // Few calls get here, so they do not enlarge the future of every call.
                         _ => {
                             let (edge, table) = (&edge, &table);
-                            Box::pin(async move {
+                            let work = Box::pin(async move {
                                 if !wait.is_zero() {
-                                    runtime::sleep(wait).await;
+                                    waiting(Wait::Queue, pin!(runtime::sleep(wait))).await;
                                 }
                                 match older {
                                     Some(age) => room.ask_or_older(edge, table, request, context, age, fallback).await,
                                     None => room.ask(edge, table, request, context).await,
                                 }
-                            })
-                            .await
+                            });
+                            edge.measure(method, at, forwarded, trace, work).await
                         }
                     }
                 }

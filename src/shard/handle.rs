@@ -28,7 +28,7 @@ use super::views::ViewCommand;
 use crate::limits::Admission;
 use crate::raft::{Group, GroupError, GroupRole, Kind, LogBounds, Status, Timers, Transport};
 use crate::runtime::planted::{self, Bug};
-use crate::runtime::{Clock, Instant, spawn, spawn_blocking, timeout_at};
+use crate::runtime::{Clock, Instant, Wait, spawn, spawn_blocking, timeout_at, waiting};
 use crate::storage::{Engine, LogWriter};
 use crate::types::{
     Action, Epoch, Error, NodeId, Outcome, Rank, Reason, ReplicaId, Result, Role, ShardId, Test, Timestamp, Write,
@@ -360,7 +360,7 @@ impl Shard {
                 Error::new(Reason::NotReady, "the replica has stopped; send the request to another replica")
             }
         })?;
-        match timeout_at(deadline, outcome).await {
+        match timeout_at(deadline, waiting(Wait::Replication, outcome)).await {
             Some(Ok(outcome)) => outcome,
             Some(Err(_)) => Err(Error::new(
                 Reason::ResultUndetermined,

@@ -36,7 +36,7 @@ use super::metrics;
 use super::proposer::PendingKind;
 use super::state::State;
 use crate::runtime::planted::{self, Bug};
-use crate::runtime::{Instant, spawn_blocking, timeout_at};
+use crate::runtime::{Instant, Wait, spawn_blocking, timeout_at, waiting};
 use crate::storage::mvcc::{self, Version};
 use crate::storage::{Lookup, Tier};
 use crate::types::{Epoch, Error, ReadLevel, Reason, Result, Timestamp, Versioned};
@@ -103,7 +103,7 @@ impl Shard {
                 let version = match mvcc::newest(&*self.engine, key, at, Tier::Cache)? {
                     Lookup::Found(version) => Some(version),
                     Lookup::Missing => None,
-                    Lookup::NeedsDisk => Box::pin(self.read_from_disk(key.clone(), at)).await?,
+                    Lookup::NeedsDisk => waiting(Wait::Disk, Box::pin(self.read_from_disk(key.clone(), at))).await?,
                 };
                 let version = version.filter(|version| version.value.is_some());
                 if let Some(version) = version.as_ref().filter(|version| !version.lives_at(now_ms)) {
@@ -140,13 +140,14 @@ impl Shard {
             }
             let (at, now_ms) = self.position(level, &state, deadline).await?;
             let (engine, page) = (self.engine.clone(), page.clone());
-            let scanned = spawn_blocking(move || {
+            let scan = spawn_blocking(move || {
                 let PageRequest { rows_max, bytes_max, count_only, .. } = page;
                 let limits = mvcc::ScanLimits { rows_max, bytes_max, count_only };
                 mvcc::scan(&*engine, &page.start, &page.end, at, now_ms, page.reverse, limits)
-            })
-            .await
-            .map_err(|_| Error::internal("a scan did not finish: the node is stopping or has failed; see its log"))??;
+            });
+            let scanned = waiting(Wait::Disk, scan).await.map_err(|_| {
+                Error::internal("a scan did not finish: the node is stopping or has failed; see its log")
+            })??;
             if self.gone_for_good(level, &state, scanned.ran_out_ms, deadline).await?
                 && self.still_there(level, at, epoch)?
             {
@@ -172,9 +173,8 @@ impl Shard {
             return Err(self.wrong_epoch());
         }
         let engine = self.engine.clone();
-        let mut versions = spawn_blocking(move || mvcc::history(&*engine, &key, before, rows_max, bytes_max))
-            .await
-            .map_err(|_| {
+        let read = spawn_blocking(move || mvcc::history(&*engine, &key, before, rows_max, bytes_max));
+        let mut versions = waiting(Wait::Disk, read).await.map_err(|_| {
             Error::internal("a read of a key's history did not finish: the node is stopping or has failed; see its log")
         })??;
         // Of the versions at or before the horizon, only the newest is certain to exist on every replica, so leave out
@@ -273,7 +273,7 @@ impl Shard {
             Error::new(Reason::Overloaded, "too many reads wait for this shard; slow down")
                 .with_retry_after(OVERLOADED_RETRY)
         })?;
-        match timeout_at(deadline, proven).await {
+        match timeout_at(deadline, waiting(Wait::Quorum, proven)).await {
             Some(Ok(proof)) => proof,
             Some(Err(_)) => {
                 Err(Error::new(Reason::NotReady, "the replica has stopped; send the request to another replica"))

@@ -16,11 +16,13 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
 
 use bytes::{Bytes, BytesMut};
 use parking_lot::{Condvar, Mutex};
 use tokio::sync::Notify;
 
+use super::delays::Delays;
 use super::log_queue::{BATCH_BYTES_MAX, LogChange, LogOp, Queue, Queued};
 use super::metrics::LogMetrics;
 use super::pace::{Crowd, Pace};
@@ -40,6 +42,7 @@ struct Shared {
     bytes: AtomicUsize,
     /// Time at which the writer began to write the current batch. `None` when no batch is being written or synced.
     outstanding: Mutex<Option<Instant>>,
+    delays: Mutex<Delays>,
 }
 
 impl Shared {
@@ -90,6 +93,7 @@ impl LogWriter {
             woken: Notify::new(),
             bytes: AtomicUsize::new(0),
             outstanding: Mutex::new(None),
+            delays: Mutex::default(),
         });
         let worker = Worker { shared: shared.clone(), fatal, metrics: LogMetrics::new(), clock: Clock::system() };
         if simulation::active() {
@@ -183,6 +187,17 @@ impl LogWriter {
     /// is long ago reveals a stalled disk.
     pub fn outstanding_since(&self) -> Option<Instant> {
         *self.shared.outstanding.lock()
+    }
+
+    /// The part of the `last` time before `now` in which the disk was busy with slow batches.
+    pub fn slow_within(&self, last: Duration, now: Instant) -> Duration {
+        let delays = self.shared.delays.lock();
+        delays.within(last, now, self.outstanding_since())
+    }
+
+    /// A sentence if several batches were slow lately.
+    pub fn slowness(&self, now: Instant) -> Option<String> {
+        self.shared.delays.lock().problem(now)
     }
 
     /// Writes what is queued and ends the thread. Later operations fail with [`Error::Stopped`]. Blocks until the last
@@ -306,7 +321,11 @@ impl Worker {
         *self.shared.outstanding.lock() = Some(self.clock.now());
         let written = self.write(ops, hints)?;
         self.finish(written)?;
-        *self.shared.outstanding.lock() = None;
+        // Under this lock, so that `slow_within` counts the batch exactly once.
+        let mut delays = self.shared.delays.lock();
+        if let Some(began) = self.shared.outstanding.lock().take() {
+            delays.note(began, self.clock.now());
+        }
         Ok(())
     }
 

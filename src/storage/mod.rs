@@ -54,6 +54,7 @@
 //! [`Memory`], the reference implementation for tests, which can simulate a crash.
 
 pub mod changes;
+mod delays;
 mod engine;
 mod error;
 mod filter;

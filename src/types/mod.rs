@@ -15,12 +15,14 @@ mod level;
 mod limits;
 mod older;
 mod position;
+mod problem;
 mod rank;
 mod request;
 mod rule;
 mod schema;
 mod text;
 mod timestamp;
+mod trace;
 
 pub use address::{split_address, split_target};
 pub use attempts::Attempts;
@@ -32,6 +34,7 @@ pub use increment::BoundedIncrement;
 pub use level::Level;
 pub use limits::{Limits, SHARDS_MAX};
 pub use position::{Position, Step};
+pub use problem::{Problem, ProblemCode, Severity};
 pub use rank::{Class, Rank};
 pub use request::{
     Action, Answer, Change, ChangeKind, ChangesPage, ChangesRequest, Condition, Header, Observed, Operation, Outcome,
@@ -47,3 +50,4 @@ pub use schema::{
 };
 pub use text::{percent_decoded, percent_encoded};
 pub use timestamp::Timestamp;
+pub use trace::TraceParent;

@@ -94,6 +94,11 @@ impl Stops {
         self.here.note(view, shard, self.member.clock().now(), unfit)
     }
 
+    /// Whether the worker of this view and source shard has stopped.
+    pub(super) fn has_stopped(&self, view: TableId, shard: ShardId) -> bool {
+        self.here.of(view, shard, self.member.clock().now()).is_some()
+    }
+
     /// Answers a [`StopsAsk`].
     pub fn answer(&self, question: StopsAsk) -> Result<Option<BadDocument>> {
         let replica = self.member.hosted(question.shard)?;

@@ -5,16 +5,17 @@
 //! since the first measurement whose version it has not reached yet. The lag of a view on this node is the largest lag
 //! of its workers. Reads do not use this value: they need the exact age of a replica (`freshness`).
 
-use std::collections::{HashMap, VecDeque};
+use std::collections::{BTreeMap, HashMap, VecDeque};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use super::metrics;
+use super::bad_documents::Stops;
+use super::{metrics, problems};
 use crate::membership::Member;
 use crate::runtime::Instant;
 use crate::shard::Shard;
-use crate::types::{Position, ShardId, TableId};
+use crate::types::{Position, Problem, ShardId, TableId};
 
 /// The position of a worker: it has applied all versions up to this one.
 #[derive(Clone, Debug, Default)]
@@ -75,22 +76,24 @@ pub(super) struct Lags {
 }
 
 impl Lags {
-    /// Sets the metric of every view that has workers on this node.
+    /// Sets the metric of every view that has workers on this node. Returns the problems of these views.
     pub fn measure<'a>(
         &mut self,
         member: &Member,
+        stops: &Stops,
         workers: impl Iterator<Item = (TableId, &'a Arc<Shard>, &'a Progress)>,
-    ) {
+    ) -> Vec<Problem> {
         let now = member.clock().now();
         let directory = member.directory();
-        let (mut lags, mut behind) = (HashMap::new(), HashMap::new());
+        let (mut lags, mut behind) = (BTreeMap::new(), HashMap::new());
         for (view, shard, progress) in workers {
-            let lag = lags.entry(view).or_insert(0.0_f64);
+            let (lag, stopped) = lags.entry(view).or_insert((Duration::ZERO, false));
+            *stopped |= stops.has_stopped(view, shard.id());
             // Read `reached` first, so that it cannot be later than `newest`.
             let (reached, newest) = (progress.0.load(Ordering::Relaxed), shard.state().last_timestamp.0);
             let key = (view, shard.id());
             let mut looks = self.behind.remove(&key).unwrap_or_default();
-            *lag = lag.max(looks.look(now, reached, newest).as_secs_f64());
+            *lag = looks.look(now, reached, newest).max(*lag);
             behind.insert(key, looks);
         }
         self.behind = behind;
@@ -102,7 +105,8 @@ impl Lags {
             }
             stays
         });
-        for (view, lag) in lags {
+        let mut found = Vec::new();
+        for (view, (lag, stopped)) in lags {
             let Some(entry) = directory.table(view) else { continue };
             let name = &entry.descriptor.name;
             if let Some(former) = self.rename(view, name) {
@@ -110,7 +114,9 @@ impl Lags {
             }
             ::metrics::counter!(metrics::VIEW_BAD_DOCUMENTS, "view" => name.clone()).increment(0);
             ::metrics::gauge!(metrics::VIEW_LAG, "view" => name.clone()).set(lag);
+            found.extend(problems::of(&entry.descriptor, lag, stopped));
         }
+        found
     }
 
     /// Notes the name under which a view's lag is reported. Returns the former name if it differs: a view that replaces

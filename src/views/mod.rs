@@ -15,7 +15,7 @@
 //!   changes together to all ranges of the view that are at the same position in the source (`feed`), and slows down
 //!   under client load (`throttle`).
 //! - `shards` sends commands to the shards of a view, and reads their watermarks.
-//! - `lag` measures how far views lag behind their sources.
+//! - `lag` measures how far views lag behind their sources, and `problems` reports those that lag or have stopped.
 //! - `verify` compares views with their sources and repairs them. `expected` computes the correct rows, `time_share`
 //!   limits the processor time, and `scrub` runs comparisons automatically.
 //! - `meter` measures the load of clients.
@@ -33,6 +33,7 @@ mod lag;
 mod meter;
 pub mod metrics;
 mod page;
+mod problems;
 mod projector;
 mod scrub;
 mod shards;
@@ -50,12 +51,14 @@ pub use verify::{Comparison, Difference, VERIFY_TIMEOUT, VerifyAsk, ViewCheck};
 
 use std::sync::Arc;
 
+use parking_lot::Mutex;
+
 use crate::membership::Member;
 use crate::peers::ask::Question;
 use crate::replicas::Fitness;
 use crate::router::Routing;
 use crate::runtime::spawn;
-use crate::types::Timestamp;
+use crate::types::{Problem, Timestamp};
 
 /// Tells the leader of shard 0 to change a view's row in the catalog. Fields that are `None` stay as they are.
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -93,6 +96,7 @@ pub struct Views {
     pub comparison: Arc<Comparison>,
     /// Counts the bad documents of each view.
     pub censuses: Censuses,
+    problems: Arc<Mutex<Vec<Problem>>>,
 }
 
 impl Views {
@@ -102,8 +106,14 @@ impl Views {
         let stops = Arc::new(Stops::new(member.clone()));
         let comparison = Arc::new(Comparison::new(member.clone(), routing.clone(), shards.clone()));
         let maintenance = worker::Maintenance { member: member.clone(), shards: shards.clone(), stops: stops.clone() };
-        spawn(workers::run(Arc::new(maintenance)));
+        let problems = Arc::new(Mutex::default());
+        spawn(workers::run(Arc::new(maintenance), problems.clone()));
         spawn(scrub::run(comparison.clone(), scrub));
-        Views { shards, stops, comparison, censuses: Censuses::new(member.clone()) }
+        Views { shards, stops, comparison, censuses: Censuses::new(member.clone()), problems }
+    }
+
+    /// The problems of the views that this node maintains.
+    pub fn problems(&self) -> Vec<Problem> {
+        self.problems.lock().clone()
     }
 }

@@ -5,26 +5,28 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use parking_lot::Mutex;
+
 use super::lag::{Lags, Progress};
 use super::metrics;
 use super::projector::edition_of;
 use super::worker::{self, Maintenance};
 use crate::runtime::{Task, sleep, spawn};
 use crate::shard::Shard;
-use crate::types::{Edition, ShardId, TableId};
+use crate::types::{Edition, Problem, ShardId, TableId};
 
 /// Interval at which the node checks which workers it needs.
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 
-/// Starts and stops workers until the node stops.
-pub async fn run(maintenance: Arc<Maintenance>) {
+/// Starts and stops workers until the node stops. Keeps the `problems` of their views up to date.
+pub async fn run(maintenance: Arc<Maintenance>, problems: Arc<Mutex<Vec<Problem>>>) {
     let member = &maintenance.member;
     let mut workers: HashMap<(TableId, ShardId), Worker> = HashMap::new();
     let mut lags = Lags::default();
     loop {
         arrange(&maintenance, &mut workers);
         let progress = workers.iter().map(|((view, _), worker)| (*view, &worker.replica, &worker.progress));
-        lags.measure(member, progress);
+        *problems.lock() = lags.measure(member, &maintenance.stops, progress);
         let mut changes = member.directory_changes();
         tokio::select! {
             _ = changes.changed() => {}

@@ -8,7 +8,7 @@ use std::time::Duration;
 use super::errors::{error_of_failure, to_failure};
 use super::proto::v1::{self, answer, call};
 use super::questions::{Question, encode_changes, encode_level, encode_scan, encode_write};
-use crate::types::{Error, Limits, Rank, Request, Response, Result, TableId, TableRef};
+use crate::types::{Error, Limits, Rank, Request, Response, Result, TableId, TableRef, TraceParent};
 
 /// A call as decoded by the server.
 #[derive(Debug)]
@@ -34,6 +34,8 @@ pub struct IncomingCall {
     pub user: String,
     /// The age that a read accepts during an outage, if the caller says so.
     pub older: Option<Duration>,
+    /// The trace context, if the caller sent a valid one.
+    pub trace: Option<TraceParent>,
 }
 
 /// Whether a call waits until there are changes, so that it may take long without any work.
@@ -75,6 +77,7 @@ pub fn call(call: v1::Call, limits: &Limits) -> IncomingCall {
         // Only nodes make calls that are never refused.
         rank: Rank::from_number(call.rank).filter(|rank| call.forwarded || *rank != Rank::TOP),
         user: call.user,
+        trace: TraceParent::parse(&call.traceparent),
         older,
     }
 }
@@ -131,7 +134,7 @@ pub fn encode_call<'a>(
     };
     let table_id = table_id.map_or(0, |id| id.0);
     let deadline_ms = encode_patience(patience);
-    v1::Call { id, call: Some(call), deadline_ms, forwarded, table_id, rank: 0, user: String::new() }
+    v1::Call { id, call: Some(call), deadline_ms, forwarded, table_id, ..v1::Call::default() }
 }
 
 /// Encodes how long a caller waits. The time is rounded up to at least one millisecond, because 0 means no deadline.

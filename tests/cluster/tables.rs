@@ -130,7 +130,7 @@ async fn the_list_of_tables_shows_which_one_is_written_most() {
     .await;
     writer.kill().expect("killed");
     writer.wait().expect("ended");
-    assert!(cluster.trivet(&["table", "list", "--sort", "size"]).ok().contains("REQUESTS/S"));
+    assert!(cluster.trivet(&["table", "list", "--sort", "size"]).ok().contains("READS/S"));
 }
 
 #[tokio::test(flavor = "multi_thread")]

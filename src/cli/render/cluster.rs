@@ -5,11 +5,11 @@ use serde_json::{Value, json};
 use trivet::keyspace::Layout;
 use trivet::types::{Level, Partitioning, TableDescriptor};
 use trivet::wire::admin::{
-    BalanceReport, ChecksumReport, ClusterStatus, LevelReport, NodeDetails, ShardDetails, TableDetails,
+    BalanceReport, ChecksumReport, ClusterStatus, LevelReport, NodeDetails, ShardDetails, TableDetails, TableLoad,
 };
 
 use super::Table;
-use crate::cli::loads::TableLoad;
+use super::monitoring::findings;
 use crate::cli::text;
 use crate::cli::time::show_duration_ms;
 
@@ -112,17 +112,18 @@ pub fn upgrade(report: &LevelReport, dry_run: bool) -> String {
 }
 
 /// The list of tables with their sizes and rates.
-pub fn loads(list: &[(TableDetails, Option<TableLoad>)]) -> String {
-    let mut table = Table::new(&["name", "id", "keys", "shards", "size", "requests/s", "writes/s"]);
+pub fn loads(list: &[(TableDetails, TableLoad)]) -> String {
+    let mut table = Table::new(&["name", "id", "keys", "shards", "rows", "size", "reads/s", "writes/s"]);
     for (details, load) in list {
         table.row(vec![
             details.table.name.clone(),
             details.table.id.0.to_string(),
             kind(&details.table),
             details.shards.len().to_string(),
-            or_dash(load.map(|load| HumanBytes(load.bytes))),
-            or_dash(load.map(|load| load.requests)),
-            or_dash(load.map(|load| load.writes)),
+            or_dash(load.rows.map(|rows| format!("~{rows}"))),
+            or_dash(load.bytes.map(HumanBytes)),
+            load.reads_per_second.ceil().to_string(),
+            load.writes_per_second.ceil().to_string(),
         ]);
     }
     table.render()
@@ -397,12 +398,7 @@ pub fn status(status: &ClusterStatus) -> String {
         text::count(shards, "shard"),
         or_dash(status.system.as_ref().and_then(|shard| shard.leader)),
     );
-    for problem in &status.problems {
-        text.push_str(&format!("  problem: {problem}\n"));
-    }
-    for note in &status.notes {
-        text.push_str(&format!("  note: {note}\n"));
-    }
+    text.push_str(&findings(status));
     text.push('\n');
     text.push_str(&nodes(&status.nodes));
     if !status.tables.is_empty() {
@@ -419,6 +415,7 @@ pub fn status_json(status: &ClusterStatus) -> Value {
         "node": status.node.0,
         "healthy": status.healthy,
         "problems": status.problems,
+        "findings": status.findings,
         "notes": status.notes,
         "nodes": status.nodes.iter().map(node_json).collect::<Vec<_>>(),
         "tables": status.tables.iter().map(table_json).collect::<Vec<_>>(),
@@ -430,7 +427,8 @@ pub fn status_json(status: &ClusterStatus) -> Value {
 mod tests {
     use bytes::Bytes;
     use trivet::types::{
-        ClusterId, Epoch, Error, Incarnation, NodeId, Reason, ReplicaId, ShardId, TableId, TableState, ViewDescriptor,
+        ClusterId, Epoch, Error, Incarnation, NodeId, Problem, ProblemCode, Reason, ReplicaId, ShardId, TableId,
+        TableState, ViewDescriptor,
     };
     use trivet::wire::admin::{Content, NodeShare, ReplicaChecksum, ReplicaDetails};
 
@@ -498,11 +496,13 @@ mod tests {
             replicas: (healthy || id != 3).then_some(9),
             leaders: (healthy || id != 3).then_some(3),
         };
+        let slow = |id| Problem::of_node(ProblemCode::DiskSlow, NodeId(id), "the disk is slow");
         ClusterStatus {
             cluster: ClusterId(0xabc),
             node: NodeId(1),
             healthy,
             problems: if healthy { vec![] } else { vec!["node n3 has not been heard from for 12 s".to_owned()] },
+            findings: if healthy { vec![] } else { [1, 2].map(slow).into() },
             notes: vec!["node 2 drains: 8 replicas are still to move".to_owned()],
             nodes: (1..=3).map(node).collect(),
             tables: if healthy { all_tables() } else { vec![] },

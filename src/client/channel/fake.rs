@@ -371,6 +371,7 @@ impl Cluster for Mind {
             node: NodeId(1),
             healthy: true,
             problems: vec![],
+            findings: vec![],
             notes: vec![],
             nodes: topology.nodes,
             tables: topology.tables,
@@ -422,6 +423,14 @@ impl Cluster for Mind {
     }
 
     async fn upgrade(&self, _: Message<v1::UpgradeRequest>) -> Result<Reply<v1::UpgradeResponse>, Status> {
+        Err(Status::unimplemented("a fake node does not support this call"))
+    }
+
+    async fn slow_calls(&self, _: Message<v1::SlowCallsRequest>) -> Result<Reply<v1::SlowCallsResponse>, Status> {
+        Err(Status::unimplemented("a fake node does not support this call"))
+    }
+
+    async fn table_loads(&self, _: Message<v1::TableLoadsRequest>) -> Result<Reply<v1::TableLoadsResponse>, Status> {
         Err(Status::unimplemented("a fake node does not support this call"))
     }
 

@@ -35,8 +35,10 @@ use bytes::Bytes;
 use link::Link;
 
 use super::known_rules::KnownRules;
-use crate::runtime::{Clock, Instant};
-use crate::types::{Action, Class, Error, Rank, Reason, Request, Response, Result, ScanBounds, TableRef, Test};
+use crate::runtime::{Clock, Instant, Stopwatch};
+use crate::types::{
+    Action, Class, Error, Rank, Reason, Request, Response, Result, ScanBounds, TableRef, Test, TraceParent,
+};
 use crate::wire::channel::Meant;
 use crate::wire::{self, REQUEST_BYTES_MAX};
 
@@ -67,6 +69,8 @@ pub struct Caller<'a> {
     pub ruled: Option<Rank>,
     /// The end user, if the caller names one. Only rules use it.
     pub user: Option<&'a str>,
+    /// The trace context. Without one, a request that a node sends on behalf of a call gets the context of that call.
+    pub trace: Option<&'a TraceParent>,
 }
 
 struct Handle {
@@ -159,7 +163,8 @@ impl Connection {
         deadline: Instant,
         forwarded: bool,
     ) -> Result<Response> {
-        let caller = Caller { rank: Rank::drawn(Class::of(request), &self.handle.drawn), ruled: None, user: None };
+        let caller =
+            Caller { rank: Rank::drawn(Class::of(request), &self.handle.drawn), ruled: None, user: None, trace: None };
         self.call_for(table, request, deadline, forwarded, caller).await
     }
 
@@ -182,6 +187,9 @@ impl Connection {
         let mut call = wire::encode_call(0, table, request, patience, forwarded);
         call.rank = caller.rank.number().into();
         call.user = caller.user.map(str::to_owned).unwrap_or_default();
+        if let Some(trace) = caller.trace.copied().or_else(Stopwatch::current_trace) {
+            call.traceparent = trace.to_string();
+        }
         let waiting = link.flight.submit(call, weight, write, deadline, caller.ruled.unwrap_or(caller.rank))?;
         let answer = waiting.await?;
         wire::decode_answer(answer, write)

@@ -10,11 +10,13 @@ use super::{Connection, late, weigh};
 use crate::client::metrics;
 use crate::client::origin::Origin;
 use crate::runtime::Instant;
-use crate::types::{Class, Error, NodeId, Request, Response, Result, RuleSet, ShardId, percent_encoded};
+use crate::types::{
+    Class, Error, NodeId, Reason, Request, Response, Result, RuleSet, ShardId, TraceParent, percent_encoded,
+};
 use crate::wire::admin::{
     BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, RulesChange,
-    RulesReport, ShardDetails, SplitPoint, SplitReport, TableChange, TableDetails, Topology, ViewDetails,
-    ViewVerification,
+    RulesReport, ShardDetails, SlowCalls, SplitPoint, SplitReport, TableChange, TableDetails, TableLoads, Topology,
+    ViewDetails, ViewVerification,
 };
 use crate::wire::proto::v1::{
     self, call::Call, cluster_client::ClusterClient, kv_client::KvClient, rule_client::RuleClient,
@@ -78,6 +80,19 @@ impl Connection {
         let (channel, patience) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
         plain(cluster.status(timed(v1::StatusRequest {}, patience)).await, false)?.try_into()
+    }
+
+    /// Returns the latest slow calls of all nodes: see [`Admin::slow_calls`](crate::client::Admin::slow_calls).
+    pub async fn slow_calls(&self, last: std::time::Duration, limit: u32, deadline: Instant) -> Result<SlowCalls> {
+        let (channel, patience) = self.channel(deadline).await?;
+        let question = v1::SlowCallsRequest { last_ms: u64::try_from(last.as_millis()).unwrap_or(u64::MAX), limit };
+        of_newer_build(cluster(channel).slow_calls(timed(question, patience)).await).map(Into::into)
+    }
+
+    /// Returns the load of every table and view.
+    pub async fn table_loads(&self, deadline: Instant) -> Result<TableLoads> {
+        let (channel, patience) = self.channel(deadline).await?;
+        of_newer_build(cluster(channel).table_loads(timed(v1::TableLoadsRequest {}, patience)).await).map(Into::into)
     }
 
     /// Returns a shard as its leader sees it.
@@ -344,6 +359,9 @@ fn data<Q>(question: Q, patience: std::time::Duration, origin: &Origin) -> Resul
             message.metadata_mut().insert(name, value);
         }
     }
+    if let Some(value) = origin.trace.and_then(|trace| trace.to_string().parse().ok()) {
+        message.metadata_mut().insert(TraceParent::HEADER, value);
+    }
     Ok(message)
 }
 
@@ -358,6 +376,14 @@ fn plain<T>(reply: Result<Reply<T>, Status>, write: bool) -> Result<T> {
         // Without a connection, nothing was sent.
         error_of_status(&status, write && !never_connected(&status))
     })
+}
+
+/// Like [`plain`], for a read that released nodes do not know. Their refusal makes the client ask another node.
+fn of_newer_build<T>(reply: Result<Reply<T>, Status>) -> Result<T> {
+    if reply.as_ref().is_err_and(|status| status.code() == tonic::Code::Unimplemented) {
+        return Err(Error::new(Reason::NotReady, "the node's build does not know this call: upgrade the node"));
+    }
+    plain(reply, false)
 }
 
 fn never_connected(status: &Status) -> bool {

@@ -1,7 +1,7 @@
 //! Nodes, the topology that clients use for routing, and the status of the cluster.
 
 use super::tables::{ShardDetails, TableDetails};
-use crate::types::{ClusterId, Error, Incarnation, NodeId, Result};
+use crate::types::{ClusterId, Error, Incarnation, NodeId, Problem, Result};
 use crate::wire::proto::v1;
 
 /// A node as described to clients.
@@ -114,6 +114,8 @@ pub struct ClusterStatus {
     pub healthy: bool,
     /// The problems, one sentence each.
     pub problems: Vec<String>,
+    /// The same problems and then the warnings, each with code and remedy. Empty from nodes of version 0.1.
+    pub findings: Vec<Problem>,
     /// Current activities that are not problems, one sentence each.
     pub notes: Vec<String>,
     /// The nodes.
@@ -131,6 +133,7 @@ impl From<ClusterStatus> for v1::StatusResponse {
             node: status.node.0,
             healthy: status.healthy,
             problems: status.problems,
+            findings: status.findings.into_iter().map(Into::into).collect(),
             notes: status.notes,
             nodes: status.nodes.into_iter().map(Into::into).collect(),
             tables: status.tables.into_iter().map(Into::into).collect(),
@@ -148,6 +151,7 @@ impl TryFrom<v1::StatusResponse> for ClusterStatus {
             node: NodeId(status.node),
             healthy: status.healthy,
             problems: status.problems,
+            findings: status.findings.into_iter().map(Into::into).collect(),
             notes: status.notes,
             nodes: status.nodes.into_iter().map(Into::into).collect(),
             tables: status.tables.into_iter().map(TryInto::try_into).collect::<Result<_>>()?,
@@ -225,6 +229,7 @@ mod tests {
             node: NodeId(1),
             healthy: false,
             problems: vec!["node 3 is down".to_owned()],
+            findings: vec![Problem::of_node(crate::types::ProblemCode::DiskSlow, NodeId(2), "slow")],
             notes: vec!["node 2 drains".to_owned()],
             nodes: topology.nodes.clone(),
             tables: topology.tables.clone(),

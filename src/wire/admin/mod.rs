@@ -1,6 +1,7 @@
 //! Plain forms of administrative data: tables to create (`wishes`), tables and shards (`tables`), nodes, topology and
 //! cluster status (`cluster`), checksums (`checksums`), splits (`splits`), balance (`balance`), feature levels and
-//! history holds (`levels`), rules (`rules`), and views (`views`, `documents`).
+//! history holds (`levels`), rules (`rules`), slow calls and table loads (`monitoring`), and
+//! views (`views`, `documents`).
 //!
 //! Servers fill these types from the catalog and from their replicas. Clients use them for routing and for reports. On
 //! the wire, a shard lists its members, but not their incarnations (the ids of their data directories). So the
@@ -12,6 +13,7 @@ mod checksums;
 mod cluster;
 mod documents;
 mod levels;
+mod monitoring;
 mod rules;
 mod splits;
 mod tables;
@@ -23,6 +25,7 @@ pub use checksums::{ChecksumReport, Content, ReplicaChecksum};
 pub use cluster::{ClusterStatus, NodeDetails, Topology};
 pub use documents::{LackingField, UnfitDocuments, ViewDocuments};
 pub use levels::{HistoryHold, LevelReport};
+pub use monitoring::{SlowCall, SlowCalls, TableLoad, TableLoads};
 pub use rules::{RuleForecast, RuleSwitch, RulesChange, RulesReport};
 pub use splits::{SplitPoint, SplitReport};
 pub use tables::{ReplicaDetails, ShardDetails, ShardLoad, TableDetails};

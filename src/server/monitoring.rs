@@ -1,0 +1,22 @@
+//! Starts the slow log, the traces, and the metrics of problems and tables.
+
+use std::sync::Arc;
+
+use super::config::Config;
+use crate::control::Control;
+use crate::monitor::{Collector, MonitorOptions};
+use crate::node::Node;
+use crate::ops::Recorder;
+
+/// Starts monitoring. It ends when the node stops.
+pub(super) fn start(config: &Config, node: &Arc<Node>, control: &Arc<Control>, recorder: &Recorder) {
+    node.monitor().start(MonitorOptions {
+        slow_ms: config.log.slow_ms,
+        // The endpoint was checked with the configuration.
+        collector: Collector::parse(&config.trace.endpoint).unwrap_or_default(),
+        sample_one_in: config.trace.sample_one_in,
+    });
+    control.show_problems();
+    let node = Arc::downgrade(node);
+    recorder.append(move || node.upgrade().map(|node| node.monitor().table_metrics()).unwrap_or_default());
+}

@@ -1,0 +1,147 @@
+//! The problems that a cluster reports. `cluster status`, metrics, alerts and the console share their codes and remedies.
+
+use super::ids::NodeId;
+
+/// How serious a problem is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Severity {
+    /// The cluster is not healthy.
+    Error,
+    /// The cluster is healthy, but needs attention.
+    Warning,
+}
+
+impl Severity {
+    /// `error` or `warning`.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Severity::Error => "error",
+            Severity::Warning => "warning",
+        }
+    }
+}
+
+macro_rules! codes {
+    ($($name:ident = $code:literal, $severity:ident, $meaning:literal, $remedy:literal;)*) => {
+        /// The kind of a problem. The name of a code never changes.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+        #[non_exhaustive]
+        pub enum ProblemCode {
+            $(#[doc = $meaning] $name,)*
+        }
+
+        impl ProblemCode {
+            /// All codes.
+            pub const ALL: &'static [ProblemCode] = &[$(ProblemCode::$name,)*];
+
+            /// The name, such as `DISK_SLOW`.
+            pub fn as_str(self) -> &'static str {
+                match self { $(ProblemCode::$name => $code,)* }
+            }
+
+            /// How serious such a problem is.
+            pub fn severity(self) -> Severity {
+                match self { $(ProblemCode::$name => Severity::$severity,)* }
+            }
+
+            /// What the code means, without the details of one case.
+            pub fn meaning(self) -> &'static str {
+                match self { $(ProblemCode::$name => $meaning,)* }
+            }
+
+            /// What the operator should do.
+            pub fn remedy(self) -> &'static str {
+                match self { $(ProblemCode::$name => $remedy,)* }
+            }
+        }
+    };
+}
+
+codes! {
+    NotBootstrapped = "NOT_BOOTSTRAPPED", Error, "The cluster has not been created yet.",
+        "Start a majority of the nodes in `--found`, including the one with the lowest id.";
+    NodeNotJoined = "NODE_NOT_JOINED", Error, "An initial member has never joined.",
+        "Start the node with the same `--found` list as the others.";
+    NodeDown = "NODE_DOWN", Error, "A node does not respond.",
+        "Start the node or repair its network. If it is lost for good, run `trivet node decommission`.";
+    NoLeader = "NO_LEADER", Error, "A shard has no leader.",
+        "An election takes a few seconds. If it lasts longer, start the nodes that `trivet shard list` names for the \
+         shard.";
+    ReplicaFailed = "REPLICA_FAILED", Error, "A replica has stopped after an error.",
+        "Read the node's log. If its data is damaged and the other replicas serve, start the node with an empty \
+         directory and `--join`.";
+    ReplicaJoining = "REPLICA_JOINING", Error, "A new replica is not a full member yet.",
+        "Wait while the replica copies its shard. If that does not end, check the disk and the network of its node.";
+    DiskStalled = "DISK_STALLED", Error, "A disk does not respond.",
+        "Check the disk and the kernel's log. The node recovers when the disk responds.";
+    DiskFull = "DISK_FULL", Error, "A disk is nearly full.",
+        "Free disk space, enlarge the disk, or drop tables.";
+    ClockWrong = "CLOCK_WRONG", Error, "The clocks of the nodes differ by more than 5 s.",
+        "Synchronize the clocks with NTP.";
+    CertificateRejected = "CERTIFICATE_REJECTED", Error, "New certificate files cannot be used.",
+        "Correct the files in the node's `--tls` directory. The node rereads them every 10 s, and keeps its old \
+         certificate until then.";
+    AuditFails = "AUDIT_FAILS", Error, "The audit log cannot be written.",
+        "Free space on the disk of the audit log, and check that the node may write the file.";
+    DiskSlow = "DISK_SLOW", Warning, "A disk delays writes.",
+        "Stop other programs that use the disk, or give the node a faster one. `trivet slow` shows the delayed calls.";
+    ReplicasMissing = "REPLICAS_MISSING", Warning, "A table or the catalog has fewer copies than desired.",
+        "Add nodes with `trivet serve --join`. The cluster then adds the copies.";
+    BackupOverdue = "BACKUP_OVERDUE", Warning, "No backup has followed within the `--hold` of the last one.",
+        "Run `trivet backup` again, and check the timer that should have run it.";
+    ViewLags = "VIEW_LAGS", Warning, "A view is more than 30 s behind its sources.",
+        "Check with `trivet view describe` that the view advances. Reduce the writes to its sources, or add nodes.";
+    ViewStopped = "VIEW_STOPPED", Warning, "A view has stopped at a bad document.",
+        "Correct or delete the document that `trivet view describe` names.";
+    ViewRebuilding = "VIEW_REBUILDING", Warning, "A view fell behind the history of its sources and is being rebuilt.",
+        "Wait for the rebuild. To prevent the next one, give the sources more history with `trivet table alter \
+         --history`.";
+    CertificateExpires = "CERTIFICATE_EXPIRES", Warning, "The certificate of a node or of its CA expires within 21 days.",
+        "Renew a node's certificate with `trivet cert node --force`; replace an expiring CA first. Nodes reread the \
+         files every 10 s.";
+    NoTls = "NO_TLS", Warning, "Other machines can reach a node, and TLS is off.",
+        "Create certificates with `trivet cert`, and restart the node with `--tls DIR`.";
+    AuthNotEnforced = "AUTH_NOT_ENFORCED", Warning, "The cluster accepts calls without an identity.",
+        "Give credentials to the clients that `trivet auth callers` lists, then run `trivet auth enforce`.";
+}
+
+impl ProblemCode {
+    /// The code with this name, if this build knows it.
+    pub fn named(name: &str) -> Option<ProblemCode> {
+        ProblemCode::ALL.iter().copied().find(|code| code.as_str() == name)
+    }
+}
+
+/// One problem of a cluster.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct Problem {
+    /// The name of a [`ProblemCode`]. It is text, because a newer node may report codes that this build does not know.
+    pub code: String,
+    /// How serious the problem is.
+    pub severity: Severity,
+    /// The affected node, if the problem concerns one.
+    pub node: Option<NodeId>,
+    /// What is wrong. The sentence names the node, shard or view, and never a key.
+    pub sentence: String,
+    /// What the operator should do.
+    pub remedy: String,
+}
+
+impl Problem {
+    /// A problem that concerns no single node.
+    pub fn new(code: ProblemCode, sentence: impl Into<String>) -> Problem {
+        let (severity, remedy) = (code.severity(), code.remedy().to_owned());
+        Problem { code: code.as_str().to_owned(), severity, node: None, sentence: sentence.into(), remedy }
+    }
+
+    /// A problem that a node has found in itself. The node's id is put before the sentence.
+    pub fn of_node(code: ProblemCode, node: NodeId, sentence: &str) -> Problem {
+        Problem::new(code, format!("node {}: {sentence}", node.0)).on(node)
+    }
+
+    /// Sets the affected node.
+    pub fn on(self, node: NodeId) -> Problem {
+        Problem { node: Some(node), ..self }
+    }
+}
