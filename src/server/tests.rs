@@ -166,3 +166,22 @@ async fn the_remaining_nodes_serve_all_keys_after_a_node_has_stopped() {
     }
     futures::future::join_all(nodes.into_iter().map(Running::stop)).await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_raised_error_makes_the_cluster_unhealthy_and_a_warning_does_not() {
+    use crate::types::ProblemCode::{AuthNotEnforced, CertificateExpires, CertificateRejected, NoTls};
+    let directories = directories(1);
+    let running = founders(&directories).await.remove(0);
+    let mut cluster = v1::cluster_client::ClusterClient::new(channel(&running).await);
+    for (code, warning) in
+        [(CertificateRejected, false), (NoTls, true), (AuthNotEnforced, true), (CertificateExpires, true)]
+    {
+        running.node().notices().set(code, Some("look here".to_owned()));
+        let status = cluster.status(v1::StatusRequest {}).await.expect("a status").into_inner();
+        assert_eq!((status.healthy, status.problems.is_empty()), (warning, warning), "{status:?}");
+        let found = status.findings.iter().find(|found| found.sentence == "node 1: look here").expect("reported");
+        assert_eq!((&*found.code, &*found.remedy, found.node), (code.as_str(), code.remedy(), Some(1)));
+        running.node().notices().set(code, None);
+    }
+    running.stop().await;
+}

@@ -31,6 +31,7 @@ mod leases;
 mod limits;
 mod load;
 mod merges;
+mod monitoring;
 mod near_cache;
 mod orders;
 mod overload;

@@ -83,6 +83,7 @@ async fn a_view_that_must_not_skip_bad_documents_stops_until_they_are_corrected(
     assert_eq!(described(&cluster, "strict")["state"], "BUILDING");
     let said = cluster.trivet(&["view", "describe", "strict"]).ok();
     assert!(said.contains("STOPPED at b of orders"), "{said}");
+    crate::monitoring::reported(&cluster, trivet::types::ProblemCode::ViewStopped).await;
     orders.put("b", r#"{"user_id": 3}"#).await.expect("corrected");
     wait_until_complete(&cluster, &client, "strict", &["a", "b", "c"]).await;
 

@@ -1,0 +1,94 @@
+# Tests of the rules: promtool test rules cluster/monitoring/alerts.test.yml
+rule_files: [alerts.yml]
+evaluation_interval: 1m
+tests:
+  - name: a slow disk alerts for its node after five minutes, until it recovers
+    interval: 1m
+    input_series:
+      - series: 'trivet_problems{job="trivet", instance="n1", code="DISK_SLOW"}'
+        values: 1x9 0x5
+      - series: 'trivet_problems{job="trivet", instance="n2", code="DISK_SLOW"}'
+        values: 1x2 0x12
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="TrivetDiskSlow", instance="n1"}', value: 1 }
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+
+  - name: an election does not alert, and a lost quorum alerts once
+    interval: 1m
+    input_series:
+      - series: 'trivet_problems{job="trivet", instance="n1", code="NO_LEADER"}'
+        values: 0 3 0 0 3x5
+      - series: 'trivet_problems{job="trivet", instance="n2", code="NO_LEADER"}'
+        values: 0 3 0 0 3x5
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples: []
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="TrivetNoLeader"}', value: 1 }
+
+  - name: a node stays down when another node takes over reporting it
+    interval: 1m
+    input_series:
+      - series: 'trivet_problems{job="trivet", instance="n1", code="NODE_DOWN"}'
+        values: 1 1 0 0
+      - series: 'trivet_problems{job="trivet", instance="n2", code="NODE_DOWN"}'
+        values: 0 0 1 1
+      - series: 'up{job="trivet", instance="n3"}'
+        values: 0x3
+      - series: 'up{job="shop", instance="web"}'
+        values: 0x3
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples: []
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="TrivetNodeDown"}', value: 1 }
+          - { labels: '{alertname="TrivetUnreachable", instance="n3"}', value: 1 }
+
+  - name: a few refusals do not alert, and many do
+    interval: 1m
+    input_series:
+      - series: 'trivet_calls_total{job="trivet", instance="n1"}'
+        values: 0+1000x40
+      - series: 'trivet_call_failures_total{job="trivet", instance="n1", reason="OVERLOADED"}'
+        values: 0+5x20 150+50x19
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: []
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - { labels: '{alertname="TrivetOverloaded"}', value: 1 }
+
+  - name: one mismatch alerts, and dropped spans only if they continue
+    interval: 1m
+    input_series:
+      - series: 'trivet_view_mismatches_total{job="trivet", instance="n1"}'
+        values: 0x4 1x20
+      - series: 'trivet_spans_dropped_total{job="trivet", instance="n1"}'
+        values: 0 9x20
+      - series: 'trivet_spans_dropped_total{job="trivet", instance="n2"}'
+        values: 0+9x20
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="TrivetViewMismatch", instance="n1"}', value: 1 }
+          - { labels: '{alertname="TrivetSpansDropped", instance="n2"}', value: 1 }

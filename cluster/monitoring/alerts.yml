@@ -1,0 +1,221 @@
+# Alerting rules for Prometheus (docs/monitoring.md). Give each cluster one scrape job whose name begins with "trivet".
+#
+# Several nodes report a problem of the whole cluster, so its rule combines them into one alert.
+groups:
+  - name: trivet
+    rules:
+      - alert: TrivetNotBootstrapped
+        expr: max by (job, code) (trivet_problems{code="NOT_BOOTSTRAPPED"}) > 0
+        for: 5m
+        labels:
+          severity: error
+        annotations:
+          summary: "The cluster has not been created yet."
+          remedy: "Start a majority of the nodes in `--found`, including the one with the lowest id."
+
+      - alert: TrivetNodeNotJoined
+        expr: max by (job, code) (trivet_problems{code="NODE_NOT_JOINED"}) > 0
+        for: 5m
+        labels:
+          severity: error
+        annotations:
+          summary: "An initial member has never joined."
+          remedy: "Start the node with the same `--found` list as the others."
+
+      - alert: TrivetNodeDown
+        expr: max by (job, code) (trivet_problems{code="NODE_DOWN"}) > 0
+        for: 2m
+        labels:
+          severity: error
+        annotations:
+          summary: "A node does not respond."
+          remedy: "Start the node or repair its network. If it is lost for good, run `trivet node decommission`."
+
+      - alert: TrivetNoLeader
+        expr: max by (job, code) (trivet_problems{code="NO_LEADER"}) > 0
+        for: 1m
+        labels:
+          severity: error
+        annotations:
+          summary: "A shard has no leader."
+          remedy: "An election takes a few seconds. If it lasts longer, start the nodes that `trivet shard list` names for the shard."
+
+      - alert: TrivetReplicaFailed
+        expr: trivet_problems{code="REPLICA_FAILED"} > 0
+        for: 1m
+        labels:
+          severity: error
+        annotations:
+          summary: "A replica has stopped after an error."
+          remedy: "Read the node's log. If its data is damaged and the other replicas serve, start the node with an empty directory and `--join`."
+
+      - alert: TrivetReplicaJoining
+        expr: max by (job, code) (trivet_problems{code="REPLICA_JOINING"}) > 0
+        for: 1h
+        labels:
+          severity: error
+        annotations:
+          summary: "A new replica is not a full member yet."
+          remedy: "Wait while the replica copies its shard. If that does not end, check the disk and the network of its node."
+
+      - alert: TrivetDiskStalled
+        expr: trivet_problems{code="DISK_STALLED"} > 0
+        for: 1m
+        labels:
+          severity: error
+        annotations:
+          summary: "A disk does not respond."
+          remedy: "Check the disk and the kernel's log. The node recovers when the disk responds."
+
+      - alert: TrivetDiskFull
+        expr: trivet_problems{code="DISK_FULL"} > 0
+        for: 1m
+        labels:
+          severity: error
+        annotations:
+          summary: "A disk is nearly full."
+          remedy: "Free disk space, enlarge the disk, or drop tables."
+
+      - alert: TrivetClockWrong
+        expr: trivet_problems{code="CLOCK_WRONG"} > 0
+        for: 1m
+        labels:
+          severity: error
+        annotations:
+          summary: "The clocks of the nodes differ by more than 5 s."
+          remedy: "Synchronize the clocks with NTP."
+
+      - alert: TrivetCertificateRejected
+        expr: trivet_problems{code="CERTIFICATE_REJECTED"} > 0
+        for: 1m
+        labels:
+          severity: error
+        annotations:
+          summary: "New certificate files cannot be used."
+          remedy: "Correct the files in the node's `--tls` directory. The node rereads them every 10 s, and keeps its old certificate until then."
+
+      - alert: TrivetAuditFails
+        expr: trivet_problems{code="AUDIT_FAILS"} > 0
+        for: 1m
+        labels:
+          severity: error
+        annotations:
+          summary: "The audit log cannot be written."
+          remedy: "Free space on the disk of the audit log, and check that the node may write the file."
+
+      - alert: TrivetDiskSlow
+        expr: trivet_problems{code="DISK_SLOW"} > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A disk delays writes."
+          remedy: "Stop other programs that use the disk, or give the node a faster one. `trivet slow` shows the delayed calls."
+
+      - alert: TrivetReplicasMissing
+        expr: max by (job, code) (trivet_problems{code="REPLICAS_MISSING"}) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "A table or the catalog has fewer copies than desired."
+          remedy: "Add nodes with `trivet serve --join`. The cluster then adds the copies."
+
+      - alert: TrivetBackupOverdue
+        expr: max by (job, code) (trivet_problems{code="BACKUP_OVERDUE"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "No backup has followed within the `--hold` of the last one."
+          remedy: "Run `trivet backup` again, and check the timer that should have run it."
+
+      - alert: TrivetViewLags
+        expr: max by (job, code) (trivet_problems{code="VIEW_LAGS"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A view is more than 30 s behind its sources."
+          remedy: "Check with `trivet view describe` that the view advances. Reduce the writes to its sources, or add nodes."
+
+      - alert: TrivetViewStopped
+        expr: max by (job, code) (trivet_problems{code="VIEW_STOPPED"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A view has stopped at a bad document."
+          remedy: "Correct or delete the document that `trivet view describe` names."
+
+      - alert: TrivetViewRebuilding
+        expr: max by (job, code) (trivet_problems{code="VIEW_REBUILDING"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A view fell behind the history of its sources and is being rebuilt."
+          remedy: "Wait for the rebuild. To prevent the next one, give the sources more history with `trivet table alter --history`."
+
+      - alert: TrivetCertificateExpires
+        expr: trivet_problems{code="CERTIFICATE_EXPIRES"} > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The certificate of a node or of its CA expires within 21 days."
+          remedy: "Renew a node's certificate with `trivet cert node --force`; replace an expiring CA first. Nodes reread the files every 10 s."
+
+      - alert: TrivetNoTls
+        expr: trivet_problems{code="NO_TLS"} > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "Other machines can reach a node, and TLS is off."
+          remedy: "Create certificates with `trivet cert`, and restart the node with `--tls DIR`."
+
+      - alert: TrivetAuthNotEnforced
+        expr: max by (job, code) (trivet_problems{code="AUTH_NOT_ENFORCED"}) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "The cluster accepts calls without an identity."
+          remedy: "Give credentials to the clients that `trivet auth callers` lists, then run `trivet auth enforce`."
+
+      - alert: TrivetUnreachable
+        expr: up{job=~"trivet.*"} == 0
+        for: 2m
+        labels:
+          severity: error
+        annotations:
+          summary: "Prometheus cannot read the metrics of a node."
+          remedy: "Start the node, or correct the address, certificate and token of the scrape job."
+
+      - alert: TrivetOverloaded
+        expr: sum by (job) (rate(trivet_call_failures_total{reason="OVERLOADED"}[5m])) > 0.01 * sum by (job) (rate(trivet_calls_total[5m]))
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The nodes refuse more than 1 % of the calls."
+          remedy: "Find the busy table with `trivet table list --sort requests`. Limit its calls with `trivet rule`, or add nodes."
+
+      - alert: TrivetViewMismatch
+        expr: increase(trivet_view_mismatches_total[1h]) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Rows of a view differed from its sources."
+          remedy: "Check the repair with `trivet view verify`, and report the lines about it in the node's log."
+
+      - alert: TrivetSpansDropped
+        expr: rate(trivet_spans_dropped_total[5m]) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Spans do not reach the trace collector."
+          remedy: "Start the collector, correct `trace.endpoint`, or sample fewer calls."
