@@ -49,7 +49,7 @@ impl Control {
     }
 
     /// Sends a request to all nodes. Returns the responses, and the nodes that gave none.
-    async fn gather<Q: Question>(&self, question: &Q) -> (Vec<Q::Answer>, Vec<NodeId>) {
+    pub(super) async fn gather<Q: Question>(&self, question: &Q) -> (Vec<Q::Answer>, Vec<NodeId>) {
         let nodes: Vec<NodeId> = self.node.directory().nodes().map(|row| row.id).collect();
         let peers = self.node.member().peers();
         let answers = join_all(nodes.iter().map(|&node| peers.ask_for(node, question, GATHER_TIMEOUT))).await;

@@ -3,10 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use futures::future::join_all;
-
 use super::{Control, clocks, copies, holds, levels, problems, recovery};
-use crate::node::{NodeReport, ShardReport};
+use crate::node::{NodeReport, ReportAsk, ShardReport};
 use crate::runtime::timeout;
 use crate::types::{NodeId, Problem, Severity, ShardDescriptor, ShardId, TableId};
 use crate::wire::admin::{BalanceReport, ClusterStatus, NodeDetails, ShardDetails, ShardLoad, TableDetails, Topology};
@@ -49,13 +47,10 @@ impl Control {
         let directory = self.node.directory();
         let ids: Vec<NodeId> = directory.nodes().map(|row| row.id).collect();
         // Without a leader of the catalog there is no balance report. The problems are reported all the same.
-        let (reports, balance) = futures::join!(
-            join_all(ids.iter().map(|&node| self.report_of(node))),
-            timeout(NOTES_TIMEOUT, self.balance(None))
-        );
+        let ((reports, _), balance) =
+            futures::join!(self.gather(&ReportAsk), timeout(NOTES_TIMEOUT, self.balance(None)));
         let balance = balance.and_then(Result::ok);
-        let reports: BTreeMap<NodeId, NodeReport> =
-            reports.into_iter().flatten().map(|report| (report.node, report)).collect();
+        let reports: BTreeMap<NodeId, NodeReport> = reports.into_iter().map(|report| (report.node, report)).collect();
         let mut findings = self.problems_in_catalog(&directory);
         for id in &ids {
             match reports.get(id) {

@@ -173,10 +173,12 @@ async fn a_dead_or_silent_collector_fails_no_call_and_gets_spans_when_it_returns
 #[tokio::test(flavor = "multi_thread")]
 async fn problems_and_slow_calls_are_visible_without_a_quorum() {
     let mut cluster = Cluster::with_table(3).await;
-    cluster.kill(3);
+    // A frozen node accepts connections, so only a timeout reveals it.
+    cluster.pause(3);
     prometheus::assert_alerts(&reported(&cluster, ProblemCode::NodeDown).await, &[ProblemCode::NodeDown]);
-    // A leader keeps its role when it loses its followers, so the survivor is restarted.
+    // A leader may keep its role when it loses its followers, so the survivor is restarted.
     cluster.kill(2);
+    cluster.kill(3);
     cluster.crash(1);
     reported(&cluster, ProblemCode::NoLeader).await;
     reported(&cluster, ProblemCode::NodeDown).await;
