@@ -14,6 +14,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     let public = [
         "trivet/v1/kv.proto",
         "trivet/v1/admin.proto",
+        "trivet/v1/auth.proto",
         "trivet/v1/errors.proto",
         "trivet/orders/v1/orders.proto",
         "trivet/queue/v1/queue.proto",

@@ -8,7 +8,8 @@
 // Floor 0: shared types
 pub mod types;
 
-// Floor 1: key encoding and sharding, retry budget and disk reserve, view projections, time and tasks
+// Floor 1: roles, key encoding and sharding, retry budget and disk reserve, view projections, time and tasks
+pub mod access;
 pub mod keyspace;
 pub mod limits;
 #[cfg(feature = "server")]
@@ -43,13 +44,15 @@ pub mod peers;
 #[cfg(feature = "server")]
 pub mod membership;
 
-// Floor 7: measurements of calls; manages the replicas of this node and their leaderships; rules for calls
+// Floor 7: measurements of calls; the replicas of this node and their leaderships; rules for calls; TLS and identities
 #[cfg(feature = "server")]
 pub mod monitor;
 #[cfg(feature = "server")]
 pub mod replicas;
 #[cfg(feature = "server")]
 pub mod rules;
+#[cfg(feature = "server")]
+pub mod security;
 
 // Floor 8: routes each request to a replica that can answer it
 #[cfg(feature = "server")]

@@ -17,13 +17,13 @@ use std::{env, fs};
 /// another one on its own floor.
 const FLOORS: &[&[&str]] = &[
     &["types"],
-    &["keyspace", "limits", "projection", "runtime"],
+    &["access", "keyspace", "limits", "projection", "runtime"],
     &["placement", "storage", "wire"],
     &["client", "raft"],
     &["catalog", "orders", "queue", "shard"],
     &["peers"],
     &["membership"],
-    &["monitor", "replicas", "rules"],
+    &["monitor", "replicas", "rules", "security"],
     &["router"],
     &["views"],
     &["node"],
@@ -34,7 +34,7 @@ const FLOORS: &[&[&str]] = &[
 ];
 
 /// Modules that do no I/O, start no tasks, read no clock and do not use protobuf.
-const PURE: &[&str] = &["types", "keyspace", "limits", "projection", "placement"];
+const PURE: &[&str] = &["types", "access", "keyspace", "limits", "projection", "placement"];
 const IMPURE_WORDS: &[&str] = &[
     "tokio::",
     "std::fs",

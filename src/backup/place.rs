@@ -138,8 +138,7 @@ fn bucket_of(bucket: &str, credentials: Credentials) -> Result<impl ObjectStore,
                     --credentials instance"
             .to_owned());
     }
-    #[expect(deprecated, reason = "ring has no post-quantum algorithms, but the others need a C library")]
-    let provider = rustls::crypto::ring::default_provider();
+    let provider = trivet::runtime::cryptography();
     // An error means that a provider is installed already.
     let _ = provider.install_default();
     builder.build().map_err(|error| error.to_string())

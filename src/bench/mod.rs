@@ -301,7 +301,7 @@ async fn targets(args: &Args, mix: &Mix, global: &Global) -> Ended<(String, Vec<
     let client = global.connect_with(options.clone()).await?;
     table(&client, &args.table, args.shards.unwrap_or(0)).await?;
     if args.spread {
-        let (endpoints, deadline) = (&global.endpoints, global.deadline);
+        let (endpoints, deadline) = ((&global.endpoints[..], &global.identity.credentials()?), global.deadline);
         let clock = Clock::system();
         let caller = (global.class, global.on_behalf_of.as_deref());
         let calls = unary::connect(endpoints, connections, &args.table, args.level, deadline, caller, &clock).await;

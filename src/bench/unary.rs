@@ -10,11 +10,11 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use tonic::metadata::{Ascii, MetadataValue};
-use tonic::transport::{Channel, Endpoint};
+use tonic::transport::Endpoint;
 use trivet::runtime::{Clock, random_u64};
 use trivet::types::{Class, ReadLevel, percent_encoded};
 use trivet::wire::proto::v1 as proto;
-use trivet::wire::{CLASS_HEADER, USER_HEADER};
+use trivet::wire::{CLASS_HEADER, Channel, Credentials, USER_HEADER};
 
 use proto::kv_client::KvClient;
 
@@ -37,7 +37,7 @@ pub struct Unary {
 
 /// Opens `connections` connections to each endpoint, and returns one target for each connection.
 pub async fn connect(
-    endpoints: &[String],
+    (endpoints, credentials): (&[String], &Credentials),
     connections: usize,
     table: &str,
     level: ReadLevel,
@@ -66,7 +66,9 @@ pub async fn connect(
                 .map_err(|error| format!("'{endpoint}' is not an address: {error}"))?
                 .connect_timeout(deadline)
                 .tcp_nodelay(true);
-            let channel = address.connect().await.map_err(|error| format!("cannot reach {endpoint}: {error}"))?;
+            let channel = Channel::connect_as(credentials, endpoint, &address)
+                .await
+                .map_err(|error| format!("cannot reach {endpoint}: {error}"))?;
             targets.push(Unary {
                 client: KvClient::new(channel),
                 table: table.to_owned(),

@@ -8,6 +8,7 @@ use bytes::Bytes;
 use super::rows::{
     BalancingRow, ClusterRow, Counter, HoldRow, LeftRow, LevelRow, NodeRow, RecoveryRow, RowKey, corrupt, decode_row,
 };
+use crate::access::Policy;
 use crate::keyspace::{Layout, ShardMap};
 use crate::types::{
     ClusterId, Edition, Incarnation, NodeId, ReplicaDescriptor, ReplicaRole, Result, Rule, ShardDescriptor, ShardId,
@@ -26,6 +27,9 @@ pub struct Directory {
     level: Option<Stored<LevelRow>>,
     holds: BTreeMap<String, Stored<HoldRow>>,
     rules: BTreeMap<String, Stored<Rule>>,
+    policy: Policy,
+    /// The versions of the policy's rows.
+    access: BTreeMap<String, Timestamp>,
     descriptors: BTreeMap<TableId, Stored<TableDescriptor>>,
     names: BTreeMap<String, Stored<TableId>>,
     shards: BTreeMap<ShardId, Stored<Arc<ShardDescriptor>>>,
@@ -159,6 +163,11 @@ impl Directory {
         self.rules.iter().map(|(name, stored)| (name.as_str(), &stored.row))
     }
 
+    /// All roles, users and tokens.
+    pub fn policy(&self) -> &Policy {
+        &self.policy
+    }
+
     /// The version from which the history of a table is kept for backups, if it is.
     pub fn held_from(&self, table: TableId, now_ms: u64) -> Option<Timestamp> {
         let holds = self.holds().map(|(_, hold)| hold);
@@ -274,6 +283,7 @@ impl Directory {
             RowKey::Level => self.level.as_ref().map(|stored| stored.version),
             RowKey::Hold(place) => self.holds.get(place).map(|stored| stored.version),
             RowKey::Rule(name) => self.rules.get(name).map(|stored| stored.version),
+            RowKey::Access(path) => self.access.get(path).copied(),
             RowKey::Table(id) => self.descriptors.get(id).map(|stored| stored.version),
             RowKey::TableName(name) => self.names.get(name).map(|stored| stored.version),
             RowKey::Shard(_, id) => self.shards.get(id).map(|stored| stored.version),
@@ -307,6 +317,10 @@ impl Directory {
             RowKey::Hold(place) => replace(&mut self.holds, place.clone(), read(key, version, value)?),
             // A rule of a newer release that this build cannot read has no effect here.
             RowKey::Rule(name) => replace(&mut self.rules, name.clone(), read(key, version, value).unwrap_or_default()),
+            RowKey::Access(path) => {
+                super::access::set(&mut self.policy, key, path, value)?;
+                replace(&mut self.access, path.clone(), value.map(|_| version));
+            }
             RowKey::Table(id) => {
                 let row = read(key, version, value)?;
                 check(key, row.as_ref().is_none_or(|stored: &Stored<TableDescriptor>| stored.row.id == *id))?;

@@ -18,6 +18,7 @@
 //! level                              LevelRow         the feature level of the cluster
 //! hold/{place}                       HoldRow          history that the backups in a place still need
 //! rule/{name}                        Rule             what happens to some calls, or a switch of an application
+//! access/…                           Policy           roles, users and tokens; clients cannot read the values
 //! ```
 //!
 //! How the catalog changes: `control`, on the node that leads shard 0, passes its [`Directory`] and the requested
@@ -34,10 +35,12 @@
 //! Out of scope: deciding on the desired state (control and placement do that), and the actual state (a shard's own log
 //! is authoritative for its range and members). Everything here is pure.
 
+mod access;
 pub mod change;
 mod directory;
 mod rows;
 
+pub use access::hide_secrets;
 pub use directory::{Directory, Load, TableEntry};
 pub use rows::{
     BalancingRow, ClusterRow, Counter, HoldRow, LeftRow, LevelRow, LostNode, NextIds, NodeRow, NodeState,

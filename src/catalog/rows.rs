@@ -27,6 +27,8 @@ pub enum RowKey {
     Hold(String),
     /// One [`Rule`](crate::types::Rule).
     Rule(String),
+    /// A part of the [`Policy`](crate::access::Policy): `settings`, or `role/`, `user/` or `token/` with a name.
+    Access(String),
     /// One table: [`TableDescriptor`](crate::types::TableDescriptor).
     Table(TableId),
     /// The name of a table that serves requests. The row contains the id.
@@ -74,6 +76,7 @@ impl RowKey {
             RowKey::Level => "level".to_owned(),
             RowKey::Hold(place) => format!("hold/{place}"),
             RowKey::Rule(name) => format!("rule/{name}"),
+            RowKey::Access(path) => format!("access/{path}"),
             RowKey::Table(id) => format!("table/{:010}", id.0),
             RowKey::TableName(name) => format!("table_name/{name}"),
             RowKey::Shard(table, id) => format!("shard/{:010}/{:020}", table.0, id.0),
@@ -105,6 +108,7 @@ impl RowKey {
             "level" => Some(RowKey::Level),
             "hold" => Some(RowKey::Hold(rest.to_owned())),
             "rule" => Some(RowKey::Rule(rest.to_owned())),
+            "access" => Some(RowKey::Access(rest.to_owned())),
             "table" => rest.parse().ok().map(|id| RowKey::Table(TableId(id))),
             "table_name" => Some(RowKey::TableName(rest.to_owned())),
             "shard" => rest.split_once('/').and_then(|(table, shard)| {

@@ -59,6 +59,10 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         Some((program, rest)) => {
             let mut command = Command::new(program);
             command.args(rest).env("TRIVET_ENDPOINTS", cluster.endpoint()).kill_on_drop(true);
+            // These belong to another cluster: this one is open.
+            for variable in super::security::Identity::VARIABLES {
+                command.env_remove(variable);
+            }
             match command.spawn() {
                 Err(error) => Err(Stop::error(format!("cannot run {program}: {error}"))),
                 Ok(mut child) => loop {

@@ -65,7 +65,9 @@ impl Stop {
 impl From<Error> for Stop {
     fn from(error: Error) -> Stop {
         let exit = match (error.reason, error.kind()) {
-            (Reason::ReadOnlyTable | Reason::RefusedByRule, _) => Exit::Denied,
+            (Reason::ReadOnlyTable | Reason::RefusedByRule | Reason::Unauthenticated | Reason::PermissionDenied, _) => {
+                Exit::Denied
+            }
             (Reason::PreconditionFailed, _) => Exit::NotFound,
             (_, Kind::NotFound) => Exit::NotFound,
             (_, Kind::Invalid | Kind::Corrupt | Kind::Internal) => Exit::Error,

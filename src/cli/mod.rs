@@ -57,6 +57,7 @@ pub mod queue;
 pub mod render;
 mod rule;
 mod scan;
+mod security;
 mod shard;
 mod slow;
 mod snapshot;
@@ -137,6 +138,8 @@ pub struct Global {
     /// End user on whose behalf the calls are made, for rules and during overload
     #[arg(long, global = true, value_name = "USER", hide_short_help = true)]
     pub on_behalf_of: Option<String>,
+    #[command(flatten)]
+    pub identity: security::Identity,
 }
 
 /// Output formats.
@@ -210,8 +213,9 @@ impl Global {
 
     /// Connects to the cluster with these options.
     pub async fn connect_with(&self, options: Options) -> Ended<Client> {
+        let (tls, token) = (self.identity.tls()?, self.identity.token()?);
         // Admin calls take longer than data calls, so `--deadline` can only raise their default deadline.
-        let options = Options { admin_deadline: options.admin_deadline.max(self.deadline), ..options };
+        let options = Options { admin_deadline: options.admin_deadline.max(self.deadline), tls, token, ..options };
         let endpoints: Vec<String> = self.endpoints.iter().filter(|endpoint| !endpoint.is_empty()).cloned().collect();
         let (clock, quiet) = (Clock::system(), self.deadline.min(QUIET_MAX));
         let connect = async |patience| {
@@ -272,6 +276,18 @@ enum Verb {
     Rule(rule::Verb),
     #[command(subcommand)]
     Cluster(cluster::Verb),
+    #[command(subcommand)]
+    Cert(security::cert::Verb),
+    #[command(subcommand)]
+    Role(security::role::Verb),
+    #[command(subcommand)]
+    User(security::user::Verb),
+    #[command(subcommand)]
+    Token(security::token::Verb),
+    #[command(subcommand)]
+    Auth(security::auth::Verb),
+    Login(security::login::Login),
+    Logout(security::login::Logout),
     Slow(slow::Args),
     Bench(Box<bench::Args>),
     #[command(subcommand)]
@@ -372,6 +388,13 @@ async fn run(verb: Verb, global: &Global) -> Ended {
         Verb::Node(verb) => node::run(verb, global).await,
         Verb::Rule(verb) => rule::run(verb, global).await,
         Verb::Cluster(verb) => cluster::run(verb, global).await,
+        Verb::Cert(verb) => security::cert::run(verb, global),
+        Verb::Role(verb) => security::role::run(verb, global).await,
+        Verb::User(verb) => security::user::run(verb, global).await,
+        Verb::Token(verb) => security::token::run(verb, global).await,
+        Verb::Auth(verb) => security::auth::run(verb, global).await,
+        Verb::Login(args) => security::login::login(args, global).await,
+        Verb::Logout(_) => security::login::logout(global).await,
         Verb::Slow(args) => slow::run(args, global).await,
         Verb::Bench(args) => bench::run(*args, global).await,
         Verb::Debug(verb) => debug::run(verb, global),

@@ -20,7 +20,7 @@ use crate::wire::admin::{
 const PAUSE_FIRST: Duration = Duration::from_millis(50);
 const PAUSE_LONGEST: Duration = Duration::from_millis(500);
 /// How long a read-only request waits for one node. Then the client asks the next node.
-const QUESTION_MAX: Duration = Duration::from_secs(2);
+pub(super) const QUESTION_MAX: Duration = Duration::from_secs(2);
 /// Longest wait until this client's own cluster map shows that a table was created or dropped.
 const SETTLE_MAX: Duration = Duration::from_secs(2);
 
@@ -277,7 +277,7 @@ impl Admin {
     /// Sends the request to one node after another until one succeeds or returns an error that any other node would
     /// return too. With `attempt_max`, a node that does not respond within that time is skipped. Set `attempt_max` only
     /// for requests that change nothing.
-    async fn ask<T, F, Fut>(&self, attempt_max: Option<Duration>, question: F) -> Result<T>
+    pub(super) async fn ask<T, F, Fut>(&self, attempt_max: Option<Duration>, question: F) -> Result<T>
     where
         F: Fn(Connection, Instant) -> Fut,
         Fut: Future<Output = Result<T>>,

@@ -266,6 +266,14 @@ impl Core {
                 return Ok(target);
             }
         }
+        // A secured cluster leaves out the tables that this client may not see. A node can tell the two cases apart.
+        if self.options.tls.is_some()
+            && let Some(node) = self.topologies.connections().first()
+            && let Err(error) = Box::pin(node.describe_table(table, deadline)).await
+            && matches!(error.reason, Reason::PermissionDenied | Reason::Unauthenticated)
+        {
+            return Err(trouble.last_word(error));
+        }
         Err(trouble.no_such_table(table))
     }
 

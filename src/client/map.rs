@@ -19,6 +19,7 @@ use crate::runtime::Clock;
 use crate::types::{
     ChangesRequest, ClusterId, NodeId, Result, ScanBounds, ScanRequest, ShardDescriptor, ShardId, TableId,
 };
+use crate::wire::Credentials;
 use crate::wire::admin::{TableDetails, Topology};
 use crate::wire::channel::Meant;
 
@@ -65,6 +66,7 @@ pub(super) struct ShardState {
 /// a connection. Connections are kept when the cluster map is replaced.
 pub(super) struct Pool {
     clock: Clock,
+    credentials: Credentials,
     /// The id of the client's cluster, taken from the first map. Connections send it with each call. So if a node of
     /// another cluster has taken over an address, it refuses the calls.
     pub(super) meant: Meant,
@@ -85,8 +87,8 @@ pub(super) enum Anchor<'a> {
 }
 
 impl Pool {
-    pub(super) fn new(clock: Clock) -> Pool {
-        Pool { clock, meant: Meant::default(), rules: Arc::default(), connections: Mutex::default() }
+    pub(super) fn new(clock: Clock, credentials: Credentials) -> Pool {
+        Pool { clock, credentials, meant: Meant::default(), rules: Arc::default(), connections: Mutex::default() }
     }
 
     pub(super) fn connection(&self, address: &str) -> Connection {
@@ -96,7 +98,8 @@ impl Pool {
         }
         let address: Arc<str> = address.into();
         let (meant, rules) = (self.meant.clone(), self.rules.clone());
-        let connection = Connection::meant_for(meant, rules, address.clone(), self.clock.clone());
+        let connection =
+            Connection::meant_for(meant, self.credentials.clone(), rules, address.clone(), self.clock.clone());
         connections.insert(address, connection.clone());
         connection
     }

@@ -41,6 +41,7 @@
 
 pub mod metrics;
 
+mod access;
 mod admin;
 mod backoff;
 mod changes;
@@ -68,6 +69,7 @@ mod topologies;
 use std::sync::Arc;
 use std::time::Duration;
 
+pub use access::login;
 pub use admin::Admin;
 pub use changes::{Changes, Followed};
 #[cfg(test)]
@@ -82,6 +84,8 @@ use self::core::Core;
 use self::origin::Origin;
 use crate::runtime::Clock;
 use crate::types::{Class, ClusterId, Epoch, NodeId, Result, ShardId, TraceParent};
+use crate::wire::Credentials;
+pub use crate::wire::{AccessToken, Tls};
 use topologies::Topologies;
 
 /// A client of one cluster. Clones and the handles made from them share connections and state. These are released when
@@ -96,7 +100,8 @@ impl Client {
     /// Connects to the cluster through any of the `endpoints` (`host:port`), within the deadline of `options`. The
     /// client learns the addresses of the other nodes from the node that responds.
     ///
-    /// Errors: `INVALID_REQUEST` without endpoints, `NOT_READY` when no node responds.
+    /// Errors: `INVALID_REQUEST` without endpoints, `NOT_READY` when no node responds, `UNAUTHENTICATED` if the
+    /// nodes refuse the client or the client refuses their certificates.
     pub async fn connect(endpoints: &[String], options: Options) -> Result<Client> {
         Client::connect_with(endpoints, options, Clock::system()).await
     }
@@ -115,7 +120,8 @@ impl Client {
         patience: Duration,
     ) -> Result<Client> {
         let deadline = clock.now() + patience;
-        let topologies = Topologies::connect(endpoints, clock.clone(), deadline).await?;
+        let credentials = Credentials::new(options.tls.clone(), options.token.clone())?;
+        let topologies = Topologies::connect(endpoints, credentials, clock.clone(), deadline).await?;
         Ok(Client { core: Arc::new(Core::new(topologies, options, clock)), origin: Origin::default() })
     }
 

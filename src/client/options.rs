@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use crate::wire::{AccessToken, Tls};
+
 /// Selects the replica that answers reads. How fresh the response must be depends only on the read's level. A replica
 /// that cannot prove this freshness forwards the read to the leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
@@ -38,6 +40,10 @@ pub struct Options {
     /// If true (the default), callers that read the same key at the same time share their reads. Each answer is as fresh
     /// as without sharing. Only pipelined clients share reads.
     pub share_reads: bool,
+    /// Connects with TLS, and perhaps with a client certificate. The default is plaintext.
+    pub tls: Option<Tls>,
+    /// The token that proves the client's identity. It needs `tls`.
+    pub token: Option<AccessToken>,
 }
 
 impl Default for Options {
@@ -50,6 +56,8 @@ impl Default for Options {
             zone: None,
             near_cache_bytes: 0,
             share_reads: true,
+            tls: None,
+            token: None,
         }
     }
 }

@@ -16,6 +16,7 @@ use super::map::{Map, Pool};
 use super::{Connection, metrics};
 use crate::runtime::{self, Clock, Instant, random_u64};
 use crate::types::{ClusterId, Error, Reason, Result};
+use crate::wire::Credentials;
 use crate::wire::admin::Topology;
 
 /// Timeout for the response of one node.
@@ -53,7 +54,12 @@ pub(super) struct Topologies {
 impl Topologies {
     /// Connects to the cluster through any of the `seeds` (`host:port`) and starts the task that refreshes the cluster
     /// map.
-    pub(super) async fn connect(seeds: &[String], clock: Clock, deadline: Instant) -> Result<Arc<Topologies>> {
+    pub(super) async fn connect(
+        seeds: &[String],
+        credentials: Credentials,
+        clock: Clock,
+        deadline: Instant,
+    ) -> Result<Arc<Topologies>> {
         if seeds.is_empty() {
             return Err(Error::invalid("no endpoint is given: name at least one node as host:port"));
         }
@@ -64,7 +70,7 @@ impl Topologies {
         }
         let topologies = Arc::new(Topologies {
             seeds: seeds.to_vec(),
-            pool: Pool::new(clock.clone()),
+            pool: Pool::new(clock.clone(), credentials),
             clock,
             current: ArcSwapOption::empty(),
             ended: watch::Sender::new(0),
@@ -75,7 +81,9 @@ impl Topologies {
         let mut pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
         while let Err(error) = topologies.fetch(deadline).await {
             let pause = pauses.next();
-            if error.reason == Reason::WrongCluster || topologies.clock.now() + pause >= deadline {
+            if matches!(error.reason, Reason::WrongCluster | Reason::Unauthenticated)
+                || topologies.clock.now() + pause >= deadline
+            {
                 return Err(error);
             }
             runtime::sleep(pause).await;
@@ -202,6 +210,9 @@ impl Topologies {
                 Some(None) => break,
                 None => {}
             }
+        }
+        if let Some(refusal) = connections.iter().find_map(Connection::refusal) {
+            return Err(refusal);
         }
         let silent = connections.len().saturating_sub(troubles.len());
         troubles.truncate(TROUBLES_MAX);

@@ -7,6 +7,7 @@
 //! - `tables`: creates tables, places their replicas, and drops tables; `alter`: renames, changes and empties them;
 //!   `arrivals`: waits for nodes that are still starting.
 //! - `levels`: raises the feature level; `holds`: keeps history for backups; `rules`: changes rules.
+//! - `access`: changes roles, users and tokens, and logs users in.
 //! - `members`: nodes that join, return with new addresses, or return with an empty data directory; `standing`: node
 //!   states that operators request.
 //! - `shards`: leaders, checksums and descriptions of shards; `splits`, `merges` and `moves`: splits, merges and moves
@@ -23,6 +24,7 @@
 //!
 //! Out of scope: carrying out the changes (the reconciler in `replicas`), and deciding what to move (`placement`).
 
+mod access;
 mod activity;
 mod alter;
 mod arrivals;
@@ -57,6 +59,8 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use serde::de::DeserializeOwned;
 
+use access::AccessAsk;
+pub use access::LOGIN_LASTS;
 use alter::AlterAsk;
 use balance::BalanceAsk;
 use holds::HoldAsk;
@@ -195,6 +199,7 @@ impl Answers for Control {
                 DropAsk::KIND => self.lead(&body, |question| self.drop_here(question)).await,
                 UpgradeAsk::KIND => self.lead(&body, |question| self.upgrade_here(question)).await,
                 RulesAsk::KIND => self.lead(&body, |question| self.change_rules_here(question)).await,
+                AccessAsk::KIND => self.lead(&body, |question| self.change_access_here(question)).await,
                 HoldAsk::KIND => self.lead(&body, |question| self.hold_here(question)).await,
                 ChangeViewAsk::KIND => self.lead(&body, |question| self.change_view_here(question)).await,
                 SplitAsk::KIND => self.lead(&body, |question| self.split_here(question)).await,

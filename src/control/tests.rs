@@ -235,6 +235,7 @@ impl House {
             replace_lost_after: REPLACE_LOST_AFTER,
             sizes: Sizes::default(),
             scrub: ScrubOptions::default(),
+            security: None,
             processors: None,
             version: if self.outdated == Some(id) { "0.1.0" } else { "test" }.to_owned(),
             clock: Clock::system(),

@@ -104,7 +104,7 @@ mod tests {
         }
         let within = |from: u64, to: u64| {
             let at = |seconds| allowed[0] + Duration::from_secs(seconds);
-            allowed.iter().filter(|event| (at(from)..at(to)).contains(event)).count()
+            allowed.iter().filter(|event| (at(from)..at(to)).contains(*event)).count()
         };
         assert_eq!(within(0, 1), 20);
         assert!((198..=201).contains(&within(0, 10)), "{}", within(0, 10));

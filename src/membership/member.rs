@@ -46,7 +46,7 @@ impl Member {
             identity: OnceLock::new(),
             recovery: recovery::load(&*engine)?,
             engine,
-            peers: Peers::new(options.id, &options.address, options.clock.clone(), signs),
+            peers: Peers::new(options.id, &options.address, options.credentials.clone(), options.clock.clone(), signs),
             replicas: Registry::default(),
             directory: ArcSwap::from_pointee(Directory::empty()),
             directory_changed: watch::Sender::new(Timestamp::ZERO),

@@ -28,7 +28,7 @@ pub mod metrics;
 mod neighbours;
 mod options;
 mod reach;
-mod records;
+pub mod records;
 pub mod recovery;
 
 pub use clocks::MemberClocks;

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::runtime::Clock;
 use crate::types::NodeId;
+use crate::wire::Credentials;
 
 /// The start options of a node as a member of its cluster.
 #[derive(Clone, Debug)]
@@ -20,6 +21,8 @@ pub struct MemberOptions {
     pub version: String,
     /// How the node becomes a member if its data directory is empty.
     pub bootstrap: Bootstrap,
+    /// How the node secures its connections to other nodes.
+    pub credentials: Credentials,
     /// The clocks that the node uses.
     pub clock: Clock,
 }

@@ -17,6 +17,7 @@ use crate::peers::ask::{
 use crate::replicas::{MemberAsk, NeededAsk, ReleaseAsk, RoomAsk, SealAsk, SealedAsk, StoppingAsk, TransferAsk};
 use crate::router::{NewestAsk, NewestOfOneAsk, answer_one, answer_several};
 use crate::rules::{DemandAsk, TrialAsk};
+use crate::security::CallersAsk;
 use crate::types::{Error, Reason, Result, ShardId};
 use crate::views::{CensusAsk, StopsAsk, VIEW_COMMAND, VerifyAsk, WatermarksAsk};
 
@@ -106,6 +107,7 @@ impl Answers for Node {
                 SlowAsk::KIND => reply::<SlowAsk>(Ok(self.monitor().slow_calls(decode(&body)?))),
                 LoadAsk::KIND => reply::<LoadAsk>(Ok(self.monitor().load().await)),
                 LevelAsk::KIND => reply::<LevelAsk>(level::answer(member, decode(&body)?)),
+                CallersAsk::KIND => reply::<CallersAsk>(Ok(self.gatekeeper().map(|keeper| keeper.callers()))),
                 RevisionAsk::KIND => reply::<RevisionAsk>(member.confirmed_revision(deadline).await),
                 NoteChecksumAsk::KIND => {
                     let NoteChecksumAsk { shard, name } = decode(&body)?;

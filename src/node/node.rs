@@ -16,6 +16,7 @@ use crate::replicas::{self, DiskSpace, Fitness, Handover, Host, SIGNS_MAX, Takeo
 use crate::router::{Freshness, Router, Routing};
 use crate::rules::Rules;
 use crate::runtime::Clock;
+use crate::security::Gatekeeper;
 use crate::shard::Registry;
 use crate::storage::{Engine, LogWriter};
 use crate::types::{Error, NodeId, Reason, Result};
@@ -25,6 +26,7 @@ use crate::views::Views;
 pub struct Node {
     options: NodeOptions,
     member: Arc<Member>,
+    gatekeeper: Option<Arc<Gatekeeper>>,
     clocks: Arc<MemberClocks>,
     reach: Arc<Reach>,
     host: Arc<Host>,
@@ -51,10 +53,11 @@ impl Node {
     /// [`Node::is_ready`] and [`Node::fatal`] report the progress. The caller must add [`super::PeerService`] to the
     /// node's gRPC server.
     ///
-    /// Errors: the data directory belongs to another node.
+    /// Errors: the data directory belongs to another node, or to a cluster that requires TLS.
     pub async fn start(options: NodeOptions, engine: Arc<dyn Engine>, writer: LogWriter) -> Result<Arc<Node>> {
         let (signs, signs_seen) = mpsc::channel(SIGNS_MAX);
         let member = Member::load(member_options(&options), engine, signs)?;
+        let gatekeeper = Gatekeeper::start(&member, options.security.clone())?;
         let clocks = Arc::new(MemberClocks::new(member.clone()));
         let reach = Arc::new(Reach::new(member.clone()));
         membership::start(&member, &clocks, &reach);
@@ -78,6 +81,7 @@ impl Node {
         let node = Arc::new(Node {
             options,
             member,
+            gatekeeper,
             clocks,
             reach,
             host,
@@ -107,6 +111,11 @@ impl Node {
     /// This node as a member of its cluster.
     pub fn member(&self) -> &Arc<Member> {
         &self.member
+    }
+
+    /// The security of the node; `None` without TLS.
+    pub fn gatekeeper(&self) -> Option<&Arc<Gatekeeper>> {
+        self.gatekeeper.as_ref()
     }
 
     /// This node's id.
@@ -239,5 +248,7 @@ impl Node {
 
 fn member_options(options: &NodeOptions) -> MemberOptions {
     let NodeOptions { id, address, http_address, zone, bootstrap, version, clock, .. } = options.clone();
-    MemberOptions { id, address, http_address, zone, version, bootstrap, clock }
+    let tls = options.security.as_ref().map(|security| security.certificates.outgoing().clone());
+    let credentials = tls.map(Into::into).unwrap_or_default();
+    MemberOptions { id, address, http_address, zone, version, bootstrap, credentials, clock }
 }

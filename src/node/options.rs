@@ -7,6 +7,7 @@ use crate::membership::Bootstrap;
 use crate::placement::sizing::Sizes;
 use crate::raft::{LogBounds, Timers};
 use crate::runtime::Clock;
+use crate::security::SecurityOptions;
 use crate::types::{Limits, NodeId};
 use crate::views::ScrubOptions;
 
@@ -37,6 +38,8 @@ pub struct NodeOptions {
     pub scrub: ScrubOptions,
     /// The node's processors, if their load can be read.
     pub processors: Option<Processors>,
+    /// TLS and authentication; `None` for an open node.
+    pub security: Option<SecurityOptions>,
     /// This program's version.
     pub version: String,
     /// The clocks that the node uses.

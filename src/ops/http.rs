@@ -1,7 +1,6 @@
 //! The HTTP port: metrics, health checks, and a page that lists them.
 //!
-//! All responses are short and ready at once, so a few connections are enough: at most [`CONNECTIONS_MAX`]. Further
-//! connections wait in the kernel's queue.
+//! `listener` accepts the connections, and `guard` checks each request.
 //!
 //! A probe needs only the status of a health check, 200 or 503. For people, the body names the failed checks. With
 //! `?verbose` it lists every check as JSON.
@@ -12,27 +11,24 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use axum::extract::{RawQuery, Request, State};
-use axum::http::{StatusCode, header};
-use axum::response::{IntoResponse, Response};
+use axum::http::{HeaderMap, StatusCode, header};
+use axum::response::{IntoResponse, Redirect, Response};
 use axum::routing::get;
-use axum::serve::Listener;
 use axum::{Json, Router};
 use serde_json::{Map, Value, json};
-use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
 use tower::ServiceExt;
 
+use super::guard::{Guard, guarded};
+use super::listener::{Bounded, Visitor};
 use super::{Checks, Recorder};
-use crate::runtime::{self, Guarded, Task};
+use crate::control::Control;
+use crate::runtime::{self, Task};
+use crate::security::{Certificates, Gatekeeper};
 
-/// Maximum number of open connections: enough for scrapers and probes, which are few. It limits the file descriptors
-/// that slow readers can hold.
-const CONNECTIONS_MAX: usize = 128;
 /// How long the port waits for responses in flight when it closes.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
-/// Pause after a failed accept, so that the loop does not spin. The usual cause is that no file descriptor is left.
-const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 
 /// The content served by the HTTP port.
 #[derive(Clone)]
@@ -45,6 +41,10 @@ pub struct Endpoints {
     pub live: Checks,
     /// The checks of /readyz.
     pub ready: Checks,
+    /// The node's certificate; `None` without TLS.
+    pub certificates: Option<Arc<Certificates>>,
+    /// The host names under which the console answers without TLS, besides `localhost`.
+    pub hosts: Vec<String>,
 }
 
 /// A running HTTP port.
@@ -53,6 +53,7 @@ pub struct Http {
     closing: CancellationToken,
     served: Task<()>,
     pages: Pages,
+    guard: Arc<Guard>,
 }
 
 /// Further routes, which exist only once the node has started.
@@ -64,15 +65,23 @@ impl Http {
         let address = listener.local_addr()?;
         let closing = CancellationToken::new();
         let signal = closing.clone().cancelled_owned();
-        let bounded = Bounded { listener, places: Arc::new(Semaphore::new(CONNECTIONS_MAX)) };
-        let pages = Pages::default();
-        let serve = axum::serve(bounded, router(endpoints, pages.clone())).with_graceful_shutdown(signal);
+        let bounded = Bounded::new(listener, endpoints.certificates.clone());
+        let (pages, tls) = (Pages::default(), endpoints.certificates.is_some());
+        let guard = Arc::new(Guard { tls, hosts: endpoints.hosts.clone(), node: OnceLock::new() });
+        let routes = guarded(router(endpoints, pages.clone()), guard.clone());
+        let serve = axum::serve(bounded, routes.into_make_service_with_connect_info::<Visitor>())
+            .with_graceful_shutdown(signal);
         let served = runtime::spawn(async move {
             if let Err(error) = serve.await {
                 tracing::error!(%error, "the HTTP port has failed: metrics and health checks are unavailable until the node is restarted");
             }
         });
-        Ok(Http { address, closing, served, pages })
+        Ok(Http { address, closing, served, pages, guard })
+    }
+
+    /// Lets the port identify its callers. Until then, a port with TLS answers only probes.
+    pub fn identify_with(&self, keeper: &Arc<Gatekeeper>, control: &Arc<Control>) {
+        let _ = self.guard.node.set((Arc::downgrade(keeper), Arc::downgrade(control)));
     }
 
     /// Serves these routes too. Only the first call has an effect.
@@ -117,16 +126,20 @@ fn router(endpoints: Endpoints, pages: Pages) -> Router {
         .with_state(Arc::new(endpoints))
 }
 
-async fn page(State(endpoints): State<Arc<Endpoints>>) -> String {
+async fn page(State(endpoints): State<Arc<Endpoints>>, headers: HeaderMap) -> Response {
+    if headers.get(header::ACCEPT).is_some_and(|accept| accept.as_bytes().starts_with(b"text/html")) {
+        return Redirect::temporary("console/").into_response();
+    }
     format!(
         "{}\n\n\
          /metrics          Prometheus metrics\n\
          /livez            200 if the process works, else 503\n\
          /readyz           200 if the node is ready for requests, else 503\n\
          /livez?verbose    result of every check, as JSON (also /readyz?verbose)\n\n\
-         Data and administration are served over gRPC on another port.\n",
+         A browser shows the console here. Data and administration are served over gRPC on another port.\n",
         endpoints.title
     )
+    .into_response()
 }
 
 async fn metrics(State(endpoints): State<Arc<Endpoints>>) -> Response {
@@ -157,40 +170,18 @@ fn health(checks: &Checks, query: Option<String>) -> Response {
     (status, lines).into_response()
 }
 
-/// A listener that limits the number of connections.
-struct Bounded {
-    listener: TcpListener,
-    places: Arc<Semaphore>,
-}
-
-impl Listener for Bounded {
-    type Io = Guarded<TcpStream, OwnedSemaphorePermit>;
-    type Addr = SocketAddr;
-
-    async fn accept(&mut self) -> (Self::Io, SocketAddr) {
-        let place = self.places.clone().acquire_owned().await.expect("the semaphore is never closed");
-        loop {
-            match self.listener.accept().await {
-                Ok((stream, address)) => return (Guarded::new(stream, place), address),
-                Err(_) => runtime::sleep(ACCEPT_PAUSE).await,
-            }
-        }
-    }
-
-    fn local_addr(&self) -> io::Result<SocketAddr> {
-        self.listener.local_addr()
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
+    use tokio::net::TcpStream;
 
     use super::*;
 
     async fn start() -> (Http, Checks) {
         let ready = Checks::new();
         let endpoints = Endpoints {
+            certificates: None,
+            hosts: Vec::new(),
             title: "trivet node 7".into(),
             recorder: Recorder::install(),
             live: Checks::new(),

@@ -8,11 +8,13 @@
 //! should receive requests. [`Http`] serves metrics and checks on a port of its own, so they stay available while the
 //! node is flooded with data requests. Logs go to standard error.
 //!
-//! This module does not know what a node or a shard is: `server` defines the checks.
+//! `server` defines the checks. On a node with TLS, `guard` lets only callers with the right `monitor` read more than these.
 
 mod declare;
+mod guard;
 mod health;
 mod http;
+mod listener;
 pub mod logs;
 mod process;
 mod recorder;

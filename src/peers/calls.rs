@@ -68,16 +68,7 @@ impl Peers {
             .ok_or_else(|| Error::new(Reason::UnknownNode, format!("{node} has no known address")))?;
         let request = self.request(To::Node(node), Q::KIND, ask::encode(question));
         let asked = async {
-            let kept = self.kept.lock().get(&node).filter(|(known, _)| *known == address).cloned();
-            let channel = match kept {
-                Some((_, channel)) => channel,
-                None => {
-                    let channel = self.connect(&address).await?;
-                    self.kept.lock().insert(node, (address.clone(), channel.clone()));
-                    channel
-                }
-            };
-            let answer = peer_client(channel).ask(request).await;
+            let answer = peer_client(self.kept_channel(node, &address).await?).ask(request).await;
             answer.map_err(|status| wire::error_of_status(&status, false))
         };
         match runtime::timeout(timeout, asked).await.unwrap_or_else(|| Err(silent(&address))) {
@@ -99,9 +90,20 @@ impl Peers {
         }
     }
 
+    /// The open connection to a node, or a new one that stays open.
+    async fn kept_channel(&self, node: NodeId, address: &str) -> Result<Channel> {
+        let kept = self.kept.lock().get(&node).filter(|(known, _)| known == address).cloned();
+        if let Some((_, channel)) = kept {
+            return Ok(channel);
+        }
+        let channel = self.connect(address).await?;
+        self.kept.lock().insert(node, (address.to_owned(), channel.clone()));
+        Ok(channel)
+    }
+
     async fn connect(&self, address: &str) -> Result<Channel> {
         let endpoint = endpoint(address)?;
-        Channel::connect(address, &endpoint).await.map_err(|error| {
+        Channel::connect_as(&self.credentials, address, &endpoint).await.map_err(|error| {
             Error::new(Reason::NotReady, format!("cannot reach the node at {address}: {}", root_cause(&*error)))
         })
     }
@@ -133,8 +135,13 @@ impl Peers {
         within: Duration,
     ) -> Result<(Bytes, Option<u64>)> {
         let request = self.request(to, kind, body);
+        // A TLS handshake costs more than most requests.
+        let kept = if let (To::Node(node), true) = (to, self.credentials.is_node()) { Some(node) } else { None };
         let asked = async {
-            let channel = self.connect(address).await?;
+            let channel = match kept {
+                Some(node) => self.kept_channel(node, address).await?,
+                None => self.connect(address).await?,
+            };
             let answer = peer_client(channel).ask(request).await.map_err(|status| {
                 let error = wire::error_of_status(&status, false);
                 match (to, error.reason) {
@@ -142,13 +149,23 @@ impl Peers {
                     (To::Node(node), Reason::WrongCluster) => {
                         Error::new(Reason::NotReady, format!("{node} is not at {address}: {}", error.message))
                     }
+                    // The fault lies with this node, not with the client that it may be serving.
+                    (_, Reason::Unauthenticated | Reason::PermissionDenied) => {
+                        let why =
+                            if self.credentials.is_node() { &error.message } else { "start this node with --tls DIR" };
+                        Error::new(Reason::NotReady, format!("the node at {address} refuses this node: {why}"))
+                    }
                     _ => error,
                 }
             })?;
             let date_ms = answer.metadata().get("date").and_then(|date| date_ms(date.to_str().ok()?));
             Ok((answer.into_inner().body, date_ms))
         };
-        runtime::timeout(within, asked).await.unwrap_or_else(|| Err(silent(address)))
+        let answer = runtime::timeout(within, asked).await.unwrap_or_else(|| Err(silent(address)));
+        if let (Some(node), Err(Error { reason: Reason::NotReady | Reason::DeadlineExceeded, .. })) = (kept, &answer) {
+            self.kept.lock().remove(&node);
+        }
+        answer
     }
 }
 

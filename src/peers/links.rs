@@ -18,9 +18,9 @@ use super::{metrics, snapshots};
 use crate::raft::{Cut, Outgoing, Transport, TransportError};
 use crate::runtime::{Clock, Instant, random_u64, sleep, spawn, timeout, yield_now};
 use crate::types::{ClusterId, Error, NodeId, Result};
-use crate::wire::Channel;
 use crate::wire::proto::internal::peer_client::PeerClient;
 use crate::wire::proto::internal::{Frame, FrameBatch, SnapshotHeader, Vote};
+use crate::wire::{Channel, Credentials};
 
 /// Maximum number of frames that wait for one peer. If more are sent, the peer is reported to Raft as unreachable, and
 /// Raft backs off.
@@ -70,6 +70,7 @@ pub struct Peers {
     /// The address at which others reach this node.
     address: String,
     clock: Clock,
+    pub(super) credentials: Credentials,
     /// The cluster that every message names; 0 until this node is a member.
     cluster: AtomicU64,
     addresses: RwLock<HashMap<NodeId, Addresses>>,
@@ -107,13 +108,20 @@ type Heard = Mutex<Option<Instant>>;
 
 impl Peers {
     /// The peers of the node `me`, which is reached at `address`. Each link is created when it is first used.
-    pub fn new(me: NodeId, address: &str, clock: Clock, signs: mpsc::Sender<Sign>) -> Arc<Peers> {
+    pub fn new(
+        me: NodeId,
+        address: &str,
+        credentials: Credentials,
+        clock: Clock,
+        signs: mpsc::Sender<Sign>,
+    ) -> Arc<Peers> {
         let mut own = Addresses::default();
         own.list(address);
         Arc::new(Peers {
             me,
             address: address.to_owned(),
             clock,
+            credentials,
             cluster: AtomicU64::new(0),
             addresses: RwLock::new(HashMap::from([(me, own)])),
             links: RwLock::default(),
@@ -278,10 +286,10 @@ impl Transport for PeerTransport {
         cut: Box<dyn Cut>,
     ) -> BoxFuture<'static, Result<Vote, TransportError>> {
         header.cluster = self.0.cluster.load(Ordering::Relaxed);
-        let address = self.0.address(to);
+        let (address, credentials) = (self.0.address(to), self.0.credentials.clone());
         Box::pin(async move {
             let address = address.ok_or_else(|| TransportError::Unreachable(format!("{to} has no known address")))?;
-            snapshots::send(&address, header, cut).await
+            snapshots::send(&credentials, &address, header, cut).await
         })
     }
 }
@@ -348,7 +356,8 @@ struct Connection {
 async fn connect(peers: &Peers, to: NodeId, address: &str) -> Result<Connection, String> {
     let endpoint = endpoint(address).map_err(|error| error.message)?;
     let attempt = async {
-        let channel = Channel::connect(address, &endpoint).await.map_err(|error| root_cause(&*error))?;
+        let channel =
+            Channel::connect_as(&peers.credentials, address, &endpoint).await.map_err(|error| root_cause(&*error))?;
         let (flushes, outgoing) = mpsc::channel(FLUSHES_IN_FLIGHT_MAX);
         // The first flush identifies this node, so that the peer can respond to the call at once.
         let hello = FrameBatch {
@@ -466,7 +475,7 @@ mod tests {
     async fn an_outdated_probe_does_not_mark_a_live_node_as_gone() {
         let clock = Clock::system();
         let (signs, _seen) = mpsc::channel(1);
-        let links = Peers::new(NodeId(1), "one:1", clock.clone(), signs);
+        let links = Peers::new(NodeId(1), "one:1", Credentials::default(), clock.clone(), signs);
         let link = links.link(NodeId(2));
         let refused = clock.now();
         let heard = refused + Duration::from_millis(1);

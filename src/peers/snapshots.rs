@@ -15,9 +15,9 @@ use super::metrics;
 use crate::raft::{Cut, Staged, TransportError};
 use crate::runtime::{random_u64, sleep, spawn, spawn_blocking, timeout};
 use crate::types::ShardId;
-use crate::wire::Channel;
 use crate::wire::proto::internal::snapshot_chunk::Part;
 use crate::wire::proto::internal::{SnapshotChunk, SnapshotData, SnapshotHeader, Vote};
+use crate::wire::{Channel, Credentials};
 
 /// Size of one chunk in bytes.
 const CHUNK_BYTES: usize = 256 << 10;
@@ -33,10 +33,15 @@ const INSTALL_TIMEOUT: Duration = Duration::from_secs(120);
 const FILES_MAX: u32 = 1_000_000;
 
 /// Sends a snapshot; returns the receiver's vote.
-pub async fn send(address: &str, header: SnapshotHeader, cut: Box<dyn Cut>) -> Result<Vote, TransportError> {
+pub async fn send(
+    credentials: &Credentials,
+    address: &str,
+    header: SnapshotHeader,
+    cut: Box<dyn Cut>,
+) -> Result<Vote, TransportError> {
     let unreachable = |error: &dyn std::fmt::Display| TransportError::Unreachable(error.to_string());
     let endpoint = endpoint(address).map_err(|error| unreachable(&error.message))?;
-    let channel = Channel::connect(address, &endpoint).await.map_err(|error| unreachable(&error))?;
+    let channel = Channel::connect_as(credentials, address, &endpoint).await.map_err(|error| unreachable(&error))?;
     let (chunks, outgoing) = mpsc::channel(CHUNKS_AHEAD_MAX);
     let feeder = spawn(feed(header, cut, chunks));
     let _abandon = AbortOnDrop(feeder.abort_handle());

@@ -28,7 +28,7 @@ impl Client {
     ///
     /// Errors: `INVALID_REQUEST` for an invalid name.
     pub fn queue(&self, name: &str) -> Result<Queue> {
-        let table = format!("{PREFIX}{name}");
+        let table = table_of_queue(name);
         if check_table_name(name).and(check_table_name(&table)).is_err() {
             let longest = TABLE_NAME_BYTES_MAX - PREFIX.len();
             return Err(Error::invalid(format!(
@@ -37,6 +37,11 @@ impl Client {
         }
         Ok(Queue { rows: OwnTable::new(self, &table), floors: Arc::default(), timetable: Arc::new(Timetable::new()) })
     }
+}
+
+/// The name of the table that stores a queue.
+pub fn table_of_queue(name: &str) -> String {
+    format!("{PREFIX}{name}")
 }
 
 /// The name of the queue that a table stores. `None` for other tables.

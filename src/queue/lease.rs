@@ -18,7 +18,7 @@ use crate::runtime::{sleep, timeout_at};
 use crate::types::{Action, Error, Operation, Reason, Result, Versioned, Write};
 
 /// The table of all leases.
-const TABLE: &str = "trivet.leases";
+pub const LEASES_TABLE: &str = "trivet.leases";
 /// How often a waiting caller looks at a lease. The change stream cannot wake it, because an expiry is not a change.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 /// [`Leases::hold`] renews a lease this many times within its length.
@@ -64,7 +64,7 @@ struct Stored {
 impl Client {
     /// Returns a handle to the leases. The first acquisition creates their table.
     pub fn leases(&self) -> Leases {
-        Leases { rows: OwnTable::new(self, TABLE) }
+        Leases { rows: OwnTable::new(self, LEASES_TABLE) }
     }
 }
 

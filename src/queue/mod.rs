@@ -48,12 +48,12 @@ mod take;
 mod waiting;
 mod work;
 
-pub use handle::{Queue, queue_of_table};
+pub use handle::{Queue, queue_of_table, table_of_queue};
 pub use inspect::{Counts, DEAD_PAGE_MAX, DeadLetters};
 pub use job::{
     ATTEMPTS_DEFAULT, BODY_BYTES_MAX, DELAY_MAX, DONE_KEPT, Job, KEY_BYTES_MAX, LEASE_DEFAULT, LEASE_MAX, LEASE_MIN,
     NewJob, Receipt, State,
 };
-pub use lease::{Acquired, Lease, Leases};
+pub use lease::{Acquired, LEASES_TABLE, Lease, Leases};
 pub use take::{TAKE_MAX, Take};
 pub use work::{CONCURRENCY_MAX, Work};

@@ -123,7 +123,8 @@ async fn probe(member: Arc<Member>, peer: NodeId) -> (NodeId, Option<Instant>) {
         sleep(pause).await;
         let Some(address) = member.peers().address(peer) else { break };
         let Ok(endpoint) = endpoint(&address) else { break };
-        if let Some(Err(error)) = timeout(PROBE_TIMEOUT, Channel::connect(&address, &endpoint)).await
+        let connecting = Channel::connect_as(&member.options().credentials, &address, &endpoint);
+        if let Some(Err(error)) = timeout(PROBE_TIMEOUT, connecting).await
             && is_refusal(&*error)
         {
             return (peer, Some(member.clock().now()));

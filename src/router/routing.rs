@@ -134,7 +134,8 @@ impl Routing {
         }
         let meant = self.member.identity().map(|identity| OnceLock::from(identity.cluster)).unwrap_or_default();
         let clock = self.member.clock().clone();
-        let connection = Connection::meant_for(Arc::new(meant), Arc::default(), address.as_str(), clock);
+        let credentials = self.member.options().credentials.clone();
+        let connection = Connection::meant_for(Arc::new(meant), credentials, Arc::default(), address.as_str(), clock);
         let connection = Arc::new(connection);
         self.connections.write().insert(node, (address, connection.clone()));
         Ok(connection)

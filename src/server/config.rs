@@ -10,6 +10,7 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
+use super::tls::{Audit, Tls};
 use crate::monitor::Collector;
 use crate::ops::logs;
 use crate::types::{Limits, NodeId, split_address, split_target};
@@ -28,6 +29,9 @@ pub struct Config {
     pub advertise: String,
     /// The address to serve metrics and health checks on, `host:port`.
     pub http: String,
+    /// Further host names under which the console answers without TLS. IP addresses, `localhost`, and the hosts of
+    /// `http` and `advertise` need no entry.
+    pub http_hosts: Vec<String>,
     /// The failure zone, such as a rack. Replicas of a shard are placed in different zones. May be empty.
     pub zone: String,
     /// The initial nodes of a new cluster, `id=host:port` each. A node that is already a member uses the addresses only
@@ -59,6 +63,10 @@ pub struct Config {
     pub views: Views,
     /// Limits of requests.
     pub limits: Limits,
+    /// TLS, which also turns on authentication.
+    pub tls: Tls,
+    /// The audit log.
+    pub audit: Audit,
 }
 
 /// Automatic verification of views: the node compares them with their sources in the background.
@@ -151,6 +159,7 @@ impl Default for Config {
             listen: "127.0.0.1:7401".into(),
             advertise: String::new(),
             http: "127.0.0.1:7501".into(),
+            http_hosts: Vec::new(),
             zone: String::new(),
             found: Vec::new(),
             join: Vec::new(),
@@ -164,6 +173,8 @@ impl Default for Config {
             split: Split::default(),
             views: Views::default(),
             limits: Limits::default(),
+            tls: Tls::default(),
+            audit: Audit::default(),
         }
     }
 }

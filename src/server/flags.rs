@@ -46,6 +46,12 @@ pub struct Flags {
     /// Join the cluster of these nodes; a member uses them to find the others if addresses have changed
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',')]
     pub join: Option<Vec<String>>,
+    /// Directory with ca.crt, tls.crt and tls.key from `trivet cert node`; turns on TLS and authentication
+    #[arg(long, value_name = "DIRECTORY", value_parser = clap::builder::NonEmptyStringValueParser::new())]
+    pub tls: Option<String>,
+    /// Serve callers without TLS on purpose, so that the node does not warn about it
+    #[arg(long, conflicts_with = "tls")]
+    pub insecure: bool,
     /// Memory for blocks that were read from disk, in MiB
     #[arg(long, value_name = "MIB")]
     pub block_cache_mb: Option<u64>,
@@ -90,6 +96,8 @@ impl Flags {
             ("zone", "--zone", text(&self.zone)),
             ("found", "--found", list(&self.found)),
             ("join", "--join", list(&self.join)),
+            ("tls.dir", "--tls", text(&self.tls)),
+            ("tls.plaintext", "--insecure", self.insecure.then(|| "accept".into())),
             ("block_cache_mb", "--block-cache-mb", count(self.block_cache_mb)),
             ("row_cache_mb", "--row-cache-mb", count(self.row_cache_mb)),
             ("write_buffer_mb", "--write-buffer-mb", count(self.write_buffer_mb)),

@@ -1,6 +1,8 @@
 //! The metrics of all modules.
 
-use crate::{client, membership, monitor, ops, peers, raft, replicas, router, rules, service, shard, storage, views};
+use crate::{
+    client, membership, monitor, ops, peers, raft, replicas, router, rules, security, service, shard, storage, views,
+};
 
 /// Registers the metrics of every module, with their descriptions. /metrics then shows all of them, even if they have
 /// no samples yet.
@@ -19,6 +21,7 @@ fn describe() {
     monitor::metrics::describe();
     replicas::metrics::describe();
     rules::metrics::describe();
+    security::metrics::describe();
     router::metrics::describe();
     views::metrics::describe();
     ops::metrics::describe();

@@ -21,15 +21,18 @@ mod layers;
 pub mod metrics;
 mod monitoring;
 mod running;
+mod security;
 mod signals;
 #[cfg(test)]
 mod tests;
+mod tls;
 
 pub use config::{Config, Log, Timers};
 pub use flags::Flags;
 pub use layers::{ConfigError, load, print};
 pub use running::{Listeners, Running, start, start_on};
 pub use signals::{run, serve};
+pub use tls::{Audit, Plaintext, Tls};
 
 /// Why a node did not start, or cannot continue. The message is one line. Only an invalid configuration has several:
 /// one for each invalid value.

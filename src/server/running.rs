@@ -104,13 +104,21 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
     let address = reachable(&config.advertise, &config.advertise, grpc_addr.port());
     let http_address = reachable(&config.http, &config.advertise, http_addr.port());
     let clock = Clock::steady();
+    let security = config.security(&clock)?;
 
     let recorder = Recorder::install();
     metrics::declare();
     let (live, ready) = (Checks::new(), Checks::new());
     ready.fail("storage", "the storage is being opened");
     let title = format!("trivet {} · node {} · gRPC {address}", env!("CARGO_PKG_VERSION"), config.id.0);
-    let endpoints = Endpoints { title, recorder: recorder.clone(), live: live.clone(), ready: ready.clone() };
+    let endpoints = Endpoints {
+        title,
+        recorder: recorder.clone(),
+        live: live.clone(),
+        ready: ready.clone(),
+        certificates: security.as_ref().map(|security| security.certificates.clone()),
+        hosts: config.console_hosts(),
+    };
     let http = Http::serve(http, endpoints).map_err(system("the HTTP port cannot be served"))?;
 
     let engine = open_storage(&config).await?;
@@ -130,6 +138,7 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
         sizes: sizes(&config),
         scrub: scrub(&config),
         processors: Some(processors(&config)),
+        security,
         version: env!("CARGO_PKG_VERSION").to_owned(),
         clock: clock.clone(),
     };
@@ -138,6 +147,10 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
     let started = Node::start(options, engine.clone(), writer.clone()).await;
     let node = started.inspect_err(|_| writer.stop())?;
     let control = Control::start(node.clone());
+    if let Some(keeper) = node.gatekeeper() {
+        http.identify_with(keeper, &control);
+    }
+    super::security::report(&config, &node, [grpc_addr, http_addr]);
     super::monitoring::start(&config, &node, &control, &recorder);
     check_node(&live, &ready, &node);
 

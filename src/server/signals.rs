@@ -17,6 +17,7 @@ const SECOND_SIGNAL_EXIT: i32 = 1;
 pub fn serve(flags: &Flags) -> Result<(), Error> {
     let config = load(flags, &|name| std::env::var_os(name))?;
     if flags.check_config {
+        config.security(&crate::runtime::Clock::system())?;
         print!("{}", print(&config));
         return Ok(());
     }

@@ -14,6 +14,7 @@ use tonic::{Request, Response, Status};
 
 use super::deadline::{self, Effect};
 use super::edge::Edge;
+use super::guard::visible::Visible;
 use super::metrics::Method;
 use super::parts::{Room, first_items};
 use crate::catalog::NodeState;
@@ -169,11 +170,12 @@ impl table_server::Table for Table {
 
     async fn list(&self, request: Request<v1::ListTablesRequest>) -> Result<Response<v1::ListTablesResponse>, Status> {
         let (metadata, extensions, wish) = request.into_parts();
-        let room = Room::of(&extensions, wish.partial, self.edge.limits());
+        let (room, visible) = (Room::of(&extensions, wish.partial, self.edge.limits()), Visible::to(&extensions));
         self.edge
             .administer(&metadata, Effect::None, async |control| {
                 control.prepare_list().await?;
                 let tables = control.tables(false).into_iter().filter(|table| table.table.id.0 > wish.after);
+                let tables = tables.filter(|table| visible.table(&table.table.name));
                 let (tables, more) = first_items(tables.map(Into::into).collect(), room, LIST_IN_PARTS)?;
                 Ok(v1::ListTablesResponse { tables, more })
             })
@@ -191,18 +193,24 @@ impl view_server::View for View {
     }
 
     async fn describe(&self, request: Request<v1::DescribeViewRequest>) -> Result<Response<v1::ViewInfo>, Status> {
-        let (metadata, _, question) = request.into_parts();
-        self.edge.administer(&metadata, Effect::None, async |control| control.describe_view(&question.name).await).await
+        let (metadata, extensions, question) = request.into_parts();
+        let visible = Visible::to(&extensions);
+        self.edge
+            .administer(&metadata, Effect::None, async |control| {
+                Ok(visible.view(control.describe_view(&question.name).await?))
+            })
+            .await
     }
 
     async fn list(&self, request: Request<v1::ListViewsRequest>) -> Result<Response<v1::ListViewsResponse>, Status> {
         let (metadata, extensions, wish) = request.into_parts();
-        let room = Room::of(&extensions, wish.partial, self.edge.limits());
+        let (room, visible) = (Room::of(&extensions, wish.partial, self.edge.limits()), Visible::to(&extensions));
         self.edge
             .administer(&metadata, Effect::None, async |control| {
                 control.prepare_list().await?;
                 let views = control.views().await.into_iter().filter(|view| view.table.table.id.0 > wish.after);
-                let (views, more) = first_items(views.map(Into::into).collect(), room, LIST_IN_PARTS)?;
+                let views = views.filter(|view| visible.table(&view.table.table.name)).map(|view| visible.view(view));
+                let (views, more) = first_items(views.collect(), room, LIST_IN_PARTS)?;
                 Ok(v1::ListViewsResponse { views, more })
             })
             .await
@@ -237,7 +245,10 @@ impl cluster_server::Cluster for Cluster {
         let room = Room::of(request.extensions(), false, self.edge.limits());
         let answer = async |control: &Control| {
             let rules = Some((&control.rules()).into());
-            whole(v1::TopologyResponse { rules, ..control.topology().into() }, room)
+            let mut topology = v1::TopologyResponse { rules, ..control.topology().into() };
+            let visible = Visible::to(request.extensions());
+            topology.tables.retain(|table| visible.table(&table.name));
+            whole(topology, room)
         };
         self.edge.administer(request.metadata(), Effect::None, answer).await
     }
@@ -261,7 +272,13 @@ impl cluster_server::Cluster for Cluster {
         &self,
         request: Request<v1::TableLoadsRequest>,
     ) -> Result<Response<v1::TableLoadsResponse>, Status> {
-        self.edge.administer(request.metadata(), Effect::None, async |control| Ok(control.table_loads().await)).await
+        let visible = Visible::to(request.extensions());
+        let answer = async |control: &Control| {
+            let mut loads = control.table_loads().await;
+            loads.tables.retain(|table| visible.table(&table.name));
+            Ok(loads)
+        };
+        self.edge.administer(request.metadata(), Effect::None, answer).await
     }
 
     async fn describe_shard(

@@ -3,6 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::catalog::change::SYSTEM_TABLE;
+use crate::catalog::hide_secrets;
 use crate::control::Control;
 use crate::limits::Window;
 use crate::node::Node;
@@ -42,9 +44,18 @@ impl Door {
     /// Executes a request for the data of a table, on this node or another one. The deadline is in `context`.
     pub async fn execute(&self, table: &str, request: Request, context: Context) -> Result<Response> {
         match self {
+            Door::Node(node, _) if table == SYSTEM_TABLE => Box::pin(without_secrets(node, request, context)).await,
             Door::Node(node, _) => node.router().execute(table, request, context).await,
             #[cfg(test)]
             Door::Fake(answer) => answer(request, context).await,
         }
     }
+}
+
+/// Executes a request for the system table, and removes the hashes of passwords and tokens from the response.
+async fn without_secrets(node: &Node, request: Request, context: Context) -> Result<Response> {
+    let keys = if let Request::Read(read) = &request { read.keys.clone() } else { Vec::new() };
+    let mut response = node.router().execute(SYSTEM_TABLE, request, context).await?;
+    hide_secrets(&keys, &mut response);
+    Ok(response)
 }

@@ -7,6 +7,7 @@
 //! When the node stops, the stream ends with NOT_READY, and the client can continue at another node from its last
 //! cursor.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::{BoxFuture, FutureExt};
@@ -16,10 +17,12 @@ use tonic::{Request, Status};
 use super::deadline;
 use super::edge::{Edge, stopping_error};
 use super::metrics::Method;
+use super::parts::Caller;
 use crate::client::following::{Ask, Following};
 use crate::keyspace::Layout;
 use crate::router::Context;
 use crate::runtime::{self, Instant};
+use crate::security::Permit;
 use crate::types::{self, Answer, ChangesPage, ChangesRequest, Error, Rank, Reason, Response, Result};
 use crate::wire::proto::v1;
 use crate::wire::{Question, to_status};
@@ -41,6 +44,8 @@ pub struct Follower {
     following: Following<Behind>,
     /// The caller's deadline for the whole stream, if it set one.
     deadline: Option<Instant>,
+    /// The caller with its table and request, on a node with TLS.
+    guarded: Option<(Arc<Permit>, String, types::Request)>,
 }
 
 impl Follower {
@@ -48,14 +53,22 @@ impl Follower {
     pub fn open(edge: Edge, request: Request<v1::ChangesRequest>) -> Result<Follower> {
         let asked = deadline::asked(request.metadata());
         let deadline = asked.and_then(|asked| edge.clock().now().checked_add(asked));
+        let permit = Caller::permit(request.extensions());
         let (table, question) = request.into_inner().decode(edge.limits())?;
+        let guarded = permit.map(|permit| (permit, table.clone(), question.clone()));
         let types::Request::Changes(mut changes) = question else {
             return Err(Error::internal("a request for changes was decoded as a request of a different type"));
         };
         changes.wait = if changes.wait.is_zero() { EVERY } else { changes.wait.max(EVERY_MIN) };
         let behind = Behind { edge: edge.clone(), table };
         let following = Following::new(behind, edge.clock().clone(), changes);
-        Ok(Follower { edge, following, deadline })
+        Ok(Follower { edge, following, deadline, guarded })
+    }
+
+    /// Checks that the caller may read these changes now.
+    pub async fn allow(&mut self) -> Result<()> {
+        let Some((permit, table, request)) = &self.guarded else { return Ok(()) };
+        permit.allow(table, request).await
     }
 
     /// Returns the next page. `None` if the caller's deadline has passed.
@@ -70,6 +83,8 @@ impl Follower {
             None => next.await,
         };
         let page = page.ok_or_else(stopping_error)??;
+        // The caller may have lost its right while the node waited for this page.
+        self.allow().await?;
         self.edge.answered(Method::Changes, started);
         v1::ChangesResponse::try_from(Response::Changes(page)).map(Some)
     }

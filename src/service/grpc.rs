@@ -14,9 +14,11 @@ use tonic_health::server::{HealthReporter, HealthService};
 
 use super::addressed::Addressed;
 use super::admin::{Cluster, Table, View};
+use super::auth::Auth;
 use super::door::Door;
 use super::edge::Edge;
 use super::explain::{self, Explained};
+use super::guard::guarded;
 use super::kv::Kv;
 use super::library::Library;
 use super::listen::{self, Connections};
@@ -55,13 +57,14 @@ const MESSAGE_OVERHEAD_BYTES: usize = 1 << 20;
 const ABORT_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The names under which health is reported: one for each service, and the empty name for the whole server.
-const HEALTH_NAMES: [&str; 9] = [
+const HEALTH_NAMES: [&str; 10] = [
     "",
     "trivet.v1.Kv",
     "trivet.v1.Table",
     "trivet.v1.View",
     "trivet.v1.Cluster",
     "trivet.v1.Rule",
+    "trivet.v1.Auth",
     "trivet.orders.v1.Orders",
     "trivet.queue.v1.Queue",
     "trivet.queue.v1.Leases",
@@ -85,7 +88,8 @@ impl Grpc {
         let address = listener.local_addr()?;
         let edge = Edge::new(door, limits, clock.clone());
         let health = HealthReporter::new();
-        let (connections, closing) = (Connections::default(), CancellationToken::new());
+        let keeper = edge.door().node().and_then(|(node, _)| node.gatekeeper().cloned());
+        let (connections, closing) = (Connections::new(keeper), CancellationToken::new());
         let incoming = listen::accept(listener, connections.clone(), closing.clone(), clock);
 
         runtime::spawn({
@@ -185,7 +189,7 @@ fn request_bytes_max(limits: &Limits) -> usize {
     wire::REQUEST_BYTES_MAX.max(batch + MESSAGE_OVERHEAD_BYTES)
 }
 
-/// The services that a simulation serves on its own network: all except orders, queues, health and reflection.
+/// The services that a simulation serves on its own network: all except logins, orders, queues, health and reflection.
 pub fn services(door: Door, limits: Limits, clock: Clock) -> Routes {
     core_services(&Edge::new(door, limits, clock)).routes()
 }
@@ -226,13 +230,18 @@ fn routes(edge: &Edge, library: &Library, health: &HealthReporter) -> io::Result
     };
     let mut routes = core_services(edge);
     routes
+        .add_service(bounded!(edge, v1::auth_server::AuthServer::new(Auth(edge.clone()))))
         .add_service(bounded!(edge, OrdersServer::new(Orders(library.clone()))))
         .add_service(bounded!(edge, QueueServer::new(Queues(library.clone()))))
         .add_service(bounded!(edge, LeasesServer::new(Queues(library.clone()))))
         .add_service(HealthServer::new(HealthService::from_health_reporter(health.clone())))
         .add_service(reflection().build_v1().map_err(io::Error::other)?)
         .add_service(reflection().build_v1alpha().map_err(io::Error::other)?);
-    Ok(Routes::from(routes.routes().into_axum_router().fallback(explain::unknown_service)))
+    let routes = routes.routes().into_axum_router().fallback(explain::unknown_service);
+    Ok(Routes::from(match edge.door().node() {
+        Some((node, _)) => guarded(routes, node),
+        None => routes,
+    }))
 }
 
 #[cfg(test)]

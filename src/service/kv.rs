@@ -3,6 +3,7 @@
 
 use std::net::IpAddr;
 use std::pin::{Pin, pin};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::stream::{self, Stream};
@@ -22,6 +23,7 @@ use super::snapshot;
 use super::steering::{Asker, Steered};
 use crate::router::Context;
 use crate::runtime::{self, Instant};
+use crate::security::Permit;
 use crate::types::{self, Answer, BoundedIncrement, Class, Error, Rank, Read, ReadLevel, Reason, ScanRequest, Verb};
 use crate::wire::proto::v1::{self, kv_server};
 use crate::wire::{Question, error_of_status, to_status};
@@ -66,6 +68,9 @@ impl Kv {
             Ok((table, question, importance.user, rank))
         });
         let (table, question, user, rank) = decoded.map_err(|error| self.refused(&error))?;
+        if let Some(permit) = Caller::permit(&extensions) {
+            permit.allow(&table, &question).await.map_err(|error| self.refused(&error))?;
+        }
         let asker = Asker { user: user.as_deref(), address: Caller::address(&extensions) };
         let steered = self.edge.steer_and_wait(&table, Verb::of(&question), asker, rank, deadline).await;
         let Steered { rank, fallback, .. } = steered.map_err(|error| to_status(&error))?;
@@ -224,6 +229,7 @@ impl kv_server::Kv for Kv {
         let (table, address) = (request.get_ref().table.clone(), Caller::address(request.extensions()));
         let importance = Importance::of(request.metadata()).map_err(|error| self.refused(&error))?;
         let mut follower = Follower::open(self.edge.clone(), request).map_err(|error| self.refused(&error))?;
+        follower.allow().await.map_err(|error| self.refused(&error))?;
         let asker = Asker { user: importance.user.as_deref(), address };
         let (rank, deadline) =
             (importance.rank(&self.edge, Class::Normal), self.edge.clock().now() + deadline::DEFAULT);
@@ -242,8 +248,8 @@ impl kv_server::Kv for Kv {
         request: Request<Streaming<v1::PipelineRequest>>,
     ) -> Result<Response<Self::PipelineStream>, Status> {
         Caller::opens_stream(request.extensions());
-        let address = Caller::address(request.extensions());
-        Ok(Response::new(Box::pin(pipeline(self.edge.clone(), address, request.into_inner()))))
+        let caller = request.extensions().get::<Caller>().cloned();
+        Ok(Response::new(Box::pin(pipeline(self.edge.clone(), caller, request.into_inner()))))
     }
 }
 
@@ -261,6 +267,8 @@ struct Pages {
     user: Option<String>,
     /// The address of the caller.
     address: Option<IpAddr>,
+    /// The identity of the caller, on a node with TLS.
+    permit: Option<Arc<Permit>>,
     /// How important the scan is.
     rank: Rank,
     /// The trace context that the caller sent.
@@ -286,7 +294,8 @@ impl Pages {
         let rank = importance.rank(&edge, class);
         let (user, address) = (importance.user, Caller::address(&extensions));
         let trace = trace_of(&metadata);
-        Ok(Pages { edge, table, scan, wanted, deadline, user, address, rank, trace, begun: false, over: false })
+        let permit = Caller::permit(&extensions);
+        Ok(Pages { edge, table, scan, wanted, deadline, user, address, permit, rank, trace, begun: false, over: false })
     }
 
     fn is_over(&self) -> bool {
@@ -300,6 +309,9 @@ impl Pages {
         let rows_max = self.edge.limits().page_rows_max;
         self.scan.rows_max = self.wanted.map_or(rows_max, |wanted| rows_max.min(wanted as usize));
         let request = types::Request::Scan(self.scan.clone());
+        if let Some(permit) = &self.permit {
+            permit.allow(&self.table, &request).await?;
+        }
         let rank = self.steer().await?;
         // Only the first page can be refused. Otherwise the work for the earlier pages would be wasted.
         let is_first = !std::mem::replace(&mut self.begun, true);

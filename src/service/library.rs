@@ -1,6 +1,7 @@
 //! Runs the calls of services that are libraries on the client: orders, queues and leases.
 //!
 //! These libraries need a client of the cluster. So at the first call, this node connects to its own gRPC port.
+//! That client has the node's certificate and all rights, so `guard` checks the caller's rights first.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::sync::Arc;
@@ -76,8 +77,10 @@ impl Library {
         if let Some(connected) = &*connected {
             return Ok(connected.clone());
         }
+        let keeper = self.edge.door().node().and_then(|(node, _)| node.gatekeeper());
+        let tls = keeper.map(|keeper| keeper.certificates().outgoing().clone());
         let (endpoints, options) =
-            ([self.endpoint.to_string()], Options { deadline: CONNECT_MAX, ..Options::default() });
+            ([self.endpoint.to_string()], Options { deadline: CONNECT_MAX, tls, ..Options::default() });
         let client = Box::pin(Client::connect_with(&endpoints, options, self.edge.clock().clone())).await?;
         Ok(connected.insert(Arc::new(Connected { client, queues: Cache::new(QUEUES_MAX) })).clone())
     }

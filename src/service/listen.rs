@@ -5,6 +5,9 @@
 //! HTTP/2 preface. A plain HTTP/1 request gets a response that says in one line what this port is for. All other
 //! connections are closed without a response. Refused connections are counted, and logged at most once a minute.
 //!
+//! A node with TLS also accepts a handshake. It still accepts HTTP/2 in plaintext, for health checks and to tell callers
+//! that they need TLS. [`Connections::watch`] closes connections that lose their right to stay open.
+//!
 //! At most [`CONNECTIONS_MAX`] connections are open. Further ones wait in the kernel's queue.
 //!
 //! When the port closes, it waits until its connections have ended. [`Connections::abort`] ends those that take too
@@ -32,6 +35,7 @@ use super::authority::Readable;
 use super::metrics::{CONNECTIONS, CONNECTIONS_REFUSED};
 use super::parts::Caller;
 use crate::runtime::{self, Clock, Guard, Guarded, Instant};
+use crate::security::{Gatekeeper, MaybeTls, Peer, Port, is_handshake};
 
 /// Maximum number of open connections. A client needs one or a few. Each costs a file descriptor and some tens of KiB.
 pub const CONNECTIONS_MAX: usize = 4_096;
@@ -41,6 +45,8 @@ const PREFACE_TIMEOUT: Duration = Duration::from_secs(5);
 const PREFACE: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 /// Pause after a failed accept, so that the loop does not spin. The usual cause is a lack of file descriptors.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
+/// How often open connections are checked for expired certificates and forbidden plaintext.
+const CHECK_EVERY: Duration = Duration::from_millis(500);
 /// Shortest time between two log lines about refused connections.
 const LOG_INTERVAL: Duration = Duration::from_secs(60);
 /// Maximum number of bytes of a refused HTTP/1 request that are read and discarded. If the request is not read, the
@@ -53,6 +59,8 @@ const NOT_HTTP1: &str = "This port speaks gRPC (HTTP/2). Metrics and health are 
 #[derive(Clone, Default)]
 pub struct Connections {
     open: Arc<Mutex<Open>>,
+    /// The security of the node; `None` without TLS.
+    keeper: Option<Arc<Gatekeeper>>,
 }
 
 #[derive(Default)]
@@ -62,30 +70,64 @@ struct Open {
 }
 
 /// Lets [`Connections::abort`] end one connection.
-#[derive(Default)]
 struct Switch {
     off: AtomicBool,
     reader: AtomicWaker,
+    peer: Arc<Peer>,
+    /// Whether the connection had no right to stay open at the last check. If it never had one, it has no streams.
+    barred: AtomicBool,
+}
+
+impl Switch {
+    fn abort(&self) {
+        self.off.store(true, Ordering::Release);
+        self.reader.wake();
+    }
 }
 
 impl Connections {
+    /// The connections of a node with this security.
+    pub fn new(keeper: Option<Arc<Gatekeeper>>) -> Connections {
+        Connections { open: Arc::default(), keeper }
+    }
+
     /// Aborts all open connections.
     pub fn abort(&self) {
-        let switches: Vec<_> = self.open.lock().switches.values().cloned().collect();
-        for switch in switches {
-            switch.off.store(true, Ordering::Release);
-            switch.reader.wake();
+        self.switches().iter().for_each(|switch| switch.abort());
+    }
+
+    /// Aborts each connection when its certificate lapses, or when the cluster forbids plaintext. Never returns.
+    async fn watch(&self) {
+        let Some(keeper) = &self.keeper else { return std::future::pending().await };
+        loop {
+            runtime::sleep(CHECK_EVERY).await;
+            for switch in self.switches() {
+                let barred = keeper.must_close(&switch.peer);
+                if !switch.barred.swap(barred, Ordering::Relaxed) && barred {
+                    switch.abort();
+                }
+            }
         }
     }
 
-    fn enter(&self, stream: TcpStream, peer: SocketAddr, place: OwnedSemaphorePermit) -> Connection {
-        let switch = Arc::new(Switch::default());
+    fn switches(&self) -> Vec<Arc<Switch>> {
+        self.open.lock().switches.values().cloned().collect()
+    }
+
+    fn enter(&self, stream: MaybeTls, peer: Peer, place: OwnedSemaphorePermit) -> Connection {
+        let barred = !peer.tls && self.keeper.as_ref().is_some_and(|keeper| keeper.must_close(&peer));
+        let switch = Arc::new(Switch {
+            off: false.into(),
+            reader: AtomicWaker::new(),
+            peer: peer.into(),
+            barred: barred.into(),
+        });
         let mut open = self.open.lock();
         let id = open.next;
         open.next += 1;
         open.switches.insert(id, switch.clone());
         gauge!(CONNECTIONS).increment(1);
-        Guarded::new(Readable::new(stream), Entry { switch, id, peer, connections: self.clone(), _place: place })
+        Guarded::new(Readable::new(stream), Entry { switch, id, connections: self.clone(), _place: place })
     }
 }
 
@@ -115,6 +157,7 @@ pub fn accept(
         };
         tokio::select! {
             () = accept => {}
+            () = connections.watch() => {}
             () = closing.cancelled() => {}
         }
     });
@@ -139,14 +182,25 @@ impl NewConnection {
             // The client has only checked whether the port is open.
             Some(Ok(0) | Err(_)) => return,
             Some(Ok(count)) if PREFACE.starts_with(&head[..count]) => {
+                let (stream, peer) = (MaybeTls::Left(self.stream), Peer::plaintext(self.peer.ip()));
                 // Sending fails if the port is closing and the server has already ended.
-                let _ = sender.send(Ok(connections.enter(self.stream, self.peer, self.place))).await;
+                let _ = sender.send(Ok(connections.enter(stream, peer, self.place))).await;
                 return;
             }
             Some(Ok(count)) => language(&head[..count]),
         };
-        counter!(CONNECTIONS_REFUSED, "spoke" => spoken).increment(1);
-        self.strangers.note(self.peer, spoken);
+        if let ("tls", Some(keeper)) = (spoken, &connections.keeper) {
+            match runtime::timeout(PREFACE_TIMEOUT, keeper.certificates().accept(Port::Grpc, self.stream)).await {
+                Some(Ok((stream, peer))) => drop(sender.send(Ok(connections.enter(stream, peer, self.place))).await),
+                Some(Err(error)) => {
+                    self.strangers.note(self.peer, spoken, &format!("the TLS handshake failed ({error})"))
+                }
+                None => self.strangers.note(self.peer, spoken, "the TLS handshake took too long"),
+            }
+            return;
+        }
+        let why = if spoken == "tls" { "this node runs without TLS" } else { "this port speaks gRPC over HTTP/2" };
+        self.strangers.note(self.peer, spoken, why);
         if spoken == "http1" {
             let answer = format!(
                 "HTTP/1.1 400 Bad Request\r\ncontent-type: text/plain\r\ncontent-length: {}\r\nconnection: close\r\n\r\n{NOT_HTTP1}",
@@ -166,38 +220,37 @@ impl NewConnection {
 fn language(head: &[u8]) -> &'static str {
     const METHODS: [&[u8]; 7] = [b"GET ", b"POST ", b"HEAD ", b"PUT ", b"OPTIONS ", b"DELETE ", b"PATCH "];
     match head {
-        // A TLS handshake record.
-        [0x16, 0x03, ..] => "tls",
+        _ if is_handshake(head) => "tls",
         _ if METHODS.iter().any(|method| head.starts_with(method)) => "http1",
         _ => "other",
     }
 }
 
-/// Limits the number of log lines about refused connections.
+/// Counts refused connections, and limits the number of log lines about them.
 struct RefusalLog {
     clock: Clock,
     logged: Mutex<Option<Instant>>,
 }
 
 impl RefusalLog {
-    fn note(&self, peer: SocketAddr, spoken: &'static str) {
+    fn note(&self, peer: SocketAddr, spoken: &'static str, why: &str) {
+        counter!(CONNECTIONS_REFUSED, "spoke" => spoken).increment(1);
         let now = self.clock.now();
         let mut logged = self.logged.lock();
         if logged.is_none_or(|last| now - last >= LOG_INTERVAL) {
             *logged = Some(now);
-            tracing::warn!(%peer, spoken, "refused a connection: this port speaks gRPC over HTTP/2 without TLS");
+            tracing::warn!(%peer, spoken, "refused a connection: {why}");
         }
     }
 }
 
 /// A connection that speaks HTTP/2.
-pub type Connection = Guarded<Readable<TcpStream>, Entry>;
+pub type Connection = Guarded<Readable<MaybeTls>, Entry>;
 
 /// The entry of an open connection in [`Connections`]. Dropping it removes the connection from there.
 pub struct Entry {
     switch: Arc<Switch>,
     id: u64,
-    peer: SocketAddr,
     connections: Connections,
     _place: OwnedSemaphorePermit,
 }
@@ -222,7 +275,7 @@ impl Connected for Connection {
     type ConnectInfo = Caller;
 
     fn connect_info(&self) -> Caller {
-        Caller::at(self.guard().peer.ip())
+        Caller::of(self.guard().switch.peer.clone())
     }
 }
 

@@ -5,6 +5,7 @@
 //!
 //! How a call is processed:
 //! - `listen` accepts connections that speak HTTP/2. `authority` corrects the invalid authority that some clients send.
+//! - On a node with TLS, `guard` identifies the caller and checks its rights.
 //! - `addressed` refuses calls for another cluster. tonic decodes the messages.
 //! - `kv` and `pipeline` convert each message to a plain request, which `wire` checks. `deadline` determines its
 //!   deadline.
@@ -16,17 +17,18 @@
 //! - `parts` shortens or refuses responses that are longer than the client accepts. `explain` adds a reason to the
 //!   errors that tonic itself returns. `older` serves reads that accept an older state during an outage.
 //!
-//! Administrative calls (`admin`, `rule`) are admitted in the same way and go to `control`. The services `orders` and
+//! Administrative calls (`admin`, `auth`, `rule`) are admitted in the same way and go to `control`. `orders` and
 //! `queue` have the same port, but reach the tables through a client, as applications do (`library`). The port also
 //! serves grpc.health.v1, reflection, and the traffic between nodes, which the module `node` handles.
 //!
 //! To stop the service, first call [`Grpc::drain`], which refuses new calls and waits for those in flight. Then call
 //! [`Grpc::close`], which ends the connections.
 //!
-//! Routing and retries are not done here, but by the node and the client. There is no access control.
+//! Routing and retries are not done here, but by the node and the client.
 
 mod addressed;
 mod admin;
+mod auth;
 mod authority;
 mod deadline;
 mod door;
@@ -34,6 +36,7 @@ mod edge;
 mod explain;
 mod follow;
 mod grpc;
+mod guard;
 mod importance;
 mod kv;
 mod library;

@@ -17,6 +17,7 @@ use tonic::Extensions;
 
 use super::edge::Edge;
 use crate::router::Context;
+use crate::security::{Peer, Permit};
 use crate::types::{Answer, Error, Limits, Page, Read, Request, Response, Result, Versioned};
 use crate::wire;
 
@@ -33,24 +34,30 @@ pub const ANSWER_BYTES_MAX: usize = wire::RESPONSE_BYTES_MAX - (2 << 20);
 pub const ASK_FOR_LESS: &str =
     "request fewer keys or versions at once, or set `partial` and request the missing ones in further calls";
 
-/// The client of a connection: its address, and whether it has opened a pipelined stream. All calls of the connection
-/// share this record.
-#[derive(Clone, Debug, Default)]
+/// The client of a connection, and whether it has opened a pipelined stream. Each call has a copy of this record.
+#[derive(Clone, Debug)]
 pub struct Caller {
     pipelines: Arc<AtomicBool>,
-    address: Option<IpAddr>,
+    /// The other end of the connection.
+    pub peer: Arc<Peer>,
+    /// The identity of this call. `guard` sets it on a node with TLS.
+    pub permit: Option<Arc<Permit>>,
 }
 
 impl Caller {
-    /// The client of a new connection from this address.
-    pub fn at(address: IpAddr) -> Caller {
-        // An IPv4 client of a port that accepts IPv6 too has a mapped address.
-        Caller { address: Some(address.to_canonical()), ..Caller::default() }
+    /// The client of a new connection.
+    pub fn of(peer: impl Into<Arc<Peer>>) -> Caller {
+        Caller { pipelines: Arc::default(), peer: peer.into(), permit: None }
     }
 
     /// The address that a call comes from. `None` in a simulation, which has no connections.
     pub fn address(extensions: &Extensions) -> Option<IpAddr> {
-        extensions.get::<Caller>()?.address
+        Some(extensions.get::<Caller>()?.peer.address)
+    }
+
+    /// The identity of a call. `None` on a node without TLS.
+    pub fn permit(extensions: &Extensions) -> Option<Arc<Permit>> {
+        extensions.get::<Caller>()?.permit.clone()
     }
 
     /// Records that the client of this call opens a pipelined stream.
@@ -197,7 +204,7 @@ mod tests {
         let all: Vec<TableInfo> = (1..=9_000).map(table).collect();
         let room = |partial| {
             let mut extensions = Extensions::new();
-            extensions.insert(Caller::default());
+            extensions.insert(Caller::of(Peer::plaintext([127, 0, 0, 1].into())));
             Room::of(&extensions, partial, &Limits::default())
         };
         let refusal = first_items(all.clone(), room(false), "go on").expect_err("nine mebibytes");
@@ -222,7 +229,7 @@ mod tests {
         let mut extensions = Extensions::new();
         let limits = Limits::default();
         assert_eq!(Room::of(&extensions, false, &limits), Room::on_stream(false), "in a simulation");
-        extensions.insert(Caller::default());
+        extensions.insert(Caller::of(Peer::plaintext([127, 0, 0, 1].into())));
         assert_eq!(Room::of(&extensions, false, &limits).bytes_max, CLIENT_BYTES_MAX);
         Caller::opens_stream(&extensions);
         assert_eq!(Room::of(&extensions, false, &limits), Room::on_stream(false));

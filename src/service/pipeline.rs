@@ -26,6 +26,7 @@ use std::collections::VecDeque;
 use std::future::Future;
 use std::net::IpAddr;
 use std::pin::{Pin, pin};
+use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
@@ -38,11 +39,12 @@ use tonic::Status;
 use super::deadline;
 use super::edge::{Edge, stopping_error};
 use super::metrics::Method;
-use super::parts::{ASK_FOR_LESS, Room};
+use super::parts::{ASK_FOR_LESS, Caller, Room};
 use super::steering::{Asker, Steered};
 use crate::limits::Window;
 use crate::router;
 use crate::runtime::{self, Instant, Wait, waiting};
+use crate::security::Permit;
 use crate::types::{Class, Verb};
 use crate::wire::proto::v1::{self, Answer, Call, PipelineRequest, PipelineResponse};
 use crate::wire::{self, IncomingCall, to_failure, to_status};
@@ -60,10 +62,10 @@ const PROBE_INTERVAL: Duration = Duration::from_millis(20);
 /// How long a stopping node still reads calls in order to refuse them: some round trips.
 const LINGER: Duration = Duration::from_millis(250);
 
-/// Answers the calls that arrive on `incoming` from this address.
+/// Answers the calls that arrive on `incoming` from this caller.
 pub fn pipeline<S>(
     edge: Edge,
-    address: Option<IpAddr>,
+    caller: Option<Caller>,
     incoming: S,
 ) -> impl Stream<Item = Result<PipelineResponse, Status>> + Send
 where
@@ -87,7 +89,8 @@ where
         rules_told: 0,
         stopping: Stop::Awaited(stopping),
         failure: None,
-        address,
+        address: caller.as_ref().map(|caller| caller.peer.address),
+        permit: caller.and_then(|caller| caller.permit),
         edge,
     };
     pipeline.follow_rules();
@@ -105,7 +108,7 @@ struct Started {
 
 enum Work {
     /// Executes a call from this address. It is boxed, because its future keeps this value until the end.
-    Call(Box<Call>, Option<IpAddr>),
+    Call(Box<Call>, Option<IpAddr>, Option<Arc<Permit>>),
     /// Measures how long calls wait for their turn.
     Probe,
     /// Waits until the rules change.
@@ -130,8 +133,8 @@ struct Finished {
 
 async fn serve_call(started: Started) -> Finished {
     let Started { edge, work, size, at } = started;
-    let (call, address) = match work {
-        Work::Call(call, address) => (call, address),
+    let (call, address, permit) = match work {
+        Work::Call(call, address, permit) => (call, address, permit),
         // These futures are boxed, because every call's future has space for them.
         Work::Probe => {
             Box::pin(runtime::sleep_until(at)).await;
@@ -155,7 +158,18 @@ async fn serve_call(started: Started) -> Finished {
             let method = Method::of(&request);
             let deadline = at + deadline::granted(patience);
             let rank = rank.unwrap_or_else(|| edge.processor().any_rank(Class::of(&request)));
-            let steered = if forwarded {
+            let allowed = match &permit {
+                None => Ok(()),
+                Some(permit) if forwarded => permit.admit_node(),
+                Some(permit) => {
+                    permit.count();
+                    permit.allow(&table, &request).await
+                }
+            };
+            let steered = if let Err(error) = allowed {
+                edge.meters().failed(&error);
+                Err(error)
+            } else if forwarded {
                 // The node that received the call from the client has applied the rules.
                 Ok(Steered::unchanged(rank))
             } else {
@@ -230,6 +244,8 @@ struct Pipeline<S, F, Fut> {
     rules_told: u64,
     /// The address of the client.
     address: Option<IpAddr>,
+    /// The identity of the client, on a node with TLS.
+    permit: Option<Arc<Permit>>,
     stopping: Stop,
     /// The error that ended the client's side. It is sent to the client after the last answer.
     failure: Option<Status>,
@@ -253,7 +269,7 @@ where
     fn start(&mut self, call: Call, at: Instant) {
         let size = call.encoded_len();
         self.running_bytes += size;
-        let work = Work::Call(Box::new(call), self.address);
+        let work = Work::Call(Box::new(call), self.address, self.permit.clone());
         self.running.push((self.serve)(Started { edge: self.edge.clone(), work, size, at }));
         self.active = true;
         if !self.probing {
@@ -282,6 +298,10 @@ where
     /// The rules, if the client does not know the newest ones.
     fn news(&mut self) -> Option<v1::RuleSet> {
         let rules = self.edge.rules()?;
+        if let Some(permit) = &self.permit {
+            // The client may have lost its identity since it opened the stream.
+            permit.inspect(|_| ())?;
+        }
         let revision = *rules.changes().borrow();
         if revision == self.rules_told {
             return None;
@@ -472,8 +492,12 @@ mod tests {
     fn the_async_future_of_a_pipelined_call_takes_at_most_4_kib_of_memory() {
         let edge = Edge::new(testing::echo_door(), Limits::default(), Clock::system());
         let at = edge.clock().now();
-        let size =
-            size_of_val(&serve_call(Started { edge, work: Work::Call(Box::new(get(1, "k")), None), size: 0, at }));
+        let size = size_of_val(&serve_call(Started {
+            edge,
+            work: Work::Call(Box::new(get(1, "k")), None, None),
+            size: 0,
+            at,
+        }));
         assert!(size <= 4_096, "{size} bytes: box the branches that few calls take");
     }
 

@@ -141,6 +141,10 @@ reasons! {
     Conflict = 45, "CONFLICT", BackOff;
     /// A rule refuses these calls.
     RefusedByRule = 46, "REFUSED_BY_RULE", Invalid;
+    /// The caller has not proved an identity: TLS, a certificate or a token is missing or invalid.
+    Unauthenticated = 47, "UNAUTHENTICATED", Invalid;
+    /// The caller's roles do not allow the call.
+    PermissionDenied = 48, "PERMISSION_DENIED", Invalid;
     /// A service on top of the tables has no document (an order, a product, a job) with this id.
     UnknownDocument = 60, "UNKNOWN_DOCUMENT", NotFound;
     /// The document does not have the state or version that the request requires; the message gives the current one.

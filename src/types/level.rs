@@ -17,6 +17,8 @@ impl Level {
     pub const FIRST: Level = Level(0);
     /// From this level on, all leaders keep the history that a backup still needs.
     pub const HISTORY_HOLDS: Level = Level(1);
+    /// From this level on, all nodes follow users, roles and tokens, and hide their hashes.
+    pub const ACCESS: Level = Level(1);
     /// The newest level that this build knows. New clusters begin with it.
     pub const NEWEST: Level = Level::HISTORY_HOLDS;
 
@@ -28,7 +30,9 @@ impl Level {
     /// What the level makes possible. `None` for a level of a newer build.
     pub fn enables(self) -> Option<&'static str> {
         match self {
-            Level::HISTORY_HOLDS => Some("backups keep the history that they still need (`trivet backup --hold`)"),
+            Level::HISTORY_HOLDS => {
+                Some("backups keep the history that they still need (`trivet backup --hold`); users, roles and tokens")
+            }
             _ => None,
         }
     }

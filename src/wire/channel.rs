@@ -1,4 +1,4 @@
-//! A client connection to a server: HTTP/2 over TCP or, in a simulation, the simulated network.
+//! A client connection to a server: HTTP/2 over TCP or TLS or, in a simulation, the simulated network.
 //!
 //! Every gRPC client in Trivet connects through this module. So a simulation can run the same clients and servers over
 //! its own network.
@@ -12,11 +12,14 @@ use std::rc::Rc;
 use std::sync::{Arc, OnceLock};
 use std::task::{Context, Poll};
 
+use futures::future::BoxFuture;
+use hyper_util::rt::TokioIo;
 use tonic::body::Body;
 use tonic::codegen::{Service, StdError, http};
 use tonic::transport::Endpoint;
 use tower::util::BoxCloneSyncService;
 
+use super::tls::{AccessToken, Credentials, Distrust, Tls};
 use crate::types::ClusterId;
 
 /// A response in flight.
@@ -48,6 +51,7 @@ pub type Meant = Arc<OnceLock<ClusterId>>;
 pub struct Channel {
     way: Way,
     meant: Meant,
+    token: Option<AccessToken>,
 }
 
 #[derive(Clone)]
@@ -85,9 +89,18 @@ fn behind(name: &str, mut found: Vec<SocketAddr>) -> Vec<String> {
     found.into_iter().take(RESOLVED_MAX).map(|found| found.to_string()).collect()
 }
 
+/// The cause of a failed connection attempt, if it is the node's certificate.
+pub fn distrust<'a>(error: &'a (dyn std::error::Error + 'static)) -> Option<&'a Distrust> {
+    std::iter::successors(Some(error), |error| error.source())
+        .find_map(|error| error.downcast_ref::<io::Error>()?.get_ref()?.downcast_ref())
+}
+
 /// Explains why a connection attempt failed. The text is worded to follow the node's address.
 pub fn why_not(error: &(dyn std::error::Error + 'static)) -> String {
     let chain = || std::iter::successors(Some(error), |error| error.source());
+    if let Some(distrust) = distrust(error) {
+        return distrust.to_string();
+    }
     if chain().any(|error| error.to_string() == "dns error") {
         return "has a name that cannot be resolved".to_owned();
     }
@@ -108,16 +121,45 @@ pub fn why_not(error: &(dyn std::error::Error + 'static)) -> String {
 impl Channel {
     /// Connects to `address` (`host:port`) with the settings of `endpoint`, which must be for the same address.
     pub async fn connect(address: &str, endpoint: &Endpoint) -> Result<Channel, StdError> {
+        Channel::connect_as(&Credentials::default(), address, endpoint).await
+    }
+
+    /// Like [`Channel::connect`], with TLS and a token.
+    pub async fn connect_as(
+        credentials: &Credentials,
+        address: &str,
+        endpoint: &Endpoint,
+    ) -> Result<Channel, StdError> {
         let dialling = DIAL.with(|dial| dial.borrow().as_ref().map(|dial| dial(address)));
-        match dialling {
-            Some(dialling) => Ok(Channel { way: Way::Simulated(dialling.await?), meant: Meant::default() }),
-            None => Ok(Channel { way: Way::Tcp(endpoint.connect().await?), meant: Meant::default() }),
-        }
+        let way = match (dialling, credentials.tls.clone()) {
+            (Some(dialling), _) => Way::Simulated(dialling.await?),
+            (None, None) => Way::Tcp(endpoint.connect().await?),
+            (None, Some(tls)) => Way::Tcp(over_tls(tls, address.into(), endpoint.clone()).await?),
+        };
+        Ok(Channel { way, meant: Meant::default(), token: credentials.token.clone() })
     }
 
     /// Returns the same connection for calls to the cluster in `meant`. Nodes of other clusters refuse these calls.
     pub fn meant_for(self, meant: Meant) -> Channel {
         Channel { meant, ..self }
+    }
+}
+
+fn over_tls(
+    tls: Tls,
+    address: Arc<str>,
+    endpoint: Endpoint,
+) -> BoxFuture<'static, Result<tonic::transport::Channel, tonic::transport::Error>> {
+    let connector = tower::service_fn(move |_: http::Uri| {
+        let (tls, address) = (tls.clone(), address.clone());
+        async move { tls.connect(&address).await.map(TokioIo::new) }
+    });
+    Box::pin(async move { endpoint.connect_with_connector(connector).await })
+}
+
+impl std::fmt::Debug for Channel {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Channel").field("meant", &self.meant).finish_non_exhaustive()
     }
 }
 
@@ -137,6 +179,9 @@ impl Service<http::Request<Body>> for Channel {
         let meant = self.meant.get().and_then(|cluster| http::HeaderValue::from_str(&cluster.to_string()).ok());
         if let Some(meant) = meant {
             request.headers_mut().insert(CLUSTER_HEADER, meant);
+        }
+        if let Some(token) = &self.token {
+            request.headers_mut().insert(http::header::AUTHORIZATION, token.0.clone());
         }
         match &mut self.way {
             Way::Tcp(channel) => {

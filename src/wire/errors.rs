@@ -16,7 +16,8 @@
 //! | create the missing object first | UNKNOWN_TABLE, UNKNOWN_NODE, UNKNOWN_SHARD, UNKNOWN_DOCUMENT | NOT_FOUND |
 //! | fetch the topology or read again, then retry | WRONG_EPOCH, CONFLICT | ABORTED |
 //! | slow down, free disk space | OVERLOADED, RATE_LIMITED, DISK_FULL | RESOURCE_EXHAUSTED |
-//! | ask the operator | REFUSED_BY_RULE | PERMISSION_DENIED |
+//! | ask the operator | REFUSED_BY_RULE, PERMISSION_DENIED | PERMISSION_DENIED |
+//! | log in, or renew the token or certificate | UNAUTHENTICATED | UNAUTHENTICATED |
 //! | allow more time | DEADLINE_EXCEEDED | DEADLINE_EXCEEDED |
 //! | repeat with the same request id | RESULT_UNDETERMINED | UNKNOWN |
 //! | check the disk | CORRUPTION | DATA_LOSS |
@@ -74,7 +75,8 @@ pub fn code(reason: Reason) -> Code {
         Reason::UnknownTable | Reason::UnknownNode | Reason::UnknownShard | Reason::UnknownDocument => Code::NotFound,
         Reason::WrongEpoch | Reason::Conflict => Code::Aborted,
         Reason::Overloaded | Reason::RateLimited | Reason::DiskFull => Code::ResourceExhausted,
-        Reason::RefusedByRule => Code::PermissionDenied,
+        Reason::RefusedByRule | Reason::PermissionDenied => Code::PermissionDenied,
+        Reason::Unauthenticated => Code::Unauthenticated,
         Reason::DeadlineExceeded => Code::DeadlineExceeded,
         Reason::ResultUndetermined => Code::Unknown,
         Reason::Corruption => Code::DataLoss,

@@ -15,6 +15,7 @@
 //!
 //! Messages between nodes are not converted here. The modules `raft`, `shard` and `node` define their content.
 
+pub mod access;
 pub mod admin;
 pub mod errors;
 pub mod proto;
@@ -22,8 +23,10 @@ pub mod proto;
 mod answers;
 pub mod channel;
 mod check;
+pub mod pem;
 mod pipeline;
 mod questions;
+pub mod tls;
 
 pub use answers::encode_header;
 pub use channel::Channel;
@@ -36,6 +39,7 @@ pub const USER_HEADER: &str = "trivet-user";
 
 pub use pipeline::{IncomingCall, answer, call, decode_answer, encode_call, encode_patience, waits_for_changes};
 pub use questions::{Question, read_level};
+pub use tls::{AccessToken, Credentials, Tls};
 
 /// Maximum number of bytes of one message to a server. A large batch (at most 4 MiB by default) is sent alone, and
 /// small calls share messages of at most 256 KiB. So this is enough even if an operator triples the maximum size of a

@@ -147,6 +147,7 @@ impl Cluster {
             replace_lost_after: REPLACE_LOST_AFTER,
             sizes: Sizes::default(),
             scrub: ScrubOptions { percent: 0, ..ScrubOptions::default() },
+            security: None,
             processors: None,
             version: "simulated".to_owned(),
             clock: Clock::system(),

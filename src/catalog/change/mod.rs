@@ -11,6 +11,7 @@
 //! Out of scope: whether a change is useful. These functions refuse only changes that the directory shows to be
 //! impossible.
 
+mod access;
 mod alter;
 mod copies;
 mod holds;
@@ -29,6 +30,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 
+pub use access::change_access;
 pub use alter::{Alteration, alter_table};
 pub use copies::{REPLICATION_DEFAULT, add_replica, note_desired, remove_replica};
 pub use holds::hold_history;

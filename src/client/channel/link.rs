@@ -19,10 +19,10 @@ use crate::client::known_rules::KnownRules;
 use crate::client::metrics;
 use crate::runtime::{self, Clock, Instant};
 use crate::types::{Error, Reason, Result};
-use crate::wire::channel::{Meant, why_not};
+use crate::wire::channel::{Meant, distrust, why_not};
 use crate::wire::proto::v1;
 use crate::wire::proto::v1::kv_client::KvClient;
-use crate::wire::{Channel, RESPONSE_BYTES_MAX};
+use crate::wire::{Channel, Credentials, RESPONSE_BYTES_MAX, error_of_status};
 
 /// Longest wait for a connection and its stream. If a node takes longer, the client tries another one.
 const CONNECT_MAX: Duration = Duration::from_secs(1);
@@ -48,6 +48,7 @@ pub(super) struct Link {
     pub(super) clock: Clock,
     pub(super) flight: Arc<Flight>,
     meant: Meant,
+    credentials: Credentials,
     /// Receives the rules that the node sends.
     pub(super) rules: Arc<KnownRules>,
     /// The state of the connection. Unary calls use its channel.
@@ -59,16 +60,45 @@ pub(super) struct Link {
 enum State {
     Connecting,
     Up(Channel),
-    /// The error for calls, and why the last attempt to connect failed. The text continues a sentence that begins with
-    /// the node's address.
-    Down(Error, String),
+    /// The error for calls, and why the last attempt to connect failed.
+    Down(Error, Failed),
+}
+
+/// A failed attempt to connect.
+#[derive(Clone)]
+pub(super) struct Failed {
+    /// Continues a sentence that begins with the node's address, such as "refuses connections …".
+    pub(super) why: String,
+    pub(super) cause: Cause,
+}
+
+#[derive(Clone)]
+pub(super) enum Cause {
+    /// The node cannot serve now.
+    Unreachable,
+    /// The node's certificate is invalid. Other nodes may have valid ones.
+    Distrusted,
+    /// The node refuses the client's identity, as all other nodes will.
+    Refused(Error),
+}
+
+impl Failed {
+    fn unreachable(why: String) -> Failed {
+        Failed { why, cause: Cause::Unreachable }
+    }
 }
 
 impl Link {
-    pub(super) fn new(address: Arc<str>, clock: Clock, meant: Meant, rules: Arc<KnownRules>) -> Link {
+    pub(super) fn new(
+        address: Arc<str>,
+        clock: Clock,
+        meant: Meant,
+        credentials: Credentials,
+        rules: Arc<KnownRules>,
+    ) -> Link {
         let flight = Arc::new(Flight::new(address.clone(), &clock));
         let (state, _) = watch::channel(State::Connecting);
-        Link { address, clock, flight, meant, rules, state, closed: CancellationToken::new() }
+        Link { address, clock, flight, meant, credentials, rules, state, closed: CancellationToken::new() }
     }
 
     /// Stops the tasks.
@@ -100,36 +130,32 @@ impl Link {
         matches!(&*self.state.borrow(), State::Up(_))
     }
 
-    /// Why the last attempt to connect failed, such as "refuses connections …".
-    pub(super) fn trouble(&self) -> Option<String> {
+    /// The last attempt to connect, if it failed.
+    pub(super) fn failure(&self) -> Option<Failed> {
         match &*self.state.borrow() {
-            State::Down(_, why) => Some(why.clone()),
+            State::Down(_, failed) => Some(failed.clone()),
             State::Connecting | State::Up(_) => None,
         }
     }
 
     /// Opens one connection and its stream.
-    async fn connect(&self) -> Result<(Channel, Streaming<v1::PipelineResponse>), String> {
-        let endpoint = Endpoint::from_shared(format!("http://{}", self.address))
-            .map_err(|error| format!("has an invalid address: {error}"))?
-            .connect_timeout(CONNECT_MAX)
-            .tcp_nodelay(true)
-            .http2_keep_alive_interval(KEEPALIVE_INTERVAL)
-            .keep_alive_timeout(KEEPALIVE_TIMEOUT)
-            .keep_alive_while_idle(true)
-            .initial_stream_window_size(STREAM_WINDOW)
-            .initial_connection_window_size(CONNECTION_WINDOW);
+    async fn connect(&self) -> Result<(Channel, Streaming<v1::PipelineResponse>), Failed> {
         let opened = runtime::timeout(CONNECT_MAX, async {
-            let channel = Channel::connect(&self.address, &endpoint).await.map_err(|error| why_not(&*error))?;
-            let channel = channel.meant_for(self.meant.clone());
+            let channel = open(&self.address, &self.credentials).await?.meant_for(self.meant.clone());
             let calls = self.flight.open();
             let mut kv = sized(KvClient::new(channel.clone()));
             match kv.pipeline(calls).await {
                 Ok(answers) => Ok((channel, answers.into_inner())),
-                Err(status) => Err(format!("does not open a stream ({status})")),
+                Err(status) => Err(match error_of_status(&status, false) {
+                    // If a node is refused, its own callers can still use another node.
+                    error if error.reason == Reason::Unauthenticated && !self.credentials.is_node() => {
+                        Failed { why: format!("refuses this client ({})", error.message), cause: Cause::Refused(error) }
+                    }
+                    _ => Failed::unreachable(format!("does not open a stream ({status})")),
+                }),
             }
         });
-        opened.await.unwrap_or_else(|| Err("does not answer".to_owned()))
+        opened.await.unwrap_or_else(|| Err(Failed::unreachable("does not answer".to_owned())))
     }
 
     /// Delivers answers until the stream ends, and returns why it ended.
@@ -167,11 +193,15 @@ impl Link {
                         pauses.reset();
                     }
                 }
-                Err(why) => {
+                Err(failed) => {
+                    let why = failed.why.clone();
                     ::metrics::counter!(metrics::BROKEN).increment(1);
                     tracing::debug!(address = %self.address, why, "connecting failed");
-                    let error = self.flight.unavailable(&why);
-                    self.state.send_replace(State::Down(error.clone(), why.clone()));
+                    let error = match &failed.cause {
+                        Cause::Refused(error) => error.clone(),
+                        Cause::Unreachable | Cause::Distrusted => self.flight.unavailable(&why),
+                    };
+                    self.state.send_replace(State::Down(error.clone(), failed));
                     // The stream may have taken calls before it failed to open.
                     self.flight.break_off(&why);
                     self.flight.refuse(error);
@@ -192,6 +222,23 @@ impl Link {
             }
         }
     }
+}
+
+/// Opens a connection without a stream.
+pub(super) async fn open(address: &str, credentials: &Credentials) -> Result<Channel, Failed> {
+    let endpoint = Endpoint::from_shared(format!("http://{address}"))
+        .map_err(|error| Failed::unreachable(format!("has an invalid address: {error}")))?
+        .connect_timeout(CONNECT_MAX)
+        .tcp_nodelay(true)
+        .http2_keep_alive_interval(KEEPALIVE_INTERVAL)
+        .keep_alive_timeout(KEEPALIVE_TIMEOUT)
+        .keep_alive_while_idle(true)
+        .initial_stream_window_size(STREAM_WINDOW)
+        .initial_connection_window_size(CONNECTION_WINDOW);
+    Channel::connect_as(credentials, address, &endpoint).await.map_err(|error| Failed {
+        why: why_not(&*error),
+        cause: if distrust(&*error).is_some() { Cause::Distrusted } else { Cause::Unreachable },
+    })
 }
 
 /// Starts the tasks of a connection. They stop when the connection is closed.

@@ -18,6 +18,7 @@
 //!
 //! This module does not select the node and does not retry. The [`Client`](super::Client) does both.
 
+mod auth;
 #[cfg(test)]
 pub(crate) mod fake;
 mod flight;
@@ -32,7 +33,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
-use link::Link;
+use link::{Cause, Failed, Link};
 
 use super::known_rules::KnownRules;
 use crate::runtime::{Clock, Instant, Stopwatch};
@@ -40,7 +41,7 @@ use crate::types::{
     Action, Class, Error, Rank, Reason, Request, Response, Result, ScanBounds, TableRef, Test, TraceParent,
 };
 use crate::wire::channel::Meant;
-use crate::wire::{self, REQUEST_BYTES_MAX};
+use crate::wire::{self, Credentials, REQUEST_BYTES_MAX};
 
 /// Interval at which the sweeper looks for overdue calls while calls are in flight. A call ends at most this long after
 /// its deadline. Each sweep takes a few microseconds.
@@ -91,18 +92,19 @@ impl Drop for Handle {
 impl Connection {
     /// Creates a connection to the node at `address` (`host:port`). It connects on the first call.
     pub fn new(address: impl Into<Arc<str>>, clock: Clock) -> Connection {
-        Connection::meant_for(Meant::default(), Arc::default(), address, clock)
+        Connection::meant_for(Meant::default(), Credentials::default(), Arc::default(), address, clock)
     }
 
     /// Like [`Connection::new`], but once `meant` holds a cluster id, only nodes of that cluster answer the calls.
     /// `rules` receives the rules that the node sends.
     pub(crate) fn meant_for(
         meant: Meant,
+        credentials: Credentials,
         rules: Arc<KnownRules>,
         address: impl Into<Arc<str>>,
         clock: Clock,
     ) -> Connection {
-        let link = Arc::new(Link::new(address.into(), clock, meant, rules));
+        let link = Arc::new(Link::new(address.into(), clock, meant, credentials, rules));
         let (started, latency_us, drawn) = (AtomicBool::new(false), AtomicU64::new(0), AtomicU64::new(0));
         Connection { handle: Arc::new(Handle { link, started, latency_us, drawn }) }
     }
@@ -126,7 +128,18 @@ impl Connection {
     /// Why the last attempt to connect failed; `None` if it did not fail. The text continues a sentence that begins
     /// with the node's address.
     pub(super) fn trouble(&self) -> Option<String> {
-        self.link().trouble()
+        self.link().failure().map(|failed| failed.why)
+    }
+
+    /// The error of the last attempt to connect, if it failed because of a certificate or token.
+    pub(super) fn refusal(&self) -> Option<Error> {
+        match self.link().failure()? {
+            Failed { cause: Cause::Refused(error), .. } => Some(error),
+            Failed { cause: Cause::Distrusted, why } => {
+                Some(Error::new(Reason::Unauthenticated, format!("the node at {} {why}", self.address())))
+            }
+            Failed { cause: Cause::Unreachable, .. } => None,
+        }
     }
 
     /// Smoothed latency of recent calls in microseconds; 0 if there were none.

@@ -324,7 +324,7 @@ impl Connection {
     }
 
     /// Waits for the channel. Returns it with the time that remains until the deadline.
-    async fn channel(&self, deadline: Instant) -> Result<(Channel, std::time::Duration)> {
+    pub(super) async fn channel(&self, deadline: Instant) -> Result<(Channel, std::time::Duration)> {
         let link = self.started();
         let channel = link.channel(deadline).await?;
         let patience = deadline.saturating_duration_since(link.clock.now());
@@ -365,13 +365,13 @@ fn data<Q>(question: Q, patience: std::time::Duration, origin: &Origin) -> Resul
     Ok(message)
 }
 
-fn timed<Q>(question: Q, patience: std::time::Duration) -> Message<Q> {
+pub(super) fn timed<Q>(question: Q, patience: std::time::Duration) -> Message<Q> {
     let mut message = Message::new(question);
     message.set_timeout(patience);
     message
 }
 
-fn plain<T>(reply: Result<Reply<T>, Status>, write: bool) -> Result<T> {
+pub(super) fn plain<T>(reply: Result<Reply<T>, Status>, write: bool) -> Result<T> {
     reply.map(Reply::into_inner).map_err(|status| {
         // Without a connection, nothing was sent.
         error_of_status(&status, write && !never_connected(&status))

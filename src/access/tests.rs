@@ -1,0 +1,104 @@
+//! Tests of decisions and changes.
+
+use super::change::LOGINS_MAX;
+use super::*;
+use crate::types::{Reason, Result};
+
+fn grant(tables: &str, prefix: &str, allow: &[Right]) -> Vec<Grant> {
+    vec![Grant { tables: tables.into(), prefix: prefix.into(), allow: allow.iter().copied().collect() }]
+}
+
+/// A policy in which ana may read and write the keys `eu/…` of the tables `orders…`.
+fn shop() -> Policy {
+    let role = PolicyChange::CreateRole("shop".into(), grant("orders*", "eu/", &[Right::Read, Right::Write]));
+    let user =
+        PolicyChange::CreateUser("ana".into(), User { roles: vec!["shop".into()], password_hash: Some("p".into()) });
+    [role, user].into_iter().try_fold(Policy::default(), |policy, change| policy.changed(change, 0)).expect("valid")
+}
+
+fn login(policy: &Policy, at_ms: u64, new_password: Option<&str>) -> Result<Policy> {
+    let token = Token {
+        hash: "h".into(),
+        roles: vec![],
+        user: Some("ana".into()),
+        created_ms: at_ms,
+        expires_ms: Some(at_ms + 100),
+    };
+    let new_password_hash = new_password.map(str::to_owned);
+    policy.changed(
+        PolicyChange::Login { name: format!("ana~{at_ms}"), token, checked: "p".into(), new_password_hash },
+        at_ms,
+    )
+}
+
+fn is_valid(policy: &Policy, created_ms: u64, now_ms: u64) -> bool {
+    policy.identify(&Credential::Token { name: format!("ana~{created_ms}"), hash: "h".into() }, now_ms).is_ok()
+}
+
+#[test]
+fn a_range_is_within_a_prefix_exactly_if_all_its_keys_are() {
+    let words = |length: usize| {
+        let longer = |words: &Vec<Vec<u8>>| {
+            words.iter().flat_map(|word| (0..4).map(|byte| [&word[..], &[byte]].concat())).collect()
+        };
+        std::iter::successors(Some(vec![vec![]]), |words| Some(longer(words)))
+            .take(length + 1)
+            .flatten()
+            .collect::<Vec<_>>()
+    };
+    let (bounds, keys) = (words(3), words(4));
+    for prefix in [&[][..], &[1], &[1, 0], &[1, 2]] {
+        for (from, to) in
+            bounds.iter().flat_map(|from| bounds.iter().map(move |to| (from, to))).filter(|(from, to)| from < to)
+        {
+            let all = keys.iter().filter(|key| (from..to).contains(key)).all(|key| key.starts_with(prefix));
+            assert_eq!(Keys::Between(from, to).begin_with(prefix), all, "{from:?}..{to:?} in {prefix:?}");
+        }
+    }
+}
+
+#[test]
+fn a_revoked_right_is_gone_and_the_others_stay() {
+    let revoke = |tables| shop().changed(PolicyChange::Revoke("shop".into(), grant(tables, "eu/", &[Right::Write])), 0);
+    assert!(revoke("orders").is_err(), "this would have no effect");
+    let (policy, ana) = (revoke("orders*").expect("valid"), Credential::Certificate("ana".into()));
+    let ana = policy.identify(&ana, 0).expect("known");
+    assert!(ana.meets(Need::Table(Right::Read, "orders_2", Keys::Under(b"eu/1"))));
+    assert!(!ana.meets(Need::Table(Right::Write, "orders_2", Keys::Under(b"eu/1"))));
+    let refusal = ana.require(Need::Table(Right::Read, "orders", Keys::Under(b"eu"))).expect_err("outside");
+    assert_eq!(refusal.message, "ana may read only keys of orders that begin with eu/");
+}
+
+#[test]
+fn logins_end_with_their_time_their_password_their_user_or_newer_logins() {
+    let policy = (0..=LOGINS_MAX as u64).try_fold(shop(), |policy, at| login(&policy, at, None)).expect("valid");
+    assert!(!is_valid(&policy, 0, 50) && is_valid(&policy, 1, 100) && !is_valid(&policy, 1, 101));
+    assert_eq!(login(&policy, 500, None).expect("valid").tokens.len(), 1);
+    assert!(policy.changed(PolicyChange::DropUser("ana".into()), 0).expect("valid").tokens.is_empty());
+
+    let renewed = login(&policy, 50, Some("q")).expect("valid");
+    assert!(is_valid(&renewed, 50, 50) && !is_valid(&renewed, 5, 50));
+    assert_eq!(login(&renewed, 50, Some("q")).as_ref(), Ok(&renewed), "a repeated request");
+    assert_eq!(login(&renewed, 51, None).expect_err("the old password").reason, Reason::PreconditionFailed);
+}
+
+#[test]
+fn misleading_grants_and_hostile_names_are_refused() {
+    let role = |name: &str, grants| PolicyChange::CreateRole(name.into(), grants);
+    let names = ["", "<b>", "=1+1", "@x", "-1", "a b", "a\n", "a~1", "node", "admin", &"a".repeat(65)];
+    let grants = [
+        grant("orders", "", &[Right::Cluster]),
+        grant("*", "eu/", &[Right::Schema]),
+        grant("*orders", "", &[Right::Read]),
+        grant("", "", &[Right::Read]),
+        grant("*", "", &[]),
+    ];
+    let changes = names.map(|name| role(name, vec![])).into_iter().chain(grants.map(|grants| role("r", grants)));
+    for change in changes.chain([PolicyChange::DropRole("shop".into())]) {
+        assert_eq!(
+            shop().changed(change.clone(), 0).map_err(|error| error.reason),
+            Err(Reason::InvalidRequest),
+            "{change:?}"
+        );
+    }
+}

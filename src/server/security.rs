@@ -1,0 +1,63 @@
+//! Sets up the security of a node from its configuration, and reports its problems.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::config::Config;
+use super::layers::ConfigError;
+use super::tls::{Plaintext, Tls};
+use crate::node::Node;
+use crate::runtime::{Clock, sleep, spawn};
+use crate::security::{Certificates, SecurityOptions};
+use crate::types::{ProblemCode, split_address};
+
+/// How often the problems are updated.
+const REPORT_EVERY: Duration = Duration::from_secs(1);
+
+impl Config {
+    /// Reads and checks the certificates. `None` if TLS is off.
+    pub(super) fn security(&self, clock: &Clock) -> Result<Option<SecurityOptions>, ConfigError> {
+        let Tls { dir, name, plaintext } = &self.tls;
+        if dir.as_os_str().is_empty() {
+            return Ok(None);
+        }
+        let certificates = Certificates::load(dir, name, clock.clone())
+            .map_err(|error| ConfigError { problems: vec![format!("tls: {}", error.message)] })?;
+        let (accepts_plaintext, audit_file) = (*plaintext == Plaintext::Accept, self.data.join(&self.audit.file));
+        Ok(Some(SecurityOptions { certificates, accepts_plaintext, audit_file }))
+    }
+
+    /// The host names under which the console answers without TLS.
+    pub(super) fn console_hosts(&self) -> Vec<String> {
+        let own = [&self.http, &self.advertise].into_iter().filter_map(|address| split_address(address).ok());
+        own.map(|(host, _)| host.to_owned()).chain(self.http_hosts.iter().cloned()).collect()
+    }
+}
+
+/// Reports the problems of the node's security until it stops. `ports` are the addresses that it listens on.
+pub(super) fn report(config: &Config, node: &Arc<Node>, ports: [SocketAddr; 2]) {
+    let Some(keeper) = node.gatekeeper().cloned() else {
+        let exposed = ports.into_iter().find(|port| !port.ip().to_canonical().is_loopback());
+        if let (Some(port), Plaintext::Refuse) = (exposed, config.tls.plaintext) {
+            let sentence = format!("other machines can reach {port}, and TLS is off");
+            tracing::warn!("{sentence}: give --tls DIR (`trivet cert` makes one) or --insecure");
+            node.notices().set(ProblemCode::NoTls, Some(sentence));
+        }
+        return;
+    };
+    let node = node.clone();
+    spawn(async move {
+        let update = async {
+            loop {
+                let open = (!keeper.enforces()).then(|| "callers without an identity are admitted".to_owned());
+                node.notices().set(ProblemCode::AuthNotEnforced, open);
+                node.notices().set(ProblemCode::CertificateExpires, keeper.certificates().expiry_warning());
+                node.notices().set(ProblemCode::CertificateRejected, keeper.certificates().rejection());
+                node.notices().set(ProblemCode::AuditFails, keeper.audit_failure());
+                sleep(REPORT_EVERY).await;
+            }
+        };
+        node.member().life().run_until_stopping(update).await;
+    });
+}

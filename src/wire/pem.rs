@@ -1,0 +1,110 @@
+//! Reads certificates and keys from PEM files, and explains why a certificate is refused.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use rustls::crypto::CryptoProvider;
+use rustls::pki_types::pem::PemObject;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use rustls::sign::CertifiedKey;
+use rustls::{CertificateError, RootCertStore};
+
+use crate::types::{Error, Result};
+
+/// The file with the certificates of the trusted authorities. The three names are those of a Kubernetes Secret.
+pub const CA_FILE: &str = "ca.crt";
+/// The file with the own certificate, followed by those of intermediate authorities.
+pub const CERTIFICATE_FILE: &str = "tls.crt";
+/// The file with the private key.
+pub const KEY_FILE: &str = "tls.key";
+
+/// The cryptography of all connections.
+pub fn provider() -> Arc<CryptoProvider> {
+    Arc::new(crate::runtime::cryptography())
+}
+
+/// The content of the files of a client or node.
+#[derive(Clone)]
+pub struct Pem {
+    /// The certificates of the trusted authorities.
+    pub authorities: Vec<CertificateDer<'static>>,
+    /// The same certificates, prepared for verification.
+    pub roots: Arc<RootCertStore>,
+    /// The own certificate with its key.
+    pub own: Option<Arc<CertifiedKey>>,
+}
+
+impl Pem {
+    /// Reads the authorities from a file, and the own certificate and key from a directory.
+    ///
+    /// Errors: `INVALID_REQUEST` with the name of the file.
+    pub fn read(ca: &Path, own: Option<&Path>) -> Result<Pem> {
+        let (authorities, mut roots) = (certificates(ca)?, RootCertStore::empty());
+        for authority in &authorities {
+            roots.add(authority.clone()).map_err(|error| unusable(ca, error))?;
+        }
+        Ok(Pem { authorities, roots: Arc::new(roots), own: own.map(certified_key).transpose()? })
+    }
+
+    /// The own certificate, followed by those of intermediate authorities. Empty if there is none.
+    pub fn chain(&self) -> &[CertificateDer<'static>] {
+        self.own.as_ref().map_or(&[], |own| &own.cert)
+    }
+}
+
+impl PartialEq for Pem {
+    /// A certificate determines its key, so the keys need no comparison.
+    fn eq(&self, other: &Pem) -> bool {
+        self.authorities == other.authorities && self.chain() == other.chain()
+    }
+}
+
+fn certified_key(directory: &Path) -> Result<Arc<CertifiedKey>> {
+    let (chain, path) = (certificates(&directory.join(CERTIFICATE_FILE))?, directory.join(KEY_FILE));
+    let key = PrivateKeyDer::from_pem_slice(&read(&path)?)
+        .map_err(|_| unusable(&path, "it holds no unencrypted private key in PEM format"))?;
+    CertifiedKey::from_der(chain, key, &provider()).map(Arc::new).map_err(|error| match error {
+        rustls::Error::InconsistentKeys(_) => {
+            Error::invalid(format!("{KEY_FILE} does not belong to {CERTIFICATE_FILE} in {}", directory.display()))
+        }
+        error => unusable(directory, error),
+    })
+}
+
+/// Reads all certificates of a file. There is at least one.
+pub fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>> {
+    match CertificateDer::pem_slice_iter(&read(path)?).collect::<Result<Vec<_>, _>>() {
+        Ok(found) if !found.is_empty() => Ok(found),
+        _ => Err(unusable(path, "it holds no complete certificate in PEM format")),
+    }
+}
+
+/// Reads a file without the byte order mark that some editors add.
+fn read(path: &Path) -> Result<Vec<u8>> {
+    let bytes = std::fs::read(path).map_err(|error| unusable(path, error))?;
+    Ok(bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&bytes).to_vec())
+}
+
+fn unusable(path: &Path, why: impl std::fmt::Display) -> Error {
+    Error::invalid(format!("{} cannot be used: {why}", path.display()))
+}
+
+/// Says why a certificate is refused. The text continues a sentence that begins with the certificate.
+pub fn flaw(error: &rustls::Error) -> String {
+    use CertificateError as E;
+    let rustls::Error::InvalidCertificate(flaw) = error else { return format!("is refused ({error})") };
+    match flaw {
+        E::Expired | E::ExpiredContext { .. } => "has expired: renew it with `trivet cert`".into(),
+        E::NotValidYet | E::NotValidYetContext { .. } => "is not valid yet: check the clocks".into(),
+        E::UnknownIssuer | E::BadSignature => {
+            format!("comes from another authority: use the {CA_FILE} of this cluster")
+        }
+        E::NotValidForNameContext { expected, .. } => {
+            format!("lacks the DNS name {}: `trivet cert node` issues one with it", expected.to_str())
+        }
+        E::InvalidPurpose | E::InvalidPurposeContext { .. } => {
+            "is for another purpose: a node needs serverAuth and clientAuth, a client needs clientAuth".into()
+        }
+        other => format!("is refused ({other})"),
+    }
+}
