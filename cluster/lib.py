@@ -96,6 +96,14 @@ class Cluster:
         """Starts the nodes that do not run and waits until all are healthy."""
         self.script("up", "--no-demo", "--nodes", str(len(self.nodes)))
 
+    def up_secured(self, table):
+        """Like `up`, with TLS. Further commands use a token whose role covers this table."""
+        self.script("up", "--secure", "--no-demo", "--nodes", str(len(self.nodes)))
+        node = ("--cert", f"{self.data}/tls")
+        self.trivet(*node, "role", "create", "load", "--table", table, "--allow", "read,write,schema")
+        token = self.trivet(*node, "token", "create", "load", "--role", "load,viewer")["token"]
+        self.environment.update(TRIVET_CA=f"{self.data}/ca", TRIVET_TOKEN=token)
+
     def pid(self, node):
         return int((pathlib.Path(self.data) / f"node{node}" / "pid").read_text())
 

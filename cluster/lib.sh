@@ -73,6 +73,9 @@ find_or_build_trivet() {
   TRIVET_BIN=$CARGO_TARGET_DIR/release/trivet
 }
 
+# If the cluster under $DATA is secured, nodes and commands use its node certificate.
+use_certificates() { [ ! -d "$DATA/tls" ] || export TRIVET_TLS_DIR=$DATA/tls TRIVET_CERT=$DATA/tls; }
+
 grpc_address() { echo "127.0.0.1:$((GRPC_BASE + $1))"; }
 http_address() { echo "127.0.0.1:$((HTTP_BASE + $1))"; }
 node_directory() { echo "$DATA/node$1"; }

@@ -9,8 +9,12 @@ Any node takes any key: one that does not hold it forwards the call. So a target
 that can be reached:
 
     reflect.py ipv4:127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403 get orders greeting
+
+For a secured cluster, set TRIVET_CA to the file ca.crt, and TRIVET_TOKEN to a token.
 """
 
+import os
+import pathlib
 import secrets
 import sys
 import time
@@ -25,11 +29,21 @@ ATTEMPTS = 3
 UNDETERMINED = "RESULT_UNDETERMINED"
 
 
+def connect(target: str, options: list) -> grpc.Channel:
+    if "TRIVET_CA" not in os.environ:
+        return grpc.insecure_channel(target, options)
+    credentials = grpc.ssl_channel_credentials(pathlib.Path(os.environ["TRIVET_CA"]).read_bytes())
+    if token := os.environ.get("TRIVET_TOKEN"):
+        credentials = grpc.composite_channel_credentials(credentials, grpc.access_token_call_credentials(token))
+    # Every node's certificate has this name, whatever its address is.
+    return grpc.secure_channel(target, credentials, [*options, ("grpc.ssl_target_name_override", "node.trivet")])
+
+
 class Kv:
     """The service trivet.v1.Kv, as the node reflects it."""
 
     def __init__(self, target: str, policy: str = "round_robin"):
-        self.channel = grpc.insecure_channel(target, options=[("grpc.lb_policy_name", policy)])
+        self.channel = connect(target, [("grpc.lb_policy_name", policy)])
         pool = descriptor_pool.DescriptorPool(ProtoReflectionDescriptorDatabase(self.channel))
         self.methods = pool.FindServiceByName("trivet.v1.Kv").methods_by_name
 
