@@ -124,3 +124,31 @@ for errors, expected in (([refused], "NO_QUORUM"), ([lost, refused, refused], "R
     assert not kv.errors and len(set(kv.ids)) == 1, kv.ids
 print(len(grpc.StatusCode), "codes")
 "#;
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_python_client_uses_tls_and_a_token_through_every_node() {
+    let file = |name| format!("{}/docs/python/{name}", env!("CARGO_MANIFEST_DIR"));
+    let Some(python) =
+        python_with("grpc", &["-r", &file("requirements.txt")], "import grpc, grpc_reflection, google.rpc")
+    else {
+        return println!("skipped: the Python client (pip cannot install grpcio here)");
+    };
+    let cluster = crate::security::Secured::of(3);
+    cluster.admin("table create t --range");
+    cluster.admin("role create europe --table t --prefix eu/ --allow write");
+    let variables = [("TRIVET_CA", cluster.path("ca/ca.crt")), ("TRIVET_TOKEN", cluster.token("app", "europe"))];
+    for node in cluster.0.endpoints() {
+        let put = |key| {
+            finish(Command::new(&python).envs(variables.clone()).args([
+                &file("reflect.py"),
+                &node,
+                "put",
+                "t",
+                key,
+                "v",
+            ]))
+        };
+        put("eu/1").ok();
+        assert!(put("us/1").said().contains("PERMISSION_DENIED"));
+    }
+}

@@ -70,7 +70,11 @@ impl Report {
 impl Load {
     /// Starts workers and a follower on a table.
     pub async fn start(cluster: &Cluster, table: &str, workers: usize) -> Load {
-        let client = connect(cluster).await;
+        Load::through(connect(cluster).await, table, workers).await
+    }
+
+    /// Like [`Load::start`], with this client.
+    pub async fn through(client: Client, table: &str, workers: usize) -> Load {
         let stopping = Arc::new(AtomicBool::new(false));
         let follower = Follower::start(&client.table(table)).await;
         let workers = (0..workers)

@@ -42,6 +42,7 @@ mod repeats;
 mod rules;
 mod scans;
 mod scripts;
+mod security;
 mod splits;
 mod tables;
 mod together;

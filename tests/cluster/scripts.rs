@@ -211,3 +211,16 @@ async fn the_debian_package_contains_a_node_that_runs_with_its_own_settings() {
     node.kill().expect("killed");
     node.wait().expect("ended");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_secured_local_cluster_stays_secured_until_it_is_wiped() {
+    let directory = tempfile::tempdir().expect("a directory");
+    let local = Local { data: directory.path().join("data"), bases: free_bases() };
+    local.script("up", &["--no-demo", "--nodes", "1", "--secure"]).ok();
+    local.script("down", &[]).ok();
+    local.script("up", &["--no-demo", "--nodes", "2"]).ok();
+    let second = format!("127.0.0.1:{}", local.bases.0 + 2);
+    assert_eq!(finish(crate::harness::binary().args(["table", "list", "--endpoints", &second])).code, 7);
+    local.script("down", &["--wipe"]).ok();
+    assert!(!local.data.exists());
+}

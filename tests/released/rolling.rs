@@ -127,6 +127,36 @@ async fn finish_upgrade(cluster: &mut Cluster, released: &Path, current: &Path) 
     assert!(refused.code != 0 && refused.said().contains("start the node with a newer build"), "{refused:?}");
 }
 
+/// Released clients keep working while the nodes change to TLS, and are told why they are refused afterwards.
+#[tokio::test(flavor = "multi_thread")]
+async fn released_clients_work_until_authentication_is_enforced() {
+    let Some(released) = released_binary("1b8ff36") else { return };
+    let mut cluster = Cluster::with_table(3).await;
+    let [ca, tls] = ["ca", "tls"].map(|name| cluster.root().join(name).display().to_string());
+    cluster.trivet(&["cert", "ca", "--out", &ca]).ok();
+    cluster.trivet(&["cert", "node", "--ca", &ca, "--out", &tls]).ok();
+    let (endpoints, stopping) = (cluster.endpoints().join(","), Arc::new(AtomicBool::new(false)));
+    let increment = move || finish(run(&released).args(["incr", "t", "counter", "--endpoints", &endpoints]));
+    let counting = std::thread::spawn({
+        let (increment, stopping) = (increment.clone(), stopping.clone());
+        move || {
+            std::iter::repeat_with(|| increment().ok()).take_while(|_| !stopping.load(Ordering::Relaxed)).count() + 1
+        }
+    });
+    for id in cluster.ids() {
+        assert_eq!(cluster.stop(id), 0);
+        cluster.node_mut(id).settings = vec![format!("tls.dir={tls}"), "tls.plaintext=accept".into()];
+        cluster.start(id);
+        cluster.healthy().await;
+    }
+    cluster.trivet(&["--cert", &tls, "token", "create", "app", "--role", "admin"]).ok();
+    stopping.store(true, Ordering::Relaxed);
+    let count = counting.join().expect("no call fails");
+    cluster.trivet(&["--cert", &tls, "auth", "enforce"]).ok();
+    assert!(increment().err.contains("this node accepts TLS only"));
+    assert_eq!(cluster.trivet(&["--cert", &tls, "get", "t", "counter"]).ok().trim(), count.to_string());
+}
+
 /// Output of a command, run with the binary of either build. The command must succeed.
 #[track_caller]
 fn say(cluster: &Cluster, program: &Path, arguments: &[&str]) -> String {

@@ -1,0 +1,105 @@
+//! Logins, revocations, and what a caller can see.
+
+use tonic::transport::Endpoint;
+use trivet::types::Reason;
+use trivet::wire::proto::v1::{ChangesRequest, kv_client::KvClient};
+use trivet::wire::{AccessToken, Channel, Credentials};
+
+use super::{PASSWORD, Secured};
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_login_lasts_until_the_logout_or_a_new_password() {
+    let cluster = Secured::of(1);
+    cluster.write("short", "secret");
+    cluster.write("second", "another password");
+    cluster.refuses("--cert tls user create ana --role operator --password-file short", 1, "8 to 256");
+    cluster.refuses("--cert tls user create =SUM(A1) --role operator --no-password", 1, "a name is");
+    cluster.admin("user create ana --role operator --password-file password");
+    for wrong in ["ana --password-file second", "<b>bob</b> --password-file password"] {
+        cluster.refuses(&format!("--ca ca login {wrong}"), 7, "the name or the password is wrong");
+    }
+    cluster.run("--ca ca login ana --password-file password").ok();
+    assert_eq!(cluster.run("--ca tls/ca.crt auth whoami").ok(), "ana (operator); authentication is enforced\n");
+    cluster.run("--ca ca logout").ok();
+    cluster.refuses("--ca ca auth whoami", 7, "needs an identity");
+    assert_eq!(cluster.admin("token list -o jsonl"), "");
+
+    let login = format!(r#"{{"user":"ana","password":"{PASSWORD}"}}"#);
+    let (_, response) = cluster.http(true, "POST /api/v1/login", "", &login).await;
+    let cookie = response.lines().find_map(|line| line.strip_prefix("set-cookie: ")).expect("a cookie");
+    assert!(cookie.ends_with("Secure; HttpOnly; SameSite=Strict"), "{cookie}");
+    let cookie = format!("cookie: a=b; {}\r\n", cookie.split(';').next().expect("a value"));
+    assert_eq!(cluster.http(true, "GET /metrics", &cookie, "").await.0, 200);
+    cluster.run("--ca ca login ana --password-file password --new-password=second").ok();
+    assert_eq!(cluster.http(true, "GET /metrics", &cookie, "").await.0, 401);
+    cluster.run("--ca ca cluster status").ok();
+
+    let since = cluster.run("--cert tls history system cluster -o json").json()["version"].as_str().map(str::to_owned);
+    let watch =
+        format!("watch system --prefix access/user/ --after {} --limit 2 --previous", since.expect("a version"));
+    for read in ["scan system", "get system access/user/ana", "history system access/user/ana", &watch] {
+        let shown = cluster.admin(&format!("{read} -o json"));
+        assert!(
+            shown.contains("hidden") && !shown.contains("argon2") && !shown.contains("expires_ms"),
+            "{read}: {shown}"
+        );
+    }
+    cluster.admin("user drop ana");
+    cluster.refuses("--ca ca cluster status", 7, "wrong or was revoked");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_caller_sees_only_its_tables_and_loses_open_streams_with_its_token() {
+    let mut cluster = Secured::of(3);
+    cluster.admin("table create orders --range");
+    cluster.admin("table create h --hash --shards 1");
+    cluster.write("v.toml", &super::model::view("v"));
+    cluster.admin("view create v.toml --wait=60s");
+    cluster.admin("put h private-key not-json");
+    cluster.admin("role create shop --table orders* --prefix eu/ --allow read,write");
+    let token = cluster.token("checkout", "shop");
+    let own = "--ca ca --token-file checkout";
+    let outside = "PERMISSION_DENIED: checkout may write only keys of orders that begin with eu/";
+    cluster.refuses(&format!("{own} put orders us/1 x"), 7, outside);
+    cluster.refuses(&format!("{own} get h k"), 7, "checkout has no right on h");
+    cluster.refuses("--token-file checkout get orders eu/1", 1, "never sent without TLS");
+
+    let client = cluster.client(&token).await;
+    assert_eq!(client.admin().tables().await.expect("a list").len(), 1);
+    assert_eq!(client.admin().topology().await.expect("a topology").tables.len(), 1);
+    assert_eq!(client.admin().table_loads().await.expect("a list").tables.len(), 1);
+    assert!(client.admin().views().await.expect("a list").is_empty());
+    cluster.token("watcher", "viewer");
+    assert!(cluster.run("--cert tls view describe v -o json").said().contains("private-key"));
+    for line in ["view describe v", "view list", "cluster status"] {
+        let shown = cluster.run(&format!("--ca ca --token-file watcher {line} -o json")).said();
+        assert!(shown.contains("\"v\"") && !shown.contains("private-key"), "{line}: {shown}");
+    }
+    cluster.admin("del h private-key");
+    cluster.token("nightly", "backup");
+    cluster.run("--ca ca --token-file nightly backup backups").ok();
+
+    let address = cluster.0.node(2).address();
+    let credentials = Credentials::new(Some(cluster.tls()), AccessToken::new(&token).ok()).expect("with TLS");
+    let endpoint = Endpoint::from_shared(format!("http://{address}")).expect("an address");
+    let mut kv = KvClient::new(Channel::connect_as(&credentials, &address, &endpoint).await.expect("connected"));
+    let bounds = Some(trivet::wire::proto::v1::changes_request::Bounds::Prefix("eu/".into()));
+    let mut changes =
+        kv.changes(ChangesRequest { table: "orders".into(), bounds, ..Default::default() }).await.expect("allowed");
+    client.table("orders").get("eu/1").await.expect("allowed");
+
+    cluster.admin("token revoke checkout");
+    cluster.admin("put orders eu/1 news");
+    assert_eq!(client.table("orders").get("eu/1").await.expect_err("revoked").reason, Reason::Unauthenticated);
+    let refusal = loop {
+        match changes.get_mut().message().await {
+            Ok(page) => assert!(page.expect("the stream has no end").changes.is_empty()),
+            Err(status) => break status,
+        }
+    };
+    assert_eq!(refusal.code(), tonic::Code::Unauthenticated);
+
+    // An operator needs the status most when there is no quorum.
+    (2..=3).for_each(|id| cluster.0.kill(id));
+    assert_eq!(cluster.run("--ca ca --token-file watcher cluster status").code, 5);
+}

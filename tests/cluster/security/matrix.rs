@@ -1,0 +1,193 @@
+//! Every gRPC method and HTTP route, called by every kind of caller, agrees with the model.
+
+use std::collections::BTreeSet;
+
+use bytes::Bytes;
+use http_body_util::{BodyExt, Full};
+use prost::Message;
+use prost_types::FileDescriptorSet;
+use tonic::codegen::http;
+use tonic::transport::Endpoint;
+use tonic::{Code, Status};
+use tower::ServiceExt;
+use trivet::wire::proto::v1::{PipelineResponse, answer::Answer};
+use trivet::wire::{Channel, Credentials, Tls};
+
+use super::Secured;
+use super::model::{BUILT_IN, CREATED, calls, covers, view};
+
+/// The paths of the HTTP port besides those of the console, with what they need.
+const PATHS: &[(&str, &str)] = &[
+    ("GET /livez", "open"),
+    ("GET /readyz", "open"),
+    ("GET /", "tls"),
+    ("GET /api/v1/session", "tls"),
+    ("POST /api/v1/login", "tls"),
+    ("POST /api/v1/logout", "tls"),
+    ("GET /metrics", "monitor"),
+    ("GET /a-path-of-the-future", "monitor"),
+];
+
+struct Caller {
+    name: &'static str,
+    tls: Option<Tls>,
+    token: Option<String>,
+    /// `None` if the caller has no valid identity.
+    rights: Option<String>,
+}
+
+impl Caller {
+    fn expected(&self, needs: &str) -> Code {
+        match (&self.rights, needs) {
+            (_, "open") => Code::Ok,
+            (_, "tls") if self.tls.is_some() => Code::Ok,
+            (None, _) => Code::Unauthenticated,
+            (Some(rights), _) if covers(rights, needs) => Code::Ok,
+            _ => Code::PermissionDenied,
+        }
+    }
+
+    /// Makes a call. An error that is not about access counts as `Ok`.
+    async fn call(&self, channel: &Channel, method: &str, message: &[u8]) -> Code {
+        let mut request =
+            http::Request::post(method).header("content-type", "application/grpc").header("te", "trailers");
+        if let Some(token) = &self.token {
+            request = request.header("authorization", format!("Bearer {token}"));
+        }
+        let framed = Bytes::from([&[0], &(message.len() as u32).to_be_bytes()[..], message].concat());
+        let request = request.body(tonic::body::Body::new(Full::new(framed))).expect("a request");
+        let response = channel.clone().oneshot(request).await.expect("a response");
+        let code = match Status::from_header_map(response.headers()) {
+            Some(status) => status.code(),
+            None if method.ends_with("/Pipeline") => first_answer(response.collect().await.expect("a body").to_bytes()),
+            None => Code::Ok,
+        };
+        if matches!(code, Code::Unauthenticated | Code::PermissionDenied | Code::Unimplemented) {
+            code
+        } else {
+            Code::Ok
+        }
+    }
+}
+
+fn first_answer(mut body: Bytes) -> Code {
+    loop {
+        let length = u32::from_be_bytes(body.split_to(5)[1..].try_into().expect("a length"));
+        match PipelineResponse::decode(body.split_to(length as usize)).expect("a message").answers.pop() {
+            Some(one) => {
+                return if let Some(Answer::Failure(failure)) = one.answer { failure.code.into() } else { Code::Ok };
+            }
+            None => continue,
+        }
+    }
+}
+
+fn callers(cluster: &Secured) -> Vec<Caller> {
+    for (role, rights) in CREATED {
+        for (at, right) in rights.split(", ").enumerate() {
+            let options = ["--allow", "--table", "--prefix"].iter().zip(right.split(' '));
+            let options: String = options.map(|(option, value)| format!(" {option} {value}")).collect();
+            cluster.admin(&format!("role {} {role}{options}", if at == 0 { "create" } else { "grant" }));
+        }
+    }
+    cluster.admin("user create ana --role viewer --password-file password");
+    for line in [
+        "client ana --ca ca --out ana",
+        "client bob --ca ca --out bob",
+        "ca --out other",
+        "node --ca other --out foreign",
+    ] {
+        cluster.run(&format!("cert {line}")).ok();
+    }
+    cluster.write("foreign/ca.crt", &cluster.read("ca/ca.crt"));
+    let (valid, revoked) = (cluster.token("valid", "admin"), cluster.token("revoked", "admin"));
+    cluster.admin("token revoke revoked");
+
+    let by_token = |name, token, rights| Caller { name, tls: Some(cluster.tls()), token: Some(token), rights };
+    let by_certificate =
+        |name, rights| Caller { name, tls: Tls::with_certificate(cluster.path(name)).ok(), token: None, rights };
+    let roles = BUILT_IN
+        .iter()
+        .chain(CREATED)
+        .map(|&(role, rights)| by_token(role, cluster.token(role, role), Some(rights.into())));
+    let others = [
+        Caller { name: "plaintext", tls: None, token: None, rights: None },
+        Caller { name: "token in plaintext", tls: None, token: Some(valid.clone()), rights: None },
+        Caller { name: "anonymous", tls: Some(cluster.tls()), token: None, rights: None },
+        by_token("revoked", revoked, None),
+        by_token("expired", cluster.token("expired", "admin --expires 1ms"), None),
+        by_token("secret of another token", valid.replace(".valid.", ".admin."), None),
+        by_token("malformed", "x".into(), None),
+        by_certificate("tls", Some(format!("{}, node", BUILT_IN[0].1))),
+        by_certificate("ana", Some("monitor".into())),
+        by_certificate("bob", None),
+        by_certificate("foreign", None),
+    ];
+    roles.chain(others).collect()
+}
+
+#[test]
+fn the_model_has_a_decision_for_every_method() {
+    let sets = [
+        &include_bytes!(concat!(env!("OUT_DIR"), "/trivet_all.bin"))[..],
+        tonic_health::pb::FILE_DESCRIPTOR_SET,
+        tonic_reflection::pb::v1::FILE_DESCRIPTOR_SET,
+        tonic_reflection::pb::v1alpha::FILE_DESCRIPTOR_SET,
+    ];
+    let mut served = BTreeSet::new();
+    for file in sets.into_iter().flat_map(|set| FileDescriptorSet::decode(set).expect("descriptors").file) {
+        for service in &file.service {
+            served.extend(
+                service.method.iter().map(|method| format!("/{}.{}/{}", file.package(), service.name(), method.name())),
+            );
+        }
+    }
+    let modelled: BTreeSet<String> = calls().into_iter().map(|(method, ..)| method).collect();
+    let differing: Vec<_> = served.symmetric_difference(&modelled).collect();
+    assert!(differing.is_empty(), "decide on {differing:?} in model.rs and in src/service/guard/methods.rs");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn every_method_and_route_agrees_with_the_model_for_every_caller() {
+    let cluster = Secured::of(1);
+    cluster.admin("table create t --range --group-delimiter /");
+    cluster.admin("table create h --hash --shards 1");
+    cluster.write("v.toml", &view("v"));
+    cluster.admin("view create v.toml --wait=60s");
+
+    let console = ["/api/v1/x"].iter();
+    let console =
+        console.map(|path| (format!("GET {path}"), if path.starts_with("/console") { "tls" } else { "monitor" }));
+    let paths: Vec<_> = PATHS.iter().map(|&(request, needs)| (request.to_owned(), needs)).chain(console).collect();
+    let (address, calls, callers) = (cluster.0.node(1).address(), calls(), callers(&cluster));
+    let endpoint = Endpoint::from_shared(format!("http://{address}")).expect("an address");
+    let check = async |caller: &Caller| {
+        let credentials = Credentials::new(caller.tls.clone(), None).expect("no token");
+        let channel = Channel::connect_as(&credentials, &address, &endpoint).await.expect("connected");
+        let mut wrong = Vec::new();
+        for (method, message, needs) in &calls {
+            let found = caller.call(&channel, method, message).await;
+            wrong.extend(
+                (found != caller.expected(needs)).then(|| format!("{}: {method} ({needs}): {found:?}", caller.name)),
+            );
+        }
+        // The HTTP port asks for no certificate.
+        for (request, needs) in paths.iter().filter(|_| caller.token.is_some() || caller.rights.is_none()) {
+            let header =
+                caller.token.as_ref().map(|token| format!("authorization: Bearer {token}\r\n")).unwrap_or_default();
+            let found = match cluster.http(caller.tls.is_some(), request, &header, "").await.0 {
+                401 => Code::Unauthenticated,
+                403 => Code::PermissionDenied,
+                _ => Code::Ok,
+            };
+            wrong.extend((found != caller.expected(needs)).then(|| format!("{}: {request}: {found:?}", caller.name)));
+        }
+        wrong
+    };
+    let mut wrong = Vec::new();
+    for some in callers.chunks(6) {
+        wrong.extend(futures::future::join_all(some.iter().map(&check)).await.concat());
+    }
+    println!("  {} callers, {} calls, {} routes", callers.len(), calls.len(), paths.len());
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}

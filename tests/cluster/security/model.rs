@@ -1,0 +1,207 @@
+//! A naive model of access: what each role has and what each call needs, as text.
+//!
+//! A right is `VERB`, or `VERB TABLE [KEY]`. The requests name things that do not exist, or are dry runs, so an allowed
+//! call changes nothing that another call depends on.
+
+use prost::Message;
+use trivet::wire::proto::orders::v1 as orders;
+use trivet::wire::proto::queue::v1 as queue;
+use trivet::wire::proto::v1::*;
+
+use crate::harness::{batch, fresh_id, get, if_absent, increment, put, set};
+
+pub const BUILT_IN: &[(&str, &str)] = &[
+    ("admin", "read *, write *, schema *, monitor, cluster, backup, users"),
+    ("operator", "monitor, cluster"),
+    ("viewer", "monitor"),
+    ("backup", "read *, backup"),
+];
+
+/// Further roles. `t` is a range table with groups, `h` a hash table, and `v` a view of `h`.
+pub const CREATED: &[(&str, &str)] = &[
+    ("reader", "read *"),
+    ("writer", "write *"),
+    ("designer", "schema *"),
+    ("keeper", "users"),
+    ("mover", "cluster"),
+    ("owner", "read t*, write t*, schema t*"),
+    ("europe", "read t eu/, write t eu/, read h eu/, read v {eu, read trivet.leases eu/, write trivet.leases eu/"),
+    ("viewmaker", "read v*, schema v*"),
+    ("shop", "read order*, write orders, write order_keys, read queue.q, write queue.q"),
+    ("stranger", "read other, write other, schema other"),
+];
+
+/// Whether the rights `has` cover all of `needs`.
+pub fn covers(has: &str, needs: &str) -> bool {
+    fn words(right: &str) -> [&str; 3] {
+        let mut words = right.split(' ');
+        [(); 3].map(|()| words.next().unwrap_or_default())
+    }
+    needs.split(", ").map(words).all(|[verb, table, key]| {
+        has.split(", ").map(words).any(|[own, pattern, prefix]| {
+            let on_table =
+                pattern == table || (pattern.ends_with('*') && table.starts_with(pattern.trim_end_matches('*')));
+            match verb {
+                "identity" => true,
+                "see" => on_table || own == "monitor",
+                _ => own == verb && on_table && key.starts_with(prefix),
+            }
+        })
+    })
+}
+
+/// The definition of a view of `h`.
+pub fn view(name: &str) -> String {
+    format!("name = \"{name}\"\nkind = \"rekeyed\"\nshards = 1\n[[sources]]\ntable = \"h\"\npartition_by = \"user\"\n")
+}
+
+/// A message with these fields.
+macro_rules! with {
+    ($type:ty { $($field:ident: $value:expr),* }) => {{
+        let mut message = <$type>::default();
+        $(message.$field = $value.into();)*
+        message.encode_to_vec()
+    }};
+}
+
+/// Calls as `(method, message, needs)`. `open` needs nothing, and `node` a node certificate.
+pub fn calls() -> Vec<(String, Vec<u8>, String)> {
+    let mut all = Vec::new();
+    let mut add = |service: &str, methods: &str, message: Vec<u8>, needs: &str| {
+        all.extend(
+            methods.split(' ').map(|method| (format!("/{service}/{method}"), message.clone(), needs.to_owned())),
+        );
+    };
+    rows(|methods, message, needs| add("trivet.v1.Kv", methods, message, needs));
+
+    let table = "trivet.v1.Table";
+    add(table, "Create", with!(CreateTableRequest { name: "t2", dry_run: true }), "schema t2");
+    add(table, "Drop Truncate Alter", with!(DropTableRequest { name: "t2" }), "schema t2");
+    for (old, new) in [("t2", "t3"), ("x", "t3"), ("t2", "x")] {
+        let needs = format!("schema {old}, read {old}, write {old}, schema {new}, read {new}, write {new}");
+        add(table, "Alter", with!(AlterTableRequest { name: old, new_name: new.to_owned() }), &needs);
+    }
+    add(table, "Describe", with!(DescribeTableRequest { name: "t" }), "see t");
+    add(table, "List", vec![], "identity");
+
+    let views = "trivet.v1.View";
+    add(views, "Create", with!(CreateViewRequest { definition: view("v2"), dry_run: true }), "schema v2, read h");
+    add(views, "Describe", with!(DescribeViewRequest { name: "v" }), "see v");
+    add(views, "List", vec![], "identity");
+    add(views, "Pause", with!(PauseViewRequest { name: "v" }), "schema v");
+    add(views, "Verify", with!(VerifyViewRequest { name: "v" }), "read v, read h");
+    add(views, "Verify", with!(VerifyViewRequest { name: "v", repair: true }), "read v, read h, schema v");
+
+    let (cluster, unknown) = ("trivet.v1.Cluster", with!(ChecksumRequest { shard: 999_u64 }));
+    add(cluster, "Topology TableLoads", vec![], "identity");
+    add(cluster, "Status SlowCalls DescribeShard Balance", vec![], "monitor");
+    add(
+        cluster,
+        "Checksum TransferLeader SplitShard MergeShards MoveShard SetStanding Decommission",
+        unknown,
+        "cluster",
+    );
+    add(cluster, "SetBalancing Upgrade", vec![], "cluster");
+    add(cluster, "HoldHistory", vec![], "backup");
+    add("trivet.v1.Rule", "Apply", vec![], "cluster");
+    add("trivet.v1.Rule", "List", vec![], "identity");
+
+    let auth = "trivet.v1.Auth";
+    add(auth, "Login", with!(LoginRequest { user: "ana", password: super::PASSWORD }), "tls");
+    add(auth, "Logout WhoAmI", vec![], "identity");
+    add(auth, "List Change", vec![], "users");
+    add(auth, "Change", with!(AccessChange { change: access_change::Change::DropUser("x".into()) }), "users");
+    add(auth, "Callers", vec![], "monitor");
+
+    let (shop, both) = ("trivet.orders.v1.Orders", "read orders, read orders_archive");
+    add(shop, "CreateOrder", vec![], &format!("{both}, write orders, read order_keys, write order_keys"));
+    add(shop, "Transition", vec![], &format!("{both}, write orders"));
+    add(shop, "GetOrder", with!(orders::GetOrderRequest { order_id: "o" }), both);
+    add(shop, "ListUserOrders", vec![], "read orders_by_user");
+    add(shop, "UserStats", vec![], "read user_stats");
+    add(shop, "GetProduct", vec![], "read products");
+    add(shop, "Archive", vec![], &format!("{both}, write orders, write orders_archive"));
+
+    for name in ["q", "r"] {
+        let (job, read) = (with!(queue::JobRequest { queue: name }), format!("read queue.{name}"));
+        add(
+            "trivet.queue.v1.Queue",
+            "Put Take Ack Fail Renew Cancel Revive",
+            job.clone(),
+            &format!("{read}, write queue.{name}"),
+        );
+        add("trivet.queue.v1.Queue", "Get Count ListDead", job, &read);
+    }
+    for name in ["eu/1", "us/1"] {
+        let needs = format!("read trivet.leases {name}, write trivet.leases {name}");
+        add("trivet.queue.v1.Leases", "Acquire Renew Release", with!(queue::ReleaseRequest { name: name }), &needs);
+    }
+
+    add("trivet.internal.Peer", "Frames Snapshot Ask", vec![], "node");
+    add("grpc.health.v1.Health", "Check Watch", vec![], "open");
+    add("grpc.reflection.v1.ServerReflection", "ServerReflectionInfo", vec![], "identity");
+    add("grpc.reflection.v1alpha.ServerReflection", "ServerReflectionInfo", vec![], "identity");
+    all
+}
+
+/// The calls of `trivet.v1.Kv`.
+fn rows(mut add: impl FnMut(&str, Vec<u8>, &str)) {
+    let piped =
+        |call, forwarded| with!(PipelineRequest { calls: [Call { call: Some(call), forwarded, ..Call::default() }] });
+    for key in ["eu/1", "us/1", "eu"] {
+        let (read, write, both) =
+            (format!("read t {key}"), format!("write t {key}"), format!("read t {key}, write t {key}"));
+        add("Get History", get("t", key).encode_to_vec(), &read);
+        add("BatchGet", with!(BatchGetRequest { table: "t", keys: ["eu/2".into(), key.into()] }), &read);
+        add("Put", put("t", key, "1").encode_to_vec(), &write);
+        add("Delete", get("t", key).encode_to_vec(), &write);
+        add("Rollback", with!(RollbackRequest { table: "t", key: key, to: 1_u64 }), &write);
+        add("Increment", increment("t", key, 1, fresh_id()).encode_to_vec(), &both);
+        add("IncrementAtLeast", with!(IncrementAtLeastRequest { table: "t", key: key, delta: -1 }), &both);
+        let absent = compare_and_swap_request::Expected::Absent(true);
+        add(
+            "CompareAndSwap",
+            with!(CompareAndSwapRequest { table: "t", key: key, expected: absent, new_value: bytes::Bytes::new() }),
+            &both,
+        );
+        add("Batch", batch("t", vec![], vec![set("eu/2", "1"), set(key, "1")]).encode_to_vec(), &write);
+        let tested = batch("t", vec![if_absent(key)], vec![set("eu/2", "1")]);
+        add("Batch", tested.encode_to_vec(), &format!("{read}, write t eu/2"));
+        add("Pipeline", piped(call::Call::Write(tested), false), &format!("{read}, write t eu/2"));
+        add("Pipeline", piped(call::Call::Get(get("t", key)), false), &read);
+    }
+    add("Pipeline", piped(call::Call::Get(get("t", "eu/1")), true), "node");
+    add("Get", get("system", "cluster").encode_to_vec(), "monitor");
+    add("Snapshot", vec![], "identity");
+    add("Snapshot", with!(SnapshotRequest { tables: ["t".into(), "h".into()] }), "see t, see h");
+
+    use scan_request::Bounds::{Prefix, Range, Tag};
+    let range = |from: &'static str, to: Option<&'static str>| {
+        Some(Range(ScanRange { from: Some(from.into()), to: to.map(Into::into) }))
+    };
+    let scans = [
+        ("t", None, "read t"),
+        ("t", Some(Prefix("eu/".into())), "read t eu/"),
+        ("t", Some(Prefix("eu".into())), "read t"),
+        ("t", Some(Tag("eu".into())), "read t eu/"),
+        ("t", range("eu/", Some("eu0")), "read t eu/"),
+        ("t", range("eu/", Some("eu1")), "read t"),
+        ("t", range("eu/", None), "read t"),
+        // The cursors of these two scans would reveal other keys.
+        ("h", Some(Prefix("eu/".into())), "read h"),
+        ("h", Some(Tag("eu/1".into())), "read h"),
+        ("h", Some(Prefix("eu/{a}".into())), "read h eu/"),
+        ("v", Some(Prefix("{eu-1}".into())), "read v {eu"),
+        ("v", Some(Prefix("{us-1}".into())), "read v"),
+    ];
+    for (table, bounds, needs) in scans {
+        let scan = ScanRequest { table: table.into(), bounds, ..ScanRequest::default() };
+        // A request for changes has the same first fields.
+        let changes =
+            ChangesRequest { wait_ms: 1, ..ChangesRequest::decode(&scan.encode_to_vec()[..]).expect("alike") };
+        add("Scan ScanPage", scan.encode_to_vec(), needs);
+        add("Changes ChangesPage", changes.encode_to_vec(), needs);
+        add("Pipeline", piped(call::Call::ScanPage(scan), false), needs);
+        add("Pipeline", piped(call::Call::Changes(changes), false), needs);
+    }
+}

@@ -1,0 +1,57 @@
+//! An open cluster becomes a secure one under load.
+
+use super::Secured;
+use crate::harness::{Cluster, eventually};
+use crate::load::{Load, connect};
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_open_cluster_is_secured_under_load_and_no_call_fails() {
+    let mut cluster = Secured::prepare(Cluster::with_table(3).await);
+    cluster.0.create_hash_table("u", 3).await;
+    cluster.refuses("token create early --role admin", 1, "need TLS");
+    assert_eq!(cluster.http(false, "GET /api/v1/session", "", "").await.0, 200);
+    assert_eq!(cluster.http(false, "GET /api/v1/session", "host: foreign.invalid\r\n", "").await.0, 403);
+
+    let open = Load::start(&cluster.0, "t", 4).await;
+    let settings = vec![format!("tls.dir={}", cluster.path("tls")), "tls.plaintext=accept".to_owned()];
+    for id in 1..=3 {
+        if id == 3 {
+            cluster.refuses("--cert tls auth enforce", 1, "node 3 runs without TLS");
+        }
+        assert_eq!(cluster.0.stop(id), 0);
+        cluster.0.node_mut(id).settings = settings.clone();
+        cluster.0.start(id);
+        cluster.0.healthy().await;
+    }
+    cluster.status_shows("AUTH_NOT_ENFORCED", true).await;
+    cluster.refuses("token create backdoor --role admin", 7, "needs an identity");
+    cluster.admin("role create app --table u --allow read,write");
+    let secure = Load::through(cluster.client(&cluster.token("checkout", "app")).await, "u", 4).await;
+    assert!(cluster.admin("auth callers").contains("/trivet.v1.Kv/Pipeline"));
+    open.finish().await.assert_flawless(20);
+    let forgotten = connect(&cluster.0).await.table("t");
+    forgotten.put("k", "v").await.expect("still admitted");
+    eventually("no anonymous caller is left", || async {
+        Some(cluster.admin("auth callers --last 1s -o jsonl")).filter(|rows| !rows.is_empty()).map_or(Ok(()), Err)
+    })
+    .await;
+
+    cluster.admin("auth enforce");
+    let refusal = forgotten.get("k").await.expect_err("an open connection is refused too");
+    assert_eq!(refusal.to_string(), "UNAUTHENTICATED: this node accepts TLS only: give --ca FILE");
+    cluster.refuses("--ca ca get t k", 7, "needs an identity");
+
+    // A node cannot leave the enforcement by a restart, and a node with an empty disk learns of it.
+    assert_eq!(cluster.0.stop(2), 0);
+    cluster.0.node_mut(2).settings.clear();
+    assert!(cluster.0.node(2).start_refused().said().contains("start the node with --tls"));
+    cluster.0.wipe(2);
+    cluster.0.node_mut(2).settings = settings;
+    cluster.0.start(2);
+    cluster.refuses(&format!("get t k --deadline 60s --endpoints {}", cluster.0.node(2).address()), 7, "TLS only");
+    cluster.healthy();
+
+    cluster.admin("auth relax");
+    eventually("plaintext is admitted again", || forgotten.get("k")).await;
+    secure.finish().await.assert_flawless(20);
+}
