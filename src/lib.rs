@@ -69,7 +69,9 @@ pub mod control;
 #[cfg(feature = "server")]
 pub mod recover;
 
-// Floor 12: metrics, health checks and logs (`ops`); the gRPC service
+// Floor 12: the web console; metrics, health checks and logs (`ops`); the gRPC service
+#[cfg(feature = "server")]
+pub mod console;
 #[cfg(feature = "server")]
 pub mod ops;
 #[cfg(feature = "server")]

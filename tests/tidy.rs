@@ -28,7 +28,7 @@ const FLOORS: &[&[&str]] = &[
     &["views"],
     &["node"],
     &["control", "recover"],
-    &["ops", "service"],
+    &["console", "ops", "service"],
     &["server"],
     &["fuzzing", "testing"],
 ];
@@ -572,6 +572,21 @@ fn files_contain_no_todo_markers_banner_comments_or_local_paths() {
         }
     }
     report("Left-over markers, banner comments or paths of one machine:", &problems);
+}
+
+#[test]
+fn the_console_never_turns_text_into_markup_or_code() {
+    let words = "innerHTML outerHTML insertAdjacentHTML setHTML parseHTML createContextualFragment DOMParser \
+                 document.write srcdoc eval( Function( createPolicy";
+    let pages: Vec<Source> = files().into_iter().filter(|file| file.path.starts_with("src/console/web/")).collect();
+    assert!(!pages.is_empty(), "the files of the console have moved");
+    let mut problems = Vec::new();
+    for file in pages {
+        for (at, word) in words.split(' ').flat_map(|word| file.text.match_indices(word)) {
+            problems.push(format!("{}:{}: {word}", file.path, line_of(&file.text, at)));
+        }
+    }
+    report("Names come from users, so the console must insert text only by textContent (dom.js):", &problems);
 }
 
 #[test]

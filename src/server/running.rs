@@ -140,6 +140,8 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
     let control = Control::start(node.clone());
     super::monitoring::start(&config, &node, &control, &recorder);
     check_node(&live, &ready, &node);
+    let rendered = recorder.clone();
+    http.mount(crate::console::start(&node, &control, move || rendered.render()));
 
     let door = Door::Node(node.clone(), control);
     let grpc = Grpc::serve(grpc, door, config.limits, clock.clone())
