@@ -161,7 +161,9 @@ fn changes(was: &Shard, is: &Shard, alive: &BTreeSet<u64>) -> Vec<Change> {
         (ShardState::Reduced, _) => Some(Change::Complete),
         _ => None,
     };
-    let leader = is.leader.filter(|_| is.leader != was.leader).map(|node| match was.last_leader {
+    // The first election of a new shard is part of its creation.
+    let is_new = was.state == ShardState::Electing && was.last_leader.is_none();
+    let leader = is.leader.filter(|_| is.leader != was.leader && !is_new).map(|node| match was.last_leader {
         Some(from) if !alive.contains(&from) => Change::TakenOver { by: node, from },
         Some(from) if was.leader.is_some() => Change::Transferred { from, to: node },
         _ => Change::Elected { node },

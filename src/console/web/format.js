@@ -19,6 +19,9 @@ export const bytes = known((value) => {
   return `${number(value / 1024 ** power)} ${units[power]}`;
 });
 
+// The size of stored data. The newest writes are not measured, so zero does not mean empty.
+export const size = (value) => bytes(value || null);
+
 export const duration = known((ms) => {
   if (ms < 1000) return `${number(ms)} ms`;
   if (ms < 120e3) return `${number(ms / 1000)} s`;

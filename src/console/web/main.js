@@ -23,7 +23,8 @@ const PAGES = [
   { hash: '#slow', name: 'Slow calls', draw: slow, needs: 'slow' },
   { hash: '#history', name: 'History', draw: history, needs: 'history' },
 ];
-const LOGGED_OUT = { cluster: null, session: null, tables: null, slow: null, history: null, logoutFailure: null };
+const NO_PAGES = { tables: null, slow: null, history: null };
+const LOGGED_OUT = { ...NO_PAGES, cluster: null, session: null, logoutFailure: null };
 
 // The newest responses by name, the `failure` of the last refresh, and what the user has chosen.
 const state = {};
@@ -99,7 +100,8 @@ function disconnected(cluster, failure) {
 
 addEventListener('hashchange', () => {
   scrollTo(0, 0);
-  change({});
+  // The response from the last visit of a page may be hours old.
+  change(state.failure ? {} : NO_PAGES);
   refresh();
 });
 document.addEventListener('visibilitychange', () => document.hidden || refresh());

@@ -1,7 +1,7 @@
 // The map: a card for each node, with a tile for each copy of a shard that the node holds.
 
 import { h } from './dom.js';
-import { bytes, capital, count, grouped, nodeNames, number, sum } from './format.js';
+import { capital, count, grouped, nodeNames, number, size, sum } from './format.js';
 import { SHARD_STATES, badge, banner, bar, choice, empty, events, facts, nodeBadge, verdict } from './parts.js';
 
 // With more shards, tiles are small and carry no number.
@@ -24,10 +24,10 @@ export function map(state, change) {
   const names = [['', 'All tables'], ...[...tables.keys()].map((name) => [name, name])];
   return [
     banner(verdict(cluster)),
-    h('div.columns', {},
+    h('div.columns.story', {},
       h('div.stack', {},
         h('div.tools', {},
-          h('p.quiet', {}, 'Each tile is one copy of a shard. Choose a tile to see the other copies.'),
+          h('p.quiet', {}, 'Each tile is one copy of a shard. The catalog lists the tables and nodes. Choose a tile to see the other copies.'),
           choice('Show', names, state.table, (table) => change({ table }))),
         h('div.nodes', { class: [shards.length > NUMBERED_MAX && 'dense', chosen && 'choosing'], onclick },
           cluster.nodes.map((node) => nodeCard(node, shards, chosen, busiest))),
@@ -78,7 +78,7 @@ function details(shard, change) {
       ['Leader', shard.leader ? [`Node ${shard.leader}`, former] : 'None'],
       ['Copies', capital(nodeNames(holders(shard)))],
       ['Requests/s', number(shard.requests_per_second)],
-      ['Size', bytes(shard.bytes)],
+      ['Size', size(shard.bytes)],
     ]));
 }
 

@@ -23,12 +23,13 @@ function figures({ nodes, shards, tables }) {
   const figure = (href, name, value, text) => h('a.card.figure', { href }, h('span', {}, name), h('strong', {}, value), h('small', {}, text));
   const part = (some, all) => `${number(some.length)} of ${number(all.length)}`;
   const views = tables.filter((table) => table.view).length;
+  const stored = sum(shards, 'bytes');
   const reduced = shards.filter((shard) => shard.state === 'reduced').length;
   return h('div.figures', {},
     figure('#map', 'Nodes', part(nodes.filter((node) => node.alive), nodes), 'respond'),
     figure('#map', 'Shards', part(shards.filter((shard) => shard.leader), shards), reduced ? `serve, ${number(reduced)} with a copy missing` : 'serve'),
     figure('#tables', 'Requests', number(sum(shards, 'requests_per_second')), 'a second'),
-    figure('#tables', 'Data', bytes(sum(shards, 'bytes')), `in ${count(tables.length - views, 'table')} and ${count(views, 'view')}`));
+    figure('#tables', 'Tables', number(tables.length - views), [`and ${count(views, 'view')}`, stored > 0 && `, ${bytes(stored)} together`]));
 }
 
 function problems(cluster) {

@@ -60,14 +60,14 @@ export function consoleLink(node) {
 
 export function nodeBadge(node) {
   if (!node.alive) return badge('bad', 'Not responding');
-  return badge(node.standing === 'serving' ? 'good' : 'info', capital(node.standing));
+  return node.standing === 'serving' ? badge('good', 'Up') : badge('info', capital(node.standing));
 }
 
 export function events(cluster, most) {
   const event = ({ at_ms, tone, text }) => h('li', { class: tone }, h('time', {}, time(at_ms)), h('p', {}, sentence(text)));
   return card('What happened', h('span.quiet', {}, 'newest first'),
     cluster.events.length === 0
-      ? empty(`Node ${cluster.node} has noticed no change in the last hour.`)
+      ? empty(`Node ${cluster.node} has noticed no change lately.`)
       : h('ol.events', { tabindex: 0 }, cluster.events.slice(0, most).map(event)));
 }
 
@@ -89,14 +89,19 @@ export function verdict(cluster) {
       `${silent}A shard is a part of a table. Its copies are choosing the one that takes the writes, which usually ` +
       'needs a few seconds at most. Calls to these shards wait meanwhile.'];
   }
+  // A full disk or a failed replica can stop a shard that has a leader and a majority of responding nodes.
+  const errors = cluster.problems.filter(({ severity }) => severity === 'error');
+  const other = errors.find(({ code }) => code !== 'NODE_DOWN');
+  if (other) {
+    return ['warn', `${count(errors.length, 'problem needs', 'problems need')} attention`, [silent, sentence(other.sentence)]];
+  }
   if (down.length > 0) {
     return ['warn', `${silent}All data is still served.`,
       'Every part of the data (shard) has a majority of its copies on the other nodes, and one of these leads it. ' +
       'No acknowledged write is lost. A node that returns catches up by itself.'];
   }
   if (cluster.problems.length > 0) {
-    return ['warn', `${count(cluster.problems.length, 'problem needs', 'problems need')} attention`,
-      'Every node responds, and every part of the data (shard) has a leader.'];
+    return ['warn', `The cluster is healthy, with ${count(cluster.problems.length, 'warning')}`, sentence(cluster.problems[0].sentence)];
   }
   return ['good', 'The cluster is healthy', 'Every node responds, and every part of the data (shard) has a leader.'];
 }

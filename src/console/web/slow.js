@@ -5,8 +5,9 @@ import { count, duration, grouped, percent, sum, time } from './format.js';
 import { bar, card, empty, loading, missing, sentence, table, title } from './parts.js';
 
 const CAUSES_MAX = 4;
+const SHARE_MIN = 0.005;
 const WAITS = new Map(Object.entries({
-  queue: 'Its turn',
+  queue: 'A turn on the processor',
   forward: 'Another node',
   leader: 'A leader',
   quorum: 'A proof of freshness',
@@ -30,7 +31,7 @@ export function slow({ slow }) {
 function causes(calls) {
   const waits = calls.flatMap((call) => call.waits.map(([name, us]) => ({ name, us })));
   const shares = [...grouped(waits, 'name')].map(([name, some]) => [name, sum(some, 'us') / sum(waits, 'us')]);
-  const largest = shares.sort((a, b) => b[1] - a[1]).slice(0, CAUSES_MAX);
+  const largest = shares.filter(([, share]) => share >= SHARE_MIN).sort((a, b) => b[1] - a[1]).slice(0, CAUSES_MAX);
   return card('What they waited for', null, h('div.figures', {},
     largest.map(([name, share]) => h('div.figure', {}, cause(name), h('strong', {}, percent(share)), bar(share)))));
 }

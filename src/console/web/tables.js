@@ -1,7 +1,7 @@
 // Tables and views with their size and load, and the age of each view.
 
 import { h } from './dom.js';
-import { bytes, capital, duration, grouped, number } from './format.js';
+import { capital, duration, grouped, number, size } from './format.js';
 import { SHARD_STATES, badge, bar, card, choice, empty, loading, missing, sentence, table, title } from './parts.js';
 
 const ROWS_MAX = 200;
@@ -28,7 +28,7 @@ export function tables({ cluster, tables: measured, order = 'name', search = '' 
     { name: 'Shards', numeric: true, cell: (row) => number(row.shards) },
     { name: 'Copies', numeric: true, cell: (row) => number(row.copies) },
     { name: 'Rows, about', numeric: true, cell: (row) => number(row.rows) },
-    { name: 'Size', numeric: true, cell: (row) => bytes(row.bytes) },
+    { name: 'Size', numeric: true, cell: (row) => size(row.bytes) },
     rate('Reads/s', 'reads_per_second'),
   ];
   const list = (kind, last, some) => card(`${capital(kind)}s`,
@@ -38,7 +38,7 @@ export function tables({ cluster, tables: measured, order = 'name', search = '' 
       : empty(sentence(search ? `no ${kind} has such a name` : `none yet: \`trivet ${kind} create\` creates one`)));
   return [
     h('div.tools', {},
-      title('Tables and views', 'A view is derived from tables. It contains every write that is older than its age.'),
+      title('Tables and views', 'A view is derived from tables. The view contains every write that is older than its age.'),
       h('div.links', {},
         h('input', { type: 'search', name: 'search', value: search, placeholder: 'Find a name', 'aria-label': 'Find a name',
           oninput: (event) => change({ search: event.target.value }) }),
