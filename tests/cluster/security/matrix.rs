@@ -155,7 +155,7 @@ async fn every_method_and_route_agrees_with_the_model_for_every_caller() {
     cluster.write("v.toml", &view("v"));
     cluster.admin("view create v.toml --wait=60s");
 
-    let console = ["/api/v1/x"].iter();
+    let console = trivet::console::ROUTES.iter();
     let console =
         console.map(|path| (format!("GET {path}"), if path.starts_with("/console") { "tls" } else { "monitor" }));
     let paths: Vec<_> = PATHS.iter().map(|&(request, needs)| (request.to_owned(), needs)).chain(console).collect();
