@@ -9,6 +9,7 @@ use trivet::console::ROUTES;
 
 use crate::harness::{Cluster, Shim, eventually, get, http, put};
 use crate::load::Load;
+use crate::security::{PASSWORD, Secured};
 use browser::Browser;
 
 /// Opens the console of a node.
@@ -207,4 +208,39 @@ async fn a_node_records_a_failure_while_no_browser_is_open() {
     recorded("Node 3 stopped responding").await;
     cluster.crash(3);
     recorded("Node 3 responds again").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_secured_console_needs_a_login_with_a_password_or_a_token() {
+    let Some(browser) = Browser::start().await else { return };
+    let secured = Secured::of(1);
+    secured.admin("user create ana --role viewer --password-file password");
+    secured.admin("role create shop --table orders --allow read");
+    let (screen, checkout) = (secured.token("screen", "viewer"), secured.token("checkout", "shop"));
+    let submit = async |name, text| {
+        browser.fill(name, text).await;
+        browser.click("[type=submit]:enabled").await;
+    };
+    browser.open(&format!("https://127.0.0.1:{}/", secured.0.node(1).http)).await;
+    browser.fill("user", "ana").await;
+    submit("password", "not her password").await;
+    browser.shows("[role=alert]", "password").await;
+    browser.check("login").await;
+    submit("password", PASSWORD).await;
+    browser.shows(".session", "ana").await;
+    for fact in ["TLS", "Required", "Valid for"] {
+        browser.shows(".facts", fact).await;
+    }
+    browser.check_all("secured").await;
+    assert_eq!(browser.value("document.cookie").await, "");
+
+    browser.click(".session button").await;
+    browser.click(".login [type=button]").await;
+    submit("token", &checkout).await;
+    browser.shows("[role=alert]", "heckout").await;
+    submit("token", &screen).await;
+    browser.shows(".session", "screen").await;
+    secured.admin("token revoke screen");
+    browser.shows("h1", "Log in").await;
+    browser.counts("nav", 0).await;
 }

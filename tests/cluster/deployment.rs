@@ -18,7 +18,7 @@ fn file(name: &str) -> PathBuf {
 /// A Python that reads YAML and knows the schemas of Kubernetes; `None` if it or another tool is missing.
 fn tools() -> Option<PathBuf> {
     let present = ["curl", "openssl"].iter().all(|program| Command::new(program).arg("--help").output().is_ok());
-    let python = python_with("kubernetes", &["kubernetes-validate"], "import kubernetes_validate, yaml");
+    let python = python_with("kubernetes", &["kubernetes-validate==1.37.*"], "import kubernetes_validate, yaml");
     python.filter(|_| present).or_else(|| {
         println!("skipped: the deployment files (they need curl, openssl, and Python with kubernetes-validate)");
         None

@@ -10,6 +10,7 @@ const EVENTS_MAX = 50;
 const CERTIFICATE_WARNING_MS = 21 * 86400e3;
 
 export function overview({ cluster, session }) {
+  if (cluster.nodes.length === 0) return [banner(verdict(cluster)), problems(cluster)];
   return [
     banner(verdict(cluster)),
     figures(cluster),

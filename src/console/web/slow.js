@@ -38,7 +38,7 @@ function causes(calls) {
 
 function list(calls) {
   const longest = Math.max(...calls.map((call) => call.took_us));
-  return card(`The newest ${count(calls.length, 'call')}`, null, table([
+  return card(count(calls.length, 'call'), h('span.quiet', {}, 'newest first'), table([
     { name: 'Call', cell: (call) => [
       h('bdi', {}, h('strong', {}, call.method), ' ', call.table),
       call.trace && h('small', {}, `trace ${call.trace}`),

@@ -108,7 +108,7 @@ async fn the_manifests_match_the_schemas_and_select_only_the_nodes() {
     let Some(python) = tools() else { return };
     let objects = Objects::read(&python);
     let script = "import json, sys, kubernetes_validate.utils as k\n\
-                  for text in sys.argv[1:]: k.validate(json.loads(text), k.latest_version(), strict=True)";
+                  for text in sys.argv[1:]: k.validate(json.loads(text), '1.28', strict=True)";
     let built_in = objects.0.iter().filter(|object| object["apiVersion"] != "cert-manager.io/v1");
     finish(Command::new(python).args(["-c", script]).args(built_in.map(Value::to_string))).ok();
 
