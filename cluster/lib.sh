@@ -13,6 +13,12 @@ say() { printf '%s\n' "$*" >&2; }
 step() { printf '%s==>%s %s\n' "$BOLD" "$PLAIN" "$*" >&2; }
 fail() { printf 'error: %s\n' "$*" >&2; exit 1; }
 
+install_packages() {
+  export DEBIAN_FRONTEND=noninteractive
+  apt-get install -y -q --no-install-recommends "$@" >/dev/null 2>&1 ||
+    { apt-get update -q >/dev/null && apt-get install -y -q --no-install-recommends "$@" >/dev/null; }
+}
+
 # Installs what a bare Debian machine lacks for the build, or says what to install.
 prerequisites() {
   local missing=()
@@ -23,10 +29,7 @@ prerequisites() {
   if [ ${#missing[@]} -gt 0 ]; then
     if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
       step "installing ${missing[*]} (RocksDB is compiled from source)"
-      export DEBIAN_FRONTEND=noninteractive
-      apt-get install -y -q --no-install-recommends "${missing[@]}" >/dev/null 2>&1 ||
-        { apt-get update -q >/dev/null && apt-get install -y -q --no-install-recommends "${missing[@]}" >/dev/null; } ||
-        fail "apt-get could not install ${missing[*]}; install them and run this again"
+      install_packages "${missing[@]}" || fail "apt-get could not install ${missing[*]}; install them and run this again"
     else
       fail "missing: ${missing[*]}. As root: apt-get install ${missing[*]}"
     fi
@@ -38,13 +41,26 @@ prerequisites() {
   [ "${minor:-0}" -ge "$RUST_MINIMUM" ] || fail "Rust 1.$RUST_MINIMUM or newer is needed, this is $(rustc --version)"
 }
 
-# Only the test of the Python client needs this; without it the test is skipped.
-python_prerequisites() {
-  python3 -c 'import ensurepip, venv' 2>/dev/null && return
-  if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
-    step "installing python3-venv (for the test of docs/python)"
-    DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends python3 python3-venv >/dev/null 2>&1 || true
+# Installs the programs that the cluster tests use: Python clients, a browser for the console, promtool.
+test_prerequisites() {
+  local missing=() pair
+  python3 -c 'import ensurepip, venv' 2>/dev/null || missing+=(python3 python3-venv)
+  for pair in chromium:chromium chromedriver:chromium-driver curl:curl openssl:openssl; do
+    command -v "${pair%:*}" >/dev/null || missing+=("${pair#*:}")
+  done
+  local tools=${XDG_CACHE_HOME:-$HOME/.cache}/trivet/tools
+  export PATH=$PATH:$tools/usr/bin
+  command -v apt-get >/dev/null || return 0
+  if [ ${#missing[@]} -gt 0 ] && [ "$(id -u)" = 0 ]; then
+    step "installing ${missing[*]} (for the cluster tests)"
+    install_packages "${missing[@]}" || say "note: apt-get could not install ${missing[*]}"
   fi
+  # The package is only unpacked, because installing it would start a server. Newer systems have promtool in a package
+  # of its own.
+  command -v promtool >/dev/null || (
+    mkdir -p "$tools" && cd "$tools" && { apt-get download -q promtool || apt-get download -q prometheus; } &&
+      dpkg-deb --extract ./*.deb . && rm ./*.deb
+  ) >/dev/null 2>&1 || say "note: promtool is missing; it comes with Prometheus"
 }
 
 # All builds, tests and checks share one target directory, one profile and one RocksDB.

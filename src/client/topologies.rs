@@ -211,7 +211,7 @@ impl Topologies {
                 None => {}
             }
         }
-        if let Some(refusal) = connections.iter().find_map(Connection::refusal) {
+        if let Some(refusal) = Connection::refusal(&connections) {
             return Err(refusal);
         }
         let silent = connections.len().saturating_sub(troubles.len());

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
+use crate::control::without_key;
 use crate::types::{Problem, TableId, ViewDescriptor};
 use crate::wire::admin::{ClusterStatus, ShardDetails, TableDetails};
 
@@ -135,12 +136,6 @@ impl Picture {
             shards: shards.collect(),
         }
     }
-}
-
-/// Removes the quoted part of a note: the note about a hot key quotes that key.
-fn without_key(note: &str) -> String {
-    let around = note.split_once(" '").and_then(|(before, rest)| Some((before, rest.rsplit_once('\'')?.1)));
-    around.map_or_else(|| note.to_owned(), |(before, after)| format!("{before} one key{after}"))
 }
 
 impl Table {

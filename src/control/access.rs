@@ -96,6 +96,10 @@ impl Control {
 
     /// Revokes the caller's token if a login has issued it.
     pub async fn logout(&self, caller: &Permit) -> Result<()> {
+        if caller.inspect(|_| ()).is_none() && !caller.is_anonymous() {
+            // The login may be newer than this node's catalog cache.
+            caller.keeper().catch_up().await?;
+        }
         let Some(name) = caller.login() else { return Ok(()) };
         self.change_policy(PolicyChange::RevokeToken(name)).await?;
         caller.note("logout", json!({}));

@@ -104,8 +104,11 @@ async fn found(control: &Control) -> Result<()> {
     if directory.cluster().is_some() {
         return Ok(());
     }
-    let write =
+    let mut write =
         change::bootstrap_cluster(identity.cluster, control.node.clock().wall_ms(), &[control.node.member().row()])?;
+    if control.node.gatekeeper().is_some_and(|keeper| keeper.enforces()) {
+        change::enforce_from_the_start(&mut write);
+    }
     // If the write was not applied, another leader was faster. The catalog cache will show its rows.
     control.write(write, deadline).await.map(|_| ())
 }

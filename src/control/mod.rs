@@ -68,6 +68,7 @@ use levels::UpgradeAsk;
 use merges::MergeAsk;
 use moves::MoveAsk;
 use rules::RulesAsk;
+pub use sizes::without_key;
 use splits::SplitAsk;
 use standing::{BalancingAsk, DecommissionAsk, StandingAsk};
 use tables::{CreateAsk, DropAsk};

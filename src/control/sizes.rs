@@ -176,3 +176,9 @@ impl Control {
         Ok(begun.is_some())
     }
 }
+
+/// Removes the quoted part of a note: the note about a hot key quotes that key.
+pub fn without_key(note: &str) -> String {
+    let around = note.split_once(" '").and_then(|(before, rest)| Some((before, rest.rsplit_once('\'')?.1)));
+    around.map_or_else(|| note.to_owned(), |(before, after)| format!("{before} one key{after}"))
+}

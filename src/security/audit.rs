@@ -8,17 +8,20 @@ use std::io::{self, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::Duration;
 
 use parking_lot::Mutex;
 use serde_json::Value;
 use tokio::sync::{mpsc, oneshot};
 
 use super::metrics::AUDIT_DROPPED;
-use crate::runtime::{spawn, spawn_blocking};
+use crate::runtime::{spawn, spawn_blocking, timeout};
 use crate::types::{Error, Reason, Result};
 
 /// Maximum number of records that wait for the writer.
 const WAITING_MAX: usize = 4_096;
+/// How long a call waits for its record.
+const WRITE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Size at which the file is renamed to `FILE.1`, and that one to `FILE.2`, and so on.
 const FILE_BYTES_MAX: u64 = 64 << 20;
 /// Number of renamed files that are kept.
@@ -52,9 +55,16 @@ impl Audit {
     /// Errors: `NOT_READY`.
     pub(super) async fn write(&self, record: Value) -> Result<()> {
         let (done, written) = oneshot::channel();
-        // If the writer has ended, `done` is dropped.
-        let _ = self.records.send((format!("{record}\n"), Some(done))).await;
-        written.await.unwrap_or_else(|_| Err("the node is stopping".into())).map_err(|why| {
+        let written = timeout(WRITE_TIMEOUT, async {
+            // If the writer has ended, `done` is dropped.
+            let _ = self.records.send((format!("{record}\n"), Some(done))).await;
+            written.await.unwrap_or_else(|_| Err("the node is stopping".into()))
+        });
+        let hangs = || {
+            *self.failure.lock() = Some("a write to the audit log hangs".into());
+            Err("the write hangs".into())
+        };
+        written.await.unwrap_or_else(hangs).map_err(|why| {
             let text = format!("the audit log cannot be written ({why}), and this call must be recorded");
             Error::new(Reason::NotReady, text)
         })
@@ -143,5 +153,13 @@ mod tests {
         audit.write("change".into()).await.expect("written");
         let text = fs::read_to_string(directory.path().join("log")).expect("a log");
         assert!(text.ends_with("\n599\n60000\n\"change\"\n"), "{text}");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_write_that_hangs_fails_and_is_reported() {
+        let (records, _never_read) = mpsc::channel(1);
+        let audit = Audit { records, failure: Arc::default(), denials: Mutex::default() };
+        assert_eq!(audit.write("change".into()).await.map_err(|error| error.reason), Err(Reason::NotReady));
+        assert!(audit.failure().is_some());
     }
 }

@@ -14,7 +14,10 @@ pub(super) fn require(caller: &Principal<'_>, directory: &Directory, table: &str
     if table == SYSTEM_TABLE {
         return caller.require(Need::Cluster(Right::Monitor));
     }
-    let key = |right, key: &[u8]| caller.require(Need::Table(right, table, Keys::Under(key)));
+    // A table that this node does not know yet may be an ordinary one.
+    let entry = directory.table_by_name(table).map(|entry| &**entry);
+    let granted = entry.map_or(table, |_| directory.granted_name(table));
+    let key = |right, key: &[u8]| caller.require(Need::Table(right, granted, Keys::Under(key)));
     if let Request::Write(write) = request {
         for operation in &write.operations {
             key(Right::Write, &operation.key)?;
@@ -24,17 +27,16 @@ pub(super) fn require(caller: &Principal<'_>, directory: &Directory, table: &str
         }
         return write.conditions.iter().try_for_each(|condition| key(Right::Read, &condition.key));
     }
-    if caller.meets(Need::Table(Right::Read, table, Keys::ALL)) {
+    if caller.meets(Need::Table(Right::Read, granted, Keys::ALL)) {
         return Ok(());
     }
-    let entry = directory.table_by_name(table).map(|entry| &**entry);
     // Grants apply to the keys as a view stores them.
     let stored = entry.filter(|entry| entry.descriptor.view.is_some()).map(|_| of_view(request.clone()));
     match stored.as_ref().unwrap_or(request) {
         Request::Read(read) => read.keys.iter().try_for_each(|one| key(Right::Read, one)),
         Request::History { key: one, .. } => key(Right::Read, one),
         Request::Scan(ScanRequest { bounds, .. }) | Request::Changes(ChangesRequest { bounds, .. }) => {
-            require_bounds(caller, table, entry, bounds)
+            require_bounds(caller, granted, entry, bounds)
         }
         Request::Write(_) => unreachable!("writes are checked above"),
     }

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use super::audit::Audit;
@@ -47,6 +48,8 @@ pub struct Gatekeeper {
     enforced_at: Option<Timestamp>,
     /// When the last successful question to the catalog's leader began.
     caught_up: tokio::sync::Mutex<Option<Instant>>,
+    /// Whether the node has tried to catch up since its start.
+    has_tried: AtomicBool,
 }
 
 impl Gatekeeper {
@@ -67,6 +70,7 @@ impl Gatekeeper {
             passwords: Passwords::new(),
             enforced_at,
             caught_up: tokio::sync::Mutex::default(),
+            has_tried: AtomicBool::new(false),
         });
         keeper.certificates().outgoing().fall_back(keeper.admits_plaintext());
         let running = keeper.clone();
@@ -100,6 +104,13 @@ impl Gatekeeper {
     /// Whether the node serves callers without TLS.
     pub fn admits_plaintext(&self) -> bool {
         self.options.accepts_plaintext && !self.enforces()
+    }
+
+    /// Whether callers without TLS may act as nodes. A node without a catalog cannot know whether its cluster enforces
+    /// authentication, so it admits them only after it has itself met a node without TLS.
+    pub(super) fn admits_plaintext_nodes(&self) -> bool {
+        let is_open = self.knows_policy(&self.member.directory()) || self.certificates().outgoing().has_fallen_back();
+        is_open && self.admits_plaintext()
     }
 
     /// Whether a connection has lost the right to stay open.
@@ -142,6 +153,15 @@ impl Gatekeeper {
         let text =
             "this node cannot confirm the caller, because the catalog's leader does not respond: use another node";
         asked.await.flatten().ok_or_else(|| Error::new(Reason::NotReady, text))
+    }
+
+    /// Catches up with the changes that the node has missed while it was down. Without a quorum, the stored policy
+    /// has to do.
+    pub(super) async fn catch_up_once(&self) {
+        if !self.has_tried.load(Ordering::Relaxed) {
+            let knew = self.knows_policy(&self.member.directory());
+            self.has_tried.fetch_or(Box::pin(self.catch_up()).await.is_ok() || knew, Ordering::Relaxed);
+        }
     }
 
     /// The last choice of `trivet auth enforce` or `relax`.

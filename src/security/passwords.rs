@@ -67,11 +67,11 @@ impl Passwords {
             stored.filter(|_| Argon2::default().verify_password(password.as_bytes(), &hash).is_ok())
         };
         let wrong = || Error::new(Reason::Unauthenticated, "the name or the password is wrong");
-        let hash = self.in_turn(compare).await?.ok_or_else(wrong)?;
-        if let Some(mut guesses) = self.guesses.lock().get_mut(&from) {
+        let compared = self.in_turn(compare).await;
+        if let Some(mut guesses) = self.guesses.lock().get_mut(&from).filter(|_| compared != Ok(None)) {
             guesses.1 = guesses.1.saturating_sub(1);
         }
-        Ok(hash)
+        compared?.ok_or_else(wrong)
     }
 
     fn count_guess(&self, from: IpAddr, now: Instant) -> Result<()> {
@@ -79,7 +79,7 @@ impl Passwords {
         let (since, count) =
             guesses.get(&from).copied().filter(|(since, _)| now < *since + GUESS_PERIOD).unwrap_or((now, 0));
         if count >= GUESSES_MAX {
-            let text = "too many logins from this address have failed: try again in a minute";
+            let text = "too many logins from this address have failed or still run: try again in a minute";
             return Err(Error::new(Reason::RateLimited, text).with_retry_after(since + GUESS_PERIOD - now));
         }
         guesses.insert(from, (since, count + 1));

@@ -59,8 +59,12 @@ impl Permit {
     ///
     /// Errors: `UNAUTHENTICATED`, `NOT_READY`.
     pub async fn admit(&self) -> Result<()> {
+        let has_roles = matches!(self.credential, Ok(Credential::Token { .. } | Credential::Certificate(_)));
+        if has_roles {
+            self.keeper.catch_up_once().await;
+        }
         if self.inspect(|_| ()).is_none() {
-            if matches!(self.credential, Ok(Credential::Token { .. } | Credential::Certificate(_))) {
+            if has_roles {
                 Box::pin(self.keeper.catch_up()).await?;
             }
             self.check(|_| Ok(()))?;
@@ -74,14 +78,14 @@ impl Permit {
         if self.is_node() {
             return Ok(());
         }
-        if !self.peer.tls && self.keeper.admits_plaintext() {
+        if !self.peer.tls && self.keeper.admits_plaintext_nodes() {
             self.count();
             return Ok(());
         }
         self.check(|caller| {
             Err(Error::new(
                 Reason::PermissionDenied,
-                format!("only nodes may make this call, and {} is none", caller.name),
+                format!("only nodes may make this call, and {} is not a node", caller.name),
             ))
         })
     }
@@ -100,6 +104,11 @@ impl Permit {
     /// Whether the caller meets a need. Records no denial.
     pub fn meets(&self, need: Need<'_>) -> bool {
         self.inspect(|caller| caller.meets(need)) == Some(true)
+    }
+
+    /// Whether the caller may know that this table exists.
+    pub fn sees(&self, table: &str) -> bool {
+        self.meets(Need::See(self.keeper.member.directory().granted_name(table)))
     }
 
     /// Checks a request for rows, and records it if it is an audited write.
@@ -174,12 +183,12 @@ impl Permit {
         if !self.peer.tls && !self.keeper.admits_plaintext() {
             return Err(refusal_of_plaintext());
         }
+        if !self.is_node() && !self.keeper.knows_policy(directory) {
+            return Err(Error::new(Reason::NotReady, "this node has not read the catalog yet; use another node"));
+        }
         if self.is_anonymous() && self.keeper.enforces() {
             let text = "this cluster needs an identity: run `trivet login`, set TRIVET_TOKEN, or give --cert DIR";
             return Err(Error::new(Reason::Unauthenticated, text));
-        }
-        if !self.is_node() && !self.keeper.knows_policy(directory) {
-            return Err(Error::new(Reason::NotReady, "this node has not read the catalog yet; use another node"));
         }
         directory.policy().identify(credential, self.keeper.member.clock().wall_ms())
     }

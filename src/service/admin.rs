@@ -255,7 +255,11 @@ impl cluster_server::Cluster for Cluster {
 
     async fn status(&self, request: Request<v1::StatusRequest>) -> Result<Response<v1::StatusResponse>, Status> {
         let room = Room::of(request.extensions(), false, self.edge.limits());
-        let answer = async |control: &Control| whole(v1::StatusResponse::from(control.status().await), room);
+        let answer = async |control: &Control| {
+            let mut status = control.status().await;
+            Visible::to(request.extensions()).notes(&mut status.notes);
+            whole(v1::StatusResponse::from(status), room)
+        };
         self.edge.administer(request.metadata(), Effect::None, answer).await
     }
 
@@ -335,7 +339,12 @@ impl cluster_server::Cluster for Cluster {
     }
 
     async fn balance(&self, request: Request<v1::BalanceRequest>) -> Result<Response<v1::BalanceResponse>, Status> {
-        self.edge.administer(request.metadata(), Effect::None, async |control| control.balance(None).await).await
+        let visible = Visible::to(request.extensions());
+        self.edge
+            .administer(request.metadata(), Effect::None, async |control| {
+                Ok(visible.balance(control.balance(None).await?))
+            })
+            .await
     }
 
     async fn set_balancing(
@@ -354,13 +363,13 @@ impl cluster_server::Cluster for Cluster {
         &self,
         request: Request<v1::SetStandingRequest>,
     ) -> Result<Response<v1::BalanceResponse>, Status> {
-        let (metadata, _, wish) = request.into_parts();
+        let (metadata, extensions, wish) = request.into_parts();
         let node = NodeId(wish.node);
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
                 let standing = NodeState::named(&wish.standing)?;
                 control.set_standing(node, standing, wish.dry_run).await?;
-                control.balance(Some((node, standing))).await
+                Ok(Visible::to(&extensions).balance(control.balance(Some((node, standing))).await?))
             })
             .await
     }

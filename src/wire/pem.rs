@@ -13,7 +13,7 @@ use crate::types::{Error, Result};
 
 /// The file with the certificates of the trusted authorities. The three names are those of a Kubernetes Secret.
 pub const CA_FILE: &str = "ca.crt";
-/// The file with the own certificate, followed by those of intermediate authorities.
+/// The file with the leaf certificate, followed by those of intermediate authorities.
 pub const CERTIFICATE_FILE: &str = "tls.crt";
 /// The file with the private key.
 pub const KEY_FILE: &str = "tls.key";
@@ -30,12 +30,12 @@ pub struct Pem {
     pub authorities: Vec<CertificateDer<'static>>,
     /// The same certificates, prepared for verification.
     pub roots: Arc<RootCertStore>,
-    /// The own certificate with its key.
+    /// The leaf certificate with its key.
     pub own: Option<Arc<CertifiedKey>>,
 }
 
 impl Pem {
-    /// Reads the authorities from a file, and the own certificate and key from a directory.
+    /// Reads the authorities from a file, and the leaf certificate and key from a directory.
     ///
     /// Errors: `INVALID_REQUEST` with the name of the file.
     pub fn read(ca: &Path, own: Option<&Path>) -> Result<Pem> {
@@ -46,7 +46,7 @@ impl Pem {
         Ok(Pem { authorities, roots: Arc::new(roots), own: own.map(certified_key).transpose()? })
     }
 
-    /// The own certificate, followed by those of intermediate authorities. Empty if there is none.
+    /// The leaf certificate, followed by those of intermediate authorities. Empty if there is none.
     pub fn chain(&self) -> &[CertificateDer<'static>] {
         self.own.as_ref().map_or(&[], |own| &own.cert)
     }

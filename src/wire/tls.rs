@@ -31,12 +31,14 @@ pub struct Tls(Arc<Shared>);
 
 struct Shared {
     name: ServerName<'static>,
-    /// The file of the authorities and the directory of the own certificate. `None` for a node, which checks new files
+    /// The file of the authorities and the directory of the caller's certificate. `None` for a node, which checks new files
     /// before it uses them.
     files: Option<(PathBuf, Option<PathBuf>)>,
     current: Mutex<(Pem, TlsConnector)>,
     /// Whether a node that does not speak TLS is called in plaintext.
     falls_back: AtomicBool,
+    /// Whether that has happened.
+    has_fallen_back: AtomicBool,
 }
 
 /// A handshake has failed because of the node's certificate. The text continues a sentence that begins with the node.
@@ -76,6 +78,7 @@ impl Tls {
             files,
             current: Mutex::new((pem, connector)),
             falls_back: AtomicBool::new(false),
+            has_fallen_back: AtomicBool::new(false),
         })))
     }
 
@@ -92,6 +95,12 @@ impl Tls {
     #[cfg(feature = "server")]
     pub(crate) fn fall_back(&self, allowed: bool) {
         self.0.falls_back.store(allowed, Ordering::Relaxed);
+    }
+
+    /// Whether this node has met a node that does not speak TLS.
+    #[cfg(feature = "server")]
+    pub(crate) fn has_fallen_back(&self) -> bool {
+        self.0.has_fallen_back.load(Ordering::Relaxed)
     }
 
     pub(super) async fn connect(&self, address: &str) -> io::Result<Either<Box<TlsStream<TcpStream>>, TcpStream>> {
@@ -119,7 +128,9 @@ impl Tls {
             return Err(error);
         }
         if self.0.falls_back.load(Ordering::Relaxed) {
-            return Ok(Either::Right(dial().await?));
+            let stream = dial().await?;
+            self.0.has_fallen_back.store(true, Ordering::Relaxed);
+            return Ok(Either::Right(stream));
         }
         Err(io::Error::other("it has ended the TLS handshake: check that it runs with --tls"))
     }

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use super::tables::NEXT;
 use super::{Draft, Write};
-use crate::access::PolicyChange;
+use crate::access::{PolicyChange, Settings};
 use crate::catalog::directory::Directory;
-use crate::catalog::rows::RowKey;
-use crate::types::{Error, Level, Result};
+use crate::catalog::rows::{RowKey, encode_row};
+use crate::types::{Action, Error, Level, Operation, Result};
 
 /// Writes a change of the policy. Returns `None` if nothing changes.
 ///
@@ -24,11 +25,33 @@ pub fn change_access(directory: &Directory, change: PolicyChange, now_ms: u64) -
     }
     let mut draft = Draft::new(directory);
     // Every change rewrites this row, so that two concurrent changes cannot both take effect.
-    draft.put(&RowKey::Access("settings".into()), &new.settings);
+    draft.put(&settings_key(), &new.settings);
     write_differences(&mut draft, "role", &old.roles, &new.roles);
     write_differences(&mut draft, "user", &old.users, &new.users);
     write_differences(&mut draft, "token", &old.tokens, &new.tokens);
     draft.finish().map(Some)
+}
+
+/// Adds to the first write of a cluster that it enforces authentication, so that no single node can opt out.
+pub fn enforce_from_the_start(first: &mut Write) {
+    let value = encode_row(&Settings { enforced: Some(true), ..Settings::default() });
+    first.operations.push(Operation { key: settings_key().encode(), action: Action::Put { value, ttl_ms: None } });
+}
+
+impl Directory {
+    /// The name under which grants apply to a table. The replacement of a view has the grants of that view.
+    pub fn granted_name<'a>(&self, table: &'a str) -> &'a str {
+        let view = |name| self.table_by_name(name).map(|entry| entry.descriptor.view.as_ref());
+        let Some(former) = table.strip_suffix(NEXT).filter(|former| view(former).flatten().is_some()) else {
+            return table;
+        };
+        let is_replacement = view(table).is_none_or(|own| own.is_some_and(|own| own.replaces.is_some()));
+        if is_replacement { former } else { table }
+    }
+}
+
+fn settings_key() -> RowKey {
+    RowKey::Access("settings".into())
 }
 
 fn write_differences<T: PartialEq + serde::Serialize>(

@@ -30,7 +30,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 
-pub use access::change_access;
+pub use access::{change_access, enforce_from_the_start};
 pub use alter::{Alteration, alter_table};
 pub use copies::{REPLICATION_DEFAULT, add_replica, note_desired, remove_replica};
 pub use holds::hold_history;

@@ -167,7 +167,7 @@ pub fn name_of_next(view: &str) -> String {
 }
 
 /// Suffix of the name under which the replacement of a view is built.
-const NEXT: &str = ".next";
+pub(super) const NEXT: &str = ".next";
 
 /// Finds a view by its name.
 ///

@@ -3,7 +3,6 @@
 use std::path::PathBuf;
 
 use trivet::client::{self, Client, Options};
-use trivet::types::Reason;
 use trivet::wire::access::LoginRequest;
 
 use super::{files, report};
@@ -52,10 +51,7 @@ pub async fn logout(global: &Global) -> Ended {
     }
     std::fs::remove_file(file)?;
     let options = Options { tls: global.identity.tls()?, token, deadline: global.deadline, ..Options::default() };
-    match async { Client::connect(&global.endpoints, options).await?.admin().logout().await }.await {
-        Err(error) if error.reason != Reason::Unauthenticated => {
-            Err(Stop::from(error).about("the token was removed from this machine, but not revoked"))
-        }
-        _ => report(global, "logged out"),
-    }
+    let revoked = async { Client::connect(&global.endpoints, options).await?.admin().logout().await };
+    revoked.await.map_err(|error| Stop::from(error).about("the token was only removed from this machine"))?;
+    report(global, "logged out")
 }

@@ -131,15 +131,20 @@ impl Connection {
         self.link().failure().map(|failed| failed.why)
     }
 
-    /// The error of the last attempt to connect, if it failed because of a certificate or token.
-    pub(super) fn refusal(&self) -> Option<Error> {
-        match self.link().failure()? {
-            Failed { cause: Cause::Refused(error), .. } => Some(error),
-            Failed { cause: Cause::Distrusted, why } => {
-                Some(Error::new(Reason::Unauthenticated, format!("the node at {} {why}", self.address())))
+    /// The error that ends all attempts to connect to these nodes: one of them refuses the client's identity, or the
+    /// client refuses the certificates of all.
+    pub(super) fn refusal(all: &[Connection]) -> Option<Error> {
+        let mut distrusted = Vec::new();
+        for connection in all {
+            match connection.link().failure() {
+                Some(Failed { cause: Cause::Refused(error), .. }) => return Some(error),
+                Some(Failed { cause: Cause::Distrusted, why }) => {
+                    distrusted.push(format!("the node at {} {why}", connection.address()))
+                }
+                _ => {}
             }
-            Failed { cause: Cause::Unreachable, .. } => None,
         }
+        distrusted.first().filter(|_| distrusted.len() == all.len()).map(|why| Error::new(Reason::Unauthenticated, why))
     }
 
     /// Smoothed latency of recent calls in microseconds; 0 if there were none.

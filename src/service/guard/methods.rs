@@ -17,6 +17,9 @@ use crate::wire::proto::orders::v1 as orders;
 use crate::wire::proto::queue::v1 as queue;
 use crate::wire::proto::v1;
 
+/// Maximum number of characters of a request in the audit log.
+pub(super) const RECORDED_MAX: usize = 16 << 10;
+
 /// The result of a check. An allowed call has a description if the audit log must record it.
 type Checked = Result<Option<String>>;
 
@@ -72,10 +75,10 @@ const METHODS: &[(&str, Decision)] = &[
     ("/trivet.v1.Table/Drop", by!(v1::DropTableRequest, |scope, asked| scope.defines(&asked.name, &asked))),
     ("/trivet.v1.Table/Truncate", by!(v1::TruncateTableRequest, |scope, asked| scope.defines(&asked.name, &asked))),
     ("/trivet.v1.Table/Alter", by!(v1::AlterTableRequest, alter_table)),
-    ("/trivet.v1.Table/Describe", by!(v1::DescribeTableRequest, |scope, asked| scope.looks(Need::See(&asked.name)))),
+    ("/trivet.v1.Table/Describe", by!(v1::DescribeTableRequest, |scope, asked| scope.sees(&asked.name))),
     ("/trivet.v1.Table/List", Decision::Identity),
     ("/trivet.v1.View/Create", by!(v1::CreateViewRequest, create_view)),
-    ("/trivet.v1.View/Describe", by!(v1::DescribeViewRequest, |scope, asked| scope.looks(Need::See(&asked.name)))),
+    ("/trivet.v1.View/Describe", by!(v1::DescribeViewRequest, |scope, asked| scope.sees(&asked.name))),
     ("/trivet.v1.View/List", Decision::Identity),
     ("/trivet.v1.View/Pause", by!(v1::PauseViewRequest, |scope, asked| scope.defines(&asked.name, &asked))),
     ("/trivet.v1.View/Verify", by!(v1::VerifyViewRequest, verify_view)),
@@ -147,16 +150,24 @@ impl Scope<'_> {
         self.caller.require(need).map(|()| None)
     }
 
+    fn sees(&self, table: &str) -> Checked {
+        self.looks(Need::See(self.directory.granted_name(table)))
+    }
+
     fn changes(&self, right: Right, request: &dyn Debug) -> Checked {
         self.caller.require(Need::Cluster(right)).map(|()| Some(format!("{request:?}")))
     }
 
     fn defines(&self, table: &str, request: &dyn Debug) -> Checked {
-        self.caller.require(Need::Table(Schema, table, Keys::ALL)).map(|()| Some(format!("{request:?}")))
+        self.caller
+            .require(Need::Table(Schema, self.directory.granted_name(table), Keys::ALL))
+            .map(|()| Some(format!("{request:?}")))
     }
 
     fn reads(&self, tables: &[&str]) -> Checked {
-        tables.iter().try_fold(None, |_, table| self.looks(Need::Table(Read, table, Keys::ALL)))
+        tables
+            .iter()
+            .try_fold(None, |_, table| self.looks(Need::Table(Read, self.directory.granted_name(table), Keys::ALL)))
     }
 
     /// Requires the rights to read and write. If a table is audited, the record names `subject`, never a value.
@@ -187,7 +198,7 @@ fn operate(scope: &Scope<'_>, request: impl Debug) -> Checked {
 
 /// A snapshot of all tables reveals only a version, so it needs no right.
 fn snapshot(scope: &Scope<'_>, request: v1::SnapshotRequest) -> Checked {
-    request.tables.iter().try_fold(None, |_, table| scope.looks(Need::See(table)))
+    request.tables.iter().try_fold(None, |_, table| scope.sees(table))
 }
 
 /// Grants follow names. So a caller may rename only a table that it can already read and write, and only to such a name.
@@ -221,7 +232,13 @@ fn change_access(scope: &Scope<'_>, request: v1::AccessChange) -> Checked {
     if let AccessChange::CreateUser(user) | AccessChange::AlterUser(user) = &mut change {
         user.password = user.password.take().map(|_| "(hidden)".into());
     }
-    scope.changes(Users, &change)
+    match scope.changes(Users, &change)? {
+        // Otherwise harmless grants could push a harmful one out of the record.
+        Some(record) if record.len() > RECORDED_MAX => {
+            Err(Error::invalid("the change is too long for the audit log: make it in several steps"))
+        }
+        record => Ok(record),
+    }
 }
 
 fn create_order(scope: &Scope<'_>, request: orders::CreateOrderRequest) -> Checked {

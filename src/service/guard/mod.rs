@@ -18,21 +18,21 @@ use axum::response::Response;
 use serde_json::json;
 use tonic::Status;
 
-use self::methods::{Decision, Scope};
+use self::methods::{Decision, RECORDED_MAX, Scope};
 use super::explain::unknown_service;
 use super::parts::Caller;
 use crate::node::Node;
 use crate::runtime::{random_u64, timeout};
 use crate::security::{Gatekeeper, Permit};
 use crate::types::{Error, Reason, Result};
-use crate::wire::{REQUEST_BYTES_MAX, error_of_status, to_status};
+use crate::wire::{error_of_status, to_status};
 
 /// Maximum size of a message from a caller that has not proved an identity.
 const OPEN_BYTES_MAX: usize = 4 << 10;
+/// Maximum size of a message that the guard decodes. It holds a key of the default maximum size for each new shard.
+const MESSAGE_BYTES_MAX: usize = 2 << 20;
 /// How long a caller may take to send a message that the guard reads.
 const MESSAGE_TIMEOUT: Duration = Duration::from_secs(30);
-/// Maximum number of characters of a request in the audit log.
-const RECORDED_MAX: usize = 16 << 10;
 
 #[derive(Clone)]
 struct Guard {
@@ -68,14 +68,14 @@ impl Guard {
             Decision::Identity | Decision::Rows => permit.admit().await?,
             Decision::Message(check) => {
                 permit.admit().await?;
-                let (message, directory) = (message(&mut request, REQUEST_BYTES_MAX).await?, self.node.directory());
+                let (message, directory) = (message(&mut request, MESSAGE_BYTES_MAX).await?, self.node.directory());
                 change = permit.check(|caller| check(&Scope { caller, directory: &directory }, message))?;
             }
         }
         let Some(change) = change else { return Ok(next.run(request).await) };
 
-        let (id, change) = (format!("{:016x}", random_u64()), change.chars().take(RECORDED_MAX).collect::<String>());
-        permit.record("change", json!({ "id": id, "request": change })).await?;
+        let (id, shown) = (format!("{:016x}", random_u64()), change.chars().take(RECORDED_MAX).collect::<String>());
+        permit.record("change", json!({ "id": id, "request": shown, "whole": shown == change })).await?;
         let response = next.run(request).await;
         // A unary call that fails has its status in the headers.
         let error = Status::from_header_map(response.headers()).map(|status| error_of_status(&status, true));

@@ -5,8 +5,10 @@ use std::sync::Arc;
 use tonic::Extensions;
 
 use crate::access::{Keys, Need, Right};
+use crate::control::without_key;
 use crate::security::Permit;
 use crate::service::parts::Caller;
+use crate::wire::admin::BalanceReport;
 use crate::wire::proto::v1;
 
 /// The part of the cluster that a caller may see. On a node without TLS, that is all of it.
@@ -20,7 +22,7 @@ impl Visible {
 
     /// Whether the caller may know that this table exists.
     pub fn table(&self, name: &str) -> bool {
-        self.meets(Need::See(name))
+        self.0.as_ref().is_none_or(|permit| permit.sees(name))
     }
 
     /// Removes the keys and fields of documents from a description, unless the caller may read the view's sources.
@@ -34,6 +36,19 @@ impl Visible {
             }
         }
         view
+    }
+
+    /// Removes hot keys from notes, unless the caller may read all tables.
+    pub fn notes(&self, notes: &mut [String]) {
+        if !self.meets(Need::Table(Right::Read, "*", Keys::ALL)) {
+            notes.iter_mut().for_each(|note| *note = without_key(note));
+        }
+    }
+
+    /// Removes hot keys from a report of the balancer, in the same way.
+    pub fn balance(&self, mut report: BalanceReport) -> BalanceReport {
+        self.notes(&mut report.stuck);
+        report
     }
 
     fn meets(&self, need: Need<'_>) -> bool {

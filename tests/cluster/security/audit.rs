@@ -19,6 +19,7 @@ async fn changes_are_recorded_without_secrets_or_refused() {
     cluster.refuses(&format!("{ops} table create prices --range"), 1, "TABLE_EXISTS");
     cluster.run("--ca ca login ana --password-file password").ok();
     cluster.refuses("--ca ca table drop prices --yes", 7, "ana lacks the right 'schema' on prices");
+    cluster.refuses(&format!("{ops} role create r --allow read --table {}*", "a,".repeat(500)), 1, "too long");
     // This write waits for its record, and so for all records before it.
     cluster.run(&format!("{ops} put prices two\nlines private-value")).ok();
 

@@ -6,6 +6,7 @@ use trivet::wire::proto::v1::{ChangesRequest, kv_client::KvClient};
 use trivet::wire::{AccessToken, Channel, Credentials};
 
 use super::{PASSWORD, Secured};
+use crate::harness::{Cluster, Node, eventually};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_login_lasts_until_the_logout_or_a_new_password() {
@@ -76,6 +77,9 @@ async fn a_caller_sees_only_its_tables_and_loses_open_streams_with_its_token() {
         assert!(shown.contains("\"v\"") && !shown.contains("private-key"), "{line}: {shown}");
     }
     cluster.admin("del h private-key");
+    cluster.admin("role create designer --table v,h --allow read,schema");
+    cluster.token("designer", "designer");
+    cluster.run("--ca ca --token-file designer view create v.toml --replace --wait=60s").ok();
     cluster.token("nightly", "backup");
     cluster.run("--ca ca --token-file nightly backup backups").ok();
 
@@ -102,4 +106,22 @@ async fn a_caller_sees_only_its_tables_and_loses_open_streams_with_its_token() {
     // An operator needs the status most when there is no quorum.
     (2..=3).for_each(|id| cluster.0.kill(id));
     assert_eq!(cluster.run("--ca ca --token-file watcher cluster status").code, 5);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_a_caller_that_may_read_sees_a_hot_key() {
+    let busy = |node: &mut Node| node.settings.push("split.requests_per_second=10".into());
+    let cluster = Secured::prepare(Cluster::of_nodes(1, busy)).start();
+    cluster.admin("table create t --hash --shards 1");
+    let (client, viewer) = (cluster.client(&cluster.token("app", "admin")).await, cluster.token("watcher", "viewer"));
+    let table = client.table("t");
+    let reading = tokio::spawn(async move { while table.get("private-key").await.is_ok() {} });
+    for (admin, shown) in [(client.admin(), true), (cluster.client(&viewer).await.admin(), false)] {
+        let notes = eventually("the hot key is noted twice", || async {
+            let notes = format!("{:?} {:?}", admin.status().await, admin.balance().await);
+            if notes.matches("which a split cannot separate").count() >= 2 { Ok(notes) } else { Err(notes) }
+        });
+        assert_eq!(notes.await.contains("private-key"), shown);
+    }
+    reading.abort();
 }

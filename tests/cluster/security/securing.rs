@@ -1,5 +1,7 @@
 //! An open cluster becomes a secure one under load.
 
+use trivet::wire::proto::internal::{AskRequest, peer_client::PeerClient};
+
 use super::Secured;
 use crate::harness::{Cluster, eventually};
 use crate::load::{Load, connect};
@@ -54,4 +56,33 @@ async fn an_open_cluster_is_secured_under_load_and_no_call_fails() {
     cluster.admin("auth relax");
     eventually("plaintext is admitted again", || forgotten.get("k")).await;
     secure.finish().await.assert_flawless(20);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn no_node_can_open_a_cluster_that_was_created_with_tls() {
+    let mut cluster = Secured::of(3);
+    cluster.token("old", "viewer");
+    assert_eq!(cluster.0.stop(3), 0);
+    cluster.admin("token revoke old");
+    let mut settings = std::mem::take(&mut cluster.0.node_mut(3).settings);
+    assert!(cluster.0.node(3).start_refused().said().contains("start the node with --tls"));
+    settings.push("tls.plaintext=accept".into());
+    cluster.0.node_mut(3).settings = settings.clone();
+    cluster.0.start(3);
+    cluster.healthy();
+    let third = format!("table list --endpoints {}", cluster.0.node(3).address());
+    cluster.refuses(&third, 7, "TLS only");
+    cluster.refuses(&format!("{third} --ca ca --token-file old"), 7, "revoked");
+
+    // A new node that cannot reach its cluster does not know yet that it enforces authentication.
+    (1..=3).for_each(|id| cluster.0.kill(id));
+    cluster.0.newcomer(4).settings = settings;
+    cluster.0.start(4);
+    eventually("a caller without TLS is not taken for a node", || async {
+        let asked =
+            PeerClient::new(cluster.0.bare(4)).ask(AskRequest { kind: "identity".into(), ..Default::default() }).await;
+        let status = asked.expect_err("refused");
+        if status.message().contains("has not read the catalog") { Ok(()) } else { Err(status) }
+    })
+    .await;
 }
