@@ -68,7 +68,7 @@ function header(current, tone, headline) {
   const { cluster, session, failure } = state;
   const link = (page) => h('a', { href: page.hash, 'aria-current': page === current && 'page' }, page.name);
   const logOut = () => request('logout', {}).then(() => refresh(), (logoutFailure) => change({ logoutFailure }));
-  const health = { good: 'Healthy', warn: 'Needs attention', bad: failure ? 'Not connected' : 'Outage' }[tone];
+  const health = { good: 'Healthy', warn: 'Warning', bad: failure ? 'Not connected' : 'Outage' }[tone];
   return h('header', {},
     h('span.brand', {}, h('img', { src: 'icon.svg', alt: '' }), 'Trivet'),
     cluster && h('nav', {}, PAGES.map(link)),

@@ -12,7 +12,7 @@ const EVENTS_MAX = 50;
 // The strongest colour means at least this many requests a second, so that an idle cluster does not look busy.
 const BUSY_MIN = 30;
 
-const holders = (shard) => [...shard.voters, ...shard.read_replicas];
+const holders = (shard) => [...shard.voters, ...shard.read_replicas].sort((a, b) => a - b);
 
 export function map(state, change) {
   const { cluster } = state;
