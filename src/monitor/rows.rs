@@ -19,6 +19,8 @@ use crate::types::{Epoch, ShardId, Timestamp};
 const SAMPLE_BYTES: u64 = 1 << 20;
 /// Maximum number of pages counted in one shard. It matters for rows that are not in a sorted file yet.
 const PAGES_MAX: usize = 256;
+/// Number of rows from which the mean length of a row is taken.
+const WEIGHED_MAX: usize = 128;
 /// How long a request waits for new counts. Then it gets the old ones, and counting continues.
 const WAIT_MAX: Duration = Duration::from_millis(500);
 /// Pause after counting, as a multiple of the time it took. So counting uses at most 2 % of a thread.
@@ -29,7 +31,7 @@ const COUNT_KEPT: Duration = Duration::from_secs(60);
 /// The size of a shard, as its leader knows it.
 #[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
 pub struct ShardSize {
-    /// The bytes in sorted files.
+    /// The bytes in sorted files. While the shard has none, the estimated bytes of its keys and values.
     pub bytes: u64,
     /// The estimated number of rows; `None` until they are counted.
     pub rows: Option<u64>,
@@ -38,6 +40,8 @@ pub struct ShardSize {
 #[derive(Clone, Copy)]
 struct Count {
     rows: u64,
+    /// Mean length of a key with its value.
+    row_bytes: u64,
     epoch: Epoch,
     version: Timestamp,
     at: Instant,
@@ -65,8 +69,12 @@ impl Rows {
             });
             timeout(WAIT_MAX, counted).await;
         }
-        let size =
-            |shard: &Shard| ShardSize { bytes: shard.load().bytes(), rows: self.of(shard).map(|count| count.rows) };
+        let size = |shard: &Shard| {
+            let (count, in_files) = (self.of(shard), shard.load().bytes());
+            let bytes =
+                count.filter(|_| in_files == 0).map_or(in_files, |count| count.rows.saturating_mul(count.row_bytes));
+            ShardSize { bytes, rows: count.map(|count| count.rows) }
+        };
         led(member).map(|shard| (shard.id(), size(&shard))).collect()
     }
 
@@ -83,7 +91,8 @@ impl Rows {
             if self.of(&shard).is_none_or(|count| count.version != version || at - count.at >= COUNT_KEPT)
                 && let Some(rows) = estimate(&shard, member.clock().wall_ms()).await
             {
-                self.counts.lock().insert(shard.id(), Count { rows, epoch, version, at });
+                let row_bytes = row_bytes(&shard, member.clock().wall_ms()).await.unwrap_or(0);
+                self.counts.lock().insert(shard.id(), Count { rows, row_bytes, epoch, version, at });
             }
         }
     }
@@ -91,6 +100,17 @@ impl Rows {
 
 fn led(member: &Member) -> impl Iterator<Item = Arc<Shard>> + use<> {
     member.replicas().all().into_iter().filter(|shard| shard.is_leader() && shard.id() != ShardId::SYSTEM)
+}
+
+/// The mean length of the first rows. `None` if there are none, or if the shard cannot be read.
+async fn row_bytes(shard: &Shard, now_ms: u64) -> Option<u64> {
+    let (engine, state) = (shard.engine().clone(), shard.state());
+    let limits = ScanLimits { rows_max: WEIGHED_MAX, bytes_max: SAMPLE_BYTES as usize, count_only: false };
+    let scan = move || mvcc::scan(&*engine, &state.start, &state.end, state.last_timestamp, now_ms, false, limits);
+    let rows = spawn_blocking(scan).await.ok()?.ok()?.rows;
+    let bytes: usize =
+        rows.iter().map(|(key, row)| key.len() + row.value.as_ref().map_or(0, |value| value.len())).sum();
+    Some(bytes.checked_div(rows.len())? as u64)
 }
 
 /// `None` if the shard cannot be read, or if [`PAGES_MAX`] pages allow no estimate.
