@@ -118,6 +118,8 @@ pub(super) fn note(directory: &Directory) -> Option<String> {
     if let Some(next) = next {
         return Some(format!("the cluster is being raised to {next}: `trivet cluster upgrade` continues that"));
     }
+    // A cluster that is not bootstrapped yet has no level.
+    directory.cluster()?;
     if level >= Level::NEWEST || directory.nodes().any(|row| Level::of_version(&row.version) < Level::NEWEST) {
         return None;
     }

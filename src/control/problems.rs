@@ -73,8 +73,8 @@ impl Control {
             // An initial member that was decommissioned is not missing.
             for &node in peers.keys().filter(|&&node| directory.node(node).is_none() && directory.left(node).is_none())
             {
-                let sentence =
-                    format!("node {} is one of the initial members and has not joined yet: start it", node.0);
+                let step = if node == self.node.id() { "it waits for the others" } else { "start it" };
+                let sentence = format!("node {} is one of the initial members and has not joined yet: {step}", node.0);
                 problems.push(Problem::new(ProblemCode::NodeNotJoined, sentence).on(node));
             }
         }
