@@ -122,6 +122,13 @@ mod planted {
     }
 }
 
+/// In seed 1154, the first candidate of a new shard loses its disk after the other replicas have voted.
+#[test]
+fn a_new_shard_survives_the_loss_of_its_first_candidate() {
+    let batch = Batch::of(1_154..1_155).run();
+    assert!(batch.failures.is_empty(), "{}", batch.report());
+}
+
 /// Two runs of a seed produce the same trace, byte for byte.
 #[test]
 fn two_simulations_with_the_same_seed_produce_the_same_trace() {
