@@ -22,7 +22,9 @@ pub async fn reported(cluster: &Cluster, code: ProblemCode) -> String {
         let parsed: Value = serde_json::from_str(&status.out).map_err(|_| status.said())?;
         find(&parsed["findings"], |found| found["code"] == code.as_str() && found["remedy"] == code.remedy())?;
         let series = format!("trivet_problems{{code=\"{}\"", code.as_str());
-        for id in cluster.ids().into_iter().filter(|id| cluster.node(*id).is_running()) {
+        // A frozen node would never send its metrics.
+        let alive = |id: &u64| find(&parsed["nodes"], |node| node["id"] == *id && node["alive"] == true).is_ok();
+        for id in cluster.ids().into_iter().filter(alive) {
             let page = cluster.metrics(id).await;
             if page.lines().any(|line| line.starts_with(&series) && !line.ends_with(" 0")) {
                 return Ok(page);
