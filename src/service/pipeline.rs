@@ -158,25 +158,28 @@ async fn serve_call(started: Started) -> Finished {
             let method = Method::of(&request);
             let deadline = at + deadline::granted(patience);
             let rank = rank.unwrap_or_else(|| edge.processor().any_rank(Class::of(&request)));
-            let allowed = match &permit {
-                None => Ok(()),
-                Some(permit) if forwarded => permit.admit_node(),
-                Some(permit) => {
-                    permit.count();
-                    permit.allow(&table, &request).await
+            // The future does not keep the values of this block while the call runs.
+            let steered = {
+                let (permit, user) = (permit, user);
+                let allowed = match &permit {
+                    None => Ok(()),
+                    Some(permit) if forwarded => permit.admit_node(),
+                    Some(permit) => {
+                        permit.count();
+                        permit.allow(&table, &request).await
+                    }
+                };
+                if let Err(error) = allowed {
+                    edge.meters().failed(&error);
+                    Err(error)
+                } else if forwarded {
+                    // The node that received the call from the client has applied the rules.
+                    Ok(Steered::unchanged(rank))
+                } else {
+                    let asker = Asker { user: Some(&*user).filter(|user| !user.is_empty()), address };
+                    edge.steer(&table, Verb::of(&request), asker, rank, deadline)
                 }
             };
-            let steered = if let Err(error) = allowed {
-                edge.meters().failed(&error);
-                Err(error)
-            } else if forwarded {
-                // The node that received the call from the client has applied the rules.
-                Ok(Steered::unchanged(rank))
-            } else {
-                let asker = Asker { user: Some(&*user).filter(|user| !user.is_empty()), address };
-                edge.steer(&table, Verb::of(&request), asker, rank, deadline)
-            };
-            drop(user);
             let result = match steered {
                 Ok(Steered { rank, fallback, wait }) => {
                     let context = router::Context { deadline, forwarded, table: table_id, rank };

@@ -293,6 +293,7 @@ mod tests {
                         | Code::OutOfRange
                         | Code::AlreadyExists
                         | Code::PermissionDenied
+                        | Code::Unauthenticated
                 )),
                 Kind::NotFound => assert_eq!(code, Code::NotFound),
                 Kind::Undetermined => assert_eq!(code, Code::Unknown),

@@ -246,6 +246,11 @@ async fn the_rows_of_a_large_shard_are_estimated() {
         let rows = (0..100).map(|row| set(format!("{{{tag}}}{row}"), rand::random::<[u8; 100]>())).collect();
         cluster.kv(1).batch(batch("t", vec![], rows)).await.expect("written");
     }
+    eventually("rows in memory have a size", || async {
+        let tables = cluster.trivet(&["table", "list", "--sort", "size", "-o", "json"]).json();
+        find(&tables, |table| table["bytes"].as_u64() > Some(4_000_000))
+    })
+    .await;
     // The restart moves the rows into a sorted file.
     cluster.crash(1);
     cluster.healthy().await;
