@@ -10,6 +10,7 @@ use std::time::Duration;
 use parking_lot::Mutex;
 
 use crate::membership::Member;
+use crate::projection;
 use crate::runtime::{Instant, sleep, spawn, spawn_blocking, timeout};
 use crate::shard::Shard;
 use crate::storage::mvcc::{self, ScanLimits};
@@ -89,7 +90,7 @@ impl Rows {
             let (state, at) = (shard.state(), member.clock().now());
             let (epoch, version) = (state.epoch, state.last_timestamp);
             if self.of(&shard).is_none_or(|count| count.version != version || at - count.at >= COUNT_KEPT)
-                && let Some(rows) = estimate(&shard, member.clock().wall_ms()).await
+                && let Some(rows) = estimate(&shard, member).await
             {
                 let row_bytes = row_bytes(&shard, member.clock().wall_ms()).await.unwrap_or(0);
                 self.counts.lock().insert(shard.id(), Count { rows, row_bytes, epoch, version, at });
@@ -114,19 +115,23 @@ async fn row_bytes(shard: &Shard, now_ms: u64) -> Option<u64> {
 }
 
 /// `None` if the shard cannot be read, or if [`PAGES_MAX`] pages allow no estimate.
-async fn estimate(shard: &Shard, now_ms: u64) -> Option<u64> {
-    let state = shard.state();
+async fn estimate(shard: &Shard, member: &Member) -> Option<u64> {
+    let (state, now_ms) = (shard.state(), member.clock().wall_ms());
+    let table = member.directory().table(state.table)?.clone();
+    // A view also stores rows for its own use, which only their keys reveal.
+    let count_only = table.descriptor.view.is_none();
+    let is_shown = |key: &[u8]| table.layout.decode(key).is_ok_and(|key| !projection::hides(&key));
     let (mut rows, mut from) = (0, state.start.clone());
     for _ in 0..PAGES_MAX {
         let (engine, state) = (shard.engine().clone(), state.clone());
         let step = move || {
-            let limits = ScanLimits { rows_max: usize::MAX, bytes_max: usize::MAX, count_only: true };
+            let limits = ScanLimits { rows_max: usize::MAX, bytes_max: SAMPLE_BYTES as usize, count_only };
             let page = mvcc::scan(&*engine, &from, &state.end, state.last_timestamp, now_ms, false, limits).ok()?;
             let sampled = engine.bytes_in(&state.start, page.next.as_ref().unwrap_or(&state.end)).ok()?;
             Some((page, sampled, engine.bytes_in(&state.start, &state.end).ok()?))
         };
         let (page, sampled, all) = spawn_blocking(step).await.ok()??;
-        rows += page.count;
+        rows += if count_only { page.count } else { page.rows.iter().filter(|(key, _)| is_shown(key)).count() as u64 };
         match page.next {
             None => return Some(rows),
             // Deleted rows at the start of a shard say nothing about the rest.

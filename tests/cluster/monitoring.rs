@@ -261,3 +261,17 @@ async fn the_rows_of_a_large_shard_are_estimated() {
     })
     .await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_rows_of_a_view_are_those_that_a_scan_shows() {
+    let cluster = Cluster::of(1).await;
+    cluster.trivet(&["order", "setup", "--shards", "1"]).ok();
+    for key in ["a", "b", "c"] {
+        cluster.trivet(&["order", "create", "--user", "42", "--key", key, "--amount", "1"]).ok();
+    }
+    eventually("the statistics of one user are one row", || async {
+        let tables = cluster.trivet(&["table", "list", "--sort", "rows", "-o", "json"]).json();
+        find(&tables, |table| table["name"] == "user_stats" && table["rows"] == 1)
+    })
+    .await;
+}

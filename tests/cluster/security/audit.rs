@@ -1,6 +1,7 @@
 //! The audit log.
 
 use serde_json::{Value, json};
+use trivet::wire::proto::queue::v1::{PutRequest, queue_client::QueueClient};
 
 use super::{PASSWORD, Secured};
 
@@ -12,7 +13,7 @@ async fn changes_are_recorded_without_secrets_or_refused() {
         "table create prices --range",
         "put prices unrecorded 1",
         "user create ana --role viewer --password-file password",
-        "auth audit --writes price*",
+        "auth audit --writes price*,queue.mails",
     ] {
         cluster.run(&format!("{ops} {line}")).ok();
     }
@@ -20,6 +21,9 @@ async fn changes_are_recorded_without_secrets_or_refused() {
     cluster.run("--ca ca login ana --password-file password").ok();
     cluster.refuses("--ca ca table drop prices --yes", 7, "ana lacks the right 'schema' on prices");
     cluster.refuses(&format!("{ops} role create r --allow read --table {}*", "a,".repeat(500)), 1, "too long");
+    let job =
+        PutRequest { queue: "mails".into(), key: "o-17".into(), body: "private-value".into(), ..Default::default() };
+    QueueClient::new(cluster.channel(1, &token).await).put(job).await.expect("the service reaches its table");
     // This write waits for its record, and so for all records before it.
     cluster.run(&format!("{ops} put prices two\nlines private-value")).ok();
 
@@ -33,6 +37,7 @@ async fn changes_are_recorded_without_secrets_or_refused() {
         json!({ "event": "change", "caller": "token:ops", "method": "/trivet.v1.Table/Create", "address": "127.0.0.1" }),
         json!({ "event": "outcome", "outcome": "OK", "method": "/trivet.v1.Table/Create" }),
         json!({ "event": "outcome", "outcome": "TABLE_EXISTS" }),
+        json!({ "event": "change", "caller": "token:ops", "request": "queue.mails o-17" }),
         json!({ "event": "login", "user": "ana" }),
         json!({ "event": "denied", "method": "/trivet.v1.Table/Drop" }),
         json!({ "event": "write", "caller": "token:ops", "table": "prices", "keys": ["two\nlines"] }),

@@ -1,9 +1,7 @@
 //! Logins, revocations, and what a caller can see.
 
-use tonic::transport::Endpoint;
 use trivet::types::Reason;
 use trivet::wire::proto::v1::{ChangesRequest, kv_client::KvClient};
-use trivet::wire::{AccessToken, Channel, Credentials};
 
 use super::{PASSWORD, Secured};
 use crate::harness::{Cluster, Node, eventually};
@@ -83,10 +81,7 @@ async fn a_caller_sees_only_its_tables_and_loses_open_streams_with_its_token() {
     cluster.token("nightly", "backup");
     cluster.run("--ca ca --token-file nightly backup backups").ok();
 
-    let address = cluster.0.node(2).address();
-    let credentials = Credentials::new(Some(cluster.tls()), AccessToken::new(&token).ok()).expect("with TLS");
-    let endpoint = Endpoint::from_shared(format!("http://{address}")).expect("an address");
-    let mut kv = KvClient::new(Channel::connect_as(&credentials, &address, &endpoint).await.expect("connected"));
+    let mut kv = KvClient::new(cluster.channel(2, &token).await);
     let bounds = Some(trivet::wire::proto::v1::changes_request::Bounds::Prefix("eu/".into()));
     let mut changes =
         kv.changes(ChangesRequest { table: "orders".into(), bounds, ..Default::default() }).await.expect("allowed");

@@ -13,8 +13,10 @@ use std::sync::Arc;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio_util::either::Either;
+use tonic::transport::Endpoint;
 use trivet::client::{AccessToken, Client, Options, Tls};
 use trivet::wire::pem::{Pem, provider};
+use trivet::wire::{Channel, Credentials};
 
 use crate::harness::{Cluster, Finished, binary, finish};
 
@@ -104,6 +106,14 @@ impl Secured {
         let token = Some(AccessToken::new(token).expect("a token"));
         let options = Options { tls: Some(self.tls()), token, ..Options::default() };
         Client::connect(&self.0.endpoints(), options).await.expect("connected")
+    }
+
+    /// A connection to a node for bare gRPC clients.
+    pub async fn channel(&self, id: u64, token: &str) -> Channel {
+        let address = self.0.node(id).address();
+        let credentials = Credentials::new(Some(self.tls()), AccessToken::new(token).ok()).expect("with TLS");
+        let endpoint = Endpoint::from_shared(format!("http://{address}")).expect("an address");
+        Channel::connect_as(&credentials, &address, &endpoint).await.expect("connected")
     }
 
     /// Sends a request to the HTTP port of node 1. Each of the `headers` ends with CRLF. Returns the status, and the
