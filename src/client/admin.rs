@@ -52,8 +52,8 @@ impl Admin {
         self.ask(Some(QUESTION_MAX), |node, until| async move { node.status(until).await }).await
     }
 
-    /// Returns the newest slow calls of all nodes that ended within the `last` time: at most `limit`, and at most 1,000.
-    /// Zero means no restriction, for both parameters.
+    /// Returns the newest slow calls of all nodes that ended within the `last` time: at most `limit`, and at most
+    /// 1,000. Zero means no restriction, for both parameters.
     pub async fn slow_calls(&self, last: Duration, limit: u32) -> Result<SlowCalls> {
         self.ask(Some(QUESTION_MAX), |node, until| async move { node.slow_calls(last, limit, until).await }).await
     }

@@ -1,7 +1,7 @@
 //! Finds the problems of the cluster, in the catalog and in the reports of nodes.
 //!
-//! The status uses the reports of all nodes. The metrics of a node use only what this node knows, so they cost no request
-//! and need no quorum.
+//! The status uses the reports of all nodes. The metrics of a node use only what this node knows, so they cost no
+//! request and need no quorum.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

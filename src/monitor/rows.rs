@@ -1,7 +1,7 @@
 //! Estimates the number of rows in the shards that this node leads, only while operators ask for it.
 //!
-//! A small shard is counted completely. In a larger one, the first rows are counted, and their number is scaled by their
-//! share of the shard's bytes.
+//! A small shard is counted completely. In a larger one, the first rows are counted, and their number is scaled by
+//! their share of the shard's bytes.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

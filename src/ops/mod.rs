@@ -8,7 +8,8 @@
 //! should receive requests. [`Http`] serves metrics and checks on a port of its own, so they stay available while the
 //! node is flooded with data requests. Logs go to standard error.
 //!
-//! `server` defines the checks. On a node with TLS, `guard` lets only callers with the right `monitor` read more than these.
+//! `server` defines the checks. On a node with TLS, `guard` lets only callers with the right `monitor` read more than
+//! these.
 
 mod declare;
 mod guard;

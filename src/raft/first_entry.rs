@@ -1,9 +1,9 @@
 //! Bootstraps a group on a replica that has voted before it had a log.
 //!
-//! The first candidate of a new group may get its votes and then lose its disk. The other replicas then know no members,
-//! so they cannot campaign, and openraft refuses to bootstrap a replica that has voted. [`write_first_entry`] writes the
-//! entry that the bootstrap would have written, and keeps the vote. That is safe: the entry has term 0, so it takes
-//! effect only when a leader commits it, and every other leader replaces it.
+//! The first candidate of a new group may get its votes and then lose its disk. The other replicas then know no
+//! members, so they cannot campaign, and openraft refuses to bootstrap a replica that has voted. [`write_first_entry`]
+//! writes the entry that the bootstrap would have written, and keeps the vote. That is safe: the entry has term 0, so
+//! it takes effect only when a leader commits it, and every other leader replaces it.
 
 use std::collections::BTreeMap;
 

@@ -1,8 +1,8 @@
 //! Measures what a call waits for, without a parameter in every function on its way.
 //!
-//! A [`Stopwatch`] polls the future of a call. Code below wraps each of its waits in [`waiting`], which leaves a mark in
-//! a thread-local cell when it returns `Pending`. The stopwatch reads the mark after the poll, and charges the time until
-//! the end of the next poll to it. This costs one reading of the clock per poll, and no allocation or lock.
+//! A [`Stopwatch`] polls the future of a call. Code below wraps each of its waits in [`waiting`], which leaves a mark
+//! in a thread-local cell when it returns `Pending`. The stopwatch reads the mark after the poll, and charges the time
+//! until the end of the next poll to it. This costs one reading of the clock per poll, and no allocation or lock.
 
 use std::cell::Cell;
 use std::future::poll_fn;

@@ -1,7 +1,7 @@
 //! The audit log: a file of JSON lines.
 //!
-//! One task writes the waiting records as one batch, with one sync. It opens the file for each batch, so another program
-//! may move the file away at any time.
+//! One task writes the waiting records as one batch, with one sync. It opens the file for each batch, so another
+//! program may move the file away at any time.
 
 use std::fs::{self, OpenOptions};
 use std::io::{self, Write};

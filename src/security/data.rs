@@ -1,7 +1,7 @@
 //! The rights that a request for rows needs.
 //!
-//! A write also needs the right to read each key whose value its outcome can reveal: those of conditions and increments.
-//! A scan beyond the granted keys is refused, not filtered.
+//! A write also needs the right to read each key whose value its outcome can reveal: those of conditions and
+//! increments. A scan beyond the granted keys is refused, not filtered.
 
 use crate::access::{Keys, Need, Principal, Right};
 use crate::catalog::change::SYSTEM_TABLE;

@@ -1,8 +1,8 @@
 //! The node's side of TLS: completes handshakes, and identifies callers by their certificates.
 //!
-//! The handshake only proves that the caller has the key of its certificate. The chain is verified right afterwards, and
-//! the result is stored in the [`Peer`]. So a caller with a bad certificate gets a sentence as the error of each call,
-//! instead of a TLS alert that gRPC libraries report as a broken connection.
+//! The handshake only proves that the caller has the key of its certificate. The chain is verified right afterwards,
+//! and the result is stored in the [`Peer`]. So a caller with a bad certificate gets a sentence as the error of each
+//! call, instead of a TLS alert that gRPC libraries report as a broken connection.
 
 use std::io;
 use std::net::IpAddr;

@@ -1,9 +1,11 @@
 //! Floor 7 (see docs/architecture.md): identifies the callers of a node that runs with TLS, and records what they do.
 //!
-//! Promise: while authentication is enforced, a call runs only if its caller has proved an identity whose roles allow it.
-//! Every call and every page of a stream is checked against the current policy, so a revocation also ends open streams.
+//! Promise: while authentication is enforced, a call runs only if its caller has proved an identity whose roles allow
+//! it. Every call and every page of a stream is checked against the current policy, so a revocation also ends open
+//! streams.
 //!
-//! - `certificates` reads, checks and renews the node's certificate. `handshake` accepts TLS and identifies the [`Peer`].
+//! - `certificates` reads, checks and renews the node's certificate. `handshake` accepts TLS and identifies the
+//!   [`Peer`].
 //! - `gatekeeper` knows whether authentication is enforced, and follows the policy in the catalog.
 //! - `permit` admits a caller and checks its calls; `data` says what a request for rows needs.
 //! - `secrets` creates tokens; `passwords` hashes passwords and limits guesses.

@@ -5,8 +5,8 @@
 //! HTTP/2 preface. A plain HTTP/1 request gets a response that says in one line what this port is for. All other
 //! connections are closed without a response. Refused connections are counted, and logged at most once a minute.
 //!
-//! A node with TLS also accepts a handshake. It still accepts HTTP/2 in plaintext, for health checks and to tell callers
-//! that they need TLS. [`Connections::watch`] closes connections that lose their right to stay open.
+//! A node with TLS also accepts a handshake. It still accepts HTTP/2 in plaintext, for health checks and to tell
+//! callers that they need TLS. [`Connections::watch`] closes connections that lose their right to stay open.
 //!
 //! At most [`CONNECTIONS_MAX`] connections are open. Further ones wait in the kernel's queue.
 //!

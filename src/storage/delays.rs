@@ -28,7 +28,8 @@ impl Delays {
         }
     }
 
-    /// The part of the `last` time before `now` that slow batches took. `outstanding` is the start of the current batch.
+    /// The part of the `last` time before `now` that slow batches took. `outstanding` is the start of the current
+    /// batch.
     pub(super) fn within(&self, last: Duration, now: Instant, outstanding: Option<Instant>) -> Duration {
         let current = outstanding.filter(|began| now - *began >= SLOW_BATCH).map(|began| (began, now));
         let batches = self.recent(last, now).chain(current);

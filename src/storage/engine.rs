@@ -226,8 +226,8 @@ pub trait Engine: Reader {
     /// out.
     fn bytes_in(&self, start: &[u8], end: &[u8]) -> Result<u64>;
 
-    /// Reports that calls wait for the processor. The engine then slows down its background work for a second, as far as
-    /// that makes no writer wait.
+    /// Reports that calls wait for the processor. The engine then slows down its background work for a second, as far
+    /// as that makes no writer wait.
     fn yield_processor(&self) {}
 
     /// Names and values of the storage gauges (sizes, files, cache use).

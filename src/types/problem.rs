@@ -1,4 +1,5 @@
-//! The problems that a cluster reports. `cluster status`, metrics, alerts and the console share their codes and remedies.
+//! The problems that a cluster reports. `cluster status`, metrics, alerts and the console share their codes and
+//! remedies.
 
 use super::ids::NodeId;
 

@@ -31,8 +31,8 @@ pub struct Tls(Arc<Shared>);
 
 struct Shared {
     name: ServerName<'static>,
-    /// The file of the authorities and the directory of the caller's certificate. `None` for a node, which checks new files
-    /// before it uses them.
+    /// The file of the authorities and the directory of the caller's certificate. `None` for a node, which checks new
+    /// files before it uses them.
     files: Option<(PathBuf, Option<PathBuf>)>,
     current: Mutex<(Pem, TlsConnector)>,
     /// Whether a node that does not speak TLS is called in plaintext.

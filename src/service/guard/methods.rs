@@ -201,7 +201,8 @@ fn snapshot(scope: &Scope<'_>, request: v1::SnapshotRequest) -> Checked {
     request.tables.iter().try_fold(None, |_, table| scope.sees(table))
 }
 
-/// Grants follow names. So a caller may rename only a table that it can already read and write, and only to such a name.
+/// Grants follow names. So a caller may rename only a table that it can already read and write, and only to such a
+/// name.
 fn alter_table(scope: &Scope<'_>, request: v1::AlterTableRequest) -> Checked {
     if let Some(new_name) = &request.new_name {
         scope.defines(new_name, &request)?;

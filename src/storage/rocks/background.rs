@@ -1,12 +1,12 @@
 //! Slows down flushes and compactions while calls wait for the processor.
 //!
-//! A flush takes a whole core until it is done, and the replicas of a shard flush at the same time, because they receive
-//! the same writes. An overloaded node with few cores would then miss the deadlines of its critical calls. Thread
-//! priorities do not help, because all threads of a container share one quota.
+//! A flush takes a whole core until it is done, and the replicas of a shard flush at the same time, because they
+//! receive the same writes. An overloaded node with few cores would then miss the deadlines of its critical calls.
+//! Thread priorities do not help, because all threads of a container share one quota.
 //!
 //! So RocksDB's threads pause between keys, and get one part in [`PARTS`] of the process's processor time. The pauses
-//! must never make a writer wait. They end when the node stops asking for them, when the memtables have received a given
-//! number of bytes, and while a caller waits for a flush or compaction ([`Pacer::hurry`]).
+//! must never make a writer wait. They end when the node stops asking for them, when the memtables have received a
+//! given number of bytes, and while a caller waits for a flush or compaction ([`Pacer::hurry`]).
 
 use std::cell::Cell;
 use std::sync::atomic::{AtomicUsize, Ordering};

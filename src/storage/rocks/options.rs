@@ -47,8 +47,8 @@ impl Options {
         (self.write_buffer_bytes / RAFT_MEMTABLE_PART).min(RAFT_MEMTABLE_BYTES_MAX)
     }
 
-    /// Size of a memtable of the families `Log` and `Data`. Log entries and versions hold the same bytes and are written
-    /// at the same rate, so both get the same memory.
+    /// Size of a memtable of the families `Log` and `Data`. Log entries and versions hold the same bytes and are
+    /// written at the same rate, so both get the same memory.
     pub(super) fn memtable_bytes(&self) -> usize {
         (self.write_buffer_bytes / MEMTABLES - self.raft_memtable_bytes()) / 2
     }
@@ -141,7 +141,8 @@ pub(super) fn families(options: &Options, cache: &Cache, horizons: &Arc<Horizons
 
     // Entries live only until the next purge, mostly in memory, so compressing them is not worthwhile.
     let mut log = tables(cache, DBCompressionType::None, true);
-    // No key has a prefix, so the filter stays empty. It exists because RocksDB then calls `has_no_prefix` for each key.
+    // No key has a prefix, so the filter stays empty. It exists because RocksDB then calls `has_no_prefix` for each
+    // key.
     log.set_prefix_extractor(SliceTransform::create("trivet.none", |key| key, Some(has_no_prefix)));
     log.set_write_buffer_size(memtable);
     log.set_level_zero_file_num_compaction_trigger(LOG_FILES_BEFORE_COMPACTION);
