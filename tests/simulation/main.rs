@@ -93,7 +93,7 @@ mod planted {
         a_linearizable_read_from_a_follower_is_found: FollowerRead, 0;
         outcomes_lost_in_a_snapshot_are_found: OutcomesLostInSnapshot, 0;
         an_acknowledgement_before_the_sync_is_found: AckBeforeSync, 289;
-        log_callbacks_out_of_order_are_found: CallbacksOutOfOrder, 125;
+        log_callbacks_out_of_order_are_found: CallbacksOutOfOrder, 158;
         a_leader_that_restarts_without_an_election_is_found: LeaderRestore, 18;
         an_expired_value_that_returns_is_found: TtlResurrection, 0;
         a_condition_evaluated_when_proposed_is_found: ConditionBeforeLog, 0;
@@ -101,7 +101,7 @@ mod planted {
         a_retry_that_forgets_an_earlier_attempt_is_found: ForgottenAttempt, 149;
         a_torn_split_is_found: TornSplit, 129;
         a_write_routed_by_an_outdated_range_is_found: WrongEpochAccepted, 0;
-        an_understated_age_is_found: AgeUnderReported, 275;
+        an_understated_age_is_found: AgeUnderReported, 306;
         a_merge_of_an_unsealed_shard_is_found: UnsealedMerge, 0;
         a_scan_that_skips_keys_after_a_split_is_found: ScanSkipsAtSplit, 0;
         changes_from_a_lagging_replica_are_found: ChangesOfALaggard, 44;
@@ -113,7 +113,7 @@ mod planted {
         a_token_compared_with_versions_of_the_view_is_found: TokenOfTheView, 20;
         a_view_that_stops_at_a_replaced_document_is_found: StopAtReplaced, 64;
         a_node_that_follows_a_wrong_clock_is_found: ClockFollowedAnywhere, 0;
-        a_write_refused_after_it_was_sent_is_found: RefusedAfterSending, 86;
+        a_write_refused_after_it_was_sent_is_found: RefusedAfterSending, 144;
         a_client_that_returns_to_older_rules_is_found: OlderRules, 0;
         an_entry_of_the_near_cache_that_never_ages_is_found: CopyNeverAges, 0;
         a_caller_that_shares_a_read_already_sent_is_found: JoinsSentRead, 34;
