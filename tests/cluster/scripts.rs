@@ -148,7 +148,7 @@ async fn the_startup_script_starts_a_cluster_and_loads_the_demo_data() {
 #[tokio::test(flavor = "multi_thread")]
 async fn each_benchmark_script_prints_its_result_table() {
     let binary = binary_path().display().to_string();
-    let scripts: [(&str, &[&str], &str, usize); 9] = [
+    let scripts: [(&str, &[&str], &str, usize); 10] = [
         ("backups", &["--rows", "400", "--rounds", "1", "--seconds", "1"], " a backup | ", 2),
         ("cost", &[&binary, "--rounds", "1", "--seconds", "1"], " | nodes | ", 3),
         ("failover", &["--kills", "1", "--shards", "4", "--clients", "4"], "| 1 | 4 | ", 1),
@@ -156,6 +156,7 @@ async fn each_benchmark_script_prints_its_result_table() {
         ("idle", &["--groups", "8", "--seconds", "1"], " | 9 | ", 3),
         ("jobs", &["--jobs", "5000", "--kills", "1", "--takes", "2", "--lease", "2s"], "| lost jobs | 0 |", 1),
         ("pauses", &["--times", "1", "--keys", "400", "--rate", "50"], " | 1 | ", 5),
+        ("profile", &["--shards", "2", "--rounds", "1", "--seconds", "1", "--callers", "8"], "| put | 2 | ", 2),
         ("switch", &["--clients", "2", "--switches", "2", "--seconds", "1"], "still off", 1),
         ("views", &["--rounds", "1", "--seconds", "1", "--orders", "400", "--rows", "2000"], " | 100% |", 1),
     ];
