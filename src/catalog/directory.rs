@@ -99,6 +99,7 @@ impl Directory {
                 next.set(&key, version, value.as_deref(), &mut touched)?;
             }
         }
+        next.lend_replicas(&mut touched);
         next.refresh(&touched);
         Ok(next)
     }
@@ -209,9 +210,34 @@ impl Directory {
         self.shards.get(&id).map(|stored| &stored.row)
     }
 
-    /// All shards by id, including those of tables that do not serve requests.
-    pub fn shards(&self) -> impl Iterator<Item = &Arc<ShardDescriptor>> {
+    /// The row of a shard whose table serves requests.
+    pub fn serving(&self, id: ShardId) -> Option<&Arc<ShardDescriptor>> {
+        self.shard(id)
+            .filter(|shard| self.descriptor(shard.table).is_some_and(|table| table.state == TableState::Ready))
+    }
+
+    fn rows(&self) -> impl Iterator<Item = &Arc<ShardDescriptor>> {
         self.shards.values().map(|stored| &stored.row)
+    }
+
+    /// All shards of tables by id, including those of tables that do not serve requests. Carriers are left out.
+    pub fn shards(&self) -> impl Iterator<Item = &Arc<ShardDescriptor>> {
+        self.rows().filter(|shard| !shard.is_carrier())
+    }
+
+    /// All carriers by id.
+    pub fn carriers(&self) -> impl Iterator<Item = &Arc<ShardDescriptor>> {
+        self.rows().filter(|shard| shard.is_carrier())
+    }
+
+    /// The guests of a carrier by id.
+    pub fn guests_of(&self, carrier: ShardId) -> impl Iterator<Item = &Arc<ShardDescriptor>> {
+        self.rows().filter(move |shard| shard.carrier == Some(carrier))
+    }
+
+    /// The shards that have a Raft group by id: carriers, and shards that are not guests.
+    pub fn groups(&self) -> impl Iterator<Item = &Arc<ShardDescriptor>> {
+        self.rows().filter(|shard| shard.carrier.is_none())
     }
 
     /// The shards of one table by id, in any state of the table.
@@ -227,13 +253,14 @@ impl Directory {
         shard.0 < self.next_id(Counter::Shard) && !self.shards.contains_key(&shard) && !self.shards().any(coming)
     }
 
-    /// The replicas that the catalog places on a node's data directory, each with its shard.
+    /// The replicas that the catalog places on a node's data directory, each with its shard. Guests have none of
+    /// their own.
     pub fn shards_on(
         &self,
         node: NodeId,
         incarnation: Incarnation,
     ) -> impl Iterator<Item = (&Arc<ShardDescriptor>, ReplicaDescriptor)> {
-        self.shards().flat_map(move |shard| {
+        self.groups().flat_map(move |shard| {
             let here = move |replica: &&ReplicaDescriptor| replica.node == node && replica.incarnation == incarnation;
             shard.replicas.iter().filter(here).map(move |replica| (shard, *replica))
         })
@@ -245,7 +272,7 @@ impl Directory {
         let wanted = |shard: &&Arc<ShardDescriptor>| {
             self.descriptor(shard.table).is_none_or(|table| table.state != TableState::Dropping)
         };
-        self.shards().filter(wanted).flat_map(|shard| {
+        self.groups().filter(wanted).flat_map(|shard| {
             let stale = |replica: &&ReplicaDescriptor| {
                 self.node(replica.node).is_none_or(|node| node.incarnation != replica.incarnation)
             };
@@ -347,6 +374,19 @@ impl Directory {
             }
         }
         Ok(())
+    }
+
+    /// Gives each guest the replicas of its carrier. The stored row of a guest lists none.
+    fn lend_replicas(&mut self, touched: &mut BTreeSet<TableId>) {
+        let carriers: BTreeMap<ShardId, _> = self.carriers().map(|carrier| (carrier.id, carrier.clone())).collect();
+        for Stored { row, .. } in self.shards.values_mut() {
+            if let Some(carrier) = row.carrier.and_then(|carrier| carriers.get(&carrier))
+                && row.replicas != carrier.replicas
+            {
+                Arc::make_mut(row).replicas.clone_from(&carrier.replicas);
+                touched.insert(row.table);
+            }
+        }
     }
 
     /// Rebuilds the derived entries of these tables.

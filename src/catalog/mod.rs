@@ -11,7 +11,7 @@
 //! left/{id:020}                      LeftRow          a decommissioned node, whose data directory must not come back
 //! table/{id:010}                     TableDescriptor  one table
 //! table_name/{name}                  table id         names of tables that serve requests
-//! shard/{table:010}/{id:020}         ShardDescriptor  one shard: range, epoch, desired replicas
+//! shard/{table:010}/{id:020}         ShardDescriptor  one shard or carrier: range, epoch, desired replicas
 //! counter/{table|shard|replica}      number           the next free id of its kind; never decreases
 //! balancing                          BalancingRow     whether automatic balancing is paused
 //! recovery                           RecoveryRow      the last recovery from a lost quorum, and its open entries

@@ -52,6 +52,7 @@ pub(super) fn table(id: u32, name: &str, partitioning: Partitioning, shards: &[(
             .map(|&node| ReplicaDetails { id: ReplicaId(node), node: NodeId(node), voter: true })
             .collect(),
         leader: nodes.first().map(|&node| NodeId(node)),
+        carrier: None,
         term: None,
         last_log: None,
         applied: None,

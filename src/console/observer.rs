@@ -202,7 +202,7 @@ impl Signs {
         Signs {
             revision: directory.revision(),
             heard: directory.nodes().map(|row| node.member().hears(row.id)).collect(),
-            leaders: node.replicas().all().iter().map(|shard| shard.leader().map(|(_, node)| node)).collect(),
+            leaders: node.replicas().of_tables().iter().map(|shard| shard.leader().map(|(_, node)| node)).collect(),
             slow_disk: node.monitor().slow_disk().is_some(),
         }
     }

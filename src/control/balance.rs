@@ -12,14 +12,15 @@ use std::time::Duration;
 
 use futures::future::join_all;
 
-use super::{Control, sizes};
+use super::{Control, STEP_TIMEOUT, sizes};
 use crate::catalog::{self, Directory, change};
 use crate::node::{NodeReport, ProcessorReport, ProcessorTime, ShardReport};
 use crate::peers::ask::Question;
 use crate::placement::balance::{self, Bounds, Inventory, NodeEntry, Plan, Processors, ReplicaEntry, ShardEntry, Step};
+use crate::placement::carriers::Planner;
 use crate::replicas::TransferAsk;
 use crate::runtime::{Instant, sleep};
-use crate::types::{NodeId, ReplicaDescriptor, ReplicaRole, Result, ShardDescriptor, ShardId, TableState};
+use crate::types::{NodeId, ReplicaDescriptor, ReplicaId, ReplicaRole, Result, ShardDescriptor, ShardId, TableState};
 use crate::wire::admin::{BalanceReport, NodeShare};
 
 /// Interval between rounds while there is something to do.
@@ -45,6 +46,8 @@ pub(super) struct BalancerState {
     processors: HashMap<NodeId, Busy>,
     /// Observations of the shards, from which automatic splits and merges are decided.
     pub(super) sizes: sizes::SizeHistory,
+    /// Observations from which changes of carriers are decided.
+    pub(super) carriers: Planner,
 }
 
 /// Requests per second to the leader of a shard, smoothed.
@@ -94,18 +97,24 @@ async fn look(control: &Control) -> Result<bool> {
     if directory.cluster().is_none() {
         return Ok(true);
     }
-    let (picture, lost) = control.picture(&directory, None).await;
+    let (picture, lost, reports) = control.picture(&directory, None).await;
     let plan = balance::plan(&picture, &Bounds::default());
     if directory.balancing_is_paused() {
-        return Ok(true);
+        return Ok(!control.mind_carriers(&directory, &picture, &reports, &[]).await);
     }
     let hears = |node| control.node.member().hears(node);
     if !lost.is_empty() {
         control.change(|directory| Ok(change::relieve_lost(directory, &lost, hears)?.map(|write| ((), write)))).await?;
     }
+    // The transfer of a guest's leadership moves that of its carrier. For any other step, the guest has to leave.
+    let changed = plan.steps.iter().filter(|step| !matches!(step, Step::Transfer { .. })).map(Step::shard);
+    if let Err(error) = control.leave_carriers(&changed.collect::<Vec<_>>(), STEP_TIMEOUT).await {
+        tracing::debug!(%error, "guests cannot leave their carriers now; the next round plans again");
+    }
     join_all(plan.steps.iter().map(|step| control.take(step, &picture))).await;
+    let gathers = control.mind_carriers(&directory, &picture, &reports, &plan.steps).await;
     let watched = control.mind_sizes(&directory, &picture).await?;
-    Ok(plan.settled && !watched)
+    Ok(plan.settled && !watched && !gathers)
 }
 
 /// A request for the balance of the cluster, sent to the leader of shard 0. If it names a node and a state, the
@@ -128,9 +137,17 @@ impl Control {
             tracing::debug!(%step, %error, "the target node cannot take the replica now; the next round plans again");
             return;
         }
+        // A shard that has just left its carrier has new replicas on the same nodes.
+        let present = |directory: &Directory, shard: ShardId, planned: ReplicaId| {
+            let known = picture.shards.iter().find(|known| known.shard == shard && known.carrier.is_some());
+            let node = known.and_then(|known| known.replicas.iter().find(|known| known.replica == planned));
+            let own = node.and_then(|known| directory.shard(shard)?.replica_on(known.node));
+            own.map_or(planned, |own| own.id)
+        };
         let done = match *step {
             Step::Move { shard, replica, to, .. } => {
                 let moved = self.change(|directory| {
+                    let replica = present(directory, shard, replica);
                     // Another change may have moved the replica in the meantime.
                     let there = directory.shard(shard).is_some_and(|known| {
                         known.replicas.iter().any(|known| known.id == replica) && known.replica_on(to).is_none()
@@ -148,6 +165,7 @@ impl Control {
             }
             Step::Remove { shard, replica, .. } => {
                 let removed = self.change(|directory| {
+                    let replica = present(directory, shard, replica);
                     Ok(change::remove_replica(directory, shard, replica)?.map(|write| ((), write)))
                 });
                 removed.await.map(|_| ())
@@ -175,7 +193,7 @@ impl Control {
         if let Some((node, standing)) = what_if {
             change::set_standing(&directory, node, standing)?;
         }
-        let (picture, _) = self.picture(&directory, what_if).await;
+        let (picture, ..) = self.picture(&directory, what_if).await;
         let plan = balance::plan(&picture, &Bounds::default());
         let now = self.node.clock().now();
         let delay = self.node.options().replace_lost_after;
@@ -188,7 +206,8 @@ impl Control {
         });
         Ok(BalanceReport {
             paused: directory.balancing_is_paused(),
-            settled: plan.settled,
+            // A draining node is empty only when the carriers that its shards have left are gone too.
+            settled: plan.settled && !super::carriers::any_is_abandoned(&directory),
             moving: picture.shards.iter().filter(|shard| shard.is_busy()).map(|shard| shard.shard).collect(),
             steps: plan.steps.iter().map(ToString::to_string).collect(),
             nodes: nodes.collect(),
@@ -196,12 +215,12 @@ impl Control {
         })
     }
 
-    /// The inventory for the planner, and the nodes that count as lost.
+    /// The inventory for the planner, the nodes that count as lost, and the reports of the nodes that respond.
     async fn picture(
         &self,
         directory: &Directory,
         what_if: Option<(NodeId, catalog::NodeState)>,
-    ) -> (Inventory, BTreeSet<NodeId>) {
+    ) -> (Inventory, BTreeSet<NodeId>, BTreeMap<NodeId, NodeReport>) {
         let heard: Vec<NodeId> =
             directory.nodes().map(|row| row.id).filter(|&id| self.node.member().hears(id)).collect();
         let reports: BTreeMap<NodeId, NodeReport> = join_all(heard.iter().map(|&node| self.report_of(node)))
@@ -245,7 +264,8 @@ impl Control {
             let table = directory.descriptor(shard.table);
             // A shard that is being merged is left out, because its replicas already move to the nodes of its left
             // neighbour.
-            let free = shard.id != ShardId::SYSTEM && shard.merging_into.is_none();
+            let left = shard.merging_into.and_then(|left| directory.shard(left));
+            let free = shard.id != ShardId::SYSTEM && left.is_none_or(|left| left.is_carrier());
             free && table.is_some_and(|table| table.state == TableState::Ready)
         };
         let shards: Vec<ShardEntry> = directory
@@ -278,6 +298,7 @@ impl Control {
                     reader_zone: table.and_then(|table| table.read_replica_zone.clone()),
                     least: table.map_or(0, |table| table.replication as usize),
                     leader: led.map(|(leader, _)| leader),
+                    carrier: shard.carrier,
                     bytes: led.map_or(0, |(_, report)| report.bytes),
                     load: load as u64,
                     // The catalog lists the desired replicas, so a shard is busy until its group has exactly these. But
@@ -290,7 +311,7 @@ impl Control {
             .collect();
         memory.rates.retain(|shard, _| directory.shard(*shard).is_some());
         memory.processors.retain(|node, _| reports.contains_key(node));
-        (Inventory { nodes, shards }, lost)
+        (Inventory { nodes, shards }, lost, reports)
     }
 }
 
@@ -345,7 +366,7 @@ impl BalancerState {
 }
 
 /// The leader of a shard and its report. If several replicas claim to lead, the one with the newest term counts.
-fn led_by(shard: ShardId, reports: &BTreeMap<NodeId, NodeReport>) -> Option<(NodeId, &ShardReport)> {
+pub(super) fn led_by(shard: ShardId, reports: &BTreeMap<NodeId, NodeReport>) -> Option<(NodeId, &ShardReport)> {
     let of_shard = |report: &&NodeReport| report.shards.binary_search_by_key(&shard, |known| known.shard).ok();
     (reports.values())
         .filter_map(|report| Some((report.node, &report.shards[of_shard(&report)?])))

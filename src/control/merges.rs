@@ -52,7 +52,8 @@ impl Control {
     /// Writes the desired merge, on the leader of shard 0. Returns a revision of the catalog that contains it.
     pub(super) async fn merge_here(&self, wish: MergeAsk) -> Result<Timestamp> {
         self.check_merge(wish).await?;
-        let begun = self.change(|directory| Ok(wanted(directory, wish)?.map(|write| ((), write)))).await?;
+        let begin = || self.change(|directory| Ok(wanted(directory, wish)?.map(|write| ((), write))));
+        let begun = self.apart(&[wish.left, wish.right], begin).await?;
         if begun.is_some() {
             tracing::info!(shard = %wish.left, right = %wish.right, "merging two shards");
         }
@@ -63,7 +64,11 @@ impl Control {
     /// it.
     async fn check_merge(&self, wish: MergeAsk) -> Result<()> {
         let directory = self.node.directory();
-        if wanted(&directory, wish)?.is_some() {
+        let begins = match wanted(&directory, wish) {
+            Err(error) if self.is_due_to_carrier(&[wish.left, wish.right], &error) => true,
+            write => write?.is_some(),
+        };
+        if begins {
             for node in newcomers(&directory, wish) {
                 self.is_free_for(wish.right, node).await?;
             }

@@ -20,7 +20,7 @@
 //! - `duties`: automatic work of the leader of shard 0: writes the first rows of a new cluster, replaces replicas whose
 //!   disk was lost, finishes drops; `editions`: has views repaired after the rules for their rows have changed;
 //!   `balance`: moves replicas and leaderships; `sizes`: splits shards that hold or serve too much, and merges small
-//!   ones.
+//!   ones; `carriers`: lets shards share logs, and has a guest leave its carrier before it is changed.
 //!
 //! Out of scope: carrying out the changes (the reconciler in `replicas`), and deciding what to move (`placement`).
 
@@ -29,6 +29,7 @@ mod activity;
 mod alter;
 mod arrivals;
 mod balance;
+mod carriers;
 mod clocks;
 mod copies;
 mod documents;
@@ -63,6 +64,7 @@ use access::AccessAsk;
 pub use access::LOGIN_LASTS;
 use alter::AlterAsk;
 use balance::BalanceAsk;
+use carriers::LeaveAsk;
 use holds::HoldAsk;
 use levels::UpgradeAsk;
 use merges::MergeAsk;
@@ -77,7 +79,7 @@ use crate::catalog::Directory;
 use crate::keyspace::Layout;
 use crate::node::Node;
 use crate::peers::ask::{Answers, JoinAnswer, JoinAsk, Question, decode, reply};
-use crate::replicas::{MergeNews, SplitNews};
+use crate::replicas::{ExchangeNews, MergeNews, SplitNews};
 use crate::runtime::{Instant, Task, spawn, timeout_at};
 use crate::types::{Error, Outcome, Reason, Result, Write};
 use crate::views::ChangeViewAsk;
@@ -210,6 +212,8 @@ impl Answers for Control {
                 DecommissionAsk::KIND => self.lead(&body, |question| self.decommission_here(question)).await,
                 BalanceAsk::KIND => self.lead(&body, |question| self.balance_here(question)).await,
                 BalancingAsk::KIND => self.lead(&body, |question| self.set_balancing_here(question)).await,
+                LeaveAsk::KIND => self.lead(&body, |question| self.leave_here(question)).await,
+                ExchangeNews::KIND => self.lead(&body, |news| self.note_exchange(news)).await,
                 SplitNews::KIND => self.lead(&body, |news| self.note_split(news)).await,
                 MergeNews::KIND => self.lead(&body, |news| self.note_merge(news)).await,
                 _ => Err(Error::invalid(format!("this node's version does not know the internal request '{kind}'"))),

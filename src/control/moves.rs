@@ -52,7 +52,8 @@ impl Control {
     /// Writes the desired state, on the leader of shard 0. Returns a revision of the catalog that contains it.
     pub(super) async fn move_here(&self, wish: MoveAsk) -> Result<Timestamp> {
         self.check_move(wish).await?;
-        let moved = self.change(|directory| Ok(wanted(directory, wish)?.map(|write| ((), write)))).await?;
+        let begin = || self.change(|directory| Ok(wanted(directory, wish)?.map(|write| ((), write))));
+        let moved = self.apart(&[wish.shard], begin).await?;
         if moved.is_some() {
             tracing::info!(shard = %wish.shard, from = %wish.from, to = %wish.to, "moving a replica");
         }
@@ -61,7 +62,10 @@ impl Control {
 
     /// Checks that a replica can move. Returns false if the catalog lists it on the target node already.
     async fn check_move(&self, wish: MoveAsk) -> Result<bool> {
-        let moves = wanted(&self.node.directory(), wish)?.is_some();
+        let moves = match wanted(&self.node.directory(), wish) {
+            Err(error) if self.is_due_to_carrier(&[wish.shard], &error) => true,
+            write => write?.is_some(),
+        };
         if moves {
             self.is_free_for(wish.shard, wish.to).await?;
         }

@@ -71,7 +71,7 @@ async fn adopt(control: &Control, row: &RecoveryRow) -> Result<()> {
 async fn dismiss(control: &Control, directory: &Directory, row: &RecoveryRow) -> Result<()> {
     for lost in &row.lost {
         let there = directory.node(lost.node).is_some_and(|node| node.incarnation == lost.incarnation);
-        let mut others = directory.shards().filter(|shard| shard.id != ShardId::SYSTEM);
+        let mut others = directory.groups().filter(|shard| shard.id != ShardId::SYSTEM);
         if !there || others.any(|shard| shard.replica_on(lost.node).is_some()) {
             continue;
         }

@@ -1,14 +1,19 @@
 //! Requests about single shards: leaders, descriptions and checksums.
 
+use std::time::Duration;
+
 use futures::future::join_all;
 
-use super::Control;
+use super::{Control, carriers};
 use crate::node::{ChecksumAsk, NoteChecksumAsk};
 use crate::peers::ask::ASK_TIMEOUT;
 use crate::replicas::TransferAsk;
-use crate::runtime::random_u64;
-use crate::types::{Error, NodeId, Reason, Result, ShardDescriptor, ShardId};
+use crate::runtime::{random_u64, sleep, timeout};
+use crate::types::{Error, NodeId, Reason, ReplicaRole, Result, ShardDescriptor, ShardId, Timestamp};
 use crate::wire::admin::{ChecksumReport, Content, ReplicaChecksum, ShardDetails};
+
+/// Wait between two attempts to transfer the leadership of a new group.
+const RETRY_WAIT: Duration = Duration::from_millis(20);
 
 impl Control {
     /// A shard with its leader, if this node knows the leader.
@@ -60,8 +65,28 @@ impl Control {
 
     /// The checksum of a shard's content at one position of its log, on every replica that the catalog lists.
     pub async fn checksum(&self, shard: ShardId) -> Result<ChecksumReport> {
-        let descriptor = self.descriptor(shard)?;
-        let leader = self.leader_of(&descriptor).await?;
+        let before = self.descriptor(shard)?;
+        let report = self.checksum_of(&before).await;
+        if report.as_ref().is_ok_and(|report| report.equal) {
+            return report;
+        }
+        // A shard that joins or leaves a carrier gets other replicas, which do not know the marked position.
+        let mut changes = self.node.member().directory_changes();
+        let is_at_rest = |_: &Timestamp| {
+            let directory = self.node.directory();
+            let carrier = carriers::carrier_of(&directory, shard).and_then(|carrier| directory.shard(carrier));
+            carrier.is_none_or(|carrier| carrier.exchange.is_none())
+        };
+        timeout(ASK_TIMEOUT, changes.wait_for(is_at_rest)).await;
+        match self.descriptor(shard)? {
+            now if now.epoch == before.epoch => report,
+            now => self.checksum_of(&now).await,
+        }
+    }
+
+    async fn checksum_of(&self, descriptor: &ShardDescriptor) -> Result<ChecksumReport> {
+        let shard = descriptor.id;
+        let leader = self.leader_of(descriptor).await?;
         let (peers, name) = (self.node.member().peers(), random_u64());
         peers.ask(leader, &NoteChecksumAsk { shard, name }).await?;
         let sums = descriptor.replicas.iter().map(|replica| async {
@@ -79,7 +104,8 @@ impl Control {
         Ok(ChecksumReport { shard, equal, replicas })
     }
 
-    /// Transfers the leadership of a shard to its voter on `to`.
+    /// Transfers the leadership of a shard to its voter on `to`. A guest first leaves its carrier, so that the other
+    /// guests keep their leader.
     pub async fn transfer_leader(&self, shard: ShardId, to: NodeId) -> Result<()> {
         let descriptor = self.descriptor(shard)?;
         if self.node.directory().node(to).is_none() {
@@ -88,7 +114,23 @@ impl Control {
                 format!("there is no node {}; `trivet node list` shows them", to.0),
             ));
         }
-        let leader = self.leader_of(&descriptor).await?;
-        self.node.member().peers().ask(leader, &TransferAsk { shard, to }).await
+        let transfer = async || {
+            let leader = self.leader_of(&*self.descriptor(shard)?).await?;
+            self.node.member().peers().ask(leader, &TransferAsk { shard, to }).await
+        };
+        let votes = descriptor.replica_on(to).is_some_and(|replica| replica.role == ReplicaRole::Voter);
+        let is_guest = carriers::carrier_of(&self.node.directory(), shard).is_some();
+        if !is_guest || !votes || self.leader_of(&descriptor).await? == to {
+            return transfer().await;
+        }
+        self.leave(shard).await?;
+        // The new group needs a moment to elect its leader and to reach its members.
+        let deadline = self.node.clock().now() + ASK_TIMEOUT;
+        loop {
+            match transfer().await {
+                Err(_) if self.node.clock().now() < deadline => sleep(RETRY_WAIT).await,
+                done => return done,
+            }
+        }
     }
 }

@@ -11,7 +11,7 @@ use bytes::Bytes;
 
 use super::Control;
 use super::merges::MergeAsk;
-use crate::catalog::{Directory, change};
+use crate::catalog::Directory;
 use crate::node::{KeysAsk, MiddleAsk};
 use crate::placement::balance::{self, Inventory, ShardEntry, Work};
 use crate::placement::sizing::{self, HotFor, Neighbours, Observed, Split};
@@ -166,12 +166,7 @@ impl Control {
                 return Ok(false);
             }
         };
-        let begun = self
-            .change(|directory| {
-                let (intent, write) = change::begin_split(directory, shard.shard, &at, true)?;
-                Ok(write.map(|write| (intent, write)))
-            })
-            .await?;
+        let begun = self.begin_split(shard.shard, &at, true).await?;
         self.balancing.lock().sizes.hot.remove(&shard.shard);
         Ok(begun.is_some())
     }

@@ -45,6 +45,9 @@ impl Control {
         // since.
         self.hear_newest().await?;
         let descriptor = self.descriptor(shard)?;
+        if descriptor.is_carrier() {
+            return Err(Error::invalid(format!("{shard} is a carrier: split one of its guests instead")));
+        }
         let directory = self.node.directory();
         let entry = directory
             .table(descriptor.table)
@@ -55,7 +58,11 @@ impl Control {
         }
         if dry_run {
             // A dry run refuses what the real request would refuse.
-            change::begin_split(&directory, shard, &at, false)?;
+            if let Err(error) = change::begin_split(&directory, shard, &at, false)
+                && !self.is_due_to_carrier(&[shard], &error)
+            {
+                return Err(error);
+            }
             let epoch = Epoch(descriptor.epoch.0 + 1);
             let left = ShardDescriptor { end: at.to_vec(), epoch, ..ShardDescriptor::clone(&descriptor) };
             let id = ShardId(0);
@@ -115,12 +122,7 @@ impl Control {
     /// Writes the desired split, on the leader of shard 0.
     pub(super) async fn split_here(&self, wish: SplitAsk) -> Result<Begun> {
         let at = Bytes::from(wish.at);
-        let begun = self
-            .change(|directory| {
-                let (intent, write) = change::begin_split(directory, wish.shard, &at, false)?;
-                Ok(write.map(|write| (intent, write)))
-            })
-            .await?;
+        let begun = self.begin_split(wish.shard, &at, false).await?;
         let directory = self.node.directory();
         let intent = match begun {
             Some(intent) => {
@@ -135,6 +137,15 @@ impl Control {
             }
         };
         Ok(Begun { intent, revision: directory.revision() })
+    }
+
+    /// Writes the intent to split a shard. Returns it unless the same split is requested already.
+    pub(super) async fn begin_split(&self, shard: ShardId, at: &Bytes, unasked: bool) -> Result<Option<SplitIntent>> {
+        let build = |directory: &Directory| {
+            let (intent, write) = change::begin_split(directory, shard, at, unasked)?;
+            Ok(write.map(|write| (intent, write)))
+        };
+        self.apart(&[shard], || self.change(&build)).await
     }
 
     /// Records in the catalog that a shard was split, on the leader of shard 0.

@@ -75,10 +75,13 @@ impl Control {
         tables.retain(|table| table.table.id != TableId::SYSTEM);
         let tables = tables.into_iter().map(|table| copies::details(&table.table, table.shards)).collect();
         let mut nodes = self.nodes(|node| reports.contains_key(&node));
+        let used: BTreeSet<ShardId> = directory.shards().filter_map(|shard| shard.carrier).collect();
         for node in &mut nodes {
             let report = reports.get(&node.id);
             let count = |led: bool| {
-                let counts = |shard: &&ShardReport| !led || shard.part == "leader";
+                // A carrier is counted by its guests. One without guests is about to be removed, and keeps its nodes
+                // from being empty until then.
+                let counts = |shard: &&ShardReport| !used.contains(&shard.shard) && (!led || shard.part == "leader");
                 report.map(|report| report.shards.iter().filter(counts).count() as u32)
             };
             (node.replicas, node.leaders) = (count(false), count(true));

@@ -5,6 +5,7 @@
 //! node a new runtime, so that the node can end as suddenly as a process. Its [`Disk`] can stop accepting writes.
 #![allow(clippy::disallowed_methods, reason = "each node gets a runtime that can be torn down under it")]
 
+mod carriers;
 mod changes;
 mod copies;
 mod elastic;
@@ -175,6 +176,8 @@ struct House {
     machines: BTreeMap<NodeId, Machine>,
     /// The node that reports the version of the first release when it starts.
     outdated: Option<u64>,
+    /// The setting `Sizes::gather_after` of the nodes that start.
+    gather_after: Option<Duration>,
 }
 
 /// The initial members.
@@ -182,7 +185,11 @@ const FOUNDERS: std::ops::RangeInclusive<u64> = 1..=3;
 
 impl House {
     fn new() -> House {
-        House { machines: FOUNDERS.map(|id| (NodeId(id), Machine::new())).collect(), outdated: None }
+        House {
+            machines: FOUNDERS.map(|id| (NodeId(id), Machine::new())).collect(),
+            outdated: None,
+            gather_after: None,
+        }
     }
 
     /// A running cluster of this many nodes: the three initial members, and others that have joined them.
@@ -233,7 +240,7 @@ impl House {
             log: LogBounds::default(),
             limits: Limits::default(),
             replace_lost_after: REPLACE_LOST_AFTER,
-            sizes: Sizes::default(),
+            sizes: Sizes { gather_after: self.gather_after, ..Sizes::default() },
             scrub: ScrubOptions::default(),
             security: None,
             processors: None,

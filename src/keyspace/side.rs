@@ -1,5 +1,5 @@
-//! Keys of the records that a replica stores next to the versions, in the same column family: the outcomes of requests
-//! and the applied state of the shard.
+//! Keys of the records that a replica stores next to the versions, in the same column family: the outcomes of requests,
+//! the applied state of the shard, and the states of the present and former guests of a carrier.
 //!
 //! The key of an outcome begins with a reserved table id, followed by the encoded key of the first key in the write. So
 //! the outcomes of a shard are one contiguous range, derived from the shard's own range. They stay with the shard's
@@ -13,6 +13,10 @@ use crate::types::{RequestId, ShardId, TableId};
 pub const OUTCOMES: u32 = 0xFFFF_FFF0;
 /// The table id at the start of the keys of the applied states of shards.
 pub const APPLIED: u32 = 0xFFFF_FFF1;
+/// The table id at the start of the keys of the applied states of guests.
+const GUESTS: u32 = 0xFFFF_FFF4;
+/// The table id at the start of the keys of departures.
+const DEPARTURES: u32 = 0xFFFF_FFF5;
 
 const _: () = assert!(OUTCOMES >= TableId::RESERVED && APPLIED >= TableId::RESERVED);
 
@@ -53,10 +57,55 @@ pub fn outcome_split(key: &[u8]) -> Option<(&[u8], RequestId)> {
 
 /// The key of the applied state of a shard.
 pub fn applied(shard: ShardId) -> Bytes {
-    let mut out = Vec::with_capacity(ID_BYTES + 8);
-    out.put_u32(APPLIED);
-    out.put_u64(shard.0);
+    key_of(APPLIED, &[shard.0])
+}
+
+/// The key of the applied state of a carrier's guest.
+pub fn guest(carrier: ShardId, shard: ShardId) -> Bytes {
+    key_of(GUESTS, &[carrier.0, shard.0])
+}
+
+/// The range of the applied states of one carrier's guests.
+pub fn guests_of(carrier: ShardId) -> (Bytes, Bytes) {
+    (key_of(GUESTS, &[carrier.0]), key_of(GUESTS, &[carrier.0.saturating_add(1)]))
+}
+
+/// The range of the applied states of the guests of all carriers.
+pub fn all_guests() -> (Bytes, Bytes) {
+    (key_of(GUESTS, &[]), key_of(GUESTS + 1, &[]))
+}
+
+/// The key of the departure of a former guest.
+pub fn departure(shard: ShardId) -> Bytes {
+    key_of(DEPARTURES, &[shard.0])
+}
+
+/// The range of all departures.
+pub fn all_departures() -> (Bytes, Bytes) {
+    (key_of(DEPARTURES, &[]), key_of(DEPARTURES + 1, &[]))
+}
+
+/// The shard that the key of a guest or a departure names.
+pub fn shard_of(key: &[u8]) -> Option<ShardId> {
+    key.last_chunk().map(|id| ShardId(u64::from_be_bytes(*id)))
+}
+
+/// The range of a carrier. It holds no keys and overlaps no other range.
+pub fn carrier_range(carrier: ShardId) -> (Bytes, Bytes) {
+    let bound = |id: u64| key_of(TableId::CARRIERS.0, &[id]);
+    (bound(carrier.0), bound(carrier.0.saturating_add(1)))
+}
+
+fn key_of(prefix: u32, ids: &[u64]) -> Bytes {
+    let mut out = Vec::with_capacity(ID_BYTES + 8 * ids.len());
+    out.put_u32(prefix);
+    ids.iter().for_each(|&id| out.put_u64(id));
     Bytes::from(out)
+}
+
+/// The ranges with the versions and the outcomes of the encoded keys `[start, end)`.
+pub fn content(start: &Bytes, end: &Bytes) -> [(Bytes, Bytes); 2] {
+    [(start.clone(), end.clone()), outcome_range(start, end)]
 }
 
 #[cfg(test)]
@@ -74,6 +123,8 @@ mod tests {
         let said = b"\xFF\xFF\xFF\xF0ab\0\0\0\0\0\0\0\x01\0\0\0\0\0\0\0\x02\0\0\0\0\0\0\0\x03";
         assert_eq!(&outcome(b"ab", &request)[..], said);
         assert_eq!(&applied(ShardId(3))[..], b"\xFF\xFF\xFF\xF1\0\0\0\0\0\0\0\x03");
+        assert_eq!(&guest(ShardId(2), ShardId(3))[..], b"\xFF\xFF\xFF\xF4\0\0\0\0\0\0\0\x02\0\0\0\0\0\0\0\x03");
+        assert_eq!(&departure(ShardId(3))[..], b"\xFF\xFF\xFF\xF5\0\0\0\0\0\0\0\x03");
         assert_eq!(outcome_split(&applied(ShardId(3))), None);
         assert_eq!(outcome_split(&OUTCOMES.to_be_bytes()), None);
     }

@@ -142,7 +142,7 @@ pub async fn run(reach: Arc<Reach>) {
     let watch = async {
         let (mut told, mut led) = (NodeState::default(), NodeState::default());
         loop {
-            let replicas = member.replicas().all();
+            let replicas = member.replicas().of_tables();
             let groups: Vec<(ShardId, bool)> =
                 replicas.iter().map(|shard| (shard.id(), shard.group().is_led())).collect();
             reach.groups.lock().note(&groups, member.clock().now());

@@ -100,7 +100,7 @@ impl Rows {
 }
 
 fn led(member: &Member) -> impl Iterator<Item = Arc<Shard>> + use<> {
-    member.replicas().all().into_iter().filter(|shard| shard.is_leader() && shard.id() != ShardId::SYSTEM)
+    member.replicas().of_tables().into_iter().filter(|shard| shard.is_leader() && shard.id() != ShardId::SYSTEM)
 }
 
 /// The mean length of the first rows. `None` if there are none, or if the shard cannot be read.

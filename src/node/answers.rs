@@ -14,7 +14,9 @@ use crate::peers::Sign;
 use crate::peers::ask::{
     ASK_TIMEOUT, Answers, IdentityAnswer, Introduction, JoinAnswer, JoinAsk, Question, ShardAsk, decode, encode, reply,
 };
-use crate::replicas::{MemberAsk, NeededAsk, ReleaseAsk, RoomAsk, SealAsk, SealedAsk, StoppingAsk, TransferAsk};
+use crate::replicas::{
+    AllSealedAsk, MemberAsk, NeededAsk, ReleaseAsk, RoomAsk, SealAsk, SealedAsk, StoppingAsk, StoredAsk, TransferAsk,
+};
 use crate::router::{NewestAsk, NewestOfOneAsk, answer_one, answer_several};
 use crate::rules::{DemandAsk, TrialAsk};
 use crate::security::CallersAsk;
@@ -133,6 +135,11 @@ impl Answers for Node {
                 SealAsk::KIND => reply::<SealAsk>(host.seal(decode(&body)?, deadline).await),
                 ReleaseAsk::KIND => reply::<ReleaseAsk>(host.release(decode(&body)?, deadline).await),
                 SealedAsk::KIND => reply::<SealedAsk>(host.sealed(decode(&body)?, deadline).await),
+                AllSealedAsk::KIND => {
+                    let AllSealedAsk(questions) = decode(&body)?;
+                    reply::<AllSealedAsk>(host.all_sealed(&questions, deadline).await)
+                }
+                StoredAsk::KIND => reply::<StoredAsk>(host.stored(decode(&body)?, deadline).await),
                 MemberAsk::KIND => reply::<MemberAsk>(host.member(decode(&body)?, deadline).await),
                 TransferAsk::KIND => reply::<TransferAsk>(self.handover().transfer(decode(&body)?).await),
                 NeededAsk::KIND => reply::<NeededAsk>(Ok(self.handover().needed(decode(&body)?))),

@@ -157,6 +157,7 @@ async fn found(node: &Newcomer) -> Result<()> {
         start,
         end,
         epoch: Epoch(1),
+        generation: 0,
         tombstone: false,
     };
     tracing::info!(%cluster, node = %node.member.id(), "bootstrapping a cluster");

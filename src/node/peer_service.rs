@@ -15,7 +15,7 @@ use crate::peers::ask::{Answers, open_to_strangers};
 use crate::peers::{MESSAGE_BYTES_MAX, Sign, metrics, receive_header, stage};
 use crate::raft::{self, Kind, SnapshotError};
 use crate::runtime::{spawn, timeout, yield_now};
-use crate::shard::State;
+use crate::shard::Summary;
 use crate::types::{Error, NodeId, Reason, ReplicaId, ShardId};
 use crate::wire;
 use crate::wire::proto::internal::peer_server::{Peer, PeerServer};
@@ -131,9 +131,10 @@ impl PeerService {
         let host = self.node.host().clone();
         let hosted = host.receiver_of(&header).map_err(to_status)?;
         let staged = stage(&self.node.member().engine().staging(), hosted.id(), chunks).await?;
-        let state = State::decode(header.summary.clone()).map_err(|error| Status::invalid_argument(error.message))?;
+        let summary =
+            Summary::decode(header.summary.clone()).map_err(|error| Status::invalid_argument(error.message))?;
         // The installation runs in its own task: it continues even if the sender gives up.
-        let installed = spawn(async move { host.install(&hosted, header, &state, staged).await });
+        let installed = spawn(async move { host.install(&hosted, header, &summary, staged).await });
         installed.await.map_err(|_| Status::unavailable("the installation was cancelled"))?.map_err(to_status)
     }
 
@@ -200,7 +201,8 @@ impl PeerService {
         let to = ReplicaId(frame.to_replica);
         let shard = ShardId(frame.group);
         let mut held = None;
-        let hosted = self.node.replicas().get(shard);
+        // A guest may be about to leave its carrier, so a frame for its new group is held too.
+        let hosted = self.node.replicas().get(shard).filter(|hosted| hosted.carrier().is_none());
         match (hosted, Kind::from_number(frame.kind)) {
             (Some(_), Some(kind))
                 if self.node.fitness().space().takes_no_more_of(shard)

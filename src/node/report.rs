@@ -48,6 +48,9 @@ pub struct ShardReport {
     /// Milliseconds by which the replica's newest timestamp is ahead of the node's wall time.
     #[serde(default)]
     pub ahead_ms: u64,
+    /// On the leader of a group: the nodes whose members lack entries that were removed from the log.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub needing_snapshots: Vec<NodeId>,
     /// Why the replica stopped, if it failed.
     pub failure: Option<String>,
 }
@@ -61,7 +64,7 @@ impl ShardReport {
         let real = |members: &[ReplicaId]| members.iter().copied().collect::<BTreeSet<_>>();
         let as_wanted =
             real(&self.voters) == of(ReplicaRole::Voter) && real(&self.learners) == of(ReplicaRole::Learner);
-        as_wanted && !self.joint && wanted.split.is_none() && wanted.merge.is_none() && wanted.merging_into.is_none()
+        as_wanted && !self.joint && !wanted.is_changing()
     }
 }
 
@@ -157,6 +160,7 @@ impl Node {
                 epoch: shard.state().epoch,
                 members_applied: !status.joint && status.members_at <= status.applied,
                 ahead_ms: shard.state().last_timestamp.millis().saturating_sub(wall_ms),
+                needing_snapshots: status.needing_snapshots().collect(),
                 failure: status.failure,
             }
         });

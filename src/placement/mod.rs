@@ -30,6 +30,7 @@
 //! have none yet.
 
 pub mod balance;
+pub mod carriers;
 mod leaders;
 mod readers;
 mod ring;

@@ -34,7 +34,7 @@ pub const SIDE_PERCENT_MAX: u64 = 80;
 /// Divisor of the limits for splitting. Two shards are merged only if both together are below the result.
 const MERGE_PART: u64 = 4;
 
-/// The limits for splitting and merging.
+/// The limits for splitting, merging and gathering shards.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Sizes {
     /// Bytes above which a shard is split.
@@ -47,6 +47,8 @@ pub struct Sizes {
     pub split_observations: u32,
     /// How long two adjacent shards must have been small and had little load before they are merged.
     pub merge_after: Duration,
+    /// How long a shard must not have changed before it joins a carrier. `None`: every shard has a group of its own.
+    pub gather_after: Option<Duration>,
 }
 
 impl Default for Sizes {
@@ -57,6 +59,7 @@ impl Default for Sizes {
             split_for_work: true,
             split_observations: 10,
             merge_after: Duration::from_secs(3_600),
+            gather_after: Some(Duration::from_secs(2)),
         }
     }
 }

@@ -35,6 +35,9 @@ use crate::wire::proto::internal as proto;
 /// How long a stopping replica may take to finish its current batch. After that, it no longer waits for the log writer.
 const STOP_GRACE: Duration = Duration::from_secs(1);
 
+/// A log that serves many shards keeps at most this many times as much as the log of one. By default that is 1 GiB.
+const LOG_FACTOR_MAX: u64 = 32;
+
 /// One replica of one group. A clone is another handle of the same replica.
 #[derive(Clone)]
 pub struct Group {
@@ -300,6 +303,11 @@ impl Group {
     /// appended since.
     pub fn log_bytes(&self) -> u64 {
         self.inner.log.bytes()
+    }
+
+    /// Keeps as much log for lagging members as this many shards would keep in logs of their own, up to a limit.
+    pub fn keep_log_for(&self, shards: usize) {
+        self.inner.log.set_factor((shards as u64).clamp(1, LOG_FACTOR_MAX));
     }
 
     /// Makes the applied state durable, then removes the log entries before it, except for the newest ones. The group

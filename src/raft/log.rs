@@ -51,6 +51,8 @@ struct Shared {
     writer: LogWriter,
     written: Arc<Written>,
     bounds: LogBounds,
+    /// Factor for the bounds of the log that is kept for lagging members.
+    factor: AtomicU64,
     state: Mutex<State>,
     /// Notified when the log is large enough to be trimmed.
     full: Notify,
@@ -111,6 +113,7 @@ impl LogStore {
             writer,
             written,
             bounds,
+            factor: AtomicU64::new(1),
             state: Mutex::new(state),
             full: Notify::new(),
             held: AtomicU64::new(0),
@@ -140,6 +143,11 @@ impl LogStore {
         self.shared.state.lock().sizes.bytes()
     }
 
+    /// Keeps this many times as much log for lagging members as the bounds say.
+    pub fn set_factor(&self, factor: u64) {
+        self.shared.factor.store(factor, Ordering::Relaxed);
+    }
+
     /// Waits until the log is large enough to be trimmed.
     pub async fn full(&self) {
         self.shared.full.notified().await;
@@ -164,8 +172,9 @@ impl LogStore {
         let mut state = self.shared.state.lock();
         state.told = false;
         let held = state.sizes.purgeable(bounds.held_keep_bytes, applied.min(self.held()));
-        let any = (all || state.sizes.bytes() > bounds.bytes_max)
-            .then(|| state.sizes.purgeable(bounds.keep_bytes, applied))
+        let factor = if all { 1 } else { self.shared.factor.load(Ordering::Relaxed) };
+        let any = (all || state.sizes.bytes() > bounds.bytes_max.saturating_mul(factor))
+            .then(|| state.sizes.purgeable(bounds.keep_bytes.saturating_mul(factor), applied))
             .flatten();
         held.max(any)
     }

@@ -77,6 +77,12 @@ impl Status {
         self.part == GroupRole::Leader
     }
 
+    /// On the leader: the nodes of the members that lack removed entries, and so need a snapshot.
+    pub fn needing_snapshots(&self) -> impl Iterator<Item = NodeId> {
+        let lacking = self.matched.iter().filter(|&(_, &matched)| matched < self.purged);
+        lacking.filter_map(|(&replica, _)| self.node_of(replica))
+    }
+
     /// The node of a member, voter or learner.
     pub fn node_of(&self, replica: ReplicaId) -> Option<NodeId> {
         self.voters.get(&replica).or_else(|| self.learners.get(&replica)).copied()

@@ -67,6 +67,9 @@ pub struct Replica {
     /// it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sealed_for: Option<ShardId>,
+    /// The generation of the replica's group.
+    #[serde(default)]
+    pub generation: u32,
     /// The newest version that the replica has applied.
     pub newest: Timestamp,
     /// The replica's log and Raft state.
@@ -98,6 +101,7 @@ impl Collected {
             end: survivor.end.end.to_vec(),
             epoch: survivor.end.epoch,
             sealed_for: survivor.end.sealed_for,
+            generation: survivor.record.generation,
             newest: survivor.newest(),
             log: survivor.log.clone(),
         });

@@ -30,6 +30,7 @@
 //!   complete. A shard that was sealed for such a merge continues on its own once its left neighbour has recorded the
 //!   abort (`replicas::merges`), or at once if no replica of that neighbour survives. A split that no surviving log
 //!   contains is cancelled.
+//! - A carrier is recovered like a shard, and all its guests with it, at the same log entry.
 //! - The surviving logs and the surviving catalog agree on the ranges of the shards. Otherwise the plan is refused
 //!   (`survey`).
 //! - No former member of a recovered group can reach the new group, because the replica ids are new, and because the
@@ -39,7 +40,8 @@
 //!   destroyed.)
 //!
 //! Out of scope: shards without a surviving replica are reported, not recreated. If the kept replica still has to apply
-//! a split, the child starts without a quorum, and a second recovery is needed for it.
+//! a split, the child starts without a quorum, and a second recovery is needed for it. The same holds for a
+//! guest that is leaving its carrier.
 
 mod apply;
 mod collect;

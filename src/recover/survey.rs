@@ -12,12 +12,20 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::collect::{Collected, Replica, refused};
 use super::plan::{Fate, PlannedShard, Rest};
 use crate::catalog::{Counter, Directory, LostNode, NextIds, RecoveredReplica, RecoveredShard, RecoveryRow};
-use crate::types::{Epoch, Incarnation, NodeId, ReplicaId, Result, ShardDescriptor, ShardId, TableState};
+use crate::types::{Epoch, Incarnation, NodeId, ReplicaId, Result, ShardDescriptor, ShardId, TableId, TableState};
 
 /// Number of replica ids that are left unused between the highest id seen and the first new one. The lost part of the
 /// catalog may have allocated some of them. The nodes may also allocate some after their start, until the recovery is
 /// written to the catalog.
 const REPLICA_IDS_SKIPPED: u64 = 1_000;
+
+/// Maximum number of tables that the report names for one carrier.
+const NAMED_MAX: usize = 5;
+
+/// The epoch at which the shards are sealed that this shard or carrier is absorbing.
+fn sealed_by(row: &ShardDescriptor) -> Option<Epoch> {
+    row.merge.map(|intent| intent.sealed).or(row.exchange.as_ref().map(|intent| intent.sealed))
+}
 
 /// All surviving nodes together.
 pub(super) struct Survey<'a> {
@@ -86,11 +94,28 @@ impl<'a> Survey<'a> {
     fn replicas(&self, shard: ShardId) -> Vec<(&'a Collected, &'a Replica)> {
         let of_shard = |survivor: &'a Collected| Some((survivor, survivor.replica(shard)?));
         let mut all: Vec<_> = self.survivors.iter().filter_map(of_shard).collect();
-        all.retain(|(_, replica)| replica.holds_something());
+        all.retain(|(_, replica)| replica.holds_something() && replica.generation >= self.generation(shard));
         all.sort_by_key(|(survivor, replica)| {
             (std::cmp::Reverse((replica.log.last, replica.log.applied)), survivor.node)
         });
         all
+    }
+
+    /// The generation of the group that a shard has, or that a guest gets when it leaves its carrier.
+    fn generation(&self, shard: ShardId) -> u32 {
+        self.directory.shard(shard).map_or(0, |row| row.generation + u32::from(row.carrier.is_some()))
+    }
+
+    /// What the report calls a carrier: it names the tables of the guests.
+    fn name_of_carrier(&self, carrier: ShardId) -> String {
+        let tables = self.directory.guests_of(carrier).filter_map(|guest| self.directory.descriptor(guest.table));
+        let names: BTreeSet<&str> = tables.map(|table| table.name.as_str()).collect();
+        let named: Vec<&str> = names.iter().copied().take(NAMED_MAX).collect();
+        match names.len() - named.len() {
+            _ if names.is_empty() => "(unused carrier)".to_owned(),
+            0 => named.join(", "),
+            more => format!("{} and {more} more", named.join(", ")),
+        }
     }
 
     fn is_held(&self, shard: ShardId) -> bool {
@@ -105,7 +130,9 @@ impl<'a> Survey<'a> {
             let table = self.directory.descriptor(descriptor.table);
             let name = table.map_or("?", |table| &table.name);
             let going = table.is_some_and(|table| table.state == TableState::Dropping);
-            if !going && !self.was_taken_over(descriptor) {
+            // A guest shares the fate of its carrier, unless it has left, and the catalog does not show that yet.
+            let is_guest = descriptor.carrier.is_some() && !self.is_held(descriptor.id);
+            if !going && !is_guest && !self.was_taken_over(descriptor) {
                 shards.push(self.judge(descriptor.id, name));
             }
             // The shard's log may contain a split that the catalog still shows as requested.
@@ -113,16 +140,18 @@ impl<'a> Survey<'a> {
                 shards.push(self.judge(split.child, name));
             }
         }
+        shards
+            .extend(self.directory.carriers().map(|carrier| self.judge(carrier.id, &self.name_of_carrier(carrier.id))));
         shards.sort_by_key(|shard| shard.shard);
         shards
     }
 
-    /// Whether the left neighbour has absorbed this shard, although the catalog does not show that yet. The neighbour's
+    /// Whether the left neighbour or a carrier has absorbed this shard, although the catalog does not show that yet. Its
     /// most advanced replica decides.
     fn was_taken_over(&self, shard: &ShardDescriptor) -> bool {
         let Some(left) = shard.merging_into.and_then(|left| self.directory.shard(left)) else { return false };
-        let Some(intent) = left.merge else { return false };
-        self.replicas(left.id).first().is_some_and(|(_, replica)| replica.epoch > intent.sealed)
+        let Some(sealed) = sealed_by(left) else { return false };
+        self.replicas(left.id).first().is_some_and(|(_, replica)| replica.epoch > sealed)
     }
 
     /// The merges in progress that are aborted: they are not complete, and one of their shards is recovered or gone.
@@ -181,6 +210,13 @@ impl<'a> Survey<'a> {
             if known || self.directory.was_dropped(replica.shard) {
                 continue;
             }
+            if replica.table == TableId::CARRIERS && replica.epoch > Epoch(1) {
+                return Err(refused(format!(
+                    "shards have joined the carrier {} after the last change in the surviving catalog: this cannot be \
+                     recovered without a node that has a newer catalog",
+                    replica.shard
+                )));
+            }
             if self.directory.descriptor(replica.table).is_some() {
                 return Err(refused(format!(
                     "{} was split off another shard after the last change in the surviving catalog, so its range is \
@@ -215,7 +251,9 @@ impl<'a> Survey<'a> {
                     shard.shard
                 )));
             }
-            let alone = row.split.is_none() && row.merge.is_none() && row.merging_into.is_none();
+            // The epoch of a carrier or a guest shows which shards the carrier holds, so it must be explained.
+            let is_plain = !row.is_carrier() && row.carrier.is_none() && first.generation == row.generation;
+            let alone = is_plain && !row.is_changing();
             // The epochs may differ, because the row of a recovered shard gets the replica's epoch later.
             let told = shard.fate == Fate::Recovered && alone && first.end == row.end && first.epoch >= row.epoch;
             let as_explained = |&(ref end, epoch): &(Vec<u8>, Epoch)| first.end == *end && first.epoch == epoch;
@@ -254,8 +292,13 @@ impl<'a> Survey<'a> {
                 explained.push((right.end.clone(), next(intent.sealed)));
             }
         }
-        if let Some(intent) = row.merging_into.and_then(|left| self.directory.shard(left)).and_then(|left| left.merge) {
-            explained.extend([intent.sealed, next(intent.sealed)].map(|epoch| (row.end.clone(), epoch)));
+        let absorber = row.merging_into.and_then(|left| self.directory.shard(left)).and_then(|left| sealed_by(left));
+        if let Some(sealed) = absorber.or(row.exchange.as_ref().map(|intent| intent.sealed)) {
+            explained.extend([sealed, next(sealed)].map(|epoch| (row.end.clone(), epoch)));
+        }
+        let exchange = row.carrier.and_then(|carrier| self.directory.shard(carrier)?.exchange.as_ref());
+        if exchange.is_some_and(|intent| intent.leaving.iter().any(|(shard, _)| *shard == row.id)) {
+            explained.push((row.end.clone(), next(row.epoch)));
         }
         explained
     }
@@ -272,7 +315,7 @@ impl<'a> Survey<'a> {
             let members = replica.log.members.keys().copied();
             members.chain([replica.replica])
         });
-        let wanted = self.directory.shards().flat_map(|row| {
+        let wanted = self.directory.groups().flat_map(|row| {
             let children = row.split.iter().flat_map(|split| &split.replicas);
             row.replicas.iter().chain(children).map(|replica| replica.id)
         });

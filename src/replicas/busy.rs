@@ -22,6 +22,8 @@ pub enum Step {
     Split,
     /// Take the next step of a merge.
     Merge,
+    /// Take the next step of a change of guests.
+    Exchange,
     /// Remove the log entries from before a split.
     Forget,
 }

@@ -277,7 +277,7 @@ async fn look(space: &DiskSpace, told: &mut Option<Instant>) {
 /// Reports to the nodes that share groups with this one, and records their responses.
 async fn tell(space: &DiskSpace, enough: bool) {
     let voters =
-        space.member.replicas().all().into_iter().flat_map(|shard| shard.group().status().voters.into_values());
+        space.member.replicas().groups().into_iter().flat_map(|shard| shard.group().status().voters.into_values());
     let others: BTreeSet<NodeId> = voters.filter(|&other| other != space.member.id()).collect();
     let question = RoomAsk { node: space.member.id(), enough };
     let peers = space.member.peers();

@@ -180,7 +180,7 @@ fn turn(member: &Member, stalled: bool) {
         tracing::info!("the disk responds again: this node can lead again");
     }
     ::metrics::gauge!(metrics::DISK_STALLED).set(f64::from(u8::from(stalled)));
-    for shard in member.replicas().all() {
+    for shard in member.replicas().groups() {
         shard.group().set_automatic_campaigns(!stalled);
     }
 }

@@ -191,7 +191,7 @@ impl Handover {
         let now = self.member.clock().now();
         let gone = |other: NodeId| other == node || self.leaving.has(other, now);
         let present = |other: NodeId| other == self.member.id() || self.member.peers().is_alive(other);
-        let replicas = self.member.replicas().all();
+        let replicas = self.member.replicas().groups();
         let statuses = replicas.iter().map(|shard| shard.group().status()).filter(Status::is_leader);
         statuses.filter(|status| needs(status, node, gone, present)).count() as u32
     }
@@ -237,7 +237,7 @@ impl Handover {
     pub async fn pass_on(&self, may: impl Fn(ShardId, NodeId) -> bool) -> Vec<(ShardId, bool)> {
         let mut transfers = Vec::new();
         let now = self.member.clock().now();
-        for shard in self.member.replicas().all() {
+        for shard in self.member.replicas().groups() {
             let status = shard.group().status();
             if !status.is_leader() {
                 continue;

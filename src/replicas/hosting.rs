@@ -1,6 +1,7 @@
 //! Starts replicas on this node.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use tokio::sync::{Notify, RwLock, mpsc};
 
@@ -9,9 +10,9 @@ use super::fitness::Fitness;
 use crate::membership::Member;
 use crate::peers::PeerTransport;
 use crate::raft::{GroupError, LogBounds, SnapshotError, Staged, Timers};
-use crate::shard::{Home, NEWS_MAX, News, Record, Registry, Shard, ShardOptions, State, superseded};
+use crate::shard::{Home, NEWS_MAX, News, Record, Registry, Shard, ShardOptions, State, Summary};
 use crate::storage::LogWriter;
-use crate::types::{Error, Reason, ReplicaId, Result, ShardId};
+use crate::types::{Error, Reason, ReplicaId, Result, ShardId, TableId};
 use crate::wire::proto::internal::{SnapshotHeader, Vote};
 
 /// Starts and stores the replicas of this node, and holds the state that the tasks of this module share.
@@ -35,6 +36,10 @@ pub struct Host {
     /// Held while a replica is started. Recovery, the reconciler and the task that handles splits may all try to start
     /// the same replica, and it must be started only once.
     starting: tokio::sync::Mutex<()>,
+    /// Held while the traces of a replica that has ended are removed, and while the next replica of its shard is created.
+    pub(super) succession: tokio::sync::Mutex<()>,
+    /// Whether the next round of the reconciler has to look at guests and departures (`guests`).
+    pub(super) guests_changed: AtomicBool,
 }
 
 impl Host {
@@ -59,6 +64,8 @@ impl Host {
             garbage: Notify::new(),
             ranges: RwLock::default(),
             starting: tokio::sync::Mutex::default(),
+            succession: tokio::sync::Mutex::default(),
+            guests_changed: AtomicBool::new(true),
         };
         (Arc::new(host), told)
     }
@@ -84,15 +91,15 @@ impl Host {
         if member.life().is_stopped() {
             return Err(Error::new(Reason::NotReady, "the node is stopping"));
         }
-        let history_ms = member.directory().table(record.table).map_or(u64::MAX, |table| table.descriptor.history_ms);
         let options = ShardOptions {
             shard: record.shard,
             replica: record.replica,
-            home: Home { node: member.id(), incarnation: member.incarnation(), news: self.news.clone() },
+            generation: record.generation,
+            home: self.home(),
             fresh: State::fresh(record.table, record.start.clone(), record.end.clone(), record.epoch),
             timers: self.timers,
             log: self.log,
-            history_ms,
+            history_ms: self.history_ms(record.table),
             clock: member.clock().clone(),
         };
         let transport = Arc::new(PeerTransport(member.peers().clone()));
@@ -105,7 +112,25 @@ impl Host {
             shard.group().set_automatic_campaigns(false);
         }
         self.replicas().insert(shard.clone());
+        self.guests_changed.fetch_or(shard.is_carrier(), Ordering::Relaxed);
         Ok(shard)
+    }
+
+    pub(super) fn home(&self) -> Home {
+        Home { node: self.member.id(), incarnation: self.member.incarnation(), news: self.news.clone() }
+    }
+
+    /// The history window of a table in milliseconds; unlimited if the catalog cache does not show the table.
+    pub(super) fn history_ms(&self, table: TableId) -> u64 {
+        self.member.directory().table(table).map_or(u64::MAX, |table| table.descriptor.history_ms)
+    }
+
+    /// The local member of the group that a shard has in this generation. Requests about a group must not reach a guest,
+    /// or a member of another group of the same shard.
+    pub(super) fn member_of(&self, shard: ShardId, generation: u32) -> Result<Arc<Shard>> {
+        let hosted = self.replicas().get(shard).filter(|hosted| hosted.generation() == Some(generation));
+        let absent = || format!("{} hosts no member of the present group of {shard}", self.member.id());
+        hosted.ok_or_else(|| Error::new(Reason::ShardNotHere, absent()))
     }
 
     /// The local replica that a snapshot was sent to.
@@ -115,19 +140,19 @@ impl Host {
         hosted.ok_or_else(|| SnapshotError::Refused(format!("this node does not host {replica} of {shard}")))
     }
 
-    /// Installs the received files of a snapshot, and returns the replica's vote. `state` is the shard's state in the
-    /// snapshot. Do not cancel this future: the installation would continue without the lock on `ranges`.
+    /// Installs the received files of a snapshot, and returns the replica's vote. Do not
+    /// cancel this future: the installation would continue without the lock on `ranges`.
     pub async fn install(
         &self,
         hosted: &Shard,
         header: SnapshotHeader,
-        state: &State,
+        summary: &Summary,
         staged: Staged,
     ) -> Result<Vote, SnapshotError> {
-        let ends = superseded(&**self.member.engine(), state);
+        let alone = summary.concerns_others(&**self.member.engine());
         // If the snapshot replaces other replicas on this node, take the lock exclusively, so that none of them is
         // installing a snapshot of its own at the same time.
-        if ends.map_err(|error| SnapshotError::Refused(error.to_string()))?.is_empty() {
+        if !alone.map_err(|error| SnapshotError::Refused(error.to_string()))? {
             let _shared = self.ranges.read().await;
             hosted.group().receive_snapshot(header, staged).await
         } else {

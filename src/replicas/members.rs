@@ -48,6 +48,9 @@ pub struct MemberAsk {
     pub shard: ShardId,
     /// The replica.
     pub replica: ReplicaId,
+    /// The generation of the replica's group.
+    #[serde(default)]
+    pub generation: u32,
 }
 
 /// The response of a confirmed leader to [`MemberAsk`].
@@ -65,6 +68,10 @@ pub fn align(host: &Arc<Host>, shard: &Arc<Shard>, descriptor: &Arc<ShardDescrip
     // Add no member while the log still contains entries from before a split: the new replica would receive them, but
     // could not apply them.
     if matches!(next, Next::Add(..)) && shard.has_log_of_the_past() {
+        return;
+    }
+    // The same holds while a change of a carrier's guests may be in the log, but not in a snapshot yet.
+    if matches!(next, Next::Add(..)) && descriptor.exchange.is_some() && shard.state().epoch <= descriptor.epoch {
         return;
     }
     let Some(begun) = host.busy.begin(Step::Align, shard.id()) else { return };
@@ -189,7 +196,7 @@ pub fn retire(host: &Arc<Host>, shard: &Arc<Shard>, descriptor: &Arc<ShardDescri
 }
 
 async fn leave(host: &Arc<Host>, shard: &Arc<Shard>, descriptor: &ShardDescriptor) -> Result<()> {
-    let question = MemberAsk { shard: shard.id(), replica: shard.replica() };
+    let question = MemberAsk { shard: shard.id(), replica: shard.replica(), generation: descriptor.generation };
     let answer: MemberAnswer = host.member.ask_shard_leader(descriptor, &question).await?;
     if answer.member {
         return Ok(());
@@ -221,7 +228,7 @@ impl Host {
     /// Answers whether a replica is a member of a group that this node leads. Fails with `NOT_LEADER` if another node
     /// leads the group.
     pub async fn member(&self, question: MemberAsk, deadline: Instant) -> Result<MemberAnswer> {
-        let shard = self.member.hosted(question.shard)?;
+        let shard = self.member_of(question.shard, question.generation)?;
         shard.confirm(deadline).await?;
         let status = shard.group().status();
         let settled = !status.joint && status.members_at <= status.applied;

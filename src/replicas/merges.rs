@@ -46,10 +46,10 @@ use crate::types::{
 };
 
 /// Timeout for each log entry that a merge proposes.
-const PROPOSAL_TIMEOUT: Duration = Duration::from_secs(3);
+pub(super) const PROPOSAL_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Timeout for each member to confirm that it is sealed. It is short because no shard serves the range meanwhile.
-const MEMBER_PATIENCE: Duration = Duration::from_secs(1);
+pub(super) const MEMBER_PATIENCE: Duration = Duration::from_secs(1);
 
 /// Errors that prove that the receiver of [`SealAsk`] has not proposed a seal.
 const NOTHING_DONE: [Reason; 4] = [Reason::Conflict, Reason::NotLeader, Reason::NoQuorum, Reason::ShardNotHere];
@@ -69,6 +69,8 @@ pub struct MergeNews {
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct SealAsk {
     shard: ShardId,
+    #[serde(default)]
+    generation: u32,
     /// The current epoch of the right shard, and its epoch once sealed.
     epoch: Epoch,
     sealed: Epoch,
@@ -81,17 +83,19 @@ pub struct SealAsk {
 /// Asks a node whether its replica of the right shard is sealed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct SealedAsk {
-    shard: ShardId,
-    replica: ReplicaId,
-    into: ShardId,
+    pub(super) shard: ShardId,
+    pub(super) replica: ReplicaId,
+    pub(super) into: ShardId,
     /// Index of the log entry that the replica must have applied. `None` only asks whether the replica exists.
-    index: Option<u64>,
+    pub(super) index: Option<u64>,
 }
 
 /// Tells the leader of the right shard that the merge was aborted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct ReleaseAsk {
     shard: ShardId,
+    #[serde(default)]
+    generation: u32,
     /// The epoch that the seal gives to the right shard.
     sealed: Epoch,
 }
@@ -131,9 +135,9 @@ pub fn further(host: &Arc<Host>, shard: &Arc<Shard>, descriptor: &Arc<ShardDescr
     });
 }
 
-/// The progress of a merge, according to the left shard's log alone.
+/// The progress of a merge, according to the left shard's log alone. A carrier's change of guests has the same stages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Stage {
+pub(super) enum Stage {
     /// Not known yet: a leader that was just elected has not applied everything that the catalog already reflects.
     Unknown,
     /// The merge has neither happened nor been aborted.
@@ -143,11 +147,11 @@ enum Stage {
 }
 
 impl Stage {
-    fn of(state: Epoch, wanted: Epoch, intent: MergeIntent) -> Stage {
+    pub(super) fn of(state: Epoch, wanted: Epoch, sealed: Epoch) -> Stage {
         match state {
             _ if state == wanted => Stage::Open,
-            _ if state == intent.sealed => Stage::Abandoned,
-            _ if state > intent.sealed => Stage::Merged,
+            _ if state == sealed => Stage::Abandoned,
+            _ if state > sealed => Stage::Merged,
             _ => Stage::Unknown,
         }
     }
@@ -162,7 +166,7 @@ async fn carry_out(
     let directory = host.member.directory();
     let Some(right) = directory.shard(intent.right) else { return Ok(()) };
     let recovery = directory.recovery();
-    let stage = || Stage::of(shard.state().epoch, descriptor.epoch, intent);
+    let stage = || Stage::of(shard.state().epoch, descriptor.epoch, intent.sealed);
     if stage() == Stage::Open {
         let concerned = recovery.is_some_and(|row| row.concerns(shard.id()) || row.concerns(right.id));
         let done = if concerned { Err(recovered()) } else { merge(host, shard, descriptor, right, intent).await };
@@ -180,11 +184,7 @@ async fn carry_out(
         Stage::Unknown | Stage::Open => return Ok(()),
         Stage::Merged => true,
         Stage::Abandoned => {
-            if !recovery.is_some_and(|row| row.gone.contains(&right.id)) {
-                let right = with_heir(right, recovery);
-                let question = ReleaseAsk { shard: right.id, sealed: intent.sealed };
-                host.member.ask_shard_leader(&right, &question).await?;
-            }
+            release(host, right, intent.sealed, recovery).await?;
             false
         }
     };
@@ -192,7 +192,28 @@ async fn carry_out(
     host.member.ask_system_leader(&news).await
 }
 
-fn recovered() -> Error {
+/// Tells the leader of a shard to seal it for `into`. A replica that has applied the returned index is sealed.
+pub(super) async fn seal(host: &Host, shard: &ShardDescriptor, into: ShardId, sealed: Epoch) -> Result<u64> {
+    let ShardDescriptor { id, generation, epoch, .. } = *shard;
+    let question = SealAsk { shard: id, generation, epoch, sealed, into, replicas: shard.replicas.clone() };
+    host.member.ask_shard_leader(shard, &question).await
+}
+
+/// Tells the leader of a shard that the shard will not be absorbed, so that it serves its range again.
+pub(super) async fn release(
+    host: &Host,
+    shard: &ShardDescriptor,
+    sealed: Epoch,
+    recovery: Option<&RecoveryRow>,
+) -> Result<()> {
+    if recovery.is_some_and(|row| row.gone.contains(&shard.id)) {
+        return Ok(());
+    }
+    let question = ReleaseAsk { shard: shard.id, generation: shard.generation, sealed };
+    host.member.ask_shard_leader(&with_heir(shard, recovery), &question).await
+}
+
+pub(super) fn recovered() -> Error {
     Error::new(Reason::Conflict, "one of the two shards was recovered from a lost quorum")
 }
 
@@ -240,14 +261,7 @@ async fn merge(
             "the members of the left shard have changed since the right one was sealed",
         ));
     }
-    let question = SealAsk {
-        shard: right.id,
-        epoch: right.epoch,
-        sealed: intent.sealed,
-        into: shard.id(),
-        replicas: right.replicas.clone(),
-    };
-    let index: u64 = match host.member.ask_shard_leader(right, &question).await {
+    let index = match seal(host, right, shard.id(), intent.sealed).await {
         Ok(index) => index,
         // This error proves that the receiver has not proposed a seal.
         Err(error) if NOTHING_DONE.contains(&error.reason) && !is_sealed() => return Ok(false),
@@ -266,7 +280,7 @@ async fn merge(
 }
 
 /// Whether a leader's group has exactly these members and, as far as the leader knows, all of them have caught up.
-fn is_ready(wanted: &[ReplicaDescriptor], status: &Status) -> bool {
+pub(super) fn is_ready(wanted: &[ReplicaDescriptor], status: &Status) -> bool {
     let has_all = |replica: &ReplicaDescriptor| replica.id == status.replica || has_caught_up(replica.id, status);
     are_as_wanted(wanted, status) && wanted.iter().all(has_all)
 }
@@ -275,13 +289,14 @@ impl Host {
     /// Seals the right shard, on its leader. Refuses if the members differ from the listed ones or one of them lags. A
     /// replica that has applied the log up to the returned index is sealed.
     pub async fn seal(&self, question: SealAsk, deadline: Instant) -> Result<u64> {
-        let shard = self.member.hosted(question.shard)?;
+        let shard = self.member_of(question.shard, question.generation)?;
         if !shard.is_leader() {
             return Err(Error::new(Reason::NotLeader, format!("{} does not lead {}", self.member.id(), shard.id()))
                 .with_leader(shard.leader().map(|(_, leader)| leader)));
         }
         let status = shard.group().status();
-        if shard.state().sealed_for != Some(question.into) {
+        let state = shard.state();
+        if (state.sealed_for, state.epoch) != (Some(question.into), question.sealed) {
             if !is_ready(&question.replicas, &status) {
                 return Err(Error::new(
                     Reason::Conflict,
@@ -297,6 +312,24 @@ impl Host {
 
     /// Waits until this node's replica of the right shard is sealed and the seal is on disk.
     pub async fn sealed(&self, question: SealedAsk, deadline: Instant) -> Result<()> {
+        self.all_sealed(&[question], deadline).await
+    }
+
+    /// Like [`Host::sealed`] for several shards, with one sync.
+    pub async fn all_sealed(&self, questions: &[SealedAsk], deadline: Instant) -> Result<()> {
+        for question in questions {
+            self.has_applied_seal(question, deadline).await?;
+        }
+        if questions.iter().any(|question| question.index.is_some()) { self.sync().await } else { Ok(()) }
+    }
+
+    /// Makes everything durable that the replicas of this node have applied.
+    pub(super) async fn sync(&self) -> Result<()> {
+        let engine = self.member.engine().clone();
+        Ok(spawn_blocking(move || engine.sync()).await.map_err(|_| Error::internal("a sync was cancelled"))??)
+    }
+
+    async fn has_applied_seal(&self, question: &SealedAsk, deadline: Instant) -> Result<()> {
         let shard = self.member.hosted(question.shard)?;
         if shard.replica() != question.replica {
             let why = format!("{} hosts another replica of {}", self.member.id(), shard.id());
@@ -314,15 +347,13 @@ impl Host {
         if shard.state().sealed_for != Some(question.into) && !planted::is(Bug::UnsealedMerge) {
             return Err(Error::new(Reason::Conflict, format!("{} is not sealed", shard.id())));
         }
-        let engine = self.member.engine().clone();
-        spawn_blocking(move || engine.sync()).await.map_err(|_| Error::internal("a sync was cancelled"))??;
         Ok(())
     }
 
     /// Aborts the merge on the leader of the right shard, so that the shard serves its range again. A seal that is
     /// still in flight then has no effect.
     pub async fn release(&self, question: ReleaseAsk, deadline: Instant) -> Result<()> {
-        let shard = self.member.hosted(question.shard)?;
+        let shard = self.member_of(question.shard, question.generation)?;
         let epoch = shard.state().epoch;
         if epoch > question.sealed {
             return Ok(());
@@ -351,7 +382,7 @@ mod tests {
     #[test]
     fn the_epoch_of_the_left_shard_shows_the_stage_of_a_merge() {
         let intent = MergeIntent { right: ShardId(9), sealed: Epoch(6) };
-        let stage = |state: u64| Stage::of(Epoch(state), Epoch(4), intent);
+        let stage = |state: u64| Stage::of(Epoch(state), Epoch(4), intent.sealed);
         assert_eq!([stage(4), stage(6), stage(7)], [Stage::Open, Stage::Abandoned, Stage::Merged]);
         // An epoch older than the catalog's does not show whether the merge has happened or was aborted.
         assert_eq!([stage(3), stage(1)], [Stage::Unknown, Stage::Unknown]);

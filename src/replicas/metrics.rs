@@ -8,6 +8,8 @@ pub const TAKEN_OVER: &str = "trivet_node_shards_taken_over_total";
 pub const REPLICAS: &str = "trivet_node_replicas";
 /// Replicas of this node that lead their shard.
 pub const LEADERS: &str = "trivet_node_leaders";
+/// Replicas of this node that are guests of a carrier.
+pub const GUESTS: &str = "trivet_node_guests";
 /// Shards compacted because much of them was garbage.
 pub const SHARDS_COMPACTED: &str = "trivet_node_shards_compacted_total";
 /// Level of free disk space, as the number of a [`Room`].
@@ -25,6 +27,7 @@ pub fn describe() {
     );
     metrics::describe_gauge!(REPLICAS, "Replicas hosted by this node");
     metrics::describe_gauge!(LEADERS, "Replicas of this node that lead their shard");
+    metrics::describe_gauge!(GUESTS, "Replicas of this node that share the log of a carrier");
     metrics::describe_counter!(SHARDS_COMPACTED, "Shards compacted because much of them was garbage");
     metrics::describe_gauge!(
         DISK_ROOM,

@@ -6,6 +6,8 @@
 //!   twice at the same time.
 //! - `members`: changes the members of a group to those that the catalog wants.
 //! - `splits`, `merges`: the steps of a split and of a merge.
+//! - `exchanges`: the steps by which shards join and leave a carrier. `guests`: serves the guests of the carriers on
+//!   this node, and creates the replicas of those that have left.
 //! - `takeover`: campaigns early when another node's process has ended, without waiting for the election timeout.
 //! - `handover`: transfers leaderships: one on request, all of them before a stop.
 //! - `fitness`: transfers leaderships while the disk is stalled or the clock is wrong.
@@ -21,7 +23,9 @@
 
 mod busy;
 mod disk_space;
+mod exchanges;
 mod fitness;
+mod guests;
 mod handover;
 mod hosting;
 mod members;
@@ -35,6 +39,7 @@ mod sweeper;
 mod takeover;
 
 pub use disk_space::{DiskSpace, RoomAsk};
+pub use exchanges::{AllSealedAsk, ExchangeNews, StoredAsk};
 pub use fitness::Fitness;
 pub use handover::{Handover, NeededAsk, StoppingAsk, TransferAsk};
 pub use hosting::Host;

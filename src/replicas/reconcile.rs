@@ -6,17 +6,20 @@
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use super::hosting::Host;
 use super::removal::{self, destroy};
-use super::{members, merges, metrics, splits};
-use crate::catalog::Directory;
+use super::{exchanges, guests, members, merges, metrics, splits};
+use crate::catalog::{Counter, Directory};
 use crate::membership::recovery;
 use crate::raft::{Status, write_first_entry};
 use crate::runtime::{Instant, sleep, spawn_blocking};
-use crate::shard::{Record, Shard, survivors};
-use crate::types::{Error, NodeId, Reason, ReplicaId, Result, ShardDescriptor, ShardId, TableDescriptor, TableState};
+use crate::shard::{Departure, Record, Shard, other_owner, survivors};
+use crate::types::{
+    Error, NodeId, Reason, ReplicaId, Result, ShardDescriptor, ShardId, TableDescriptor, TableId, TableState, Timestamp,
+};
 
 /// Interval between rounds when nothing wakes the reconciler.
 const ROUND_WAIT: Duration = Duration::from_millis(250);
@@ -34,6 +37,8 @@ struct ReconcilerState {
     leaderless: HashMap<ShardId, Instant>,
     /// Time of the last maintenance.
     maintained: Option<Instant>,
+    /// The revision of the catalog with which the guests were last compared.
+    guests_checked: Option<Timestamp>,
 }
 
 /// Starts all replicas stored in the data directory.
@@ -46,6 +51,7 @@ pub async fn recover(host: &Arc<Host>) -> Result<()> {
             hosted?;
         }
     }
+    guests::settle(host).await;
     Ok(())
 }
 
@@ -69,7 +75,7 @@ pub async fn run(host: Arc<Host>) {
 async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
     let Some(identity) = host.member.identity().copied() else { return };
     let directory = host.member.directory();
-    let leads = || host.replicas().all().iter().any(|shard| shard.is_leader());
+    let leads = || host.replicas().groups().iter().any(|shard| shard.is_leader());
     if directory.left(host.member.id()).is_some_and(|left| left.incarnation == identity.incarnation) && !leads() {
         let why =
             "this node was decommissioned: its data has moved to other nodes, and its data directory can be deleted";
@@ -84,16 +90,21 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
             tracing::error!(shard = %descriptor.id, %error, "cannot create a replica; trying again");
         }
     }
-    let mut led = 0;
-    let replicas = host.replicas().all();
-    for shard in &replicas {
+    let now = host.member.clock().now();
+    let maintains = memory.maintained.is_none_or(|last| now.saturating_duration_since(last) >= MAINTENANCE_EVERY);
+    if memory.guests_checked.replace(directory.revision()) != Some(directory.revision()) || maintains {
+        memory.guests_checked.take_if(|_| !check_guests(host, &directory));
+    }
+    if host.guests_changed.load(Ordering::Relaxed) || maintains {
+        guests::settle(host).await;
+    }
+
+    for shard in &host.replicas().groups() {
         let status = shard.group().status();
         let wanted = directory.shard(shard.id()).filter(|descriptor| {
             directory.descriptor(descriptor.table).is_none_or(|table| table.state != TableState::Dropping)
         });
-        if status.is_leader() {
-            led += 1;
-        }
+
         if shard.state().sealed_for.is_some() {
             // The replica may have been absorbed by a merge whose notification was lost.
             if removal::remove_absorbed(host, shard.id()).await {
@@ -101,7 +112,11 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
             }
         }
         splits::forget(host, shard);
-        if let Some(descriptor) = wanted {
+        let age = wanted.map(|descriptor| age(shard, descriptor));
+        if age == Some(GroupAge::Newer) {
+            continue;
+        }
+        if let Some(descriptor) = wanted.filter(|_| age == Some(GroupAge::Present)) {
             if let Some(table) = directory.table(descriptor.table) {
                 shard.set_history_ms(table.descriptor.history_ms);
             }
@@ -116,23 +131,26 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
                 }
                 splits::further(host, shard, descriptor);
                 merges::further(host, shard, descriptor);
+                exchanges::further(host, shard, &directory);
             }
             // Check even a replica that believes that it leads. If the group removed it while it was transferring its
             // leadership, it has received no message about this.
             if adopted && descriptor.replicas.iter().all(|replica| replica.id != shard.replica()) {
                 members::retire(host, shard, descriptor);
             }
-        } else if is_gone(&directory, shard)
+        } else if (age == Some(GroupAge::Former) || is_gone(&directory, shard))
             && let Err(error) = destroy(host, shard).await
         {
             tracing::error!(shard = %shard.id(), %error, "cannot remove a replica; trying again");
         }
     }
+    let replicas = host.replicas().of_tables();
     ::metrics::gauge!(metrics::REPLICAS).set(replicas.len() as f64);
-    ::metrics::gauge!(metrics::LEADERS).set(f64::from(led));
+    ::metrics::gauge!(metrics::LEADERS).set(replicas.iter().filter(|shard| shard.is_leader()).count() as f64);
+    ::metrics::gauge!(metrics::GUESTS).set(replicas.iter().filter(|shard| shard.carrier().is_some()).count() as f64);
 
     let now = host.member.clock().now();
-    if memory.maintained.is_none_or(|last| now.saturating_duration_since(last) >= MAINTENANCE_EVERY) {
+    if maintains {
         memory.maintained = Some(now);
         // On a nearly full disk, free space is more important than the next backup.
         let wall_ms = host.member.clock().wall_ms();
@@ -143,6 +161,52 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
         };
         let tasks = replicas.iter().map(|shard| shard.maintain(held(shard), now + MAINTENANCE_TIMEOUT));
         futures::future::join_all(tasks).await;
+    }
+}
+
+/// Gives the guests the history windows of their tables, and ends the guests of dropped tables. Returns false if there
+/// were such guests, so that the next round checks that they are gone.
+fn check_guests(host: &Host, directory: &Directory) -> bool {
+    let mut dropped = Vec::new();
+    for guest in host.replicas().all().iter().filter(|shard| shard.carrier().is_some()) {
+        if let Some(table) = directory.table(guest.state().table) {
+            guest.set_history_ms(table.descriptor.history_ms);
+        } else if is_dropped(directory, guest.state().table) {
+            dropped.push(guest.id());
+        }
+    }
+    if !dropped.is_empty()
+        && let Err(error) = guests::remove(host, &dropped)
+    {
+        tracing::error!(%error, "cannot remove the guests of a dropped table; trying again");
+    }
+    dropped.is_empty()
+}
+
+/// Whether a table was dropped. A table that the catalog cache merely does not list may be new.
+fn is_dropped(directory: &Directory, table: TableId) -> bool {
+    match directory.descriptor(table) {
+        Some(row) => row.state == TableState::Dropping,
+        None => u64::from(table.0) < directory.next_id(Counter::Table),
+    }
+}
+
+/// How the group of a replica relates to the row of its shard.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum GroupAge {
+    /// The group ended when the shard joined a carrier.
+    Former,
+    /// The row describes this group.
+    Present,
+    /// The shard has left a carrier, and the catalog cache does not show that yet.
+    Newer,
+}
+
+fn age(shard: &Shard, row: &ShardDescriptor) -> GroupAge {
+    match shard.generation().cmp(&Some(row.generation)) {
+        std::cmp::Ordering::Greater => GroupAge::Newer,
+        std::cmp::Ordering::Equal if row.carrier.is_none() => GroupAge::Present,
+        _ => GroupAge::Former,
     }
 }
 
@@ -191,6 +255,14 @@ async fn create(host: &Arc<Host>, descriptor: &ShardDescriptor) -> Result<()> {
                 // yet. Or it may lag so far that only a snapshot will update it. Either way, the split itself or a
                 // later round creates the new replica.
                 tracing::debug!(shard = %descriptor.id, %other, "waiting until another replica gives up the range");
+                return Ok(());
+            }
+            // The registry may not show a new guest or a departure yet.
+            let has_guests = host.replicas().groups().iter().any(|shard| shard.is_carrier());
+            let (start, end) = (&descriptor.start, &descriptor.end);
+            if (has_guests || !Departure::load_all(&**host.member.engine())?.is_empty())
+                && other_owner(&**host.member.engine(), descriptor.id, start, end)?.is_some()
+            {
                 return Ok(());
             }
             // A split may have created the replica since the record was read.

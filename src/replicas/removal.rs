@@ -4,6 +4,7 @@
 //! Each removed replica leaves a tombstone, so that its id is never used again on this node.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use tokio::sync::oneshot;
 
@@ -70,6 +71,11 @@ async fn erase(host: &Arc<Host>, shard: &Arc<Shard>, record: &Record) -> Result<
     // The current range of the replica. The range in `record` may be larger, because splits may have given parts of it
     // to other shards.
     let state = shard.state();
+    if shard.is_carrier() {
+        // A lagging replica of a carrier may still have guests.
+        shard.remove_guests(|_| true)?;
+        host.guests_changed.store(true, Ordering::Relaxed);
+    }
     host.drain_log_of(shard.id()).await?;
     assert!(host.replicas().get(shard.id()).is_none(), "a replica of {} runs while its data is removed", shard.id());
     host.member.engine().horizons().clear(&state.start, &state.end);
@@ -96,13 +102,20 @@ pub async fn remove_absorbed(host: &Arc<Host>, shard: ShardId) -> bool {
 
 /// Like [`remove_absorbed`], but returns an error if the removal fails.
 pub async fn try_remove_absorbed(host: &Arc<Host>, shard: ShardId) -> Result<bool> {
+    let _one_at_a_time = host.succession.lock().await;
+    remove_ended(host, shard).await
+}
+
+/// Like [`try_remove_absorbed`], for a caller that holds the lock `succession`. It also removes the former replica of a
+/// shard that has joined a carrier.
+pub(super) async fn remove_ended(host: &Arc<Host>, shard: ShardId) -> Result<bool> {
     let record = Record::load(&**host.member.engine(), shard)?.filter(|record| record.tombstone);
     let Some(record) = record else { return Ok(false) };
-    if let Some(hosted) = host.replicas().get(shard) {
+    if let Some(hosted) = host.replicas().get(shard).filter(|hosted| hosted.carrier().is_none()) {
         host.replicas().remove(shard);
         hosted.stop().await;
     }
-    tracing::info!(%shard, replica = %record.replica, "removing the log of a replica whose shard was merged into another shard");
+    tracing::info!(%shard, replica = %record.replica, "removing the log of a replica that has ended");
     host.drain_log_of(shard).await?;
     record.remove_traces(&**host.member.engine())?;
     Ok(true)

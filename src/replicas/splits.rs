@@ -21,6 +21,7 @@ use std::time::Duration;
 use tokio::sync::mpsc;
 
 use super::busy::Step;
+use super::guests;
 use super::hosting::Host;
 use super::members;
 use super::removal::remove_absorbed;
@@ -59,6 +60,11 @@ pub async fn welcome(host: Arc<Host>, mut news: mpsc::Receiver<News>) {
             Some(News::Born(born)) => born,
             Some(News::Absorbed(shard)) => {
                 remove_absorbed(&host, shard).await;
+                host.nudge();
+                continue;
+            }
+            Some(News::Guests) => {
+                guests::settle(&host).await;
                 host.nudge();
                 continue;
             }

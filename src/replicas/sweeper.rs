@@ -43,7 +43,7 @@ pub async fn run(host: Arc<Host>) {
         let mut seen: HashMap<ShardId, Timestamp> = HashMap::new();
         loop {
             sleep(LOOK_EVERY).await;
-            let replicas = host.replicas().all();
+            let replicas = host.replicas().of_tables();
             seen.retain(|id, _| replicas.iter().any(|shard| shard.id() == *id));
             for shard in replicas {
                 if !is_due(&shard, seen.get(&shard.id()).copied()) {

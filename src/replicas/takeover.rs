@@ -174,7 +174,7 @@ impl Takeover {
     /// the number of voters that campaign before the local one.
     fn led_from(&self, gone: NodeId) -> BTreeMap<usize, Vec<(Arc<Shard>, ReplicaId)>> {
         let mut ranks: BTreeMap<usize, Vec<(Arc<Shard>, ReplicaId)>> = BTreeMap::new();
-        for shard in self.member.replicas().all() {
+        for shard in self.member.replicas().groups() {
             if let Some((leader, rank)) = rank(&shard.group().status(), gone) {
                 ranks.entry(rank).or_default().push((shard, leader));
             }

@@ -72,11 +72,15 @@ pub enum Bug {
     OldTokenAccepted,
     /// A client schedules a job without regard to the floor of its lane.
     JobBeforeHead,
+    /// The states of a carrier's guests are written in a second batch, after the carrier's log position.
+    TornGuests,
+    /// A guest serves reads after it has left its carrier, with the proofs of age of that carrier.
+    GuestReadAfterLeaving,
 }
 
 impl Bug {
     /// All planted faults.
-    pub const ALL: [Bug; 31] = [
+    pub const ALL: [Bug; 33] = [
         Bug::UnconfirmedRead,
         Bug::FollowerRead,
         Bug::OutcomesLostInSnapshot,
@@ -108,6 +112,8 @@ impl Bug {
         Bug::JoinsSentRead,
         Bug::OldTokenAccepted,
         Bug::JobBeforeHead,
+        Bug::TornGuests,
+        Bug::GuestReadAfterLeaving,
     ];
 
     /// The name of the fault in `TRIVET_PLANTED`.
@@ -144,6 +150,8 @@ impl Bug {
             Bug::JoinsSentRead => "joins-sent-read",
             Bug::OldTokenAccepted => "old-token-accepted",
             Bug::JobBeforeHead => "job-before-head",
+            Bug::TornGuests => "torn-guests",
+            Bug::GuestReadAfterLeaving => "guest-read-after-leaving",
         }
     }
 }

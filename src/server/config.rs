@@ -59,6 +59,8 @@ pub struct Config {
     pub timers: Timers,
     /// When shards are split and merged automatically.
     pub split: Split,
+    /// When shards share the log of a carrier.
+    pub carriers: Carriers,
     /// Automatic verification of views.
     pub views: Views,
     /// Limits of requests.
@@ -102,6 +104,22 @@ pub struct Split {
 impl Default for Split {
     fn default() -> Split {
         Split { mb: 256, requests_per_second: 40_000, merge_after_ms: 3_600_000 }
+    }
+}
+
+/// When shards share the log of a carrier. The configuration of the node that leads shard 0 applies to the whole
+/// cluster.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Carriers {
+    /// Time, in milliseconds, for which a shard must not have changed before it joins a carrier. With 0, every shard
+    /// has a Raft group of its own, and the guests of existing carriers leave.
+    pub gather_after_ms: u64,
+}
+
+impl Default for Carriers {
+    fn default() -> Carriers {
+        Carriers { gather_after_ms: 2_000 }
     }
 }
 
@@ -171,6 +189,7 @@ impl Default for Config {
             trace: Trace::default(),
             timers: Timers::default(),
             split: Split::default(),
+            carriers: Carriers::default(),
             views: Views::default(),
             limits: Limits::default(),
             tls: Tls::default(),
@@ -319,6 +338,7 @@ impl Config {
 
         within("split.mb", self.split.mb, SPLIT_MB_MIN, MEMORY_MB_MAX);
         within("split.merge_after_ms", self.split.merge_after_ms, MERGE_AFTER_MS_MIN, MERGE_AFTER_MS_MAX);
+        within("carriers.gather_after_ms", self.carriers.gather_after_ms, 0, MERGE_AFTER_MS_MAX);
         within("views.scrub_percent", self.views.scrub_percent, 0, SCRUB_PERCENT_MAX);
         within("views.scrub_every_ms", self.views.scrub_every_ms, SCRUB_EVERY_MS_MIN, SCRUB_EVERY_MS_MAX);
         within("split.requests_per_second", self.split.requests_per_second, SPLIT_REQUESTS_MIN, u64::MAX);

@@ -291,6 +291,7 @@ fn sizes(config: &Config) -> Sizes {
         // requests per second, only that limit counts.
         split_for_work: split.requests_per_second == Split::default().requests_per_second,
         merge_after: Duration::from_millis(split.merge_after_ms),
+        gather_after: Some(Duration::from_millis(config.carriers.gather_after_ms)).filter(|after| !after.is_zero()),
         ..Sizes::default()
     }
 }

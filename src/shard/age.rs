@@ -17,6 +17,8 @@
 //! - The child starts without a proof. Its group has its own log, in which an index of the parent's log means nothing.
 //! - A merge adds keys whose writes were never in this log. So a proof names the epoch that the replica had when the
 //!   proof was made, and holds for that epoch only. The first read after the merge or split requests a new proof.
+//! - A proof of a carrier holds for all its guests. A shard that joins later was sealed, and brings all its writes. A
+//!   guest that leaves ends before the replica gets its next proof.
 //!
 //! Out of scope: errors of the monotonic clock itself. For example, this clock stops while the whole machine is
 //! suspended.
@@ -74,7 +76,12 @@ impl Proofs {
     /// The newest proof, if it holds for this epoch. Call this before reading the state, so that the state is at least
     /// as new as the proof says.
     pub fn known(&self, epoch: Epoch) -> Option<Proof> {
-        self.state.lock().newest.filter(|proof| proof.epoch == epoch)
+        self.newest().filter(|proof| proof.epoch == epoch)
+    }
+
+    /// The newest proof, whatever its epoch.
+    pub fn newest(&self) -> Option<Proof> {
+        self.state.lock().newest
     }
 
     /// Whether the caller should request a new proof for later readers. Returns `true` only if the last attempt began

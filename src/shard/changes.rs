@@ -110,7 +110,7 @@ impl Shard {
         loop {
             applied.borrow_and_update();
             // Take the proof before reading the state, so that the state is at least as new as the proof says.
-            let proof = self.proofs.known(epoch);
+            let proof = self.proof(epoch);
             let (page, rest) = match self.look(epoch, &request)? {
                 Look::Page(page, more) if request.with_replaced => {
                     let told = page.position.clone();
@@ -148,15 +148,14 @@ impl Shard {
     /// due for renewal.
     pub fn keeps_up(&self, age: Duration) -> bool {
         self.prove_again_after(FOLLOWED_PROVEN);
-        let proof = self.proofs.known(self.state().epoch);
+        let proof = self.proof(self.state().epoch);
         proof.is_some_and(|proof| self.clock.now().saturating_duration_since(proof.asked) <= age)
     }
 
     /// Rejects a request whose position can no longer be continued, or whose range the shard does not own.
     fn can_go_on(&self, epoch: Epoch, request: &FollowRequest) -> Result<()> {
         if self.has_ended() {
-            let why = format!("this node's replica of {} was stopped; send the request to another replica", self.id());
-            return Err(Error::new(Reason::ShardNotHere, why));
+            return Err(self.ended());
         }
         let state = self.state();
         if state.epoch != epoch || !state.owns_all(&request.start, &request.end) {

@@ -113,6 +113,94 @@ pub struct Proposal {
     pub absorb: Option<Absorb>,
     /// Abort a merge.
     pub abandon: Option<Abandon>,
+    /// In the log of a carrier: one piece for each guest that the entry concerns.
+    pub pieces: Vec<Piece>,
+    /// In the log of a carrier: change its guests.
+    pub exchange: Option<Exchange>,
+}
+
+/// The part of a carrier's entry that concerns one guest.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Piece {
+    /// The guest.
+    pub shard: ShardId,
+    /// The expected epoch of the guest. If the epoch differs, the piece is refused.
+    pub epoch: Epoch,
+    /// Commands, a horizon, a checksum mark or a passed time.
+    pub proposal: Proposal,
+}
+
+impl Piece {
+    fn to_log(&self) -> log::Piece {
+        log::Piece { shard: self.shard.0, epoch: self.epoch.0, proposal: Some(self.proposal.to_log()) }
+    }
+
+    fn from_log(piece: log::Piece) -> Result<Piece> {
+        let proposal = Proposal::from_log(piece.proposal.unwrap_or_default())?;
+        Ok(Piece { shard: ShardId(piece.shard), epoch: Epoch(piece.epoch), proposal })
+    }
+}
+
+/// Changes the guests of a carrier. The entry is in the carrier's log.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Exchange {
+    /// The expected epoch of the carrier. If the epoch differs, the entry is refused.
+    pub epoch: Epoch,
+    /// The epoch at which the joining shards are sealed. They and the carrier get the epoch after this one.
+    pub sealed: Epoch,
+    /// Log index of the entry that set the carrier's members when the change was proposed. If the members have changed
+    /// since, the entry is refused.
+    pub members_at: u64,
+    /// The shards that become guests.
+    pub joining: Vec<ShardId>,
+    /// The guests that leave.
+    pub leaving: Vec<Leaver>,
+}
+
+impl Exchange {
+    /// Converts to the log format.
+    pub fn to_log(&self) -> log::Exchange {
+        log::Exchange {
+            epoch: self.epoch.0,
+            sealed: self.sealed.0,
+            members_at: self.members_at,
+            joining: self.joining.iter().map(|shard| shard.0).collect(),
+            leaving: self.leaving.iter().map(Leaver::to_log).collect(),
+        }
+    }
+
+    fn from_log(exchange: log::Exchange) -> Exchange {
+        Exchange {
+            epoch: Epoch(exchange.epoch),
+            sealed: Epoch(exchange.sealed),
+            members_at: exchange.members_at,
+            joining: exchange.joining.into_iter().map(ShardId).collect(),
+            leaving: exchange.leaving.into_iter().map(Leaver::from_log).collect(),
+        }
+    }
+}
+
+/// A guest that gets a group of its own.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Leaver {
+    /// The guest.
+    pub shard: ShardId,
+    /// The generation of the new group.
+    pub generation: u32,
+    /// The initial members of the new group.
+    pub replicas: Vec<ChildReplica>,
+}
+
+impl Leaver {
+    pub(super) fn to_log(&self) -> log::Leaver {
+        let replicas = self.replicas.iter().copied().map(ChildReplica::to_log).collect();
+        log::Leaver { shard: self.shard.0, generation: self.generation, replicas }
+    }
+
+    pub(super) fn from_log(leaver: log::Leaver) -> Leaver {
+        let replicas = leaver.replicas.into_iter().map(ChildReplica::from_log).collect();
+        Leaver { shard: ShardId(leaver.shard), generation: leaver.generation, replicas }
+    }
 }
 
 /// Aborts a merge. The log of each of the two shards gets such an entry.
@@ -220,7 +308,7 @@ pub struct Split {
     pub replicas: Vec<ChildReplica>,
 }
 
-/// An initial member of a child shard.
+/// An initial member of the group of a split's child, or of a guest that leaves its carrier.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ChildReplica {
     /// Id of the replica.
@@ -233,37 +321,45 @@ pub struct ChildReplica {
     pub voter: bool,
 }
 
+impl ChildReplica {
+    fn to_log(self) -> log::ChildReplica {
+        log::ChildReplica {
+            replica: self.replica.0,
+            node: self.node.0,
+            voter: self.voter,
+            incarnation: self.incarnation.0,
+        }
+    }
+
+    fn from_log(child: log::ChildReplica) -> ChildReplica {
+        ChildReplica {
+            replica: ReplicaId(child.replica),
+            node: NodeId(child.node),
+            voter: child.voter,
+            incarnation: Incarnation(child.incarnation),
+        }
+    }
+}
+
 impl Split {
     /// Converts to the log format.
     pub fn to_log(&self) -> log::Split {
-        let replica = |child: &ChildReplica| log::ChildReplica {
-            replica: child.replica.0,
-            node: child.node.0,
-            voter: child.voter,
-            incarnation: child.incarnation.0,
-        };
         log::Split {
             epoch: self.epoch.0,
             at: self.at.clone(),
             child: self.child.0,
             members_at: self.members_at,
-            replicas: self.replicas.iter().map(replica).collect(),
+            replicas: self.replicas.iter().copied().map(ChildReplica::to_log).collect(),
         }
     }
 
     fn from_log(split: log::Split) -> Split {
-        let replica = |child: log::ChildReplica| ChildReplica {
-            replica: ReplicaId(child.replica),
-            node: NodeId(child.node),
-            voter: child.voter,
-            incarnation: Incarnation(child.incarnation),
-        };
         Split {
             epoch: Epoch(split.epoch),
             at: split.at,
             child: ShardId(split.child),
             members_at: split.members_at,
-            replicas: split.replicas.into_iter().map(replica).collect(),
+            replicas: split.replicas.into_iter().map(ChildReplica::from_log).collect(),
         }
     }
 }
@@ -271,7 +367,11 @@ impl Split {
 impl Proposal {
     /// Encodes the payload of a log entry.
     pub fn encode(&self) -> Bytes {
-        encode(log::Proposal {
+        encode(self.to_log())
+    }
+
+    fn to_log(&self) -> log::Proposal {
+        log::Proposal {
             stamped: self.stamped.0,
             commands: self.commands.iter().map(Command::to_log).collect(),
             horizon: self.horizon.map(|timestamp| timestamp.0),
@@ -282,13 +382,19 @@ impl Proposal {
             seal: self.seal.map(Seal::to_log),
             absorb: self.absorb.as_ref().map(Absorb::to_log),
             abandon: self.abandon.map(Abandon::to_log),
-        })
+            pieces: self.pieces.iter().map(Piece::to_log).collect(),
+            exchange: self.exchange.as_ref().map(Exchange::to_log),
+        }
     }
 
     /// Decodes the payload of a log entry.
     pub fn decode(payload: Bytes) -> Result<Proposal> {
         let proposal = log::Proposal::decode(payload)
             .map_err(|error| Error::internal(format!("a log entry cannot be decoded: {error}")))?;
+        Proposal::from_log(proposal)
+    }
+
+    fn from_log(proposal: log::Proposal) -> Result<Proposal> {
         Ok(Proposal {
             stamped: Timestamp(proposal.stamped),
             commands: proposal.commands.into_iter().map(Command::from_log).collect::<Result<_>>()?,
@@ -300,6 +406,8 @@ impl Proposal {
             seal: proposal.seal.map(Seal::from_log),
             absorb: proposal.absorb.map(Absorb::from_log),
             abandon: proposal.abandon.map(Abandon::from_log),
+            pieces: proposal.pieces.into_iter().map(Piece::from_log).collect::<Result<_>>()?,
+            exchange: proposal.exchange.map(Exchange::from_log),
         })
     }
 }
@@ -418,6 +526,7 @@ mod tests {
             seal: Some(seal()),
             absorb: Some(absorb()),
             abandon: Some(Abandon { epoch: Epoch(6), next: Epoch(7) }),
+            ..Proposal::default()
         };
         assert_eq!(Proposal::decode(proposal.encode()).unwrap(), proposal);
     }

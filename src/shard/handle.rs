@@ -2,33 +2,33 @@
 //! maintenance. Reads are in `reads`.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
 use prost::Message;
 use tokio::sync::{mpsc, oneshot, watch};
 
-use super::age::Proofs;
 use super::awaited::Awaited;
+use super::carrier::Guests;
 use super::checksum::{self, Checksum};
-use super::command::{Abandon, Absorb, Command, Seal, Split};
+use super::command::{Abandon, Absorb, Command, Exchange, Seal, Split};
 use super::faults;
-use super::gate::{self, Gate, Waiting};
+use super::gate::Waiting;
+use super::line::Line;
 use super::load::Load;
 use super::machine::ShardMachine;
 use super::metrics;
-use super::proposer::{self, Pending, PendingKind};
+use super::proposer::{Lane, Pending, PendingKind};
 use super::redating::Ahead;
 use super::shared::Shared;
 use super::splitting::Home;
 use super::state::State;
 use super::trimming::Pins;
 use super::views::ViewCommand;
-use crate::limits::Admission;
-use crate::raft::{Group, GroupError, GroupRole, Kind, LogBounds, Status, Timers, Transport};
+use crate::raft::{Group, GroupError, GroupRole, Kind, LogBounds, Timers, Transport};
 use crate::runtime::planted::{self, Bug};
-use crate::runtime::{Clock, Instant, Wait, spawn, spawn_blocking, timeout_at, waiting};
+use crate::runtime::{Clock, Instant, Wait, spawn_blocking, timeout_at, waiting};
 use crate::storage::{Engine, LogWriter};
 use crate::types::{
     Action, Epoch, Error, NodeId, Outcome, Rank, Reason, ReplicaId, Result, Role, ShardId, Test, Timestamp, Write,
@@ -37,8 +37,6 @@ use crate::wire::proto::internal::ConfirmQuestion;
 
 /// Retry delay for writers when a shard's queue is full.
 pub(super) const OVERLOADED_RETRY: Duration = Duration::from_millis(50);
-/// Longest time that all writes of a shard may wait until they are proposed: much longer than a disk needs to sync.
-const QUEUE_WAIT_MAX: Duration = Duration::from_millis(100);
 /// Maximum number of bytes waiting for the node's log writer. If more are waiting, new writes are refused, so that a
 /// slow disk throttles the clients instead of filling the memory.
 const LOG_QUEUE_BYTES_MAX: usize = 64 << 20;
@@ -53,6 +51,8 @@ pub struct ShardOptions {
     pub shard: ShardId,
     /// Id of this replica in its group.
     pub replica: ReplicaId,
+    /// The generation of the group (`ShardDescriptor::generation`).
+    pub generation: u32,
     /// The node that hosts the replica, and a channel to notify this node when a split creates another replica or a
     /// merge ends one.
     pub home: Home,
@@ -68,29 +68,28 @@ pub struct ShardOptions {
     pub clock: Clock,
 }
 
-/// One replica of one shard.
+/// One replica of one shard: a member of the shard's own group, or a guest of a carrier's replica.
 pub struct Shard {
     id: ShardId,
-    replica: ReplicaId,
-    group: Group,
-    /// The group's last known leader and this replica's role, cheap to read.
-    status: watch::Receiver<Status>,
+    part: Part,
+    pub(super) line: Arc<Line>,
+    pub(super) lane: Arc<Lane>,
     pub(super) shared: Arc<Shared>,
     pub(super) engine: Arc<dyn Engine>,
-    writer: LogWriter,
     pub(super) clock: Clock,
-    pub(super) history_ms: Arc<AtomicU64>,
     pub(super) pins: Pins,
     pub(super) ahead: Ahead,
-    queue: mpsc::Sender<Pending>,
-    /// Decides which writes the queue refuses.
-    admission: Arc<Admission>,
     pub(super) load: Load,
-    pub(super) gate: mpsc::Sender<Waiting>,
-    pub(super) proofs: Arc<Proofs>,
-    awaited: Arc<Awaited>,
-    /// Whether the replica was stopped. Set before the replica's data may be removed.
-    ended: AtomicBool,
+}
+
+/// The relation of a shard to the group that serves it.
+enum Part {
+    /// The group is the shard's own, of this generation.
+    Own(u32),
+    /// The shard is a carrier.
+    Carrier(Arc<Guests>),
+    /// The shard is a guest.
+    Guest,
 }
 
 /// A replica's response, with the values for the response header.
@@ -122,6 +121,7 @@ impl Shard {
             ShardMachine::open(options.shard, engine.clone(), options.fresh, clock.clone(), options.home.clone())
                 .map_err(|error| GroupError::Start(error.to_string()))?;
         let shared = machine.shared();
+        let part = machine.guests().map_or(Part::Own(options.generation), Part::Carrier);
         let mut raft_options = crate::raft::Options::new(options.shard, options.replica, options.home.node);
         raft_options.timers = options.timers;
         raft_options.log = options.log;
@@ -137,52 +137,73 @@ impl Shard {
             clock.clone(),
         )
         .await?;
+        let line = Arc::new(Line::start(group, shared.clone(), writer, transport, &clock));
+        Ok(Shard::on(line, options.shard, part, shared, options.history_ms, engine, clock))
+    }
+
+    fn on(
+        line: Arc<Line>,
+        id: ShardId,
+        part: Part,
+        shared: Arc<Shared>,
+        history_ms: u64,
+        engine: Arc<dyn Engine>,
+        clock: Clock,
+    ) -> Arc<Shard> {
         let ahead = Ahead::default();
         ahead.note(&shared.state.load(), clock.wall_ms(), true);
-        let (queue, queued) = mpsc::channel(proposer::QUEUE_COMMANDS_MAX);
-        let (gate, waiting) = mpsc::channel(gate::QUEUE_READS_MAX);
-        let history_ms = Arc::new(AtomicU64::new(options.history_ms));
-        let admission = Arc::new(Admission::new(QUEUE_WAIT_MAX, clock.now()));
-        spawn(proposer::run(
-            group.clone(),
-            writer.clone(),
-            clock.clone(),
-            shared.clone(),
-            history_ms.clone(),
-            admission.clone(),
-            queued,
-        ));
-        let proofs = Arc::new(Proofs::default());
-        let awaited = Arc::new(Awaited::new(clock.clone()));
-        let gated = Gate {
-            group: group.clone(),
-            clock: clock.clone(),
-            transport,
-            shared: shared.clone(),
-            proofs: proofs.clone(),
-            awaited: awaited.clone(),
-        };
-        spawn(gated.run(waiting));
-        Ok(Arc::new(Shard {
-            id: options.shard,
-            replica: options.replica,
-            status: group.watch(),
-            group,
+        let lane = Arc::new(Lane::new(id, matches!(part, Part::Guest), shared.clone(), history_ms, clock.now()));
+        Arc::new(Shard {
+            id,
+            part,
+            line,
+            lane,
             shared,
             engine,
-            writer,
             clock,
-            history_ms,
             pins: Pins::default(),
             ahead,
-            queue,
-            admission,
             load: Load::default(),
-            gate,
-            proofs,
-            awaited,
-            ended: AtomicBool::new(false),
-        }))
+        })
+    }
+
+    /// The guests of a carrier for which `known` returns no handle yet. Their history is unlimited until it is set.
+    pub fn new_guests(&self, known: impl Fn(ShardId) -> Option<Arc<Shard>>) -> Vec<Arc<Shard>> {
+        let Part::Carrier(guests) = &self.part else { return Vec::new() };
+        let all = guests.all();
+        self.group().keep_log_for(all.len());
+        let is_new =
+            |(id, shared): &(ShardId, Arc<Shared>)| known(*id).is_none_or(|known| !Arc::ptr_eq(&known.shared, shared));
+        let handle = |(id, shared)| {
+            Shard::on(self.line.clone(), id, Part::Guest, shared, u64::MAX, self.engine.clone(), self.clock.clone())
+        };
+        all.into_iter().filter(is_new).map(handle).collect()
+    }
+
+    /// Ends the guests of a carrier that `goes` accepts, without an entry. They become departures whose data the node
+    /// removes. No snapshot of the carrier may be installed meanwhile.
+    pub fn remove_guests(&self, goes: impl Fn(ShardId) -> bool) -> Result<()> {
+        let Part::Carrier(guests) = &self.part else { return Ok(()) };
+        Ok(guests.remove(&*self.engine, goes)?)
+    }
+
+    /// The carrier, if this replica is a guest.
+    pub fn carrier(&self) -> Option<ShardId> {
+        matches!(self.part, Part::Guest).then(|| self.group().shard())
+    }
+
+    /// Whether this is a replica of a carrier.
+    pub fn is_carrier(&self) -> bool {
+        matches!(self.part, Part::Carrier(_))
+    }
+
+    /// The generation of the shard's own group. `None` for a guest.
+    pub fn generation(&self) -> Option<u32> {
+        match self.part {
+            Part::Own(generation) => Some(generation),
+            Part::Carrier(_) => Some(0),
+            Part::Guest => None,
+        }
     }
 
     /// The shard's id.
@@ -192,7 +213,7 @@ impl Shard {
 
     /// The id of this replica in its group.
     pub fn replica(&self) -> ReplicaId {
-        self.replica
+        self.group().replica()
     }
 
     /// Load of this replica.
@@ -202,7 +223,7 @@ impl Shard {
 
     /// The replica's Raft group: leadership, membership, and messages from the other members.
     pub fn group(&self) -> &Group {
-        &self.group
+        &self.line.group
     }
 
     /// Handles a message from another replica of the group, like [`Group::receive`]. Requests for a confirmed index are
@@ -216,15 +237,15 @@ impl Shard {
         answer: oneshot::Sender<std::result::Result<Bytes, String>>,
     ) {
         if kind != Kind::ReadIndex {
-            return self.group.receive(from, to, kind, payload, answer);
+            return self.line.group.receive(from, to, kind, payload, answer);
         }
         let question = ConfirmQuestion::decode(payload);
-        let refusal = if to != self.replica {
-            format!("{from} sent a request for {to} to the wrong replica, {}", self.replica)
+        let refusal = if to != self.replica() {
+            format!("{from} sent a request for {to} to the wrong replica, {}", self.replica())
         } else if !self.is_leader() {
             format!("{to} does not lead {}", self.id)
         } else if let Ok(ConfirmQuestion { awaited }) = question {
-            let Err(error) = self.gate.try_send(Waiting::Replica { answer, awaited }) else { return };
+            let Err(error) = self.line.gate.try_send(Waiting::Replica { answer, awaited }) else { return };
             if let Waiting::Replica { answer, .. } = error.into_inner() {
                 let _ = answer.send(Err("too many reads wait for this shard".to_owned()));
             }
@@ -252,26 +273,26 @@ impl Shard {
 
     /// Says whether a reader waits until views have applied this shard's changes.
     pub fn awaited(&self) -> &Awaited {
-        &self.awaited
+        &self.line.awaited
     }
 
     /// Sets the table's history window.
     pub fn set_history_ms(&self, history_ms: u64) {
-        self.history_ms.store(history_ms, Ordering::Relaxed);
+        self.lane.history_ms.store(history_ms, Ordering::Relaxed);
     }
 
     /// Whether this replica leads, as far as it knows.
     pub fn is_leader(&self) -> bool {
-        self.status.borrow().is_leader()
+        self.line.status.borrow().is_leader()
     }
 
     /// The leader, as far as this replica knows.
     pub fn leader(&self) -> Option<(ReplicaId, NodeId)> {
-        self.status.borrow().leader
+        self.line.status.borrow().leader
     }
 
     pub(super) fn role(&self) -> Role {
-        match self.status.borrow().part {
+        match self.line.status.borrow().part {
             GroupRole::Leader => Role::Leader,
             GroupRole::Learner => Role::Learner,
             GroupRole::Follower | GroupRole::Candidate | GroupRole::Stopped => Role::Follower,
@@ -280,7 +301,7 @@ impl Shard {
 
     /// Refuses a client's write of this rank with `OVERLOADED` if writes wait too long to be proposed.
     pub fn admit(&self, rank: Rank) -> Result<()> {
-        if self.admission.admits(rank, || self.clock.now()) {
+        if self.lane.admission.admits(rank, || self.clock.now()) {
             return Ok(());
         }
         ::metrics::counter!(metrics::OVERLOADED).increment(1);
@@ -297,7 +318,7 @@ impl Shard {
         if !self.is_leader() {
             return Err(self.not_leader());
         }
-        if self.state().sealed_for.is_some() {
+        if self.shared.state.load().sealed_for.is_some() || self.has_left() {
             // The state machine would refuse the write too, but the group of a sealed shard may no longer be able to
             // commit entries.
             return Err(self.wrong_epoch());
@@ -316,7 +337,7 @@ impl Shard {
         let bytes = write_bytes(&write);
         let command = Command { epoch, write, view: None }.to_log();
         let outcome = self.enqueue(PendingKind::Command(command), bytes, deadline).await?;
-        let as_of = self.state().last_timestamp.max(outcome.timestamp);
+        let as_of = self.shared.state.load().last_timestamp.max(outcome.timestamp);
         Ok(Served { body: outcome, role: Role::Leader, as_of, age: Some(Duration::ZERO), epoch })
     }
 
@@ -344,18 +365,20 @@ impl Shard {
                 "the deadline had passed before the request began; use a longer deadline",
             ));
         }
-        if self.writer.queue_bytes() > LOG_QUEUE_BYTES_MAX {
+        if self.line.writer.queue_bytes() > LOG_QUEUE_BYTES_MAX {
             ::metrics::counter!(metrics::OVERLOADED).increment(1);
             return Err(Error::new(Reason::Overloaded, "the disk cannot keep up with the writes; slow down")
                 .with_retry_after(OVERLOADED_RETRY));
         }
+        let full = || {
+            ::metrics::counter!(metrics::OVERLOADED).increment(1);
+            Error::new(Reason::Overloaded, "too many writes wait for this shard; slow down")
+                .with_retry_after(OVERLOADED_RETRY)
+        };
+        let place = self.lane.place().ok_or_else(full)?;
         let (answer, outcome) = oneshot::channel();
-        self.queue.try_send(Pending { kind, bytes, since, answer }).map_err(|error| match error {
-            mpsc::error::TrySendError::Full(_) => {
-                ::metrics::counter!(metrics::OVERLOADED).increment(1);
-                Error::new(Reason::Overloaded, "too many writes wait for this shard; slow down")
-                    .with_retry_after(OVERLOADED_RETRY)
-            }
+        self.line.queue.try_send(Pending { place, kind, bytes, since, answer }).map_err(|error| match error {
+            mpsc::error::TrySendError::Full(_) => full(),
             mpsc::error::TrySendError::Closed(_) => {
                 Error::new(Reason::NotReady, "the replica has stopped; send the request to another replica")
             }
@@ -376,51 +399,56 @@ impl Shard {
     /// Splits the shard. `CONFLICT` and `WRONG_EPOCH` mean that the shard has changed since the split was planned, and
     /// that nothing happened.
     pub async fn split(&self, split: &Split, deadline: Instant) -> Result<()> {
-        if !self.is_leader() {
-            return Err(self.not_leader());
-        }
-        self.enqueue(PendingKind::Split(split.to_log()), 0, deadline).await.map(|_| ())
+        self.change(PendingKind::Split(split.to_log()), deadline).await
     }
 
     /// Seals the shard, so that the adjacent shard on the left can absorb it. `CONFLICT` and `WRONG_EPOCH` mean that
     /// the shard has changed since the merge was planned, and that nothing happened.
     pub async fn seal(&self, seal: Seal, deadline: Instant) -> Result<()> {
-        if !self.is_leader() {
-            return Err(self.not_leader());
-        }
-        self.enqueue(PendingKind::Seal(seal.to_log()), 0, deadline).await.map(|_| ())
+        self.change(PendingKind::Seal(seal.to_log()), deadline).await
     }
 
     /// Absorbs the adjacent shard on the right. On the node of every member of this group, a replica of that shard must
     /// be durably sealed. `CONFLICT` and `WRONG_EPOCH` mean that the shard has changed since the merge was planned, and
     /// that nothing happened.
     pub async fn absorb(&self, absorb: &Absorb, deadline: Instant) -> Result<()> {
-        if !self.is_leader() {
-            return Err(self.not_leader());
-        }
-        self.enqueue(PendingKind::Absorb(absorb.to_log()), 0, deadline).await.map(|_| ())
+        self.change(PendingKind::Absorb(absorb.to_log()), deadline).await
     }
 
     /// Aborts a merge: the shard continues with its own range, under a later epoch. `WRONG_EPOCH` means that the shard
     /// has changed since, and that nothing happened.
     pub async fn abandon(&self, abandon: Abandon, deadline: Instant) -> Result<()> {
+        self.change(PendingKind::Abandon(abandon.to_log()), deadline).await
+    }
+
+    /// Changes the guests of a carrier. On the node of every member of this group, each joining shard must be durably
+    /// sealed. `CONFLICT` and `WRONG_EPOCH` mean that the carrier has changed since, and that nothing happened.
+    pub async fn exchange(&self, exchange: &Exchange, deadline: Instant) -> Result<()> {
+        self.change(PendingKind::Exchange(exchange.to_log()), deadline).await
+    }
+
+    /// Commits an entry that changes the range, the epoch or the guests of a shard with its own group.
+    async fn change(&self, kind: PendingKind, deadline: Instant) -> Result<()> {
+        if self.carrier().is_some() {
+            return Err(self.wrong_epoch());
+        }
         if !self.is_leader() {
             return Err(self.not_leader());
         }
-        self.enqueue(PendingKind::Abandon(abandon.to_log()), 0, deadline).await.map(|_| ())
+        self.enqueue(kind, 0, deadline).await.map(|_| ())
     }
 
     /// Whether this replica's log still holds entries from before the last change of the range.
     pub fn has_log_of_the_past(&self) -> bool {
         let divided_at = self.state().divided_at;
-        divided_at > 0 && self.group.status().purged.is_none_or(|purged| purged < divided_at)
+        divided_at > 0 && self.line.group.status().purged.is_none_or(|purged| purged < divided_at)
     }
 
     /// Removes the log entries from before the last change of the range, because a replica that is created later could
     /// not apply them.
     pub async fn forget_the_past(&self) {
         if self.has_log_of_the_past() {
-            self.group.purge_through(self.state().divided_at).await;
+            self.line.group.purge_through(self.state().divided_at).await;
         }
     }
 
@@ -443,6 +471,9 @@ impl Shard {
             if let Some(mark) = found {
                 break mark;
             }
+            if self.has_ended() {
+                return Err(self.ended());
+            }
             let waited = timeout_at(deadline, marked.changed()).await;
             if !matches!(waited, Some(Ok(()))) {
                 return Err(Error::new(
@@ -452,7 +483,7 @@ impl Shard {
             }
         };
         let sum = {
-            let (mark, group) = (mark.clone(), self.id());
+            let (mark, group) = (mark.clone(), self.group().shard());
             spawn_blocking(move || {
                 checksum::read_log(&*mark.reader, group)?;
                 checksum::of(&mark)
@@ -467,15 +498,31 @@ impl Shard {
     }
 
     /// Stops the replica. Its data stays, but reads that are still running fail, because the caller may remove the data
-    /// next.
+    /// next. A guest only stops serving; a carrier stops all its guests.
     pub async fn stop(&self) {
-        self.ended.store(true, Ordering::SeqCst);
-        self.group.stop().await;
+        self.shared.end();
+        if self.carrier().is_none() {
+            self.line.group.stop().await;
+        }
     }
 
-    /// Whether the replica was stopped. Readers check this after reading.
-    pub(super) fn has_ended(&self) -> bool {
-        self.ended.load(Ordering::SeqCst)
+    /// Whether the replica was stopped, or is a guest that has left its carrier. Readers check this after reading.
+    pub fn has_ended(&self) -> bool {
+        self.shared.has_ended() || self.line.owner.has_ended()
+    }
+
+    /// Whether the replica is a guest that has left its carrier.
+    pub(super) fn has_left(&self) -> bool {
+        matches!(self.part, Part::Guest) && self.shared.has_ended()
+    }
+
+    /// The error of a replica that has ended.
+    pub(super) fn ended(&self) -> Error {
+        if self.has_left() {
+            return self.wrong_epoch();
+        }
+        let why = format!("this node's replica of {} was stopped; send the request to another replica", self.id);
+        Error::new(Reason::ShardNotHere, why)
     }
 
     pub(crate) fn not_leader(&self) -> Error {

@@ -34,8 +34,10 @@ use std::collections::BTreeSet;
 
 use super::command::{Abandon, Absorb, Seal};
 use super::outcomes;
+use super::owners;
 use super::record::Record;
 use super::state::{ABSORBED_MAX, State};
+use crate::keyspace::side;
 use crate::runtime::planted::{self, Bug};
 use crate::storage::{self, Batch, Engine, Reader};
 use crate::types::{Epoch, Error, Reason, Result, ShardId};
@@ -141,18 +143,16 @@ pub(super) fn abandon(shard: ShardId, state: &mut State, abandon: &Abandon, inde
 
 /// The replicas on this node that must end when a snapshot with the state `coming` is installed, because the snapshot's
 /// shard has absorbed their shards. Each is returned with its state.
-pub fn superseded(engine: &dyn Reader, coming: &State) -> storage::Result<Vec<(Record, State)>> {
-    let mut ended = Vec::new();
-    for &shard in &coming.absorbed {
-        let record = Record::load(engine, shard).map_err(storage::Error::from)?;
-        if let Some(record) = record.filter(|record| !record.tombstone) {
-            let (table, start, end) = (record.table, record.start.clone(), record.end.clone());
-            let state = State::load(engine, shard)?;
-            let state = state.unwrap_or_else(|| State::fresh(table, start, end, record.epoch));
-            ended.push((record, state));
-        }
-    }
-    Ok(ended)
+pub(super) fn superseded(engine: &dyn Reader, coming: &State) -> storage::Result<Vec<(Record, State)>> {
+    coming.absorbed.iter().filter_map(|&shard| living(engine, shard).transpose()).collect()
+}
+
+/// The replica of a shard on this node with its state, unless it has ended.
+pub(super) fn living(engine: &dyn Reader, shard: ShardId) -> storage::Result<Option<(Record, State)>> {
+    let Some(record) = Record::load(engine, shard)?.filter(|record| !record.tombstone) else { return Ok(None) };
+    let fresh = || State::fresh(record.table, record.start.clone(), record.end.clone(), record.epoch);
+    let state = State::load(engine, shard)?.unwrap_or_else(fresh);
+    Ok(Some((record, state)))
 }
 
 /// Whether a snapshot with the state `coming` may replace the replica with the state `ours`. A sealed replica must
@@ -170,8 +170,8 @@ pub(super) fn may_replace(engine: &dyn Reader, ours: &State, coming: &State) -> 
 /// The replicas on this node, in the order in which a starting node must start them.
 ///
 /// Sealed replicas come first: they may be absorbed as soon as the left shard's replica runs, and must have started by
-/// then. Replicas of absorbed shards are left out. If a crash has left such a replica without a tombstone, this
-/// function writes the tombstone.
+/// then. Replicas of absorbed shards and of guests are left out. If a crash has left such a replica without a
+/// tombstone, this function writes the tombstone.
 pub fn survivors(engine: &dyn Engine) -> storage::Result<Vec<Record>> {
     let mut survivors = Vec::new();
     let mut sealed: BTreeSet<ShardId> = BTreeSet::new();
@@ -187,6 +187,10 @@ pub fn survivors(engine: &dyn Engine) -> storage::Result<Vec<Record>> {
             over.extend(state.absorbed);
         }
         survivors.push(record);
+    }
+    for (guest, state) in owners::guests(engine, side::all_guests())? {
+        over.insert(guest);
+        over.extend(state.absorbed);
     }
     for record in survivors.iter().filter(|record| over.contains(&record.shard)) {
         bury(engine, record)?;
@@ -224,7 +228,16 @@ mod tests {
 
     fn record(shard: ShardId, start: &str, end: &str, epoch: Epoch) -> Record {
         let (start, end) = (encoded(start), encoded(end));
-        Record { shard, replica: ReplicaId(shard.0 + 50), table: TableId(1), start, end, epoch, tombstone: false }
+        Record {
+            shard,
+            replica: ReplicaId(shard.0 + 50),
+            table: TableId(1),
+            start,
+            end,
+            epoch,
+            generation: 0,
+            tombstone: false,
+        }
     }
 
     /// Adjacent shards that meet at "m", with their initial records stored.

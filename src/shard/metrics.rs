@@ -6,6 +6,8 @@ pub const COMMANDS_APPLIED: &str = "trivet_shard_commands_applied_total";
 pub const REPEATS: &str = "trivet_shard_repeated_requests_total";
 /// Commands in one proposal.
 pub const PROPOSAL_COMMANDS: &str = "trivet_shard_proposal_commands";
+/// Guests that one proposal of a carrier concerns.
+pub const PROPOSAL_GUESTS: &str = "trivet_shard_proposal_guests";
 /// Number of reads, and of other replicas' requests, that one confirmation of leadership has served.
 pub const GATE_READS: &str = "trivet_shard_gate_reads";
 /// Requests for a proof of age that followers and learners have sent to their leader.
@@ -24,6 +26,7 @@ pub fn describe() {
     metrics::describe_counter!(COMMANDS_APPLIED, "Commands applied by replicas of this node");
     metrics::describe_counter!(REPEATS, "Commands answered from the stored outcome of their request id");
     metrics::describe_histogram!(PROPOSAL_COMMANDS, "Commands in one log entry");
+    metrics::describe_histogram!(PROPOSAL_GUESTS, "Guests that one log entry of a carrier concerns");
     metrics::describe_histogram!(
         GATE_READS,
         "Number of waiting reads, including requests of other replicas, that one confirmation of leadership has served"

@@ -21,6 +21,8 @@
 //!   the child shard on its node.
 //! - `merging` merges two adjacent shards by one entry in each of their logs. The first entry seals the right shard,
 //!   which then serves no more requests. The second entry makes the left shard absorb the right shard's range.
+//! - `carrier` lets many shards share one log. They then share its `line`: the group, the proposer and the gate. Each
+//!   keeps its own `ledger`, which applies its commands. `owners` finds the owner of a range on this node.
 //! - `changes` returns changes to consumers, from the `tail` of recent commands or from the stored versions.
 //! - `views` applies the commands of view maintenance. View maintenance collects changes for a short time, unless a
 //!   reader waits for them (`awaited`).
@@ -42,6 +44,7 @@
 
 mod age;
 mod awaited;
+mod carrier;
 mod changes;
 mod checksum;
 mod command;
@@ -51,12 +54,15 @@ mod faults;
 pub(crate) mod fuzz;
 mod gate;
 mod handle;
+mod ledger;
+mod line;
 mod load;
 mod machine;
 mod merging;
 pub mod metrics;
 mod middle;
 mod outcomes;
+mod owners;
 mod proposer;
 mod reads;
 mod record;
@@ -73,16 +79,19 @@ mod tests;
 mod trimming;
 mod views;
 
+pub use carrier::Departure;
 pub use changes::{FollowRequest, ShardChanges};
 pub use checksum::Checksum;
-pub use command::{Abandon, Absorb, ChildReplica, Seal, Split};
+pub use command::{Abandon, Absorb, ChildReplica, Exchange, Leaver, Seal, Split};
 pub use handle::{Served, Shard, ShardOptions};
 pub use load::Load;
-pub use merging::{superseded, survivors};
+pub use merging::survivors;
+pub use owners::{other_owner, unowned};
 pub use reads::{PageRequest, ShardPage};
 pub use record::Record;
 pub use registry::Registry;
-pub use splitting::{Born, Home, NEWS_MAX, News, unowned};
+pub use snapshot::Summary;
+pub use splitting::{Born, Home, NEWS_MAX, News};
 pub use state::{State, requests_from};
 pub use survivor::Survivor;
 #[cfg(test)]

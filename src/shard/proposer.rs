@@ -4,15 +4,17 @@
 //! ([`Admission`](crate::limits::Admission)). Writes whose callers have left are dropped before they are proposed.
 //!
 //! There is no timer. The commands that are queued while a proposal is being committed become the next proposal. So a
-//! busy shard proposes large entries, and an idle shard responds at once.
+//! busy shard proposes large entries, and an idle shard responds at once. Only one proposal of a group is in flight: more
+//! would each contain fewer commands, all groups share each sync anyway, and the bottleneck is the processor.
+//!
+//! The guests of a carrier share one proposer. Each has its own queue, and they take turns. While other guests wait, a
+//! guest gets only a share of a proposal, so a guest with a backlog does not delay the others by more than that share.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
-use futures::StreamExt;
-use futures::stream::FuturesUnordered;
 use tokio::sync::{mpsc, oneshot};
 
 use super::command;
@@ -23,21 +25,88 @@ use crate::limits::Admission;
 use crate::raft::{Group, ProposeError};
 use crate::runtime::{Clock, Instant, yield_now};
 use crate::storage::LogWriter;
-use crate::types::{Error, Outcome, Outcomes, Reason, Timestamp};
+use crate::types::{Epoch, Error, Outcome, Outcomes, Reason, ShardId, Timestamp};
 use crate::wire::proto::internal as log;
 
 /// Maximum number of commands waiting to be proposed, per shard. Further writes are refused as overload.
-pub const QUEUE_COMMANDS_MAX: usize = 8_192;
-/// Maximum number of commands in one proposal.
-const PROPOSAL_COMMANDS_MAX: usize = 1_024;
-/// A proposal is full after this many bytes. A larger single command is proposed alone.
-const PROPOSAL_BYTES_MAX: usize = 1 << 20;
-/// Maximum number of a shard's proposals in flight. More would not help: each would contain fewer commands, all shards
-/// share each fsync anyway, and the bottleneck is the CPU.
-const PROPOSALS_IN_FLIGHT_MAX: usize = 1;
+const LANE_COMMANDS_MAX: usize = 8_192;
+/// The same limit for all guests of a carrier together. A few flooded guests leave space for the others.
+pub const LINE_COMMANDS_MAX: usize = 8 * LANE_COMMANDS_MAX;
+
+/// Longest time that all writes of a shard may wait until they are proposed: much longer than a disk needs to sync.
+const QUEUE_WAIT_MAX: Duration = Duration::from_millis(100);
+
+/// The limit of one proposal. A larger single command is proposed alone.
+const PROPOSAL_MAX: Size = Size { commands: 1_024, bytes: 1 << 20 };
+/// The limit of one guest's piece while other guests wait. A larger single command is the only one in its piece.
+const SHARE_MAX: Size = Size { commands: 256, bytes: 256 << 10 };
+
+/// An amount of commands.
+#[derive(Clone, Copy, Debug, Default)]
+struct Size {
+    commands: usize,
+    bytes: usize,
+}
+
+impl Size {
+    /// Whether a command of this many bytes may be added without exceeding `limit`. The first one always may.
+    fn admits(self, bytes: usize, limit: Size) -> bool {
+        self.commands == 0 || (self.commands < limit.commands && self.bytes + bytes <= limit.bytes)
+    }
+
+    fn add(&mut self, bytes: usize) {
+        self.commands += 1;
+        self.bytes += bytes;
+    }
+}
+
+/// One shard as its proposer sees it.
+pub struct Lane {
+    shard: ShardId,
+    /// The epoch of a guest, which never changes while it is one. `None` for the shard that owns the group.
+    guest: Option<Epoch>,
+    shared: Arc<Shared>,
+    /// How long the table keeps replaced versions, in milliseconds.
+    pub history_ms: AtomicU64,
+    /// Decides which writes the shard refuses.
+    pub admission: Admission,
+    /// Number of commands that wait to be proposed.
+    queued: AtomicUsize,
+}
+
+impl Lane {
+    /// The lane of a guest, or of the shard that owns the group.
+    pub fn new(shard: ShardId, is_guest: bool, shared: Arc<Shared>, history_ms: u64, now: Instant) -> Lane {
+        Lane {
+            shard,
+            guest: is_guest.then(|| shared.state.load().epoch),
+            shared,
+            history_ms: AtomicU64::new(history_ms),
+            admission: Admission::new(QUEUE_WAIT_MAX, now),
+            queued: AtomicUsize::new(0),
+        }
+    }
+
+    /// Reserves a place in the shard's queue. `None` if the queue is full.
+    pub fn place(self: &Arc<Lane>) -> Option<Place> {
+        let place = Place(self.clone());
+        (self.queued.fetch_add(1, Ordering::Relaxed) < LANE_COMMANDS_MAX).then_some(place)
+    }
+}
+
+/// A place in the queue of a shard, until this value is dropped.
+pub struct Place(Arc<Lane>);
+
+impl Drop for Place {
+    fn drop(&mut self) {
+        self.0.queued.fetch_sub(1, Ordering::Relaxed);
+    }
+}
 
 /// A queued command, and where to send its outcome.
 pub struct Pending {
+    /// The shard.
+    pub place: Place,
     /// The entry to propose.
     pub kind: PendingKind,
     /// Approximate size in bytes.
@@ -66,143 +135,162 @@ pub enum PendingKind {
     Absorb(log::Absorb),
     /// Abort a merge.
     Abandon(log::Abandon),
+    /// Change the guests of a carrier.
+    Exchange(log::Exchange),
 }
 
-/// Proposes the queued commands until the last sender of the queue is dropped. `history_ms` is how long the table keeps
-/// replaced versions. `admission` guards the queue.
-pub async fn run(
-    group: Group,
-    writer: LogWriter,
-    clock: Clock,
-    shared: Arc<Shared>,
-    history_ms: Arc<AtomicU64>,
-    admission: Arc<Admission>,
-    mut queue: mpsc::Receiver<Pending>,
-) {
-    let mut waiting: VecDeque<Pending> = VecDeque::new();
-    let mut taken = Vec::new();
-    let mut in_flight = FuturesUnordered::new();
-    let mut open = true;
+/// Proposes the queued commands until the last sender of the queue is dropped.
+pub async fn run(group: Group, writer: LogWriter, clock: Clock, mut queue: mpsc::Receiver<Pending>) {
+    let mut waiting = Waiting::default();
     loop {
-        if waiting.is_empty() && in_flight.is_empty() {
-            if !open {
-                return;
-            }
+        if waiting.turns.is_empty() {
             match queue.recv().await {
-                Some(pending) => waiting.push_back(pending),
+                Some(pending) => waiting.push(pending),
                 None => return,
             }
         }
         // Let other ready tasks queue their commands first, including tasks that still have to read a request from a
         // socket.
-        if in_flight.len() < PROPOSALS_IN_FLIGHT_MAX {
-            yield_now().await;
+        yield_now().await;
+        while waiting.commands < LINE_COMMANDS_MAX
+            && let Ok(pending) = queue.try_recv()
+        {
+            waiting.push(pending);
         }
-        while waiting.len() < PROPOSAL_COMMANDS_MAX {
-            match queue.try_recv() {
-                Ok(pending) => waiting.push_back(pending),
-                Err(mpsc::error::TryRecvError::Empty) => break,
-                Err(mpsc::error::TryRecvError::Disconnected) => {
-                    open = false;
-                    break;
-                }
-            }
-        }
-        if !waiting.is_empty() && in_flight.len() < PROPOSALS_IN_FLIGHT_MAX {
-            let carry = history_ms.load(Ordering::Relaxed) >= CARRYING_HISTORY_MS_MIN;
-            // If this node's clock is behind the shard's last timestamp, use that timestamp. The state machine gives
-            // commands later timestamps in any case, but it also uses `stamped` to refuse requests that were issued far
-            // in the future.
-            let stamped = Timestamp::from_millis(clock.wall_ms()).max(shared.state.load().last_timestamp);
-            let Some((payload, answers, newest)) = gather(&mut waiting, stamped, carry) else { continue };
-            let now = clock.now();
-            admission.complete(u32::try_from(answers.len()).unwrap_or(u32::MAX));
-            // If this proposal has space for all commands, they wait only for the disk and the followers. Refusing some would
-            // not help the others.
-            let all = waiting.is_empty() && queue.is_empty();
-            let wait = if all { Duration::ZERO } else { now.saturating_duration_since(newest) };
-            if let Some(shortest) = admission.note_wait(wait, now) {
-                ::metrics::histogram!(metrics::QUEUE_WAIT, "queue" => "log").record(shortest);
-            }
-            writer.note_crowd(answers.len());
-            let group = group.clone();
-            in_flight.push(async move { (group.propose(payload).await, answers) });
+        let (proposal, answers) = waiting.gather(Timestamp::from_millis(clock.wall_ms()), clock.now());
+        if answers.is_empty() {
             continue;
         }
-        tokio::select! {
-            biased;
-            Some((outcomes, answers)) = in_flight.next(), if !in_flight.is_empty() => distribute(outcomes, answers),
-            count = queue.recv_many(&mut taken, PROPOSAL_COMMANDS_MAX), if open && waiting.len() < PROPOSAL_COMMANDS_MAX => {
-                if count == 0 {
-                    open = false;
-                }
-                waiting.extend(taken.drain(..));
-            }
+        let pieces = proposal.pieces.iter().filter_map(|piece| piece.proposal.as_ref());
+        let commands: usize = pieces.chain([&proposal]).map(|part| part.commands.len()).sum();
+        ::metrics::histogram!(metrics::PROPOSAL_COMMANDS).record(commands as f64);
+        if !proposal.pieces.is_empty() {
+            ::metrics::histogram!(metrics::PROPOSAL_GUESTS).record(proposal.pieces.len() as f64);
         }
+        writer.note_crowd(answers.len());
+        distribute(group.propose(command::encode(proposal)).await, answers);
     }
 }
 
 type Answers = Vec<oneshot::Sender<Result<Outcome, Error>>>;
 
-/// Takes the commands of the next proposal from the queue. Returns the encoded proposal, the channels to send the outcomes
-/// to, and when the newest command was queued. Drops clients' commands whose callers have left. Returns `None` if no other
-/// command was queued.
-fn gather(
-    waiting: &mut VecDeque<Pending>,
-    stamped: Timestamp,
-    versions_carry_outcomes: bool,
-) -> Option<(bytes::Bytes, Answers, Instant)> {
-    let mut commands = Vec::new();
-    let mut answers = Vec::new();
-    let mut horizon = None;
-    let mut checksum = None;
-    let mut passed = None;
-    let (mut split, mut seal, mut absorb, mut abandon) = (None, None, None, None);
-    let (mut bytes, mut newest) = (0, None);
-    while let Some(pending) = waiting.front() {
-        if matches!(pending.kind, PendingKind::Command(_)) && pending.answer.is_closed() {
-            ::metrics::counter!(metrics::ABANDONED, "where" => "log").increment(1);
-            waiting.pop_front();
-            continue;
+/// The commands that wait for the next proposals.
+#[derive(Default)]
+struct Waiting {
+    /// The queue of each shard, by its id and its epoch as a guest. No queue is empty.
+    queues: BTreeMap<(ShardId, Option<Epoch>), VecDeque<Pending>>,
+    /// The keys of `queues`, in the order of their turns.
+    turns: VecDeque<(ShardId, Option<Epoch>)>,
+    commands: usize,
+}
+
+impl Waiting {
+    fn push(&mut self, pending: Pending) {
+        let key = (pending.place.0.shard, pending.place.0.guest);
+        let queue = self.queues.entry(key).or_default();
+        if queue.is_empty() {
+            self.turns.push_back(key);
         }
-        let full = commands.len() >= PROPOSAL_COMMANDS_MAX || (bytes > 0 && bytes + pending.bytes > PROPOSAL_BYTES_MAX);
-        let alone = !matches!(pending.kind, PendingKind::Command(_));
-        if full || (alone && !answers.is_empty()) {
-            break;
-        }
-        let Some(pending) = waiting.pop_front() else { break };
-        bytes += pending.bytes;
-        newest = Some(pending.since);
-        answers.push(pending.answer);
-        match pending.kind {
-            PendingKind::Command(command) => commands.push(command),
-            PendingKind::Horizon(timestamp) => horizon = Some(timestamp),
-            PendingKind::Passed(timestamp) => passed = Some(timestamp),
-            PendingKind::Checksum(name) => checksum = Some(name),
-            PendingKind::Split(wish) => split = Some(wish),
-            PendingKind::Seal(wish) => seal = Some(wish),
-            PendingKind::Absorb(wish) => absorb = Some(wish),
-            PendingKind::Abandon(wish) => abandon = Some(wish),
-        }
-        if alone {
-            break;
-        }
+        queue.push_back(pending);
+        self.commands += 1;
     }
-    let newest = newest?;
-    ::metrics::histogram!(metrics::PROPOSAL_COMMANDS).record(commands.len() as f64);
-    let proposal = log::Proposal {
-        stamped: stamped.0,
-        commands,
-        horizon: horizon.map(|timestamp: Timestamp| timestamp.0),
-        checksum,
-        passed: passed.map(|timestamp: Timestamp| timestamp.0),
-        versions_carry_outcomes,
-        split,
-        seal,
-        absorb,
-        abandon,
-    };
-    Some((command::encode(proposal), answers, newest))
+
+    /// Takes the commands of the next proposal. Returns the proposal, and the channels for its outcomes in order. There
+    /// are no channels if all callers have left.
+    fn gather(&mut self, wall: Timestamp, now: Instant) -> (log::Proposal, Answers) {
+        let mut taking = Taking { wall, now, size: Size::default(), answers: Vec::new() };
+        let mut proposal = log::Proposal::default();
+        let share = if self.turns.len() > 1 { SHARE_MAX } else { PROPOSAL_MAX };
+        for _ in 0..self.turns.len() {
+            let Some(&key @ (shard, guest)) = self.turns.front() else { break };
+            let queue = self.queues.get_mut(&key).expect("each turn has a queue");
+            // An entry about the carrier itself concerns no guest.
+            let is_own = guest.is_none() && !proposal.pieces.is_empty();
+            if is_own || queue.front().is_some_and(|first| !taking.size.admits(first.bytes, PROPOSAL_MAX)) {
+                break;
+            }
+            let before = queue.len();
+            let part = taking.take(queue, share);
+            self.commands -= before - queue.len();
+            self.turns.pop_front();
+            if queue.is_empty() {
+                self.queues.remove(&key);
+            } else {
+                self.turns.push_back(key);
+            }
+            match (part, guest) {
+                (None, _) => {}
+                (Some(part), None) => return (part, taking.answers),
+                (part, Some(epoch)) => {
+                    proposal.pieces.push(log::Piece { shard: shard.0, epoch: epoch.0, proposal: part })
+                }
+            }
+        }
+        (proposal, taking.answers)
+    }
+}
+
+/// A proposal that is being put together.
+struct Taking {
+    wall: Timestamp,
+    now: Instant,
+    size: Size,
+    answers: Answers,
+}
+
+impl Taking {
+    /// Takes the commands of one shard, up to `share`. Drops clients' commands whose callers have left. Returns `None` if
+    /// no other command was queued.
+    fn take(&mut self, queue: &mut VecDeque<Pending>, share: Size) -> Option<log::Proposal> {
+        let mut part = log::Proposal::default();
+        let (mut size, mut last) = (Size::default(), None);
+        while let Some(pending) = queue.front() {
+            let alone = !matches!(pending.kind, PendingKind::Command(_));
+            if !alone && pending.answer.is_closed() {
+                ::metrics::counter!(metrics::ABANDONED, "where" => "log").increment(1);
+                queue.pop_front();
+                continue;
+            }
+            let fits = size.admits(pending.bytes, share) && self.size.admits(pending.bytes, PROPOSAL_MAX);
+            if !fits || (alone && size.commands > 0) {
+                break;
+            }
+            let Some(Pending { place, kind, bytes, since, answer }) = queue.pop_front() else { break };
+            size.add(bytes);
+            self.size.add(bytes);
+            self.answers.push(answer);
+            last = Some((place, since));
+            match kind {
+                PendingKind::Command(command) => part.commands.push(command),
+                PendingKind::Horizon(timestamp) => part.horizon = Some(timestamp.0),
+                PendingKind::Passed(timestamp) => part.passed = Some(timestamp.0),
+                PendingKind::Checksum(name) => part.checksum = Some(name),
+                PendingKind::Split(wish) => part.split = Some(wish),
+                PendingKind::Seal(wish) => part.seal = Some(wish),
+                PendingKind::Absorb(wish) => part.absorb = Some(wish),
+                PendingKind::Abandon(wish) => part.abandon = Some(wish),
+                PendingKind::Exchange(wish) => part.exchange = Some(wish),
+            }
+            if alone {
+                break;
+            }
+        }
+        let (place, newest) = last?;
+        let lane = &place.0;
+        // If this node's clock is behind the shard's last timestamp, use that timestamp. The state machine gives
+        // commands later timestamps in any case, but it also uses `stamped` to refuse requests that were issued far in
+        // the future.
+        part.stamped = self.wall.max(lane.shared.state.load().last_timestamp).0;
+        part.versions_carry_outcomes = lane.history_ms.load(Ordering::Relaxed) >= CARRYING_HISTORY_MS_MIN;
+        lane.admission.complete(u32::try_from(size.commands).unwrap_or(u32::MAX));
+        // If this proposal has space for all commands, they wait only for the disk and the followers. Refusing some would
+        // not help the others.
+        let wait = if queue.is_empty() { Duration::ZERO } else { self.now.saturating_duration_since(newest) };
+        if let Some(shortest) = lane.admission.note_wait(wait, self.now) {
+            ::metrics::histogram!(metrics::QUEUE_WAIT, "queue" => "log").record(shortest);
+        }
+        Some(part)
+    }
 }
 
 /// Sends each writer its outcome.
@@ -251,26 +339,95 @@ fn refusal(error: &ProposeError) -> Error {
 
 #[cfg(test)]
 mod tests {
+    use bytes::Bytes;
+
     use super::*;
+    use crate::shard::State;
+    use crate::types::TableId;
+
+    type Callers = Vec<oneshot::Receiver<Result<Outcome, Error>>>;
+
+    fn lane(shard: u64, is_guest: bool) -> Arc<Lane> {
+        let shared = Arc::new(Shared::new(State::fresh(TableId(1), Bytes::new(), Bytes::new(), Epoch(1))));
+        Arc::new(Lane::new(ShardId(shard), is_guest, shared, 0, Clock::system().now()))
+    }
+
+    fn queue(
+        waiting: &mut Waiting,
+        lane: &Arc<Lane>,
+        kind: impl Fn() -> PendingKind,
+        count: usize,
+        bytes: usize,
+    ) -> Callers {
+        let one = |_| {
+            let (answer, caller) = oneshot::channel();
+            let place = lane.place().expect("the queue has space");
+            waiting.push(Pending { place, kind: kind(), bytes, since: Clock::system().now(), answer });
+            caller
+        };
+        (0..count).map(one).collect()
+    }
+
+    fn write() -> PendingKind {
+        PendingKind::Command(log::Command::default())
+    }
+
+    /// The guests of the next proposal, each with its number of commands.
+    fn next(waiting: &mut Waiting) -> Vec<(u64, usize)> {
+        let (proposal, _) = waiting.gather(Timestamp::ZERO, Clock::system().now());
+        proposal
+            .pieces
+            .into_iter()
+            .map(|piece| (piece.shard, piece.proposal.unwrap_or_default().commands.len()))
+            .collect()
+    }
+
+    #[test]
+    fn a_guest_with_a_backlog_gets_only_its_share_while_another_guest_waits() {
+        let (mut waiting, import, steady) = (Waiting::default(), lane(1, true), lane(2, true));
+        let _import = queue(&mut waiting, &import, write, 100, 64 << 10);
+        let _steady = queue(&mut waiting, &steady, write, 1, 100);
+        assert_eq!(next(&mut waiting), [(1, 4), (2, 1)]);
+        assert_eq!(next(&mut waiting), [(1, 16)]);
+    }
+
+    #[test]
+    fn guests_that_do_not_fit_into_a_proposal_come_first_in_the_next() {
+        let mut waiting = Waiting::default();
+        let _callers: Vec<_> = (1..=6).map(|id| queue(&mut waiting, &lane(id, true), write, 2, 256 << 10)).collect();
+        assert_eq!(next(&mut waiting), [(1, 1), (2, 1), (3, 1), (4, 1)]);
+        assert_eq!(next(&mut waiting), [(5, 1), (6, 1), (1, 1), (2, 1)]);
+    }
 
     #[test]
     fn writes_whose_callers_have_left_are_not_proposed() {
-        let since = Clock::system().now();
-        let queued = |kind| {
-            let (answer, caller) = oneshot::channel();
-            (Pending { kind, bytes: 10, since, answer }, caller)
-        };
-        let command = || PendingKind::Command(log::Command::default());
-        let (left, waits, horizon) = (queued(command()), queued(command()), queued(PendingKind::Horizon(Timestamp(5))));
-        drop(left.1);
-        drop(horizon.1);
-        let mut waiting = VecDeque::from([left.0, waits.0, horizon.0]);
-        let proposed =
-            |waiting: &mut VecDeque<Pending>| gather(waiting, Timestamp(1), false).map(|(_, answers, _)| answers.len());
-        assert_eq!(proposed(&mut waiting), Some(1));
-        assert_eq!(waiting.len(), 1);
-        assert_eq!(proposed(&mut waiting), Some(1), "the shard needs its own entries even if nobody waits for them");
-        assert_eq!(proposed(&mut waiting), None);
-        drop(waits.1);
+        let (mut waiting, guest) = (Waiting::default(), lane(1, true));
+        drop(queue(&mut waiting, &guest, write, 1, 10));
+        let _waits = queue(&mut waiting, &guest, write, 1, 10);
+        assert_eq!(next(&mut waiting), [(1, 1)]);
+        drop(queue(&mut waiting, &guest, || PendingKind::Horizon(Timestamp(5)), 1, 10));
+        assert_eq!(next(&mut waiting), [(1, 0)], "the shard needs its own entries even if nobody waits for them");
+        assert_eq!(next(&mut waiting), []);
+    }
+
+    #[test]
+    fn a_flooded_guest_fills_only_its_own_queue() {
+        let (mut waiting, flooded) = (Waiting::default(), lane(1, true));
+        let _callers = queue(&mut waiting, &flooded, write, LANE_COMMANDS_MAX, 1);
+        assert!(flooded.place().is_none() && lane(2, true).place().is_some());
+        next(&mut waiting);
+        assert!(flooded.place().is_some());
+    }
+
+    #[test]
+    fn a_change_of_guests_is_an_entry_of_its_own() {
+        let mut waiting = Waiting::default();
+        let _first = queue(&mut waiting, &lane(1, true), write, 1, 1);
+        let _change = queue(&mut waiting, &lane(9, false), || PendingKind::Exchange(log::Exchange::default()), 1, 0);
+        let _last = queue(&mut waiting, &lane(2, true), write, 1, 1);
+        assert_eq!(next(&mut waiting), [(1, 1)]);
+        let (proposal, answers) = waiting.gather(Timestamp::ZERO, Clock::system().now());
+        assert!(proposal.exchange.is_some() && proposal.pieces.is_empty() && answers.len() == 1);
+        assert_eq!(next(&mut waiting), [(2, 1)]);
     }
 }

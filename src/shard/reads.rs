@@ -191,10 +191,10 @@ impl Shard {
     /// Waits until the replica can serve a read at this level. Returns the newest proof that the response can rely on.
     /// Call this before reading the state, so that the state is at least as new as the proof says.
     async fn reach(&self, level: ReadLevel, epoch: Epoch, deadline: Instant) -> Result<Option<Proof>> {
-        if self.state().sealed_for.is_some() {
+        if self.shared.state.load().sealed_for.is_some() || self.has_left() {
             return Err(self.wrong_epoch());
         }
-        let known = self.proofs.known(epoch);
+        let known = self.proof(epoch);
         let needs_proof = match level {
             ReadLevel::Any => {
                 self.prove_again_after(ANY_AGE_PROVEN);
@@ -222,6 +222,19 @@ impl Shard {
         if proof.epoch == epoch { Ok(Some(proof)) } else { Err(self.wrong_epoch()) }
     }
 
+    /// The newest proof, if it holds for this epoch. Call this before reading the state.
+    pub(super) fn proof(&self, epoch: Epoch) -> Option<Proof> {
+        match self.carrier() {
+            None => self.line.proofs.known(epoch),
+            Some(_) => self.as_guest(self.line.proofs.newest()?).filter(|proof| proof.epoch == epoch),
+        }
+    }
+
+    /// Turns a proof of the carrier into one of this guest. It holds only if the guest has not left since.
+    fn as_guest(&self, proof: Proof) -> Option<Proof> {
+        (!self.has_left()).then(|| Proof { epoch: self.shared.state.load().epoch, ..proof })
+    }
+
     /// Whether everything up to this version is applied, or arrives within `ON_ITS_WAY`.
     async fn comes_to(&self, timestamp: Timestamp, deadline: Instant) -> bool {
         if self.state().last_timestamp >= timestamp {
@@ -240,8 +253,8 @@ impl Shard {
     /// Requests a proof for later readers, if the last one was requested at least `interval` ago. Does not wait for the
     /// proof.
     pub(super) fn prove_again_after(&self, interval: Duration) {
-        if self.proofs.wish(self.clock.now(), interval) && self.gate.try_send(Waiting::Later).is_err() {
-            self.proofs.unwish();
+        if self.line.proofs.wish(self.clock.now(), interval) && self.line.gate.try_send(Waiting::Later).is_err() {
+            self.line.proofs.unwish();
         }
     }
 
@@ -269,11 +282,12 @@ impl Shard {
             return Ok(Proof { asked: self.clock.now(), epoch: self.state().epoch });
         }
         let (reader, proven) = oneshot::channel();
-        self.gate.try_send(Waiting::Reader { proven: reader, awaited }).map_err(|_| {
+        self.line.gate.try_send(Waiting::Reader { proven: reader, awaited }).map_err(|_| {
             Error::new(Reason::Overloaded, "too many reads wait for this shard; slow down")
                 .with_retry_after(OVERLOADED_RETRY)
         })?;
         match timeout_at(deadline, waiting(Wait::Quorum, proven)).await {
+            Some(Ok(proof)) if self.carrier().is_some() => self.as_guest(proof?).ok_or_else(|| self.wrong_epoch()),
             Some(Ok(proof)) => proof,
             Some(Err(_)) => {
                 Err(Error::new(Reason::NotReady, "the replica has stopped; send the request to another replica"))
@@ -343,8 +357,7 @@ impl Shard {
     /// `SHARD_NOT_HERE` if the replica was stopped, because its data may have been removed during the read.
     fn still_there(&self, level: ReadLevel, at: Timestamp, epoch: Epoch) -> Result<bool> {
         if self.has_ended() {
-            let why = format!("this node's replica of {} was stopped; send the request to another replica", self.id());
-            return Err(Error::new(Reason::ShardNotHere, why));
+            return Err(self.ended());
         }
         let state = self.state();
         if state.epoch != epoch {

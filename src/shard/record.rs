@@ -6,8 +6,7 @@
 use bytes::Bytes;
 use prost::Message;
 
-use super::splitting;
-use super::state::State;
+use super::owners;
 use crate::keyspace::side;
 use crate::storage::{self, Batch, Engine, Family, Lookup, Reader, Tier, log_keys};
 use crate::types::{Epoch, Error, Reason, ReplicaId, Result, ShardDescriptor, ShardId, TableId};
@@ -28,6 +27,8 @@ pub struct Record {
     pub end: Bytes,
     /// The shard's initial epoch.
     pub epoch: Epoch,
+    /// The generation of the replica's group (`ShardDescriptor::generation`).
+    pub generation: u32,
     /// Whether this record is a tombstone, which means that the replica has ended.
     pub tombstone: bool,
 }
@@ -42,6 +43,7 @@ impl Record {
             start: descriptor.start.clone().into(),
             end: descriptor.end.clone().into(),
             epoch: descriptor.epoch,
+            generation: descriptor.generation,
             tombstone: false,
         }
     }
@@ -54,6 +56,7 @@ impl Record {
             start: self.start.clone(),
             end: self.end.clone(),
             epoch: self.epoch.0,
+            generation: self.generation,
             tombstone: self.tombstone,
         };
         record.encode_to_vec().into()
@@ -69,6 +72,7 @@ impl Record {
             start: record.start,
             end: record.end,
             epoch: Epoch(record.epoch),
+            generation: record.generation,
             tombstone: record.tombstone,
         })
     }
@@ -118,14 +122,13 @@ impl Record {
     /// the files of a former replica, some of the oldest data can remain.
     fn has_leftovers(&self, engine: &dyn Engine) -> Result<bool> {
         let mut any = false;
-        for (start, end) in [(self.start.clone(), self.end.clone()), side::outcome_range(&self.start, &self.end)] {
+        for (start, end) in side::content(&self.start, &self.end) {
             let mut cursor = engine.cursor(Family::Data, &start, &end);
             cursor.seek_first();
             any |= cursor.entry().is_some();
             cursor.status()?;
         }
-        let owned = State::fresh(self.table, self.start.clone(), self.end.clone(), self.epoch);
-        Ok(any && splitting::overlapping(engine, self.shard, &owned)?.is_none())
+        Ok(any && owners::other_owner(engine, self.shard, &self.start, &self.end)?.is_none())
     }
 
     /// Adds the record to a batch.
@@ -155,7 +158,7 @@ impl Record {
         engine.write(batch)
     }
 
-    fn delete_log(&self, batch: &mut Batch) {
+    pub(super) fn delete_log(&self, batch: &mut Batch) {
         let (start, end) = log_keys::entries_range(self.shard, 0, u64::MAX);
         batch.delete_range(Family::Log, start, end);
         for key in [log_keys::vote(self.shard), log_keys::committed(self.shard), log_keys::purged(self.shard)] {
@@ -167,8 +170,7 @@ impl Record {
     /// replica's last range.
     pub fn destroy(&self, engine: &dyn Engine, start: &Bytes, end: &Bytes) -> storage::Result<()> {
         // Make sure that no other replica on this node owns a part of the range, because its data would be lost.
-        let owned = State::fresh(self.table, start.clone(), end.clone(), self.epoch);
-        let other = splitting::overlapping(engine, self.shard, &owned)?;
+        let other = owners::other_owner(engine, self.shard, start, end)?;
         assert_eq!(other, None, "the range to remove with {} of {} belongs to another shard", self.replica, self.shard);
         let mut batch = Batch::new();
         self.erase(start, end, &mut batch);
@@ -179,7 +181,7 @@ impl Record {
 
     /// Adds to a batch the removal of everything that a replica has stored, except for its record.
     pub(super) fn erase(&self, start: &Bytes, end: &Bytes, batch: &mut Batch) {
-        for (start, end) in [(start.clone(), end.clone()), side::outcome_range(start, end)] {
+        for (start, end) in side::content(start, end) {
             batch.delete_range(Family::Data, start, end);
         }
         batch.delete(Family::Data, side::applied(self.shard));

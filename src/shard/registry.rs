@@ -22,9 +22,30 @@ impl Registry {
         self.replicas.load().get(&shard).cloned()
     }
 
-    /// All replicas, ordered by shard id.
+    /// All replicas, including those of carriers and their guests, ordered by shard id.
     pub fn all(&self) -> Vec<Arc<Shard>> {
         self.replicas.load().values().cloned().collect()
+    }
+
+    /// The replicas that are members of a Raft group: all except guests.
+    pub fn groups(&self) -> Vec<Arc<Shard>> {
+        self.replicas.load().values().filter(|shard| shard.carrier().is_none()).cloned().collect()
+    }
+
+    /// The replicas of the shards of tables: all except carriers.
+    pub fn of_tables(&self) -> Vec<Arc<Shard>> {
+        self.replicas.load().values().filter(|shard| !shard.is_carrier()).cloned().collect()
+    }
+
+    /// Removes the guests that have ended, and adds these in place of the former replicas of their shards.
+    pub fn update_guests(&self, guests: &[Arc<Shard>]) {
+        self.replicas.rcu(|replicas| {
+            let mut replicas = BTreeMap::clone(replicas);
+            replicas.retain(|_, shard| shard.carrier().is_none() || !shard.has_ended());
+            replicas.extend(guests.iter().map(|guest| (guest.id(), guest.clone())));
+            replicas
+        });
+        self.changed.send_modify(|changes| *changes += 1);
     }
 
     /// Adds a replica. The registry must not contain one of the same shard.
@@ -48,11 +69,11 @@ impl Registry {
         self.changed.send_modify(|changes| *changes += 1);
     }
 
-    /// Waits until the node hosts a replica of the shard, and returns it.
+    /// Waits until the node hosts a member of the shard's own group, and returns it.
     pub async fn wait_for(&self, shard: ShardId) -> Arc<Shard> {
         let mut changed = self.changed.subscribe();
         loop {
-            if let Some(found) = self.get(shard) {
+            if let Some(found) = self.get(shard).filter(|found| found.carrier().is_none()) {
                 return found;
             }
             // `changed` cannot fail: `self` owns the sender.

@@ -1,6 +1,7 @@
 //! The state that a replica's state machine shares with the replica's readers.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use arc_swap::ArcSwap;
 use parking_lot::Mutex;
@@ -39,6 +40,8 @@ pub struct Shared {
     pub marked: watch::Sender<u64>,
     /// Recent changes, for consumers that follow the shard. Locked while the applied state is replaced.
     pub tail: Mutex<Tail>,
+    /// Whether the replica was stopped, or the guest has left its carrier. Set before the data may change or disappear.
+    ended: AtomicBool,
 }
 
 impl Shared {
@@ -50,6 +53,19 @@ impl Shared {
             marks: Mutex::new(Vec::new()),
             marked: watch::Sender::new(0),
             tail: Mutex::default(),
+            ended: AtomicBool::new(false),
         }
+    }
+
+    /// Makes all reads fail from now on, and wakes the readers that wait for changes or checksums.
+    pub fn end(&self) {
+        self.ended.store(true, Ordering::SeqCst);
+        self.applied.send_modify(|_| {});
+        self.marked.send_modify(|_| {});
+    }
+
+    /// Whether [`Shared::end`] was called. Readers check this after reading.
+    pub fn has_ended(&self) -> bool {
+        self.ended.load(Ordering::SeqCst)
     }
 }

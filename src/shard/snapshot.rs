@@ -6,32 +6,121 @@
 //! snapshot. The receiver installs all files together, so it gets both the data and the position, or neither. The
 //! applied state is also sent first, as the summary. So the receiver can refuse the snapshot before it touches the
 //! files, for example if another shard's replica on its node owns some of the keys.
+//!
+//! The snapshot of a carrier contains all its guests, and its summary lists their states.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use bytes::Bytes;
+use prost::Message;
 
 use super::merging;
+use super::owners::{self, Kind, Owner};
 use super::record::Record;
-use super::splitting;
 use super::state::State;
 use crate::keyspace::side;
 use crate::raft::{Cut, Cutter};
 use crate::runtime::planted::{self, Bug};
 use crate::storage::{self, Engine, Family, Ranges, Reader, TableWriter};
-use crate::types::ShardId;
+use crate::types::{Error, Reason, Result, ShardId, TableId};
+use crate::wire::proto::internal as log;
 
 /// A file ends after this many bytes of keys and values. This is large enough that a large shard needs few files, and
 /// small enough that a slow receiver needs little disk space.
 const FILE_BYTES_MAX: usize = 16 << 20;
 
-/// The ranges of family `Data` that are a shard's content: versions, outcome records, the applied state.
-pub fn ranges(shard: ShardId, start: &Bytes, end: &Bytes) -> Ranges {
-    let applied = side::applied(shard);
-    let mut after = applied.to_vec();
-    after.push(0);
-    vec![(start.clone(), end.clone()), side::outcome_range(start, end), (applied, after.into())]
+/// The applied states in a snapshot.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Summary {
+    pub(super) state: State,
+    /// The guests of a carrier, in the order of their ids.
+    pub(super) guests: Vec<(ShardId, State)>,
+}
+
+impl Summary {
+    /// The summary of a shard without guests.
+    pub(super) fn of(state: State) -> Summary {
+        Summary { state, guests: Vec::new() }
+    }
+
+    /// The stored states of a replica. `None` if it has applied nothing.
+    pub(super) fn load(reader: &dyn Reader, shard: ShardId) -> storage::Result<Option<Summary>> {
+        let Some(state) = State::load(reader, shard)? else { return Ok(None) };
+        if state.table != TableId::CARRIERS {
+            return Ok(Some(Summary::of(state)));
+        }
+        Ok(Some(Summary { state, guests: owners::guests(reader, side::guests_of(shard))? }))
+    }
+
+    fn encode(&self) -> Bytes {
+        let listed = |(shard, state): &(ShardId, State)| log::ListedGuest { shard: shard.0, state: state.encode() };
+        let guests = log::GuestList { guests: self.guests.iter().map(listed).collect() };
+        [&self.state.encode()[..], &guests.encode_to_vec()].concat().into()
+    }
+
+    /// Decodes the summary in the header of a snapshot.
+    pub fn decode(bytes: Bytes) -> Result<Summary> {
+        let list = log::GuestList::decode(bytes.clone())
+            .map_err(|error| Error::new(Reason::Corruption, format!("a list of guests cannot be decoded: {error}")))?;
+        let guests = list.guests.into_iter().map(|guest| Ok((ShardId(guest.shard), State::decode(guest.state)?)));
+        Ok(Summary { state: State::decode(bytes)?, guests: guests.collect::<Result<_>>()? })
+    }
+
+    fn states(&self) -> impl Iterator<Item = &State> {
+        std::iter::once(&self.state).chain(self.guests.iter().map(|(_, state)| state))
+    }
+
+    /// The ranges of family `Data` that the snapshot covers: versions, outcome records and applied states.
+    pub(super) fn ranges(&self, shard: ShardId) -> Ranges {
+        let mut ranges: Ranges = self.states().flat_map(|state| side::content(&state.start, &state.end)).collect();
+        let applied = side::applied(shard);
+        ranges.push((applied.clone(), [&applied[..], &[0]].concat().into()));
+        if self.state.table == TableId::CARRIERS {
+            ranges.push(side::guests_of(shard));
+        }
+        storage::joined(ranges)
+    }
+
+    /// The replicas on this node that end when the snapshot is installed, each with its state: those of shards that
+    /// were absorbed, and those that guests had before they joined the carrier.
+    pub(super) fn superseded(&self, engine: &dyn Reader) -> storage::Result<Vec<(Record, State)>> {
+        let mut ended = Vec::new();
+        for state in self.states() {
+            ended.extend(merging::superseded(engine, state)?);
+        }
+        for (shard, guest) in &self.guests {
+            ended.extend(merging::living(engine, *shard)?.filter(|(_, own)| own.epoch < guest.epoch));
+        }
+        ended.sort_by_key(|(record, _)| record.shard);
+        ended.dedup_by_key(|(record, _)| record.shard);
+        Ok(ended)
+    }
+
+    /// Whether the snapshot may change ranges that other replicas on this node own or could get.
+    pub fn concerns_others(&self, engine: &dyn Reader) -> storage::Result<bool> {
+        Ok(self.state.table == TableId::CARRIERS || !self.superseded(engine)?.is_empty())
+    }
+
+    /// Finds an owner on this node that must keep some of the snapshot's keys.
+    fn obstacle(&self, engine: &dyn Engine, shard: ShardId) -> storage::Result<Option<ShardId>> {
+        let ended = self.superseded(engine)?;
+        for (record, own) in &ended {
+            let is_guest = self.guests.iter().any(|(guest, _)| *guest == record.shard);
+            if is_guest && own.sealed_for != Some(shard) && !merging::may_replace(engine, own, own)? {
+                // Another carrier on this node still needs the replica.
+                return Ok(Some(record.shard));
+            }
+        }
+        let guests = owners::guests(engine, side::guests_of(shard))?;
+        let is_replaced = |owner: &Owner| match owner.kind {
+            Kind::Replica => owner.shard == shard || ended.iter().any(|(record, _)| record.shard == owner.shard),
+            Kind::Guest => guests.binary_search_by_key(&owner.shard, |(guest, _)| *guest).is_ok(),
+            Kind::Departure => false,
+        };
+        let overlaps = |owner: &Owner| self.states().any(|state| owner.overlaps(&state.start, &state.end));
+        Ok(owners::all(engine)?.iter().find(|owner| !is_replaced(owner) && overlaps(owner)).map(|owner| owner.shard))
+    }
 }
 
 /// Makes snapshots of one shard. It can be used from any thread.
@@ -53,11 +142,11 @@ impl Cutter for ShardCutter {
     }
 
     fn may_install(&self, summary: &Bytes) -> storage::Result<Result<(), String>> {
-        let coming = match State::decode(summary.clone()) {
-            Ok(state) => state,
+        let coming = match Summary::decode(summary.clone()) {
+            Ok(summary) => summary,
             Err(error) => return Ok(Err(error.message)),
         };
-        if coming.start >= coming.end {
+        if coming.states().any(|state| state.start >= state.end) {
             return Ok(Err("its range is missing; check that all nodes run compatible versions".to_owned()));
         }
         if Record::load(&*self.engine, self.shard).map_err(storage::Error::from)?.is_some_and(|record| record.tombstone)
@@ -65,37 +154,37 @@ impl Cutter for ShardCutter {
             return Ok(Err("this replica has ended".to_owned()));
         }
         if let Some(ours) = State::load(&*self.engine, self.shard)?
-            && !merging::may_replace(&*self.engine, &ours, &coming)?
+            && !merging::may_replace(&*self.engine, &ours, &coming.state)?
         {
             return Ok(Err(
                 "this replica is sealed for a merge, and the adjacent shard on the left may absorb it at any time"
                     .to_owned(),
             ));
         }
-        let other = splitting::overlapping(&*self.engine, self.shard, &coming)?;
+        let other = coming.obstacle(&*self.engine, self.shard)?;
         Ok(match other {
             None => Ok(()),
-            // The sender has not applied a split that this node has applied. Once the sender has applied the split, it
-            // sends another snapshot.
-            Some(other) => Err(format!("it covers keys that {other} owns on this node, so it is from before a split")),
+            // Either the sender or this node has yet to apply a split or a change of guests. The sender then sends another
+            // snapshot.
+            Some(other) => Err(format!("it covers keys that {other} owns on this node, so one of them is outdated")),
         })
     }
 
     fn cut(&self, directory: &Path) -> storage::Result<Box<dyn Cut>> {
         let reader = self.engine.snapshot();
-        let state = State::load(&*reader, self.shard)?
+        let summary = Summary::load(&*reader, self.shard)?
             .ok_or_else(|| storage::Error::corruption("a shard that has applied nothing has no snapshot"))?;
-        let mark = state.mark.clone().unwrap_or_default();
-        let mut ranges = ranges(self.shard, &state.start, &state.end);
+        let mark = summary.state.mark.clone().unwrap_or_default();
+        let mut ranges = summary.ranges(self.shard);
         if planted::is(Bug::OutcomesLostInSnapshot) {
-            ranges.remove(1);
+            ranges.retain(|(start, _)| !start.starts_with(&side::OUTCOMES.to_be_bytes()));
         }
         ranges.reverse();
         Ok(Box::new(ShardCut {
             engine: self.engine.clone(),
             reader,
             mark,
-            summary: state.encode(),
+            summary: summary.encode(),
             directory: directory.to_owned(),
             ranges,
             files: 0,

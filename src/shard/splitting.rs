@@ -12,7 +12,7 @@
 //! - Two replicas on one node never own overlapping ranges. If the node's replica of the parent covers the child's
 //!   range, the split itself creates the child's replica. Any other node creates an empty replica of the child, which
 //!   then installs a snapshot. A node that hosts the child refuses a snapshot of the parent from before the split
-//!   ([`overlapping`]).
+//!   (`owners`).
 //! - A child's replica is created at most once: never on a node that has a record or tombstone of it, and only in the
 //!   data directory that the entry names. In a former data directory of the node, the replica may have existed and
 //!   voted.
@@ -20,7 +20,6 @@
 //!   log is removed as soon as the split is applied ([`State::divided_at`]), and a replica created later accepts no
 //!   entries until it has installed a snapshot.
 
-use bytes::Bytes;
 use tokio::sync::mpsc;
 
 use super::command::{ChildReplica, Split};
@@ -28,11 +27,12 @@ use super::record::Record;
 use super::state::State;
 use crate::keyspace::side;
 use crate::raft::InitialState;
-use crate::storage::{self, Batch, Engine, Family, Ranges, Reader};
-use crate::types::{Epoch, Error, Incarnation, NodeId, Reason, Result, ShardId, TableId};
+use crate::storage::{self, Batch, Engine, Family};
+use crate::types::{Epoch, Error, Incarnation, NodeId, Reason, Result, ShardId};
 
 /// Maximum number of queued notifications ([`News`]) per node. If the queue is full, the node finds the change at its
-/// next check of its replicas: a created replica by its record, and an absorbed one by its tombstone.
+/// next check of its replicas: a created replica by its record, an absorbed one by its tombstone, and changed guests
+/// at its next maintenance.
 pub const NEWS_MAX: usize = 1_024;
 
 /// A change to the set of replicas on this node, caused by a log entry or by the installation of a snapshot.
@@ -42,6 +42,8 @@ pub enum News {
     Born(Born),
     /// The replica of this shard has ended, because the adjacent shard on the left has absorbed the shard.
     Absorbed(ShardId),
+    /// The guests of a carrier have changed.
+    Guests,
 }
 
 /// A replica that a split has just created. A replica of the parent is on the same node.
@@ -90,6 +92,7 @@ impl Home {
             start: child.state.start.clone(),
             end: child.state.end.clone(),
             epoch: child.state.epoch,
+            generation: 0,
             tombstone: false,
         };
         record.put(batch);
@@ -124,9 +127,7 @@ pub(super) fn divide(shard: ShardId, state: &mut State, split: &Split, index: u6
         let why = format!("the members of {shard} have changed since the split was planned");
         return Err(Error::new(Reason::Conflict, why));
     }
-    let members = split.replicas.iter().map(|child| (child.replica, child.node)).collect();
-    let voters = split.replicas.iter().filter(|child| child.voter).map(|child| child.replica).collect();
-    let birth = InitialState::new(split.child, &voters, &members).map_err(Error::invalid)?;
+    let birth = initial_state(split.child, &split.replicas)?;
     let epoch = Epoch(state.epoch.0 + 1);
     let (trimmed, watermarks) = state.split_past(&split.at);
     let child = State {
@@ -144,51 +145,11 @@ pub(super) fn divide(shard: ShardId, state: &mut State, split: &Split, index: u6
     Ok(Child { state: child, birth })
 }
 
-/// Finds another shard whose replica on this node owns a part of the range that `shard` has in the state `coming`.
-/// Shards that `coming` lists as absorbed do not count.
-pub(super) fn overlapping(engine: &dyn Reader, shard: ShardId, coming: &State) -> storage::Result<Option<ShardId>> {
-    for record in Record::load_all(engine).map_err(storage::Error::from)? {
-        if record.tombstone || record.shard == shard {
-            continue;
-        }
-        if coming.absorbed.contains(&record.shard) {
-            continue;
-        }
-        let (from, to) = owned(engine, &record)?;
-        if from < coming.end && coming.start < to {
-            return Ok(Some(record.shard));
-        }
-    }
-    Ok(None)
-}
-
-/// The range that a replica owns: from its applied state, or from its record if it has applied nothing.
-fn owned(engine: &dyn Reader, record: &Record) -> storage::Result<(Bytes, Bytes)> {
-    Ok(match State::load(engine, record.shard)? {
-        Some(state) => (state.start, state.end),
-        None => (record.start.clone(), record.end.clone()),
-    })
-}
-
-/// The ranges of encoded keys that no replica on this node owns, ascending.
-pub fn unowned(engine: &dyn Reader) -> storage::Result<Ranges> {
-    let records = Record::load_all(engine).map_err(storage::Error::from)?;
-    let living = records.iter().filter(|record| !record.tombstone);
-    let mut taken = living.map(|record| owned(engine, record)).collect::<storage::Result<Ranges>>()?;
-    taken.sort();
-    let mut unowned = Ranges::new();
-    let mut from = Bytes::new();
-    for (start, end) in taken {
-        if from < start {
-            unowned.push((from.clone(), start));
-        }
-        from = from.max(end);
-    }
-    let end = Bytes::copy_from_slice(&TableId::RESERVED.to_be_bytes());
-    if from < end {
-        unowned.push((from, end));
-    }
-    Ok(unowned)
+/// The start of a group with these members, or the reason why they are invalid.
+pub(super) fn initial_state(shard: ShardId, replicas: &[ChildReplica]) -> Result<InitialState> {
+    let members = replicas.iter().map(|child| (child.replica, child.node)).collect();
+    let voters = replicas.iter().filter(|child| child.voter).map(|child| child.replica).collect();
+    InitialState::new(shard, &voters, &members).map_err(Error::invalid)
 }
 
 #[cfg(test)]
@@ -205,7 +166,7 @@ pub(super) mod tests {
     use crate::shard::command::{Command, Proposal};
     use crate::shard::machine::ShardMachine;
     use crate::storage::mvcc;
-    use crate::storage::{Lookup, Memory, Tier, log_keys};
+    use crate::storage::{Lookup, Memory, Reader, Tier, log_keys};
     use crate::types::{Action, Operation, Outcome, Partitioning, ReplicaId, RequestId, TableId, Timestamp, Write};
 
     pub const PARENT: ShardId = ShardId(7);
@@ -392,6 +353,7 @@ pub(super) mod tests {
             end: encoded("z"),
             epoch: Epoch(2),
             tombstone: true,
+            generation: 0,
         };
         record.store(&*machines.memory).expect("stored");
         machines.apply(&mut parent, 5, &split(1, "m")).expect("divided");

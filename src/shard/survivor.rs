@@ -20,7 +20,8 @@ use std::collections::BTreeSet;
 use super::command::{Abandon, Proposal};
 use super::record::Record;
 use super::state::State;
-use super::{merging, splitting};
+use super::{carrier, merging, owners, splitting};
+use crate::keyspace::side;
 use crate::raft::{Entry, StoppedReplica};
 use crate::storage::{Batch, Reader};
 use crate::types::{Epoch, NodeId, ReplicaId, Result, ShardId, Timestamp, Write};
@@ -34,6 +35,8 @@ pub struct Survivor {
     pub state: Option<State>,
     /// The range, epoch and seal that the shard has when everything in the log is applied.
     pub end: State,
+    /// For a carrier: the newest timestamp that one of its guests has applied.
+    newest_of_guests: Timestamp,
     /// The replica's log and Raft state.
     pub log: StoppedReplica,
     /// Only for shard 0: the writes in the log that are not applied yet, in order. Each has the timestamp that it gets
@@ -63,7 +66,9 @@ impl Survivor {
             if let Some(error) = broken {
                 return Err(error);
             }
-            all.push(Survivor { record, state, end, log, writes });
+            let guests = owners::guests(reader, side::guests_of(record.shard))?;
+            let newest_of_guests = guests.iter().map(|(_, guest)| guest.last_timestamp).max().unwrap_or_default();
+            all.push(Survivor { record, state, end, newest_of_guests, log, writes });
         }
         let over: BTreeSet<ShardId> =
             all.iter().filter_map(|one| one.state.as_ref()).flat_map(|state| state.absorbed.iter().copied()).collect();
@@ -73,7 +78,7 @@ impl Survivor {
 
     /// The newest timestamp that the replica has applied.
     pub fn newest(&self) -> Timestamp {
-        self.state.as_ref().map_or(Timestamp::ZERO, |state| state.last_timestamp)
+        self.state.as_ref().map_or(Timestamp::ZERO, |state| state.last_timestamp).max(self.newest_of_guests)
     }
 
     /// Adds to a batch the changes that make this replica the only member of its group, with the new id `heir` on
@@ -130,6 +135,9 @@ fn follow(shard: ShardId, state: &mut State, entry: Entry) -> Result<Vec<(Timest
     }
     if let Some(seal) = &proposal.seal {
         let _ = merging::seal(shard, state, seal, entry.members_at);
+    }
+    if let Some(exchange) = &proposal.exchange {
+        let _ = carrier::advance(shard, state, exchange, entry.members_at);
     }
     if let Some(absorb) = &proposal.absorb
         && merging::admits(shard, state, absorb, entry.members_at).is_ok()

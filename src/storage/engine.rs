@@ -233,3 +233,16 @@ pub trait Engine: Reader {
     /// Names and values of the storage gauges (sizes, files, cache use).
     fn gauges(&self) -> Vec<(&'static str, f64)>;
 }
+
+/// Sorts ranges, and joins those that overlap or touch.
+pub fn joined(mut ranges: Ranges) -> Ranges {
+    ranges.sort();
+    ranges.dedup_by(|(start, end), (_, before)| {
+        let touches = start <= before;
+        if touches && end > before {
+            *before = end.clone();
+        }
+        touches
+    });
+    ranges
+}

@@ -32,7 +32,8 @@ id! {
     TableId(u32), "t"
 }
 id! {
-    /// A shard: one contiguous range of encoded keys, one Raft group. Shard 0 holds the system table.
+    /// A shard: one contiguous range of encoded keys, with a Raft group of its own or in that of a carrier. Shard 0
+    /// holds the system table.
     ShardId(u64), "s"
 }
 id! {
@@ -41,8 +42,8 @@ id! {
     ReplicaId(u64), "r"
 }
 id! {
-    /// A shard's epoch. It increases whenever the shard's range changes. A request with an older epoch is refused with
-    /// `WRONG_EPOCH`.
+    /// A shard's epoch. It increases whenever the shard's range or its carrier changes. A request with an older epoch
+    /// is refused with `WRONG_EPOCH`.
     Epoch(u64), "e"
 }
 id! {
@@ -56,6 +57,8 @@ impl TableId {
     /// Tables never get this id or a higher one. Such ids are the key prefixes of internal records that a replica
     /// stores beside its versions (`keyspace::side`).
     pub const RESERVED: u32 = 0xFFFF_FF00;
+    /// The table of all carriers: shards that own no keys, and whose logs serve other shards. It has no row.
+    pub const CARRIERS: TableId = TableId(0xFFFF_FF02);
 }
 
 impl ShardId {

@@ -19,12 +19,15 @@ impl Level {
     pub const HISTORY_HOLDS: Level = Level(1);
     /// From this level on, all nodes follow users, roles and tokens, and hide their hashes.
     pub const ACCESS: Level = Level(1);
+    /// From this level on, shards on the same nodes share the log of a carrier.
+    pub const CARRIERS: Level = Level(2);
     /// The newest level that this build knows. New clusters begin with it.
-    pub const NEWEST: Level = Level::HISTORY_HOLDS;
+    pub const NEWEST: Level = Level::CARRIERS;
 
     /// The newest level that a node of this version knows, if the version is not newer than this build.
     pub fn of_version(version: &str) -> Level {
-        if version == "0.1.0" { Level::FIRST } else { Level::NEWEST }
+        let older = (0..Level::NEWEST.0).map(Level).find(|level| level.since() == Some(version));
+        older.unwrap_or(Level::NEWEST)
     }
 
     /// What the level makes possible. `None` for a level of a newer build.
@@ -33,6 +36,7 @@ impl Level {
             Level::HISTORY_HOLDS => {
                 Some("backups keep the history that they still need (`trivet backup --hold`); users, roles and tokens")
             }
+            Level::CARRIERS => Some("shards on the same nodes share one log, which makes many shards as fast as one"),
             _ => None,
         }
     }
@@ -42,6 +46,7 @@ impl Level {
         match self {
             Level::FIRST => Some("0.1.0"),
             Level::HISTORY_HOLDS => Some("0.2.0"),
+            Level::CARRIERS => Some("0.3.0"),
             _ => None,
         }
     }
@@ -66,5 +71,6 @@ mod tests {
         assert_eq!(Level(Level::NEWEST.0 + 1).since(), None);
         assert_eq!(Level::of_version(env!("CARGO_PKG_VERSION")), Level::NEWEST);
         assert_eq!(Level::of_version("0.1.0"), Level::FIRST);
+        assert_eq!(Level::of_version("0.2.0"), Level::HISTORY_HOLDS);
     }
 }

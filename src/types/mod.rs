@@ -45,8 +45,8 @@ pub use rule::{Facts, Matches, Period, RateLimit, Rule, RuleSet, Sharing, Verb};
 #[cfg(feature = "server")]
 pub(crate) use schema::hex_bytes;
 pub use schema::{
-    MergeIntent, Partitioning, ReplicaDescriptor, ReplicaRole, ShardDescriptor, SplitIntent, TABLE_NAME_BYTES_MAX,
-    TableDescriptor, TableRef, TableState, ViewDescriptor, check_table_name,
+    ExchangeIntent, MergeIntent, Partitioning, ReplicaDescriptor, ReplicaRole, ShardDescriptor, SplitIntent,
+    TABLE_NAME_BYTES_MAX, TableDescriptor, TableRef, TableState, ViewDescriptor, check_table_name,
 };
 pub use text::{percent_decoded, percent_encoded};
 pub use timestamp::Timestamp;

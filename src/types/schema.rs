@@ -170,9 +170,32 @@ pub struct ShardDescriptor {
     /// The merge with the adjacent shard on the right, if one is in progress.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub merge: Option<MergeIntent>,
-    /// The adjacent shard on the left that this one is being merged into.
+    /// The adjacent shard on the left that this one is being merged into, or the carrier that it is joining.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub merging_into: Option<ShardId>,
+    /// The carrier whose guest the shard is. A guest has no group of its own: its replicas are those of the carrier.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub carrier: Option<ShardId>,
+    /// How often the shard has left a carrier. Each time it gets a new group.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub generation: u32,
+    /// For a carrier: the change of its guests that is in progress, if any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exchange: Option<ExchangeIntent>,
+}
+
+/// A change of a carrier's guests that is in progress.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct ExchangeIntent {
+    /// The epoch at which the joining shards are sealed, as in [`MergeIntent::sealed`]. The carrier gets this epoch if
+    /// the change is aborted, and the next one if it is done.
+    pub sealed: Epoch,
+    /// The shards that become guests.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub joining: Vec<ShardId>,
+    /// The guests that get groups of their own, each with the desired members of its group.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub leaving: Vec<(ShardId, Vec<ReplicaDescriptor>)>,
 }
 
 /// A split in progress. It ends when both resulting shards are in the catalog.
@@ -223,7 +246,20 @@ impl ShardDescriptor {
             unasked: false,
             merge: None,
             merging_into: None,
+            carrier: None,
+            generation: 0,
+            exchange: None,
         }
+    }
+
+    /// Whether a split, a merge or a change of guests is in progress.
+    pub fn is_changing(&self) -> bool {
+        self.split.is_some() || self.merge.is_some() || self.merging_into.is_some() || self.exchange.is_some()
+    }
+
+    /// Whether this is the row of a carrier.
+    pub fn is_carrier(&self) -> bool {
+        self.table == TableId::CARRIERS
     }
 
     /// Whether the shard owns `encoded`.

@@ -1,5 +1,5 @@
 //! Changes nodes one by one from the released binary to the one under test and back, while clients write. Then changes
-//! them once more and finishes the upgrade, after which the release refuses the data.
+//! them once more and finishes the upgrade, after which the release refuses the data, and the shards join a carrier.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -83,6 +83,7 @@ async fn roll(released: &Path) {
         }
     }
     finish_upgrade(&mut cluster, released, &current).await;
+    gather(&mut cluster).await;
     clerk.finish().await;
     load.finish().await.assert_flawless(300);
     equal(&cluster, &current).await;
@@ -108,12 +109,12 @@ async fn finish_upgrade(cluster: &mut Cluster, released: &Path, current: &Path) 
         cluster.healthy().await;
     }
     let offered = say(cluster, current, &["cluster", "upgrade", "--dry-run"]);
-    assert!(offered.contains("feature level 0, and feature level 1 is available"), "{offered}");
+    assert!(offered.contains("feature level 0, and feature level 2 is available"), "{offered}");
     let first = cluster.ids()[0];
     let format = |cluster: &Cluster| std::fs::read_to_string(cluster.node(first).directory.join("store/FORMAT"));
     assert_eq!(format(cluster).expect("a file"), "trivet storage 1\n", "a dry run changes nothing");
     for _ in 0..2 {
-        assert!(say(cluster, current, &raise).contains("the cluster is at feature level 1"));
+        assert!(say(cluster, current, &raise).contains("the cluster is at feature level 2"));
     }
     assert_eq!(cluster.stop(first), 0);
     cluster.node_mut(first).program = released.to_owned();
@@ -125,6 +126,18 @@ async fn finish_upgrade(cluster: &mut Cluster, released: &Path, current: &Path) 
     cluster.newcomer(4).program = released.to_owned();
     let refused = cluster.node(4).start_refused();
     assert!(refused.code != 0 && refused.said().contains("start the node with a newer build"), "{refused:?}");
+}
+
+/// Resumes balancing, waits until the shards that the release has created are guests, and restarts each node.
+async fn gather(cluster: &mut Cluster) {
+    assert!(cluster.shards("t").await.iter().all(|shard| shard.carrier.is_none()), "balancing is still paused");
+    cluster.trivet(&["cluster", "resume"]).ok();
+    cluster.gathered("t").await;
+    for id in 1..=3 {
+        assert_eq!(cluster.stop(id), 0);
+        cluster.start(id);
+        cluster.healthy().await;
+    }
 }
 
 /// Released clients keep working while the nodes change to TLS, and are told why they are refused afterwards.

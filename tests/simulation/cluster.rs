@@ -145,7 +145,7 @@ impl Cluster {
             log: self.plan.log,
             limits: Limits::default(),
             replace_lost_after: REPLACE_LOST_AFTER,
-            sizes: Sizes::default(),
+            sizes: Sizes { gather_after: self.plan.gather_after, ..Sizes::default() },
             scrub: ScrubOptions { percent: 0, ..ScrubOptions::default() },
             security: None,
             processors: None,

@@ -4,6 +4,7 @@
 //! - A leader of a newer term has every entry that was committed before.
 //! - Replicas that have applied the same entries hold equal content, including the outcomes of requests.
 //! - The stored state of a replica is never ahead of its stored log.
+//! - At each of its epochs, a guest has one carrier.
 //! - No replica fails.
 //! - A watermark of a view never moves back ([`super::views::marks`]).
 //! - If the replicas on a node own every key, they still do after a crash: a split is stored completely or not at all.
@@ -13,9 +14,9 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use prost::Message;
 use trivet::keyspace::{Layout, side};
-use trivet::shard::{Shard, State};
+use trivet::shard::{Record, Shard, State};
 use trivet::storage::{Engine, Family, Lookup, Memory, Reader, Tier, log_keys, mvcc};
-use trivet::types::{Partitioning, ShardId, TableId, Timestamp};
+use trivet::types::{Epoch, Partitioning, ShardId, TableId, Timestamp};
 use trivet::wire::proto::internal as proto;
 
 use super::cluster::{Cluster, Member};
@@ -23,7 +24,10 @@ use super::network::Host;
 use super::run::Report;
 use super::views::marks::Marks;
 
-/// Facts about one shard, collected from all its replicas.
+/// A Raft group: its shard and its generation.
+type GroupId = (ShardId, Option<u32>);
+
+/// Facts about one group, collected from all its replicas.
 #[derive(Default)]
 struct Known {
     /// For each applied index: the checksum of the entry, the node that was first seen to apply it, and the entry.
@@ -39,11 +43,13 @@ struct Known {
 /// Checks the invariants of a cluster, and remembers the facts that later checks need.
 pub struct Watch {
     report: Report,
-    shards: BTreeMap<ShardId, Known>,
+    shards: BTreeMap<GroupId, Known>,
+    /// The carrier of each shard that was seen as a guest, by the epoch that the shard had there.
+    guests: BTreeMap<(ShardId, Epoch), ShardId>,
     /// Index up to which the applied entries of a replica were compared, by node, number of the node's start, and
     /// shard.
-    compared: BTreeMap<(Host, u64, ShardId), u64>,
-    summed: BTreeMap<(Host, u64, ShardId), u64>,
+    compared: BTreeMap<(Host, u64, GroupId), u64>,
+    summed: BTreeMap<(Host, u64, GroupId), u64>,
     installs: BTreeMap<Host, u64>,
     marks: Marks,
 }
@@ -54,6 +60,7 @@ impl Watch {
         Watch {
             report,
             shards: BTreeMap::new(),
+            guests: BTreeMap::new(),
             compared: BTreeMap::new(),
             summed: BTreeMap::new(),
             installs: BTreeMap::new(),
@@ -68,7 +75,7 @@ impl Watch {
             let installs = member.engine().installs();
             let seen = self.installs.insert(member.id, installs).unwrap_or(0);
             (seen..installs).for_each(|_| self.report.count("snapshots installed"));
-            for shard in node.replicas().all() {
+            for shard in node.replicas().groups() {
                 if let Err(violation) = self.look_at(cluster, member, &shard) {
                     self.report.violation(format!("node {}, {}: {violation}", member.id, shard.id()));
                 }
@@ -79,8 +86,12 @@ impl Watch {
     fn look_at(&mut self, cluster: &Cluster, member: &Member, shard: &Shard) -> Result<(), String> {
         let status = shard.group().status();
         let engine: &dyn Engine = &**member.engine();
-        let place = (member.id, member.starts, shard.id());
-        let known = self.shards.entry(shard.id()).or_default();
+        let group = (shard.id(), shard.generation());
+        let place = (member.id, member.starts, group);
+        if group.1 > Some(0) && !self.shards.contains_key(&group) {
+            self.report.count("guests that left their carriers");
+        }
+        let known = self.shards.entry(group).or_default();
         if let Some(failure) = &status.failure {
             return Err(format!("the replica failed: {failure}"));
         }
@@ -104,13 +115,21 @@ impl Watch {
         // Only applied entries are compared. At an index that is reported as committed, this replica's log may still
         // contain another entry, which it has yet to truncate.
         let (applied, state) = applied(engine, shard.id())?;
-        if let Some(state) = state {
+        let guests = guests(engine, side::guests_of(shard.id()))?;
+        for (guest, state) in &guests {
+            match self.guests.insert((*guest, state.epoch), shard.id()) {
+                None => self.report.count("shards that joined a carrier"),
+                Some(other) if other != shard.id() => return Err(format!("{guest} is also a guest of {other}")),
+                Some(_) => {}
+            }
+        }
+        for (id, state) in state.map(|state| (shard.id(), state)).into_iter().chain(guests) {
             let is_rebuilding = || {
                 let nodes = cluster.members.iter().filter_map(Member::node);
                 let mut views = nodes.filter_map(|node| node.directory().descriptor(state.table)?.view.clone());
                 views.any(|view| view.rebuilding)
             };
-            self.marks.look(shard.id(), applied, &state, is_rebuilding)?;
+            self.marks.look(id, (state.epoch, applied), &state, is_rebuilding)?;
         }
         let certain = applied.min(member.written(shard.id()));
         while *compared < certain {
@@ -130,12 +149,18 @@ impl Watch {
         known.committed = known.committed.max(status.committed);
 
         let summed = self.summed.entry(place).or_insert(0);
-        if applied > *summed {
+        // The keys of a replica that has ended belong to another log, although the replica may still run.
+        if applied > *summed
+            && Record::load(engine, shard.id()).is_ok_and(|record| record.is_some_and(|it| !it.tombstone))
+        {
             *summed = applied;
             let sum = content(engine, shard.id())?;
             let (first, by) = *known.contents.entry(applied).or_insert((sum, member.id));
             if by != member.id {
                 self.report.count("replica contents compared");
+                if shard.is_carrier() {
+                    self.report.count("carrier contents compared");
+                }
             }
             if first != sum {
                 return Err(format!("its content after entry {applied} differs from that of node {by}"));
@@ -176,21 +201,49 @@ fn applied(engine: &dyn Engine, shard: ShardId) -> Result<(u64, Option<State>), 
     Ok((mark.applied.map_or(0, |id| id.index), Some(state)))
 }
 
-/// Checksum of everything that a replica holds: versions, outcomes of requests and applied state.
+/// The stored values in a range of family `Data`, each with the shard that its key names.
+fn by_shard(reader: &dyn Reader, (start, end): (Bytes, Bytes)) -> Vec<(ShardId, Bytes)> {
+    let mut found = Vec::new();
+    let mut cursor = reader.cursor(Family::Data, &start, &end);
+    cursor.seek_first();
+    while let Some((key, value)) = cursor.entry() {
+        found.push((side::shard_of(key).expect("the key names a shard"), Bytes::copy_from_slice(value)));
+        cursor.next();
+    }
+    found
+}
+
+/// The guests in a range of keys, with their applied states.
+fn guests(reader: &dyn Reader, range: (Bytes, Bytes)) -> Result<Vec<(ShardId, State)>, String> {
+    let decode = |(shard, bytes)| Ok((shard, State::decode(bytes).map_err(|error| error.to_string())?));
+    by_shard(reader, range).into_iter().map(decode).collect()
+}
+
+/// The shards in this engine that are guests, and those that are sealed.
+pub fn guests_and_sealed(engine: &Memory) -> (Vec<ShardId>, Vec<ShardId>) {
+    let guests = by_shard(engine, side::all_guests()).into_iter().map(|(shard, _)| shard);
+    let records = Record::load_all(engine).expect("the memory engine can be read").into_iter();
+    (guests.collect(), records.map(|record| record.shard).filter(|&shard| is_sealed(engine, shard)).collect())
+}
+
+/// Checksum of everything that a replica holds, with its guests: versions, outcomes of requests and applied states.
 pub fn content(engine: &dyn Engine, shard: ShardId) -> Result<u32, String> {
     let (_, state) = applied(engine, shard)?;
     let Some(state) = state else { return Ok(0) };
     let mut sum = crc32fast::Hasher::new();
-    for (start, end) in [(state.start.clone(), state.end.clone()), side::outcome_range(&state.start, &state.end)] {
-        let mut cursor = engine.cursor(Family::Data, &start, &end);
-        cursor.seek_first();
-        while let Some((key, value)) = cursor.entry() {
-            sum.update(key);
-            sum.update(value);
-            cursor.next();
+    let guests = guests(engine, side::guests_of(shard))?.into_iter().map(|(_, guest)| guest);
+    for state in guests.chain([state]) {
+        for (start, end) in side::content(&state.start, &state.end) {
+            let mut cursor = engine.cursor(Family::Data, &start, &end);
+            cursor.seek_first();
+            while let Some((key, value)) = cursor.entry() {
+                sum.update(key);
+                sum.update(value);
+                cursor.next();
+            }
         }
+        sum.update(&state.encode());
     }
-    sum.update(&state.encode());
     Ok(sum.finalize())
 }
 
@@ -260,7 +313,7 @@ pub fn every_key_is_owned(engine: &Memory) -> Result<bool, String> {
     while let Some((_, value)) = records.entry() {
         let record = proto::ReplicaRecord::decode(value).map_err(|error| error.to_string())?;
         records.next();
-        if record.tombstone {
+        if record.tombstone || TableId(record.table) == TableId::CARRIERS {
             continue;
         }
         let range = match applied(engine, ShardId(record.shard))? {
@@ -268,6 +321,12 @@ pub fn every_key_is_owned(engine: &Memory) -> Result<bool, String> {
             (_, None) => (record.start, record.end),
         };
         owned.entry(TableId(record.table)).or_default().push(range);
+    }
+    let departures = by_shard(engine, side::all_departures()).into_iter().map(|(_, bytes)| {
+        State::decode(proto::Departure::decode(bytes).expect("a departure").state).expect("the state of a departure")
+    });
+    for state in guests(engine, side::all_guests())?.into_iter().map(|(_, state)| state).chain(departures) {
+        owned.entry(state.table).or_default().push((state.start, state.end));
     }
     let whole = |(table, mut ranges): (TableId, Vec<(Bytes, Bytes)>)| {
         let (first, last) = Layout { table, partitioning: Partitioning::Hash }.table_range();

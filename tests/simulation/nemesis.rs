@@ -45,6 +45,10 @@ const SPLIT_CHECKS: usize = 200;
 const MERGE_CHECKS: usize = 1_500;
 /// Maximum time from the sealing of a replica until a crash, in milliseconds.
 const SEALED_MS_MAX: u64 = 30;
+/// Interval and number of the checks whether a shard joins or leaves a carrier. Together they cover one round of the
+/// balancer.
+const REGROUP_INTERVAL: Duration = Duration::from_millis(5);
+const REGROUP_CHECKS: usize = 240;
 
 /// The repair of a fault.
 enum Remedy {
@@ -274,6 +278,7 @@ impl Nemesis {
             Fault::Split => self.split(cluster, watch, at).await,
             Fault::Verdict => self.verdict(cluster, at),
             Fault::Merge => self.merge(cluster, watch, at).await,
+            Fault::Regroup => self.regroup(cluster, watch, at).await,
             Fault::Move => self.relocate(cluster, at),
             Fault::Drain => {
                 self.report.count("drains");
@@ -284,7 +289,7 @@ impl Nemesis {
                 let Some(node) = cluster.members[at].node() else { return };
                 self.report.event(format_args!("node {id} trims its logs"));
                 cluster.members[at].scope().spawn(async move {
-                    for shard in node.replicas().all() {
+                    for shard in node.replicas().groups() {
                         shard.group().snapshot_and_purge().await;
                     }
                 });
@@ -431,6 +436,39 @@ impl Nemesis {
         }
     }
 
+    /// Usually asks a node to transfer the leadership of a random guest, which makes the guest leave its carrier. Then
+    /// waits until a shard joins or leaves on some node, and often crashes or cuts off a node at that moment.
+    async fn regroup(&mut self, cluster: &mut Cluster, watch: &mut Watch, at: usize) {
+        let (Some(node), Some(control)) = (cluster.members[at].node(), cluster.members[at].control()) else { return };
+        let guests: Vec<_> = node.directory().shards().filter(|shard| shard.carrier.is_some()).cloned().collect();
+        if !guests.is_empty() && self.random.per_mille(700) {
+            let guest = self.random.pick(&guests).clone();
+            let to = self.random.pick(&guest.replicas).node;
+            self.report.event(format_args!("node {} is asked to let {to} lead {}", cluster.members[at].id, guest.id));
+            cluster.members[at].scope().spawn(async move {
+                let _ = control.transfer_leader(guest.id, to).await;
+            });
+        }
+        let stages = |cluster: &Cluster| -> Vec<_> {
+            cluster.members.iter().map(|member| invariants::guests_and_sealed(member.engine())).collect()
+        };
+        let before = stages(cluster);
+        for _ in 0..REGROUP_CHECKS {
+            self.pass(cluster, watch, REGROUP_INTERVAL).await;
+            if stages(cluster) == before {
+                continue;
+            }
+            let more = Duration::from_millis(self.random.below(SEALED_MS_MAX));
+            self.pass(cluster, watch, more).await;
+            let fault = *self.random.pick(&[Fault::Crash, Fault::Crash, Fault::Partition, Fault::Pause]);
+            if self.random.per_mille(600) {
+                self.report.count("faults during a change of guests");
+                Box::pin(self.strike(cluster, watch, fault)).await;
+            }
+            return;
+        }
+    }
+
     /// Asks a node to move a replica of a random shard to another node. Other faults may delay the move or make it
     /// fail.
     fn relocate(&mut self, cluster: &Cluster, at: usize) {
@@ -468,7 +506,7 @@ impl Nemesis {
 
     fn transfer(&mut self, cluster: &Cluster, at: usize) {
         let Some(node) = cluster.members[at].node() else { return };
-        for shard in node.replicas().all() {
+        for shard in node.replicas().groups() {
             let status = shard.group().status();
             let others: Vec<_> = status.voters.keys().copied().filter(|&voter| voter != status.replica).collect();
             if status.part != GroupRole::Leader || others.is_empty() {

@@ -52,9 +52,11 @@ pub enum Fault {
     Drain,
     /// A node wrongly believes that another one is gone.
     Verdict,
+    /// A guest leaves its carrier, or a node crashes while shards join or leave one.
+    Regroup,
 }
 
-/// All faults.
+/// The faults of all runs. Runs with carriers also have [`Fault::Regroup`].
 pub const FAULTS: [Fault; 19] = [
     Fault::Crash,
     Fault::CrashAll,
@@ -128,6 +130,8 @@ pub struct Plan {
     pub queue: bool,
     /// Whether clients send most writes to one node, with deadlines that end during an election.
     pub hasty: bool,
+    /// How long a shard waits before it joins a carrier; `None` if the run has no carriers.
+    pub gather_after: Option<Duration>,
 }
 
 impl Plan {
@@ -156,7 +160,7 @@ impl Plan {
             2 | 3 => 4,
             _ => 3,
         };
-        Plan {
+        let mut plan = Plan {
             nodes,
             read_replicas: u32::from(nodes > 4),
             clients: random.within(3, 6),
@@ -186,6 +190,13 @@ impl Plan {
             crowd: of_clients.per_mille(80),
             queue: of_clients.per_mille(100),
             hasty: of_clients.per_mille(100),
+            gather_after: of_clients.per_mille(500).then(|| ms(*of_clients.pick(&[1, 20, 200]))),
+        };
+        if plan.gather_after.is_some() {
+            // A carrier needs two shards on the same nodes.
+            plan.shards += if nodes > 3 { 3 } else { 1 };
+            plan.faults.extend([Fault::Regroup; 3]);
         }
+        plan
     }
 }

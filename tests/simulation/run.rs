@@ -33,6 +33,8 @@ use super::workload::{self, History, TABLE, Worker};
 const BEGAN_MS: u64 = 1_790_000_000_000;
 /// Time limit for a new cluster to serve.
 const FORMED_WITHIN: Duration = Duration::from_secs(60);
+/// How long a run waits for the first guests. There are none if no two shards are on the same nodes.
+const GATHERED_WITHIN: Duration = Duration::from_secs(8);
 /// Time limit, after the faults are repaired, for every node to be ready and every shard to have a leader.
 const RECOVERED_WITHIN: Duration = Duration::from_secs(40);
 /// Time limit for the replicas to become equal.
@@ -368,6 +370,15 @@ async fn form(
         }
     }
     report.event(format_args!("the cluster serves"));
+    // In a run with carriers, the faults begin when the first shards have joined one.
+    let until = now() + GATHERED_WITHIN;
+    while plan.gather_after.is_some()
+        && report.counted("shards that joined a carrier") == 0
+        && now() < until
+        && report.goes_on()
+    {
+        nemesis.pass(cluster, watch, Duration::from_millis(100)).await;
+    }
     formed.await.map_err(|error| error.to_string())?
 }
 

@@ -8,7 +8,7 @@
 //! Older builds did not store the desired number in the rows. [`note_desired`] adds it.
 
 use super::replicas::known;
-use super::{Draft, Write};
+use super::{Draft, Write, refuse_carrier, refuse_guest};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::{Counter, NodeState, RowKey};
 use crate::types::{
@@ -108,6 +108,8 @@ fn changeable(directory: &Directory, shard: ShardId) -> Result<(&TableDescriptor
     let Some(row) = directory.shard(shard) else {
         return Err(Error::new(Reason::UnknownShard, format!("there is no shard {shard}")));
     };
+    refuse_carrier(row)?;
+    refuse_guest(row)?;
     if shard == ShardId::SYSTEM {
         return Err(Error::invalid("the system table has a replica on every node"));
     }
@@ -115,7 +117,7 @@ fn changeable(directory: &Directory, shard: ShardId) -> Result<(&TableDescriptor
     let Some(table) = table else {
         return Err(Error::new(Reason::UnknownTable, format!("the table of {shard} is being dropped")));
     };
-    if row.split.is_some() || row.merge.is_some() || row.merging_into.is_some() {
+    if row.is_changing() {
         return Err(Error::new(
             Reason::Conflict,
             format!("{shard} is being split or merged; try again when that is done"),

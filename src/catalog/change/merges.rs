@@ -11,7 +11,7 @@
 //! Between the two writes, neither shard is split, merged with another or moved independently. If a replica of the left
 //! shard has to move, the right shard's replica moves with it (`replicas::move_replica`).
 
-use super::{Draft, Write};
+use super::{Draft, Write, refuse_carrier, refuse_guest};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::{Counter, RowKey};
 use crate::types::{
@@ -28,6 +28,7 @@ pub fn begin_merge(directory: &Directory, shard: ShardId) -> Result<(MergeIntent
     let Some(left) = directory.shard(shard) else {
         return Err(Error::new(Reason::UnknownShard, format!("there is no shard {shard}")));
     };
+    refuse_carrier(left)?;
     if left.table == TableId::SYSTEM {
         return Err(Error::invalid("the system table always has one shard"));
     }
@@ -44,7 +45,8 @@ pub fn begin_merge(directory: &Directory, shard: ShardId) -> Result<(MergeIntent
         )));
     };
     for one in [left, right] {
-        if one.split.is_some() || one.merge.is_some() || one.merging_into.is_some() {
+        refuse_guest(one)?;
+        if one.is_changing() {
             let why = format!("{} is being split or merged already; try again when that is done", one.id);
             return Err(Error::new(Reason::Conflict, why));
         }

@@ -13,6 +13,7 @@
 
 mod access;
 mod alter;
+mod carriers;
 mod copies;
 mod holds;
 mod levels;
@@ -32,6 +33,7 @@ use bytes::Bytes;
 
 pub use access::{change_access, enforce_from_the_start};
 pub use alter::{Alteration, alter_table};
+pub use carriers::{JOINING_MAX, begin_joining, begin_leaving, create_carrier, finish_exchange, remove_carrier};
 pub use copies::{REPLICATION_DEFAULT, add_replica, note_desired, remove_replica};
 pub use holds::hold_history;
 pub use levels::{check_level, set_level};
@@ -51,7 +53,7 @@ pub use tables::{
 
 use super::directory::Directory;
 use super::rows::{Counter, RowKey, encode_row};
-use crate::types::{Action, Condition, Error, Operation, Result, Test, Write};
+use crate::types::{Action, Condition, Error, Operation, Reason, Result, ShardDescriptor, Test, Write};
 
 /// Maximum number of conditions and operations of one change, together. This is the default limit of any batch
 /// ([`Limits`](crate::types::Limits)). It holds for changes of the catalog even if another limit is configured for
@@ -146,4 +148,19 @@ pub fn rows_of(write: &Write) -> impl Iterator<Item = (Bytes, Bytes)> {
         Action::Put { value, .. } => Some((operation.key.clone(), value.clone())),
         Action::Delete | Action::Increment { .. } | Action::Rollback { .. } => None,
     })
+}
+
+/// Refuses to split, merge or move a carrier.
+fn refuse_carrier(shard: &ShardDescriptor) -> Result<()> {
+    if shard.is_carrier() {
+        return Err(Error::invalid(format!("{} is a carrier: split, merge or move its guests instead", shard.id)));
+    }
+    Ok(())
+}
+
+/// Refuses to split, merge or move a guest, which has to leave its carrier first. This is the last check of a change,
+/// so that no guest leaves for a request that is invalid.
+fn refuse_guest(shard: &ShardDescriptor) -> Result<()> {
+    let Some(carrier) = shard.carrier else { return Ok(()) };
+    Err(Error::new(Reason::Conflict, format!("{} has not left its carrier {carrier} yet; try again", shard.id)))
 }

@@ -210,6 +210,10 @@ pub fn remove_node(
         shard.replica_on(node).is_some() || child
     };
     let held = directory.shards().filter(|shard| shard.id != ShardId::SYSTEM && on_it(shard)).count();
+    if held == 0 && directory.carriers().any(|carrier| on_it(carrier)) {
+        let why = format!("{node} still has the replica of a carrier that is being removed; try again in a moment");
+        return Err(Error::new(Reason::Conflict, why));
+    }
     if held > 0 {
         return Err(Error::invalid(format!(
             "{node} still has {held} replicas: drain it first (`trivet node drain {}`)",

@@ -45,6 +45,17 @@ pub fn note_recovery(directory: &Directory, recovery: &RecoveryRow) -> Result<Op
             draft.put(&RowKey::Shard(alone.table, alone.id), &alone);
         }
     }
+    for carrier in directory.carriers().filter(is_gone) {
+        let joining = carrier.exchange.iter().flat_map(|intent| &intent.joining);
+        for shard in joining.filter_map(|&shard| directory.shard(shard)) {
+            let alone = ShardDescriptor { merging_into: None, ..ShardDescriptor::clone(shard) };
+            draft.put(&RowKey::Shard(alone.table, alone.id), &alone);
+        }
+        if carrier.exchange.is_some() {
+            let still = ShardDescriptor { exchange: None, ..ShardDescriptor::clone(carrier) };
+            draft.put(&RowKey::Shard(still.table, still.id), &still);
+        }
+    }
     draft.put(&RowKey::Recovery, &row);
     draft.finish().map(Some)
 }
@@ -58,7 +69,9 @@ pub fn adopt_survivor(directory: &Directory, shard: ShardId, epoch: Epoch) -> Re
     let mut draft = Draft::new(directory);
     if let Some(known) = directory.shard(shard) {
         let is_split = known.split.is_some() && epoch > known.epoch;
-        if known.merge.is_some() || known.merging_into.is_some() || is_split {
+        // A guest is recovered only if it has left its carrier, and the catalog does not show that yet.
+        let changes_carrier = known.exchange.is_some() || known.carrier.is_some();
+        if known.merge.is_some() || known.merging_into.is_some() || is_split || changes_carrier {
             return Ok(None);
         }
         // If a merge has ended since `epoch` was reported, the row has a later epoch.

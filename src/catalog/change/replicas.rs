@@ -3,7 +3,7 @@
 use super::nodes::SYSTEM_VOTERS_MAX;
 use std::collections::BTreeSet;
 
-use super::{Draft, Write};
+use super::{Draft, Write, refuse_carrier, refuse_guest};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::{Counter, NodeRow, RowKey};
 use crate::types::{
@@ -59,6 +59,7 @@ pub fn move_replica(
     let Some(known) = directory.shard(shard) else {
         return Err(Error::new(Reason::UnknownShard, format!("there is no shard {shard}")));
     };
+    refuse_carrier(known)?;
     if shard == ShardId::SYSTEM {
         return Err(Error::invalid("the system table has a replica on every node, so none of them can move"));
     }
@@ -77,6 +78,7 @@ pub fn move_replica(
     let Some(old) = wanted.replicas.iter_mut().find(|member| member.id == replica) else {
         return Err(Error::invalid(format!("{shard} has no replica {replica}")));
     };
+    refuse_guest(known)?;
     let mut draft = Draft::new(directory);
     let id = ReplicaId(draft.take(Counter::Replica));
     let from = old.node;
@@ -110,7 +112,7 @@ pub(super) fn mend_into(draft: &mut Draft<'_>, row: &NodeRow) {
     let going = |shard: &ShardDescriptor| {
         directory.descriptor(shard.table).is_some_and(|table| table.state == TableState::Dropping)
     };
-    let torn = directory.shards().filter(|shard| shard.replicas.iter().any(is_stale) && !going(shard));
+    let torn = directory.groups().filter(|shard| shard.replicas.iter().any(is_stale) && !going(shard));
     for shard in torn.take(REPLACEMENTS_MAX) {
         let mut wanted = ShardDescriptor::clone(shard);
         for replica in wanted.replicas.iter_mut().filter(|replica| is_stale(replica)) {

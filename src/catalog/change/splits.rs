@@ -7,7 +7,7 @@
 
 use bytes::Bytes;
 
-use super::{Draft, Write};
+use super::{Draft, Write, refuse_carrier, refuse_guest};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::{Counter, RowKey};
 use crate::keyspace::Layout;
@@ -73,6 +73,7 @@ fn splittable<'a>(directory: &'a Directory, shard: ShardId, at: &Bytes) -> Resul
     let Some(parent) = directory.shard(shard) else {
         return Err(Error::new(Reason::UnknownShard, format!("there is no shard {shard}")));
     };
+    refuse_carrier(parent)?;
     if parent.table == TableId::SYSTEM {
         return Err(Error::invalid("the system table always has one shard"));
     }
@@ -81,5 +82,6 @@ fn splittable<'a>(directory: &'a Directory, shard: ShardId, at: &Bytes) -> Resul
         return Err(Error::new(Reason::UnknownTable, format!("the table of {shard} is being dropped")));
     };
     Layout::of(table).check_cut(&parent.start, &parent.end, at)?;
+    refuse_guest(parent)?;
     Ok(parent)
 }

@@ -3,7 +3,7 @@
 use indicatif::HumanBytes;
 use serde_json::{Value, json};
 use trivet::keyspace::Layout;
-use trivet::types::{Level, Partitioning, TableDescriptor};
+use trivet::types::{Level, Partitioning, TableDescriptor, TableId};
 use trivet::wire::admin::{
     BalanceReport, ChecksumReport, ClusterStatus, LevelReport, NodeDetails, ShardDetails, TableDetails, TableLoad,
 };
@@ -63,6 +63,7 @@ pub fn shard_json(table: Option<&TableDescriptor>, shard: &ShardDetails) -> Valu
         "last_log": shard.last_log,
         "applied": shard.applied,
         "settled": shard.settled,
+        "carrier": shard.carrier.map(|carrier| carrier.0),
         "replicas": replicas,
     })
 }
@@ -206,8 +207,16 @@ pub fn shard(of: Option<&TableDescriptor>, shard: &ShardDetails) -> String {
     let mut table = Table::new(&[]);
     let mut line = |name: &str, value: String| table.row(vec![name.to_owned(), value]);
     line("shard", shard.id.0.to_string());
-    line("table", of.map_or_else(|| "(system)".to_owned(), |table| table.name.clone()));
-    line("owns", of.map_or_else(|| "the catalog".to_owned(), |table| owned(table, shard)));
+    let (name, owns) = match of {
+        Some(table) => (table.name.clone(), owned(table, shard)),
+        None if shard.table == TableId::CARRIERS => ("(carrier)".to_owned(), "the log of its guests".to_owned()),
+        None => ("(system)".to_owned(), "the catalog".to_owned()),
+    };
+    line("table", name);
+    line("owns", owns);
+    if let Some(carrier) = shard.carrier {
+        line("carrier", carrier.0.to_string());
+    }
     line("epoch", shard.epoch.0.to_string());
     line("leader", or_dash(shard.leader));
     line("term", or_dash(shard.term));
@@ -454,6 +463,7 @@ mod tests {
             if matches!(table.partitioning, Partitioning::Hash) { (4, &[][..]) } else { (shards, cuts) };
         let ranges = layout.initial_ranges(shards, cuts).expect("ranges");
         let shard = |(at, (start, end)): (usize, (Bytes, Bytes))| ShardDetails {
+            carrier: None,
             id: ShardId(u64::from(id) * 10 + at as u64),
             table: table.id,
             start,

@@ -294,6 +294,7 @@ mod tests {
         };
         let ranges = Layout::of(&table).initial_ranges(2, &[]).expect("ranges");
         let shard = |(at, (start, end)): (u64, (Bytes, Bytes))| ShardDetails {
+            carrier: None,
             id: ShardId(40 + at),
             table: table.id,
             start,

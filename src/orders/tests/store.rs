@@ -334,6 +334,7 @@ fn table(name: &str, number: usize) -> TableDetails {
         epoch: Epoch(1),
         replicas: vec![ReplicaDetails { id: ReplicaId(1), node: NodeId(1), voter: true }],
         leader: Some(NodeId(1)),
+        carrier: None,
         term: None,
         last_log: None,
         applied: None,

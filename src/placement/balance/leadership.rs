@@ -83,7 +83,7 @@ impl Links {
         let nodes = model.nodes.len();
         let mut shards = vec![None; nodes * nodes];
         for (at, shard) in model.shards.iter().enumerate() {
-            let Some(from) = shard.leader.filter(|_| model.is_steady(at)) else { continue };
+            let Some(from) = shard.leader.filter(|_| model.is_steady(at) && !shard.is_guest) else { continue };
             for to in shard.replicas.iter().filter(|replica| replica.voter).map(|replica| replica.node) {
                 let link = &mut shards[from * nodes + to];
                 let open = link.is_none() && to != from && model.nodes[from].can_lead() && model.nodes[to].can_lead();

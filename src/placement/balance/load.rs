@@ -94,7 +94,7 @@ fn warm(model: &Model<'_>, node: usize, part: u64) -> Vec<usize> {
     let excess = excess(model, node);
     let worth = |shard: &Shard| {
         let load = shard.load * part;
-        shard.leader == Some(node) && load > 0 && load <= excess && load * WORTH >= excess
+        shard.leader == Some(node) && !shard.is_guest && load > 0 && load <= excess && load * WORTH >= excess
     };
     let mut warm: Vec<usize> = (model.on[node].iter().copied())
         .filter(|&shard| worth(&model.shards[shard]) && model.is_steady(shard))
@@ -159,6 +159,7 @@ fn report(model: &mut Model<'_>, node: usize) {
     }
     let hottest = (model.on[node].iter().copied())
         .filter(|&shard| model.shards[shard].leader == Some(node) && !model.shards[shard].taken)
+        .filter(|&shard| !model.shards[shard].is_guest)
         .max_by_key(|&shard| (model.shards[shard].load, std::cmp::Reverse(shard)));
     let Some(shard) = hottest.map(|at| &model.shards[at]) else { return };
     if shard.load * LEADING <= excess(model, node) {

@@ -97,6 +97,8 @@ pub struct Shard {
     /// The number of voters that the shard always keeps.
     pub least: usize,
     pub leader: Option<usize>,
+    /// The shard shares the log of a carrier.
+    pub is_guest: bool,
     pub bytes: u64,
     pub load: u64,
     /// A change is in progress or was just planned.
@@ -276,6 +278,7 @@ impl<'a> Model<'a> {
                 }),
                 least: shard.least,
                 leader,
+                is_guest: shard.carrier.is_some(),
                 bytes: shard.bytes,
                 // Limit the load, so that no sum overflows.
                 load: shard.load.min(u32::MAX.into()),

@@ -147,6 +147,7 @@ impl Cluster {
         for (shard, nodes) in ids.into_iter().zip(placed) {
             let replicas = nodes.iter().map(|&node| self.replica(node, true)).collect();
             self.picture.shards.push(ShardEntry {
+                carrier: None,
                 shard,
                 table: TableId(id),
                 replicas,

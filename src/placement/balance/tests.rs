@@ -261,6 +261,7 @@ fn clusters() -> impl Strategy<Value = Cluster> {
                 let replicas: Vec<ReplicaEntry> =
                     (on.iter().enumerate()).map(|(at, &node)| cluster.replica(NodeId(node), at < voters)).collect();
                 cluster.picture.shards.push(ShardEntry {
+                    carrier: None,
                     shard: ShardId(id),
                     table: TableId(table),
                     leader: Some(replicas[0].node),

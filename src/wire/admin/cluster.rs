@@ -182,6 +182,7 @@ mod tests {
             last_log: None,
             applied: Some(0),
             settled: Some(true),
+            carrier: Some(ShardId(9)),
             load: Some(ShardLoad { bytes: 1 << 20, requests: 12, written: 5 }),
         };
         let table = |id, name: &str, partitioning| TableDescriptor {

@@ -48,6 +48,8 @@ pub struct ShardDetails {
     pub settled: Option<bool>,
     /// What the shard holds and serves. Only the status of the cluster contains it.
     pub load: Option<ShardLoad>,
+    /// The carrier whose Raft group the shard shares with other shards. `None` if the shard has a group of its own.
+    pub carrier: Option<ShardId>,
 }
 
 /// The size and the requests of a shard.
@@ -82,6 +84,7 @@ impl ShardDetails {
             applied: None,
             settled: None,
             load: None,
+            carrier: shard.carrier,
         }
     }
 
@@ -119,6 +122,7 @@ impl From<ShardDetails> for v1::ShardInfo {
             applied: shard.applied,
             settled: shard.settled,
             load: shard.load.map(|ShardLoad { bytes, requests, written }| v1::ShardLoad { bytes, requests, written }),
+            carrier: shard.carrier.map(|carrier| carrier.0),
         }
     }
 }
@@ -143,6 +147,7 @@ impl From<v1::ShardInfo> for ShardDetails {
             applied: shard.applied,
             settled: shard.settled,
             load: shard.load.map(|v1::ShardLoad { bytes, requests, written }| ShardLoad { bytes, requests, written }),
+            carrier: shard.carrier.map(ShardId),
         }
     }
 }

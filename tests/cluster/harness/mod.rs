@@ -293,6 +293,15 @@ impl Cluster {
         eventually("the table is there", describe).await.into_inner().shards
     }
 
+    /// Waits until all shards of a table are guests of one carrier, and returns its id.
+    pub async fn gathered(&self, table: &str) -> u64 {
+        eventually("the shards share a carrier", || async {
+            let carriers: Vec<Option<u64>> = self.shards(table).await.iter().map(|shard| shard.carrier).collect();
+            carriers[0].filter(|_| carriers.iter().all(|carrier| *carrier == carriers[0])).ok_or(carriers)
+        })
+        .await
+    }
+
     /// Node that leads the shard of a key, and the id of that shard. Retries until a leader responds.
     pub async fn leader(&self, table: &str, key: &str) -> (u64, u64) {
         let header = eventually("a leader answers", || async {

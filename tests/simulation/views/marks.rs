@@ -10,11 +10,11 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use trivet::keyspace::{Part, Watermark, Watermarks};
 use trivet::shard::State;
-use trivet::types::{Position, ShardId, Step};
+use trivet::types::{Epoch, Position, ShardId, Step};
 
-/// The last state seen of one shard: its applied entry, its range and its watermarks.
+/// The last state seen of one shard: its epoch and applied entry, its range and its watermarks.
 struct Mark {
-    applied: u64,
+    applied: (Epoch, u64),
     range: (Bytes, Bytes),
     marks: Watermarks,
 }
@@ -44,7 +44,7 @@ impl Marks {
     pub fn look(
         &mut self,
         shard: ShardId,
-        applied: u64,
+        applied: (Epoch, u64),
         state: &State,
         is_rebuilding: impl Fn() -> bool,
     ) -> Result<(), String> {
@@ -60,7 +60,7 @@ impl Marks {
                 && !is_rebuilding()
             {
                 return Err(format!(
-                    "its watermark moves back between entries {} and {applied}: {fallen}",
+                    "its watermark moves back between the epochs and entries {:?} and {applied:?}: {fallen}",
                     known.applied
                 ));
             }

@@ -1,0 +1,235 @@
+//! The guests of one replica of a carrier: applies their pieces, and lets shards join and leave.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use parking_lot::{Mutex, MutexGuard};
+
+use super::departure::Departure;
+use crate::keyspace::side;
+use crate::runtime::Instant;
+use crate::runtime::planted::{self, Bug};
+use crate::shard::command::{Exchange, Piece, Proposal};
+use crate::shard::ledger::{Ledger, Work};
+use crate::shard::shared::Shared;
+use crate::shard::splitting::{News, initial_state};
+use crate::shard::state::State;
+use crate::shard::{merging, owners};
+use crate::storage::{self, Batch, Engine, Family};
+use crate::types::{Epoch, Error, Outcomes, Reason, Result, ShardId};
+
+/// The log of a carrier that has had guests is removed up to this index. So a new member begins with a snapshot, and
+/// never applies the entry of a shard that joined before the member was added.
+const PURGED_THROUGH: u64 = 1;
+
+type Ledgers = BTreeMap<ShardId, Ledger>;
+
+/// The guests of one replica of a carrier.
+pub struct Guests {
+    carrier: ShardId,
+    /// The state machine holds the lock while it applies entries.
+    ledgers: Mutex<Ledgers>,
+}
+
+impl Guests {
+    /// Recovers the guests from storage.
+    pub(in crate::shard) fn load(engine: &dyn Engine, carrier: ShardId) -> storage::Result<Guests> {
+        let mut ledgers = Ledgers::new();
+        for (shard, state) in owners::guests(engine, side::guests_of(carrier))? {
+            ledgers.entry(shard).or_insert(Ledger::new(shard, state)).publish_horizon(engine);
+        }
+        Ok(Guests { carrier, ledgers: Mutex::new(ledgers) })
+    }
+
+    /// The guests, each with the state that it shares with its readers.
+    pub(in crate::shard) fn all(&self) -> Vec<(ShardId, Arc<Shared>)> {
+        self.ledgers.lock().values().map(|ledger| (ledger.shard, ledger.shared.clone())).collect()
+    }
+
+    /// The newest time of issue of any request that a guest has seen.
+    pub(in crate::shard) fn issued_max_ms(&self) -> u64 {
+        self.ledgers.lock().values().map(|ledger| ledger.state.issued_max_ms).max().unwrap_or(0)
+    }
+
+    /// Begins to apply entries.
+    pub(in crate::shard) fn begin(&self) -> Applying<'_> {
+        Applying { carrier: self.carrier, ledgers: self.ledgers.lock(), touched: Vec::new() }
+    }
+
+    /// Turns the guests that `goes` accepts into departures whose data the node removes. No snapshot of the carrier
+    /// may be installed meanwhile.
+    pub fn remove(&self, engine: &dyn Engine, goes: impl Fn(ShardId) -> bool) -> storage::Result<()> {
+        let mut ledgers = self.ledgers.lock();
+        let mut batch = Batch::new();
+        for ledger in ledgers.values().filter(|ledger| goes(ledger.shard)) {
+            ledger.shared.end();
+            let state = ledger.state.clone();
+            Departure { shard: ledger.shard, carrier: self.carrier, state, leaver: None }.put(&mut batch);
+        }
+        engine.write(batch)?;
+        ledgers.retain(|&shard, _| !goes(shard));
+        Ok(())
+    }
+
+    /// Prepares for a snapshot with these guests: ends the guests that it lacks or has at another epoch, and returns
+    /// their states.
+    pub(in crate::shard) fn end_all_except(&self, coming: &[(ShardId, State)]) -> Vec<State> {
+        let epochs: BTreeMap<ShardId, Epoch> = coming.iter().map(|(shard, state)| (*shard, state.epoch)).collect();
+        let mut ended = Vec::new();
+        self.ledgers.lock().retain(|shard, ledger| {
+            let stays = epochs.get(shard) == Some(&ledger.state.epoch);
+            if !stays {
+                ledger.shared.end();
+                ended.push(ledger.state.clone());
+            }
+            stays
+        });
+        ended
+    }
+
+    /// Publishes the guests of an installed snapshot.
+    pub(in crate::shard) fn replace(&self, installed: Vec<(ShardId, State)>, engine: &dyn Engine, now: Instant) {
+        let mut ledgers = self.ledgers.lock();
+        for (shard, state) in installed {
+            ledgers.entry(shard).or_insert_with(|| Ledger::new(shard, state.clone())).replace(state, engine, now);
+        }
+    }
+}
+
+/// The guests while the state machine applies entries.
+pub(in crate::shard) struct Applying<'a> {
+    carrier: ShardId,
+    ledgers: MutexGuard<'a, Ledgers>,
+    /// The guests that the entries concern.
+    touched: Vec<ShardId>,
+}
+
+impl Applying<'_> {
+    /// Applies the parts of an entry that concern guests. Adds one outcome for each command, for each piece without
+    /// commands, and for an exchange.
+    pub fn apply(
+        &mut self,
+        carrier: &mut Ledger,
+        proposal: &Proposal,
+        position: (u64, u64),
+        work: &mut Work<'_>,
+        outcomes: &mut Outcomes,
+    ) -> storage::Result<()> {
+        outcomes.reserve(proposal.pieces.iter().map(|piece| piece.proposal.commands.len()).sum());
+        for piece in &proposal.pieces {
+            self.apply_piece(piece, position, work, outcomes)?;
+        }
+        if proposal.passed.is_some() {
+            // A recovery from a lost quorum has written this entry, for all guests.
+            let passed = Proposal { passed: proposal.passed, ..Proposal::default() };
+            for ledger in self.ledgers.values_mut() {
+                self.touched.extend(ledger.open().then_some(ledger.shard));
+                ledger.apply(&passed, position, work, outcomes)?;
+            }
+        }
+        if let Some(exchange) = &proposal.exchange {
+            let advanced = advance(self.carrier, &mut carrier.state, exchange, position.1);
+            if advanced.is_ok() {
+                self.exchange(exchange, work)?;
+            }
+            outcomes.push(advanced.map(|()| carrier.done()));
+        }
+        // An aborted exchange has set a later index. Removing so much of the log would cost lagging members a snapshot.
+        carrier.state.divided_at = carrier.state.divided_at.min(PURGED_THROUGH);
+        Ok(())
+    }
+
+    fn apply_piece(
+        &mut self,
+        piece: &Piece,
+        position: (u64, u64),
+        work: &mut Work<'_>,
+        outcomes: &mut Outcomes,
+    ) -> storage::Result<()> {
+        let Some(ledger) = self.ledgers.get_mut(&piece.shard).filter(|ledger| ledger.state.epoch == piece.epoch) else {
+            let why = format!("{} has left its carrier; fetch the topology again", piece.shard);
+            let refused =
+                std::iter::repeat_n(Error::new(Reason::WrongEpoch, why), piece.proposal.commands.len().max(1));
+            outcomes.extend(refused.map(Err));
+            return Ok(());
+        };
+        self.touched.extend(ledger.open().then_some(piece.shard));
+        ledger.apply(&piece.proposal, position, work, outcomes)?;
+        if piece.proposal.commands.is_empty() {
+            outcomes.push(Ok(ledger.done()));
+        }
+        Ok(())
+    }
+
+    fn exchange(&mut self, exchange: &Exchange, work: &mut Work<'_>) -> storage::Result<()> {
+        let carrier = self.carrier;
+        for &shard in &exchange.joining {
+            let own = merging::living(work.engine, shard)?;
+            let sealed = own.filter(|(_, state)| {
+                (state.sealed_for == Some(carrier) && state.epoch == exchange.sealed) || planted::is(Bug::UnsealedMerge)
+            });
+            let Some((record, state)) = sealed else {
+                return Err(storage::Error::corruption(format!(
+                    "the log of {carrier} says that {shard} joins it, but this node has no sealed replica of {shard}: \
+                     start the node with an empty data directory"
+                )));
+            };
+            record.entomb(&mut work.batch);
+            work.recent.forget_until(state.issued_max_ms);
+            let epoch = Epoch(exchange.sealed.0 + 1);
+            let mut ledger = Ledger::new(shard, State { epoch, sealed_for: None, divided_at: 0, mark: None, ..state });
+            ledger.open();
+            self.touched.push(shard);
+            assert!(self.ledgers.insert(shard, ledger).is_none(), "{shard} joins {carrier} twice");
+        }
+        for leaver in &exchange.leaving {
+            // The node has removed the guest already if its table was dropped.
+            let Some(ledger) = self.ledgers.remove(&leaver.shard) else { continue };
+            let departure =
+                Departure { shard: leaver.shard, carrier, state: ledger.state.clone(), leaver: Some(leaver.clone()) };
+            departure.put(&mut work.batch);
+            if !planted::is(Bug::GuestReadAfterLeaving) {
+                ledger.shared.end();
+            }
+        }
+        work.news.push(News::Guests);
+        Ok(())
+    }
+
+    /// Adds the states of the guests that the entries concern to the batch.
+    pub fn put_states(&self, batch: &mut Batch) {
+        for ledger in self.touched.iter().filter_map(|shard| self.ledgers.get(shard)) {
+            batch.put(Family::Data, side::guest(self.carrier, ledger.shard), ledger.state.encode());
+        }
+    }
+
+    /// Publishes these states to readers. Call it when the batch is written.
+    pub fn publish(mut self, engine: &dyn Engine, now: Instant) {
+        for shard in &self.touched {
+            if let Some(ledger) = self.ledgers.get_mut(shard) {
+                ledger.publish(engine, now);
+            }
+        }
+    }
+}
+
+/// Gives a carrier the epoch that follows an exchange, or returns the reason why the exchange has no effect.
+pub(in crate::shard) fn advance(
+    carrier: ShardId,
+    state: &mut State,
+    exchange: &Exchange,
+    members_at: u64,
+) -> Result<()> {
+    if exchange.epoch != state.epoch || exchange.sealed <= state.epoch {
+        return Err(Error::new(Reason::WrongEpoch, format!("the guests of {carrier} have changed meanwhile")));
+    }
+    if exchange.members_at != members_at {
+        return Err(Error::new(Reason::Conflict, format!("the members of {carrier} have changed meanwhile")));
+    }
+    for leaver in &exchange.leaving {
+        initial_state(leaver.shard, &leaver.replicas)?;
+    }
+    state.epoch = Epoch(exchange.sealed.0 + 1);
+    state.divided_at = PURGED_THROUGH;
+    Ok(())
+}

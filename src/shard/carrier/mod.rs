@@ -1,0 +1,29 @@
+//! Carriers: shards that own no keys, and whose logs serve other shards, their *guests*.
+//!
+//! Promise: a guest behaves like a shard with a group of its own. It keeps its id, range, timestamps, history and
+//! outcomes. But one entry of the carrier's log contains the commands of many guests, and one confirmation of the
+//! carrier's leadership serves the reads of all guests. No data is copied when a shard joins or leaves.
+//!
+//! A shard *joins* like the right shard of a merge: its own log seals it, and then an entry of the carrier's log takes
+//! its state and ends its group. A guest *leaves* like the child of a split: an entry of the carrier's log gives it a
+//! new group. A guest leaves before it is split, merged or moved, so these changes know nothing about carriers.
+//!
+//! Invariants
+//! - One log at a time changes a shard. A carrier refuses the pieces of a guest that has left, and the readers of such
+//!   a guest fail before the carrier publishes its next position ([`Shared::end`](super::shared::Shared::end)).
+//! - The states of the guests and the log position of the carrier are in one batch.
+//! - A shard joins only if it is durably sealed on the node of every member of the carrier, as in `merging`. A member
+//!   that is added later begins with a snapshot.
+//! - Each group of a shard has a generation of its own and new replica ids. A node creates the replica of a new group
+//!   only after the replica of the former group has stopped (`departure`).
+//! - A node removes the guests of a dropped table without an entry, as it removes replicas. So this needs neither a
+//!   quorum nor free disk space. The replicas of a carrier may differ in such guests, which no client can read.
+
+mod departure;
+mod guests;
+#[cfg(test)]
+mod tests;
+
+pub use departure::Departure;
+pub use guests::Guests;
+pub(super) use guests::advance;

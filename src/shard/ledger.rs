@@ -1,0 +1,334 @@
+//! Applies proposals to the keys of one shard, and publishes the results to the shard's readers.
+//!
+//! The state machine of a group has one [`Ledger`] for its own shard, and that of a carrier one more for each guest.
+//! All ledgers of a state machine add their effects to the same [`Work`], which becomes one storage batch.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+use super::command::{Command, Proposal};
+use super::evaluate::{Scratch, evaluate};
+use super::merging;
+use super::metrics;
+use super::outcomes::{self, OutcomeKey, Recent, RecentOutcomes, Record, Verdict};
+use super::shared::{ChecksumMark, Shared};
+use super::splitting::{self, Home, News};
+use super::state::{REQUEST_RETENTION_MS, State, of_the_future, requests_from};
+use super::tail::Applied;
+use super::views;
+use crate::keyspace::{side, version};
+use crate::runtime::Instant;
+use crate::runtime::planted::{self, Bug};
+use crate::storage::mvcc::{Origin, Version};
+use crate::storage::{self, Batch, Engine, Family, Lookup, Tier};
+use crate::types::{Error, Outcome, Outcomes, Reason, ShardId, Timestamp};
+
+/// Maximum number of checksum marks per replica: the newest one, and the previous one for late requests. Each mark
+/// keeps a storage snapshot open.
+const CHECKSUM_MARKS_MAX: usize = 2;
+
+/// Compaction drops the outcome records of requests issued before a limit. The replica passes a new limit to compaction
+/// only if the limit has advanced by at least this much, or if the horizon has changed.
+const REQUESTS_PUBLISHED_EVERY_MS: u64 = 10_000;
+
+/// The effects of the entries that are applied together.
+pub(super) struct Work<'a> {
+    pub engine: &'a dyn Engine,
+    pub home: &'a Home,
+    pub recent: &'a mut RecentOutcomes,
+    pub scratch: Scratch<'a>,
+    pub batch: Batch,
+    /// Changes to the set of replicas on this node.
+    pub news: Vec<News>,
+    /// Changes that belong in `batch`. Only planted faults use this field, to write them in a second batch.
+    pub late: Batch,
+    /// Number of commands.
+    pub commands: usize,
+}
+
+/// The applied state of one shard on this node.
+pub(super) struct Ledger {
+    pub shard: ShardId,
+    pub shared: Arc<Shared>,
+    pub state: State,
+    /// The limits that compaction uses now: the horizon for versions, and the oldest accepted request time for outcome
+    /// records. `None` if they must be passed to compaction again.
+    published: Option<(Timestamp, u64)>,
+    /// Whether entries were applied since the state was published.
+    open: bool,
+    /// The changes made by these entries. `None` if no consumer follows the shard, or if the state has also changed by
+    /// other means.
+    followed: Option<Vec<Applied>>,
+    /// The checksum marks among these entries: name, log index and state.
+    marks: Vec<(u64, u64, State)>,
+}
+
+impl Ledger {
+    /// The ledger of a shard with this state.
+    pub fn new(shard: ShardId, state: State) -> Ledger {
+        let shared = Arc::new(Shared::new(state.clone()));
+        Ledger { shard, shared, state, published: None, open: false, followed: None, marks: Vec::new() }
+    }
+
+    /// Prepares for entries. Returns false if the ledger has applied some since the last [`Ledger::publish`].
+    pub fn open(&mut self) -> bool {
+        if self.open {
+            return false;
+        }
+        self.followed = self.shared.tail.lock().is_kept().then(Vec::new);
+        self.open = true;
+        true
+    }
+
+    /// Publishes the state to readers and consumers. Call it when the state is stored.
+    pub fn publish(&mut self, engine: &dyn Engine, now: Instant) {
+        self.open = false;
+        let mut tail = self.shared.tail.lock();
+        match self.followed.take() {
+            Some(applied) => tail.push(applied, now),
+            None if planted::is(Bug::TailAcrossAGap) => {}
+            None => tail.restart(self.state.last_timestamp),
+        }
+        self.shared.state.store(Arc::new(self.state.clone()));
+        drop(tail);
+        self.shared.applied.send_replace(self.state.last_timestamp);
+        for (name, index, state) in self.marks.drain(..) {
+            let mark = ChecksumMark { name, index, reader: engine.snapshot(), state, noted: now };
+            let mut kept = self.shared.marks.lock();
+            kept.push(Arc::new(mark));
+            if kept.len() > CHECKSUM_MARKS_MAX {
+                kept.remove(0);
+            }
+            drop(kept);
+            self.shared.marked.send_modify(|count| *count += 1);
+        }
+        // Do this only after the marks are set: compaction must not drop versions that their checksums include.
+        self.publish_horizon(engine);
+    }
+
+    /// Publishes the state of an installed snapshot.
+    pub fn replace(&mut self, state: State, engine: &dyn Engine, now: Instant) {
+        (self.state, self.published) = (state, None);
+        self.publish(engine, now);
+    }
+
+    /// The outcome record of a request, from memory or from storage. `None` if the request is new.
+    fn find_record(&self, place: &OutcomeKey, work: &Work<'_>) -> storage::Result<Option<Record>> {
+        match work.recent.find(place) {
+            Recent::Seen(record) => return Ok(Some(record.clone())),
+            Recent::Unseen => return Ok(None),
+            Recent::Unknown => {}
+        }
+        let (anchor, request) = place;
+        let key = side::outcome(anchor, request);
+        match work.engine.get(Family::Data, &key, Tier::Disk)? {
+            Lookup::Found(bytes) => Record::decode(bytes).map(Some).map_err(storage::Error::from),
+            Lookup::Missing => outcomes::carried(work.engine, place, self.state.carried_until),
+            Lookup::NeedsDisk => unreachable!("a read of the disk tier always finds the answer"),
+        }
+    }
+
+    /// Evaluates one command and adds its effects to the batch. If `carry` is set, the outcome may be stored in the new
+    /// version, without a record.
+    fn apply_command(
+        &mut self,
+        command: &Command,
+        stamped: Timestamp,
+        carry: bool,
+        work: &mut Work<'_>,
+    ) -> storage::Result<Verdict> {
+        if let Err(refusal) = self.admit(command, stamped) {
+            return Ok(Err(refusal));
+        }
+        if let Some(view) = &command.view {
+            let timestamp = stamped.max(self.state.last_timestamp.next());
+            self.state.last_timestamp = timestamp;
+            let (verdict, versions) = views::decide(view, timestamp, &mut self.state, &mut work.scratch)?;
+            self.keep(timestamp, versions, None, work);
+            return Ok(verdict);
+        }
+        let write = &command.write;
+        let anchor = write.operations.first().map(|operation| &operation.key);
+        let anchor = anchor.or(write.conditions.first().map(|condition| &condition.key));
+        let Some(anchor) = anchor else {
+            return Ok(Err(Error::new(Reason::BatchTooLarge, "a batch needs at least one operation or condition")));
+        };
+        let fingerprint = command.fingerprint();
+        if let Some(request) = write.request
+            && let Some(record) = self.find_record(&(anchor.clone(), request), work)?
+        {
+            ::metrics::counter!(metrics::REPEATS).increment(1);
+            return Ok(record.answer(fingerprint));
+        }
+
+        let timestamp = stamped.max(self.state.last_timestamp.next());
+        self.state.last_timestamp = timestamp;
+        self.state.requests_from_ms = self.state.requests_from_ms.max(requests_from(timestamp));
+        let decided = evaluate(write, timestamp, self.state.horizon, &mut work.scratch)?;
+        let carry = carry && outcomes::is_carried(write, timestamp);
+        let origin = write.request.filter(|_| carry).map(|request| Origin { request, fingerprint });
+        self.keep(timestamp, decided.versions, origin.as_ref(), work);
+        if let Some(request) = write.request {
+            let record = Record { fingerprint, decided: timestamp, verdict: decided.verdict.clone() };
+            if carry {
+                self.state.carried_until = timestamp;
+            } else {
+                work.batch.put(Family::Data, side::outcome(anchor, &request), record.encode());
+            }
+            self.state.issued_max_ms = self.state.issued_max_ms.max(request.issued_ms);
+            // Insert the record before the batch is stored, because the same batch may contain a repeat.
+            work.recent.insert((anchor.clone(), request), record);
+        }
+        Ok(decided.verdict)
+    }
+
+    /// Adds the versions of one command to the storage batch, to the state that the next commands see, and to the
+    /// recent changes.
+    fn keep(
+        &mut self,
+        timestamp: Timestamp,
+        versions: Vec<(Bytes, Version)>,
+        origin: Option<&Origin>,
+        work: &mut Work<'_>,
+    ) {
+        if versions.is_empty() {
+            return;
+        }
+        for (key, value) in &versions {
+            work.batch.put(Family::Data, version::key(key, value.timestamp), value.encode_from(origin));
+        }
+        self.state.written.note(timestamp);
+        if let Some(followed) = self.followed.as_mut() {
+            followed.push(Applied { timestamp, versions: versions.clone() });
+        }
+        work.scratch.write(versions);
+    }
+
+    /// Checks whether the shard accepts this command. A refusal has no effect and is not stored as an outcome.
+    fn admit(&self, command: &Command, stamped: Timestamp) -> Result<(), Error> {
+        let write = &command.write;
+        let mut keys = (write.operations.iter().map(|operation| &operation.key))
+            .chain(write.conditions.iter().map(|condition| &condition.key));
+        let within = command.view.as_ref().is_none_or(|view| view.lies_within(&self.state));
+        let routed_well = command.epoch == self.state.epoch && keys.all(|key| self.state.owns(key)) && within;
+        if !routed_well && !planted::is(Bug::WrongEpochAccepted) {
+            return Err(Error::new(
+                Reason::WrongEpoch,
+                format!("the range of {} has changed; fetch the topology again", self.shard),
+            ));
+        }
+        if let Some(request) = &write.request {
+            if request.issued_ms < self.state.requests_from_ms {
+                return Err(Error::new(
+                    Reason::RequestExpired,
+                    format!(
+                        "the request was issued more than {} minutes ago, or its client's clock is that far behind; \
+                         the shard no longer knows whether it took effect: read the key to find out",
+                        REQUEST_RETENTION_MS / 60_000
+                    ),
+                ));
+            }
+            if request.issued_ms > stamped.millis().saturating_add(REQUEST_RETENTION_MS) {
+                return Err(of_the_future());
+            }
+        }
+        Ok(())
+    }
+
+    /// Sets how far compaction may trim old versions and outcome records, if this has changed enough. Does nothing
+    /// while checksum marks exist, because compaction must keep the versions that their checksums cover.
+    pub fn publish_horizon(&mut self, engine: &dyn Engine) {
+        let state = &self.state;
+        let due = match self.published {
+            None => true,
+            Some((horizon, requests_from_ms)) => {
+                horizon != state.horizon || requests_from_ms + REQUESTS_PUBLISHED_EVERY_MS <= state.requests_from_ms
+            }
+        };
+        if due && self.shared.marks.lock().is_empty() {
+            engine.horizons().set(&state.start, &state.end, state.horizon, state.requests_from_ms);
+            self.published = Some((state.horizon, state.requests_from_ms));
+        }
+    }
+
+    /// Applies a proposal at this log index, under the members that the entry `members_at` has set. Adds one outcome for
+    /// each command, and for each step of a split or merge.
+    pub fn apply(
+        &mut self,
+        proposal: &Proposal,
+        (index, members_at): (u64, u64),
+        work: &mut Work<'_>,
+        outcomes: &mut Outcomes,
+    ) -> storage::Result<()> {
+        if let Some(name) = proposal.checksum {
+            self.marks.push((name, index, self.state.clone()));
+        }
+        work.commands += proposal.commands.len();
+        outcomes.reserve(proposal.commands.len());
+        for command in &proposal.commands {
+            let carry = proposal.versions_carry_outcomes;
+            outcomes.push(self.apply_command(command, proposal.stamped, carry, work)?);
+        }
+        if let Some(abandon) = &proposal.abandon {
+            outcomes.push(merging::abandon(self.shard, &mut self.state, abandon, index).map(|()| self.done()));
+            return Ok(());
+        }
+        if self.state.sealed_for.is_some() {
+            // A sealed shard must not change, so that all replicas of the shard that absorbs it find the same state.
+            let late = || Error::new(Reason::WrongEpoch, format!("{} is sealed for a merge", self.shard));
+            let wishes = [proposal.split.is_some(), proposal.seal.is_some(), proposal.absorb.is_some()];
+            outcomes.extend(wishes.into_iter().filter(|&wish| wish).map(|_| Err(late())));
+            return Ok(());
+        }
+        if let Some(passed) = proposal.passed {
+            self.state.last_timestamp = self.state.last_timestamp.max(passed);
+        }
+        if let Some(horizon) = proposal.horizon {
+            self.state.requests_from_ms = self.state.requests_from_ms.max(requests_from(proposal.stamped));
+            // Keep versions that carry outcomes until their requests can no longer be repeated, even if the table's
+            // history window is shorter.
+            let carried_from = outcomes::carried_from(self.state.requests_from_ms);
+            let limit = if self.state.carried_until < carried_from { Timestamp::MAX } else { carried_from.previous() };
+            self.state.raise_horizon(horizon.min(self.state.last_timestamp).min(limit));
+        }
+        if let Some(split) = &proposal.split {
+            outcomes.push(match splitting::divide(self.shard, &mut self.state, split, index, members_at) {
+                Ok(child) => {
+                    // Pass the horizon to compaction again, for the narrower range. The right part keeps its horizon
+                    // until the child passes its own.
+                    self.published = None;
+                    let batch = if planted::is(Bug::TornSplit) { &mut work.late } else { &mut work.batch };
+                    let born = work.home.settle(work.engine, self.shard, split, child, batch)?;
+                    work.news.extend(born.map(News::Born));
+                    Ok(self.done())
+                }
+                Err(refusal) => Err(refusal),
+            });
+        }
+        if let Some(seal) = &proposal.seal {
+            outcomes.push(merging::seal(self.shard, &mut self.state, seal, members_at).map(|()| self.done()));
+        }
+        if let Some(absorb) = &proposal.absorb {
+            let position = (index, members_at);
+            let absorbed =
+                merging::absorb(work.engine, self.shard, &mut self.state, absorb, position, &mut work.batch)?;
+            if absorbed.is_ok() {
+                self.published = None;
+                work.recent.forget_until(self.state.issued_max_ms);
+                // This shard's log does not contain the recent changes of the absorbed shard, so the tail must restart.
+                if !planted::is(Bug::TailAcrossAGap) {
+                    self.followed = None;
+                }
+                work.news.push(News::Absorbed(absorb.right));
+            }
+            outcomes.push(absorbed.map(|()| self.done()));
+        }
+        Ok(())
+    }
+
+    /// The outcome of an entry without commands that took effect.
+    pub fn done(&self) -> Outcome {
+        Outcome { applied: true, timestamp: self.state.last_timestamp, ..Outcome::default() }
+    }
+}
