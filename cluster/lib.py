@@ -3,9 +3,11 @@
 Imported, never run.
 """
 
+import collections
 import json
 import os
 import pathlib
+import re
 import select
 import signal
 import subprocess
@@ -17,6 +19,8 @@ import urllib.request
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 CGROUPS = pathlib.Path("/sys/fs/cgroup")
 PERIOD_US = 10_000
+LAST_VERSION_WITHOUT_CARRIERS = (0, 2, 0)
+GATHER_SECONDS_MAX = 120
 
 
 class Limit:
@@ -52,9 +56,7 @@ class Cluster:
         self.nodes = range(1, nodes + 1)
         self.data = tempfile.mkdtemp(prefix=f"trivet-{name}-")
         self.http_base = base + 100
-        line = ". cluster/lib.sh; find_or_build_trivet; echo $TRIVET_BIN"
-        found = subprocess.run(["bash", "-c", line], cwd=ROOT, check=True, stdout=subprocess.PIPE, text=True)
-        self.binary = binary or found.stdout.strip()
+        self.binary = binary or find_or_build()
         self.limits, self.commands = [], []
         self.environment = dict(
             os.environ,
@@ -107,10 +109,45 @@ class Cluster:
     def pid(self, node):
         return int((pathlib.Path(self.data) / f"node{node}" / "pid").read_text())
 
+    def pids(self):
+        return [self.pid(node) for node in self.nodes]
+
     def resident(self, node):
         """Bytes of memory that a node holds."""
-        fields = pathlib.Path(f"/proc/{self.pid(node)}/stat").read_text().rpartition(")")[2].split()
-        return int(fields[21]) * os.sysconf("SC_PAGE_SIZE")
+        return int(stat(self.pid(node))[21]) * os.sysconf("SC_PAGE_SIZE")
+
+    def shards(self):
+        """The shards of all user tables and views; empty if the cluster does not respond."""
+        # An unhealthy cluster makes the command fail, but it still prints the status.
+        command = [self.binary, "cluster", "status", "-o", "json"]
+        output = subprocess.run(command, env=self.environment, capture_output=True, text=True).stdout
+        tables = json.loads(output).get("tables", []) if output.strip() else []
+        return [shard for table in tables for shard in table["shards"]]
+
+    def wait_for_leaders(self, seconds):
+        """Waits until every user shard has a leader. Returns the number of these shards that each node leads."""
+        deadline = time.monotonic() + seconds
+        while True:
+            led = collections.Counter(shard["leader"] for shard in self.shards())
+            if led and None not in led:
+                return led
+            if time.monotonic() > deadline:
+                sys.exit(f"some shards have no leader after {seconds} s; shards per leader: {dict(led)}")
+            time.sleep(0.2)
+
+    def wait_for_carriers(self):
+        """Waits until every user shard that can have a carrier has one. If that fails, prints a note and returns it."""
+        if not has_carriers(self.binary):
+            return note(f"{version_of(self.binary)} has no carriers, so every shard keeps its own Raft log")
+        deadline = time.monotonic() + GATHER_SECONDS_MAX
+        while True:
+            shards = self.shards()
+            waiting = without_carrier(shards)
+            if shards and not waiting:
+                return None
+            if time.monotonic() > deadline:
+                return note(f"{len(waiting)} of {len(shards)} shards have no carrier after {GATHER_SECONDS_MAX} s")
+            time.sleep(1)
 
     def trivet(self, *arguments):
         """Runs a command and returns its JSON output, if any."""
@@ -144,6 +181,52 @@ class Cluster:
                 for key in {name, name.partition("{")[0]}:
                     found[key] = found.get(key, 0) + float(value)
         return found
+
+
+def find_or_build():
+    """The path in TRIVET_BIN, or that of a new build."""
+    line = ". cluster/lib.sh; find_or_build_trivet; echo $TRIVET_BIN"
+    return subprocess.run(["bash", "-c", line], cwd=ROOT, check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
+
+
+def version_of(binary):
+    return subprocess.run([binary, "--version"], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
+
+
+def version_numbers(text):
+    """The first version in a text, as three numbers."""
+    return tuple(map(int, re.search(r"(\d+)\.(\d+)\.(\d+)", text).groups()))
+
+
+def has_carriers(binary):
+    return version_numbers(version_of(binary)) > LAST_VERSION_WITHOUT_CARRIERS
+
+
+def without_carrier(shards):
+    """The shards that have yet to gather. A shard gathers only if another shard lives on the same nodes."""
+    def place(shard):
+        return frozenset(replica["node"] for replica in shard["replicas"])
+
+    sharing = collections.Counter(map(place, shards))
+    carriers = {shard.get("carrier") for shard in shards}
+    return [shard for shard in shards
+            if shard.get("carrier") is None and shard["id"] not in carriers and sharing[place(shard)] > 1]
+
+
+def stat(pid):
+    """The fields of /proc/PID/stat after the name of the command."""
+    return pathlib.Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
+
+
+def cpu_seconds(pid):
+    """Processor time of a process since it started."""
+    fields = stat(pid)
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+
+def note(text):
+    print(f"note: {text}", file=sys.stderr)
+    return text
 
 
 def report_of(load, seconds=120):
