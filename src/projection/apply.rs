@@ -9,7 +9,7 @@ use bytes::Bytes;
 use serde_json::value::RawValue;
 
 use super::decimal::Decimal;
-use super::document::text;
+use super::document::push_text;
 use super::effect::{Effect, FunctionKind, GroupValue, RowChange};
 use super::key;
 use crate::types::Result;
@@ -130,7 +130,10 @@ impl Above<'_> {
     }
 
     fn group(&self, tag: &Bytes, label: &str, told: &[GroupValue], totals: &Totals) -> Result<Bytes> {
-        let mut out = format!("{{{}:{}", text(label), text(&String::from_utf8_lossy(&plain(tag))));
+        let mut out = String::from("{");
+        push_text(&mut out, label);
+        out.push(':');
+        push_text(&mut out, &String::from_utf8_lossy(&plain(tag)));
         let mut sums = totals.sums.iter();
         for (place, told) in told.iter().enumerate() {
             let value = match told.what {
@@ -142,7 +145,10 @@ impl Above<'_> {
                     found.map_or_else(|| "null".to_owned(), |raw| String::from_utf8_lossy(&raw).into_owned())
                 }
             };
-            out.push_str(&format!(",{}:{value}", text(&told.name)));
+            out.push(',');
+            push_text(&mut out, &told.name);
+            out.push(':');
+            out.push_str(&value);
         }
         out.push('}');
         Ok(out.into())
@@ -154,7 +160,9 @@ impl Above<'_> {
             let prefix = key::under(tag, &key::members_of_part(place));
             if let Some(document) = self.edge(&prefix, false)? {
                 out.push(if out.is_empty() { b'{' } else { b',' });
-                out.extend_from_slice(text(part).as_bytes());
+                let mut name = String::new();
+                push_text(&mut name, part);
+                out.extend_from_slice(name.as_bytes());
                 out.push(b':');
                 out.extend_from_slice(&document);
             }

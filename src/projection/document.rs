@@ -1,13 +1,48 @@
 //! Documents as views read them: fields by path, with the text of each value exactly as it was written.
 
 use std::borrow::Cow;
-use std::collections::HashMap;
+use std::fmt;
 
+use serde::Deserialize;
+use serde::de::{Deserializer, MapAccess, Visitor};
 use serde_json::value::RawValue;
+
+/// Number of fields for which a document reserves memory at once.
+const FIELDS_USUAL: usize = 16;
 
 /// A JSON document whose field values are not parsed yet.
 pub struct Document<'a> {
-    fields: HashMap<String, &'a RawValue>,
+    /// The fields in the order of the text. A view reads few of them, so searching costs less than hashing all names.
+    fields: Vec<(Text<'a>, &'a RawValue)>,
+}
+
+/// A JSON string, such as the name of a field. It is copied only if it contains an escape sequence.
+#[derive(Deserialize)]
+#[serde(transparent)]
+pub struct Text<'a>(#[serde(borrow)] pub Cow<'a, str>);
+
+impl<'de> Deserialize<'de> for Document<'de> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Document<'de>, D::Error> {
+        deserializer.deserialize_map(DocumentVisitor)
+    }
+}
+
+struct DocumentVisitor;
+
+impl<'de> Visitor<'de> for DocumentVisitor {
+    type Value = Document<'de>;
+
+    fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("an object")
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Document<'de>, A::Error> {
+        let mut fields = Vec::with_capacity(FIELDS_USUAL);
+        while let Some(field) = map.next_entry()? {
+            fields.push(field);
+        }
+        Ok(Document { fields })
+    }
 }
 
 /// A value that is neither a list nor an object.
@@ -26,19 +61,23 @@ pub enum Scalar<'a> {
 impl<'a> Document<'a> {
     /// Parses a document; an error if it is not a JSON object.
     pub fn parse(value: &'a [u8]) -> Result<Document<'a>, String> {
-        match serde_json::from_slice(value) {
-            Ok(fields) => Ok(Document { fields }),
-            Err(_) => Err("it is no JSON object".to_owned()),
-        }
+        // One check of the whole text is faster than the parser's check of each name and value.
+        let document = std::str::from_utf8(value).ok().and_then(|text| serde_json::from_str(text).ok());
+        document.ok_or_else(|| "it is no JSON object".to_owned())
+    }
+
+    /// The value of a field. If several fields have this name, the last one counts.
+    fn field(&self, name: &str) -> Option<&'a RawValue> {
+        self.fields.iter().rfind(|(known, _)| known.0 == name).map(|(_, value)| *value)
     }
 
     /// The text of the value at a path, as written; `None` if there is no such field.
     pub fn raw(&self, path: &str) -> Option<&'a str> {
         let mut steps = path.split('.');
-        let mut found: &'a RawValue = self.fields.get(steps.next()?)?;
+        let mut found = self.field(steps.next()?)?;
         for step in steps {
-            let inner: HashMap<String, &'a RawValue> = serde_json::from_str(found.get()).ok()?;
-            found = inner.get(step)?;
+            let inner: Document<'a> = serde_json::from_str(found.get()).ok()?;
+            found = inner.field(step)?;
         }
         Some(found.get())
     }
@@ -56,7 +95,7 @@ pub fn scalar_of(raw: &str) -> Option<Scalar<'_>> {
         b'n' => Scalar::Nothing,
         b't' => Scalar::Bool(true),
         b'f' => Scalar::Bool(false),
-        b'"' => Scalar::Text(serde_json::from_str(raw).map(Cow::Owned).ok()?),
+        b'"' => Scalar::Text(serde_json::from_str::<Text<'_>>(raw).ok()?.0),
         b'[' | b'{' => return None,
         _ => Scalar::Number(raw),
     })
@@ -83,7 +122,7 @@ fn nest(fields: &[(Vec<&str>, &str)], depth: usize, out: &mut String) {
             out.push(',');
         }
         done.push(name);
-        out.push_str(&text(name));
+        push_text(out, name);
         out.push(':');
         if path.len() == depth + 1 {
             out.push_str(raw);
@@ -96,9 +135,13 @@ fn nest(fields: &[(Vec<&str>, &str)], depth: usize, out: &mut String) {
     out.push('}');
 }
 
-/// Encodes a text as JSON.
-pub fn text(text: &str) -> String {
-    serde_json::Value::from(text).to_string()
+/// Appends a text, encoded as JSON.
+pub fn push_text(out: &mut String, text: &str) {
+    if text.bytes().any(|byte| matches!(byte, b'"' | b'\\' | 0..0x20)) {
+        out.push_str(&serde_json::Value::from(text).to_string());
+    } else {
+        out.extend(["\"", text, "\""]);
+    }
 }
 
 #[cfg(test)]
@@ -119,6 +162,29 @@ mod tests {
         assert_eq!(including(&document, &[]), "{}");
         for bad in ["", "5", "[]", "{\"a\":", "{}x", "\u{1}"] {
             assert!(Document::parse(bad.as_bytes()).is_err(), "{bad}");
+        }
+        assert!(Document::parse(b"{\"a\":[\"\xff\"]}").is_err() && Document::parse(br#"{"\ud800":1}"#).is_err());
+    }
+
+    #[test]
+    fn the_last_of_several_fields_with_one_name_counts() {
+        let document = Document::parse(br#"{"a":1,"b":{"c":2,"c":3},"\u0061":4}"#).expect("a document");
+        assert_eq!((document.raw("a"), document.raw("b.c")), (Some("4"), Some("3")));
+    }
+
+    #[test]
+    fn texts_without_escape_sequences_are_not_copied() {
+        let document = Document::parse(br#"{"a":"x"}"#).expect("a document");
+        assert!(matches!(document.fields[0].0.0, Cow::Borrowed("a")));
+        assert!(matches!(document.scalar("a"), Ok(Scalar::Text(Cow::Borrowed("x")))));
+    }
+
+    #[test]
+    fn texts_are_encoded_like_json_values() {
+        for character in ('\0'..='\u{100}').chain(['\u{2028}']) {
+            let (text, mut out) = (format!("a{character}"), String::new());
+            push_text(&mut out, &text);
+            assert_eq!(out, serde_json::Value::from(text).to_string());
         }
     }
 }

@@ -28,6 +28,7 @@ use cel::parser::Parser;
 use cel::{Context, Env, ExecutionError, Value};
 
 use super::numbers;
+use super::selection::select;
 use crate::types::{Edition, Error, Result};
 
 /// Longest expression, in bytes.
@@ -82,6 +83,9 @@ pub struct Filter {
     /// Fields that the expression selects. An error may name a missing field only if it is one of these, because any
     /// other name may be a user value.
     fields: HashSet<String>,
+    /// The fields of `doc` on which the result depends. `None` if the expression also uses `doc` in another way than
+    /// `doc.name`, such as `size(doc)`.
+    selected: Option<Vec<String>>,
 }
 
 impl Filter {
@@ -89,9 +93,15 @@ impl Filter {
     pub fn compile(expression: &str, edition: Edition) -> Result<Filter> {
         let mut expression = Filter::parse(expression)?;
         let mut fields = HashSet::new();
+        let (mut selected, mut uses) = (Vec::new(), 0);
+        let is_document = |part: &Expr| matches!(part, Expr::Ident(name) if name == "doc");
         parts(&mut expression, &mut |part| {
+            uses += usize::from(is_document(part));
             if let Expr::Select(select) = part {
                 fields.insert(select.field.clone());
+                if is_document(&select.operand.expr) {
+                    selected.push(select.field.clone());
+                }
             }
             let Expr::Call(call) = part else { return Ok(()) };
             if edition.is_first() {
@@ -103,7 +113,7 @@ impl Filter {
             }
             Ok(())
         })?;
-        Ok(Filter { expression, fields })
+        Ok(Filter { expression, fields, selected: (selected.len() == uses).then_some(selected) })
     }
 
     /// Refuses functions that do not exist in this edition, and time zones given by name.
@@ -187,7 +197,7 @@ impl Filter {
     pub fn passes(&self, key: &[u8], value: &[u8]) -> std::result::Result<bool, String> {
         // The document is known to be JSON. This fails only for a number beyond the floating-point range, or for deep
         // nesting.
-        let document: serde_json::Value = serde_json::from_slice(value).map_err(|_| {
+        let document = self.read(value).ok_or_else(|| {
             "`where` cannot read the document: a number is too large, or the document is nested too deeply".to_owned()
         })?;
         let mut context = Context::with_env(ENVIRONMENT.clone());
@@ -205,6 +215,13 @@ impl Filter {
                     .to_owned())
             }
         }
+    }
+
+    /// Parses the part of a document that the expression needs. Converting a field to CEL values costs more than most
+    /// expressions.
+    fn read(&self, value: &[u8]) -> Option<serde_json::Value> {
+        let selected = self.selected.as_ref().and_then(|names| select(value, names));
+        selected.or_else(|| serde_json::from_slice(value).ok())
     }
 }
 
@@ -413,6 +430,41 @@ mod tests {
         let filter = Filter::compile("true", Edition::NEWEST).expect("CEL");
         assert!(filter.passes(b"o", br#"{"n":1e400}"#).expect_err("beyond").contains("too large"));
         assert!(filter.passes(b"o", b"{").is_err());
+    }
+
+    #[test]
+    fn where_expressions_read_only_the_fields_that_they_select() {
+        let read = |expression: &str| {
+            let filter = Filter::compile(expression, Edition::NEWEST).expect("CEL");
+            filter.read(br#"{"a":1,"b":{"c":2},"d":[3]}"#).expect("a document").to_string()
+        };
+        assert_eq!(read("key == 'o1'"), "{}");
+        assert_eq!(read("has(doc.a) && doc.b.c == doc.missing"), r#"{"a":1,"b":{"c":2}}"#);
+        assert_eq!(read("doc.d.exists(n, n == doc.a)"), r#"{"a":1,"d":[3]}"#);
+        for whole in ["doc.a == size(doc)", "doc['a'] == 1", "'a' in doc", "doc.all(name, true)", "[doc][0].a == 1"] {
+            assert_eq!(read(whole), r#"{"a":1,"b":{"c":2},"d":[3]}"#, "{whole}");
+        }
+    }
+
+    /// Builds that parse the whole document must agree with this one on which documents are bad.
+    #[test]
+    fn fields_that_a_where_expression_does_not_select_can_make_a_document_bad() {
+        let filter = Filter::compile("doc.a == 1", Edition::NEWEST).expect("CEL");
+        let whole = Filter { selected: None, ..Filter::compile("doc.a == 1", Edition::NEWEST).expect("CEL") };
+        let nested = (120..135).map(|depth| format!("{}{}", "[".repeat(depth), "]".repeat(depth)));
+        let values = [
+            "null",
+            r#"[true,-1,1.5,18446744073709551616,"\n",{"b":{}}]"#,
+            "[1e400]",
+            r#""\ud800""#,
+            r#"{"\ud800":1}"#,
+            r#"2,"\u0061":2"#,
+            r#"{"$serde_json::private::RawValue":"["}"#,
+        ];
+        let documents = nested.chain(values.map(str::to_owned)).map(|value| format!(r#"{{"a":1,"b":{value}}}"#));
+        for document in documents.chain([r#"{"$serde_json::private::RawValue":"{\"a\":1}"}"#.to_owned()]) {
+            assert_eq!(filter.passes(b"o", document.as_bytes()), whole.passes(b"o", document.as_bytes()), "{document}");
+        }
     }
 
     #[test]

@@ -32,6 +32,7 @@ mod numbers;
 mod order;
 mod projector;
 mod recompute;
+mod selection;
 #[cfg(test)]
 mod tests;
 

@@ -13,6 +13,7 @@ const STRING: u8 = 0x40;
 const BELOW_ZERO: u8 = 1;
 const ZERO: u8 = 2;
 const ABOVE_ZERO: u8 = 3;
+const HEX_DIGITS: &[u8; 16] = b"0123456789abcdef";
 
 /// Encodes a scalar; `None` for a number with too many digits.
 fn encoded(scalar: &Scalar<'_>) -> Option<Vec<u8>> {
@@ -54,7 +55,12 @@ fn encoded(scalar: &Scalar<'_>) -> Option<Vec<u8>> {
 /// digits.
 pub fn ordering(scalar: &Scalar<'_>, descending: bool) -> Option<String> {
     let flip = if descending { 0xFF } else { 0 };
-    Some(encoded(scalar)?.iter().map(|byte| format!("{:02x}", byte ^ flip)).collect())
+    let bytes = encoded(scalar)?;
+    let mut hex = String::with_capacity(2 * bytes.len());
+    for byte in bytes.iter().map(|byte| byte ^ flip) {
+        hex.extend([byte >> 4, byte & 0xF].map(|half| char::from(HEX_DIGITS[usize::from(half)])));
+    }
+    Some(hex)
 }
 
 #[cfg(test)]
