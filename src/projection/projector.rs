@@ -135,6 +135,13 @@ impl Projector {
         Ok(self.part(source, key, value)?.map(|part| part.tag))
     }
 
+    /// The tag that a document has if it belongs to the view and is not bad; `None` if it can have no tag. This costs a
+    /// small part of [`Self::tag_of`], because it reads only the field `partition_by`.
+    pub fn possible_tag(&self, source: usize, value: &[u8]) -> Option<String> {
+        let path = &self.sources.get(source)?.source.partition_by;
+        key::tag_of(&Document::parse(value).ok()?.scalar(path).ok()?)
+    }
+
     /// Computes a document's contribution: `None` if it does not belong to the view, an error if it is a bad document.
     fn part(&self, source: usize, key: &[u8], value: &[u8]) -> std::result::Result<Option<Contribution>, String> {
         let Some(Ready { source: declared, filter, .. }) = self.sources.get(source) else { return Ok(None) };

@@ -226,6 +226,7 @@ proptest! {
                     let prefix = [&b"{"[..], &tag[..], &b"}"[..]].concat();
                     let known = view.0.keys().any(|key| key.starts_with(&prefix));
                     prop_assert!(known, "a document's tag is that of its rows");
+                    prop_assert_eq!(projector.possible_tag(*source, value.as_bytes()).map(Bytes::from), Some(tag));
                 }
             }
             prop_assert_eq!(&view.0, &computed.rows().expect("memory can be read"));

@@ -4,6 +4,10 @@
 //! at that version are read page by page, from whichever shards own them, and the view is computed from them
 //! (`projection::Recompute`). Ranges at the same position share one reading of the source. Usually, all ranges are at
 //! the same position.
+//!
+//! Every comparison reads all documents, even if it covers one shard or is one of many passes. So it first reads only
+//! the tag of a document. It projects the document only if it covers this tag, or if it has to count the document as
+//! bad ([`Expected::unfit`]).
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -115,25 +119,22 @@ impl Comparison {
                 from = page.1;
                 for (key, version) in page.0 {
                     let Some(value) = document(Some(&version)) else { continue };
-                    let (tag, why) = match projector.tag_of(number, &key, value) {
-                        Ok(Some(tag)) => (tag, None),
-                        Ok(None) => continue,
-                        Err(why) => (key.clone(), Some(why)),
+                    let owner = |tag: &[u8]| {
+                        let anchor = [b"{", tag, b"}"].concat();
+                        let encoded = pass.has(&anchor).then(|| entry.layout.encode(&anchor))?;
+                        let owns = |section: &Section| section.start <= encoded && encoded < section.end;
+                        readers.iter().copied().find(|&reader| owns(&sections[reader]))
                     };
-                    let anchor = [b"{", &tag[..], b"}"].concat();
-                    if !pass.has(&anchor) {
-                        continue;
+                    let by_tag = projector.possible_tag(number, value).and_then(|tag| owner(tag.as_bytes()));
+                    if let Some(reader) = owner(&key)
+                        && let Err(why) = projector.tag_of(number, &key, value)
+                    {
+                        let source = sources[number].descriptor.id;
+                        all[sections[reader].moment].add_unfit(BadDocument { source, key: key.to_vec(), why });
                     }
-                    let encoded = entry.layout.encode(&anchor);
-                    let owns = |section: &Section| section.start <= encoded && encoded < section.end;
-                    let Some(&reader) = readers.iter().find(|&&reader| owns(&sections[reader])) else { continue };
-                    let section = &mut sections[reader];
-                    match why {
-                        None => section.computed.add(number, &key, value)?,
-                        Some(why) => {
-                            let source = sources[number].descriptor.id;
-                            all[section.moment].add_unfit(BadDocument { source, key: key.to_vec(), why });
-                        }
+                    if let Some(reader) = by_tag {
+                        // A document that is bad or that `where` excludes adds nothing.
+                        sections[reader].computed.add(number, &key, value)?;
                     }
                 }
                 share.rest(self.member.replicas()).await?;
