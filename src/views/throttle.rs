@@ -14,7 +14,8 @@
 //!   that case the pages grow until they are fast enough.
 //!
 //! A worker that has caught up also waits a short time between two pages, so that changes collect: a page with one
-//! change costs the nodes as much as a page with twenty. The wait ends early if a reader waits for the changes.
+//! change costs the nodes as much as a page with twenty. The wait ends early if a reader waits for the changes. A page
+//! sends an update to every range of the view. So under very many writes, the wait grows with the number of ranges.
 
 use std::time::Duration;
 
@@ -51,6 +52,12 @@ const APPLY_RATE_MIN: f64 = 1.5;
 const COPY_RATE_MIN: f64 = 0.75;
 /// Time between two pages of a worker that has caught up with a busy source, so that changes collect.
 const BATCH_INTERVAL: Duration = Duration::from_millis(50);
+/// A source shard is flooded if clients write more keys per second than this, as they do in an import.
+const FLOODED_PER_SECOND: f64 = 500.0;
+/// Time between two pages of a flooded source, for each range of the view.
+const FLOODED_RANGE_INTERVAL: Duration = Duration::from_millis(30);
+/// Longest time between two pages of a flooded source. It is well below [`BEHIND`].
+const FLOODED_INTERVAL_MAX: Duration = Duration::from_millis(250);
 
 /// The throttle of one worker.
 pub(super) struct Throttle(Mutex<Pace>);
@@ -127,9 +134,17 @@ fn smaller(times: usize) -> PageLimits {
 
 impl PageSettings {
     /// Returns the time until which a worker that has caught up waits, so that changes collect. A waiting reader ends
-    /// this wait early. `last` is the time at which the worker read its last page.
-    pub fn gathers_until(&self, last: Instant) -> Instant {
-        if self.busy.is_some() { last + BATCH_INTERVAL } else { last }
+    /// this wait early. `last` is the time at which the worker read its last page. The page goes to this many `ranges`
+    /// of the view.
+    pub fn gathers_until(&self, last: Instant, ranges: usize) -> Instant {
+        match self.busy {
+            None => last,
+            Some(rates) if rates.written > FLOODED_PER_SECOND => {
+                let interval = FLOODED_RANGE_INTERVAL.saturating_mul(u32::try_from(ranges).unwrap_or(u32::MAX));
+                last + interval.clamp(BATCH_INTERVAL, FLOODED_INTERVAL_MAX)
+            }
+            Some(_) => last + BATCH_INTERVAL,
+        }
     }
 
     /// Whether the page has reached a limit, so that more changes follow. A page ends before the document that would
@@ -238,8 +253,16 @@ mod tests {
     #[test]
     fn a_view_worker_collects_changes_in_batches_under_client_load() {
         let last = Clock::system().now();
-        assert_eq!(gait(1_000, 10).gathers_until(last), last + BATCH_INTERVAL);
-        assert_eq!(gait(3, 10).gathers_until(last), last);
+        assert_eq!(gait(1_000, 10).gathers_until(last, 8), last + BATCH_INTERVAL);
+        assert_eq!(gait(3, 10).gathers_until(last, 8), last);
+    }
+
+    #[test]
+    fn a_view_worker_collects_changes_longer_for_many_ranges_under_very_many_writes() {
+        let last = Clock::system().now();
+        let waits = |written, ranges| pace_of(1_000, written, Some(10)).1.gathers_until(last, ranges) - last;
+        assert_eq!([1, 4, 8, 512].map(|ranges| waits(1_000, ranges).as_millis()), [50, 120, 240, 250]);
+        assert_eq!(waits(400, 8), BATCH_INTERVAL);
     }
 
     #[test]

@@ -354,7 +354,7 @@ impl Worker {
         let gait = self.pace.gait(now, Asked::of(&self.shard), &feed.position, newest);
         if let (Some(last), None, false) = (feed.read, until, feed.far) {
             // This feed has caught up. Let changes collect, unless a reader waits for them.
-            self.shard.awaited().since(last, gait.gathers_until(last)).await;
+            self.shard.awaited().since(last, gait.gathers_until(last, feed.views.len())).await;
         }
         let began = self.maintenance.member.clock().now();
         let (changes, to) = self.page(&feed, gait.limits, until).await?;
