@@ -16,6 +16,7 @@ use trivet::client::Table;
 use trivet::runtime::{Clock, Instant};
 
 use super::Source;
+use super::flight::Flight;
 use super::rows::Row;
 use crate::cli::checkpoint::Checkpoint;
 use crate::cli::exit::{Ended, Stop};
@@ -77,8 +78,8 @@ pub enum Loaded {
 pub struct Load<'a> {
     /// The target table.
     pub table: Table,
-    /// Maximum number of writes in flight.
-    pub in_flight_max: usize,
+    /// Maximum number of writes in flight; `None` if it follows the speed of the cluster.
+    pub in_flight_max: Option<usize>,
     /// Where the position is saved; `None` for a source that cannot be read again.
     pub checkpoint: Option<&'a Checkpoint>,
     /// Clock for expiry times and checkpoints.
@@ -93,11 +94,12 @@ impl Load<'_> {
         let mut done = Done { upto: from.rows, digest: from.digest, beyond: BTreeMap::new() };
         let (mut number, mut expired, mut digest) = (0, 0, crc32fast::Hasher::new());
         let mut saved: Instant = self.clock.now();
+        let mut flight = Flight::new(self.in_flight_max, saved);
         let mut failure: Option<Stop> = None;
         let mut waiting: Option<Row> = None;
         let mut at_end = false;
         loop {
-            while failure.is_none() && !at_end && in_flight.len() < self.in_flight_max {
+            while failure.is_none() && !at_end && in_flight.len() < flight.limit() {
                 let row = match waiting.take() {
                     Some(row) => row,
                     None => match source.next().await {
@@ -143,16 +145,20 @@ impl Load<'_> {
             }
             let Some((number, digest, line, key, result)) = in_flight.next().await else { break };
             keys.remove(&key);
+            let now = self.clock.now();
             match result {
                 Ok(put) => {
-                    expired += u64::from(!put);
+                    if put {
+                        flight.note_answer(now);
+                    } else {
+                        expired += 1;
+                    }
                     done.add(number, digest);
                 }
                 Err(error) => {
                     failure.get_or_insert_with(|| Stop::from(error).about(format!("{}: line {line}", source.name)));
                 }
             }
-            let now = self.clock.now();
             if now - saved >= CHECKPOINT_EVERY {
                 saved = now;
                 self.save(&done, from)?;

@@ -1,7 +1,7 @@
 //! `trivet import`: writes the rows of a file to a table as keys and JSON documents.
 //!
 //! After a successful import, every row is in the table. If several rows have the same key, the last one wins. One
-//! thread reads and parses the rows ahead (`rows`), while up to `--concurrency` puts are in flight (`load`).
+//! thread reads and parses the rows ahead (`rows`), while many puts are in flight (`load`, `flight`).
 //!
 //! An interrupted import leaves a checkpoint next to the file. The next run continues from the checkpoint if the rows
 //! before it are unchanged. Otherwise it imports all rows again, which is safe because repeating a put leaves the same
@@ -17,6 +17,7 @@
 mod cell;
 mod decode;
 mod documents;
+mod flight;
 mod header;
 mod load;
 mod records;
@@ -98,9 +99,9 @@ pub struct Args {
     /// The file was written by `trivet export --hex`: its keys and values are hex digits
     #[arg(long, conflicts_with = "key")]
     hex: bool,
-    /// Maximum number of writes in flight
-    #[arg(long, value_name = "N", default_value_t = 256, value_parser = clap::value_parser!(u16).range(1..))]
-    concurrency: u16,
+    /// Maximum number of writes in flight [default: 256 to 2048, more on a fast cluster]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
+    concurrency: Option<u16>,
     /// Checkpoint file [default: next to the input file; none for the standard input and pipes]
     #[arg(long, value_name = "PATH")]
     checkpoint: Option<PathBuf>,
@@ -161,7 +162,7 @@ pub async fn run(mut args: Args, global: &Global) -> Ended {
     let start = clock.now();
     let load = Load {
         table: client.table(&*args.table),
-        in_flight_max: usize::from(args.concurrency),
+        in_flight_max: args.concurrency.map(usize::from),
         checkpoint: checkpoint.as_ref(),
         clock: clock.clone(),
     };
