@@ -230,6 +230,17 @@ impl Effect {
         }
     }
 
+    /// Whether applying the effect searches the members of its tag.
+    pub fn reads_members(&self) -> bool {
+        match &self.change {
+            RowChange::Put { .. } | RowChange::Delete { .. } => false,
+            RowChange::Group { told, .. } => {
+                told.iter().any(|told| matches!(told.what, FunctionKind::Min | FunctionKind::Max))
+            }
+            RowChange::Merge { .. } => true,
+        }
+    }
+
     /// Whether `next`, a change of the same row, can be folded into this one. Changes of a group cannot be folded if
     /// they come from two different definitions.
     fn takes_up(&self, next: &RowChange) -> bool {

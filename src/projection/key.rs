@@ -26,11 +26,13 @@ const HIDDEN: u8 = 1;
 
 /// Whether a key of a view belongs to a hidden row, which only view maintenance uses.
 pub fn hides(key: &[u8]) -> bool {
-    let Some(inside) = key.strip_prefix(b"{") else { return false };
-    inside
-        .iter()
-        .position(|&byte| byte == b'}')
-        .is_some_and(|close| close > 0 && inside.get(close + 1) == Some(&HIDDEN))
+    hidden_prefix(key).is_some()
+}
+
+/// The prefix that all hidden rows with the tag of this key share; `None` if the key does not belong to a hidden row.
+pub fn hidden_prefix(key: &[u8]) -> Option<&[u8]> {
+    let close = key.iter().position(|&byte| byte == b'}')?;
+    key.get(..close + 2).filter(|prefix| close > 1 && prefix.starts_with(b"{") && prefix.ends_with(&[HIDDEN]))
 }
 
 /// The tag of the rows whose `partition_by` field is this text, or a number that is written like it. User 42 and user

@@ -42,6 +42,6 @@ pub use definition::{
     Aggregate, BadDocuments, DEFINITION_BYTES_MAX, Definition, Function, Kind, OrderBy, Source, stops_at_bad_documents,
 };
 pub use effect::{Effect, RowChange, coalesce};
-pub use key::{VIEW_KEY_BYTES_MAX, hides, tag_of_text};
+pub use key::{VIEW_KEY_BYTES_MAX, hidden_prefix, hides, tag_of_text};
 pub use projector::{Projected, Projector};
 pub use recompute::Recompute;

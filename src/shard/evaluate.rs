@@ -6,7 +6,7 @@
 //! The messages of refusals are stored in outcome records. So they must never change: replicas of different releases would
 //! store different records, and their checksums would differ.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 
 use bytes::Bytes;
 
@@ -25,7 +25,7 @@ pub struct Scratch<'a> {
     written: Vec<(Bytes, Version)>,
     /// The versions that the batch has written to each key, oldest first. All of them are kept, because a rollback may
     /// restore a version that a later command has replaced.
-    found: HashMap<Bytes, Vec<Version>>,
+    found: BTreeMap<Bytes, Vec<Version>>,
 }
 
 /// Whether compaction may have dropped this version, the newest one of its key. Compaction drops deletions and expired
@@ -46,12 +46,19 @@ pub struct Decided {
 impl<'a> Scratch<'a> {
     /// Creates a `Scratch` for a new batch. It contains only the stored versions.
     pub fn new(reader: &'a dyn Reader) -> Scratch<'a> {
-        Scratch { reader, written: Vec::new(), found: HashMap::new() }
+        Scratch { reader, written: Vec::new(), found: BTreeMap::new() }
     }
 
     /// Makes versions visible to the commands that follow.
     pub fn write(&mut self, versions: Vec<(Bytes, Version)>) {
         self.written.extend(versions);
+    }
+
+    /// Moves all versions of the batch into `found`.
+    fn index(&mut self) {
+        for (key, version) in self.written.drain(..) {
+            self.found.entry(key).or_default().push(version);
+        }
     }
 
     /// The newest version of a key at or before `at`. It may be a deletion, but not one that compaction may have
@@ -62,9 +69,7 @@ impl<'a> Scratch<'a> {
         at: Timestamp,
         horizon: Timestamp,
     ) -> storage::Result<Option<Version>> {
-        for (key, version) in self.written.drain(..) {
-            self.found.entry(key).or_default().push(version);
-        }
+        self.index();
         if let Some(versions) = self.found.get(key)
             && let Some(version) = versions.iter().rfind(|version| version.timestamp <= at)
         {
@@ -78,21 +83,48 @@ impl<'a> Scratch<'a> {
     }
 }
 
-/// Rows read per page when looking for the first or last row of a range. The first row read is nearly always the
-/// result.
+/// Rows read per page when looking for the first or last row of a range. The first page has only one row, because this
+/// row is nearly always the result.
 const EDGE_ROWS: usize = 8;
 
 impl Scratch<'_> {
+    /// The keys of `[start, end)` that the batch has changed, in order, with their newest values. Call `index` first.
+    fn changed(&self, start: &Bytes, end: &Bytes) -> impl DoubleEndedIterator<Item = (&Bytes, Option<&Bytes>)> {
+        let changed = self.found.range(start.clone()..end.max(start).clone());
+        changed.map(|(key, versions)| (key, versions.last().and_then(|version| version.value.as_ref())))
+    }
+
+    /// All rows of `[start, end)`, or `None` if one page with these limits does not hold them.
+    pub(super) fn rows(
+        &mut self,
+        start: &Bytes,
+        end: &Bytes,
+        limits: mvcc::ScanLimits,
+    ) -> storage::Result<Option<BTreeMap<Bytes, Bytes>>> {
+        self.index();
+        if self.changed(start, end).nth(limits.rows_max).is_some() {
+            return Ok(None);
+        }
+        let page = mvcc::scan(self.reader, start, end, Timestamp::MAX, 0, false, limits)?;
+        if page.next.is_some() {
+            return Ok(None);
+        }
+        let mut rows: BTreeMap<Bytes, Bytes> =
+            page.rows.into_iter().filter_map(|(key, version)| Some((key, version.value?))).collect();
+        for (key, value) in self.changed(start, end) {
+            match value {
+                Some(value) => rows.insert(key.clone(), value.clone()),
+                None => rows.remove(key),
+            };
+        }
+        Ok(Some(rows))
+    }
+
     /// The keys of up to `rows_max` rows of `[start, end)`.
     pub(super) fn first_keys(&mut self, start: &Bytes, end: &Bytes, rows_max: usize) -> storage::Result<Vec<Bytes>> {
-        // This lookup moves all versions of the batch into `found`.
-        self.newest(start, Timestamp::ZERO, Timestamp::ZERO)?;
-        let lives = |versions: &Vec<Version>| versions.last().is_some_and(|version| version.value.is_some());
-        let above = self.found.iter().filter(|(key, versions)| *start <= **key && **key < *end && lives(versions));
-        let mut keys: Vec<Bytes> = above.map(|(key, _)| key.clone()).collect();
-        // Sort before truncating: all replicas must choose the same keys.
-        keys.sort();
-        keys.truncate(rows_max);
+        self.index();
+        let above = self.changed(start, end).filter(|(_, value)| value.is_some());
+        let mut keys: Vec<Bytes> = above.map(|(key, _)| key.clone()).take(rows_max).collect();
         let mut from = Some(start.clone());
         while let Some(start) = from.filter(|_| keys.len() < rows_max) {
             let limits = mvcc::ScanLimits { rows_max, bytes_max: usize::MAX, count_only: false };
@@ -105,20 +137,11 @@ impl Scratch<'_> {
     }
 
     /// The first row of `[start, end)`, or the last one if `last` is set.
-    pub(super) fn edge(
-        &mut self,
-        start: &Bytes,
-        end: &Bytes,
-        last: bool,
-        horizon: Timestamp,
-    ) -> storage::Result<Option<(Bytes, Bytes)>> {
-        // This lookup moves all versions of the batch into `found`.
-        self.newest(start, Timestamp::ZERO, horizon)?;
-        let above = self.found.iter().filter(|(key, _)| *start <= **key && **key < *end);
-        let above = above.filter_map(|(key, versions)| Some((key, versions.last()?.value.as_ref()?)));
-        let above = if last { above.max_by_key(|(key, _)| *key) } else { above.min_by_key(|(key, _)| *key) };
-        let above = above.map(|(key, value)| (key.clone(), value.clone()));
-        let limits = mvcc::ScanLimits { rows_max: EDGE_ROWS, bytes_max: usize::MAX, count_only: false };
+    pub(super) fn edge(&mut self, start: &Bytes, end: &Bytes, last: bool) -> storage::Result<Option<(Bytes, Bytes)>> {
+        self.index();
+        let mut above = self.changed(start, end).filter_map(|(key, value)| Some((key.clone(), value?.clone())));
+        let above = if last { above.next_back() } else { above.next() };
+        let mut limits = mvcc::ScanLimits { rows_max: 1, bytes_max: usize::MAX, count_only: false };
         let (mut start, mut end) = (start.clone(), end.clone());
         let stored = loop {
             let page = mvcc::scan(self.reader, &start, &end, Timestamp::MAX, 0, last, limits)?;
@@ -127,6 +150,7 @@ impl Scratch<'_> {
             if let Some((key, version)) = found {
                 break version.value.map(|value| (key, value));
             }
+            limits.rows_max = EDGE_ROWS;
             match page.next {
                 Some(next) if last => end = next,
                 Some(next) => start = next,

@@ -1,6 +1,11 @@
 //! Applies a view update: moves the watermark, and writes the rows that the effects change.
+//!
+//! A group needs its totals, and a member for each minimum and maximum. Every seek in the storage costs as much as many
+//! steps, and most groups are small. So one scan reads all hidden rows of a tag. Only the rows of a large group are read
+//! one by one. Both ways give the same rows, so the effect of a log entry does not depend on the way.
 
-use std::cell::RefCell;
+use std::cell::{Ref, RefCell};
+use std::collections::BTreeMap;
 
 use bytes::Bytes;
 
@@ -12,7 +17,11 @@ use crate::shard::evaluate::Scratch;
 use crate::shard::faults;
 use crate::shard::state::State;
 use crate::storage;
+use crate::storage::mvcc::ScanLimits;
 use crate::types::{Error, Reason, Result, ScanBounds, Timestamp};
+
+/// Limits on the hidden rows of a tag that are read together. For a larger group, this scan is wasted.
+const HIDDEN_MAX: ScanLimits = ScanLimits { rows_max: 24, bytes_max: 64 << 10, count_only: false };
 
 impl ViewUpdate {
     pub(super) fn decide(&self, timestamp: Timestamp, state: &mut State, scratch: &mut Scratch<'_>) -> Decision {
@@ -24,7 +33,7 @@ impl ViewUpdate {
             Ok(effects) => effects,
             Err(error) => return Ok((Err(error), Vec::new())),
         };
-        let rows = Rows::new(state, scratch);
+        let rows = Rows::new(state, scratch, effects.iter().any(Effect::reads_members));
         let changed = projection::apply(&effects, &rows);
         if let Some(error) = rows.failed.into_inner() {
             return Err(error);
@@ -73,12 +82,29 @@ struct Rows<'a, 'b> {
     horizon: Timestamp,
     scratch: RefCell<&'a mut Scratch<'b>>,
     failed: RefCell<Option<storage::Error>>,
+    /// Whether to read the hidden rows of a tag together. The totals alone cost less with a lookup of their key.
+    together: bool,
+    hidden: RefCell<Hidden>,
+}
+
+/// The hidden rows of the tag that was read last.
+#[derive(Default)]
+struct Hidden {
+    prefix: Vec<u8>,
+    /// The values by encoded key; `None` if they exceed [`HIDDEN_MAX`].
+    rows: Option<BTreeMap<Bytes, Bytes>>,
 }
 
 impl<'a, 'b> Rows<'a, 'b> {
-    fn new(state: &State, scratch: &'a mut Scratch<'b>) -> Rows<'a, 'b> {
-        let layout = layout(state.table);
-        Rows { layout, horizon: state.horizon, scratch: RefCell::new(scratch), failed: RefCell::default() }
+    fn new(state: &State, scratch: &'a mut Scratch<'b>, together: bool) -> Rows<'a, 'b> {
+        Rows {
+            layout: layout(state.table),
+            horizon: state.horizon,
+            scratch: RefCell::new(scratch),
+            failed: RefCell::default(),
+            together,
+            hidden: RefCell::default(),
+        }
     }
 
     /// Saves a storage error for the caller, because a storage error must stop the replica, not only fail the command.
@@ -90,19 +116,42 @@ impl<'a, 'b> Rows<'a, 'b> {
         })
     }
 
-    fn edge(&self, prefix: &[u8], last: bool, beyond: Option<&[u8]>) -> Result<Option<(Bytes, Bytes)>> {
+    /// The range of the encoded keys of the rows whose keys begin with `prefix`.
+    fn range(&self, prefix: &[u8]) -> Result<(Bytes, Bytes)> {
         let plan = self.layout.scan_range(&ScanBounds::Prefix(Bytes::copy_from_slice(prefix)))?;
         let [(start, end)] = plan.ranges.as_slice() else {
             return Err(Error::internal("the rows of a group are not in one range"));
         };
-        let (mut start, mut end) = (start.clone(), end.clone());
+        Ok((start.clone(), end.clone()))
+    }
+
+    /// All hidden rows with the tag of this key, by encoded key. `None` if they must be read one by one.
+    fn hidden_beside(&self, key: &[u8]) -> Result<Option<Ref<'_, BTreeMap<Bytes, Bytes>>>> {
+        let Some(prefix) = projection::hidden_prefix(key).filter(|_| self.together) else { return Ok(None) };
+        if self.hidden.borrow().prefix != prefix {
+            let (start, end) = self.range(prefix)?;
+            let rows = self.found(self.scratch.borrow_mut().rows(&start, &end, HIDDEN_MAX))?;
+            *self.hidden.borrow_mut() = Hidden { prefix: prefix.to_vec(), rows };
+        }
+        Ok(Ref::filter_map(self.hidden.borrow(), |hidden| hidden.rows.as_ref()).ok())
+    }
+
+    fn edge(&self, prefix: &[u8], last: bool, beyond: Option<&[u8]>) -> Result<Option<(Bytes, Bytes)>> {
+        let (mut start, mut end) = self.range(prefix)?;
         match beyond.map(|key| self.layout.encode(key)) {
             Some(key) if last => end = key,
             // Start after all versions of `key`. No other encoded key begins with `key`.
             Some(key) => start = prefix_end(&key).unwrap_or(end.clone()),
             None => {}
         }
-        let found = self.found(self.scratch.borrow_mut().edge(&start, &end, last, self.horizon))?;
+        let found = match self.hidden_beside(prefix)? {
+            Some(rows) => {
+                let mut within = rows.iter().filter(|(key, _)| start <= **key && **key < end);
+                let found = if last { within.next_back() } else { within.next() };
+                found.map(|(key, value)| (key.clone(), value.clone()))
+            }
+            None => self.found(self.scratch.borrow_mut().edge(&start, &end, last))?,
+        };
         found.map(|(key, value)| Ok((self.layout.decode(&key)?, value))).transpose()
     }
 }
@@ -110,6 +159,9 @@ impl<'a, 'b> Rows<'a, 'b> {
 impl Members for Rows<'_, '_> {
     fn get(&self, key: &[u8]) -> Result<Option<Bytes>> {
         let encoded = self.layout.encode(key);
+        if let Some(rows) = self.hidden_beside(key)? {
+            return Ok(rows.get(&encoded).cloned());
+        }
         let found = self.found(self.scratch.borrow_mut().newest(&encoded, Timestamp::MAX, self.horizon))?;
         Ok(found.and_then(|version| version.value))
     }
@@ -120,5 +172,134 @@ impl Members for Rows<'_, '_> {
 
     fn last(&self, prefix: &[u8], before: Option<&[u8]>) -> Result<Option<(Bytes, Bytes)>> {
         self.edge(prefix, true, before)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+    use std::sync::atomic::{AtomicUsize, Ordering};
+
+    use proptest::prelude::*;
+
+    use super::*;
+    use crate::keyspace;
+    use crate::projection::{Definition, Projector, Recompute, coalesce};
+    use crate::storage::mvcc::Version;
+    use crate::storage::{Batch, Cursor, Engine, Family, Lookup, Memory, Reader, Tier};
+    use crate::types::{Edition, Epoch, Position, TableId};
+
+    const TABLE: TableId = TableId(7);
+    const STATS: &str = r#"{"name":"stats","kind":"aggregate","sources":[{"table":"t","partition_by":"u"}],
+        "aggregates":{"n":"count","least":"min(a)","most":"max(a)"}}"#;
+
+    /// Counts the reads of an engine.
+    struct Counting(Arc<dyn Engine>, AtomicUsize);
+
+    impl Counting {
+        fn new() -> Counting {
+            Counting(Memory::new().expect("a temporary directory"), AtomicUsize::new(0))
+        }
+
+        fn read(&self) -> &dyn Engine {
+            self.1.fetch_add(1, Ordering::Relaxed);
+            &*self.0
+        }
+
+        fn store(&self, versions: &[(Bytes, Version)]) {
+            let mut batch = Batch::new();
+            for (key, version) in versions {
+                batch.put(Family::Data, keyspace::version::key(key, version.timestamp), version.encode());
+            }
+            self.0.write(batch).expect("storage works");
+        }
+    }
+
+    impl Reader for Counting {
+        fn get(&self, family: Family, key: &[u8], tier: Tier) -> storage::Result<Lookup<Bytes>> {
+            self.read().get(family, key, tier)
+        }
+
+        fn first_version(&self, prefix: &[u8], from: &[u8], tier: Tier) -> storage::Result<Lookup<(Bytes, Bytes)>> {
+            self.read().first_version(prefix, from, tier)
+        }
+
+        fn cursor<'a>(&'a self, family: Family, start: &[u8], end: &[u8]) -> Box<dyn Cursor + 'a> {
+            self.read().cursor(family, start, end)
+        }
+    }
+
+    /// Applies effects, and returns the versions that they write at this timestamp.
+    fn apply(scratch: &mut Scratch<'_>, effects: Vec<Effect>, at: u64) -> Vec<(Bytes, Version)> {
+        let (start, end) = layout(TABLE).table_range();
+        let update = ViewUpdate {
+            view: (start.clone(), end.clone()),
+            source: ("a".into(), "z".into()),
+            from: Position::BEGINNING,
+            to: Position::after(Timestamp(1)),
+            effects: coalesce(effects).iter().map(Effect::encode).collect(),
+        };
+        let mut state = State::fresh(TABLE, start, end, Epoch(1));
+        let (verdict, versions) = update.decide(Timestamp(at), &mut state, scratch).expect("storage works");
+        assert!(verdict.expect("a valid update").applied);
+        versions
+    }
+
+    fn definition() -> Definition {
+        Definition::parse(STATS).expect("a definition")
+    }
+
+    #[test]
+    fn a_view_update_reads_the_storage_once_for_a_small_group() {
+        let projector = Projector::new(&definition(), Edition::NEWEST).expect("a definition");
+        let storage = Counting::new();
+        let reads: Vec<usize> = (1..=20_u8)
+            .map(|number| {
+                let effects = projector.effects(0, &[number], None, Some(br#"{"u":1,"a":2}"#)).effects;
+                storage.store(&apply(&mut Scratch::new(&storage), effects, number.into()));
+                storage.1.swap(0, Ordering::Relaxed)
+            })
+            .collect();
+        // A large group takes the scan, and one read each for the totals, the minimum and the maximum.
+        assert_eq!((reads[0], reads[5], reads[19]), (1, 1, 4));
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { cases: 50, failure_persistence: None, ..ProptestConfig::default() })]
+
+        /// The groups grow beyond [`HIDDEN_MAX`]. Their rows are partly stored and partly in the same batch.
+        #[test]
+        fn small_and_large_groups_match_a_full_recomputation(
+            changes in prop::collection::vec((0..40_u8, prop::option::weighted(0.8, (0..2_u8, 0..9_u8)), 0..6_u8), 1..120),
+        ) {
+            let projector = Projector::new(&definition(), Edition::NEWEST).expect("a definition");
+            let storage = Counting::new();
+            let mut scratch = Scratch::new(&storage);
+            let (mut source, mut effects, mut unstored) = (BTreeMap::new(), Vec::new(), Vec::new());
+            let mut view = BTreeMap::new();
+            for (at, &(key, document, then)) in changes.iter().enumerate() {
+                let after = document.map(|(user, amount)| format!(r#"{{"u":{user},"a":{amount}}}"#).into_bytes());
+                let before = source.insert(key, after.clone()).flatten();
+                effects.extend(projector.effects(0, &[key], before.as_deref(), after.as_deref()).effects);
+                if then < 3 || at + 1 == changes.len() {
+                    let versions = apply(&mut scratch, std::mem::take(&mut effects), at as u64 + 1);
+                    view.extend(versions.iter().map(|(key, version)| (key.clone(), version.value.clone())));
+                    unstored.extend(versions.clone());
+                    scratch.write(versions);
+                }
+                if then == 0 {
+                    storage.store(&std::mem::take(&mut unstored));
+                    scratch = Scratch::new(&storage);
+                }
+            }
+            let mut computed = Recompute::new(&definition(), Edition::NEWEST).expect("a definition");
+            for (key, value) in source.iter().filter_map(|(key, value)| Some((*key, value.as_ref()?))) {
+                computed.add(0, &[key], value).expect("memory");
+            }
+            let computed = computed.rows().expect("memory").into_iter();
+            let computed: BTreeMap<_, _> = computed.map(|(key, value)| (layout(TABLE).encode(&key), Some(value))).collect();
+            view.retain(|_, value| value.is_some());
+            prop_assert_eq!(view, computed);
+        }
     }
 }
