@@ -60,6 +60,10 @@ async fn the_console_explains_a_failover_a_lost_quorum_and_the_end_of_its_own_no
     browser.until("[data-chart=failures_per_second] strong", "a value", |texts| texts[0] != "–").await;
     browser.visit("map").await;
     browser.counts(".node .leader", 18).await;
+    // The carrier has one leader for all its guests, which may be another node.
+    let first = cluster.shards("carts").await[0].id.to_string();
+    cluster.trivet(&["cluster", "pause"]).ok();
+    cluster.trivet(&["shard", "transfer", &first, "--to", "3"]).ok();
     browser.shows("[data-node='3'] .leader", "").await;
 
     cluster.kill(3);

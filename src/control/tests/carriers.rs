@@ -80,7 +80,8 @@ fn a_node_that_was_down_removes_the_guests_of_a_dropped_table_and_their_carrier(
         (1..=3).all(|id| {
             let memory = &*house.machines[&NodeId(id)].memory;
             let hosted: Vec<ShardId> = house.node(id).replicas().all().iter().map(|shard| shard.id()).collect();
-            let is_free = unowned(memory).expect("it reads").len() == 1;
+            // The ranges before and after the catalog.
+            let is_free = unowned(memory).expect("it reads").len() == 2;
             hosted == [ShardId::SYSTEM] && is_free && Departure::load_all(memory).expect("it reads").is_empty()
         })
     });
