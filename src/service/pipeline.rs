@@ -15,7 +15,7 @@
 //!
 //! Limits: a stream has at most [`CALLS_MAX`] calls and [`BYTES_MAX`] bytes of requests in progress. At the limit, the
 //! node stops reading from the stream, and HTTP/2's flow control makes the sender wait. If more than [`FLUSH_BYTES`] of
-//! answers are ready, they are sent in several messages.
+//! answers or more than [`FLUSH_GETS`] gets are ready, they are sent in several messages.
 //!
 //! The stream ends when the client has closed its side and every answer is sent. When the node stops, it still reads
 //! calls for [`LINGER`] and refuses each of them, so that the callers know that these calls had no effect. Then the
@@ -57,6 +57,9 @@ pub const BYTES_MAX: usize = 32 << 20;
 /// Once the collected answers have this size, they are sent as one message, and further answers go into the next one.
 /// At this size, the fixed cost of a message does not matter, and every client accepts it.
 pub const FLUSH_BYTES: usize = 1 << 20;
+/// Once this many gets are answered, the stream sends them before it continues. One confirmation of leadership wakes all
+/// waiting gets. If they left in one message, client and node would take turns, and each would idle while the other works.
+pub const FLUSH_GETS: usize = 32;
 /// How long a probe sleeps.
 const PROBE_INTERVAL: Duration = Duration::from_millis(20);
 /// How long a stopping node still reads calls in order to refuse them: some round trips.
@@ -87,6 +90,7 @@ where
         following: false,
         has_news: true,
         rules_told: 0,
+        flushing: false,
         stopping: Stop::Awaited(stopping),
         failure: None,
         address: caller.as_ref().map(|caller| caller.peer.address),
@@ -245,6 +249,8 @@ struct Pipeline<S, F, Fut> {
     has_news: bool,
     /// The revision of the rules that the client knows.
     rules_told: u64,
+    /// Whether the next poll must let the connection send the last message.
+    flushing: bool,
     /// The address of the client.
     address: Option<IpAddr>,
     /// The identity of the client, on a node with TLS.
@@ -360,8 +366,9 @@ where
 
     /// Collects the answers that are ready, up to the size of one message.
     fn poll_running(&mut self, cx: &mut Context<'_>) -> Vec<Answer> {
-        let (mut answers, mut bytes, mut now) = (Vec::new(), 0, None);
+        let (mut answers, mut bytes, mut gets, mut now) = (Vec::new(), 0, 0, None);
         while bytes < FLUSH_BYTES
+            && !self.flushing
             && let Poll::Ready(Some(finished)) = self.running.poll_next_unpin(cx)
         {
             let mut answer = match finished.done {
@@ -387,6 +394,8 @@ where
                 answer.answer = Some(crate::wire::proto::v1::answer::Answer::Failure(to_failure(&error)));
             }
             bytes += answer.encoded_len();
+            gets += usize::from(matches!(finished.method, Some(Method::Get)));
+            self.flushing = gets == FLUSH_GETS;
             answers.push(answer);
         }
         answers
@@ -420,6 +429,11 @@ where
 
     fn poll_next(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Self::Item>> {
         let this = &mut *self;
+        if std::mem::take(&mut this.flushing) {
+            // gRPC joins messages until the stream has none ready.
+            cx.waker().wake_by_ref();
+            return Poll::Pending;
+        }
         loop {
             this.poll_incoming(cx);
             let answers = this.poll_running(cx);
@@ -598,6 +612,16 @@ mod tests {
         gate.open();
         let told = stream.next().await.expect("open").expect("no failure");
         assert!((told.window as usize) < Window::FIRST / 4, "{told:?}");
+    }
+
+    #[tokio::test]
+    async fn the_first_of_many_gets_leave_before_the_others_are_executed() {
+        let edge = Edge::new(testing::echo_door(), Limits::default(), Clock::system());
+        let calls = (0..FLUSH_GETS as u64 + 5).map(|id| get(id, "k")).collect();
+        let mut stream = Box::pin(pipeline(edge, None, futures::stream::iter([message(calls)])));
+        assert_eq!(ids(stream.next().await).len(), FLUSH_GETS);
+        assert!(futures::poll!(stream.next()).is_pending(), "the connection gets a turn to send");
+        assert_eq!(ids(stream.next().await).len(), 5);
     }
 
     #[tokio::test]
