@@ -22,7 +22,12 @@ pub(super) async fn note_desired(control: &Control) -> Result<()> {
 
 /// The current number of voters of a table's shards; the lowest one if the shards differ.
 pub(super) fn voters(directory: &Directory, table: &TableDescriptor) -> u32 {
-    directory.shards_of(table.id).map(|shard| voters_of(shard)).min().unwrap_or(table.replication)
+    let least = match directory.table(table.id) {
+        Some(entry) => entry.shards.iter().map(|shard| voters_of(shard)).min(),
+        // Only a table that does not serve needs a search among the shards of all tables.
+        None => directory.shards_of(table.id).map(|shard| voters_of(shard)).min(),
+    };
+    least.unwrap_or(table.replication)
 }
 
 fn voters_of(shard: &ShardDescriptor) -> u32 {
