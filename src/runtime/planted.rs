@@ -74,13 +74,15 @@ pub enum Bug {
     JobBeforeHead,
     /// The states of a carrier's guests are written in a second batch, after the carrier's log position.
     TornGuests,
-    /// A guest serves reads after it has left its carrier, with the proofs of age of that carrier.
+    /// A guest does not end for its readers when it leaves its carrier, so the carrier's proofs of age still count.
     GuestReadAfterLeaving,
+    /// A carrier acknowledges the writes of a guest that has left it.
+    GuestWrittenAfterLeaving,
 }
 
 impl Bug {
     /// All planted faults.
-    pub const ALL: [Bug; 33] = [
+    pub const ALL: [Bug; 34] = [
         Bug::UnconfirmedRead,
         Bug::FollowerRead,
         Bug::OutcomesLostInSnapshot,
@@ -114,6 +116,7 @@ impl Bug {
         Bug::JobBeforeHead,
         Bug::TornGuests,
         Bug::GuestReadAfterLeaving,
+        Bug::GuestWrittenAfterLeaving,
     ];
 
     /// The name of the fault in `TRIVET_PLANTED`.
@@ -152,6 +155,7 @@ impl Bug {
             Bug::JobBeforeHead => "job-before-head",
             Bug::TornGuests => "torn-guests",
             Bug::GuestReadAfterLeaving => "guest-read-after-leaving",
+            Bug::GuestWrittenAfterLeaving => "guest-written-after-leaving",
         }
     }
 }

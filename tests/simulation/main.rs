@@ -119,8 +119,9 @@ mod planted {
         a_caller_that_shares_a_read_already_sent_is_found: JoinsSentRead, 34;
         a_job_acknowledged_with_an_old_token_is_found: OldTokenAccepted, 0;
         a_job_scheduled_before_the_head_of_its_queue_is_found: JobBeforeHead, 0;
-        states_of_guests_in_a_second_batch_are_found: TornGuests, 0;
+        states_of_guests_in_a_second_batch_are_found: TornGuests, 109;
         a_read_of_a_guest_that_has_left_is_found: GuestReadAfterLeaving, 0;
+        a_write_to_a_guest_that_has_left_is_found: GuestWrittenAfterLeaving, 0;
     }
 }
 

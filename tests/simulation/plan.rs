@@ -195,7 +195,7 @@ impl Plan {
         if plan.gather_after.is_some() {
             // A carrier needs two shards on the same nodes.
             plan.shards += if nodes > 3 { 3 } else { 1 };
-            plan.faults.extend([Fault::Regroup; 3]);
+            plan.faults.extend([Fault::Regroup, Fault::Regroup, Fault::Regroup, Fault::Split]);
         }
         plan
     }

@@ -155,6 +155,10 @@ impl Node {
         // Compare views with their sources every two seconds. A node logs a difference as an ERROR, which fails the
         // run, because no fault excuses that line.
         command.args(["--set", "views.scrub_every_ms=2000"]);
+        if fixed.other.is_none() {
+            // Shards join their carriers again between two faults. Earlier releases do not know this key.
+            command.args(["--set", "carriers.gather_after_ms=100"]);
+        }
         match &self.entry {
             Entry::Founder(peers) => command.args(["--found", peers]),
             Entry::Join(addresses) => command.args(["--join", addresses]),

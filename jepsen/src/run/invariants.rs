@@ -49,6 +49,12 @@ pub(super) fn logs(cluster: &Cluster, nemeses: &[std::sync::Arc<dyn Nemesis>]) -
     problems
 }
 
+/// Number of times that shards have joined or left a carrier, by the logs of the nodes.
+pub(super) fn changes_of_guests(cluster: &Cluster) -> usize {
+    let is_change = |line: &&str| line.contains("a change of guests has ended") && line.contains("done=true");
+    cluster.fixed.iter().map(|node| node.logged().lines().filter(is_change).count()).sum()
+}
+
 fn is_bad(line: &str, excuses: &[&str]) -> bool {
     let crashed = ["panicked at", "SIGSEGV", "SIGABRT", "AddressSanitizer", "stack overflow"];
     let is_error = line.contains(" ERROR ") && !excuses.iter().any(|excuse| line.contains(excuse));

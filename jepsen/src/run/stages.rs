@@ -114,6 +114,12 @@ pub(super) async fn make(run: Run, ground: &Arc<Machine>) -> Result<Row> {
     problems.extend(invariants::exits(&cluster));
     cluster.close().await;
     problems.extend(invariants::logs(&cluster, &run.nemeses));
+    let changes = invariants::changes_of_guests(&cluster);
+    say(clock, &format!("the guests of carriers have changed {changes} times"));
+    // With three nodes, all shards have the same members.
+    if changes == 0 && run.nodes == 3 && run.workloads.len() > 1 && !run.wants.older {
+        problems.push("vacuous: no shard has joined a carrier".to_owned());
+    }
 
     let faults: Vec<FaultSpan> = struck.made.iter().map(span).collect();
     write_faults(&directory, &faults)?;

@@ -16,7 +16,7 @@ use crate::shard::splitting::{News, initial_state};
 use crate::shard::state::State;
 use crate::shard::{merging, owners};
 use crate::storage::{self, Batch, Engine, Family};
-use crate::types::{Epoch, Error, Outcomes, Reason, Result, ShardId};
+use crate::types::{Epoch, Error, Outcome, Outcomes, Reason, Result, ShardId};
 
 /// The log of a carrier that has had guests is removed up to this index. So a new member begins with a snapshot, and
 /// never applies the entry of a shard that joined before the member was added.
@@ -147,6 +147,11 @@ impl Applying<'_> {
         outcomes: &mut Outcomes,
     ) -> storage::Result<()> {
         let Some(ledger) = self.ledgers.get_mut(&piece.shard).filter(|ledger| ledger.state.epoch == piece.epoch) else {
+            if planted::is(Bug::GuestWrittenAfterLeaving) {
+                let done = Outcome { applied: true, timestamp: piece.proposal.stamped, ..Outcome::default() };
+                outcomes.extend(std::iter::repeat_n(Ok(done), piece.proposal.commands.len().max(1)));
+                return Ok(());
+            }
             let why = format!("{} has left its carrier; fetch the topology again", piece.shard);
             let refused =
                 std::iter::repeat_n(Error::new(Reason::WrongEpoch, why), piece.proposal.commands.len().max(1));
