@@ -1,5 +1,5 @@
-//! The handle through which a node uses one of its replicas: start and stop, writes, splits and merges, checksums, view
-//! maintenance. Reads are in `reads`.
+//! The handle through which a node uses one of its replicas: writes, splits and merges, checksums, view maintenance, and
+//! stopping. `start` creates the handle, and `reads` has its reads.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -17,19 +17,19 @@ use super::faults;
 use super::gate::Waiting;
 use super::line::Line;
 use super::load::Load;
-use super::machine::ShardMachine;
+
 use super::metrics;
 use super::proposer::{Lane, Pending, PendingKind};
 use super::redating::Ahead;
 use super::shared::Shared;
-use super::splitting::Home;
+
 use super::state::State;
 use super::trimming::Pins;
 use super::views::ViewCommand;
-use crate::raft::{Group, GroupError, GroupRole, Kind, LogBounds, Timers, Transport};
+use crate::raft::{Group, GroupRole, Kind};
 use crate::runtime::planted::{self, Bug};
 use crate::runtime::{Clock, Instant, Wait, spawn_blocking, timeout_at, waiting};
-use crate::storage::{Engine, LogWriter};
+use crate::storage::Engine;
 use crate::types::{
     Action, Epoch, Error, NodeId, Outcome, Rank, Reason, ReplicaId, Result, Role, ShardId, Test, Timestamp, Write,
 };
@@ -41,37 +41,10 @@ pub(super) const OVERLOADED_RETRY: Duration = Duration::from_millis(50);
 /// slow disk throttles the clients instead of filling the memory.
 const LOG_QUEUE_BYTES_MAX: usize = 64 << 20;
 
-/// The epoch of a shard whose range has never changed.
-const FIRST_EPOCH: Epoch = Epoch(1);
-
-/// Options of a replica.
-#[derive(Clone, Debug)]
-pub struct ShardOptions {
-    /// The shard.
-    pub shard: ShardId,
-    /// Id of this replica in its group.
-    pub replica: ReplicaId,
-    /// The generation of the group (`ShardDescriptor::generation`).
-    pub generation: u32,
-    /// The node that hosts the replica, and a channel to notify this node when a split creates another replica or a
-    /// merge ends one.
-    pub home: Home,
-    /// The initial state, if the replica has applied nothing yet.
-    pub fresh: State,
-    /// Raft's timers.
-    pub timers: Timers,
-    /// How much of the log to keep.
-    pub log: LogBounds,
-    /// The table's history window in milliseconds.
-    pub history_ms: u64,
-    /// Source of time.
-    pub clock: Clock,
-}
-
 /// One replica of one shard: a member of the shard's own group, or a guest of a carrier's replica.
 pub struct Shard {
-    id: ShardId,
-    part: Part,
+    pub(super) id: ShardId,
+    pub(super) part: Part,
     pub(super) line: Arc<Line>,
     pub(super) lane: Arc<Lane>,
     pub(super) shared: Arc<Shared>,
@@ -83,7 +56,7 @@ pub struct Shard {
 }
 
 /// The relation of a shard to the group that serves it.
-enum Part {
+pub(super) enum Part {
     /// The group is the shard's own, of this generation.
     Own(u32),
     /// The shard is a carrier.
@@ -108,78 +81,6 @@ pub struct Served<T> {
 }
 
 impl Shard {
-    /// Recovers the replica from storage and joins its group.
-    pub async fn start(
-        options: ShardOptions,
-        engine: Arc<dyn Engine>,
-        writer: LogWriter,
-        transport: Arc<dyn Transport>,
-    ) -> Result<Arc<Shard>, GroupError> {
-        let clock = options.clock.clone();
-        let late = options.fresh.epoch > FIRST_EPOCH;
-        let machine =
-            ShardMachine::open(options.shard, engine.clone(), options.fresh, clock.clone(), options.home.clone())
-                .map_err(|error| GroupError::Start(error.to_string()))?;
-        let shared = machine.shared();
-        let part = machine.guests().map_or(Part::Own(options.generation), Part::Carrier);
-        let mut raft_options = crate::raft::Options::new(options.shard, options.replica, options.home.node);
-        raft_options.timers = options.timers;
-        raft_options.log = options.log;
-        // If the shard's range has changed since the shard was created, the first log entries belong to a range that
-        // this replica never had. So the replica must install a snapshot before it applies any entry.
-        raft_options.begins_with_snapshot = shared.state.load().mark.is_none() && late;
-        let group = Group::start(
-            raft_options,
-            engine.clone(),
-            writer.clone(),
-            Box::new(machine),
-            transport.clone(),
-            clock.clone(),
-        )
-        .await?;
-        let line = Arc::new(Line::start(group, shared.clone(), writer, transport, &clock));
-        Ok(Shard::on(line, options.shard, part, shared, options.history_ms, engine, clock))
-    }
-
-    fn on(
-        line: Arc<Line>,
-        id: ShardId,
-        part: Part,
-        shared: Arc<Shared>,
-        history_ms: u64,
-        engine: Arc<dyn Engine>,
-        clock: Clock,
-    ) -> Arc<Shard> {
-        let ahead = Ahead::default();
-        ahead.note(&shared.state.load(), clock.wall_ms(), true);
-        let lane = Arc::new(Lane::new(id, matches!(part, Part::Guest), shared.clone(), history_ms, clock.now()));
-        Arc::new(Shard {
-            id,
-            part,
-            line,
-            lane,
-            shared,
-            engine,
-            clock,
-            pins: Pins::default(),
-            ahead,
-            load: Load::default(),
-        })
-    }
-
-    /// The guests of a carrier for which `known` returns no handle yet. Their history is unlimited until it is set.
-    pub fn new_guests(&self, known: impl Fn(ShardId) -> Option<Arc<Shard>>) -> Vec<Arc<Shard>> {
-        let Part::Carrier(guests) = &self.part else { return Vec::new() };
-        let all = guests.all();
-        self.group().keep_log_for(all.len());
-        let is_new =
-            |(id, shared): &(ShardId, Arc<Shared>)| known(*id).is_none_or(|known| !Arc::ptr_eq(&known.shared, shared));
-        let handle = |(id, shared)| {
-            Shard::on(self.line.clone(), id, Part::Guest, shared, u64::MAX, self.engine.clone(), self.clock.clone())
-        };
-        all.into_iter().filter(is_new).map(handle).collect()
-    }
-
     /// Ends the guests of a carrier that `goes` accepts, without an entry. They become departures whose data the node
     /// removes. No snapshot of the carrier may be installed meanwhile.
     pub fn remove_guests(&self, goes: impl Fn(ShardId) -> bool) -> Result<()> {
