@@ -1,9 +1,12 @@
 //! Shards share the log of a carrier: they join and leave it while clients work, and keep every promise as guests.
 
+use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
+
 use trivet::wire::proto::v1::ShardInfo;
 
 use crate::harness::{Cluster, binary, eventually, finish};
-use crate::load::Load;
+use crate::load::{Load, connect};
 use crate::splits::{assert_all_there, fill};
 
 /// A cluster whose shards join a carrier at once, and again a second after they have left it.
@@ -121,6 +124,34 @@ async fn guests_move_to_a_new_node_and_off_a_node_that_leaves() {
     load.finish().await.assert_flawless(100);
     assert_all_there(&cluster, "t", &keys).await;
     cluster.checksums_equal("t").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn guests_leave_a_hot_carrier_and_gather_under_other_leaders() {
+    let settings = ["carriers.gather_after_ms=100", "split.requests_per_second=150"];
+    let mut cluster = Cluster::of_nodes(3, |node| node.settings = settings.map(String::from).to_vec());
+    cluster.ids().into_iter().for_each(|id| cluster.start(id));
+    cluster.healthy().await;
+    cluster.create_hash_table("t", 8).await;
+    cluster.gathered("t").await;
+    let table = connect(&cluster).await.table("t");
+
+    // 400 reads a second are too many for the carrier, but not for any of its guests.
+    let (mut pace, deadline) =
+        (tokio::time::interval(Duration::from_millis(250)), Instant::now() + Duration::from_secs(120));
+    pace.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+    loop {
+        pace.tick().await;
+        let reads = (0..100).map(|key| table.get(key.to_string()).into_future());
+        futures::future::try_join_all(reads).await.expect("no read fails");
+        let shards = cluster.shards("t").await;
+        assert_eq!(shards.len(), 8, "no shard is hot enough to be split");
+        let guests = shards.iter().filter(|shard| shard.carrier.is_some());
+        if guests.filter_map(|guest| guest.leader).collect::<BTreeSet<_>>().len() > 1 {
+            break;
+        }
+        assert!(Instant::now() < deadline, "one node still leads all guests: {shards:?}");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
