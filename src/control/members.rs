@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use super::{Control, STEP_TIMEOUT};
 use crate::catalog::{Directory, NodeRow, change};
+use crate::membership::recovery;
 use crate::peers::ask::{IdentityAnswer, JoinAnswer, JoinAsk};
 use crate::types::{ClusterId, Error, Incarnation, NodeId, Reason, Result, ShardId};
 
@@ -27,6 +28,13 @@ impl Control {
         let directory = self.fresh_directory(self.node.clock().now() + STEP_TIMEOUT).await?;
         if directory.cluster().is_none() {
             return Err(Error::new(Reason::NotReady, "the cluster is being formed; try again in a moment"));
+        }
+        // A node learns the id of its replica of shard 0 only from this answer, and a recovery replaces all these ids.
+        let member = self.node.member();
+        if let Some(own) = member.replicas().get(ShardId::SYSTEM)
+            && recovery::awaits_adoption(member.recovery(), directory.recovery(), ShardId::SYSTEM, own.replica())
+        {
+            return Err(Error::new(Reason::NotReady, "the catalog is being recovered; try again in a moment"));
         }
         let gone = match directory.node(row.id) {
             Some(known) => self.refuse_taken(known, &row, question.cluster.is_some()).await?,

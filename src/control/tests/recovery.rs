@@ -3,12 +3,13 @@
 use std::time::Instant;
 
 use super::{House, LOOK_EVERY, Machine, NO_END, PATIENCE};
-use crate::catalog::{LostNode, NextIds, RecoveredReplica, RecoveredShard, RecoveryRow};
+use crate::catalog::{LostNode, NextIds, NodeRow, RecoveredReplica, RecoveredShard, RecoveryRow};
 use crate::keyspace::side;
 use crate::membership::{Identity, recovery};
+use crate::peers::ask::JoinAsk;
 use crate::shard::{Record, Survivor};
 use crate::storage::{Batch, Engine, Family};
-use crate::types::{Epoch, NodeId, ReplicaId, ShardId, Timestamp};
+use crate::types::{Epoch, Level, NodeId, ReplicaId, ShardId, Timestamp};
 
 const KEYS: [&str; 8] = ["a", "b", "c", "d", "e", "f", "g", "h"];
 /// The surviving node.
@@ -106,6 +107,28 @@ fn until(what: &str, house: &House, holds: impl Fn(&House) -> bool) {
         }
         std::thread::sleep(LOOK_EVERY);
     }
+}
+
+#[test]
+fn no_node_joins_until_the_catalog_names_its_surviving_replica() {
+    let (mut house, left, right) = merging();
+    recover(&house, left, right, Found::Open);
+    // The record names a lost node as the place of the survivors, so the recovery waits at its second step.
+    let memory = house.machines[&NodeId(LEFT_OVER)].memory.clone();
+    let (mut row, mut batch) = (recovery::load(&*memory).expect("reads").expect("a record"), Batch::new());
+    row.shards.iter_mut().for_each(|recovered| recovered.heir.node = NodeId(1));
+    recovery::put(&row, &mut batch);
+    memory.write(batch).expect("written");
+    house.machines.retain(|id, _| id.0 == LEFT_OVER);
+    house.start(LEFT_OVER, NO_END);
+    until("the catalog has the record", &house, |house| house.node(LEFT_OVER).directory().recovery().is_some());
+
+    let row = NodeRow { id: NodeId(4), address: "127.0.0.1:1".to_owned(), ..house.node(LEFT_OVER).member().row() };
+    let question = JoinAsk { cluster: None, row, passed_on: false, level: Level::NEWEST };
+    let Err(refusal) = house.ask(LEFT_OVER, async |control| control.join(question).await) else {
+        panic!("the node has joined with a replica id that the recovery will replace");
+    };
+    assert!(refusal.message.contains("the catalog is being recovered"), "{refusal}");
 }
 
 #[test]
