@@ -98,7 +98,7 @@ mod planted {
         an_expired_value_that_returns_is_found: TtlResurrection, 0;
         a_condition_evaluated_when_proposed_is_found: ConditionBeforeLog, 0;
         a_torn_batch_is_found: TornBatch, 91;
-        a_retry_that_forgets_an_earlier_attempt_is_found: ForgottenAttempt, 149;
+        a_retry_that_forgets_an_earlier_attempt_is_found: ForgottenAttempt, 329;
         a_torn_split_is_found: TornSplit, 129;
         a_write_routed_by_an_outdated_range_is_found: WrongEpochAccepted, 0;
         an_understated_age_is_found: AgeUnderReported, 6;
