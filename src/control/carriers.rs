@@ -259,7 +259,7 @@ impl Control {
     }
 }
 
-/// The inventory with one entry for each log: each carrier stands for its guests, with their load.
+/// Returns the inventory with one entry for each log. A carrier replaces its guests, and gets the sum of their loads.
 fn folded(picture: &Inventory) -> Inventory {
     let mut logs: BTreeMap<ShardId, ShardEntry> = BTreeMap::new();
     for entry in &picture.shards {

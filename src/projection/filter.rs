@@ -83,8 +83,7 @@ pub struct Filter {
     /// Fields that the expression selects. An error may name a missing field only if it is one of these, because any
     /// other name may be a user value.
     fields: HashSet<String>,
-    /// The fields of `doc` on which the result depends. `None` if the expression also uses `doc` in another way than
-    /// `doc.name`, such as `size(doc)`.
+    /// The fields that the expression reads as `doc.name`. `None` if it needs the whole document, as `size(doc)` does.
     selected: Option<Vec<String>>,
 }
 

@@ -15,8 +15,8 @@ use super::document::Text;
 /// `serde_json::Value` gives a special meaning to field names with this prefix.
 const RESERVED: &str = "$serde_json::";
 
-/// An object with those fields of a document that have one of these names. If the result is `None`, only a parse of the
-/// whole document can tell whether it is valid.
+/// Parses only the named fields of a document, and returns them as an object. If this returns `None`, the caller must
+/// parse the whole document, which may still be valid.
 pub fn select(document: &[u8], names: &[String]) -> Option<Value> {
     let mut parser = serde_json::Deserializer::from_str(std::str::from_utf8(document).ok()?);
     let fields = parser.deserialize_map(Selection(names)).ok()?;

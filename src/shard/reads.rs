@@ -230,7 +230,7 @@ impl Shard {
         }
     }
 
-    /// Turns a proof of the carrier into one of this guest. It holds only if the guest has not left since.
+    /// Applies the carrier's proof of age to this guest. Returns `None` if the guest has left the carrier.
     fn as_guest(&self, proof: Proof) -> Option<Proof> {
         (!self.has_left()).then(|| Proof { epoch: self.shared.state.load().epoch, ..proof })
     }

@@ -176,7 +176,7 @@ pub struct ShardDescriptor {
     /// The carrier whose guest the shard is. A guest has no group of its own: its replicas are those of the carrier.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub carrier: Option<ShardId>,
-    /// How often the shard has left a carrier. Each time it gets a new group.
+    /// Number of times that the shard has left a carrier. The shard gets a new Raft group each time.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub generation: u32,
     /// For a carrier: the change of its guests that is in progress, if any.
