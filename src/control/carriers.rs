@@ -88,11 +88,10 @@ impl Control {
         let folded = folded(picture);
         let work = balance::work(&folded);
         let loads: BTreeMap<ShardId, u64> = folded.shards.iter().map(|entry| (entry.shard, entry.load)).collect();
+        // A node with a full or stalled disk could not store a seal, so a join would only pause its shards.
         let serves = |node: NodeId| {
-            picture
-                .nodes
-                .iter()
-                .any(|known| known.node == node && known.reachable && known.standing == NodeState::Serving)
+            let is_serving = picture.nodes.iter().any(|one| one.node == node && one.standing == NodeState::Serving);
+            is_serving && reports.get(&node).is_some_and(|report| report.disk.is_none())
         };
         let group = |row: &ShardDescriptor| {
             let led = led_by(row.id, reports);

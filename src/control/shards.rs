@@ -34,7 +34,7 @@ impl Control {
 
     /// The node that leads a shard, as this node knows it or as a node with a replica reports it.
     pub(super) async fn leader_of(&self, shard: &ShardDescriptor) -> Result<NodeId> {
-        if let Some(leader) = self.details_of(shard).leader {
+        if let Some((_, leader)) = self.node.member().current_replica(shard).and_then(|replica| replica.leader()) {
             return Ok(leader);
         }
         let reports = join_all(shard.replicas.iter().map(|replica| self.report_of(replica.node))).await;

@@ -162,7 +162,7 @@ impl Control {
     ) -> Result<ViewCheck> {
         let mut by_leader: BTreeMap<Option<NodeId>, Vec<&Arc<ShardDescriptor>>> = BTreeMap::new();
         for shard in shards {
-            let leader = self.node.replicas().get(shard.id).and_then(|replica| replica.leader());
+            let leader = self.node.member().current_replica(shard).and_then(|replica| replica.leader());
             by_leader.entry(leader.map(|(_, node)| node)).or_default().push(shard);
         }
         let mut all = ViewCheck::default();
@@ -196,7 +196,7 @@ impl Control {
     ) -> Result<ViewCheck> {
         let question = VerifyAsk { view, shards: vec![shard.id], repair, gently };
         let mut left: Vec<NodeId> = shard.replicas.iter().map(|replica| replica.node).collect();
-        let known = self.node.replicas().get(shard.id).and_then(|replica| replica.leader());
+        let known = self.node.member().current_replica(shard).and_then(|replica| replica.leader());
         let mut next = known.map(|(_, node)| node).or_else(|| left.pop());
         let mut last =
             Error::new(Reason::NoQuorum, format!("{} has no leader right now; try again in a moment", shard.id));

@@ -33,6 +33,13 @@ impl Member {
         })
     }
 
+    /// The local replica of a shard, unless it has not applied the last change that the catalog shows. Such a replica
+    /// refuses all requests, and the leader that it knows may be that of a group that the shard has left. A replica
+    /// can lag like this for a long time, for example while its disk is full.
+    pub fn current_replica(&self, shard: &ShardDescriptor) -> Option<Arc<Shard>> {
+        self.replicas().get(shard.id).filter(|replica| replica.epoch() >= shard.epoch)
+    }
+
     /// The node that leads shard 0, as far as this node knows.
     pub fn system_leader(&self) -> Option<NodeId> {
         self.replicas().get(ShardId::SYSTEM).and_then(|shard| shard.leader()).map(|(_, node)| node)
@@ -74,7 +81,7 @@ impl Member {
             Error::new(Reason::NoQuorum, format!("{} has no leader right now; try again in a moment", shard.id));
         let mut left: Vec<NodeId> = shard.replicas.iter().map(|replica| replica.node).collect();
         let mut asked = BTreeSet::new();
-        let mut hint = self.replicas().get(shard.id).and_then(|replica| replica.leader()).map(|(_, leader)| leader);
+        let mut hint = self.current_replica(shard).and_then(|replica| replica.leader()).map(|(_, leader)| leader);
         // The loop ends, because each node is asked at most once.
         while let Some(next) = hint.take().or_else(|| left.pop()) {
             if !asked.insert(next) {

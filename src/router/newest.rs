@@ -102,7 +102,7 @@ pub async fn newest_of_shards(
     let mut of_nodes: BTreeMap<NodeId, Vec<&Arc<ShardDescriptor>>> = BTreeMap::new();
     let mut alone = Vec::new();
     for shard in shards {
-        match member.replicas().get(shard.id) {
+        match member.current_replica(shard) {
             Some(replica) => here.push((replica, shard)),
             None => match shard.replicas.iter().find(|replica| replica.role == ReplicaRole::Voter) {
                 Some(first) => of_nodes.entry(first.node).or_default().push(shard),

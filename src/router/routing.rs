@@ -2,7 +2,8 @@
 //!
 //! The target is the replica on this node if it leads the shard, or if any replica may answer the request. Otherwise it
 //! is the node that leads the shard. A local replica that does not lead is asked only once: if it cannot prove the
-//! required freshness, the leader is asked as if there were no local replica.
+//! required freshness, the leader is asked as if there were no local replica. A local replica that lags behind
+//! the epoch in the catalog is not asked at all.
 //!
 //! If an attempt at a write may have taken effect, the final error says so ([`Attempts`]). `client::retry` applies the
 //! same rule to the attempts of a client.
@@ -313,30 +314,28 @@ impl Routing {
         failed: Option<NodeId>,
         forwarded: bool,
     ) -> Target {
-        let hosted = self.member.replicas().get(descriptor.id);
+        if forwarded {
+            return self.member.replicas().get(descriptor.id).map_or(Target::Nowhere, Target::Here);
+        }
+        let hosted = self.member.current_replica(descriptor);
         // A leader that transfers its leadership refuses requests and names its successor before it stops being the
         // leader itself. Asking it again at once would loop until the successor leads.
         if let Some(shard) = &hosted
-            && (forwarded || copies || (shard.is_leader() && hint.is_none()))
+            && (copies || (shard.is_leader() && hint.is_none()))
         {
             return Target::Here(shard.clone());
         }
-        if forwarded {
-            return Target::Nowhere;
-        }
+        let elsewhere = |node: &NodeId| *node != self.member.id();
+        let mut others = descriptor.replicas.iter().map(|replica| replica.node).filter(elsewhere);
         let known = match &hosted {
             Some(shard) => shard.leader().map(|(_, node)| node),
-            // This node hosts no replica of the shard. A node that does host one knows the leader better.
-            None => descriptor.replicas.iter().map(|replica| replica.node).find(|&node| self.member.hears(node)),
+            // A node with a current replica knows the leader better.
+            None => others.clone().find(|&node| self.member.hears(node)),
         };
-        let elsewhere = |node: &NodeId| *node != self.member.id();
         match hint.or(known).filter(elsewhere).filter(|node| Some(*node) != failed) {
             Some(node) => Target::There(node),
             None if hosted.is_some() => Target::Nowhere,
-            None => {
-                let mut others = descriptor.replicas.iter().map(|replica| replica.node).filter(elsewhere);
-                others.find(|node| Some(*node) != failed).map_or(Target::Nowhere, Target::There)
-            }
+            None => others.find(|node| Some(*node) != failed).map_or(Target::Nowhere, Target::There),
         }
     }
 }

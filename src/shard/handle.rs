@@ -162,6 +162,11 @@ impl Shard {
         self.shared.state.load_full()
     }
 
+    /// The epoch of the applied state.
+    pub fn epoch(&self) -> Epoch {
+        self.shared.state.load().epoch
+    }
+
     /// The storage engine, for reads that need no particular freshness.
     pub fn engine(&self) -> &Arc<dyn Engine> {
         &self.engine

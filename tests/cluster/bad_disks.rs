@@ -62,6 +62,47 @@ async fn a_node_with_a_full_disk_transfers_its_leaderships_and_no_call_fails() {
     assert!(log.contains("the disk has enough free space again") && !log.contains("panicked"), "{log}");
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_with_a_full_disk_serves_all_keys_although_it_misses_changes_of_their_shards() {
+    let Some((cluster, disks)) = on_small_disks(&[3]).await else { return };
+    cluster.create_hash_table("t", 4).await;
+    fill(&cluster, "t", 40).await;
+    cluster.gathered("t").await;
+    cluster.checksums_equal("t").await;
+    eventually("the node accepts no entries and leads no shard", || async {
+        disks[0].fill_but(NEARLY_FULL_BYTES);
+        let leads = cluster.metric(3, "trivet_node_leaders").await;
+        let room = cluster.metric(3, "trivet_node_disk_room").await;
+        if leads == 0.0 && room == 0.0 { Ok(()) } else { Err(format!("leads {leads} room {room}")) }
+    })
+    .await;
+    cluster.create_hash_table("later", 2).await;
+    let epochs = async || cluster.shards("later").await.iter().map(|shard| shard.epoch).collect::<Vec<_>>();
+    let created = epochs().await;
+
+    // Node 3 gets the new catalog, but neither the guest's departure nor its split.
+    let (_, shard) = cluster.leader("t", "row-000000").await;
+    cluster.trivet(&["shard", "split", &shard.to_string()]).ok();
+
+    for key in (0..40).map(|number| format!("row-{number:06}")) {
+        let answer = cluster.kv(3).get(get_any("t", &key)).await.expect("the node answers reads").into_inner();
+        assert_eq!(answer.found.expect("it is there").value, vec![b'x'; 1_024]);
+        cluster.kv(3).put(put("t", &key, "new")).await.expect("the node forwards writes");
+    }
+    // Shards that need only node 1 or node 2 still gather. By then, the older shards have been due too.
+    cluster.trivet(&["table", "create", "single", "--hash", "--shards", "6", "--replication", "1"]).ok();
+    eventually("a shard with one replica is a guest", || async {
+        cluster.shards("single").await.iter().find_map(|shard| shard.carrier).ok_or("none yet")
+    })
+    .await;
+    assert_eq!(epochs().await, created, "no join begins while a member cannot store its seal");
+
+    disks[0].free();
+    cluster.healthy().await;
+    cluster.gathered("later").await;
+    cluster.checksums_equal("t").await;
+}
+
 /// Duration of a sync on a stalled disk: several times as long as a node waits before it transfers its leaderships.
 const STANDSTILL: Duration = Duration::from_secs(4);
 
