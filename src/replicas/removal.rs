@@ -115,9 +115,10 @@ pub(super) async fn remove_ended(host: &Arc<Host>, shard: ShardId) -> Result<boo
         host.replicas().remove(shard);
         hosted.stop().await;
     }
-    tracing::info!(%shard, replica = %record.replica, "removing the log of a replica that has ended");
     host.drain_log_of(shard).await?;
-    record.remove_traces(&**host.member.engine())?;
+    if record.remove_traces(&**host.member.engine())? {
+        tracing::info!(%shard, replica = %record.replica, "removed the log of a replica that has ended");
+    }
     Ok(true)
 }
 

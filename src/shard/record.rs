@@ -144,18 +144,19 @@ impl Record {
         batch.delete(Family::Data, side::applied(self.shard));
     }
 
-    /// Removes the log, the vote and the applied position of a replica that has ended and was stopped.
-    pub fn remove_traces(&self, engine: &dyn Engine) -> storage::Result<()> {
+    /// Removes the log, the vote and the applied position of a replica that has ended and was stopped. Returns false
+    /// if they were gone already.
+    pub fn remove_traces(&self, engine: &dyn Engine) -> storage::Result<bool> {
         assert!(self.tombstone, "{} of {} has not ended", self.replica, self.shard);
         let purged = engine.get(Family::Raft, &log_keys::purged(self.shard), Tier::Disk)?;
         let vote = engine.get(Family::Raft, &log_keys::vote(self.shard), Tier::Disk)?;
         if matches!((purged, vote), (Lookup::Missing, Lookup::Missing)) {
-            return Ok(());
+            return Ok(false);
         }
         let mut batch = Batch::new();
         batch.delete(Family::Data, side::applied(self.shard));
         self.delete_log(&mut batch);
-        engine.write(batch)
+        engine.write(batch).map(|()| true)
     }
 
     pub(super) fn delete_log(&self, batch: &mut Batch) {
