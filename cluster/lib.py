@@ -21,6 +21,7 @@ CGROUPS = pathlib.Path("/sys/fs/cgroup")
 PERIOD_US = 10_000
 LAST_VERSION_WITHOUT_CARRIERS = (0, 2, 0)
 GATHER_SECONDS_MAX = 120
+NO_CARRIERS = ("--set", "carriers.gather_after_ms=0")  # arguments of `trivet serve`
 
 
 class Limit:

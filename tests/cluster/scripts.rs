@@ -155,7 +155,7 @@ async fn each_benchmark_script_prints_its_result_table() {
         ("hot", &["--rounds", "1", "--seconds", "1", "--callers", "64", "--cores", "0"], "shared, first", 3),
         ("idle", &["--groups", "8", "--seconds", "1"], " | 9 | ", 3),
         ("jobs", &["--jobs", "5000", "--kills", "1", "--takes", "2", "--lease", "2s"], "| lost jobs | 0 |", 1),
-        ("pauses", &["--times", "1", "--keys", "400", "--rate", "50"], " | 1 | ", 5),
+        ("pauses", &["--times", "1", "--keys", "400", "--rate", "50"], " | 1 | ", 7),
         ("profile", &["--shards", "2", "--rounds", "1", "--seconds", "1", "--callers", "8"], "| put | 2 | ", 3),
         ("switch", &["--clients", "2", "--switches", "2", "--seconds", "1"], "still off", 1),
         ("views", &["--rounds", "1", "--seconds", "1", "--orders", "400", "--rows", "2000"], " | 100% |", 1),
