@@ -88,7 +88,7 @@ impl Control {
         let folded = folded(picture);
         let work = balance::work(&folded);
         let loads: BTreeMap<ShardId, u64> = folded.shards.iter().map(|entry| (entry.shard, entry.load)).collect();
-        // A node with a full or stalled disk could not store a seal, so a join would only pause its shards.
+        // A join needs a write on every member. With a full or stalled disk, it would pause the shards and then fail.
         let serves = |node: NodeId| {
             let is_serving = picture.nodes.iter().any(|one| one.node == node && one.standing == NodeState::Serving);
             is_serving && reports.get(&node).is_some_and(|report| report.disk.is_none())

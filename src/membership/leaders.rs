@@ -33,9 +33,10 @@ impl Member {
         })
     }
 
-    /// The local replica of a shard, unless it has not applied the last change that the catalog shows. Such a replica
-    /// refuses all requests, and the leader that it knows may be that of a group that the shard has left. A replica
-    /// can lag like this for a long time, for example while its disk is full.
+    /// The local replica of a shard. `None` if there is none, or if its epoch is older than the catalog's.
+    ///
+    /// A replica with an older epoch refuses all requests and may name the wrong leader. It can lag for a long time,
+    /// for example while its disk is full.
     pub fn current_replica(&self, shard: &ShardDescriptor) -> Option<Arc<Shard>> {
         self.replicas().get(shard.id).filter(|replica| replica.epoch() >= shard.epoch)
     }

@@ -2,8 +2,8 @@
 //!
 //! The target is the replica on this node if it leads the shard, or if any replica may answer the request. Otherwise it
 //! is the node that leads the shard. A local replica that does not lead is asked only once: if it cannot prove the
-//! required freshness, the leader is asked as if there were no local replica. A local replica that lags behind
-//! the epoch in the catalog is not asked at all.
+//! required freshness, the leader is asked as if there were no local replica. The router skips a local replica whose
+//! epoch is older than the catalog's.
 //!
 //! If an attempt at a write may have taken effect, the final error says so ([`Attempts`]). `client::retry` applies the
 //! same rule to the attempts of a client.
@@ -329,7 +329,7 @@ impl Routing {
         let mut others = descriptor.replicas.iter().map(|replica| replica.node).filter(elsewhere);
         let known = match &hosted {
             Some(shard) => shard.leader().map(|(_, node)| node),
-            // A node with a current replica knows the leader better.
+            // This node has no current replica. Ask a node that has one: it answers or names the leader.
             None => others.clone().find(|&node| self.member.hears(node)),
         };
         match hint.or(known).filter(elsewhere).filter(|node| Some(*node) != failed) {

@@ -80,7 +80,7 @@ async fn a_node_with_a_full_disk_serves_all_keys_although_it_misses_changes_of_t
     let epochs = async || cluster.shards("later").await.iter().map(|shard| shard.epoch).collect::<Vec<_>>();
     let created = epochs().await;
 
-    // Node 3 gets the new catalog, but neither the guest's departure nor its split.
+    // The shard leaves its carrier and splits. Node 3 sees this in the catalog, but its replica applies neither change.
     let (_, shard) = cluster.leader("t", "row-000000").await;
     cluster.trivet(&["shard", "split", &shard.to_string()]).ok();
 
@@ -89,7 +89,7 @@ async fn a_node_with_a_full_disk_serves_all_keys_although_it_misses_changes_of_t
         assert_eq!(answer.found.expect("it is there").value, vec![b'x'; 1_024]);
         cluster.kv(3).put(put("t", &key, "new")).await.expect("the node forwards writes");
     }
-    // Shards that need only node 1 or node 2 still gather. By then, the older shards have been due too.
+    // Wait until a newer shard on a healthy node joins a carrier. The planner has then considered "later" too.
     cluster.trivet(&["table", "create", "single", "--hash", "--shards", "6", "--replication", "1"]).ok();
     eventually("a shard with one replica is a guest", || async {
         cluster.shards("single").await.iter().find_map(|shard| shard.carrier).ok_or("none yet")
