@@ -55,7 +55,8 @@ use crate::cli::{Global, text, time};
 ///
 /// By default the load is a closed loop: each of the --concurrency workers starts its next operation when the previous
 /// one is answered. With --rate it is an open loop: operations start at a fixed rate, however slow the answers are, and
-/// latency is measured from the scheduled start.
+/// latency is measured from the scheduled start. Operations that have not started one --deadline after the end of
+/// --time count as failed, with the reason NOT_STARTED.
 ///
 /// Operations for --mix: read; write; cas (read, then write if unchanged); incr; scan (up to 100 rows with the same
 /// tag); batch10 (ten keys with the same tag, written atomically); order (write an order document; needs --table
@@ -267,7 +268,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         Some(view) => Some((global.connect_by(true).await?, view.clone())),
         None => None,
     };
-    let report = measure(name, &args, args.settings(&mix), Arc::new(workload), &targets, looking).await?;
+    let report = measure(name, &args, global, args.settings(&mix), Arc::new(workload), &targets, looking).await?;
     let json = serde_json::to_string_pretty(&report).map_err(|error| Stop::error(error.to_string()))?;
     if let Some(file) = &args.json {
         std::fs::write(file, format!("{json}\n"))
@@ -401,6 +402,7 @@ struct Shared {
 async fn measure(
     name: String,
     args: &Args,
+    global: &Global,
     settings: Settings,
     workload: Arc<Workload>,
     targets: &[Target],
@@ -412,7 +414,7 @@ async fn measure(
     }
     let clock = Clock::system();
     let shared = Arc::new(Shared {
-        pace: Pace::new(clock.clone(), args.warm_up, args.length(), args.rate),
+        pace: Pace::new(clock.clone(), args.warm_up, args.length(), args.rate, global.deadline),
         workload,
         stall: Stall::default(),
         recorders: (0..args.threads()).map(|_| Mutex::default()).collect(),
@@ -456,6 +458,7 @@ async fn measure(
     for part in &shared.recorders {
         recorder.merge(&part.lock());
     }
+    recorder.note_not_started(pace.not_started());
     let (by_operation, all) = recorder.figures(window);
     let servers = match (servers_before, servers_after) {
         (Some(before), Some(after)) if !pids.is_empty() => Some(servers(&before, after, all.ops, window)),

@@ -14,6 +14,8 @@ use super::workload::Kind;
 pub(super) const LATENCY_US_MAX: u64 = 3_600_000_000;
 /// Significant digits of a recorded latency: an error of 0.1 %.
 const LATENCY_DIGITS: u8 = 3;
+/// The reason under which the report lists the operations that the benchmark could not start in time.
+const NOT_STARTED: &str = "NOT_STARTED";
 
 /// Outcome of an operation that was answered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -64,6 +66,13 @@ impl Recorder {
             }
             Err(reason) if begun || ended => *self.errors.entry(reason).or_default() += 1,
             Err(_) => {}
+        }
+    }
+
+    /// Records operations that were due in the window, but were never started. They count as failed.
+    pub fn note_not_started(&mut self, count: u64) {
+        if count > 0 {
+            *self.errors.entry(NOT_STARTED.into()).or_default() += count;
         }
     }
 

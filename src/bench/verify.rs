@@ -145,7 +145,7 @@ pub async fn run(path: &Path, args: &Args, global: &Global) -> Ended {
     let shared = Arc::new(Shared {
         table: client.table(&*args.table),
         journal,
-        pace: Pace::new(Clock::system(), Duration::ZERO, args.length(), args.rate),
+        pace: Pace::new(Clock::system(), Duration::ZERO, args.length(), args.rate, global.deadline),
         // The workload only chooses the kind of each operation. The workers choose the keys and values.
         workload: Workload::new(mix, args.distribution, args.keys, 1, args.seed),
         stall: Stall::default(),
@@ -169,6 +169,7 @@ pub async fn run(path: &Path, args: &Args, global: &Global) -> Ended {
     shared.stall.acknowledged(over - shared.pace.start());
     shared.journal.note(&Entry::Finished)?;
 
+    shared.recorder.lock().note_not_started(shared.pace.not_started());
     let (_, calls) = shared.recorder.lock().figures(now - shared.pace.start());
     let stalls = Stalls {
         longest_stall_ms: shared.stall.longest().as_micros() as f64 / 1e3,

@@ -15,6 +15,7 @@ mod bad_bytes;
 mod bad_disks;
 mod bad_neighbours;
 mod batches;
+mod bench;
 mod carriers;
 mod changes;
 mod clocks;

@@ -27,7 +27,7 @@ impl Nemesis for Flood {
     }
 
     fn what(&self) -> &'static str {
-        "100,000 reads and writes a second, as bulk work on another table, for 1 to 20 s"
+        "up to 100,000 reads and writes a second, as bulk work on another table, for 1 to 20 s"
     }
 
     fn strike<'a>(&'a self, stage: &'a Stage, random: &'a mut SmallRng) -> BoxFuture<'a, Result<Struck>> {
