@@ -12,6 +12,7 @@ use std::time::Duration;
 
 use futures::future::join_all;
 
+use super::carriers::carrier_of;
 use super::{Control, STEP_TIMEOUT, sizes};
 use crate::catalog::{self, Directory, change};
 use crate::node::{NodeReport, ProcessorReport, ProcessorTime, ShardReport};
@@ -298,7 +299,7 @@ impl Control {
                     reader_zone: table.and_then(|table| table.read_replica_zone.clone()),
                     least: table.map_or(0, |table| table.replication as usize),
                     leader: led.map(|(leader, _)| leader),
-                    carrier: shard.carrier,
+                    carrier: carrier_of(directory, shard.id),
                     bytes: led.map_or(0, |(_, report)| report.bytes),
                     load: load as u64,
                     // The catalog lists the desired replicas, so a shard is busy until its group has exactly these. But

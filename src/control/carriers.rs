@@ -143,20 +143,21 @@ impl Control {
         Ok(self.change(|directory| Ok(build(directory)?.map(|write| ((), write)))).await?.is_some())
     }
 
-    /// Has shards join a carrier, a few at a time, for as long as one step may take.
+    /// Has shards join a carrier, a few at a time, for as long as one step may take. It does not wait for the last of
+    /// them, because the balancer's next round would wait too.
     async fn join_carrier(&self, carrier: ShardId, shards: &[ShardId]) -> Result<()> {
         let deadline = self.node.clock().now() + STEP_TIMEOUT;
         let mut changes = self.node.member().directory_changes();
         for shards in shards.chunks(change::JOINING_MAX) {
+            let is_free = |_: &Timestamp| self.node.directory().shard(carrier).is_none_or(|row| row.exchange.is_none());
+            if timeout_at(deadline, changes.wait_for(is_free)).await.is_none() || self.node.clock().now() >= deadline {
+                break;
+            }
             let begin = |directory: &Directory| match directory.balancing_is_paused() {
                 true => Ok(None),
                 false => change::begin_joining(directory, carrier, shards),
             };
             self.write_if_due(begin).await?;
-            let is_over = |_: &Timestamp| self.node.directory().shard(carrier).is_none_or(|row| row.exchange.is_none());
-            if timeout_at(deadline, changes.wait_for(is_over)).await.is_none() || self.node.clock().now() >= deadline {
-                break;
-            }
         }
         Ok(())
     }

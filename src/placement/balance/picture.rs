@@ -89,8 +89,8 @@ pub struct ShardEntry {
     pub least: usize,
     /// The node that leads the shard, if that is known.
     pub leader: Option<NodeId>,
-    /// The carrier whose guest the shard is. A guest's leader is that of its carrier, so it is not moved to even out
-    /// leaders or load (`placement::carriers`).
+    /// The carrier whose guest the shard is, or which it is joining. A guest's leader is that of its carrier, so it is
+    /// not moved to even out leaders or load (`placement::carriers`).
     pub carrier: Option<ShardId>,
     /// Bytes that the shard holds.
     pub bytes: u64,
