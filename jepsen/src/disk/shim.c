@@ -9,9 +9,12 @@
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <stdatomic.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -21,6 +24,7 @@
 #include <unistd.h>
 
 #define SECOND 1000000000LL
+#define PATH_BYTES 512
 
 struct control {
   _Atomic uint32_t syncs_to_fail;  /* this many syncs still fail with EIO */
@@ -31,6 +35,9 @@ struct control {
   _Atomic uint32_t writes_failed;  /* counter */
   _Atomic int64_t clock_offset_ns; /* added to the time of day */
   _Atomic uint32_t clock_reads;    /* counter: reads of the time of day while the offset is not 0 */
+  uint32_t padding;
+  char failing_paths[PATH_BYTES];  /* a shell pattern for the files whose syncs may fail; empty for all files */
+  char failed_path[PATH_BYTES];    /* the file of the last failed sync */
 };
 
 static struct control *control;
@@ -50,16 +57,30 @@ static int concerned(int fd) {
   return control && fd > 2 && fstat(fd, &s) == 0 && S_ISREG(s.st_mode);
 }
 
+/* Whether this file gets one of the failures that are left. */
+static int takes_failure(int fd) {
+  uint32_t left = atomic_load(&control->syncs_to_fail);
+  if (!left) return 0;
+  char link[32], path[PATH_BYTES] = "";
+  snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
+  if (readlink(link, path, sizeof path - 1) < 0) return 0;
+  if (control->failing_paths[0] && fnmatch(control->failing_paths, path, 0) != 0) return 0;
+  while (left > 0)
+    if (atomic_compare_exchange_weak(&control->syncs_to_fail, &left, left - 1)) {
+      memcpy(control->failed_path, path, sizeof path);
+      atomic_fetch_add(&control->syncs_failed, 1);
+      return 1;
+    }
+  return 0;
+}
+
 /* Whether this sync must fail. If not, waits for the delay that is set. */
 static int sync_fails(int fd) {
   if (!control || (!control->syncs_to_fail && !control->sync_delay_ms) || !concerned(fd)) return 0;
-  uint32_t left = atomic_load(&control->syncs_to_fail);
-  while (left > 0)
-    if (atomic_compare_exchange_weak(&control->syncs_to_fail, &left, left - 1)) {
-      atomic_fetch_add(&control->syncs_failed, 1);
-      errno = EIO;
-      return 1;
-    }
+  if (takes_failure(fd)) {
+    errno = EIO;
+    return 1;
+  }
   uint32_t delay = control->sync_delay_ms;
   if (delay) {
     atomic_fetch_add(&control->syncs_delayed, 1);
@@ -107,8 +128,10 @@ time_t time(time_t *at) {
 
 int fsync(int fd) { return sync_fails(fd) ? -1 : REAL(fsync)(fd); }
 int fdatasync(int fd) { return sync_fails(fd) ? -1 : REAL(fdatasync)(fd); }
+/* A call without flags does not touch the disk, so it cannot fail. RocksDB makes one for each new file, to test whether
+ * the kernel has this system call, and ignores its errors. */
 int sync_file_range(int fd, off_t at, off_t length, unsigned flags) {
-  return sync_fails(fd) ? -1 : REAL(sync_file_range)(fd, at, length, flags);
+  return flags && sync_fails(fd) ? -1 : REAL(sync_file_range)(fd, at, length, flags);
 }
 ssize_t write(int fd, const void *from, size_t length) {
   static __typeof__(&write) real;

@@ -3,6 +3,7 @@
 //!
 //! The shim also shifts wall clocks, because libfaketime deadlocks with the allocator.
 
+use std::ffi::CStr;
 use std::fs::{File, OpenOptions};
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
@@ -23,11 +24,14 @@ enum Place {
     WritesFailed,
 }
 
-/// Offsets of the last two numbers in the file. The clock offset has eight bytes. The number of clock reads has four,
+/// Offsets of the next two numbers in the file. The clock offset has eight bytes. The number of clock reads has four,
 /// like each of the first six numbers.
 const CLOCK_OFFSET: u64 = 24;
 const CLOCK_READS: u64 = 32;
-const LENGTH: usize = 40;
+/// The file ends with two texts of this size: a pattern for the files whose syncs may fail, which the harness leaves
+/// empty, and the path of the last failed sync.
+const PATH_BYTES: usize = 512;
+const LENGTH: usize = 40 + 2 * PATH_BYTES;
 
 /// Counts of the shim's interventions since it was loaded.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -83,6 +87,13 @@ impl Shim {
     /// Makes the next `count` syncs fail.
     pub fn fail_syncs(&self, count: u32) -> Result<()> {
         self.set(Place::SyncsToFail, count)
+    }
+
+    /// The file of the last failed sync.
+    pub fn failed_file(&self) -> Result<PathBuf> {
+        let mut bytes = [0; PATH_BYTES];
+        self.file.read_exact_at(&mut bytes, (LENGTH - PATH_BYTES) as u64).context("cannot read the shim's file")?;
+        Ok(CStr::from_bytes_until_nul(&bytes)?.to_str()?.into())
     }
 
     /// Makes every sync take this much longer.
@@ -158,6 +169,7 @@ mod tests {
         shim.fail_syncs(1).expect("a writable control file");
         assert!(!sync(), "the sync must fail");
         assert_eq!(shim.done().expect("a readable control file").syncs_failed, 1);
+        assert!(shim.failed_file().expect("a readable control file").ends_with("file"));
         assert!(sync(), "only one sync must fail");
         shim.delay_syncs(1).expect("a writable control file");
         assert!(sync());

@@ -1,5 +1,6 @@
 //! Disks that fail a sync or all writes, or that are full, slow, stalled, hung or read-only.
 
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -59,6 +60,11 @@ async fn last(time: Duration, node: &mut Held, met: impl Fn() -> Result<bool>) -
     Ok(ended)
 }
 
+/// Whether a file belongs to a snapshot that a node sends or receives. The node discards such a file after an error.
+fn is_snapshot_in_transit(file: &Path) -> bool {
+    file.ancestors().nth(2).is_some_and(|above| above.ends_with("store/staging"))
+}
+
 impl Disk {
     /// Strikes a locked node. Returns the proof that the fault took effect, and the time when the fault ended.
     async fn at(&self, stage: &Stage, node: &mut Held, random: &mut SmallRng) -> Result<(String, u64)> {
@@ -78,13 +84,14 @@ impl Disk {
                 let failed = shim()?.done()?.syncs_failed - before;
                 shim()?.end_disk_faults()?;
                 ensure!(failed > 0, "n{} made no sync within {END_WITHIN:?}", fixed.id);
-                if code.is_none() {
-                    let text =
-                        format!("a sync of n{} failed, but the node did not exit within {END_WITHIN:?}", fixed.id);
-                    bail!(Misbehaved(text));
+                let file = shim()?.failed_file()?;
+                let failure = format!("a sync of {} failed", file.display());
+                ended = code.is_some();
+                match code {
+                    Some(code) => format!("{failure}, and the node exited with code {code}"),
+                    None if is_snapshot_in_transit(&file) => format!("{failure}, which ends only its transfer"),
+                    None => bail!(Misbehaved(format!("{failure}, but n{} did not exit in {END_WITHIN:?}", fixed.id))),
                 }
-                ended = true;
-                format!("{failed} sync failed, and the node exited with code {}", code.unwrap_or_default())
             }
             Kind::Write => {
                 let before = shim()?.done()?.writes_failed;
