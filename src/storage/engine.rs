@@ -160,8 +160,14 @@ pub trait Engine: Reader {
     /// Applies a batch atomically and appends it to the write-ahead log, without making it durable.
     fn write(&self, batch: Batch) -> Result<()>;
 
-    /// Makes everything written so far durable. After an error the process must end.
+    /// Makes everything written so far durable. After an error, all later writes and syncs fail too, so that the log
+    /// writer ends the process.
     fn sync(&self) -> Result<()>;
+
+    /// Fails if an earlier error has left the contents of the disk unknown. The call does not touch the disk.
+    fn ensure_unbroken(&self) -> Result<()> {
+        Ok(())
+    }
 
     /// Durably writes a batch that removes the data of a replica, and deletes the files that hold nothing else. Until
     /// the call returns, no other caller may read or write in the ranges that the batch deletes. No stored key may be

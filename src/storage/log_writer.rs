@@ -32,6 +32,9 @@ use crate::runtime::planted::{self, Bug};
 use crate::runtime::{Clock, Instant, simulation, spawn};
 use crate::types::ShardId;
 
+/// How often an idle writer checks whether a sync has failed in another thread. A busy one notices at its next write.
+const IDLE_CHECK_EVERY: Duration = Duration::from_secs(1);
+
 struct Shared {
     engine: Arc<dyn Engine>,
     crowd: Crowd,
@@ -283,7 +286,8 @@ impl Worker {
         self.close(Vec::new(), &Error::Stopped);
     }
 
-    /// Takes everything queued, up to the limit. `None` when the writer must stop and nothing is left.
+    /// Takes everything queued, up to the limit. `None` when the writer must stop and nothing is left, or when the
+    /// store is broken.
     fn take(&self, pace: &mut Pace) -> Option<(Vec<Queued>, HashMap<ShardId, Bytes>)> {
         let mut queue = self.shared.queue.lock();
         while queue.ops.is_empty() {
@@ -294,8 +298,14 @@ impl Worker {
                 break;
             }
             queue.asleep = true;
-            self.shared.wake.wait(&mut queue);
+            let is_idle = self.shared.wake.wait_for(&mut queue, IDLE_CHECK_EVERY).timed_out();
             queue.asleep = false;
+            if is_idle && let Err(error) = self.shared.engine.ensure_unbroken() {
+                drop(queue);
+                (self.fatal)(&error);
+                self.close(Vec::new(), &error);
+                return None;
+            }
         }
         let now = self.clock.now();
         if let Some(due) = pace.due(&self.shared.crowd).filter(|&due| due > now)

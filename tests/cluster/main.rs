@@ -25,6 +25,7 @@ mod deployment;
 mod documents;
 mod dumb_client;
 mod elastic;
+mod failed_syncs;
 mod failures;
 mod follower;
 mod harness;

@@ -9,6 +9,7 @@
 //!
 //! - the mark: a stored position that reveals when the log has lost durable records (`mark.rs`);
 //! - the store's directory, with a precise error when it cannot be opened (`directory.rs`);
+//! - a memory of failed syncs: after one, every write and sync fails, so the log writer ends the process;
 //! - the trimming of history (`../filter.rs`);
 //! - a cache of rows, which answers most reads of single keys (`rows.rs`);
 //! - pauses of flushes and compactions while the node is overloaded (`background.rs`);
@@ -25,8 +26,8 @@ mod rows;
 mod space;
 
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
 use parking_lot::Mutex;
@@ -85,6 +86,9 @@ pub struct Rocks {
     options: Options,
     /// Held by an install, by the removal of a replica's data, and by a sweep, so that only one of them runs at a time.
     replacing: Mutex<()>,
+    /// The first error that left the contents of the disk unknown. RocksDB remembers such errors only for its log, its
+    /// manifest, flushes and compactions.
+    broken: OnceLock<Error>,
 }
 
 impl Rocks {
@@ -119,11 +123,26 @@ impl Rocks {
             path,
             options: options.clone(),
             replacing: Mutex::new(()),
+            broken: OnceLock::new(),
         }))
     }
 
     fn db(&self) -> &DB {
         &self.database.db
+    }
+
+    /// Makes all later writes and syncs fail with this error. The log writer then ends the process, also if the error
+    /// occurred in another thread.
+    fn break_with(&self, error: &Error) {
+        self.broken.get_or_init(|| error.clone());
+    }
+
+    /// Like [`Rocks::break_with`], for work that is safe to repeat after a full disk or a damaged input file. Only an
+    /// input/output error breaks the store, because a sync may have failed.
+    fn break_if_io(&self, error: &Error) {
+        if matches!(error, Error::Io(_)) {
+            self.break_with(error);
+        }
     }
 
     /// Size and free space of the device.
@@ -232,6 +251,7 @@ impl Engine for Rocks {
         if batch.is_empty() {
             return Ok(());
         }
+        self.ensure_unbroken()?;
         let families = [Family::Log, Family::Raft, Family::Data].map(|family| self.database.family(family));
         let bytes = batch.changes.iter().map(|change| change.bytes() + CHANGE_OVERHEAD_BYTES).sum();
         let mut writes = WriteBatch::with_capacity_bytes(bytes);
@@ -252,16 +272,22 @@ impl Engine for Rocks {
     }
 
     fn sync(&self) -> Result<()> {
+        self.ensure_unbroken()?;
         // Get the number before the sync. Every write up to it is already in the log's buffer, so the sync covers it.
         let sequence = self.db().latest_sequence_number();
         let pending = self.database.horizons.before_sync();
         if sequence > self.synced.load(Ordering::Acquire) {
-            self.db().flush_wal(true)?;
-            self.database.directory.lock().mark.raise(sequence)?;
+            let flushed = self.db().flush_wal(true).map_err(Error::from);
+            let marked = flushed.and_then(|()| self.database.directory.lock().mark.raise(sequence));
+            marked.inspect_err(|error| self.break_with(error))?;
             self.synced.fetch_max(sequence, Ordering::AcqRel);
         }
         self.database.horizons.after_sync(pending);
         Ok(())
+    }
+
+    fn ensure_unbroken(&self) -> Result<()> {
+        self.broken.get().cloned().map_or(Ok(()), Err)
     }
 
     fn snapshot(&self) -> Arc<dyn Reader> {
@@ -277,7 +303,7 @@ impl Engine for Rocks {
         let _one_at_a_time = self.replacing.lock();
         // The ingested files are durable at once, so earlier writes must become durable first.
         self.sync()?;
-        let mut paths = self.write_deletions(name, ranges)?;
+        let mut paths = self.write_deletions(name, ranges).inspect_err(|error| self.break_if_io(error))?;
         paths.extend_from_slice(files);
         if paths.is_empty() {
             return Ok(());
@@ -290,7 +316,7 @@ impl Engine for Rocks {
         let ingested =
             self.db().ingest_external_file_cf_opts(self.database.family(Family::Data), &options, paths.clone());
         self.rows.clear();
-        ingested?;
+        ingested.map_err(Error::from).inspect_err(|error| self.break_if_io(error))?;
         for path in &paths {
             match std::fs::remove_file(path) {
                 Err(error) if error.kind() != std::io::ErrorKind::NotFound => {
@@ -313,7 +339,7 @@ impl Engine for Rocks {
     }
 
     fn raise_level(&self, level: Level) -> Result<()> {
-        self.database.directory.lock().raise_level(level)
+        self.database.directory.lock().raise_level(level).inspect_err(|error| self.break_if_io(error))
     }
 
     fn compact(&self, start: &[u8], end: &[u8]) -> Result<()> {

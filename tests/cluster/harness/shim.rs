@@ -1,4 +1,4 @@
-//! Slows the syncs of a node and shifts its wall clock, with the preloaded library that the jepsen harness also uses.
+//! Fails or slows the syncs of a node and shifts its wall clock, with the preloaded library of the jepsen harness.
 
 use std::fs::OpenOptions;
 use std::io::{Seek, SeekFrom, Write};
@@ -14,10 +14,13 @@ pub struct Shim {
 }
 
 impl Shim {
-    /// Layout of the control file: offset of the sync delay, offset of the clock shift, and length of the file.
+    // Layout of the control file, as in `struct control` of the library.
+    const SYNCS_TO_FAIL_AT: u64 = 0;
     const DELAY_AT: u64 = 4;
     const CLOCK_OFFSET_AT: u64 = 24;
-    const LENGTH: usize = 40;
+    const FAILING_PATHS_AT: u64 = 40;
+    const PATH_BYTES: usize = 512;
+    const LENGTH: usize = 40 + 2 * Shim::PATH_BYTES;
 
     /// Preloads the library into a node that is not started yet; `None` if the library cannot be compiled.
     pub fn of_node(cluster: &mut Cluster, id: u64) -> Option<Shim> {
@@ -26,7 +29,7 @@ impl Shim {
         let mut compiler = Command::new("gcc");
         compiler.args(["-shared", "-fPIC", "-O2", "-o"]).arg(&library).arg(&source).arg("-ldl");
         if !library.exists() && !compiler.status().is_ok_and(|status| status.success()) {
-            println!("skipped: slow disks and wrong clocks (their library needs gcc to compile)");
+            println!("skipped: bad disks and wrong clocks (their library needs gcc to compile)");
             return None;
         }
         std::fs::write(&control, [0; Shim::LENGTH]).expect("a control file");
@@ -37,6 +40,18 @@ impl Shim {
     fn tell(&self, at: u64, value: &[u8]) {
         let mut file = OpenOptions::new().write(true).open(&self.control).expect("the control file is there");
         file.seek(SeekFrom::Start(at)).and_then(|_| file.write_all(value)).expect("written");
+    }
+
+    /// Fails the next sync of a file whose path matches this shell pattern.
+    pub fn fail_sync_of(&self, pattern: &str) {
+        self.tell(Shim::FAILING_PATHS_AT, format!("{pattern}\0").as_bytes());
+        self.tell(Shim::SYNCS_TO_FAIL_AT, &1_u32.to_ne_bytes());
+    }
+
+    /// Whether the sync that [`Shim::fail_sync_of`] has selected has failed.
+    pub fn sync_has_failed(&self) -> bool {
+        let control = std::fs::read(&self.control).expect("the control file is there");
+        control[Shim::SYNCS_TO_FAIL_AT as usize..].starts_with(&0_u32.to_ne_bytes())
     }
 
     /// Delays every sync by this much.
