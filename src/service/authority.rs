@@ -79,11 +79,6 @@ impl<S> Readable<S> {
         Readable { stream, passing: PREFACE_BYTES, held: Vec::new(), given: None }
     }
 
-    /// The wrapped stream.
-    pub fn stream(&self) -> &S {
-        &self.stream
-    }
-
     /// Examines received bytes. Returns how many of them the reader gets now. The rest is buffered.
     fn look(&mut self, bytes: &mut [u8]) -> usize {
         let mut at = 0;

@@ -32,6 +32,7 @@ use tokio_util::sync::CancellationToken;
 use tonic::transport::server::Connected;
 
 use super::authority::Readable;
+use super::coalescing::Coalescing;
 use super::metrics::{CONNECTIONS, CONNECTIONS_REFUSED};
 use super::parts::Caller;
 use crate::runtime::{self, Clock, Guard, Guarded, Instant};
@@ -127,7 +128,8 @@ impl Connections {
         open.next += 1;
         open.switches.insert(id, switch.clone());
         gauge!(CONNECTIONS).increment(1);
-        Guarded::new(Readable::new(stream), Entry { switch, id, connections: self.clone(), _place: place })
+        let stream = Readable::new(Coalescing::new(stream));
+        Guarded::new(stream, Entry { switch, id, connections: self.clone(), _place: place })
     }
 }
 
@@ -245,7 +247,7 @@ impl RefusalLog {
 }
 
 /// A connection that speaks HTTP/2.
-pub type Connection = Guarded<Readable<MaybeTls>, Entry>;
+pub type Connection = Guarded<Readable<Coalescing<MaybeTls>>, Entry>;
 
 /// The entry of an open connection in [`Connections`]. Dropping it removes the connection from there.
 pub struct Entry {

@@ -16,6 +16,7 @@
 //! - `snapshot` chooses a version at which several tables can be read together.
 //! - `parts` shortens or refuses responses that are longer than the client accepts. `explain` adds a reason to the
 //!   errors that tonic itself returns. `older` serves reads that accept an older state during an outage.
+//! - `coalescing` sends the responses to many unary calls in one system call.
 //!
 //! Administrative calls (`admin`, `auth`, `rule`) are admitted in the same way and go to `control`. `orders` and
 //! `queue` have the same port, but reach the tables through a client, as applications do (`library`). The port also
@@ -30,6 +31,7 @@ mod addressed;
 mod admin;
 mod auth;
 mod authority;
+mod coalescing;
 mod deadline;
 mod door;
 mod edge;
