@@ -48,8 +48,8 @@ impl Command {
                     sequence: request.sequence,
                     issued_ms: request.issued_ms,
                 }),
-                conditions: command.conditions.into_iter().map(condition_from_log).collect::<Result<_>>()?,
-                operations: command.operations.into_iter().map(operation_from_log).collect::<Result<_>>()?,
+                conditions: convert(command.conditions, condition_from_log)?,
+                operations: convert(command.operations, operation_from_log)?,
             },
             view: command.upkeep.map(|command| ViewCommand::from_log(*command)).transpose()?,
         })
@@ -397,7 +397,7 @@ impl Proposal {
     fn from_log(proposal: log::Proposal) -> Result<Proposal> {
         Ok(Proposal {
             stamped: Timestamp(proposal.stamped),
-            commands: proposal.commands.into_iter().map(Command::from_log).collect::<Result<_>>()?,
+            commands: convert(proposal.commands, Command::from_log)?,
             horizon: proposal.horizon.map(Timestamp),
             checksum: proposal.checksum,
             passed: proposal.passed.map(Timestamp),
@@ -406,7 +406,7 @@ impl Proposal {
             seal: proposal.seal.map(Seal::from_log),
             absorb: proposal.absorb.map(Absorb::from_log),
             abandon: proposal.abandon.map(Abandon::from_log),
-            pieces: proposal.pieces.into_iter().map(Piece::from_log).collect::<Result<_>>()?,
+            pieces: convert(proposal.pieces, Piece::from_log)?,
             exchange: proposal.exchange.map(Exchange::from_log),
         })
     }
@@ -415,6 +415,15 @@ impl Proposal {
 /// Encodes a proposal whose commands are already in the log format.
 pub fn encode(proposal: log::Proposal) -> Bytes {
     proposal.encode_to_vec().into()
+}
+
+/// Converts all items with one allocation. `collect` does not know the number of results, and reallocates.
+fn convert<A, B>(items: Vec<A>, one: impl Fn(A) -> Result<B>) -> Result<Vec<B>> {
+    let mut converted = Vec::with_capacity(items.len());
+    for item in items {
+        converted.push(one(item)?);
+    }
+    Ok(converted)
 }
 
 fn condition_to_log(condition: &Condition) -> log::Condition {

@@ -19,7 +19,7 @@
 //! at or after `covered_from_ms`. The cache evicts records by `issued_ms` alone, so this holds even if the clocks of
 //! clients are wrong.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use prost::Message;
@@ -180,13 +180,15 @@ pub fn carried(
 /// was seen.
 pub type OutcomeKey = (Bytes, RequestId);
 
+/// An [`OutcomeKey`] that begins with the time of issue.
+type ByAge = (u64, RequestId, Bytes);
+
 /// The recent records of one replica.
 #[derive(Debug)]
 pub struct RecentOutcomes {
-    records: HashMap<OutcomeKey, Record>,
-    /// The keys of `records`, by the millisecond in which their requests were issued. The cache drops all records of a
-    /// millisecond together, because `covered_from_ms` has a resolution of one millisecond.
-    by_age: BTreeMap<u64, Vec<OutcomeKey>>,
+    /// Ordered by the time of issue first. So lookups and insertions of new requests touch only the last few nodes of
+    /// the tree, which stay in the processor's cache.
+    records: BTreeMap<ByAge, Record>,
     covered_from_ms: u64,
     records_max: usize,
 }
@@ -208,8 +210,7 @@ impl RecentOutcomes {
     pub fn new(issued_max_ms: u64, records_max: usize) -> RecentOutcomes {
         assert!(records_max > 0, "the cache must hold at least one record");
         RecentOutcomes {
-            records: HashMap::new(),
-            by_age: BTreeMap::new(),
+            records: BTreeMap::new(),
             covered_from_ms: if issued_max_ms == 0 { 0 } else { issued_max_ms.saturating_add(1) },
             records_max,
         }
@@ -223,41 +224,31 @@ impl RecentOutcomes {
     }
 
     /// Looks up a request.
-    pub fn find(&self, place: &OutcomeKey) -> Recent<'_> {
-        match self.records.get(place) {
+    pub fn find(&self, (anchor, request): &OutcomeKey) -> Recent<'_> {
+        match self.records.get(&(request.issued_ms, *request, anchor.clone())) {
             Some(record) => Recent::Seen(record),
-            None if place.1.issued_ms >= self.covered_from_ms => Recent::Unseen,
+            None if request.issued_ms >= self.covered_from_ms => Recent::Unseen,
             None => Recent::Unknown,
         }
     }
 
     /// Adds a record, which may not be stored yet. The cache holds the record at least until the next
     /// [`trim`](RecentOutcomes::trim), whatever its age.
-    pub fn insert(&mut self, place: OutcomeKey, record: Record) {
-        self.by_age.entry(place.1.issued_ms).or_default().push(place.clone());
-        self.records.insert(place, record);
+    pub fn insert(&mut self, (anchor, request): OutcomeKey, record: Record) {
+        self.records.insert((request.issued_ms, request, anchor), record);
     }
 
     /// Drops the oldest records if there are too many. Call it only when all inserted records are stored, because
     /// dropped records are looked up on the disk.
     pub fn trim(&mut self) {
-        while self.records.len() > self.records_max
-            && let Some((issued_ms, _)) = self.by_age.first_key_value()
-        {
-            self.covered_from_ms = self.covered_from_ms.max(issued_ms.saturating_add(1));
-            self.drop_uncovered();
-        }
-        self.drop_uncovered();
-    }
-
-    /// Drops all records of requests that were issued before `covered_from_ms`.
-    fn drop_uncovered(&mut self) {
-        while let Some(oldest) = self.by_age.first_entry()
-            && *oldest.key() < self.covered_from_ms
-        {
-            for place in oldest.remove() {
-                self.records.remove(&place);
+        while let Some((&(issued_ms, ..), _)) = self.records.first_key_value() {
+            if self.records.len() > self.records_max {
+                // The other records of this millisecond go too, because the cache no longer covers it.
+                self.covered_from_ms = self.covered_from_ms.max(issued_ms.saturating_add(1));
+            } else if issued_ms >= self.covered_from_ms {
+                break;
             }
+            self.records.pop_first();
         }
     }
 }
@@ -333,7 +324,6 @@ mod tests {
                 assert_ne!(cache.find(&at(earlier as u64, when)), Recent::Unseen);
             }
             assert!(cache.records.len() <= 4);
-            assert_eq!(cache.records.len(), cache.by_age.values().map(Vec::len).sum::<usize>());
         }
         assert_eq!(cache.find(&at(99, 71)), Recent::Unseen);
     }
