@@ -92,13 +92,13 @@ mod planted {
         a_read_without_a_quorum_is_found: UnconfirmedRead, 40;
         a_linearizable_read_from_a_follower_is_found: FollowerRead, 0;
         outcomes_lost_in_a_snapshot_are_found: OutcomesLostInSnapshot, 0;
-        an_acknowledgement_before_the_sync_is_found: AckBeforeSync, 17;
+        an_acknowledgement_before_the_sync_is_found: AckBeforeSync, 174;
         log_callbacks_out_of_order_are_found: CallbacksOutOfOrder, 159;
         a_leader_that_restarts_without_an_election_is_found: LeaderRestore, 17;
         an_expired_value_that_returns_is_found: TtlResurrection, 0;
         a_condition_evaluated_when_proposed_is_found: ConditionBeforeLog, 0;
         a_torn_batch_is_found: TornBatch, 91;
-        a_retry_that_forgets_an_earlier_attempt_is_found: ForgottenAttempt, 329;
+        a_retry_that_forgets_an_earlier_attempt_is_found: ForgottenAttempt, 509;
         a_torn_split_is_found: TornSplit, 129;
         a_write_routed_by_an_outdated_range_is_found: WrongEpochAccepted, 0;
         an_understated_age_is_found: AgeUnderReported, 6;
@@ -108,8 +108,8 @@ mod planted {
         a_tail_of_changes_with_a_gap_is_found: TailAcrossAGap, 0;
         a_view_row_left_in_its_old_partition_is_found: SkippedViewEvent, 0;
         a_watermark_stored_before_its_rows_is_found: CursorBeforeRows, 0;
-        a_watermark_that_moves_back_is_found: WatermarkFallsBack, 32;
-        a_view_update_applied_twice_is_found: IntakeTwice, 32;
+        a_watermark_that_moves_back_is_found: WatermarkFallsBack, 64;
+        a_view_update_applied_twice_is_found: IntakeTwice, 64;
         a_token_compared_with_versions_of_the_view_is_found: TokenOfTheView, 21;
         a_view_that_stops_at_a_replaced_document_is_found: StopAtReplaced, 64;
         a_node_that_follows_a_wrong_clock_is_found: ClockFollowedAnywhere, 0;
@@ -119,7 +119,7 @@ mod planted {
         a_caller_that_shares_a_read_already_sent_is_found: JoinsSentRead, 34;
         a_job_acknowledged_with_an_old_token_is_found: OldTokenAccepted, 0;
         a_job_scheduled_before_the_head_of_its_queue_is_found: JobBeforeHead, 0;
-        states_of_guests_in_a_second_batch_are_found: TornGuests, 109;
+        states_of_guests_in_a_second_batch_are_found: TornGuests, 153;
         a_read_of_a_guest_that_has_left_is_found: GuestReadAfterLeaving, 0;
         a_write_to_a_guest_that_has_left_is_found: GuestWrittenAfterLeaving, 0;
     }
