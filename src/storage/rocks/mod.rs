@@ -86,8 +86,8 @@ pub struct Rocks {
     options: Options,
     /// Held by an install, by the removal of a replica's data, and by a sweep, so that only one of them runs at a time.
     replacing: Mutex<()>,
-    /// The first error that left the contents of the disk unknown. RocksDB remembers such errors only for its log, its
-    /// manifest, flushes and compactions.
+    /// The first error that left the contents of the disk unknown, in any thread. RocksDB forgets some such errors, and
+    /// reports others only to the next writer.
     broken: OnceLock<Error>,
 }
 
@@ -268,7 +268,8 @@ impl Engine for Rocks {
         let written = self.db().write_opt(writes, &self.writes);
         PACER.written(bytes);
         self.rows.written(&batch);
-        written.map_err(Into::into)
+        // After a failed flush RocksDB fails all writes. If that stops all replicas, the log writer writes no more.
+        written.map_err(Error::from).inspect_err(|error| self.break_if_io(error))
     }
 
     fn sync(&self) -> Result<()> {

@@ -17,7 +17,7 @@ use std::sync::atomic::Ordering;
 use bytes::Bytes;
 use rocksdb::{ReadOptions, ReadTier};
 
-use super::super::{Batch, Engine, Family, Mutation, Ranges, Reader, Result, log_keys};
+use super::super::{Batch, Engine, Error, Family, Mutation, Ranges, Reader, Result, log_keys};
 use super::{Rocks, options};
 use crate::keyspace::side;
 
@@ -45,7 +45,9 @@ impl Rocks {
             if let Mutation::DeleteRange(family, start, end) = change
                 && start < end
             {
-                self.db().delete_file_in_range_cf(self.database.family(*family), start, end)?;
+                // RocksDB syncs its manifest here, but does not remember a failure.
+                let removed = self.db().delete_file_in_range_cf(self.database.family(*family), start, end);
+                removed.map_err(Error::from).inspect_err(|error| self.break_if_io(error))?;
                 again.changes.push(change.clone());
             }
         }
