@@ -32,7 +32,7 @@ pub struct Coalescing<S> {
 }
 
 impl<S> Coalescing<S> {
-    /// Wraps a stream to which nothing was written yet.
+    /// Wraps a new stream, before its first write.
     pub fn new(stream: S) -> Coalescing<S> {
         Coalescing { stream, has_yielded: false, has_written: false }
     }
@@ -55,7 +55,7 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for Coalescing<S> {
         slices: &[IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
         // A second slice is a large body, to which the library adds nothing. The rest of a partial write may look like
-        // a response by chance, which costs only one turn.
+        // a HEADERS frame. The connection then yields once without need, which does no harm.
         let may_grow = matches!(slices, [bytes] if bytes.len() < ENOUGH_BYTES && bytes.get(TYPE_AT) == Some(&HEADERS));
         if may_grow && !self.has_yielded {
             self.has_yielded = true;

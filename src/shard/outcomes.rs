@@ -180,7 +180,7 @@ pub fn carried(
 /// was seen.
 pub type OutcomeKey = (Bytes, RequestId);
 
-/// An [`OutcomeKey`] that begins with the time of issue.
+/// The key of a cached record: the request's time of issue, then the parts of its [`OutcomeKey`].
 type ByAge = (u64, RequestId, Bytes);
 
 /// The recent records of one replica.

@@ -32,7 +32,7 @@ use crate::runtime::planted::{self, Bug};
 use crate::runtime::{Clock, Instant, simulation, spawn};
 use crate::types::ShardId;
 
-/// How often an idle writer checks whether a sync has failed in another thread. A busy one notices at its next write.
+/// Interval at which an idle log writer checks whether a sync has failed in another thread.
 const IDLE_CHECK_EVERY: Duration = Duration::from_secs(1);
 
 struct Shared {

@@ -9,7 +9,7 @@
 //!
 //! - the mark: a stored position that reveals when the log has lost durable records (`mark.rs`);
 //! - the store's directory, with a precise error when it cannot be opened (`directory.rs`);
-//! - a memory of failed syncs: after one, every write and sync fails, so the log writer ends the process;
+//! - lasting failures: after a failed sync, all writes and syncs fail, so the log writer ends the process;
 //! - the trimming of history (`../filter.rs`);
 //! - a cache of rows, which answers most reads of single keys (`rows.rs`);
 //! - pauses of flushes and compactions while the node is overloaded (`background.rs`);
