@@ -1,4 +1,4 @@
-//! Floor 14 (see docs/architecture.md): entry points of the fuzz targets (`tests/fuzz`).
+//! Floor 14 (see docs/internals/architecture.md): entry points of the fuzz targets (`tests/fuzz`).
 //!
 //! Most functions that decode untrusted bytes are public, so their fuzz targets call them directly. Some decoders of
 //! `shard` and `raft` are private. For each of these two modules, this module has a function that passes any bytes to

@@ -1,7 +1,7 @@
 //! Trivet: a distributed sharded key-value store. Each replica can prove an upper bound for the age of its data.
 //!
 //! The modules are arranged in floors (layers), lowest first. A module imports only modules of lower floors, never
-//! another one of its own floor; `tests/tidy.rs` checks this. docs/architecture.md describes the modules in the same
+//! another one of its own floor; `tests/tidy.rs` checks this. docs/internals/architecture.md describes the modules in the same
 //! order.
 #![warn(missing_docs)]
 

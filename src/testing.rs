@@ -1,4 +1,4 @@
-//! Floor 14 (see docs/architecture.md): a cluster of one node, for the tests of programs that use Trivet.
+//! Floor 14 (see docs/internals/architecture.md): a cluster of one node, for the tests of programs that use Trivet.
 //!
 //! The node runs in the process of the test, on free ports, with its data in a temporary directory. It is the same node
 //! that `trivet serve` runs. For programs in other languages, `trivet dev -- COMMAND` starts such a cluster around a

@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{env, fs};
 
-/// Floors of modules, lowest first, as in docs/architecture.md. A module uses only modules on lower floors, never
+/// Floors of modules, lowest first, as in docs/internals/architecture.md. A module uses only modules on lower floors, never
 /// another one on its own floor.
 const FLOORS: &[&[&str]] = &[
     &["types"],
@@ -348,7 +348,7 @@ fn modules_use_only_modules_of_lower_layers() {
             }
         }
     }
-    report("A module may use only lower floors, not its own or a higher one (docs/architecture.md):", &problems);
+    report("A module may use only lower floors, not its own or a higher one (docs/internals/architecture.md):", &problems);
 }
 
 #[test]
@@ -375,17 +375,17 @@ fn code_and_docs_list_all_modules_in_the_order_of_their_layers() {
     if !floors.is_sorted() {
         problems.push(format!("src/lib.rs: modules are not in floor order: {listed:?}"));
     }
-    let walked = fs::read_to_string(root().join("docs/architecture.md")).expect("docs/architecture.md");
+    let walked = fs::read_to_string(root().join("docs/internals/architecture.md")).expect("docs/internals/architecture.md");
     let order: Vec<Option<usize>> = listed.iter().map(|m| walked.find(&format!("\n### {m}\n"))).collect();
     for (module, place) in listed.iter().zip(&order) {
         if place.is_none() {
-            problems.push(format!("docs/architecture.md: no section ### {module}"));
+            problems.push(format!("docs/internals/architecture.md: no section ### {module}"));
         }
     }
     if !order.iter().flatten().is_sorted() {
-        problems.push("docs/architecture.md: sections are not in the order of src/lib.rs".to_owned());
+        problems.push("docs/internals/architecture.md: sections are not in the order of src/lib.rs".to_owned());
     }
-    report("src/lib.rs and docs/architecture.md must list all modules in floor order:", &problems);
+    report("src/lib.rs and docs/internals/architecture.md must list all modules in floor order:", &problems);
 }
 
 #[test]
@@ -686,16 +686,16 @@ fn slug(heading: &str) -> String {
 #[test]
 fn every_error_reason_is_documented() {
     let proto = fs::read_to_string(root().join("proto/trivet/v1/errors.proto")).expect("errors.proto");
-    let page = fs::read_to_string(root().join("docs/errors.md")).expect("docs/errors.md");
+    let page = fs::read_to_string(root().join("docs/reference/errors.md")).expect("docs/reference/errors.md");
     let problems: Vec<String> = proto
         .lines()
         .filter_map(|line| line.trim().split_once(" = "))
         .map(|(name, _)| name)
         .filter(|name| *name != "REASON_UNSPECIFIED" && name.chars().all(|c| c.is_ascii_uppercase() || c == '_'))
         .filter(|name| !page.contains(&format!("| `{name}` |")))
-        .map(|name| format!("docs/errors.md: no row for {name}"))
+        .map(|name| format!("docs/reference/errors.md: no row for {name}"))
         .collect();
-    report("Every error reason needs a row in docs/errors.md:", &problems);
+    report("Every error reason needs a row in docs/reference/errors.md:", &problems);
 }
 
 #[test]

@@ -1,4 +1,4 @@
-# Three nodes on one machine, with TLS and authentication from the first start. See docs/deployment.md.
+# Three nodes on one machine, with TLS and authentication from the first start. See docs/operate/deploy.md.
 name: trivet
 
 x-container: &container

@@ -1,4 +1,4 @@
-# A backup every night. It needs the secret trivet-backup with a token: see docs/deployment.md.
+# A backup every night. It needs the secret trivet-backup with a token: see docs/operate/deploy.md.
 apiVersion: batch/v1
 kind: CronJob
 metadata:

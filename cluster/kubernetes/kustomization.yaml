@@ -1,4 +1,4 @@
-# Three nodes with TLS and authentication. Needs Kubernetes 1.28 and cert-manager. See docs/deployment.md.
+# Three nodes with TLS and authentication. Needs Kubernetes 1.28 and cert-manager. See docs/operate/deploy.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,4 +1,4 @@
-# Alerting rules for Prometheus (docs/monitoring.md). Give each cluster one scrape job whose name begins with "trivet".
+# Alerting rules for Prometheus (docs/operate/monitoring.md). Give each cluster one scrape job whose name begins with "trivet".
 #
 # Several nodes report a problem of the whole cluster, so its rule combines them into one alert.
 groups:

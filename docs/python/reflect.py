@@ -93,7 +93,7 @@ class Failed(Exception):
 
 
 def reason(error: grpc.RpcError, write: bool) -> str:
-    """Trivet's reason for a failure (docs/errors.md).
+    """Trivet's reason for a failure (docs/reference/errors.md).
 
     A status without one comes from the gRPC library or a proxy, for example when the connection breaks or the deadline passes.
     A write may then have taken effect, whatever the code is.

@@ -1,4 +1,4 @@
-//! Floor 1 (see docs/architecture.md): roles, users and tokens, and the decisions that follow from them.
+//! Floor 1 (see docs/internals/architecture.md): roles, users and tokens, and the decisions that follow from them.
 //!
 //! A [`Grant`] allows some [`Right`]s on the tables that match a pattern, for the keys that begin with a prefix. A role
 //! is a list of grants. Users and tokens have roles. The [`Policy`] holds all of them. It turns a [`Credential`] into a

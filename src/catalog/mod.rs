@@ -1,4 +1,4 @@
-//! Floor 4 (see docs/architecture.md): the cluster's own state, as typed rows of a table.
+//! Floor 4 (see docs/internals/architecture.md): the cluster's own state, as typed rows of a table.
 //!
 //! Nodes, tables, shards and desired replicas are rows of the system table (table 0, ordered by key, with one shard:
 //! shard 0). Keys are text and values are JSON, so `trivet scan system` prints them in readable form. A write takes

@@ -23,7 +23,7 @@ pub enum Verb {
 
 /// Creates or replaces the rules in a file. All nodes and clients follow them at once.
 ///
-/// The file is in TOML or JSON, with a table for each rule. docs/toolbox.md describes the fields. Rules that are not in
+/// The file is in TOML or JSON, with a table for each rule. docs/build/overload.md describes the fields. Rules that are not in
 /// the file stay as they are.
 #[derive(Clone, Debug, clap::Args)]
 #[command(

@@ -33,7 +33,7 @@ const ROUNDS_MAX: usize = 10;
 ///
 /// A view is a table that the cluster derives from other tables (its sources) and keeps up to date: for example orders
 /// sorted by user, totals per user, or documents joined from several tables. Read it like a table (`get`, `scan`,
-/// `history`, `watch`); clients cannot write to it. docs/views.md is an introduction.
+/// `history`, `watch`); clients cannot write to it. docs/build/views.md is an introduction.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Verb {
     Create(Create),

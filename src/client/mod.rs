@@ -1,4 +1,4 @@
-//! Floor 3 (see docs/architecture.md): the routing client.
+//! Floor 3 (see docs/internals/architecture.md): the routing client.
 //!
 //! Promise: a call ends by its deadline, either with a response or with a truthful error. A definite error means that
 //! the request had no effect. `RESULT_UNDETERMINED` means that the request may or may not have had an effect. Every

@@ -1,4 +1,4 @@
-//! Floor 12 (see docs/architecture.md): the web console on the HTTP port (docs/console.md).
+//! Floor 12 (see docs/internals/architecture.md): the web console on the HTTP port (docs/operate/console.md).
 //!
 //! The console changes nothing, and shows no keys or values. It needs no quorum: it reads this node's catalog cache and
 //! the reports of the nodes that respond. It keeps a bounded history in memory, and releases the node when that begins

@@ -1,4 +1,4 @@
-//! Floor 11 (see docs/architecture.md): changes the desired state of the cluster, which the catalog holds.
+//! Floor 11 (see docs/internals/architecture.md): changes the desired state of the cluster, which the catalog holds.
 //!
 //! Every node runs a [`Control`]. The one on the leader of shard 0 makes the changes, and the others forward requests
 //! to it. A change is computed from the current catalog and written by compare-and-swap, so two nodes that both believe

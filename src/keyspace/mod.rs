@@ -1,4 +1,4 @@
-//! Floor 1 (see docs/architecture.md): the ordered keyspace.
+//! Floor 1 (see docs/internals/architecture.md): the ordered keyspace.
 //!
 //! Every key of every table becomes one *encoded key*, and all encoded keys share one order. In a hash table, the
 //! encoded key contains the slot in front of the user key, so a shard of any table owns exactly one contiguous range.

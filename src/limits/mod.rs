@@ -1,4 +1,4 @@
-//! Floor 1 (see docs/architecture.md): limits on retries, disk use and clock errors, as pure values.
+//! Floor 1 (see docs/internals/architecture.md): limits on retries, disk use and clock errors, as pure values.
 //!
 //! A limiter contains only numbers and the time of its last use. The caller passes the current time. So limiters start
 //! no tasks, never wait and read no clock, and tests can pass any time. To share a limiter between tasks, put it behind

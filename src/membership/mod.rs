@@ -1,4 +1,4 @@
-//! Floor 6 (see docs/architecture.md): this node as a member of its cluster, and what it knows about the others.
+//! Floor 6 (see docs/internals/architecture.md): this node as a member of its cluster, and what it knows about the others.
 //!
 //! - [`Member`]: the node's identity, storage, replicas, catalog cache and connections. All modules above use it.
 //! - `identity`: the cluster and the node that a data directory belongs to; written once.

@@ -1,4 +1,4 @@
-//! Floor 7 (see docs/architecture.md): what this node observes about its calls and about itself.
+//! Floor 7 (see docs/internals/architecture.md): what this node observes about its calls and about itself.
 //!
 //! Every call leaves one measurement (`calls`), which has three uses:
 //! - `slow`: the slow log keeps the latest calls that took too long.

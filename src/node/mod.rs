@@ -1,4 +1,4 @@
-//! Floor 10 (see docs/architecture.md): the node. Puts its parts together, and answers the requests of other nodes.
+//! Floor 10 (see docs/internals/architecture.md): the node. Puts its parts together, and answers the requests of other nodes.
 //!
 //! - `node`: starts and stops the parts; `options`: the configuration.
 //! - `formation`: how a node with an empty directory becomes a member: it bootstraps a cluster or joins one.

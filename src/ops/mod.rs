@@ -1,4 +1,4 @@
-//! Floor 12 (see docs/architecture.md): metrics, health checks and logs for the operator, and the HTTP port that serves
+//! Floor 12 (see docs/internals/architecture.md): metrics, health checks and logs for the operator, and the HTTP port that serves
 //! metrics and checks.
 //!
 //! Every module updates its metrics through the `metrics` facade. It declares and describes them next to the code that

@@ -1,4 +1,4 @@
-//! Floor 5 (see docs/architecture.md): sends messages to the other nodes, and knows their addresses.
+//! Floor 5 (see docs/internals/architecture.md): sends messages to the other nodes, and knows their addresses.
 //!
 //! - `links`: sends the messages of all Raft groups to each peer as frames on one multiplexed stream.
 //! - `snapshots`: transfers of snapshots, on connections of their own, so that they delay no heartbeat.

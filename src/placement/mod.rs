@@ -1,4 +1,4 @@
-//! Floor 2 (see docs/architecture.md): where replicas go, as pure functions.
+//! Floor 2 (see docs/internals/architecture.md): where replicas go, as pure functions.
 //!
 //! Three decisions are made here from plain data, without sending any request: where the replicas of new shards go
 //! ([`place`]), what to move next in a running cluster ([`balance`]), and when a shard is too large, too hot or too

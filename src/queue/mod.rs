@@ -1,4 +1,4 @@
-//! Floor 4 (see docs/architecture.md): job queues and leases. Like an application, this module uses only the client.
+//! Floor 4 (see docs/internals/architecture.md): job queues and leases. Like an application, this module uses only the client.
 //!
 //! Promises:
 //! - A job that was put stays until a worker acknowledges it or a caller cancels it. Delivery is at least once.

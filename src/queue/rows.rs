@@ -1,4 +1,4 @@
-//! The rows of a queue (docs/formats.md). `L` is the lane, one hex digit.
+//! The rows of a queue (docs/internals/formats.md). `L` is the lane, one hex digit.
 //!
 //! | key | value |
 //! |---|---|

@@ -1,4 +1,4 @@
-//! Floor 3 (see docs/architecture.md): one replicated log per shard.
+//! Floor 3 (see docs/internals/architecture.md): one replicated log per shard.
 //!
 //! A [`Group`] is one replica of one Raft group. It appends proposals, which are opaque bytes, to a log that a quorum
 //! has on disk. Every replica of the group applies this log to its own state machine ([`Machine`]), in the same order.

@@ -1,4 +1,4 @@
-//! Floor 11 (see docs/architecture.md): recovery from the permanent loss of a majority of a shard's replicas, on
+//! Floor 11 (see docs/internals/architecture.md): recovery from the permanent loss of a majority of a shard's replicas, on
 //! stopped nodes.
 //!
 //! A shard without a quorum serves nothing, and only an operator can know that the lost replicas will never return. In

@@ -1,4 +1,4 @@
-//! Floor 7 (see docs/architecture.md): the replicas of this node. Creates, changes and removes them until they match
+//! Floor 7 (see docs/internals/architecture.md): the replicas of this node. Creates, changes and removes them until they match
 //! the catalog, and transfers their leaderships to other nodes.
 //!
 //! - [`Host`] starts replicas; `removal` removes them.

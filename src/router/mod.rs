@@ -1,4 +1,4 @@
-//! Floor 8 (see docs/architecture.md): routes requests for data.
+//! Floor 8 (see docs/internals/architecture.md): routes requests for data.
 //!
 //! A request sent to any node reaches a replica that can answer it.
 //!

@@ -1,4 +1,4 @@
-//! Floor 7 (see docs/architecture.md): applies the rules of operators to the calls that this node receives.
+//! Floor 7 (see docs/internals/architecture.md): applies the rules of operators to the calls that this node receives.
 //!
 //! A rule is a row of the catalog. This module follows the catalog, and decides for each call whether a rule refuses,
 //! limits, delays or reclassifies it.

@@ -1,4 +1,4 @@
-//! Floor 1 (see docs/architecture.md): time, randomness and tasks.
+//! Floor 1 (see docs/internals/architecture.md): time, randomness and tasks.
 //!
 //! All sources of nondeterminism enter here, so that a simulation can control them: the monotonic clock and the wall
 //! clock ([`Clock`]), random numbers ([`random_u64`]), tasks and timers ([`spawn`], [`sleep`]). Other modules must not

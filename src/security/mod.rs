@@ -1,4 +1,4 @@
-//! Floor 7 (see docs/architecture.md): identifies the callers of a node that runs with TLS, and records what they do.
+//! Floor 7 (see docs/internals/architecture.md): identifies the callers of a node that runs with TLS, and records what they do.
 //!
 //! Promise: while authentication is enforced, a call runs only if its caller has proved an identity whose roles allow
 //! it. Every call and every page of a stream is checked against the current policy, so a revocation also ends open

@@ -10,7 +10,7 @@ pub fn declare() {
     ops::declare(describe);
 }
 
-/// Describes the metrics of every module, in the order of the module layers (floors) in docs/architecture.md.
+/// Describes the metrics of every module, in the order of the module layers (floors) in docs/internals/architecture.md.
 fn describe() {
     storage::metrics::describe();
     client::metrics::describe();

@@ -1,4 +1,4 @@
-//! Floor 13 (see docs/architecture.md): the composition root, which starts a node from a configuration and stops it.
+//! Floor 13 (see docs/internals/architecture.md): the composition root, which starts a node from a configuration and stops it.
 //!
 //! Promise: if a node cannot start, the process prints the reason in one precise line and exits with 2 for an invalid
 //! configuration, or with 1 for any other reason. A node that receives SIGTERM or SIGINT transfers its leaderships,

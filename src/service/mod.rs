@@ -1,4 +1,4 @@
-//! Floor 12 (see docs/architecture.md): the gRPC service of a node.
+//! Floor 12 (see docs/internals/architecture.md): the gRPC service of a node.
 //!
 //! Promise: every request is checked before it reaches the node. Every call gets a response or an error by its
 //! deadline. A call that this module refuses has no effect.

@@ -1,4 +1,4 @@
-//! Floor 4 (see docs/architecture.md): one shard, as a replicated key-value state machine.
+//! Floor 4 (see docs/internals/architecture.md): one shard, as a replicated key-value state machine.
 //!
 //! A shard owns one contiguous range of encoded keys. A command is an atomic batch of conditions and operations. The
 //! leader collects commands into proposals (`proposer`), the group's log orders them, and every replica applies them in

@@ -1,4 +1,4 @@
-//! Floor 2 (see docs/architecture.md): the bytes on this node's disk.
+//! Floor 2 (see docs/internals/architecture.md): the bytes on this node's disk.
 //!
 //! # Guarantees
 //!

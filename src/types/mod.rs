@@ -1,4 +1,4 @@
-//! Floor 0 (see docs/architecture.md): types that all other modules use.
+//! Floor 0 (see docs/internals/architecture.md): types that all other modules use.
 //!
 //! They are ids (each kind has its own type, so they cannot be mixed up), timestamps, requests and responses as plain
 //! values, the descriptors in the catalog, and errors. Nothing here does I/O, reads a clock or uses protobuf. So every

@@ -1,4 +1,4 @@
-//! Floor 9 (see docs/architecture.md): view maintenance. The node that leads a source shard runs one worker for each
+//! Floor 9 (see docs/internals/architecture.md): view maintenance. The node that leads a source shard runs one worker for each
 //! view derived from that source.
 //!
 //! A worker reads the changes of its source shard, computes their effects on the view (`projection`), and sends each

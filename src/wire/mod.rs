@@ -1,4 +1,4 @@
-//! Floor 2 (see docs/architecture.md): conversion between protobuf messages and plain values.
+//! Floor 2 (see docs/internals/architecture.md): conversion between protobuf messages and plain values.
 //!
 //! Promise: modules that use this one work with plain values instead of protobuf types, and every message from outside
 //! is checked before it is used. The trait [`Question`] converts each request message to a table name and a
