@@ -73,7 +73,7 @@ fn the_documentation_lists_every_alert_with_its_remedy() {
         let rest = ["severity", "for", "summary", "remedy"].map(|name| field(rule, name)).join(" | ");
         format!("| {} | {code} | {rest} |", field(rule, "alert"))
     };
-    let page = read("docs/operate/scale.md");
+    let page = read("docs/operate/monitoring.md");
     let listed: Vec<&str> = page.lines().filter(|line| line.starts_with("| Trivet")).collect();
     assert_eq!(listed, rules().iter().map(row).collect::<Vec<_>>());
 }
