@@ -6,6 +6,7 @@ GAP = "…"
 VERSION = r"(?<![0-9A-Za-z])[1-9]\d{17}(?![0-9A-Za-z])"
 ORDER_ID = r"\bo-[0-9a-z]{16}\b"
 TIME = r"\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z"
+NUMBER = r"\d+(?:[.,]\d+)*"
 KINDS = (VERSION, ORDER_ID, TIME)
 SAMPLE = re.compile(f"({'|'.join(KINDS)})")
 
@@ -20,7 +21,7 @@ class Samples:
         """Replaces the samples in a command by their real values."""
         return SAMPLE.sub(lambda sample: self.real.get(sample[0], sample[0]), command)
 
-    def match(self, expected: list[str], output: str) -> bool:
+    def match(self, expected: list[str], output: str, *, numbers_vary: bool = False) -> bool:
         """Whether the output equals the expected lines. If so, remembers the real values of new samples."""
         groups: dict[str, str] = {}
         pattern = ""
@@ -30,7 +31,7 @@ class Samples:
                 continue
             # `split` alternates between other text and samples.
             for index, part in enumerate(SAMPLE.split(line)):
-                pattern += self.sample_pattern(part, groups) if index % 2 else ".*".join(map(re.escape, part.split(GAP)))
+                pattern += self.sample_pattern(part, groups) if index % 2 else text_pattern(part, numbers_vary=numbers_vary)
             pattern += r"\n"
         found = re.fullmatch(pattern, "".join(f"{line}\n" for line in normalize(output.splitlines())))
         if found:
@@ -47,6 +48,12 @@ class Samples:
         if kind == TIME:
             return kind
         return re.escape(self.real[sample]) if sample in self.real else f"(?P={groups[sample]})"
+
+
+def text_pattern(text: str, *, numbers_vary: bool) -> str:
+    """The pattern for a part of a line without samples."""
+    parts = re.split(NUMBER, text) if numbers_vary else [text]
+    return NUMBER.join(".*".join(map(re.escape, part.split(GAP))) for part in parts)
 
 
 def normalize(lines: list[str]) -> list[str]:

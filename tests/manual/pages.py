@@ -30,6 +30,7 @@ class Command:
     exit_code: int = 0
     until_interrupted: bool = False
     retry: bool = False
+    numbers_vary: bool = False
 
 
 @dataclass
@@ -146,8 +147,8 @@ def add_block(page: Page, block: Block) -> None:
         named = [command for command in commands if command.text.startswith(marker.command)]
         if marker.verb == "wait" and marker.command:
             waits.append(Command(marker.line, marker.command, retry=True))
-        elif marker.verb not in ("skip", "retry"):
-            raise BadBlock("unknown marker: use skip, file, retry, or wait with a command")
+        elif marker.verb not in ("skip", "retry", "vary"):
+            raise BadBlock("unknown marker: use skip, file, retry, vary, or wait with a command")
         elif not named:
             raise BadBlock(f"no command of the block starts with `{marker.command}`")
         elif marker.verb == "skip":
@@ -155,7 +156,8 @@ def add_block(page: Page, block: Block) -> None:
             commands = [command for command in commands if command not in named]
         else:
             for command in named:
-                command.retry = True
+                command.retry |= marker.verb == "retry"
+                command.numbers_vary |= marker.verb == "vary"
     for command in waits + commands:
         if forbidden := FORBIDDEN.search(split_code(command.text)[0]):
             raise BadBlock(f"the test must not run {forbidden[1]}: add a marker `skip`")

@@ -83,6 +83,12 @@ class Matcher(unittest.TestCase):
         for expected, output in [(["a"], "b"), (["a"], "ab"), (["a"], ""), ([], "a"), (["a …"], "a b\nc"), (["a.c"], "abc")]:
             self.assertFalse(Samples().match(expected, output), (expected, output))
 
+    def test_numbers_vary_only_on_request(self):
+        (command,) = parse(block("console", "$ a", "1,200 rows in 0.4 s", marker="vary")).steps
+        self.assertTrue(Samples().match(command.output, "7 rows in 12 s", numbers_vary=command.numbers_vary))
+        self.assertFalse(Samples().match(command.output, "no rows in 12 s", numbers_vary=True))
+        self.assertFalse(Samples().match(command.output, "7 rows in 12 s"))
+
     def test_sample_keeps_its_real_value(self):
         sample, real, other = "1" * 18, "2" * 18, "3" * 18
         samples = Samples()
