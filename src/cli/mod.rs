@@ -71,6 +71,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use clap::{Parser, Subcommand, ValueEnum};
+use futures::FutureExt;
 use trivet::client::{Client, Options};
 use trivet::runtime::Clock;
 use trivet::types::{Class, Error, Reason};
@@ -317,7 +318,8 @@ impl Cli {
         let ended = match verb {
             Verb::Serve(flags) => serve(&flags),
             verb => runtime(threads).and_then(|runtime| {
-                let ended = runtime.block_on(run(verb, &global));
+                // `block_on` polls in several places. The box keeps the compiler from copying every command into each.
+                let ended = runtime.block_on(run(verb, &global).boxed_local());
                 // Do not wait for blocking threads: one may be reading a pipe that is never closed.
                 runtime.shutdown_background();
                 ended
