@@ -1,10 +1,9 @@
-//! The `trivet` binary: it runs a node and contains all command-line tools. `cli` defines the command line. `bench`
-//! implements `trivet bench`, and `backup` the commands `backup` and `restore`.
+//! The `trivet` binary: it runs a node and contains all command-line tools.
 
 #[macro_use]
-mod cli;
-mod backup;
-mod bench;
+extern crate trivet_cli;
+
+mod commands;
 
 use std::process::ExitCode;
 
@@ -15,5 +14,7 @@ use clap::Parser;
 static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
 fn main() -> ExitCode {
-    cli::Cli::parse().run().into()
+    #[cfg(feature = "planted")]
+    trivet::runtime::planted::plant_from_environment();
+    commands::Cli::parse().run().into()
 }

@@ -9,10 +9,12 @@ use std::path::PathBuf;
 
 use bytes::Bytes;
 use serde::Deserialize;
-use trivet::types::{Action, Condition, Operation, Test, Timestamp, Write};
+use trivet_base::types::{Action, Condition, Operation, Test, Timestamp, Write};
 
-use super::exit::{Ended, Exit, Stop};
-use super::{Global, render, text, time};
+use super::render;
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::global::Global;
+use crate::common::{text, time};
 
 /// Applies several operations on keys with the same tag (or in the same group) atomically
 ///

@@ -4,12 +4,14 @@ use std::time::Duration;
 
 use clap::Subcommand;
 use serde_json::json;
-use trivet::runtime::{Clock, sleep};
-use trivet::types::{Error, Level, Reason};
-use trivet::wire::admin::{ClusterStatus, LevelReport};
+use trivet_base::runtime::{Clock, sleep};
+use trivet_base::types::{Error, Level, Reason};
+use trivet_wire::admin::{ClusterStatus, LevelReport};
 
-use super::exit::{Ended, Exit, Stop};
-use super::{Global, render, time};
+use super::render;
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::global::Global;
+use crate::common::time;
 
 /// Poll interval of `cluster status --wait` and `cluster balance --wait`.
 const WAIT_STEP: Duration = Duration::from_millis(200);

@@ -6,13 +6,15 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
-use trivet::client::{ReadFrom, Table};
-use trivet::types::{
+use trivet_base::types::{
     Action, Answer, Condition, Operation, Outcome, ReadLevel, ScanBounds, Test, Timestamp, Token, Write as Batch,
 };
+use trivet_client::{ReadFrom, Table};
 
-use super::exit::{Ended, Exit, Stop};
-use super::{Global, render, text, time};
+use super::render;
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::global::Global;
+use crate::common::{text, time};
 
 /// Parses a read level: `linearizable`, `any`, `max-age=2s` or `at-least=VERSION`.
 pub fn parse_level(text: &str) -> Result<ReadLevel, String> {

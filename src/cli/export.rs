@@ -26,12 +26,14 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use indicatif::ProgressBar;
 use serde_json::value::RawValue;
-use trivet::client::Table;
-use trivet::types::{ReadLevel, Row, ScanBounds, ScanRequest, Timestamp};
+use trivet_base::types::{ReadLevel, Row, ScanBounds, ScanRequest, Timestamp};
+use trivet_client::Table;
 
 use super::checkpoint::Checkpoint;
-use super::exit::{Ended, Exit, Stop};
-use super::{Global, render, text, time};
+use super::render;
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::global::Global;
+use crate::common::{text, time};
 
 /// Rows requested per page.
 const PAGE_ROWS: usize = 2_048;

@@ -5,11 +5,13 @@ use std::process::Stdio;
 use std::time::Duration;
 
 use clap::Subcommand;
-use trivet::queue::{Acquired, Lease};
+use trivet_client::queue::{Acquired, Lease};
 
-use super::child::{self, Group, Signals};
-use super::exit::{Ended, Exit, Stop};
-use super::{Global, text, time};
+use crate::common::child;
+use crate::common::child::{Group, Signals};
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::global::Global;
+use crate::common::{text, time};
 
 /// Run a command on one machine at a time.
 #[derive(Clone, Debug, Subcommand)]

@@ -3,10 +3,11 @@
 use std::collections::HashMap;
 
 use clap::ValueEnum;
-use trivet::wire::admin::{TableDetails, TableLoad};
+use trivet_wire::admin::{TableDetails, TableLoad};
 
-use super::exit::{Ended, Exit};
-use super::{Global, render};
+use super::render;
+use crate::common::exit::{Ended, Exit};
+use crate::common::global::Global;
 
 /// The column by which tables are sorted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

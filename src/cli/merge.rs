@@ -2,13 +2,15 @@
 
 use std::time::Duration;
 
-use trivet::client::Client;
-use trivet::runtime::{Clock, sleep};
-use trivet::types::{Reason, ShardId};
+use trivet_base::runtime::{Clock, sleep};
+use trivet_base::types::{Reason, ShardId};
+use trivet_client::Client;
 
-use super::exit::{Ended, Exit};
+use super::render;
 use super::shard::{WAIT_STEP, table_of};
-use super::{Global, render, time};
+use crate::common::exit::{Ended, Exit};
+use crate::common::global::Global;
+use crate::common::time;
 
 /// Merges a shard with the adjacent shard on its right while both serve. Data is copied only if replicas of the right
 /// shard must first move to the nodes of the left one.

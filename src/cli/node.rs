@@ -3,12 +3,14 @@
 use std::time::Duration;
 
 use clap::Subcommand;
-use trivet::client::Client;
-use trivet::runtime::{Clock, sleep};
-use trivet::types::NodeId;
+use trivet_base::runtime::{Clock, sleep};
+use trivet_base::types::NodeId;
+use trivet_client::Client;
 
-use super::exit::{Ended, Exit};
-use super::{Global, render, time};
+use super::render;
+use crate::common::exit::{Ended, Exit};
+use crate::common::global::Global;
+use crate::common::time;
 
 /// Poll interval of the subcommands that wait.
 const WAIT_STEP: Duration = Duration::from_millis(200);

@@ -5,11 +5,13 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::Subcommand;
-use trivet::runtime::Clock;
-use trivet::wire::admin::{RuleSwitch, RulesChange};
+use trivet_base::runtime::Clock;
+use trivet_wire::admin::{RuleSwitch, RulesChange};
 
-use super::exit::{Ended, Exit, Stop};
-use super::{Global, render, time};
+use super::render;
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::global::Global;
+use crate::common::time;
 
 /// Change what happens to some of the calls, and turn features of applications on and off.
 #[derive(Clone, Debug, Subcommand)]

@@ -3,11 +3,13 @@
 use std::io::{self, IsTerminal, Write};
 
 use bytes::Bytes;
-use trivet::types::{ReadLevel, Row, ScanBounds, ScanRequest, Timestamp};
+use trivet_base::types::{ReadLevel, Row, ScanBounds, ScanRequest, Timestamp};
 
 use super::data::{OLDER, Reading};
-use super::exit::{Ended, Exit, Stop};
-use super::{Global, render, text, time};
+use super::render;
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::global::Global;
+use crate::common::{text, time};
 
 /// Rows requested per page.
 const PAGE_ROWS: usize = 1_000;
@@ -227,7 +229,7 @@ pub async fn rollback(args: Rollback, global: &Global) -> Ended {
                 serde_json::json!({"now": render::get_json(&key, &now), "would_become": render::get_json(&key, &then)});
             say!("{both}");
         } else {
-            let shown = |found: &Option<trivet::types::Versioned>| match found {
+            let shown = |found: &Option<trivet_base::types::Versioned>| match found {
                 Some(found) => format!("{} (version {})", text::show(&found.value), found.timestamp),
                 None => "absent".to_owned(),
             };

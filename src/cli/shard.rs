@@ -3,13 +3,15 @@
 use std::time::Duration;
 
 use clap::Subcommand;
-use trivet::client::Client;
-use trivet::runtime::{Clock, sleep};
-use trivet::types::{NodeId, ShardId, Slot, TableDescriptor};
-use trivet::wire::admin::{SplitPoint, SplitReport, TableDetails};
+use trivet_base::runtime::{Clock, sleep};
+use trivet_base::types::{NodeId, ShardId, Slot, TableDescriptor};
+use trivet_client::Client;
+use trivet_wire::admin::{SplitPoint, SplitReport, TableDetails};
 
-use super::exit::{Ended, Exit, Stop};
-use super::{Global, merge, render, text, time};
+use super::{merge, render};
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::global::Global;
+use crate::common::{text, time};
 
 /// Poll interval of the subcommands that wait.
 pub const WAIT_STEP: Duration = Duration::from_millis(100);
@@ -242,7 +244,7 @@ async fn relocate(args: &Relocate, client: &Client, global: &Global) -> Ended {
 }
 
 /// The table with this id; `None` if it does not exist or is not ready.
-pub async fn table_of(client: &Client, id: &trivet::types::TableId) -> Ended<Option<TableDescriptor>> {
+pub async fn table_of(client: &Client, id: &trivet_base::types::TableId) -> Ended<Option<TableDescriptor>> {
     let tables = client.admin().tables().await?;
     Ok(tables.into_iter().map(|details| details.table).find(|table| table.id == *id))
 }

@@ -2,8 +2,10 @@
 
 use std::time::Duration;
 
-use super::exit::{Ended, Exit};
-use super::{Global, render, time};
+use super::render;
+use crate::common::exit::{Ended, Exit};
+use crate::common::global::Global;
+use crate::common::time;
 
 /// Shows the latest slow calls of all nodes, and what they waited for.
 ///

@@ -1,7 +1,8 @@
 //! `trivet snapshot`: a version at which several tables can be read together.
 
-use super::exit::{Ended, Exit};
-use super::{Global, time};
+use crate::common::exit::{Ended, Exit};
+use crate::common::global::Global;
+use crate::common::time;
 
 /// Prints a version at which several tables can be read together, with --as-of.
 ///

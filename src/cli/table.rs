@@ -3,12 +3,14 @@
 use std::time::Duration;
 
 use clap::Subcommand;
-use trivet::types::Partitioning;
-use trivet::wire::admin::{HISTORY_MS_DEFAULT, NewTable, TableChange};
+use trivet_base::types::Partitioning;
+use trivet_wire::admin::{HISTORY_MS_DEFAULT, NewTable, TableChange};
 
-use super::exit::{Ended, Exit, Stop};
 use super::loads::{self, SortBy};
-use super::{Global, render, text, time};
+use super::render;
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::global::Global;
+use crate::common::{text, time};
 
 /// Create, list, describe, alter, rename, truncate and drop tables.
 #[derive(Clone, Debug, Subcommand)]

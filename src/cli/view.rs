@@ -9,14 +9,16 @@ use std::time::Duration;
 
 use clap::Subcommand;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
-use trivet::client::Client;
-use trivet::runtime::{Clock, sleep};
-use trivet::types::{Epoch, Error, Kind, Reason, ShardId};
-use trivet::wire::admin::{DEFINITION_BYTES_MAX, NewView, TableDetails, ViewDetails, ViewState};
+use trivet_base::runtime::{Clock, sleep};
+use trivet_base::types::{Epoch, Error, Kind, Reason, ShardId};
+use trivet_client::Client;
+use trivet_wire::admin::{DEFINITION_BYTES_MAX, NewView, TableDetails, ViewDetails, ViewState};
 
-use super::exit::{Ended, Exit, Stop};
+use super::render;
 use super::render::Finding;
-use super::{Global, render, time};
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::global::Global;
+use crate::common::time;
 
 /// Poll interval while waiting for a view. It is long because each poll queries all shards of the view and of its
 /// sources.

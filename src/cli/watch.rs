@@ -8,12 +8,14 @@ use std::io::{self, IsTerminal, Write};
 use std::path::PathBuf;
 use std::time::Duration;
 
-use trivet::types::{Change, ChangeKind, Timestamp};
+use trivet_base::types::{Change, ChangeKind, Timestamp};
 
 use super::checkpoint::Checkpoint;
-use super::exit::{Ended, Exit, Stop};
+use super::render;
 use super::scan::Bounds;
-use super::{Global, render, text, time};
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::global::Global;
+use crate::common::{text, time};
 
 /// Maximum characters of a value on a terminal without --full.
 const VALUE_WIDTH: usize = 60;

@@ -2,11 +2,12 @@
 
 use std::time::Duration;
 
+use trivet_base::types::{Error, Result};
+use trivet_wire::Tls;
+use trivet_wire::access::{AccessChange, AccessList, CallersResponse, IssuedToken, LoginRequest, WhoAmIResponse};
+
 use super::admin::{Admin, QUESTION_MAX};
 use super::channel::Connection;
-use crate::types::{Error, Result};
-use crate::wire::Tls;
-use crate::wire::access::{AccessChange, AccessList, CallersResponse, IssuedToken, LoginRequest, WhoAmIResponse};
 
 /// Exchanges a password for a token that lasts twelve hours. Tries the endpoints in turn, each for at most `timeout`.
 ///

@@ -5,16 +5,17 @@ use std::future::Future;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::backoff::Backoff;
-use super::core::Core;
-use super::{Connection, metrics};
-use crate::runtime::{self, Instant};
-use crate::types::{Error, Kind, NodeId, Reason, Result, RuleSet, ShardId};
-use crate::wire::admin::{
+use trivet_base::runtime::{self, Instant};
+use trivet_base::types::{Error, Kind, NodeId, Reason, Result, RuleSet, ShardId};
+use trivet_wire::admin::{
     BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, RulesChange,
     RulesReport, ShardDetails, SlowCalls, SplitPoint, SplitReport, TableChange, TableDetails, TableLoads, Topology,
     ViewDetails, ViewVerification,
 };
+
+use super::backoff::Backoff;
+use super::core::Core;
+use super::{Connection, metrics};
 
 /// First and longest pause before all nodes are tried again.
 const PAUSE_FIRST: Duration = Duration::from_millis(50);

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::runtime::random_u64;
+use trivet_base::runtime::random_u64;
 
 /// Computes the pauses. The step doubles after each pause, up to a limit. A pause lasts between half a step and a whole
 /// one.

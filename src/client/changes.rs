@@ -17,16 +17,16 @@ use futures::future::{BoxFuture, FutureExt};
 use futures::{Stream, stream};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
+use trivet_base::keyspace::Layout;
+use trivet_base::runtime;
+use trivet_base::types::{
+    Answer, Change, ChangeKind, ChangesPage, ChangesRequest, Error, Reason, Request, Response, Result, ScanBounds,
+    Timestamp,
+};
 
 use super::Table;
 use super::following::{Ask, Following};
 use super::map::Anchor;
-use crate::keyspace::Layout;
-use crate::runtime;
-use crate::types::{
-    Answer, Change, ChangeKind, ChangesPage, ChangesRequest, Error, Reason, Request, Response, Result, ScanBounds,
-    Timestamp,
-};
 
 /// Default interval after which a page is returned even without changes.
 const EVERY: Duration = Duration::from_secs(1);

@@ -6,6 +6,12 @@ use std::time::Duration;
 
 use futures::future::{Either, select};
 use parking_lot::Mutex;
+use trivet_base::limits::RetryBudget;
+use trivet_base::runtime::{self, Clock, Instant, random_u64};
+use trivet_base::types::{
+    Class, Epoch, Error, Header, Kind, NodeId, ReadLevel, Reason, Request, RequestId, Response, Result, Role, ShardId,
+    TableId, TableRef,
+};
 
 use super::changes::Beginnings;
 use super::hot::Hot;
@@ -17,12 +23,6 @@ use super::replicas::{Wish, choose};
 use super::retry::{Next, Trouble};
 use super::topologies::Topologies;
 use super::{Caller, Connection, Options, ReadFrom, metrics};
-use crate::limits::RetryBudget;
-use crate::runtime::{self, Clock, Instant, random_u64};
-use crate::types::{
-    Class, Epoch, Error, Header, Kind, NodeId, ReadLevel, Reason, Request, RequestId, Response, Result, Role, ShardId,
-    TableId, TableRef,
-};
 
 /// Retries per 100 calls that the retry budget allows in the long run. So a failing cluster receives little more load
 /// than a healthy one.

@@ -8,14 +8,14 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use trivet_base::runtime::Instant;
+use trivet_base::types::{
+    Answer, Error, Header, NodeId, ReadLevel, Reason, Request, Response, Result, Role, Timestamp, Versioned,
+};
 
 use super::Table;
 use super::map::Anchor;
 use super::outage::Need;
-use crate::runtime::Instant;
-use crate::types::{
-    Answer, Error, Header, NodeId, ReadLevel, Reason, Request, Response, Result, Role, Timestamp, Versioned,
-};
 
 /// What the reads of a handle accept if the cluster cannot answer as requested.
 #[derive(Clone, Debug, Default)]

@@ -23,11 +23,11 @@ use bytes::Bytes;
 use futures::StreamExt;
 use futures::future::BoxFuture;
 use futures::stream::FuturesUnordered;
+use trivet_base::keyspace::{ChangesCursor, Layout, Part, bounds_of_view};
+use trivet_base::runtime::{self, Clock, Instant};
+use trivet_base::types::{Answer, ChangesPage, ChangesRequest, Error, Header, Kind, Reason, Result};
 
 use super::backoff::Backoff;
-use crate::keyspace::{ChangesCursor, Layout, Part, bounds_of_view};
-use crate::runtime::{self, Clock, Instant};
-use crate::types::{Answer, ChangesPage, ChangesRequest, Error, Header, Kind, Reason, Result};
 
 /// How long a request waits at the shard for changes: half of the timeout of an attempt, so that the attempt does not
 /// time out.
@@ -192,7 +192,7 @@ impl<A: Ask> Following<A> {
     }
 
     /// Builds a page of these changes. Its cursor contains the current positions of all ranges.
-    fn page(&self, changes: Vec<crate::types::Change>) -> Result<Answer<ChangesPage>> {
+    fn page(&self, changes: Vec<trivet_base::types::Change>) -> Result<Answer<ChangesPage>> {
         let unbegun = || Error::internal("a page of changes was built before the first response arrived");
         let (layout, mut header) =
             (self.layout.as_ref().ok_or_else(unbegun)?, self.header.clone().ok_or_else(unbegun)?);
@@ -208,7 +208,12 @@ impl<A: Ask> Following<A> {
     }
 
     /// Moves a range to the position after this response, and returns the changes in the response.
-    fn take(&mut self, number: usize, asked: Instant, page: Answer<ChangesPage>) -> Result<Vec<crate::types::Change>> {
+    fn take(
+        &mut self,
+        number: usize,
+        asked: Instant,
+        page: Answer<ChangesPage>,
+    ) -> Result<Vec<trivet_base::types::Change>> {
         let layout = self
             .layout
             .as_ref()
@@ -274,9 +279,9 @@ mod tests {
     use std::sync::Arc;
 
     use parking_lot::Mutex;
+    use trivet_base::types::{ClusterId, Epoch, NodeId, Position, Role, ScanBounds, ShardId, Timestamp};
 
     use super::*;
-    use crate::types::{ClusterId, Epoch, NodeId, Position, Role, ScanBounds, ShardId, Timestamp};
 
     /// A table that returns prepared pages.
     struct Script(Arc<Mutex<VecDeque<ChangesPage>>>);
@@ -315,7 +320,7 @@ mod tests {
         let (start, end) = Layout::system().table_range();
         let part = Part { start, end, position: Some(Position::after(Timestamp(1))) };
         let cursor = ChangesCursor { parts: vec![part] }.encode(&Layout::system(), &ScanBounds::All);
-        let change = crate::types::Change {
+        let change = trivet_base::types::Change {
             key: Bytes::from_static(b"k"),
             timestamp: Timestamp(2),
             value: None,

@@ -19,11 +19,11 @@ use std::time::Duration;
 use bytes::Bytes;
 use parking_lot::Mutex;
 use tokio::sync::watch;
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::runtime::{self, Instant, timeout, timeout_at};
+use trivet_base::types::{Class, Error, Read, ReadLevel, Reason, Request, Response, Result};
 
 use super::{Table, metrics};
-use crate::runtime::planted::{self, Bug};
-use crate::runtime::{self, Instant, timeout, timeout_at};
-use crate::types::{Class, Error, Read, ReadLevel, Reason, Request, Response, Result};
 
 /// Number of concurrent reads of one key that the client sends one by one. With more, the key is hot.
 const ALONE_MAX: u32 = 4;
@@ -187,12 +187,12 @@ impl Drop for RoundRead {
 #[cfg(test)]
 mod tests {
     use futures::future::join_all;
+    use trivet_base::types::RuleSet;
 
     use super::*;
-    use crate::client::fake::{Act, FakeNode, Seen};
-    use crate::client::tests::{connect, fail, ok, one_shard};
-    use crate::client::{Client, Options};
-    use crate::types::RuleSet;
+    use crate::fake::{Act, FakeNode, Seen};
+    use crate::tests::{connect, fail, ok, one_shard};
+    use crate::{Client, Options};
 
     const CALLERS: usize = 100;
     const ALONE: usize = ALONE_MAX as usize;

@@ -8,9 +8,8 @@
 use std::sync::Arc;
 
 use arc_swap::ArcSwap;
-
-use crate::runtime::planted::{self, Bug};
-use crate::types::{Class, Facts, Matches, Request, Rule, RuleSet, Verb};
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::types::{Class, Facts, Matches, Request, Rule, RuleSet, Verb};
 
 /// The newest rules that any node has sent.
 #[derive(Default)]

@@ -9,19 +9,19 @@ use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 
 use parking_lot::Mutex;
 use tokio::sync::Notify;
+use trivet_base::keyspace::{ChangesCursor, Layout, ScanCursor, ShardMap};
+use trivet_base::runtime::Clock;
+use trivet_base::types::{
+    ChangesRequest, ClusterId, NodeId, Result, ScanBounds, ScanRequest, ShardDescriptor, ShardId, TableId,
+};
+use trivet_wire::Credentials;
+use trivet_wire::admin::{TableDetails, Topology};
+use trivet_wire::channel::Meant;
 
 use super::Connection;
 use super::known_rules::KnownRules;
 use super::outage::Outages;
 use super::snapshot::SnapshotTable;
-use crate::keyspace::{ChangesCursor, Layout, ScanCursor, ShardMap};
-use crate::runtime::Clock;
-use crate::types::{
-    ChangesRequest, ClusterId, NodeId, Result, ScanBounds, ScanRequest, ShardDescriptor, ShardId, TableId,
-};
-use crate::wire::Credentials;
-use crate::wire::admin::{TableDetails, Topology};
-use crate::wire::channel::Meant;
 
 /// Value of `leader` when no leader is known. Operators number nodes upwards from 1, so no node has this id.
 const NOBODY: u64 = u64::MAX;
@@ -182,7 +182,10 @@ impl TableEntry {
         };
         // This does not fail, because every shard of the cluster map has a state.
         let state = self.states.get(&shard.id).ok_or_else(|| {
-            crate::types::Error::internal(format!("the client's shard map has no routing state for shard {}", shard.id))
+            trivet_base::types::Error::internal(format!(
+                "the client's shard map has no routing state for shard {}",
+                shard.id
+            ))
         })?;
         Ok((shard, state))
     }

@@ -20,12 +20,12 @@ use parking_lot::Mutex;
 use quick_cache::Weighter;
 use quick_cache::sync::{Cache, EntryAction, EntryResult};
 use tokio_util::sync::CancellationToken;
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::runtime::{self, Clock, Instant, random_u64, timeout_at};
+use trivet_base::types::{Answer, Read, ReadLevel, Request, Result, TableId, Versioned, Write};
 
 use super::origin::Origin;
 use super::{Table, metrics};
-use crate::runtime::planted::{self, Bug};
-use crate::runtime::{self, Clock, Instant, random_u64, timeout_at};
-use crate::types::{Answer, Read, ReadLevel, Request, Result, TableId, Versioned, Write};
 
 /// Reads that allow a shorter age do not use the cache, because their callers could rarely share an entry.
 const AGE_MIN: Duration = Duration::from_millis(20);
@@ -297,8 +297,9 @@ impl Table {
 
 #[cfg(test)]
 mod tests {
+    use trivet_base::types::{ClusterId, Epoch, Header, NodeId, Role, ShardId, Timestamp};
+
     use super::*;
-    use crate::types::{ClusterId, Epoch, Header, NodeId, Role, ShardId, Timestamp};
 
     const AGE: Duration = Duration::from_secs(10);
 

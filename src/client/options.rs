@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::wire::{AccessToken, Tls};
+use trivet_wire::{AccessToken, Tls};
 
 /// Selects the replica that answers reads. How fresh the response must be depends only on the read's level. A replica
 /// that cannot prove this freshness forwards the read to the leader.

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 
-use crate::types::{Class, Rank, Request, TraceParent};
+use trivet_base::types::{Class, Rank, Request, TraceParent};
 
 /// The class and the end user of all calls of a handle. An overloaded node uses it to decide which calls to refuse.
 #[derive(Clone, Debug, Default)]

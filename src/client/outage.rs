@@ -4,9 +4,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use parking_lot::Mutex;
-
-use crate::runtime::Instant;
-use crate::types::{Error, ReadLevel, Reason};
+use trivet_base::runtime::Instant;
+use trivet_base::types::{Error, ReadLevel, Reason};
 
 /// While a shard fails, one read in this time tries it again.
 const TRY_EVERY: Duration = Duration::from_secs(1);
@@ -74,8 +73,9 @@ impl Outages {
 
 #[cfg(test)]
 mod tests {
+    use trivet_base::runtime::Clock;
+
     use super::*;
-    use crate::runtime::Clock;
 
     #[test]
     fn one_read_per_second_tries_a_failed_shard() {

@@ -11,10 +11,11 @@
 
 use std::sync::atomic::Ordering;
 
+use trivet_base::types::{NodeId, ReadLevel, ShardDescriptor};
+
 use super::map::{Map, ShardState};
 use super::retry::Trouble;
 use super::{Connection, ReadFrom};
-use crate::types::{NodeId, ReadLevel, ShardDescriptor};
 
 /// One of this many reads goes to the next replica in turn instead of the nearest one, to measure the latency of all
 /// replicas.

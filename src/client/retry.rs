@@ -6,9 +6,10 @@
 
 use std::time::Duration;
 
+use trivet_base::runtime::Instant;
+use trivet_base::types::{Attempts, Error, Kind, NodeId, Reason};
+
 use super::backoff::{Backoff, jitter};
-use crate::runtime::Instant;
-use crate::types::{Attempts, Error, Kind, NodeId, Reason};
 
 /// Timeout of the first attempts. A healthy node responds much faster, and a hung node delays a call by no more than
 /// this.
@@ -234,8 +235,9 @@ impl Trouble {
 
 #[cfg(test)]
 mod tests {
+    use trivet_base::runtime::Clock;
+
     use super::*;
-    use crate::runtime::Clock;
 
     const ONE: NodeId = NodeId(1);
 

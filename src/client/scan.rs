@@ -5,9 +5,9 @@
 //! affect it.
 
 use futures::{Stream, stream};
+use trivet_base::types::{Answer, Error, Page, ReadLevel, Reason, Result, Row, ScanRequest};
 
 use super::Table;
-use crate::types::{Answer, Error, Page, ReadLevel, Reason, Result, Row, ScanRequest};
 
 /// Maximum number of consecutive pages without a row, so that a scan that finds nothing ends at some point. Such pages
 /// occur if nodes read many rows that the bounds exclude. For example, a prefix that does not contain a whole tag

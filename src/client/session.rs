@@ -8,11 +8,11 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
+use trivet_base::types::{Epoch, Header, ShardId, Timestamp, Token};
 
 use super::Table;
 use super::core::Core;
 use super::origin::Origin;
-use crate::types::{Epoch, Header, ShardId, Timestamp, Token};
 
 /// Maximum number of shards with a token of their own. All further shards share one token, the newest of all. This is
 /// correct but slower: the shared token may be newer than anything in a shard. A replica of that shard must then prove
@@ -112,8 +112,9 @@ impl Seen {
 
 #[cfg(test)]
 mod tests {
+    use trivet_base::types::{ClusterId, NodeId, Role};
+
     use super::*;
-    use crate::types::{ClusterId, NodeId, Role};
 
     fn header(shard: u64, epoch: u64, as_of: u64) -> Header {
         Header {

@@ -13,13 +13,13 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::future::{BoxFuture, FutureExt};
 use futures::{StreamExt, TryStreamExt, stream};
+use trivet_base::keyspace::{Layout, ShardMap};
+use trivet_base::runtime::{self, Clock, Instant};
+use trivet_base::types::{Error, Header, ReadLevel, Reason, Result, ShardDescriptor, TableId, Timestamp};
 
 use super::core::Core;
 use super::origin::Origin;
 use super::{Client, Table};
-use crate::keyspace::{Layout, ShardMap};
-use crate::runtime::{self, Clock, Instant};
-use crate::types::{Error, Header, ReadLevel, Reason, Result, ShardDescriptor, TableId, Timestamp};
 
 /// Maximum number of shards that are read at the same time.
 const READS_MAX: usize = 64;
@@ -27,15 +27,15 @@ const READS_MAX: usize = 64;
 const CLOCK_PAUSE: Duration = Duration::from_millis(10);
 
 /// A table as the choice of a snapshot sees it.
-pub(crate) struct SnapshotTable {
-    pub(crate) name: String,
-    pub(crate) layout: Layout,
-    pub(crate) shards: ShardMap,
-    pub(crate) is_view: bool,
+pub struct SnapshotTable {
+    pub name: String,
+    pub layout: Layout,
+    pub shards: ShardMap,
+    pub is_view: bool,
 }
 
 /// The reads by which a snapshot is chosen.
-pub(crate) trait SnapshotReads: Sync {
+pub trait SnapshotReads: Sync {
     /// The known tables, views included.
     fn tables(&self) -> Vec<SnapshotTable>;
     /// Reads a key and returns the header of the response.
@@ -69,12 +69,7 @@ impl Client {
 }
 
 /// Chooses the version for these tables, or for all tables if there are no names.
-pub(crate) async fn choose(
-    reads: &impl SnapshotReads,
-    names: &[String],
-    clock: &Clock,
-    until: Instant,
-) -> Result<Timestamp> {
+pub async fn choose(reads: &impl SnapshotReads, names: &[String], clock: &Clock, until: Instant) -> Result<Timestamp> {
     let mut may_be_new = true;
     let at = loop {
         let probes = match probes(reads.tables(), names) {
@@ -179,9 +174,9 @@ mod tests {
     use std::collections::VecDeque;
 
     use parking_lot::Mutex;
+    use trivet_base::types::{Epoch, Partitioning, ShardId};
 
     use super::*;
-    use crate::types::{Epoch, Partitioning, ShardId};
 
     /// An expected read, and its answer: the epoch of the shard and its newest version.
     type Expected = (ReadLevel, Result<(u64, u64)>);
@@ -224,13 +219,13 @@ mod tests {
         fn read(&self, _: &str, key: Bytes, level: ReadLevel, _: Instant) -> BoxFuture<'_, Result<Header>> {
             let (expected, answer) = self.answers.lock().pop_front().expect("one more read");
             assert_eq!(level, expected);
-            let shard = ShardId(u64::from(crate::keyspace::slot(&key).0 >= 1 << 15));
+            let shard = ShardId(u64::from(trivet_base::keyspace::slot(&key).0 >= 1 << 15));
             let header = answer.map(|(epoch, as_of)| Header {
                 cluster: Default::default(),
-                node: crate::types::NodeId(1),
+                node: trivet_base::types::NodeId(1),
                 shard,
                 epoch: Epoch(epoch),
-                role: crate::types::Role::Leader,
+                role: trivet_base::types::Role::Leader,
                 as_of: Timestamp(as_of),
                 age: None,
                 degraded: false,

@@ -5,6 +5,11 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::try_join_all;
+use trivet_base::keyspace::{bounds_of_view, key_of_view};
+use trivet_base::types::{
+    Action, Answer, BoundedIncrement, Class, Condition, Error, Operation, Outcome, Page, Read, ReadLevel, Reason,
+    Request, Response, Result, ScanBounds, ScanRequest, ShardId, Test, Timestamp, TraceParent, Versioned, Write,
+};
 
 use super::core::Core;
 use super::fallback::Fallback;
@@ -13,11 +18,6 @@ use super::origin::Origin;
 use super::scan::Scan;
 use super::session::Seen;
 use super::{Changes, ReadFrom};
-use crate::keyspace::{bounds_of_view, key_of_view};
-use crate::types::{
-    Action, Answer, BoundedIncrement, Class, Condition, Error, Operation, Outcome, Page, Read, ReadLevel, Reason,
-    Request, Response, Result, ScanBounds, ScanRequest, ShardId, Test, Timestamp, TraceParent, Versioned, Write,
-};
 
 /// Maximum number of keys in one read request. Even if each value has 1 MiB, the response takes only half of the
 /// largest allowed message.
@@ -411,7 +411,7 @@ impl Table {
         }
     }
 
-    pub(super) fn note(&self, header: &crate::types::Header) {
+    pub(super) fn note(&self, header: &trivet_base::types::Header) {
         if let Some(seen) = &self.session {
             seen.note(header);
         }

@@ -7,18 +7,18 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use parking_lot::Mutex;
-
-use super::channel::fake::{Act, FakeNode, Importance, Seen, header, plain_answer};
-use super::*;
-use crate::keyspace::{Layout, ScanCursor, ShardMap};
-use crate::runtime::{Instant, sleep, spawn};
-use crate::types::{
+use trivet_base::keyspace::{Layout, ScanCursor, ShardMap};
+use trivet_base::runtime::{Instant, sleep, spawn};
+use trivet_base::types::{
     Answer, Epoch, Error, Header, Incarnation, Kind, Page, Partitioning, ReadLevel, Reason, ReplicaId, Request,
     RequestId, Response, Role, Row, ScanBounds, ScanRequest, TableDescriptor, TableId, TableState, Test, Timestamp,
 };
-use crate::wire::admin::{
+use trivet_wire::admin::{
     NewTable, NewView, NodeDetails, ReplicaDetails, ShardDetails, TableDetails, Topology, ViewState,
 };
+
+use super::channel::fake::{Act, FakeNode, Importance, Seen, header, plain_answer};
+use super::*;
 
 /// A table with these shards. Each shard is given by its id and the nodes of its replicas. The first of these nodes
 /// leads.
@@ -594,7 +594,11 @@ async fn a_batch_read_keeps_the_order_of_its_keys() {
             let Request::Read(read) = &seen.request else { return fail(Reason::Internal) };
             let answer = |key: &Bytes| Answer {
                 header: header(node, node),
-                body: Some(crate::types::Versioned { timestamp: Timestamp(1), value: key.clone(), expires_ms: None }),
+                body: Some(trivet_base::types::Versioned {
+                    timestamp: Timestamp(1),
+                    value: key.clone(),
+                    expires_ms: None,
+                }),
             };
             Act::Answer(Ok(Response::Values(read.keys.iter().map(answer).collect())))
         })
@@ -717,7 +721,7 @@ async fn reads_in_a_session_are_by_default_never_older_than_what_it_has_seen() {
     let stamp = AtomicU64::new(10);
     let node = FakeNode::start(move |seen| {
         let as_of = Timestamp(stamp.fetch_add(1, Ordering::Relaxed));
-        let header = crate::types::Header { as_of, role: Role::Leader, ..header(1, 1) };
+        let header = trivet_base::types::Header { as_of, role: Role::Leader, ..header(1, 1) };
         Act::Answer(Ok(plain_answer(header, &seen.request)))
     });
     tell(&[&node], &one_shard(&[&node]));
@@ -741,7 +745,7 @@ async fn reads_in_a_session_are_by_default_never_older_than_what_it_has_seen() {
             _ => None,
         })
         .collect();
-    let at_least = |stamp| ReadLevel::AtLeast(crate::types::Token { timestamp: Timestamp(stamp) });
+    let at_least = |stamp| ReadLevel::AtLeast(trivet_base::types::Token { timestamp: Timestamp(stamp) });
     assert_eq!(
         levels,
         [at_least(10), at_least(11), ReadLevel::Any, at_least(13), ReadLevel::Linearizable],

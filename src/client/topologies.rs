@@ -9,15 +9,15 @@ use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 use tokio::sync::{Notify, watch};
 use tokio_util::sync::CancellationToken;
+use trivet_base::runtime::{self, Clock, Instant, random_u64};
+use trivet_base::types::{ClusterId, Error, Reason, Result};
+use trivet_wire::Credentials;
+use trivet_wire::admin::Topology;
 
 use super::backoff::{Backoff, jitter};
 use super::known_rules::KnownRules;
 use super::map::{Map, Pool};
 use super::{Connection, metrics};
-use crate::runtime::{self, Clock, Instant, random_u64};
-use crate::types::{ClusterId, Error, Reason, Result};
-use crate::wire::Credentials;
-use crate::wire::admin::Topology;
 
 /// Timeout for the response of one node.
 const ATTEMPT_MAX: Duration = Duration::from_millis(500);

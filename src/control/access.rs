@@ -6,17 +6,17 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use serde_json::json;
-
-use super::{Control, VERB_TIMEOUT};
-use crate::access::{Grant, PolicyChange, Token, User};
-use crate::catalog::change;
-use crate::peers::ask::Question;
-use crate::security::{CallerCount, CallersAsk, NewSecret, Permit, login_name, refusal_of_plaintext};
-use crate::types::{Error, Reason, Result, Timestamp};
-use crate::wire::access::{
+use trivet_base::access::{Grant, PolicyChange, Token, User};
+use trivet_base::catalog::change;
+use trivet_base::types::{Error, Reason, Result, Timestamp};
+use trivet_node::peers::ask::Question;
+use trivet_node::security::{CallerCount, CallersAsk, NewSecret, Permit, login_name, refusal_of_plaintext};
+use trivet_wire::access::{
     AccessChange, AccessList, AnonymousCaller, CallersResponse, GrantInfo, IssuedToken, LoginRequest, NewToken,
     UserChange,
 };
+
+use super::{Control, VERB_TIMEOUT};
 
 /// How long the token of a login lasts.
 pub const LOGIN_LASTS: Duration = Duration::from_secs(12 * 3_600);

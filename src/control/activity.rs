@@ -4,12 +4,12 @@ use std::cmp::Reverse;
 use std::time::Duration;
 
 use futures::future::join_all;
+use trivet_base::types::{NodeId, TableId};
+use trivet_node::monitor::{LoadAsk, SLOW_CALLS_MAX, SlowAsk};
+use trivet_node::peers::ask::Question;
+use trivet_wire::admin::{SlowCalls, TableLoad, TableLoads};
 
 use super::Control;
-use crate::monitor::{LoadAsk, SLOW_CALLS_MAX, SlowAsk};
-use crate::peers::ask::Question;
-use crate::types::{NodeId, TableId};
-use crate::wire::admin::{SlowCalls, TableLoad, TableLoads};
 
 /// How long to wait for each node. A client asks another node after two seconds.
 const GATHER_TIMEOUT: Duration = Duration::from_millis(1_500);

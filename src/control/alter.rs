@@ -1,11 +1,12 @@
 //! Changes the name and the settings of a table, and empties a table.
 
+use trivet_base::catalog::change::{self, Alteration, SHARDS_MAX};
+use trivet_base::types::{Error, Partitioning, Result, TableDescriptor, Timestamp};
+use trivet_node::peers::ask::Question;
+use trivet_wire::admin::{NewTable, TableChange, TableDetails};
+
 use super::tables::CreateAsk;
 use super::{Control, VERB_TIMEOUT, copies};
-use crate::catalog::change::{self, Alteration, SHARDS_MAX};
-use crate::peers::ask::Question;
-use crate::types::{Error, Partitioning, Result, TableDescriptor, Timestamp};
-use crate::wire::admin::{NewTable, TableChange, TableDetails};
 
 /// A request between nodes to change a table.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]

@@ -9,11 +9,11 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use futures::future::join_all;
+use trivet_base::runtime::sleep;
+use trivet_base::types::NodeId;
+use trivet_node::membership::Bootstrap;
 
 use super::Control;
-use crate::membership::Bootstrap;
-use crate::runtime::sleep;
-use crate::types::NodeId;
 
 /// A node waits for other starting nodes only during this time after its own start.
 const STARTING_MAX: Duration = Duration::from_secs(5);

@@ -11,18 +11,20 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::join_all;
+use trivet_base::catalog::{self, Directory, change};
+use trivet_base::runtime::{Instant, sleep};
+use trivet_base::types::{
+    NodeId, ReplicaDescriptor, ReplicaId, ReplicaRole, Result, ShardDescriptor, ShardId, TableState,
+};
+use trivet_node::peers::ask::Question;
+use trivet_node::replicas::TransferAsk;
+use trivet_node::{NodeReport, ProcessorReport, ProcessorTime, ShardReport};
+use trivet_wire::admin::{BalanceReport, NodeShare};
 
 use super::carriers::carrier_of;
 use super::{Control, STEP_TIMEOUT, sizes};
-use crate::catalog::{self, Directory, change};
-use crate::node::{NodeReport, ProcessorReport, ProcessorTime, ShardReport};
-use crate::peers::ask::Question;
 use crate::placement::balance::{self, Bounds, Inventory, NodeEntry, Plan, Processors, ReplicaEntry, ShardEntry, Step};
 use crate::placement::carriers::Planner;
-use crate::replicas::TransferAsk;
-use crate::runtime::{Instant, sleep};
-use crate::types::{NodeId, ReplicaDescriptor, ReplicaId, ReplicaRole, Result, ShardDescriptor, ShardId, TableState};
-use crate::wire::admin::{BalanceReport, NodeShare};
 
 /// Interval between rounds while there is something to do.
 const LOOK_WAIT: Duration = Duration::from_secs(1);

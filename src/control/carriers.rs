@@ -5,19 +5,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use futures::future::join_all;
+use trivet_base::catalog::{Directory, change};
+use trivet_base::runtime::timeout_at;
+use trivet_base::types::{
+    Epoch, Error, Level, NodeId, Reason, ReplicaRole, Result, ShardDescriptor, ShardId, Timestamp, Write,
+};
+use trivet_node::NodeReport;
+use trivet_node::peers::ask::Question;
+use trivet_node::replicas::{ExchangeNews, StoredAsk, TransferAsk};
 
 use super::balance::led_by;
 use super::{Control, STEP_TIMEOUT, VERB_TIMEOUT};
-use crate::catalog::{Directory, change};
-use crate::node::NodeReport;
-use crate::peers::ask::Question;
 use crate::placement::balance::{self, Inventory, NodeState, ShardEntry};
 use crate::placement::carriers::{Carrier, Group, Members, Shard, Step};
-use crate::replicas::{ExchangeNews, StoredAsk, TransferAsk};
-use crate::runtime::timeout_at;
-use crate::types::{
-    Epoch, Error, Level, NodeId, Reason, ReplicaRole, Result, ShardDescriptor, ShardId, Timestamp, Write,
-};
 
 /// How long an operator's request waits until its shards have left their carriers.
 const LEAVE_TIMEOUT: Duration = Duration::from_secs(10);

@@ -3,9 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::limits::{CLOCK_NOTED_MS, apart, clocks_agree};
-use crate::node::{NodeReport, ShardReport};
-use crate::types::NodeId;
+use trivet_base::limits::{CLOCK_NOTED_MS, apart, clocks_agree};
+use trivet_base::types::NodeId;
+use trivet_node::{NodeReport, ShardReport};
 
 /// A shard is mentioned if its newest timestamp is further ahead of the clocks than this.
 const SHARD_AHEAD_NOTED_MS: u64 = 60_000;

@@ -3,11 +3,12 @@
 //! A table that is created while there are fewer nodes than desired voters begins with one voter per node.
 //! `placement::balance` adds the others when nodes join. This module reports which voters are missing.
 
+use trivet_base::catalog::Directory;
+use trivet_base::catalog::change::{self, REPLICATION_DEFAULT};
+use trivet_base::types::{ReplicaRole, Result, ShardDescriptor, ShardId, TableDescriptor, TableId};
+use trivet_wire::admin::{ShardDetails, TableDetails};
+
 use super::Control;
-use crate::catalog::Directory;
-use crate::catalog::change::{self, REPLICATION_DEFAULT};
-use crate::types::{ReplicaRole, Result, ShardDescriptor, ShardId, TableDescriptor, TableId};
-use crate::wire::admin::{ShardDetails, TableDetails};
 
 /// Maximum number of tables that a note names. The note only counts the others.
 const NAMED_MAX: usize = 3;

@@ -5,12 +5,13 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use trivet_base::catalog::TableEntry;
+use trivet_base::types::TableId;
+use trivet_node::views::SourceCensus;
+use trivet_projection::{Census, Definition};
+use trivet_wire::admin::{LackingField, UnfitDocuments, ViewDocuments};
+
 use super::Control;
-use crate::catalog::TableEntry;
-use crate::projection::{Census, Definition};
-use crate::types::TableId;
-use crate::views::SourceCensus;
-use crate::wire::admin::{LackingField, UnfitDocuments, ViewDocuments};
 
 impl Control {
     /// Counts the documents in the sources of these views. Stops after about `time`, even if some documents are not

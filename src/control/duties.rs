@@ -6,11 +6,11 @@ use std::time::Duration;
 
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
+use trivet_base::catalog::change;
+use trivet_base::runtime::{Instant, sleep, timeout};
+use trivet_base::types::{NodeId, Result, TableId};
 
 use super::{Control, STEP_TIMEOUT, copies, recovery};
-use crate::catalog::change;
-use crate::runtime::{Instant, sleep, timeout};
-use crate::types::{NodeId, Result, TableId};
 
 /// Interval between checks of the catalog.
 const LOOK_WAIT: Duration = Duration::from_millis(100);

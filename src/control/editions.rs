@@ -15,9 +15,10 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use trivet_base::runtime::sleep;
+use trivet_base::types::{Edition, TableId};
+
 use super::Control;
-use crate::runtime::sleep;
-use crate::types::{Edition, TableId};
 
 /// Interval between checks.
 const LOOK_WAIT: Duration = Duration::from_millis(500);

@@ -4,11 +4,12 @@
 
 use std::time::Duration;
 
+use trivet_base::catalog::{Directory, HoldRow, change};
+use trivet_base::types::{Result, Timestamp};
+use trivet_node::peers::ask::Question;
+use trivet_wire::admin::HistoryHold;
+
 use super::{Control, VERB_TIMEOUT};
-use crate::catalog::{Directory, HoldRow, change};
-use crate::peers::ask::Question;
-use crate::types::{Result, Timestamp};
-use crate::wire::admin::HistoryHold;
 
 /// A request between nodes to keep history for a backup.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]

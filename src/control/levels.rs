@@ -12,13 +12,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use futures::future::join_all;
+use trivet_base::catalog::{Directory, LevelRow, change};
+use trivet_base::types::{Error, Incarnation, Level, NodeId, Reason, Result, Timestamp};
+use trivet_node::membership::{LevelAnswer, LevelAsk};
+use trivet_node::peers::ask::Question;
+use trivet_wire::admin::LevelReport;
 
 use super::{Control, STEP_TIMEOUT, VERB_TIMEOUT};
-use crate::catalog::{Directory, LevelRow, change};
-use crate::membership::{LevelAnswer, LevelAsk};
-use crate::peers::ask::Question;
-use crate::types::{Error, Incarnation, Level, NodeId, Reason, Result, Timestamp};
-use crate::wire::admin::LevelReport;
 
 /// A request between nodes to raise the feature level.
 #[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]

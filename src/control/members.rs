@@ -2,11 +2,12 @@
 
 use std::time::Duration;
 
+use trivet_base::catalog::{Directory, NodeRow, change};
+use trivet_base::types::{ClusterId, Error, Incarnation, NodeId, Reason, Result, ShardId};
+use trivet_node::membership::recovery;
+use trivet_node::peers::ask::{IdentityAnswer, JoinAnswer, JoinAsk};
+
 use super::{Control, STEP_TIMEOUT};
-use crate::catalog::{Directory, NodeRow, change};
-use crate::membership::recovery;
-use crate::peers::ask::{IdentityAnswer, JoinAnswer, JoinAsk};
-use crate::types::{ClusterId, Error, Incarnation, NodeId, Reason, Result, ShardId};
 
 /// Timeout of the request to the process that has a node id according to the catalog. If it does not respond, another
 /// process may use the id.
@@ -51,7 +52,7 @@ impl Control {
             .ok_or_else(|| Error::new(Reason::NotReady, "the cluster is being formed; try again in a moment"))?;
         Ok(JoinAnswer::Member {
             cluster: identity.cluster,
-            system: Box::new(crate::types::ShardDescriptor::clone(system)),
+            system: Box::new(trivet_base::types::ShardDescriptor::clone(system)),
             nodes: directory.nodes().cloned().collect(),
             level: directory.level().required(),
         })

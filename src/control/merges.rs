@@ -1,11 +1,12 @@
 //! Merges of adjacent shards: checks the request and writes the desired state; the nodes carry it out.
 
+use trivet_base::catalog::{Directory, change};
+use trivet_base::types::{Error, NodeId, Reason, Result, ShardId, Timestamp, Write};
+use trivet_node::peers::ask::Question;
+use trivet_node::replicas::MergeNews;
+use trivet_wire::admin::ShardDetails;
+
 use super::{Control, VERB_TIMEOUT};
-use crate::catalog::{Directory, change};
-use crate::peers::ask::Question;
-use crate::replicas::MergeNews;
-use crate::types::{Error, NodeId, Reason, Result, ShardId, Timestamp, Write};
-use crate::wire::admin::ShardDetails;
 
 /// A request between nodes to merge two shards.
 #[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]

@@ -1,10 +1,11 @@
 //! Moves of replicas that operators request: checks the request and writes the desired state; the nodes carry it out.
 
+use trivet_base::catalog::{Directory, change};
+use trivet_base::types::{Error, NodeId, Reason, Result, ShardId, Timestamp};
+use trivet_node::peers::ask::Question;
+use trivet_wire::admin::ShardDetails;
+
 use super::{Control, VERB_TIMEOUT};
-use crate::catalog::{Directory, change};
-use crate::peers::ask::Question;
-use crate::types::{Error, NodeId, Reason, Result, ShardId, Timestamp};
-use crate::wire::admin::ShardDetails;
 
 /// A request between nodes to move a replica.
 #[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
@@ -90,7 +91,7 @@ impl Control {
 }
 
 /// The write that moves the replica; `None` if the catalog lists it on the target node already.
-fn wanted(directory: &Directory, wish: MoveAsk) -> Result<Option<crate::types::Write>> {
+fn wanted(directory: &Directory, wish: MoveAsk) -> Result<Option<trivet_base::types::Write>> {
     let shard = directory
         .shard(wish.shard)
         .ok_or_else(|| Error::new(Reason::UnknownShard, format!("there is no shard {}", wish.shard)))?;

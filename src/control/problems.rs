@@ -7,13 +7,14 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use trivet_base::catalog::Directory;
+use trivet_base::runtime::{sleep, spawn};
+use trivet_base::types::{NodeId, Problem, ProblemCode, ReplicaRole, ShardDescriptor, ShardId};
+use trivet_node::membership::Bootstrap;
+use trivet_node::monitor::metrics::show_problems;
+use trivet_node::{NodeReport, ShardReport};
+
 use super::{Control, copies, holds};
-use crate::catalog::Directory;
-use crate::membership::Bootstrap;
-use crate::monitor::metrics::show_problems;
-use crate::node::{NodeReport, ShardReport};
-use crate::runtime::{sleep, spawn};
-use crate::types::{NodeId, Problem, ProblemCode, ReplicaRole, ShardDescriptor, ShardId};
 
 /// Interval at which the gauges of problems are updated.
 const SHOW_EVERY: Duration = Duration::from_secs(2);

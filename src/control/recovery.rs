@@ -14,10 +14,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use trivet_base::catalog::{Directory, RecoveryRow, change};
+use trivet_base::types::{NodeId, Result, ShardId};
+use trivet_node::{NodeReport, ShardReport};
+
 use super::{Control, age_text};
-use crate::catalog::{Directory, RecoveryRow, change};
-use crate::node::{NodeReport, ShardReport};
-use crate::types::{NodeId, Result, ShardId};
 
 /// How long the cluster's status mentions a recovery, in milliseconds: a week.
 const MENTIONED_MS: u64 = 7 * 24 * 3_600 * 1_000;

@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures::future::join_all;
+use trivet_base::catalog::{Directory, change};
+use trivet_base::runtime::random_u64;
+use trivet_base::types::{Result, Rule, RuleSet, Timestamp};
+use trivet_node::peers::ask::Question;
+use trivet_node::rules::{self, TRIAL_TIME, TrialAsk};
+use trivet_wire::admin::{RuleForecast, RuleSwitch, RulesChange, RulesReport};
 
 use super::{Control, VERB_TIMEOUT};
-use crate::catalog::{Directory, change};
-use crate::peers::ask::Question;
-use crate::rules::{self, TRIAL_TIME, TrialAsk};
-use crate::runtime::random_u64;
-use crate::types::{Result, Rule, RuleSet, Timestamp};
-use crate::wire::admin::{RuleForecast, RuleSwitch, RulesChange, RulesReport};
 
 /// How long the answer to a trial may take beyond the trial.
 const TRIAL_ANSWER_MAX: Duration = Duration::from_secs(2);
@@ -90,7 +90,7 @@ impl Control {
     }
 }
 
-fn changed(directory: &Directory, question: &RulesAsk, now_ms: u64) -> Result<Option<crate::types::Write>> {
+fn changed(directory: &Directory, question: &RulesAsk, now_ms: u64) -> Result<Option<trivet_base::types::Write>> {
     let RulesAsk { put, switches, drop } = question;
     let mut rules: BTreeMap<String, Option<Rule>> = drop.iter().map(|name| (name.clone(), None)).collect();
     rules.extend(put.iter().map(|(name, rule)| (name.clone(), Some(rule.clone()))));

@@ -3,14 +3,14 @@
 use std::time::Duration;
 
 use futures::future::join_all;
+use trivet_base::runtime::{random_u64, sleep, timeout};
+use trivet_base::types::{Error, NodeId, Reason, ReplicaRole, Result, ShardDescriptor, ShardId, Timestamp};
+use trivet_node::peers::ask::ASK_TIMEOUT;
+use trivet_node::replicas::TransferAsk;
+use trivet_node::{ChecksumAsk, NoteChecksumAsk};
+use trivet_wire::admin::{ChecksumReport, Content, ReplicaChecksum, ShardDetails};
 
 use super::{Control, carriers};
-use crate::node::{ChecksumAsk, NoteChecksumAsk};
-use crate::peers::ask::ASK_TIMEOUT;
-use crate::replicas::TransferAsk;
-use crate::runtime::{random_u64, sleep, timeout};
-use crate::types::{Error, NodeId, Reason, ReplicaRole, Result, ShardDescriptor, ShardId, Timestamp};
-use crate::wire::admin::{ChecksumReport, Content, ReplicaChecksum, ShardDetails};
 
 /// Wait between two attempts to transfer the leadership of a new group.
 const RETRY_WAIT: Duration = Duration::from_millis(20);

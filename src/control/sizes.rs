@@ -8,15 +8,15 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
 use bytes::Bytes;
+use trivet_base::catalog::Directory;
+use trivet_base::runtime::Instant;
+use trivet_base::types::{NodeId, Result, ShardDescriptor, ShardId};
+use trivet_node::{KeysAsk, MiddleAsk};
 
 use super::Control;
 use super::merges::MergeAsk;
-use crate::catalog::Directory;
-use crate::node::{KeysAsk, MiddleAsk};
 use crate::placement::balance::{self, Inventory, ShardEntry, Work};
 use crate::placement::sizing::{self, HotFor, Neighbours, Observed, Split};
-use crate::runtime::Instant;
-use crate::types::{NodeId, Result, ShardDescriptor, ShardId};
 
 /// The observations of shards that are kept between checks.
 #[derive(Default)]

@@ -3,15 +3,15 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use trivet_base::catalog::{Directory, TableEntry, change};
+use trivet_base::runtime::timeout_at;
+use trivet_base::types::{Epoch, Error, Reason, Result, ShardDescriptor, ShardId, SplitIntent, Timestamp};
+use trivet_node::MiddleAsk;
+use trivet_node::peers::ask::Question;
+use trivet_node::replicas::SplitNews;
+use trivet_wire::admin::{ShardDetails, SplitPoint, SplitReport};
 
 use super::{Control, VERB_TIMEOUT};
-use crate::catalog::{Directory, TableEntry, change};
-use crate::node::MiddleAsk;
-use crate::peers::ask::Question;
-use crate::replicas::SplitNews;
-use crate::runtime::timeout_at;
-use crate::types::{Epoch, Error, Reason, Result, ShardDescriptor, ShardId, SplitIntent, Timestamp};
-use crate::wire::admin::{ShardDetails, SplitPoint, SplitReport};
 
 /// A request between nodes to split a shard.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]

@@ -1,11 +1,12 @@
 //! Node states that operators request (serving, spare, draining), decommissioning, and the switch for automatic
 //! balancing.
 
+use trivet_base::catalog::{NodeState, change};
+use trivet_base::runtime::timeout;
+use trivet_base::types::{Error, NodeId, Reason, Result, Timestamp};
+use trivet_node::peers::ask::Question;
+
 use super::{Control, VERB_TIMEOUT};
-use crate::catalog::{NodeState, change};
-use crate::peers::ask::Question;
-use crate::runtime::timeout;
-use crate::types::{Error, NodeId, Reason, Result, Timestamp};
 
 /// A request between nodes to change a node's state.
 #[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
@@ -106,7 +107,8 @@ impl Control {
     /// Whether a node responds and still stores replicas of shards other than shard 0.
     async fn still_holds(&self, node: NodeId) -> bool {
         let report = self.report_of(node).await;
-        report.is_some_and(|report| report.shards.iter().any(|shard| shard.shard != crate::types::ShardId::SYSTEM))
+        report
+            .is_some_and(|report| report.shards.iter().any(|shard| shard.shard != trivet_base::types::ShardId::SYSTEM))
     }
 
     /// Pauses or resumes automatic balancing.

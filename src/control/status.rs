@@ -3,11 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use trivet_base::runtime::timeout;
+use trivet_base::types::{NodeId, Problem, Severity, ShardDescriptor, ShardId, TableId};
+use trivet_node::{NodeReport, ReportAsk, ShardReport};
+use trivet_wire::admin::{BalanceReport, ClusterStatus, NodeDetails, ShardDetails, ShardLoad, TableDetails, Topology};
+
 use super::{Control, clocks, copies, holds, levels, problems, recovery};
-use crate::node::{NodeReport, ReportAsk, ShardReport};
-use crate::runtime::timeout;
-use crate::types::{NodeId, Problem, Severity, ShardDescriptor, ShardId, TableId};
-use crate::wire::admin::{BalanceReport, ClusterStatus, NodeDetails, ShardDetails, ShardLoad, TableDetails, Topology};
 
 /// Timeout of the request for the balance, which the leader of shard 0 reports.
 const NOTES_TIMEOUT: Duration = Duration::from_secs(1);

@@ -5,19 +5,19 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::join_all;
-
-use super::{Control, VERB_TIMEOUT, copies};
-use crate::catalog::change::{self, Creation, REPLICATION_DEFAULT};
-use crate::catalog::{Directory, NodeState, TableEntry};
-use crate::node::{NodeReport, ReportAsk};
-use crate::peers::ask::{ASK_TIMEOUT, Question};
-use crate::placement::{self, Candidate};
-use crate::runtime::{Instant, sleep, timeout};
-use crate::types::{
+use trivet_base::catalog::change::{self, Creation, REPLICATION_DEFAULT};
+use trivet_base::catalog::{Directory, NodeState, TableEntry};
+use trivet_base::runtime::{Instant, sleep, timeout};
+use trivet_base::types::{
     Error, NodeId, Partitioning, Reason, Result, ShardDescriptor, ShardId, TableDescriptor, TableId, Timestamp,
     ViewDescriptor,
 };
-use crate::wire::admin::{HISTORY_MS_DEFAULT, NewTable, ShardDetails, TableDetails};
+use trivet_node::peers::ask::{ASK_TIMEOUT, Question};
+use trivet_node::{NodeReport, ReportAsk};
+use trivet_wire::admin::{HISTORY_MS_DEFAULT, NewTable, ShardDetails, TableDetails};
+
+use super::{Control, VERB_TIMEOUT, copies};
+use crate::placement::{self, Candidate};
 
 /// Tolerated excess of a node over its fair share of the replicas, as a fraction. It is 0 because the balancer would
 /// move replicas that are placed unevenly.

@@ -24,25 +24,26 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use parking_lot::RwLock;
 use tokio::runtime::{Builder, Runtime};
-
-use super::Control;
-use crate::catalog::{Directory, change};
-use crate::membership::Bootstrap;
-use crate::node::{Node, NodeOptions, testing};
-use crate::peers::ask::{self, Answers, JoinAnswer, JoinAsk, Question};
-use crate::placement::sizing::Sizes;
-use crate::raft::{LogBounds, Timers};
-use crate::router::Context;
-use crate::runtime::{Clock, spawn};
-use crate::storage::{
-    self, Batch, Cursor, Engine, Family, Horizons, LogWriter, Lookup, Memory, Ranges, Reader, TableWriter, Tier,
-};
-use crate::types::{
+use trivet_base::catalog::{Directory, change};
+use trivet_base::runtime::{Clock, spawn};
+use trivet_base::types::{
     Action, Level, Limits, NodeId, Operation, Partitioning, Rank, Read, ReadLevel, Reason, ReplicaId, Request,
     RequestId, Response, Result, ShardDescriptor, ShardId, Slot, TableId, Write,
 };
-use crate::views::ScrubOptions;
-use crate::wire::admin::{NewTable, SplitPoint, SplitReport};
+use trivet_node::membership::Bootstrap;
+use trivet_node::peers::ask::{self, Answers, JoinAnswer, JoinAsk, Question};
+use trivet_node::router::Context;
+use trivet_node::views::ScrubOptions;
+use trivet_node::{Node, NodeOptions, testing};
+use trivet_raft::{LogBounds, Timers};
+use trivet_storage::{
+    self as storage, Batch, Cursor, Engine, Family, Horizons, LogWriter, Lookup, Memory, Ranges, Reader, TableWriter,
+    Tier,
+};
+use trivet_wire::admin::{NewTable, SplitPoint, SplitReport};
+
+use super::Control;
+use crate::placement::sizing::Sizes;
 
 /// Timeout of all waits. Long enough for a busy machine.
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -159,7 +160,7 @@ impl Machine {
         // Use a port below the range of ephemeral ports, so that no other program gets it between two starts of the
         // node. The loopback address is random too, because other tests choose ports at the same time.
         let free = || {
-            let [one, two, three, rest @ ..] = crate::runtime::random_u64().to_be_bytes();
+            let [one, two, three, rest @ ..] = trivet_base::runtime::random_u64().to_be_bytes();
             let port = 10_000 + u16::from_be_bytes([rest[0], rest[1]]) % 9_000;
             std::net::TcpListener::bind((std::net::Ipv4Addr::new(127, one, two, three.max(1)), port))
                 .ok()?
@@ -373,7 +374,7 @@ impl House {
         let value = Bytes::from_static(b"v");
         let put = Action::Put { value: value.clone(), ttl_ms: None };
         let issued_ms = self.node(3).clock().wall_ms();
-        let request = RequestId { client: crate::runtime::random_u64(), sequence: 1, issued_ms };
+        let request = RequestId { client: trivet_base::runtime::random_u64(), sequence: 1, issued_ms };
         let operations = vec![Operation { key: key.into(), action: put }];
         let write = Write { request: Some(request), conditions: vec![], operations };
         let read = Read { keys: vec![key.into()], level: ReadLevel::Linearizable, any_replica: false };

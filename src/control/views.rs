@@ -12,20 +12,22 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use trivet_base::catalog::TableEntry;
+use trivet_base::catalog::change;
+use trivet_base::keyspace::Watermark;
+use trivet_base::types::{
+    Error, NodeId, Reason, Result, ShardDescriptor, ShardId, TableId, Timestamp, ViewDescriptor, check_table_name,
+};
+use trivet_node::views::{
+    BadDocument, ChangeViewAsk, Difference, VERIFY_TIMEOUT, VerifyAsk, ViewCheck, WatermarksAnswer,
+};
+use trivet_projection::Definition;
+use trivet_wire::admin::{
+    NewTable, NewView, RowDifference, TableDetails, UnfitDocument, ViewDetails, ViewLag, ViewState, ViewVerification,
+};
 
 use super::tables::CreateAsk;
 use super::{Control, VERB_TIMEOUT};
-use crate::catalog::TableEntry;
-use crate::catalog::change;
-use crate::keyspace::Watermark;
-use crate::projection::Definition;
-use crate::types::{
-    Error, NodeId, Reason, Result, ShardDescriptor, ShardId, TableId, Timestamp, ViewDescriptor, check_table_name,
-};
-use crate::views::{BadDocument, ChangeViewAsk, Difference, VERIFY_TIMEOUT, VerifyAsk, ViewCheck, WatermarksAnswer};
-use crate::wire::admin::{
-    NewTable, NewView, RowDifference, TableDetails, UnfitDocument, ViewDetails, ViewLag, ViewState, ViewVerification,
-};
 
 /// Time limit for examining documents when one view is described.
 const DOCUMENTS_TIME: Duration = Duration::from_secs(1);

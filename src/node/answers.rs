@@ -4,6 +4,7 @@
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
+use trivet_base::types::{Error, Reason, Result, ShardId};
 
 use super::node::Node;
 use super::report::ReportAsk;
@@ -20,7 +21,6 @@ use crate::replicas::{
 use crate::router::{NewestAsk, NewestOfOneAsk, answer_one, answer_several};
 use crate::rules::{DemandAsk, TrialAsk};
 use crate::security::CallersAsk;
-use crate::types::{Error, Reason, Result, ShardId};
 use crate::views::{CensusAsk, StopsAsk, VIEW_COMMAND, VerifyAsk, WatermarksAsk};
 
 /// Tells the leader of a shard to mark a log position, so that every replica can compute its checksum at this position.
@@ -213,8 +213,9 @@ impl Node {
 
 #[cfg(test)]
 mod tests {
+    use trivet_base::types::NodeId;
+
     use super::*;
-    use crate::types::NodeId;
 
     fn form<Q: Question>(question: Q) -> (&'static str, String) {
         (Q::KIND, String::from_utf8(encode(&question).to_vec()).expect("JSON is text"))

@@ -20,15 +20,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::keyspace::Layout;
+use trivet_base::keyspace::Layout;
+use trivet_base::runtime::{random_u64, sleep, spawn};
+use trivet_base::types::{ClusterId, Epoch, Error, Level, NodeId, Reason, ReplicaId, Result, ShardId, TableId};
+use trivet_shard::Record;
+use trivet_storage::Batch;
+
 use crate::membership::{self, Bootstrap, Identity, Member, MemberClocks, Reach, Who, lineage};
 use crate::peers::To;
 use crate::peers::ask::{self, JoinAnswer, JoinAsk, Question};
 use crate::replicas::{self, Host};
-use crate::runtime::{random_u64, sleep, spawn};
-use crate::shard::Record;
-use crate::storage::Batch;
-use crate::types::{ClusterId, Epoch, Error, Level, NodeId, Reason, ReplicaId, Result, ShardId, TableId};
 
 /// Interval between attempts.
 const ROUND_WAIT: Duration = Duration::from_millis(200);

@@ -5,21 +5,21 @@ use std::sync::Arc;
 use futures::future::join_all;
 use parking_lot::{Mutex, RwLock};
 use tokio::sync::{mpsc, watch};
+use trivet_base::catalog::Directory;
+use trivet_base::runtime::Clock;
+use trivet_base::types::{Error, NodeId, Reason, Result};
+use trivet_shard::Registry;
+use trivet_storage::{Engine, LogWriter};
 
 use super::formation;
 use super::options::NodeOptions;
-use crate::catalog::Directory;
 use crate::membership::{self, Member, MemberClocks, MemberOptions, Reach};
 use crate::monitor::{Monitor, Notices};
 use crate::peers::ask::Answers;
 use crate::replicas::{self, DiskSpace, Fitness, Handover, Host, SIGNS_MAX, Takeover};
 use crate::router::{Freshness, Router, Routing};
 use crate::rules::Rules;
-use crate::runtime::Clock;
 use crate::security::Gatekeeper;
-use crate::shard::Registry;
-use crate::storage::{Engine, LogWriter};
-use crate::types::{Error, NodeId, Reason, Result};
 use crate::views::Views;
 
 /// A running node.
@@ -183,7 +183,7 @@ impl Node {
         &self.monitor
     }
 
-    /// The problems of this node that higher floors raise and clear.
+    /// The problems of this node that higher modules raise and clear.
     pub fn notices(&self) -> &Notices {
         &self.notices
     }

@@ -2,13 +2,14 @@
 
 use std::time::Duration;
 
+use trivet_base::runtime::Clock;
+use trivet_base::types::{Limits, NodeId};
+use trivet_raft::{LogBounds, Timers};
+
 use super::report::ProcessorTime;
+use super::sizes::Sizes;
 use crate::membership::Bootstrap;
-use crate::placement::sizing::Sizes;
-use crate::raft::{LogBounds, Timers};
-use crate::runtime::Clock;
 use crate::security::SecurityOptions;
-use crate::types::{Limits, NodeId};
 use crate::views::ScrubOptions;
 
 /// The options that a node is started with.

@@ -9,19 +9,19 @@ use futures::{Stream, StreamExt};
 use tokio::sync::{mpsc, oneshot};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status, Streaming};
+use trivet_base::runtime::{spawn, timeout, yield_now};
+use trivet_base::types::{Error, NodeId, Reason, ReplicaId, ShardId};
+use trivet_raft::{self as raft, Kind, SnapshotError};
+use trivet_shard::Summary;
+use trivet_wire as wire;
+use trivet_wire::proto::internal::peer_server::{Peer, PeerServer};
+use trivet_wire::proto::internal::{
+    AskRequest, AskResponse, Frame, FrameBatch, SnapshotChunk, SnapshotDone, SnapshotHeader, Vote,
+};
 
 use super::node::Node;
 use crate::peers::ask::{Answers, open_to_strangers};
 use crate::peers::{MESSAGE_BYTES_MAX, Sign, metrics, receive_header, stage};
-use crate::raft::{self, Kind, SnapshotError};
-use crate::runtime::{spawn, timeout, yield_now};
-use crate::shard::Summary;
-use crate::types::{Error, NodeId, Reason, ReplicaId, ShardId};
-use crate::wire;
-use crate::wire::proto::internal::peer_server::{Peer, PeerServer};
-use crate::wire::proto::internal::{
-    AskRequest, AskResponse, Frame, FrameBatch, SnapshotChunk, SnapshotDone, SnapshotHeader, Vote,
-};
 
 /// How long to hold a frame whose replica does not exist on this node. The replica may be about to be created.
 const UNKNOWN_REPLICA_HELD: Duration = Duration::from_millis(500);

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use trivet_base::types::{Epoch, NodeId, Problem, ReplicaId, ReplicaRole, ShardDescriptor, ShardId, Timestamp};
+
 use super::node::Node;
 use crate::peers::ask::Question;
-use crate::types::{Epoch, NodeId, Problem, ReplicaId, ReplicaRole, ShardDescriptor, ShardId, Timestamp};
 
 /// One replica's report.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]

@@ -7,12 +7,12 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use serde_json::value::RawValue;
+use trivet_base::types::Result;
 
 use super::decimal::Decimal;
 use super::document::push_text;
 use super::effect::{Effect, FunctionKind, GroupValue, RowChange};
 use super::key;
-use crate::types::Result;
 
 /// The rows that a shard of the view holds.
 pub trait Members {

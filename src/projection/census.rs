@@ -4,12 +4,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
+use trivet_base::types::{Edition, Result};
 
 use super::definition::{Definition, Function};
 use super::document::Document;
 use super::filter::Filter;
 use super::projector::Projector;
-use crate::types::{Edition, Result};
 
 /// Number of documents whose field names are remembered, to suggest the right name for a misspelt field.
 const REMEMBERED: u64 = 100;

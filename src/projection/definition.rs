@@ -7,9 +7,9 @@ use std::str::FromStr;
 use serde::de::{Error as _, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
+use trivet_base::types::{Edition, Error, Result, SHARDS_MAX, check_table_name};
 
 use super::filter::Filter;
-use crate::types::{Edition, Error, Result, SHARDS_MAX, check_table_name};
 
 /// Longest definition, in bytes.
 pub const DEFINITION_BYTES_MAX: usize = 64 << 10;

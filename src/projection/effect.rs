@@ -4,11 +4,11 @@
 use std::collections::HashMap;
 
 use bytes::{Buf, BufMut, Bytes};
+use trivet_base::types::{Error, Result};
 
 use super::decimal::Decimal;
 use super::definition::{AGGREGATES_MAX, PATH_BYTES_MAX, SOURCES_MAX};
 use super::key::{self, VIEW_KEY_BYTES_MAX};
-use crate::types::{Error, Result};
 
 const FORMAT: u8 = 1;
 

@@ -26,10 +26,10 @@ use std::sync::{Arc, LazyLock};
 use cel::common::ast::{EntryExpr, Expr, IdedExpr, LiteralValue, operators};
 use cel::parser::Parser;
 use cel::{Context, Env, ExecutionError, Value};
+use trivet_base::types::{Edition, Error, Result};
 
 use super::numbers;
 use super::selection::select;
-use crate::types::{Edition, Error, Result};
 
 /// Longest expression, in bytes.
 pub const EXPRESSION_BYTES_MAX: usize = 4 << 10;

@@ -15,9 +15,9 @@
 //! signs would change that order (`a.b` comes before `a/b`, but not before `a%2Fb`).
 
 use bytes::Bytes;
+use trivet_base::types::percent_encoded;
 
 use super::document::Scalar;
-use crate::types::percent_encoded;
 
 /// Longest key of a view, in bytes.
 pub const VIEW_KEY_BYTES_MAX: usize = 4_096;

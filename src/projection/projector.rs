@@ -1,6 +1,7 @@
 //! Compiled definitions, which turn a change of one source row into effects on rows of the view.
 
 use bytes::Bytes;
+use trivet_base::types::{Edition, Result, percent_encoded};
 
 use super::decimal::Decimal;
 use super::definition::{Definition, Function, Kind, Source};
@@ -9,7 +10,6 @@ use super::effect::{Effect, FunctionKind, GroupValue, RowChange};
 use super::filter::Filter;
 use super::key::{self, VIEW_KEY_BYTES_MAX};
 use super::order::ordering;
-use crate::types::{Edition, Result, percent_encoded};
 
 /// A compiled definition.
 pub struct Projector {

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::ops::Bound;
 
 use bytes::Bytes;
+use trivet_base::types::{Edition, Result};
 
 use super::apply::{Members, apply};
 use super::definition::Definition;
 use super::effect::{Effect, coalesce};
 use super::projector::Projector;
-use crate::types::{Edition, Result};
 
 /// Number of effects that are collected before they are applied together. It is small, because the thread also serves
 /// requests and must not be blocked for long.

@@ -8,10 +8,10 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use proptest::prelude::*;
+use trivet_base::types::{Edition, Reason, Result};
 
 use super::recompute::Recompute;
 use super::*;
-use crate::types::{Edition, Reason, Result};
 
 const REKEYED: &str = r#"
 name = "orders_by_user"

@@ -20,16 +20,15 @@ use openraft::storage::{EntryResponder, RaftStateMachine};
 use openraft::{OptionalSend, RaftSnapshotBuilder};
 use parking_lot::Mutex;
 use tokio::sync::watch;
+use trivet_base::runtime;
+use trivet_base::types::ShardId;
+use trivet_storage::{self as storage, Engine};
 
-use super::codec;
 use super::log::LogStore;
 use super::machine::{Cut, Cutter, Entry, Machine};
-use super::metrics;
 use super::staged::Staged;
 use super::types::{LogId, Payload, Snapshot, SnapshotMeta, StoredMembership, TypeConfig};
-use crate::runtime;
-use crate::storage::{self, Engine};
-use crate::types::ShardId;
+use super::{codec, metrics};
 
 /// Size in bytes at which a batch of entries is full. Larger batches would save nothing and delay reads.
 const APPLY_BYTES_MAX: usize = 1 << 20;

@@ -8,11 +8,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
+use trivet_base::types::{NodeId, ReplicaId, ShardId};
+use trivet_storage::{Batch, Family, log_keys};
 
 use super::codec;
 use super::types::{LeaderId, LogId, Membership, StoredMembership};
-use crate::storage::{Batch, Family, log_keys};
-use crate::types::{NodeId, ReplicaId, ShardId};
 
 /// The start position and the members of a group that starts with a state.
 pub struct InitialState {

@@ -8,13 +8,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::Bytes;
 use openraft::raft::StreamAppendError;
 use prost::Message;
+use trivet_base::types::NodeId;
+use trivet_wire::proto::internal as proto;
 
 use super::types::{
     AppendRequest, AppendResponse, Command, LeaderId, LogEntry, LogId, Membership, Payload, StoredMembership,
     TransferRequest, Vote, VoteRequest, VoteResponse,
 };
-use crate::types::NodeId;
-use crate::wire::proto::internal as proto;
 
 /// Why bytes could not be decoded as the expected message.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -1,6 +1,6 @@
 //! Errors of a group. Their types show whether the request may have taken effect, and what the caller should do next.
 
-use crate::types::{NodeId, ReplicaId};
+use trivet_base::types::{NodeId, ReplicaId};
 
 /// The leader and its node, as far as this replica knows.
 pub type LeaderHint = Option<(ReplicaId, NodeId)>;

@@ -7,11 +7,12 @@
 
 use std::collections::BTreeMap;
 
+use trivet_base::types::{NodeId, ReplicaId, ShardId};
+use trivet_storage::{self as storage, Batch, Engine, Family, log_keys};
+
 use super::codec;
 use super::recovery::StoppedReplica;
 use super::types::{LeaderId, LogEntry, LogId, Membership, Payload};
-use crate::storage::{self, Batch, Engine, Family, log_keys};
-use crate::types::{NodeId, ReplicaId, ShardId};
 
 /// Writes the first members into the log of a stopped replica that has applied nothing. Does nothing if the log has an
 /// entry. The log writer must have no queued operation of this group. Waits for the disk.

@@ -11,26 +11,23 @@ use openraft::type_config::async_runtime::watch::WatchReceiver;
 use openraft::{Instant as _, ReadPolicy, ServerState};
 use prost::Message;
 use tokio::sync::{oneshot, watch};
+use trivet_base::runtime::{self, Clock, Task};
+use trivet_base::types::{NodeId, Outcomes, ReplicaId, ShardId};
+use trivet_storage::{Engine, Family, LogWriter, Lookup, Tier, log_keys};
+use trivet_wire::proto::internal as proto;
 
 use super::apply::{Applier, SnapshotFiles};
-use super::codec;
 use super::error::{GroupError, LeaderHint, ProposeError, ReadError, SnapshotError};
-use super::keeper;
 use super::log::LogStore;
 use super::machine::{Cutter, Machine};
-use super::metrics;
 use super::network::{Behind, Network};
 use super::options::Options;
 use super::pulse::{self, LeaderActivity};
-use super::receive;
 use super::staged::Staged;
 use super::status::{GroupRole, Status};
 use super::transport::{Kind, Transport};
 use super::types::{Command, Metrics, Raft, Snapshot, SnapshotMeta, TypeConfig};
-use crate::runtime::{self, Clock, Task};
-use crate::storage::{Engine, Family, LogWriter, Lookup, Tier, log_keys};
-use crate::types::{NodeId, Outcomes, ReplicaId, ShardId};
-use crate::wire::proto::internal as proto;
+use super::{codec, keeper, metrics, receive};
 
 /// How long a stopping replica may take to finish its current batch. After that, it no longer waits for the log writer.
 const STOP_GRACE: Duration = Duration::from_secs(1);

@@ -8,11 +8,11 @@ use std::time::Duration;
 use futures::FutureExt;
 use futures::future::{BoxFuture, OptionFuture};
 use openraft::type_config::async_runtime::watch::WatchReceiver;
+use trivet_base::runtime::{self, Task};
 
 use super::group::{Inner, status_of};
 use super::metrics;
 use super::types::{Metrics, ServerMetrics};
-use crate::runtime::{self, Task};
 
 /// Shortest pause between two trims of one log.
 const TRIM_PAUSE: Duration = Duration::from_millis(250);

@@ -20,15 +20,14 @@ use openraft::{OptionalSend, RaftLogReader};
 use parking_lot::Mutex;
 use tokio::sync::{Notify, oneshot};
 use tokio_util::sync::CancellationToken;
+use trivet_base::runtime;
+use trivet_base::types::ShardId;
+use trivet_storage::{self as storage, Engine, Family, LogChange, LogOp, LogWriter, Lookup, Tier, Written, log_keys};
 
 use super::cache::{Cache, Sizes};
-use super::codec;
-use super::metrics;
 use super::options::LogBounds;
 use super::types::{Command, LogEntry, LogId, Payload, TypeConfig, Vote};
-use crate::runtime;
-use crate::storage::{self, Engine, Family, LogChange, LogOp, LogWriter, Lookup, Tier, Written, log_keys};
-use crate::types::ShardId;
+use super::{codec, metrics};
 
 /// Limit of a group's cache in bytes. It is many times what is usually in flight to the followers and to the state
 /// machine.

@@ -5,9 +5,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use bytes::Bytes;
-
-use crate::storage;
-use crate::types::Outcomes;
+use trivet_base::types::Outcomes;
+use trivet_storage as storage;
 
 /// A committed entry for the state machine.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -6,12 +6,12 @@ use std::time::Duration;
 use openraft::errors::{ChangeMembershipError, ClientWriteError, RaftError};
 use openraft::type_config::async_runtime::watch::WatchReceiver;
 use openraft::{ChangeMembers, Instant as _, Precondition};
+use trivet_base::runtime;
+use trivet_base::types::{NodeId, ReplicaId};
 
 use super::error::{ChangeError, GroupError, TransferError};
 use super::group::Group;
 use super::types::{LogId, Membership, Metrics, TransferRequest, TypeConfig};
-use crate::runtime;
-use crate::types::{NodeId, ReplicaId};
 
 /// Maximum number of entries by which the target of a transfer may lag. Even a replica that keeps up lacks about as
 /// many, because they are in flight. It receives them before it campaigns.

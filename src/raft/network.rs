@@ -38,18 +38,17 @@ use openraft::network::{
 use openraft::raft::{SnapshotResponse, StreamAppendResult, TransferLeaderError, TransferLeaderResponse};
 use openraft::{OptionalSend, RPCTypes};
 use tokio::sync::oneshot;
+use trivet_base::runtime::{self, Clock, Instant};
+use trivet_base::types::{NodeId, ReplicaId, ShardId};
+use trivet_wire::proto::internal as proto;
 
 use super::apply::SnapshotFiles;
-use super::codec;
 use super::log::LogStore;
-use super::metrics;
 use super::options::Timers;
 use super::runtime::with_clock_limit;
 use super::transport::{Kind, Outgoing, Transport, TransportError};
 use super::types::{AppendRequest, LogId, Snapshot, TransferRequest, TypeConfig, Vote, VoteRequest, VoteResponse};
-use crate::runtime::{self, Clock, Instant};
-use crate::types::{NodeId, ReplicaId, ShardId};
-use crate::wire::proto::internal as proto;
+use super::{codec, metrics};
 
 /// Limit of append requests in flight to one replica.
 const WINDOW_REQUESTS: usize = 32;

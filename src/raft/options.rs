@@ -4,10 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use openraft::{Config, SnapshotPolicy};
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::types::{NodeId, ReplicaId, ShardId};
 
 use super::error::GroupError;
-use crate::runtime::planted::{self, Bug};
-use crate::types::{NodeId, ReplicaId, ShardId};
 
 /// Maximum number of entries in one append request. The log reader also stops at [`super::log::READ_BYTES_MAX`] bytes.
 const APPEND_ENTRIES_MAX: u64 = 512;

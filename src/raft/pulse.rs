@@ -24,9 +24,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use trivet_base::runtime::{self, Clock, Task, random_u64};
+
 use super::group::Inner;
 use super::status::{GroupRole, Status};
-use crate::runtime::{self, Clock, Task, random_u64};
 
 /// Number of beats without a message from the leader after which openraft's timer runs again. So a silence is noticed
 /// within three beats, which is less than the shortest time after which a voter may campaign.
@@ -135,7 +136,7 @@ fn noticed_within(heartbeat: Duration) -> Duration {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::raft::Timers;
+    use crate::Timers;
 
     #[test]
     fn the_election_timer_stops_only_while_there_is_an_active_leader() {

@@ -12,12 +12,12 @@ use bytes::Bytes;
 use futures::FutureExt;
 use openraft::raft::TransferLeaderError;
 use tokio::sync::oneshot;
+use trivet_base::runtime;
 
 use super::codec::{self, CodecError};
 use super::group::Inner;
 use super::transport::Kind;
 use super::types::{AppendResponse, VoteResponse};
-use crate::runtime;
 
 type Handler = Pin<Box<dyn Future<Output = Result<Bytes, String>> + Send>>;
 

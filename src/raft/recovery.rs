@@ -21,12 +21,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
+use trivet_base::types::{NodeId, ReplicaId, ShardId};
+use trivet_storage::{self as storage, Batch, Family, Lookup, Reader, Tier, log_keys};
 
 use super::codec::{self, CodecError};
 use super::machine::Entry;
 use super::types::{Command, LeaderId, LogEntry, LogId, Membership, Payload, StoredMembership, Vote};
-use crate::storage::{self, Batch, Family, Lookup, Reader, Tier, log_keys};
-use crate::types::{NodeId, ReplicaId, ShardId};
 
 /// A position in a log. Positions are ordered as in elections: the greater one is more advanced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
@@ -161,8 +161,7 @@ impl StoppedReplica {
 }
 
 /// Functions that write log entries directly, for tests that read stopped stores.
-#[cfg(test)]
-pub(crate) mod testing {
+pub mod testing {
     use super::*;
 
     /// Adds an entry without a payload to a group's log.
@@ -184,8 +183,9 @@ pub(crate) mod testing {
 
 #[cfg(test)]
 mod tests {
+    use trivet_storage::{Engine, Memory};
+
     use super::*;
-    use crate::storage::{Engine, Memory};
 
     #[test]
     fn a_replica_whose_snapshot_is_ahead_of_its_log_continues_from_the_snapshot() {

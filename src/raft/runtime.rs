@@ -1,4 +1,4 @@
-//! The async runtime for openraft: tokio, but with the tasks and random numbers of `crate::runtime`, so that a
+//! The async runtime for openraft: tokio, but with the tasks and random numbers of `trivet_base::runtime`, so that a
 //! simulation controls those too.
 //!
 //! [`with_clock_limit`] holds the clock back while openraft creates an append request. openraft stamps the request with
@@ -16,14 +16,13 @@ use std::time::Duration;
 use openraft::{AsyncRuntime, OptionalSend};
 use openraft_rt_tokio::TokioRuntime;
 use rand::TryRng;
-
-use crate::runtime::{self, Clock, Task};
+use trivet_base::runtime::{self, Clock, Task};
 
 /// openraft's async runtime, based on tokio.
 #[derive(Debug)]
 pub struct Runtime(TokioRuntime);
 
-/// Random numbers from `crate::runtime`.
+/// Random numbers from `trivet_base::runtime`.
 pub struct Random;
 
 impl TryRng for Random {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::types::{NodeId, ReplicaId};
+use trivet_base::types::{NodeId, ReplicaId};
 
 /// Role of a replica in its group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

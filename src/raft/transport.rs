@@ -3,10 +3,10 @@
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use tokio::sync::oneshot;
+use trivet_base::types::{NodeId, ReplicaId, ShardId};
+use trivet_wire::proto::internal::{SnapshotHeader, Vote};
 
 use super::machine::Cut;
-use crate::types::{NodeId, ReplicaId, ShardId};
-use crate::wire::proto::internal::{SnapshotHeader, Vote};
 
 /// Type of a frame. The numbers are part of the protocol between nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

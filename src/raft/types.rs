@@ -9,10 +9,10 @@ use bytes::Bytes;
 use openraft::entry::RaftEntry;
 use openraft::impls::leader_id_adv;
 use openraft::type_config::alias;
+use trivet_base::types::{NodeId, Outcomes};
 
 use super::apply::{Applier, SnapshotFiles};
 use super::runtime::Runtime;
-use crate::types::{NodeId, Outcomes};
 
 openraft::declare_raft_types!(
     /// openraft's `NodeId` is the id of a replica, and its `Node` is the node that hosts this replica.

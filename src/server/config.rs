@@ -9,11 +9,11 @@ use std::net::IpAddr;
 use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
+use trivet_base::types::{Limits, NodeId, split_address, split_target};
+use trivet_node::monitor::Collector;
 
 use super::tls::{Audit, Tls};
-use crate::monitor::Collector;
 use crate::ops::logs;
-use crate::types::{Limits, NodeId, split_address, split_target};
 
 /// A node's configuration.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -390,7 +390,7 @@ impl Config {
         }
         // Require only a new node to be in the list. A node that has stored data uses the list just to find the other
         // nodes.
-        let is_new = !self.data.join(crate::storage::STORE).exists();
+        let is_new = !self.data.join(trivet_storage::STORE).exists();
         if !self.found.is_empty() && self.id.0 != 0 && is_new {
             match ids.get(&self.id) {
                 None => found.push(("found", format!("must include this node as `{}={}`", self.id.0, self.advertise))),

@@ -281,8 +281,9 @@ fn line_of(text: &str, offset: usize) -> usize {
 
 #[cfg(test)]
 mod tests {
+    use trivet_base::types::NodeId;
+
     use super::*;
-    use crate::types::NodeId;
 
     struct Layers {
         file: &'static str,

@@ -1,8 +1,12 @@
 //! The metrics of all modules.
 
-use crate::{
-    client, membership, monitor, ops, peers, raft, replicas, router, rules, security, service, shard, storage, views,
-};
+use trivet_client as client;
+use trivet_node::{membership, monitor, peers, replicas, router, rules, security, views};
+use trivet_raft as raft;
+use trivet_shard as shard;
+use trivet_storage as storage;
+
+use crate::{ops, service};
 
 /// Registers the metrics of every module, with their descriptions. /metrics then shows all of them, even if they have
 /// no samples yet.
@@ -10,7 +14,7 @@ pub fn declare() {
     ops::declare(describe);
 }
 
-/// Describes the metrics of every module, in the order of the module layers (floors) in docs/internals/architecture.md.
+/// Describes the metrics of every module, lowest first.
 fn describe() {
     storage::metrics::describe();
     client::metrics::describe();
@@ -32,7 +36,6 @@ fn describe() {
 mod tests {
     use std::collections::BTreeMap;
     use std::fmt::Write;
-
     use std::path::Path;
 
     use metrics::{
@@ -98,7 +101,7 @@ mod tests {
             assert!(!description.is_empty(), "{name} has no description");
             writeln!(text, "{kind:<9} {name}").expect("a string takes text");
         }
-        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/src/server/testdata/metrics");
+        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/testdata/metrics");
         if std::env::var_os("UPDATE_GOLDENFILES").is_some() {
             std::fs::create_dir_all(std::path::Path::new(path).parent().expect("a directory")).expect("it can be made");
             std::fs::write(path, &text).expect("it can be written");
@@ -130,7 +133,7 @@ mod tests {
         let page = handle.render();
 
         let mut texts = Vec::new();
-        sources(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/src")), &mut texts);
+        sources(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/..")), &mut texts);
         let mut names = 0;
         for text in &texts {
             for used in ["counter!(", "gauge!(", "histogram!("] {

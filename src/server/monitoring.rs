@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
+use trivet_control::Control;
+use trivet_node::Node;
+use trivet_node::monitor::{Collector, MonitorOptions};
+
 use super::config::Config;
-use crate::control::Control;
-use crate::monitor::{Collector, MonitorOptions};
-use crate::node::Node;
 use crate::ops::Recorder;
 
 /// Starts monitoring. It ends when the node stops.

@@ -6,19 +6,19 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use tokio::net::TcpListener;
+use trivet_base::runtime::{self, Clock, Task};
+use trivet_control::Control;
+use trivet_control::placement::sizing::Sizes;
+use trivet_node::membership::{Bootstrap, Identity};
+use trivet_node::views::ScrubOptions;
+use trivet_node::{Node, NodeOptions, ProcessorTime, Processors};
+use trivet_raft as raft;
+use trivet_storage::{self as storage, Engine, LogWriter, Rocks};
 
 use super::config::{self, Config, Split};
 use super::{ConfigError, Error, metrics};
-use crate::control::Control;
-use crate::membership::{Bootstrap, Identity};
-use crate::node::{Node, NodeOptions, ProcessorTime, Processors};
 use crate::ops::{self, Checks, Endpoints, Http, Recorder};
-use crate::placement::sizing::Sizes;
-use crate::raft;
-use crate::runtime::{self, Clock, Task};
 use crate::service::{Door, Grpc, Health};
-use crate::storage::{self, Engine, LogWriter, Rocks};
-use crate::views::ScrubOptions;
 
 /// How often grpc.health.v1 is updated from /readyz.
 const READINESS_INTERVAL: Duration = Duration::from_millis(100);
@@ -237,9 +237,9 @@ async fn release(storage: Arc<Rocks>, clock: &Clock) {
 /// address" is replaced by the advertised host.
 fn reachable(text: &str, advertise: &str, bound_port: u16) -> String {
     let host_of = |text: &str| text.rsplit_once(':').map_or_else(|| text.to_owned(), |(host, _)| host.to_owned());
-    let unspecified = crate::types::split_address(text).is_ok_and(|(host, _)| config::is_unspecified(host));
+    let unspecified = trivet_base::types::split_address(text).is_ok_and(|(host, _)| config::is_unspecified(host));
     let host = host_of(if unspecified { advertise } else { text });
-    match crate::types::split_address(text) {
+    match trivet_base::types::split_address(text) {
         Ok((_, port)) if port != 0 => format!("{host}:{port}"),
         _ => format!("{host}:{bound_port}"),
     }

@@ -4,13 +4,14 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use trivet_base::runtime::{Clock, sleep, spawn};
+use trivet_base::types::{ProblemCode, split_address};
+use trivet_node::Node;
+use trivet_node::security::{Certificates, SecurityOptions};
+
 use super::config::Config;
 use super::layers::ConfigError;
 use super::tls::{Plaintext, Tls};
-use crate::node::Node;
-use crate::runtime::{Clock, sleep, spawn};
-use crate::security::{Certificates, SecurityOptions};
-use crate::types::{ProblemCode, split_address};
 
 /// How often the problems are updated.
 const REPORT_EVERY: Duration = Duration::from_secs(1);

@@ -4,10 +4,10 @@ use std::io;
 
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tokio::signal::unix::{Signal, SignalKind, signal};
+use trivet_base::runtime;
 
 use super::{Config, Error, Flags, load, print, running};
 use crate::ops::logs;
-use crate::runtime;
 
 /// The exit code of a process ended by a second signal.
 const SECOND_SIGNAL_EXIT: i32 = 1;
@@ -17,7 +17,7 @@ const SECOND_SIGNAL_EXIT: i32 = 1;
 pub fn serve(flags: &Flags) -> Result<(), Error> {
     let config = load(flags, &|name| std::env::var_os(name))?;
     if flags.check_config {
-        config.security(&crate::runtime::Clock::system())?;
+        config.security(&trivet_base::runtime::Clock::system())?;
         print!("{}", print(&config));
         return Ok(());
     }

@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use tempfile::TempDir;
 use tonic::transport::Channel;
+use trivet_base::runtime::{Clock, sleep};
+use trivet_base::types::NodeId;
+use trivet_wire::proto::v1::{self, kv_client::KvClient, table_client::TableClient};
 
 use super::{Config, Error, Listeners, Running, start, start_on};
-use crate::runtime::{Clock, sleep};
-use crate::types::NodeId;
-use crate::wire::proto::v1::{self, kv_client::KvClient, table_client::TableClient};
 
 const READY_TIMEOUT: Duration = Duration::from_secs(20);
 
@@ -169,7 +169,7 @@ async fn the_remaining_nodes_serve_all_keys_after_a_node_has_stopped() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_raised_error_makes_the_cluster_unhealthy_and_a_warning_does_not() {
-    use crate::types::ProblemCode::{AuthNotEnforced, CertificateExpires, CertificateRejected, NoTls};
+    use trivet_base::types::ProblemCode::{AuthNotEnforced, CertificateExpires, CertificateRejected, NoTls};
     let directories = directories(1);
     let running = founders(&directories).await.remove(0);
     let mut cluster = v1::cluster_client::ClusterClient::new(channel(&running).await);

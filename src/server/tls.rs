@@ -3,8 +3,7 @@
 use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
-
-use crate::wire::tls::NODE_NAME;
+use trivet_wire::tls::NODE_NAME;
 
 /// TLS on both ports, and between nodes.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

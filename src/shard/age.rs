@@ -26,9 +26,8 @@
 use std::time::Duration;
 
 use parking_lot::Mutex;
-
-use crate::runtime::Instant;
-use crate::types::Epoch;
+use trivet_base::runtime::Instant;
+use trivet_base::types::Epoch;
 
 /// A proof of how old a replica's state can be at most.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -102,8 +101,9 @@ impl Proofs {
 
 #[cfg(test)]
 mod tests {
+    use trivet_base::runtime::Clock;
+
     use super::*;
-    use crate::runtime::Clock;
 
     fn proof(asked: Instant, epoch: u64) -> Proof {
         Proof { asked, epoch: Epoch(epoch) }

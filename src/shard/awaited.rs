@@ -9,8 +9,7 @@
 use std::time::Duration;
 
 use tokio::sync::watch;
-
-use crate::runtime::{Clock, Instant, timeout_at};
+use trivet_base::runtime::{Clock, Instant, timeout_at};
 
 /// A reader may need changes that are written until it has processed the response to its request for a proof. Nearly
 /// every reader has done so within this time after its request.

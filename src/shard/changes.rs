@@ -26,16 +26,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use trivet_base::keyspace::version;
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::runtime::{Instant, spawn_blocking, timeout_at};
+use trivet_base::types::{Epoch, Error, Position, Reason, Result, Step, Timestamp};
+use trivet_storage::changes::{self, ChangedVersion, Interval, PageLimits};
+use trivet_storage::mvcc::Version;
 
 use super::evaluate::is_settled;
 use super::handle::{Served, Shard};
 use super::tail::Applied;
-use crate::keyspace::version;
-use crate::runtime::planted::{self, Bug};
-use crate::runtime::{Instant, spawn_blocking, timeout_at};
-use crate::storage::changes::{self, ChangedVersion, Interval, PageLimits};
-use crate::storage::mvcc::Version;
-use crate::types::{Epoch, Error, Position, Reason, Result, Step, Timestamp};
 
 /// While consumers follow a shard, the replica renews its proof of age (see `age`) at this interval. So an empty page
 /// proves to the consumer that nothing has changed.

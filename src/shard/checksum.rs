@@ -8,12 +8,13 @@
 //! So it makes no difference which versions compaction has already dropped. A request for a checksum also reads the
 //! replica's log to find damage there. The log is not part of the checksum.
 
+use trivet_base::keyspace::{side, version};
+use trivet_base::types::{ShardId, Timestamp};
+use trivet_storage::mvcc::Version;
+use trivet_storage::{self as storage, Family, Reader, log_keys};
+
 use super::outcomes::Record;
 use super::shared::ChecksumMark;
-use crate::keyspace::{side, version};
-use crate::storage::mvcc::Version;
-use crate::storage::{self, Family, Reader, log_keys};
-use crate::types::{ShardId, Timestamp};
 
 /// The checksum of one replica at one log position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -112,12 +113,12 @@ mod tests {
 
     use proptest::collection::vec;
     use proptest::prelude::*;
+    use trivet_base::runtime::Clock;
+    use trivet_base::types::{Epoch, TableId};
+    use trivet_storage::{Batch, Engine, Memory};
 
     use super::*;
-    use crate::runtime::Clock;
-    use crate::shard::state::State;
-    use crate::storage::{Batch, Engine, Memory};
-    use crate::types::{Epoch, TableId};
+    use crate::state::State;
 
     /// [`read_log`] finds damage that would otherwise stay unnoticed, because most log entries are read again only when
     /// a member lags.

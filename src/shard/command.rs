@@ -2,13 +2,13 @@
 
 use bytes::Bytes;
 use prost::Message;
-
-use super::views::ViewCommand;
-use crate::types::{
+use trivet_base::types::{
     Action, Condition, Epoch, Error, Incarnation, NodeId, Operation, ReplicaId, RequestId, Result, ShardId, Test,
     Timestamp, Write,
 };
-use crate::wire::proto::internal as log;
+use trivet_wire::proto::internal as log;
+
+use super::views::ViewCommand;
 
 /// A write to be proposed, or a command of view maintenance.
 #[derive(Clone, Debug, PartialEq, Eq)]

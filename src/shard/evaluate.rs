@@ -9,12 +9,12 @@
 use std::collections::{BTreeMap, HashMap};
 
 use bytes::Bytes;
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::types::{Action, Error, Observed, Outcome, Reason, Test, Timestamp, Versioned, Write};
+use trivet_storage::mvcc::Version;
+use trivet_storage::{self as storage, Lookup, Reader, Tier, mvcc};
 
 use super::outcomes::Verdict;
-use crate::runtime::planted::{self, Bug};
-use crate::storage::mvcc::Version;
-use crate::storage::{self, Lookup, Reader, Tier, mvcc};
-use crate::types::{Action, Error, Observed, Outcome, Reason, Test, Timestamp, Versioned, Write};
 
 /// The state as the commands of one batch see it: versions written by earlier commands of the batch, on top of the
 /// stored ones.
@@ -328,10 +328,10 @@ pub fn within_history(at: Timestamp, horizon: Timestamp, now: Timestamp) -> Resu
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
+    use trivet_base::types::{BoundedIncrement, Operation};
+    use trivet_storage::Memory;
 
     use super::*;
-    use crate::storage::Memory;
-    use crate::types::{BoundedIncrement, Operation};
 
     /// These messages are stored in outcome records, so all builds must write the same.
     #[test]

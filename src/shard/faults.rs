@@ -1,11 +1,12 @@
 //! The code of planted faults: bugs built in on purpose, which the tests must find (`runtime::planted`). It is here to
 //! keep it out of the regular code.
 
+use trivet_base::keyspace::{Part, Watermarks};
+use trivet_base::types::{Result, Write};
+
 use super::evaluate::{Scratch, evaluate};
 use super::handle::Shard;
 use super::views::ViewUpdate;
-use crate::keyspace::{Part, Watermarks};
-use crate::types::{Result, Write};
 
 /// Evaluates the conditions of a write against the applied state. If they hold, removes them from the write, so that
 /// the state machine does not check them.

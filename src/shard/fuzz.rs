@@ -4,11 +4,11 @@
 //! again, and neither does its encoding.
 
 use bytes::Bytes;
+use trivet_base::types::Reason;
 
 use super::command::Proposal;
 use super::outcomes::Record;
 use super::state::State;
-use crate::types::Reason;
 
 /// Decodes the bytes as each kind of record and checks the properties.
 pub fn check(bytes: &[u8]) {

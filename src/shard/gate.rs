@@ -16,16 +16,16 @@ use std::time::Duration;
 use bytes::Bytes;
 use prost::Message;
 use tokio::sync::{mpsc, oneshot};
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::runtime::{Clock, timeout_at};
+use trivet_base::types::{Error, Reason};
+use trivet_raft::{Group, Kind, Outgoing, ReadError, Transport};
+use trivet_wire::proto::internal::{ConfirmQuestion, ConfirmedIndex};
 
 use super::age::{Proof, Proofs};
 use super::awaited::Awaited;
 use super::metrics;
 use super::shared::Shared;
-use crate::raft::{Group, Kind, Outgoing, ReadError, Transport};
-use crate::runtime::planted::{self, Bug};
-use crate::runtime::{Clock, timeout_at};
-use crate::types::{Error, Reason};
-use crate::wire::proto::internal::{ConfirmQuestion, ConfirmedIndex};
 
 /// Maximum number of readers and replicas that wait for a confirmation, per shard. Further requests are refused as
 /// overload.

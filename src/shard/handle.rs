@@ -8,32 +8,29 @@ use std::time::Duration;
 use bytes::Bytes;
 use prost::Message;
 use tokio::sync::{mpsc, oneshot, watch};
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::runtime::{Clock, Instant, Wait, spawn_blocking, timeout_at, waiting};
+use trivet_base::types::{
+    Action, Epoch, Error, NodeId, Outcome, Rank, Reason, ReplicaId, Result, Role, ShardId, Test, Timestamp, Write,
+};
+use trivet_raft::{Group, GroupRole, Kind};
+use trivet_storage::Engine;
+use trivet_wire::proto::internal::ConfirmQuestion;
 
 use super::awaited::Awaited;
 use super::carrier::Guests;
 use super::checksum::{self, Checksum};
 use super::command::{Abandon, Absorb, Command, Exchange, Seal, Split};
-use super::faults;
 use super::gate::Waiting;
 use super::line::Line;
 use super::load::Load;
-
-use super::metrics;
 use super::proposer::{Lane, Pending, PendingKind};
 use super::redating::Ahead;
 use super::shared::Shared;
-
 use super::state::State;
 use super::trimming::Pins;
 use super::views::ViewCommand;
-use crate::raft::{Group, GroupRole, Kind};
-use crate::runtime::planted::{self, Bug};
-use crate::runtime::{Clock, Instant, Wait, spawn_blocking, timeout_at, waiting};
-use crate::storage::Engine;
-use crate::types::{
-    Action, Epoch, Error, NodeId, Outcome, Rank, Reason, ReplicaId, Result, Role, ShardId, Test, Timestamp, Write,
-};
-use crate::wire::proto::internal::ConfirmQuestion;
+use super::{faults, metrics};
 
 /// Retry delay for writers when a shard's queue is full.
 pub(super) const OVERLOADED_RETRY: Duration = Duration::from_millis(50);
@@ -431,7 +428,8 @@ impl Shard {
         Error::new(Reason::ShardNotHere, why)
     }
 
-    pub(crate) fn not_leader(&self) -> Error {
+    #[doc(hidden)]
+    pub fn not_leader(&self) -> Error {
         Error::new(Reason::NotLeader, format!("this replica does not lead {}", self.id))
             .with_leader(self.leader().map(|(_, node)| node))
     }

@@ -6,23 +6,21 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use trivet_base::keyspace::{side, version};
+use trivet_base::runtime::Instant;
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::types::{Error, Outcome, Outcomes, Reason, ShardId, Timestamp};
+use trivet_storage::mvcc::{Origin, Version};
+use trivet_storage::{self as storage, Batch, Engine, Family, Lookup, Tier};
 
 use super::command::{Command, Proposal};
 use super::evaluate::{Scratch, evaluate};
-use super::merging;
-use super::metrics;
 use super::outcomes::{self, OutcomeKey, Recent, RecentOutcomes, Record, Verdict};
 use super::shared::{ChecksumMark, Shared};
 use super::splitting::{self, Home, News};
 use super::state::{REQUEST_RETENTION_MS, State, of_the_future, requests_from};
 use super::tail::Applied;
-use super::views;
-use crate::keyspace::{side, version};
-use crate::runtime::Instant;
-use crate::runtime::planted::{self, Bug};
-use crate::storage::mvcc::{Origin, Version};
-use crate::storage::{self, Batch, Engine, Family, Lookup, Tier};
-use crate::types::{Error, Outcome, Outcomes, Reason, ShardId, Timestamp};
+use super::{merging, metrics, views};
 
 /// Maximum number of checksum marks per replica: the newest one, and the previous one for late requests. Each mark
 /// keeps a storage snapshot open.

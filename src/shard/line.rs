@@ -4,15 +4,15 @@
 use std::sync::Arc;
 
 use tokio::sync::{mpsc, watch};
+use trivet_base::runtime::{Clock, spawn};
+use trivet_raft::{Group, Status, Transport};
+use trivet_storage::LogWriter;
 
 use super::age::Proofs;
 use super::awaited::Awaited;
 use super::gate::{self, Gate, Waiting};
 use super::proposer::{self, Pending};
 use super::shared::Shared;
-use crate::raft::{Group, Status, Transport};
-use crate::runtime::{Clock, spawn};
-use crate::storage::LogWriter;
 
 /// The way to one replica of a Raft group. Its tasks end when it is dropped.
 pub(super) struct Line {

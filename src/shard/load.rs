@@ -9,9 +9,9 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use bytes::Bytes;
 use parking_lot::Mutex;
+use trivet_base::runtime::random_u64;
 
-use crate::placement::sizing::KeySample;
-use crate::runtime::random_u64;
+use super::sample::KeySample;
 
 /// One of this many requests is sampled.
 const SAMPLE_EVERY: u64 = 16;
@@ -70,8 +70,9 @@ impl Load {
 
 #[cfg(test)]
 mod tests {
+    use crate::sample::SAMPLE_MAX;
+
     use super::*;
-    use crate::placement::sizing::SAMPLE_MAX;
 
     #[test]
     fn a_shard_counts_its_requests_and_keeps_a_bounded_sample_of_their_keys() {

@@ -9,24 +9,23 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use trivet_base::keyspace::side;
+use trivet_base::runtime::Clock;
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::types::{Outcomes, ShardId, TableId};
+use trivet_raft::{Cutter, Entry, Machine};
+use trivet_storage::{self as storage, Batch, Engine, Family};
 
 use super::carrier::Guests;
 use super::command::Proposal;
 use super::evaluate::Scratch;
 use super::ledger::{Ledger, Work};
-use super::merging;
-use super::metrics;
 use super::outcomes::{RECENT_OUTCOMES_MAX, RecentOutcomes};
 use super::shared::Shared;
 use super::snapshot::{ShardCutter, Summary};
 use super::splitting::{Home, News};
 use super::state::State;
-use crate::keyspace::side;
-use crate::raft::{Cutter, Entry, Machine};
-use crate::runtime::Clock;
-use crate::runtime::planted::{self, Bug};
-use crate::storage::{self, Batch, Engine, Family};
-use crate::types::{Outcomes, ShardId, TableId};
+use super::{merging, metrics};
 
 /// The state machine of one replica.
 pub struct ShardMachine {

@@ -32,15 +32,15 @@
 
 use std::collections::BTreeSet;
 
+use trivet_base::keyspace::side;
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::types::{Epoch, Error, Reason, Result, ShardId};
+use trivet_storage::{self as storage, Batch, Engine, Reader};
+
 use super::command::{Abandon, Absorb, Seal};
-use super::outcomes;
-use super::owners;
 use super::record::Record;
 use super::state::{ABSORBED_MAX, State};
-use crate::keyspace::side;
-use crate::runtime::planted::{self, Bug};
-use crate::storage::{self, Batch, Engine, Reader};
-use crate::types::{Epoch, Error, Reason, Result, ShardId};
+use super::{outcomes, owners};
 
 /// Seals a shard, or returns the reason why not. A refusal has no effect.
 pub(super) fn seal(shard: ShardId, state: &mut State, seal: &Seal, members_at: u64) -> Result<()> {
@@ -213,14 +213,15 @@ pub(super) fn bury(engine: &dyn Engine, record: &Record) -> storage::Result<()> 
 mod tests {
     use std::path::PathBuf;
 
+    use trivet_base::types::{ReplicaId, TableId, Timestamp};
+    use trivet_raft::{Entry, Machine};
+
     use super::*;
-    use crate::raft::{Entry, Machine};
-    use crate::shard::command::Proposal;
-    use crate::shard::machine::ShardMachine;
-    use crate::shard::splitting::News;
-    use crate::shard::splitting::tests::{Machines, NOW_MS, encoded, state};
-    use crate::shard::survivor::first_proposals;
-    use crate::types::{ReplicaId, TableId, Timestamp};
+    use crate::command::Proposal;
+    use crate::machine::ShardMachine;
+    use crate::splitting::News;
+    use crate::splitting::tests::{Machines, NOW_MS, encoded, state};
+    use crate::survivor::first_proposals;
 
     const LEFT: ShardId = ShardId(7);
     const RIGHT: ShardId = ShardId(9);
@@ -360,7 +361,7 @@ mod tests {
             Proposal { passed: Some(later), ..proposal() },
             Proposal { stamped: later, horizon: Some(later), ..proposal() },
         ] {
-            let entry = crate::raft::Entry { index: machines.index + 1, payload: Some(wish.encode()), members_at: 5 };
+            let entry = trivet_raft::Entry { index: machines.index + 1, payload: Some(wish.encode()), members_at: 5 };
             machines.index += 1;
             right.apply(vec![entry], "mark".into()).expect("storage works");
             assert_eq!(State { mark: sealed.mark.clone(), ..state(&right) }, sealed);
@@ -409,7 +410,7 @@ mod tests {
                 record.destroy(&*machines.memory, &record.start, &record.end).expect("destroyed");
             }
             let payload = Some(absorbing(EPOCHS.0, 6, "z", 5).encode());
-            let entry = crate::raft::Entry { index: 1, payload, members_at: 5 };
+            let entry = trivet_raft::Entry { index: 1, payload, members_at: 5 };
             let error = left.apply(vec![entry], "mark".into()).expect_err("it must not guess");
             assert!(error.to_string().contains("`trivet shard move`"), "{error}");
         }
@@ -448,7 +449,7 @@ mod tests {
         let (mut left, mut right) = neighbours(&machines);
         let late = Timestamp::from_millis(NOW_MS + 60_000);
         let trimmed = Proposal { stamped: late, passed: Some(late), horizon: Some(late), ..Proposal::default() };
-        let entry = crate::raft::Entry { index: 100, payload: Some(trimmed.encode()), members_at: 5 };
+        let entry = trivet_raft::Entry { index: 100, payload: Some(trimmed.encode()), members_at: 5 };
         left.apply(vec![entry], "mark".into()).expect("storage works");
         assert_eq!(state(&left).horizon, late);
         machines.put_carrying(&mut right, 5, "x", 2).expect("taken");
@@ -546,7 +547,7 @@ mod tests {
         // files, but before it replaced the record with a tombstone.
         let mut batch = Batch::new();
         alive.put(&mut batch);
-        batch.put(storage::Family::Data, crate::keyspace::side::applied(RIGHT), sealed.encode());
+        batch.put(storage::Family::Data, trivet_base::keyspace::side::applied(RIGHT), sealed.encode());
         machines.memory.write(batch).expect("written");
         let survivors = survivors(&*machines.memory).expect("reads");
         assert_eq!(survivors.iter().map(|record| record.shard).collect::<Vec<_>>(), [LEFT]);

@@ -1,12 +1,12 @@
 //! Finds the key at which a split would halve a shard.
 
 use bytes::Bytes;
+use trivet_base::keyspace::version;
+use trivet_base::runtime::spawn_blocking;
+use trivet_base::types::{Error, Result};
+use trivet_storage::{self as storage, Family, Reader};
 
 use super::handle::Shard;
-use crate::keyspace::version;
-use crate::runtime::spawn_blocking;
-use crate::storage::{self, Family, Reader};
-use crate::types::{Error, Result};
 
 /// Maximum number of keys sampled while reading through a shard. With this many samples, the result is accurate to
 /// about a thousandth of the shard.
@@ -58,9 +58,10 @@ fn middle(reader: &dyn Reader, start: &Bytes, end: &Bytes) -> storage::Result<Op
 
 #[cfg(test)]
 mod tests {
+    use trivet_base::types::Timestamp;
+    use trivet_storage::{Batch, Engine, Memory};
+
     use super::*;
-    use crate::storage::{Batch, Engine, Memory};
-    use crate::types::Timestamp;
 
     #[test]
     fn the_middle_key_splits_the_bytes_of_a_range_in_half() {

@@ -23,12 +23,12 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use prost::Message;
+use trivet_base::types::{Action, Error, Observed, Outcome, Reason, RequestId, Result, Timestamp, Versioned, Write};
+use trivet_storage::mvcc::{self, Origin};
+use trivet_storage::{self as storage, Reader};
+use trivet_wire::proto::internal as log;
 
 use super::state::REQUEST_RETENTION_MS;
-use crate::storage::mvcc::{self, Origin};
-use crate::storage::{self, Reader};
-use crate::types::{Action, Error, Observed, Outcome, Reason, RequestId, Result, Timestamp, Versioned, Write};
-use crate::wire::proto::internal as log;
 
 /// Maximum number of outcomes in memory per replica: several seconds of a busy shard's writes, about 2 MB.
 pub const RECENT_OUTCOMES_MAX: usize = 8_192;

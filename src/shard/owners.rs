@@ -5,12 +5,12 @@
 
 use bytes::Bytes;
 use prost::Message;
+use trivet_base::keyspace::side;
+use trivet_base::types::{ShardId, TableId};
+use trivet_storage::{self as storage, Engine, Family, Ranges, Reader, log_keys};
+use trivet_wire::proto::internal as log;
 
 use super::state::State;
-use crate::keyspace::side;
-use crate::storage::{self, Engine, Family, Ranges, Reader, log_keys};
-use crate::types::{ShardId, TableId};
-use crate::wire::proto::internal as log;
 
 /// The kinds of owners.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

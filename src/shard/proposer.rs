@@ -1,7 +1,7 @@
 //! Collects the commands of many clients into one proposal while the previous one is in flight.
 //!
 //! If a queue grows faster than its shard can commit, the shard refuses the least important writes
-//! ([`Admission`](crate::limits::Admission)). Writes whose callers have left are dropped before they are proposed.
+//! ([`Admission`](trivet_base::limits::Admission)). Writes whose callers have left are dropped before they are proposed.
 //!
 //! There is no timer. The commands that are queued while a proposal is being committed become the next proposal. So a
 //! busy shard proposes large entries, and an idle shard responds at once. Only one proposal of a group is in flight: more
@@ -16,17 +16,16 @@ use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use tokio::sync::{mpsc, oneshot};
+use trivet_base::limits::Admission;
+use trivet_base::runtime::{Clock, Instant, yield_now};
+use trivet_base::types::{Epoch, Error, Outcome, Outcomes, Reason, ShardId, Timestamp};
+use trivet_raft::{Group, ProposeError};
+use trivet_storage::LogWriter;
+use trivet_wire::proto::internal as log;
 
-use super::command;
-use super::metrics;
 use super::outcomes::CARRYING_HISTORY_MS_MIN;
 use super::shared::Shared;
-use crate::limits::Admission;
-use crate::raft::{Group, ProposeError};
-use crate::runtime::{Clock, Instant, yield_now};
-use crate::storage::LogWriter;
-use crate::types::{Epoch, Error, Outcome, Outcomes, Reason, ShardId, Timestamp};
-use crate::wire::proto::internal as log;
+use super::{command, metrics};
 
 /// Maximum number of commands waiting to be proposed, per shard. Further writes are refused as overload.
 const LANE_COMMANDS_MAX: usize = 8_192;
@@ -340,10 +339,10 @@ fn refusal(error: &ProposeError) -> Error {
 #[cfg(test)]
 mod tests {
     use bytes::Bytes;
+    use trivet_base::types::TableId;
 
     use super::*;
-    use crate::shard::State;
-    use crate::types::TableId;
+    use crate::State;
 
     type Callers = Vec<oneshot::Receiver<Result<Outcome, Error>>>;
 

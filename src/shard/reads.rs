@@ -27,6 +27,11 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use tokio::sync::oneshot;
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::runtime::{Instant, Wait, spawn_blocking, timeout_at, waiting};
+use trivet_base::types::{Epoch, Error, ReadLevel, Reason, Result, Timestamp, Versioned};
+use trivet_storage::mvcc::{self, Version};
+use trivet_storage::{Lookup, Tier};
 
 use super::age::Proof;
 use super::evaluate::{is_settled, within_history};
@@ -35,11 +40,6 @@ use super::handle::{OVERLOADED_RETRY, Served, Shard};
 use super::metrics;
 use super::proposer::PendingKind;
 use super::state::State;
-use crate::runtime::planted::{self, Bug};
-use crate::runtime::{Instant, Wait, spawn_blocking, timeout_at, waiting};
-use crate::storage::mvcc::{self, Version};
-use crate::storage::{Lookup, Tier};
-use crate::types::{Epoch, Error, ReadLevel, Reason, Result, Timestamp, Versioned};
 
 /// How long an `at_least` read waits for its version to be replicated before a proof is requested from the leader. A
 /// follower that keeps up gets the version with the leader's next message.

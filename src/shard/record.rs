@@ -5,12 +5,12 @@
 
 use bytes::Bytes;
 use prost::Message;
+use trivet_base::keyspace::side;
+use trivet_base::types::{Epoch, Error, Reason, ReplicaId, Result, ShardDescriptor, ShardId, TableId};
+use trivet_storage::{self as storage, Batch, Engine, Family, Lookup, Reader, Tier, log_keys};
+use trivet_wire::proto::internal::ReplicaRecord;
 
 use super::owners;
-use crate::keyspace::side;
-use crate::storage::{self, Batch, Engine, Family, Lookup, Reader, Tier, log_keys};
-use crate::types::{Epoch, Error, Reason, ReplicaId, Result, ShardDescriptor, ShardId, TableId};
-use crate::wire::proto::internal::ReplicaRecord;
 
 /// The stored record of a replica.
 #[derive(Clone, Debug, PartialEq, Eq)]

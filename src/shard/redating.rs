@@ -22,12 +22,12 @@
 //! - Two shards whose time is ahead were merged between the attempts.
 
 use parking_lot::Mutex;
+use trivet_base::limits::CLOCKS_AGREE_MS;
+use trivet_base::runtime::Instant;
+use trivet_base::types::{Error, Reason, RequestId, Result, Timestamp};
 
 use super::handle::Shard;
 use super::state::{REQUEST_RETENTION_MS, State, of_the_future, requests_from};
-use crate::limits::CLOCKS_AGREE_MS;
-use crate::runtime::Instant;
-use crate::types::{Error, Reason, RequestId, Result, Timestamp};
 
 /// How far a shard's time must be ahead of the clocks before the leader changes request ids. A smaller difference does
 /// no harm and soon disappears.
@@ -139,8 +139,9 @@ impl Shard {
 
 #[cfg(test)]
 mod tests {
+    use trivet_base::types::{Epoch, TableId};
+
     use super::*;
-    use crate::types::{Epoch, TableId};
 
     const NOW_MS: u64 = 1_700_000_000_000;
     const HOURS_MS: u64 = 8 * 3_600_000;

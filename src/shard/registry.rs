@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use arc_swap::ArcSwap;
 use tokio::sync::watch;
+use trivet_base::types::ShardId;
 
 use super::handle::Shard;
-use crate::types::ShardId;
 
 /// The hosted replicas. Reads take no lock. A change copies the map, which is cheap enough because changes are rare.
 #[derive(Default)]

@@ -6,12 +6,12 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use arc_swap::ArcSwap;
 use parking_lot::Mutex;
 use tokio::sync::watch;
+use trivet_base::runtime::Instant;
+use trivet_base::types::Timestamp;
+use trivet_storage::Reader;
 
 use super::state::State;
 use super::tail::Tail;
-use crate::runtime::Instant;
-use crate::storage::Reader;
-use crate::types::Timestamp;
 
 /// A log position at which a checksum of the content is to be computed, with the state at that position.
 pub struct ChecksumMark {

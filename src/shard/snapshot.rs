@@ -14,17 +14,17 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use prost::Message;
+use trivet_base::keyspace::side;
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::types::{Error, Reason, Result, ShardId, TableId};
+use trivet_raft::{Cut, Cutter};
+use trivet_storage::{self as storage, Engine, Family, Ranges, Reader, TableWriter};
+use trivet_wire::proto::internal as log;
 
 use super::merging;
 use super::owners::{self, Kind, Owner};
 use super::record::Record;
 use super::state::State;
-use crate::keyspace::side;
-use crate::raft::{Cut, Cutter};
-use crate::runtime::planted::{self, Bug};
-use crate::storage::{self, Engine, Family, Ranges, Reader, TableWriter};
-use crate::types::{Error, Reason, Result, ShardId, TableId};
-use crate::wire::proto::internal as log;
 
 /// A file ends after this many bytes of keys and values. This is large enough that a large shard needs few files, and
 /// small enough that a slow receiver needs little disk space.

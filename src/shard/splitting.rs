@@ -21,14 +21,14 @@
 //!   entries until it has installed a snapshot.
 
 use tokio::sync::mpsc;
+use trivet_base::keyspace::side;
+use trivet_base::types::{Epoch, Error, Incarnation, NodeId, Reason, Result, ShardId};
+use trivet_raft::InitialState;
+use trivet_storage::{self as storage, Batch, Engine, Family};
 
 use super::command::{ChildReplica, Split};
 use super::record::Record;
 use super::state::State;
-use crate::keyspace::side;
-use crate::raft::InitialState;
-use crate::storage::{self, Batch, Engine, Family};
-use crate::types::{Epoch, Error, Incarnation, NodeId, Reason, Result, ShardId};
 
 /// Maximum number of queued notifications ([`News`]) per node. If the queue is full, the node finds the change at its
 /// next check of its replicas: a created replica by its record, an absorbed one by its tombstone, and changed guests
@@ -158,16 +158,18 @@ pub(super) mod tests {
     use std::sync::Arc;
 
     use bytes::Bytes;
+    use trivet_base::keyspace::Layout;
+    use trivet_base::runtime::Clock;
+    use trivet_base::types::{
+        Action, Operation, Outcome, Partitioning, ReplicaId, RequestId, TableId, Timestamp, Write,
+    };
+    use trivet_raft::{Entry, Machine};
+    use trivet_storage::mvcc;
+    use trivet_storage::{Lookup, Memory, Reader, Tier, log_keys};
 
     use super::*;
-    use crate::keyspace::Layout;
-    use crate::raft::{Entry, Machine};
-    use crate::runtime::Clock;
-    use crate::shard::command::{Command, Proposal};
-    use crate::shard::machine::ShardMachine;
-    use crate::storage::mvcc;
-    use crate::storage::{Lookup, Memory, Reader, Tier, log_keys};
-    use crate::types::{Action, Operation, Outcome, Partitioning, ReplicaId, RequestId, TableId, Timestamp, Write};
+    use crate::command::{Command, Proposal};
+    use crate::machine::ShardMachine;
 
     pub const PARENT: ShardId = ShardId(7);
     pub const CHILD: ShardId = ShardId(8);

@@ -2,6 +2,11 @@
 
 use std::sync::Arc;
 
+use trivet_base::runtime::Clock;
+use trivet_base::types::{Epoch, ReplicaId, ShardId};
+use trivet_raft::{Group, GroupError, LogBounds, Timers, Transport};
+use trivet_storage::{Engine, LogWriter};
+
 use super::handle::{Part, Shard};
 use super::line::Line;
 use super::load::Load;
@@ -12,10 +17,6 @@ use super::shared::Shared;
 use super::splitting::Home;
 use super::state::State;
 use super::trimming::Pins;
-use crate::raft::{Group, GroupError, LogBounds, Timers, Transport};
-use crate::runtime::Clock;
-use crate::storage::{Engine, LogWriter};
-use crate::types::{Epoch, ReplicaId, ShardId};
 
 /// The epoch of a shard whose range has never changed.
 const FIRST_EPOCH: Epoch = Epoch(1);
@@ -59,7 +60,7 @@ impl Shard {
                 .map_err(|error| GroupError::Start(error.to_string()))?;
         let shared = machine.shared();
         let part = machine.guests().map_or(Part::Own(options.generation), Part::Carrier);
-        let mut raft_options = crate::raft::Options::new(options.shard, options.replica, options.home.node);
+        let mut raft_options = trivet_raft::Options::new(options.shard, options.replica, options.home.node);
         raft_options.timers = options.timers;
         raft_options.log = options.log;
         // If the shard's range has changed since the shard was created, the first log entries belong to a range that

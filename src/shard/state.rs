@@ -3,11 +3,10 @@
 
 use bytes::Bytes;
 use prost::Message;
-
-use crate::keyspace::{Watermarks, side};
-use crate::storage::{self, Family, Lookup, Reader, Tier};
-use crate::types::{Epoch, Error, Reason, Result, ShardId, TableId, Timestamp};
-use crate::wire::proto::internal as log;
+use trivet_base::keyspace::{Watermarks, side};
+use trivet_base::types::{Epoch, Error, Reason, Result, ShardId, TableId, Timestamp};
+use trivet_storage::{self as storage, Family, Lookup, Reader, Tier};
+use trivet_wire::proto::internal as log;
 
 /// How long a shard accepts repeats of a request and keeps the request's outcome, in milliseconds. This is long enough
 /// for any client's retries and for clocks that differ by minutes, and short enough that outcomes are a small part of

@@ -17,14 +17,15 @@
 
 use std::collections::BTreeSet;
 
+use trivet_base::keyspace::side;
+use trivet_base::types::{Epoch, NodeId, ReplicaId, Result, ShardId, Timestamp, Write};
+use trivet_raft::{Entry, StoppedReplica};
+use trivet_storage::{Batch, Reader};
+
 use super::command::{Abandon, Proposal};
 use super::record::Record;
 use super::state::State;
 use super::{carrier, merging, owners, splitting};
-use crate::keyspace::side;
-use crate::raft::{Entry, StoppedReplica};
-use crate::storage::{Batch, Reader};
-use crate::types::{Epoch, NodeId, ReplicaId, Result, ShardId, Timestamp, Write};
 
 /// A replica on a stopped node.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -151,10 +152,9 @@ fn follow(shard: ShardId, state: &mut State, entry: Entry) -> Result<Vec<(Timest
 }
 
 /// Makes log entries for tests of code that reads the storage of stopped nodes.
-#[cfg(test)]
-pub(crate) mod testing {
+pub mod testing {
     use super::*;
-    use crate::shard::command::Command;
+    use crate::command::Command;
 
     /// The payload of an entry with one write, for a shard with epoch 1.
     pub fn proposal(write: Write) -> bytes::Bytes {
@@ -164,9 +164,10 @@ pub(crate) mod testing {
 
 #[cfg(test)]
 mod tests {
+    use trivet_base::types::{Incarnation, TableId};
+
     use super::super::command::{Absorb, ChildReplica, Command, Seal, Split};
     use super::*;
-    use crate::types::{Incarnation, TableId};
 
     const SHARD: ShardId = ShardId(7);
     const OTHER: ShardId = ShardId(9);

@@ -19,10 +19,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-
-use crate::runtime::Instant;
-use crate::storage::mvcc::Version;
-use crate::types::Timestamp;
+use trivet_base::runtime::Instant;
+use trivet_base::types::Timestamp;
+use trivet_storage::mvcc::Version;
 
 /// Maximum size of the keys and values in the tail of one shard, in bytes.
 pub const TAIL_BYTES_MAX: usize = 8 << 20;
@@ -130,8 +129,9 @@ impl Tail {
 
 #[cfg(test)]
 mod tests {
+    use trivet_base::runtime::Clock;
+
     use super::*;
-    use crate::runtime::Clock;
 
     fn applied(at: u64, bytes: usize) -> Applied {
         let version = Version { timestamp: Timestamp(at), value: Some(vec![0; bytes].into()), expires_ms: None };

@@ -5,20 +5,20 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use proptest::prelude::*;
+use trivet_base::runtime::Clock;
+use trivet_base::types::{
+    Action, Condition, Epoch, Incarnation, NodeId, Operation, Outcome, Outcomes, Reason, RequestId, Result, ShardId,
+    TableId, Test, Timestamp, Write,
+};
+use trivet_raft::{Entry, Machine};
+use trivet_storage::mvcc;
+use trivet_storage::{Engine, Lookup, Memory, Tier};
 
 use super::checksum;
 use super::command::{Command, Proposal};
 use super::machine::ShardMachine;
 use super::splitting::Home;
 use super::state::{REQUEST_RETENTION_MS, State};
-use crate::raft::{Entry, Machine};
-use crate::runtime::Clock;
-use crate::storage::mvcc;
-use crate::storage::{Engine, Lookup, Memory, Tier};
-use crate::types::{
-    Action, Condition, Epoch, Incarnation, NodeId, Operation, Outcome, Outcomes, Reason, RequestId, Result, ShardId,
-    TableId, Test, Timestamp, Write,
-};
 
 const SHARD: ShardId = ShardId(7);
 const NOW_MS: u64 = 1_700_000_000_000;
@@ -87,8 +87,8 @@ fn open(engine: &Arc<dyn Engine>) -> ShardMachine {
 }
 
 fn encoded(key: &str) -> Bytes {
-    let range = crate::types::Partitioning::Range { group_delimiter: None };
-    crate::keyspace::Layout { table: TableId(1), partitioning: range }.encode(key.as_bytes())
+    let range = trivet_base::types::Partitioning::Range { group_delimiter: None };
+    trivet_base::keyspace::Layout { table: TableId(1), partitioning: range }.encode(key.as_bytes())
 }
 
 fn operation(key: &str, action: Action) -> Operation {
@@ -374,10 +374,10 @@ fn commands_ignore_versions_that_compaction_may_have_dropped() {
         replica.apply(&[Proposal { stamped: last, horizon, ..Proposal::default() }]);
     }
     // Delete from the first replica what compaction may drop.
-    let mut trimmed = crate::storage::Batch::new();
+    let mut trimmed = trivet_storage::Batch::new();
     for key in ["k", "gone"] {
-        let end = crate::keyspace::prefix_end(&encoded(key)).expect("keys end");
-        trimmed.delete_range(crate::storage::Family::Data, encoded(key), end);
+        let end = trivet_base::keyspace::prefix_end(&encoded(key)).expect("keys end");
+        trimmed.delete_range(trivet_storage::Family::Data, encoded(key), end);
     }
     one.engine.write(trimmed).unwrap();
     for key in ["k", "gone"] {
@@ -475,8 +475,8 @@ fn carrying(replica: &mut Replica, stamped_ms: u64, write: Write) -> Result<Outc
 
 /// Number of stored outcome records.
 fn records(replica: &Replica) -> usize {
-    let (start, end) = crate::keyspace::side::outcome_range(&encoded("a"), &encoded("z"));
-    let mut cursor = replica.engine.cursor(crate::storage::Family::Data, &start, &end);
+    let (start, end) = trivet_base::keyspace::side::outcome_range(&encoded("a"), &encoded("z"));
+    let mut cursor = replica.engine.cursor(trivet_storage::Family::Data, &start, &end);
     let mut count = 0;
     cursor.seek_first();
     while cursor.entry().is_some() {

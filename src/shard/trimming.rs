@@ -16,11 +16,11 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use trivet_base::runtime::{Instant, spawn_blocking};
+use trivet_base::types::{TableId, Timestamp};
 
 use super::handle::Shard;
 use super::proposer::PendingKind;
-use crate::runtime::{Instant, spawn_blocking};
-use crate::types::{TableId, Timestamp};
 
 /// How long a checksum mark is kept for late requests.
 const CHECKSUM_MARK_AGE_MAX: Duration = Duration::from_secs(60);
@@ -98,8 +98,9 @@ impl Shard {
 
 #[cfg(test)]
 mod tests {
+    use trivet_base::runtime::Clock;
+
     use super::*;
-    use crate::runtime::Clock;
 
     #[test]
     fn a_view_being_built_can_delay_the_trimming_of_history_only_for_a_limited_time() {

@@ -15,11 +15,11 @@
 //! so the caller must check the horizon after reading a page, as for any read in the past.
 
 use bytes::Bytes;
+use trivet_base::keyspace::version;
+use trivet_base::types::Timestamp;
 
 use super::mvcc::{self, SCAN_STEPS_MAX, Version};
 use super::{Error, Family, Lookup, Reader, Result, Tier};
-use crate::keyspace::version;
-use crate::types::Timestamp;
 
 /// A change: one version of a key.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::time::Duration;
 
-use crate::runtime::Instant;
+use trivet_base::runtime::Instant;
 
 /// A batch of the log writer is slow if writing and syncing it takes this long. A rotating disk needs a tenth of it.
 const SLOW_BATCH: Duration = Duration::from_millis(100);
@@ -53,8 +53,9 @@ impl Delays {
 
 #[cfg(test)]
 mod tests {
+    use trivet_base::runtime::Clock;
+
     use super::*;
-    use crate::runtime::Clock;
 
     #[test]
     fn only_recent_slow_batches_count() {

@@ -4,9 +4,9 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use bytes::Bytes;
+use trivet_base::types::Level;
 
 use super::{Horizons, Result};
-use crate::types::Level;
 
 /// Family of keys, called a column family in RocksDB.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::types;
+use trivet_base::types;
 
 /// `Result` with this module's [`Error`].
 pub type Result<T, E = Error> = std::result::Result<T, E>;

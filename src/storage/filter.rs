@@ -27,11 +27,11 @@ use std::sync::Arc;
 use rocksdb::CompactionDecision;
 use rocksdb::compaction_filter::CompactionFilter;
 use rocksdb::compaction_filter_factory::{CompactionFilterContext, CompactionFilterFactory};
+use trivet_base::keyspace::{side, version};
+use trivet_base::types::TableId;
 
 use super::horizons::{Horizons, Trimmable};
 use super::mvcc;
-use crate::keyspace::{side, version};
-use crate::types::TableId;
 
 /// Whether compaction keeps or drops an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -15,8 +15,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use arc_swap::ArcSwap;
 use bytes::Bytes;
 use parking_lot::Mutex;
-
-use crate::types::Timestamp;
+use trivet_base::types::Timestamp;
 
 /// How far one range may be trimmed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -11,8 +11,7 @@
 //! All entries of a group are one contiguous range of `Log`, so truncation, purge and removal are range deletions.
 
 use bytes::{BufMut, Bytes, BytesMut};
-
-use crate::types::ShardId;
+use trivet_base::types::ShardId;
 
 /// Length of the key of a log entry.
 pub const ENTRY_BYTES: usize = 16;

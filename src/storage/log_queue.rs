@@ -5,10 +5,10 @@ use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::Arc;
 
 use bytes::Bytes;
+use trivet_base::types::ShardId;
 
 use super::Result;
 use super::written::Written;
-use crate::types::ShardId;
 
 /// Size at which a batch is full, in bytes. Larger batches would save some syncs, but the remaining syncs would take so
 /// much longer that the total cost rises.

@@ -21,6 +21,9 @@ use std::time::Duration;
 use bytes::{Bytes, BytesMut};
 use parking_lot::{Condvar, Mutex};
 use tokio::sync::Notify;
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::runtime::{Clock, Instant, simulation, spawn};
+use trivet_base::types::ShardId;
 
 use super::delays::Delays;
 use super::log_queue::{BATCH_BYTES_MAX, LogChange, LogOp, Queue, Queued};
@@ -28,9 +31,6 @@ use super::metrics::LogMetrics;
 use super::pace::{Crowd, Pace};
 use super::written::Written;
 use super::{Batch, Engine, Error, Family, FatalHook, Mutation, Result, abort_on_fatal, log_keys};
-use crate::runtime::planted::{self, Bug};
-use crate::runtime::{Clock, Instant, simulation, spawn};
-use crate::types::ShardId;
 
 /// Interval at which an idle log writer checks whether a sync has failed in another thread.
 const IDLE_CHECK_EVERY: Duration = Duration::from_secs(1);

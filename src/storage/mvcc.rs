@@ -17,10 +17,10 @@
 //! page over many deleted keys ends early, and returns a position at which to continue.
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
+use trivet_base::keyspace::version;
+use trivet_base::types::{RequestId, Timestamp};
 
 use super::{Cursor, Error, Family, Lookup, Reader, Result, Tier};
-use crate::keyspace::version;
-use crate::types::{RequestId, Timestamp};
 
 /// Versions of one key to step over before seeking past the rest. A step costs about a tenth of a seek.
 const STEPS_BEFORE_SEEK: u32 = 8;

@@ -17,8 +17,8 @@ use std::collections::HashSet;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
-use crate::runtime::Instant;
-use crate::types::ShardId;
+use trivet_base::runtime::Instant;
+use trivet_base::types::ShardId;
 
 /// Upper limit of the delay. The delay is counted from the start of the previous batch.
 const INTERVAL_MAX: Duration = Duration::from_micros(2_500);
@@ -97,8 +97,9 @@ impl Pace {
 
 #[cfg(test)]
 mod tests {
+    use trivet_base::runtime::Clock;
+
     use super::*;
-    use crate::runtime::Clock;
 
     fn groups(ids: &[u64]) -> impl Iterator<Item = ShardId> {
         ids.iter().copied().map(ShardId)

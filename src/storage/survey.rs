@@ -1,10 +1,10 @@
 //! Measures how many of the stored bytes of a range are no longer needed.
 
 use bytes::Bytes;
+use trivet_base::keyspace::version;
+use trivet_base::types::Timestamp;
 
 use super::{Error, Family, Reader, Result, mvcc};
-use crate::keyspace::version;
-use crate::types::Timestamp;
 
 /// Sizes found in a part of a range.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -9,10 +9,10 @@
 //! engine never runs an install and a sweep at the same time.
 
 use bytes::Bytes;
+use trivet_base::keyspace::version;
 
 use super::horizons::Trimmable;
 use super::{Batch, Engine, Error, Family, Horizons, Result, mvcc};
-use crate::keyspace::version;
 
 /// Changes per batch. A batch of this size occupies the write path for only a few hundred microseconds, so a sweep
 /// hardly delays writers.

@@ -5,8 +5,8 @@ pub use super::proto::v1::{
     AccessList, AnonymousCaller, AuditedTables, CallersResponse, GrantInfo, IssuedToken, LoginRequest, NewToken,
     RoleInfo, TokenInfo, UserChange, UserInfo, WhoAmIResponse,
 };
-use crate::access::{Grant, Policy, built_in_roles};
-use crate::types::{Error, Result};
+use trivet_base::access::{Grant, Policy, built_in_roles};
+use trivet_base::types::{Error, Result};
 
 impl TryFrom<GrantInfo> for Grant {
     type Error = Error;

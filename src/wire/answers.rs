@@ -2,11 +2,12 @@
 
 use std::time::Duration;
 
-use super::proto::v1;
-use crate::types::{
+use trivet_base::types::{
     Answer, Change, ChangesPage, ClusterId, Epoch, Error, Header, NodeId, Observed, Outcome, Page, Response, Result,
     Role, Row, ShardId, Timestamp, Versioned,
 };
+
+use super::proto::v1;
 
 /// The error for a response that is incomplete or does not match the request, because of a bug in the program that sent
 /// it.

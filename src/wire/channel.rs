@@ -18,9 +18,9 @@ use tonic::body::Body;
 use tonic::codegen::{Service, StdError, http};
 use tonic::transport::Endpoint;
 use tower::util::BoxCloneSyncService;
+use trivet_base::types::ClusterId;
 
 use super::tls::{AccessToken, Credentials, Distrust, Tls};
-use crate::types::ClusterId;
 
 /// A response in flight.
 type Answering = Pin<Box<dyn Future<Output = Result<http::Response<Body>, StdError>> + Send>>;

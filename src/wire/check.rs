@@ -8,9 +8,8 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-
-use crate::keyspace::CHANGES_CURSOR_BYTES_MAX;
-use crate::types::{Action, Error, Limits, Reason, Request, Result, ScanBounds, Test, Write};
+use trivet_base::keyspace::CHANGES_CURSOR_BYTES_MAX;
+use trivet_base::types::{Action, Error, Limits, Reason, Request, Result, ScanBounds, Test, Write};
 
 /// Limits on the length of a scan cursor. A cursor contains an encoded key and a few fixed fields, and an encoded key
 /// is at most about twice as long as the key.
@@ -146,8 +145,9 @@ fn check_value(value: &Bytes, limits: &Limits) -> Result<()> {
 
 #[cfg(test)]
 mod tests {
+    use trivet_base::types::{Condition, Operation, Read, ReadLevel, RequestId, ScanRequest};
+
     use super::*;
-    use crate::types::{Condition, Operation, Read, ReadLevel, RequestId, ScanRequest};
 
     fn small() -> Limits {
         Limits {

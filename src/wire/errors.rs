@@ -33,9 +33,9 @@ use std::time::Duration;
 
 use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt};
+use trivet_base::types::{Error, Kind, NodeId, Reason};
 
 use super::proto::v1;
-use crate::types::{Error, Kind, NodeId, Reason};
 
 /// `ErrorInfo.domain` of all Trivet errors.
 pub const DOMAIN: &str = "trivet";

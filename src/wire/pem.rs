@@ -8,8 +8,7 @@ use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::sign::CertifiedKey;
 use rustls::{CertificateError, RootCertStore};
-
-use crate::types::{Error, Result};
+use trivet_base::types::{Error, Result};
 
 /// The file with the certificates of the trusted authorities. The three names are those of a Kubernetes Secret.
 pub const CA_FILE: &str = "ca.crt";
@@ -20,7 +19,7 @@ pub const KEY_FILE: &str = "tls.key";
 
 /// The cryptography of all connections.
 pub fn provider() -> Arc<CryptoProvider> {
-    Arc::new(crate::runtime::cryptography())
+    Arc::new(trivet_base::runtime::cryptography())
 }
 
 /// The content of the files of a client or node.

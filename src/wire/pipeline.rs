@@ -5,10 +5,11 @@
 
 use std::time::Duration;
 
+use trivet_base::types::{Error, Limits, Rank, Request, Response, Result, TableId, TableRef, TraceParent};
+
 use super::errors::{error_of_failure, to_failure};
 use super::proto::v1::{self, answer, call};
 use super::questions::{Question, encode_changes, encode_level, encode_scan, encode_write};
-use crate::types::{Error, Limits, Rank, Request, Response, Result, TableId, TableRef, TraceParent};
 
 /// A call as decoded by the server.
 #[derive(Debug)]
@@ -160,9 +161,9 @@ mod tests {
     use bytes::Bytes;
     use proptest::prelude::*;
     use prost::Message;
+    use trivet_base::types::*;
 
     use super::*;
-    use crate::types::*;
 
     fn bytes() -> impl Strategy<Value = Bytes> {
         prop::collection::vec(any::<u8>(), 1..20).prop_map(Bytes::from)

@@ -1,16 +1,17 @@
 //! Converts requests between protobuf and their plain form, and checks received ones.
 
+use std::time::Duration;
+
 use bytes::Bytes;
+use trivet_base::types::{
+    Action, BoundedIncrement, ChangeKind, ChangesRequest, Condition, Error, Limits, Operation, Read, ReadLevel,
+    Request, RequestId, Result, ScanBounds, ScanRequest, Test, Timestamp, Token, Write,
+};
 
 use super::check::check;
 use super::proto::v1::{
     self, changes_request, compare_and_swap_request::Expected, condition, operation, read_level, scan_request,
 };
-use crate::types::{
-    Action, BoundedIncrement, ChangeKind, ChangesRequest, Condition, Error, Limits, Operation, Read, ReadLevel,
-    Request, RequestId, Result, ScanBounds, ScanRequest, Test, Timestamp, Token, Write,
-};
-use std::time::Duration;
 
 /// A request message as received.
 pub trait Question: Sized {
@@ -339,8 +340,9 @@ pub(super) fn encode_changes(table: &str, changes: &ChangesRequest) -> v1::Chang
 
 #[cfg(test)]
 mod tests {
+    use trivet_base::types::Reason;
+
     use super::*;
-    use crate::types::Reason;
 
     fn refusal(question: impl Question) -> Error {
         question.decode(&Limits::default()).expect_err("refused")

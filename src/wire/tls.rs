@@ -16,9 +16,9 @@ use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 use tokio_util::either::Either;
 use tonic::codegen::http::HeaderValue;
+use trivet_base::types::{Error, Result};
 
 use super::pem::{self, CA_FILE, Pem};
-use crate::types::{Error, Result};
 
 /// The DNS name by which a certificate proves that it belongs to a node, unless `tls.name` sets another one.
 pub const NODE_NAME: &str = "node.trivet";
@@ -66,8 +66,8 @@ impl Tls {
     }
 
     /// The TLS of a node. It changes only through [`Tls::replace`].
-    #[cfg(feature = "server")]
-    pub(crate) fn of_node(pem: Pem, node_name: &str) -> Result<Tls> {
+    #[doc(hidden)]
+    pub fn of_node(pem: Pem, node_name: &str) -> Result<Tls> {
         Tls::of(pem, node_name, None)
     }
 
@@ -83,7 +83,8 @@ impl Tls {
     }
 
     /// Uses these certificates for new connections.
-    pub(crate) fn replace(&self, pem: Pem) {
+    #[doc(hidden)]
+    pub fn replace(&self, pem: Pem) {
         let mut current = self.0.current.lock();
         if current.0 != pem {
             let connector = connector(&pem);
@@ -92,14 +93,14 @@ impl Tls {
     }
 
     /// Allows or forbids plaintext to nodes that do not speak TLS. Nodes allow it while a cluster changes to TLS.
-    #[cfg(feature = "server")]
-    pub(crate) fn fall_back(&self, allowed: bool) {
+    #[doc(hidden)]
+    pub fn fall_back(&self, allowed: bool) {
         self.0.falls_back.store(allowed, Ordering::Relaxed);
     }
 
     /// Whether this node has met a node that does not speak TLS.
-    #[cfg(feature = "server")]
-    pub(crate) fn has_fallen_back(&self) -> bool {
+    #[doc(hidden)]
+    pub fn has_fallen_back(&self) -> bool {
         self.0.has_fallen_back.load(Ordering::Relaxed)
     }
 
@@ -137,7 +138,8 @@ impl Tls {
 }
 
 /// Parses the DNS name of node certificates.
-pub(crate) fn dns_name(name: &str) -> Result<ServerName<'static>> {
+#[doc(hidden)]
+pub fn dns_name(name: &str) -> Result<ServerName<'static>> {
     let parsed = name.to_owned().try_into().map(ServerName::DnsName);
     parsed.map_err(|_| Error::invalid(format!("'{name}' is not a DNS name, such as {NODE_NAME}")))
 }

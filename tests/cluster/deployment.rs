@@ -12,7 +12,7 @@ use crate::harness::{eventually, finish, python_with};
 use machine::{Container, Machine};
 
 fn file(name: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("cluster").join(name)
+    crate::harness::root().join("cluster").join(name)
 }
 
 /// A Python that reads YAML and knows the schemas of Kubernetes; `None` if it or another tool is missing.

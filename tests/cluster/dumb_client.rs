@@ -7,14 +7,14 @@ use crate::harness::{Cluster, finish, python_with};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_python_client_reads_and_writes_through_every_node() {
-    let requirements = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/python/requirements.txt");
+    let requirements = crate::harness::root().join("docs/python/requirements.txt");
     let requirements = ["-r", requirements.to_str().expect("text")];
     let Some(python) = python_with("grpc", &requirements, "import grpc, grpc_reflection, google.rpc") else {
         println!("skipped: the Python client (pip cannot install grpcio here)");
         return;
     };
     let mut cluster = Cluster::with_table(3).await;
-    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/python/reflect.py");
+    let script = crate::harness::root().join("docs/python/reflect.py");
     let run = |node: u64, arguments: &[&str]| {
         finish(Command::new(&python).arg(&script).arg(cluster.node(node).address()).args(arguments))
     };
@@ -63,7 +63,7 @@ print(*{kv.call("Get", table="t", key=b"greeting-3").found.value.decode() for _ 
 
 #[test]
 fn the_python_client_reports_write_errors_without_a_trivet_reason_as_undetermined() {
-    let requirements = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/python/requirements.txt");
+    let requirements = crate::harness::root().join("docs/python/requirements.txt");
     let requirements = ["-r", requirements.to_str().expect("text")];
     let Some(python) = python_with("grpc", &requirements, "import grpc, grpc_reflection, google.rpc") else {
         println!("skipped: the Python client (pip cannot install grpcio here)");
@@ -72,7 +72,7 @@ fn the_python_client_reports_write_errors_without_a_trivet_reason_as_undetermine
     let told = finish(
         Command::new(&python)
             .args(["-B", "-c", TABLE_OF_CODES])
-            .current_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/python")),
+            .current_dir(crate::harness::root().join("docs/python")),
     );
     assert_eq!(told.ok().trim(), "17 codes");
 }
@@ -127,7 +127,7 @@ print(len(grpc.StatusCode), "codes")
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_python_client_uses_tls_and_a_token_through_every_node() {
-    let file = |name| format!("{}/docs/python/{name}", env!("CARGO_MANIFEST_DIR"));
+    let file = |name| format!("{}/docs/python/{name}", crate::harness::root().display());
     let Some(python) =
         python_with("grpc", &["-r", &file("requirements.txt")], "import grpc, grpc_reflection, google.rpc")
     else {

@@ -33,7 +33,7 @@ struct Local {
 
 impl Local {
     fn script(&self, name: &str, arguments: &[&str]) -> Finished {
-        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("cluster").join(name);
+        let path = crate::harness::root().join("cluster").join(name);
         finish(
             Command::new(path)
                 .arg("--data")
@@ -161,7 +161,7 @@ async fn each_benchmark_script_prints_its_result_table() {
         ("views", &["--rounds", "1", "--seconds", "1", "--orders", "400", "--rows", "2000"], " | 100% |", 1),
     ];
     for (name, arguments, row, rows) in scripts {
-        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("cluster").join(name);
+        let path = crate::harness::root().join("cluster").join(name);
         let said = finish(Command::new(path).args(arguments).env("TRIVET_BIN", binary_path()));
         assert_eq!(said.code, 0, "{name}: {said:?}");
         assert_eq!(said.out.lines().filter(|line| line.contains(row)).count(), rows, "{name}: {said:?}");
@@ -180,7 +180,7 @@ async fn the_debian_package_contains_a_node_that_runs_with_its_own_settings() {
         return;
     }
     let directory = tempfile::tempdir().expect("a directory");
-    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("cluster/package");
+    let script = crate::harness::root().join("cluster/package");
     let built =
         finish(Command::new(script).arg("--output").arg(directory.path()).env("TRIVET_BIN", binary_path())).ok();
     let tree = directory.path().join("tree");

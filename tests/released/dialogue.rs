@@ -54,7 +54,7 @@ pub fn ask(cluster: &Cluster, command: &str) -> String {
         std::os::unix::fs::symlink(binary_path(), path.join("trivet")).expect("a link to the binary under test");
     }
     let search = format!("{}:{}", path.display(), std::env::var("PATH").unwrap_or_default());
-    let words = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released/words");
+    let words = crate::harness::root().join("tests/released/words");
     let mut shell = run(Path::new("bash"));
     shell.args(["-c", command]).current_dir(cluster.root());
     shell.env("PATH", search).env("BASH_ENV", words).env("TRIVET_ENDPOINTS", cluster.endpoints().join(","));

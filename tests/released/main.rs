@@ -33,29 +33,19 @@ macro_rules! fields {
 #[rustfmt::skip]
 mod client_1b8ff36;
 
-#[cfg(feature = "server")]
 mod config;
-#[cfg(feature = "server")]
 mod dialogue;
-#[cfg(feature = "server")]
 mod flags;
-#[cfg(feature = "server")]
 mod messages;
-#[cfg(feature = "server")]
 mod record;
-#[cfg(feature = "server")]
 mod rolling;
-#[cfg(feature = "server")]
 mod stored;
 
 // The test clusters and the self-checking load come from the cluster tests.
-#[cfg(feature = "server")]
 #[path = "../cluster/follower.rs"]
 mod follower;
-#[cfg(feature = "server")]
 #[path = "../cluster/harness/mod.rs"]
 #[allow(dead_code, unused_imports, reason = "the cluster tests use the rest")]
 mod harness;
-#[cfg(feature = "server")]
 #[path = "../cluster/load.rs"]
 mod load;

@@ -9,7 +9,7 @@ use prost_types::{DescriptorProto, EnumDescriptorProto, FieldDescriptorProto, Fi
 use crate::record::still_offered;
 
 /// Descriptors of all files in proto/trivet, written by the build script.
-const DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/trivet_all.bin"));
+const DESCRIPTORS: &[u8] = trivet::wire::proto::ALL_DESCRIPTORS;
 
 #[test]
 fn protobuf_messages_fields_and_methods_of_earlier_releases_still_exist() {

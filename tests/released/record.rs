@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 const RECORDING: &str = "TRIVET_RECORD_RELEASE";
 
 fn records() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released")
+    crate::harness::root().join("tests/released")
 }
 
 /// Directory of the release that is being recorded, if any.

@@ -38,7 +38,7 @@ async fn no_write_is_lost_during_a_rolling_upgrade_and_downgrade() {
 
 /// Builds the binary of a release unless it is cached; `None` if the git history lacks the release.
 fn released_binary(name: &str) -> Option<PathBuf> {
-    let script = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/released/build");
+    let script = crate::harness::root().join("tests/released/build");
     let mut build = Command::new(script);
     build.arg(name).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let built = wait(build.spawn().expect("the script starts"), BUILT_WITHIN);

@@ -47,7 +47,7 @@ fn stop(cluster: &mut Cluster) {
 async fn store(release: &Path) {
     let mut cluster = nodes();
     start(&mut cluster).await;
-    let fill = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released/fill");
+    let fill = crate::harness::root().join("tests/released/fill");
     let said = ask(&cluster, &format!("{} 2>&1", fill.display()));
     assert!(!said.contains("exit "), "{said}");
     stop(&mut cluster);
@@ -103,7 +103,7 @@ async fn data_of_earlier_releases_can_be_read_and_command_output_keeps_all_field
 
 /// Type and name of every metric that a node can have. A unit test of `server` keeps the list complete.
 fn described() -> BTreeSet<String> {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/server/testdata/metrics");
+    let path = crate::harness::root().join("src/server/testdata/metrics");
     let text = std::fs::read_to_string(&path).expect("the list of metrics is there");
     text.lines().map(|line| line.split_whitespace().collect::<Vec<_>>().join(" ")).collect()
 }

@@ -111,6 +111,7 @@ pub fn one_seed(seed: u64) {
     if let Ok(filter) = std::env::var("TRIVET_LOG") {
         tracing_subscriber::fmt().with_env_filter(filter).without_time().with_ansi(false).init();
     }
+    trivet::runtime::planted::plant_from_environment();
     let verdict = run::run(seed);
     // The test harness has already printed the start of this line.
     println!();
@@ -230,7 +231,6 @@ impl Batch {
     }
 
     /// Plants a fault in every run. The batch ends at the first seed that finds it.
-    #[cfg_attr(not(feature = "planted"), allow(dead_code, reason = "only a planted build has faults to find"))]
     pub fn planted(mut self, bug: &'static str) -> Batch {
         self.bug = Some(bug);
         self.failures_max = 1;
@@ -291,7 +291,6 @@ impl Ran {
     }
 
     /// Number of seeds that were run.
-    #[cfg_attr(not(feature = "planted"), allow(dead_code, reason = "only a planted build uses it"))]
     pub fn seeds(&self) -> u64 {
         self.seeds
     }

@@ -57,7 +57,6 @@ fn seeds() {
 /// The simulation finds each planted fault, and the seed that finds it passes without the fault.
 ///
 /// One planted fault is missing here, because it shows only on a real disk (see docs/internals/testing.md).
-#[cfg(feature = "planted")]
 mod planted {
     use trivet::runtime::planted::Bug;
 

@@ -4,8 +4,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Groups of files in which each file imports every other one, directly or through others. `sources` are paths below
-/// `src/` and their code. Files that are in no circle are left out.
+/// Groups of files in which each file imports every other one, directly or through others. `sources` are paths in
+/// one crate and their code. Files that are in no circle are left out.
 pub fn circles(sources: &[(String, String)]) -> Vec<Vec<String>> {
     let files: BTreeSet<&str> = sources.iter().map(|(path, _)| path.as_str()).collect();
     let imports: BTreeMap<&str, BTreeSet<&str>> =
@@ -38,7 +38,7 @@ fn reach<'a>(from: &str, imports: &BTreeMap<&'a str, BTreeSet<&'a str>>) -> BTre
 fn imports_of<'a>(path: &str, code: &str, files: &BTreeSet<&'a str>) -> BTreeSet<&'a str> {
     let code = code.split("#[cfg(test)]").next().unwrap_or_default();
     let mut module: Vec<&str> = path.trim_end_matches(".rs").split('/').collect();
-    let is_root = module.last() == Some(&"mod");
+    let is_root = matches!(module[..], [.., "mod"] | ["lib"]);
     if is_root {
         module.pop();
     }
@@ -71,10 +71,13 @@ fn imports_of<'a>(path: &str, code: &str, files: &BTreeSet<&'a str>) -> BTreeSet
 
 /// The file of the module with which a path begins. If several modules fit, the innermost one counts.
 fn file_of<'a>(parts: &[&str], files: &BTreeSet<&'a str>) -> Option<&'a str> {
-    (1..=parts.len()).rev().find_map(|length| {
-        let path = parts[..length].join("/");
-        [format!("{path}.rs"), format!("{path}/mod.rs")].iter().find_map(|file| files.get(file.as_str()).copied())
-    })
+    (1..=parts.len())
+        .rev()
+        .find_map(|length| {
+            let path = parts[..length].join("/");
+            [format!("{path}.rs"), format!("{path}/mod.rs")].iter().find_map(|file| files.get(file.as_str()).copied())
+        })
+        .or_else(|| files.get("lib.rs").copied())
 }
 
 /// Expands `a::{b, c::{d, e}}` to its single paths.

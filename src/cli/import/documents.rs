@@ -12,7 +12,7 @@ use serde_json::value::RawValue;
 use super::decode::Text;
 use super::records::{Lines, RECORD_BYTES_MAX};
 use super::rows::{Row, Shape};
-use crate::cli::{text, time};
+use crate::common::{text, time};
 
 /// Maximum length of a list of field names in a message, in characters.
 const NAMES_WIDTH: usize = 200;

@@ -6,7 +6,7 @@
 
 use std::time::Duration;
 
-use trivet::runtime::Instant;
+use trivet_base::runtime::Instant;
 
 /// The smallest and the largest automatic limit.
 const WRITES_MIN: usize = 256;
@@ -49,7 +49,7 @@ impl Flight {
 
 #[cfg(test)]
 mod tests {
-    use trivet::runtime::Clock;
+    use trivet_base::runtime::Clock;
 
     use super::*;
 

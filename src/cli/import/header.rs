@@ -8,7 +8,7 @@ use super::cell::{Decimal, Mark, shown_mark};
 use super::decode::{HEAD_BYTES, Text};
 use super::records::{Lines, Records};
 use super::rows::Shape;
-use crate::cli::text;
+use crate::common::text;
 
 /// Candidate separators, in order of preference.
 pub const SEPARATORS: [char; 4] = [',', ';', '\t', '|'];

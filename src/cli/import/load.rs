@@ -12,15 +12,15 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
-use trivet::client::Table;
-use trivet::runtime::{Clock, Instant};
+use trivet_base::runtime::{Clock, Instant};
+use trivet_client::Table;
 
 use super::Source;
 use super::flight::Flight;
 use super::rows::Row;
-use crate::cli::checkpoint::Checkpoint;
-use crate::cli::exit::{Ended, Stop};
-use crate::cli::text;
+use crate::checkpoint::Checkpoint;
+use crate::common::exit::{Ended, Stop};
+use crate::common::text;
 
 /// Time between two checkpoints. An interrupted import repeats all rows after the position of the last checkpoint.
 const CHECKPOINT_EVERY: Duration = Duration::from_secs(1);

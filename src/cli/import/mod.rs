@@ -14,16 +14,16 @@
 //!
 //! An import never deletes keys. Each row is a separate put, so the import as a whole is not atomic.
 
-mod cell;
+pub mod cell;
 mod decode;
 mod documents;
 mod flight;
 mod header;
 mod load;
 mod records;
-mod rows;
+pub mod rows;
 mod table;
-mod template;
+pub mod template;
 
 use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
@@ -33,7 +33,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use serde_json::json;
 use tokio::sync::mpsc;
-use trivet::runtime::{Clock, Task, spawn_blocking};
+use trivet_base::runtime::{Clock, Task, spawn_blocking};
 
 use self::cell::Mark;
 use self::decode::Encoding;
@@ -41,8 +41,9 @@ use self::load::{Load, Loaded, Position};
 use self::rows::{Format, Row, Rows, Shape};
 use self::template::Template;
 use super::checkpoint::Checkpoint;
-use super::exit::{Ended, Exit, Stop};
-use super::{Global, text};
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::global::Global;
+use crate::common::text;
 
 /// Rows that the reading thread sends at a time: enough to make the overhead negligible.
 const CHUNK_ROWS: usize = 256;

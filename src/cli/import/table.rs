@@ -8,7 +8,7 @@ use super::decode::Text;
 use super::header::{Column, Header, SEPARATORS, has_line, reader};
 use super::records::{Lines, Records, pass_line};
 use super::rows::{Row, Shape};
-use crate::cli::{text, time};
+use crate::common::{text, time};
 
 /// Maximum number of columns with mixed types that are listed after an import.
 const MIXED_NAMED_MAX: usize = 10;

@@ -6,14 +6,15 @@ mod render;
 use std::time::Duration;
 
 use clap::Subcommand;
-use trivet::orders::schema::{self, SetUp};
-use trivet::orders::{ARCHIVE_LIMIT_MAX, Amount, ArchiveWish, Archived, Item, Move, NewOrder, Orders, Status};
-use trivet::orders::{Submission, TransitionWish};
-use trivet::runtime::random_u64;
-use trivet::types::{Kind, Timestamp};
+use trivet_base::runtime::random_u64;
+use trivet_base::types::{Kind, Timestamp};
+use trivet_client::orders::schema::{self, SetUp};
+use trivet_client::orders::{ARCHIVE_LIMIT_MAX, Amount, ArchiveWish, Archived, Item, Move, NewOrder, Orders, Status};
+use trivet_client::orders::{Submission, TransitionWish};
 
-use super::exit::{Ended, Exit, Stop};
-use super::{Global, time};
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::global::Global;
+use crate::common::time;
 
 /// Create, update, read, list and archive orders: a sample application built on tables and views.
 ///
@@ -182,7 +183,7 @@ fn request_id(given: Option<String>) -> String {
 
 /// Converts the error of a request. If the outcome is unknown, the message says how to find out whether the request
 /// took effect.
-fn with_request<T>(result: trivet::types::Result<T>, id: &str) -> Ended<T> {
+fn with_request<T>(result: trivet_base::types::Result<T>, id: &str) -> Ended<T> {
     result.map_err(|error| {
         let open = matches!(error.kind(), Kind::Undetermined | Kind::Internal);
         let stop = Stop::from(error);
@@ -270,7 +271,7 @@ async fn archive(args: Archive, global: &Global) -> Ended {
 
 #[cfg(test)]
 mod tests {
-    use trivet::types::Reason;
+    use trivet_base::types::Reason;
 
     use super::*;
 
@@ -288,10 +289,10 @@ mod tests {
 
     #[test]
     fn an_error_about_an_unknown_outcome_names_the_request_id() {
-        let error = trivet::types::Error::new(Reason::ResultUndetermined, "it is open");
+        let error = trivet_base::types::Error::new(Reason::ResultUndetermined, "it is open");
         let stop = with_request::<()>(Err(error), "r-1").expect_err("open");
         assert!(stop.message.ends_with("repeat the command with --request r-1"), "{}", stop.message);
-        let error = trivet::types::Error::new(Reason::KeyTaken, "it is taken");
+        let error = trivet_base::types::Error::new(Reason::KeyTaken, "it is taken");
         assert!(!with_request::<()>(Err(error), "r-1").expect_err("refused").message.contains("--request"));
     }
 }

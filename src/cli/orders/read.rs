@@ -1,11 +1,13 @@
 //! The subcommands of `trivet order` that read: get, trace, list, stats, product.
 
-use trivet::orders::{ListWish, PAGE_SIZE_MAX, Status};
-use trivet::types::ReadLevel;
+use trivet_base::types::ReadLevel;
+use trivet_client::orders::{ListWish, PAGE_SIZE_MAX, Status};
 
 use super::render;
-use crate::cli::exit::{Ended, Exit, Stop};
-use crate::cli::{Global, data, text};
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::global::Global;
+use crate::common::text;
+use crate::data;
 
 /// Default of --limit.
 const LIMIT_DEFAULT: u64 = 50;

@@ -5,14 +5,14 @@
 use serde::Serialize;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
-use trivet::orders::schema::{Made, VIEWS};
-use trivet::orders::{Archived, Created, Found, Listed, Moved, Order, Product, Step, UserStats};
-use trivet::types::{Answer, Header};
+use trivet_base::types::{Answer, Header};
+use trivet_client::orders::schema::{Made, VIEWS};
+use trivet_client::orders::{Archived, Created, Found, Listed, Moved, Order, Product, Step, UserStats};
 
-use crate::cli::exit::{Ended, Stop};
-use crate::cli::render::{Table, header_json};
-use crate::cli::text;
-use crate::cli::time::show_time_ms;
+use crate::common::exit::{Ended, Stop};
+use crate::common::text;
+use crate::common::time::show_time_ms;
+use crate::render::{Table, header_json};
 
 /// An order in JSON output. Fields that the command does not return are omitted.
 #[derive(Serialize)]
@@ -282,11 +282,10 @@ pub fn set_up(made: &[(&str, Made)]) -> String {
 mod tests {
     use std::time::Duration;
 
-    use trivet::orders::{Amount, Item, ListedOrder, Status};
-    use trivet::types::{ClusterId, Epoch, NodeId, Role, ShardId, Timestamp};
+    use trivet_base::types::{ClusterId, Epoch, NodeId, Role, ShardId, Timestamp};
+    use trivet_client::orders::{Amount, Item, ListedOrder, Status};
 
     use super::*;
-    use crate::cli::golden;
 
     const AT_MS: u64 = 1_795_000_000_123;
 
@@ -386,6 +385,6 @@ mod tests {
         let made = [("orders", Made::Created), ("order_keys", Made::Present), ("orders_by_user", Made::Missing)];
         say(&set_up(&made));
         say(&set_up_json(&made).to_string());
-        golden::check("orders", &said);
+        crate::golden!("golden/orders.txt", &said);
     }
 }

@@ -8,12 +8,13 @@ use std::time::Duration;
 
 use clap::Subcommand;
 use serde_json::json;
-use trivet::client::Client;
-use trivet::queue::{self, ATTEMPTS_DEFAULT, BODY_BYTES_MAX, DEAD_PAGE_MAX, Job, NewJob, Queue, Receipt};
-use trivet::types::Reason;
+use trivet_base::types::Reason;
+use trivet_client::Client;
+use trivet_client::queue::{self, ATTEMPTS_DEFAULT, BODY_BYTES_MAX, DEAD_PAGE_MAX, Job, NewJob, Queue, Receipt};
 
-use super::exit::{Ended, Exit, Stop};
-use super::{Global, text, time};
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::global::Global;
+use crate::common::{text, time};
 
 pub use work::emptied;
 

@@ -1,10 +1,10 @@
 //! Formats jobs and the counts of queues.
 
 use serde_json::{Value, json};
-use trivet::queue::{Counts, Job};
+use trivet_client::queue::{Counts, Job};
 
-use crate::cli::render::Table;
-use crate::cli::{text, time};
+use crate::common::{text, time};
+use crate::render::Table;
 
 /// A table shows this many characters of a body. JSON contains all of it.
 const BODY_WIDTH: usize = 60;

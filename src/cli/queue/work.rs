@@ -5,13 +5,13 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use tokio::io::AsyncWriteExt;
-use trivet::client::Client;
-use trivet::queue::{Job, Queue, Work};
-use trivet::runtime::{sleep, timeout};
+use trivet_base::runtime::{sleep, timeout};
+use trivet_client::Client;
+use trivet_client::queue::{Job, Queue, Work};
 
-use crate::cli::child::{self, Group, Signals};
-use crate::cli::exit::{Ended, Exit, Stop};
-use crate::cli::time;
+use crate::common::child::{Group, Signals};
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::{child, time};
 
 /// How often `--until-empty` looks at the queue.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
@@ -53,7 +53,8 @@ pub struct Args {
 /// Runs `queue work`.
 pub async fn run(client: &Client, args: Args) -> Ended {
     // The library reports lost jobs and outages as warnings.
-    let warnings = tracing_subscriber::fmt().with_env_filter("trivet::queue=warn").with_ansi(false);
+    let warnings =
+        tracing_subscriber::fmt().with_env_filter("trivet_client::queue=warn").with_ansi(false).with_target(false);
     let _ = warnings.with_writer(std::io::stderr).try_init();
     let (queue, mut signals) = (client.queue(&args.queue)?, Signals::catch()?);
     let work =

@@ -2,16 +2,16 @@
 
 use indicatif::HumanBytes;
 use serde_json::{Value, json};
-use trivet::keyspace::Layout;
-use trivet::types::{Level, Partitioning, TableDescriptor, TableId};
-use trivet::wire::admin::{
+use trivet_base::keyspace::Layout;
+use trivet_base::types::{Level, Partitioning, TableDescriptor, TableId};
+use trivet_wire::admin::{
     BalanceReport, ChecksumReport, ClusterStatus, LevelReport, NodeDetails, ShardDetails, TableDetails, TableLoad,
 };
 
 use super::Table;
 use super::monitoring::findings;
-use crate::cli::text;
-use crate::cli::time::show_duration_ms;
+use crate::common::text;
+use crate::common::time::show_duration_ms;
 
 fn partitioning(table: &TableDescriptor) -> String {
     match &table.partitioning {
@@ -435,14 +435,13 @@ pub fn status_json(status: &ClusterStatus) -> Value {
 #[cfg(test)]
 mod tests {
     use bytes::Bytes;
-    use trivet::types::{
+    use trivet_base::types::{
         ClusterId, Epoch, Error, Incarnation, NodeId, Problem, ProblemCode, Reason, ReplicaId, ShardId, TableId,
         TableState, ViewDescriptor,
     };
-    use trivet::wire::admin::{Content, NodeShare, ReplicaChecksum, ReplicaDetails};
+    use trivet_wire::admin::{Content, NodeShare, ReplicaChecksum, ReplicaDetails};
 
     use super::*;
-    use crate::cli::golden;
 
     fn table_details(id: u32, name: &str, partitioning: Partitioning, cuts: &[Bytes]) -> TableDetails {
         let table = TableDescriptor {
@@ -556,9 +555,9 @@ mod tests {
             shard(Some(&tables_of[0].table), first),
             shard(None, first),
         ];
-        golden::check("cluster", &text.join("----\n"));
+        crate::golden!("golden/cluster.txt", &text.join("----\n"));
         let json = [status_json(&cluster(false)), table_json(&tables_of[2])];
-        golden::check("cluster_json", &json.iter().map(pretty).collect::<String>());
+        crate::golden!("golden/cluster_json.txt", &json.iter().map(pretty).collect::<String>());
     }
 
     #[test]
@@ -587,7 +586,7 @@ mod tests {
         let even =
             BalanceReport { settled: true, paused: true, nodes: vec![node(1, false)], ..BalanceReport::default() };
         let text = [balance(&report), balance(&even), pretty(&balance_json(&report))];
-        golden::check("balance", &text.join("----\n"));
+        crate::golden!("golden/balance.txt", &text.join("----\n"));
         let paused = BalanceReport { paused: true, ..report.clone() };
         let mut text = String::new();
         for wanted in [true, false] {
@@ -597,7 +596,7 @@ mod tests {
             text += &format!("{}\n", balancing_json(wanted, None));
             text += &pretty(&balancing_json(wanted, Some(&even)));
         }
-        golden::check("balancing", &text);
+        crate::golden!("golden/balancing.txt", &text);
     }
 
     #[test]
@@ -614,6 +613,6 @@ mod tests {
         report.equal = false;
         text.push_str(&checksum(&report));
         text.push_str(&pretty(&checksum_json(&report)));
-        golden::check("checksum", &text);
+        crate::golden!("golden/checksum.txt", &text);
     }
 }

@@ -1,11 +1,11 @@
 //! Formats keys, values and versions, and the header of answers.
 
 use serde_json::{Map, Value, json};
-use trivet::types::{Answer, Change, Header, Outcome, Role, Row, Timestamp, Versioned};
+use trivet_base::types::{Answer, Change, Header, Outcome, Role, Row, Timestamp, Versioned};
 
 use super::Table;
-use crate::cli::text;
-use crate::cli::time::show_time_ms;
+use crate::common::text;
+use crate::common::time::show_time_ms;
 
 fn role(role: Role) -> &'static str {
     match role {
@@ -175,10 +175,9 @@ mod tests {
     use std::time::Duration;
 
     use bytes::Bytes;
-    use trivet::types::{ClusterId, Epoch, NodeId, Observed, ShardId};
+    use trivet_base::types::{ClusterId, Epoch, NodeId, Observed, ShardId};
 
     use super::*;
-    use crate::cli::golden;
 
     const AT: Timestamp = Timestamp(1_795_000_000_123 << 16 | 7);
 
@@ -255,6 +254,6 @@ mod tests {
                 change_json(&change, previous)
             ));
         }
-        golden::check("data", &text);
+        crate::golden!("golden/data.txt", &text);
     }
 }

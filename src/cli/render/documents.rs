@@ -2,9 +2,9 @@
 //! and fields of the definition that no document has.
 
 use serde_json::{Map, Value, json};
-use trivet::wire::admin::{UnfitDocuments, ViewDetails, ViewDocuments};
+use trivet_wire::admin::{UnfitDocuments, ViewDetails, ViewDocuments};
 
-use crate::cli::text;
+use crate::common::text;
 
 /// Maximum number of reasons for bad documents that are shown for one view.
 const REASONS_SHOWN: usize = 10;

@@ -2,14 +2,13 @@
 //!
 //! Everything here is a pure function from values to text or JSON. Versions are 64-bit numbers, which not every JSON
 //! parser reads exactly, so in JSON they are strings. [`Table`] aligns columns. The submodules are `data` for keys,
-//! values and answers, `cluster` for nodes, tables and shards, `views` and `documents` for views, `recovery` for
-//! recovery plans, `monitoring` for problems and slow calls, and `rules`.
+//! values and answers, `cluster` for nodes, tables and shards, `views` and `documents` for views, `monitoring`
+//! for problems and slow calls, and `rules`.
 
 mod cluster;
 mod data;
 mod documents;
 mod monitoring;
-mod recovery;
 mod rules;
 mod views;
 
@@ -24,7 +23,6 @@ pub use data::{
     change_json, change_line, get_json, header_json, history_table, not_applied, outcome_json, row_json, scan_table,
 };
 pub use monitoring::{missing_nodes, slow_call_json, slow_calls};
-pub use recovery::{recovery_applied, recovery_plan};
 pub use rules::{forecast_json, forecasts, rules, rules_json};
 pub use views::{Finding, verification, verification_json, view, view_json, view_pausing, view_progress, views};
 

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use serde_json::{Map, Value, json};
-use trivet::types::{NodeId, ProblemCode, Severity};
-use trivet::wire::admin::{ClusterStatus, SlowCall};
+use trivet_base::types::{NodeId, ProblemCode, Severity};
+use trivet_wire::admin::{ClusterStatus, SlowCall};
 
 use super::Table;
-use crate::cli::time::show_time_ms;
+use crate::common::time::show_time_ms;
 
 /// The table of slow calls omits waits below one part in this many of the call.
 const WAIT_PART: u64 = 10;

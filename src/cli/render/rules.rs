@@ -1,11 +1,11 @@
 //! Formats rules, and what rules would do.
 
 use serde_json::{Value, json};
-use trivet::types::{Matches, Rule, RuleSet};
-use trivet::wire::admin::RuleForecast;
+use trivet_base::types::{Matches, Rule, RuleSet};
+use trivet_wire::admin::RuleForecast;
 
 use super::Table;
-use crate::cli::time::{show_duration_ms, show_time_ms};
+use crate::common::time::{show_duration_ms, show_time_ms};
 
 /// The rules as a table.
 pub fn rules(set: &RuleSet, now_ms: u64) -> String {

@@ -1,13 +1,13 @@
 //! Formats views, their progress and the results of comparisons.
 
 use serde_json::{Map, Value, json};
-use trivet::types::ShardId;
-use trivet::wire::admin::{UnfitDocument, ViewDetails, ViewLag, ViewState, ViewVerification};
+use trivet_base::types::ShardId;
+use trivet_wire::admin::{UnfitDocument, ViewDetails, ViewLag, ViewState, ViewVerification};
 
 use super::cluster::{missing_copies, shards, table_json};
 use super::{Table, documents};
-use crate::cli::text;
-use crate::cli::time::show_duration_ms;
+use crate::common::text;
+use crate::common::time::show_duration_ms;
 
 /// Maximum number of differing rows that are listed for one view, over all its shards.
 const SAMPLES_SHOWN: usize = 20;
@@ -267,14 +267,15 @@ fn finding_json(Finding { shard, check }: &Finding) -> Value {
 #[cfg(test)]
 mod tests {
     use bytes::Bytes;
-    use trivet::keyspace::Layout;
-    use trivet::types::{Epoch, NodeId, Partitioning, ReplicaId, TableDescriptor, TableId, TableState, ViewDescriptor};
-    use trivet::wire::admin::{
+    use trivet_base::keyspace::Layout;
+    use trivet_base::types::{
+        Epoch, NodeId, Partitioning, ReplicaId, TableDescriptor, TableId, TableState, ViewDescriptor,
+    };
+    use trivet_wire::admin::{
         LackingField, ReplicaDetails, RowDifference, ShardDetails, TableDetails, UnfitDocuments, ViewDocuments,
     };
 
     use super::*;
-    use crate::cli::golden;
 
     const DEFINITION: &str = r#"{"name":"orders_by_user","kind":"rekeyed","shards":2,"on_bad_document":"skip","sources":[{"table":"orders","where":"doc.status != 'test'","partition_by":"user_id","order_by":["-created_ms"],"include":["status","amount"]}]}"#;
 
@@ -395,7 +396,7 @@ mod tests {
         said += &view_pausing(&resting, true, false);
         said += &view_pausing(&ready, false, false);
         text.push(said);
-        golden::check("views", &text.join("----\n"));
+        crate::golden!("golden/views.txt", &text.join("----\n"));
     }
 
     #[test]
@@ -454,6 +455,6 @@ mod tests {
             pretty(&verification_json("v", &mended, Some(&again))),
             pretty(&verification_json("v", &clean, None)),
         ];
-        golden::check("view_verification", &text.join("----\n"));
+        crate::golden!("golden/view_verification.txt", &text.join("----\n"));
     }
 }

@@ -3,11 +3,12 @@
 use std::time::Duration;
 
 use clap::Subcommand;
-use trivet::wire::access::{AccessChange, AuditedTables};
+use trivet_wire::access::{AccessChange, AuditedTables};
 
 use super::{all, change, list};
-use crate::cli::exit::{Ended, Exit};
-use crate::cli::{Global, time};
+use crate::common::exit::{Ended, Exit};
+use crate::common::global::Global;
+use crate::common::time;
 
 /// Turn authentication on and off, and choose what the audit log records.
 #[derive(Clone, Debug, Subcommand)]

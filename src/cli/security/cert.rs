@@ -11,15 +11,18 @@ use rcgen::{
     PublicKeyData,
 };
 use rustls::pki_types::{CertificateDer, ServerName};
-use trivet::access::check_name;
-use trivet::runtime::{Clock, random_u64};
-use trivet::wire::pem::{CA_FILE, CERTIFICATE_FILE, KEY_FILE, certificates};
+use trivet_base::access::check_name;
+use trivet_base::runtime::{Clock, random_u64};
+use trivet_wire::pem::{CA_FILE, CERTIFICATE_FILE, KEY_FILE, certificates};
 use x509_parser::prelude::{GeneralName, X509Certificate, parse_x509_certificate};
 
-use super::files::{self, PRIVATE, PUBLIC};
-use super::{Identity, list, report};
-use crate::cli::exit::{Ended, Stop};
-use crate::cli::{Global, text, time};
+use super::{list, report};
+use crate::common::exit::{Ended, Stop};
+use crate::common::files;
+use crate::common::files::{PRIVATE, PUBLIC};
+use crate::common::global::Global;
+use crate::common::identity::Identity;
+use crate::common::{text, time};
 
 const CA_KEY_FILE: &str = "ca.key";
 /// A certificate is valid from this long before it was issued, for machines whose clocks lag.

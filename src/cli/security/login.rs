@@ -2,12 +2,13 @@
 
 use std::path::PathBuf;
 
-use trivet::client::{self, Client, Options};
-use trivet::wire::access::LoginRequest;
+use trivet_client::{self as client, Client, Options};
+use trivet_wire::access::LoginRequest;
 
-use super::{files, report};
-use crate::cli::exit::{Ended, Stop};
-use crate::cli::{Global, time};
+use super::report;
+use crate::common::exit::{Ended, Stop};
+use crate::common::global::Global;
+use crate::common::{files, time};
 
 /// Asks for a password, and stores a token with which the next commands work for twelve hours.
 #[derive(Clone, Debug, clap::Args)]

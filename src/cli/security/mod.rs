@@ -1,22 +1,20 @@
 //! The commands of a secured cluster: `cert`, `role`, `user`, `token`, `auth`, `login` and `logout`.
 //!
 //! No command takes a secret as an argument, because other users of the machine can see arguments. Passwords come from
-//! the terminal or from a file. Tokens come from the environment, from a file, or from the last login (`identity`).
+//! the terminal or from a file. Tokens come from the environment, from a file, or from the last login (`common::identity`).
 
 pub mod auth;
 pub mod cert;
-mod files;
-mod identity;
 pub mod login;
 pub mod role;
 pub mod token;
 pub mod user;
 
-pub use identity::Identity;
-use trivet::wire::access::{AccessChange, AccessList};
+use trivet_wire::access::{AccessChange, AccessList};
 
-use super::exit::{Ended, Exit};
-use super::{Global, render};
+use super::render;
+use crate::common::exit::{Ended, Exit};
+use crate::common::global::Global;
 
 /// Makes a change, and prints `done`.
 async fn change(global: &Global, change: AccessChange, done: &str) -> Ended {

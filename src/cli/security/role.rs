@@ -1,12 +1,12 @@
 //! The subcommands of `trivet role`: create, grant, revoke, list, drop.
 
 use clap::Subcommand;
-use trivet::access::Right;
-use trivet::wire::access::{AccessChange, GrantInfo, RoleInfo};
+use trivet_base::access::Right;
+use trivet_wire::access::{AccessChange, GrantInfo, RoleInfo};
 
 use super::{all, change, list};
-use crate::cli::Global;
-use crate::cli::exit::{Ended, Stop};
+use crate::common::exit::{Ended, Stop};
+use crate::common::global::Global;
 
 /// Define what users and tokens may do.
 #[derive(Clone, Debug, Subcommand)]

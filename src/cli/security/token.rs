@@ -3,12 +3,12 @@
 use std::time::Duration;
 
 use clap::Subcommand;
-use trivet::wire::access::{AccessChange, NewToken};
+use trivet_wire::access::{AccessChange, NewToken};
 
 use super::{all, change, list};
-use crate::cli::Global;
-use crate::cli::exit::{Ended, Exit, Stop};
-use crate::cli::time::{parse_duration, show_time_ms};
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::global::Global;
+use crate::common::time::{parse_duration, show_time_ms};
 
 /// Manage the tokens of programs.
 #[derive(Clone, Debug, Subcommand)]

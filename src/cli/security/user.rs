@@ -3,12 +3,12 @@
 use std::path::PathBuf;
 
 use clap::{ArgGroup, Subcommand};
-use trivet::wire::access::{AccessChange, UserChange};
+use trivet_wire::access::{AccessChange, UserChange};
 
-use super::files::new_password;
 use super::{all, change, list};
-use crate::cli::Global;
-use crate::cli::exit::Ended;
+use crate::common::exit::Ended;
+use crate::common::files::new_password;
+use crate::common::global::Global;
 
 /// Manage people with passwords, and programs with client certificates.
 #[derive(Clone, Debug, Subcommand)]

@@ -2,14 +2,15 @@
 
 use std::time::Duration;
 
+use trivet_base::runtime::{self, Instant};
+use trivet_base::types::{Error, Reason, Result};
+use trivet_wire::access::{AccessChange, AccessList, CallersResponse, IssuedToken, LoginRequest, WhoAmIResponse};
+use trivet_wire::proto::v1::{self, auth_client::AuthClient};
+use trivet_wire::{Credentials, RESPONSE_BYTES_MAX};
+
 use super::Connection;
 use super::link::{Failed, open};
 use super::unary::{plain, timed};
-use crate::runtime::{self, Instant};
-use crate::types::{Error, Reason, Result};
-use crate::wire::access::{AccessChange, AccessList, CallersResponse, IssuedToken, LoginRequest, WhoAmIResponse};
-use crate::wire::proto::v1::{self, auth_client::AuthClient};
-use crate::wire::{Credentials, RESPONSE_BYTES_MAX};
 
 impl Connection {
     /// Returns the identity that the node sees.
@@ -44,7 +45,7 @@ impl Connection {
     }
 
     /// Logs in at one node. This needs a connection without a pipelined stream, which requires an identity.
-    pub(in crate::client) async fn login(
+    pub(crate) async fn login(
         address: &str,
         credentials: &Credentials,
         request: LoginRequest,

@@ -16,20 +16,19 @@ use tokio_stream::StreamExt;
 use tokio_stream::wrappers::{TcpListenerStream, UnboundedReceiverStream};
 use tonic::transport::Server;
 use tonic::{Code, Request as Message, Response as Reply, Status, Streaming};
-
-use crate::types::{
+use trivet_base::types::{
     Answer, ClusterId, Epoch, Header, Limits, NodeId, Outcome, Rank, Request, Response, Result, Role, ShardId,
     Timestamp,
 };
-use crate::wire::admin::{
+use trivet_wire::admin::{
     ChecksumReport, ClusterStatus, NewTable, TableDetails, Topology, ViewDetails, ViewState, ViewVerification,
 };
-use crate::wire::proto::v1;
-use crate::wire::proto::v1::cluster_server::{Cluster, ClusterServer};
-use crate::wire::proto::v1::kv_server::{Kv, KvServer};
-use crate::wire::proto::v1::table_server::{Table, TableServer};
-use crate::wire::proto::v1::view_server::{View, ViewServer};
-use crate::wire::{self, CLASS_HEADER, Question, USER_HEADER, to_status};
+use trivet_wire::proto::v1;
+use trivet_wire::proto::v1::cluster_server::{Cluster, ClusterServer};
+use trivet_wire::proto::v1::kv_server::{Kv, KvServer};
+use trivet_wire::proto::v1::table_server::{Table, TableServer};
+use trivet_wire::proto::v1::view_server::{View, ViewServer};
+use trivet_wire::{self as wire, CLASS_HEADER, Question, USER_HEADER, to_status};
 
 /// A fake node's reaction to a call.
 pub(crate) enum Act {
@@ -110,7 +109,7 @@ impl FakeNode {
         let wanted: SocketAddr = self.address.parse().expect("an address");
         let (bound, mind) = (blocking::channel(), self.mind.clone());
         let tell = bound.0;
-        crate::runtime::Task::is_finished(&runtime.spawn(async move {
+        trivet_base::runtime::Task::is_finished(&runtime.spawn(async move {
             let listener = TcpListener::bind(wanted).await.expect("the port is free");
             tell.send(listener.local_addr().expect("bound")).expect("the test waits");
             Server::builder()
@@ -211,7 +210,7 @@ impl Mind {
         act
     }
 
-    async fn unary<Q: Question, A: TryFrom<Response, Error = crate::types::Error>>(
+    async fn unary<Q: Question, A: TryFrom<Response, Error = trivet_base::types::Error>>(
         &self,
         question: Message<Q>,
     ) -> Result<Reply<A>, Status> {
@@ -222,7 +221,7 @@ impl Mind {
         let result = match self.act(Seen { table, request, forwarded: false, patience: None, importance }) {
             Act::Answer(result) => result,
             Act::Later(pause, result) => {
-                crate::runtime::sleep(pause).await;
+                trivet_base::runtime::sleep(pause).await;
                 result
             }
             Act::Hang => std::future::pending().await,
@@ -310,7 +309,7 @@ impl Kv for Mind {
     ) -> Result<Reply<Self::PipelineStream>, Status> {
         let (answers, outgoing) = mpsc::unbounded_channel();
         let (mind, mut stream) = (self.clone(), stream.into_inner());
-        crate::runtime::spawn(async move {
+        trivet_base::runtime::spawn(async move {
             while let Some(Ok(message)) = stream.next().await {
                 mind.messages.lock().push(message.calls.len());
                 let mut ready = Vec::new();
@@ -331,8 +330,8 @@ impl Kv for Mind {
                         Act::Answer(result) => ready.push(wire::answer(id, single, result)),
                         Act::Later(pause, result) => {
                             let answers = answers.clone();
-                            crate::runtime::spawn(async move {
-                                crate::runtime::sleep(pause).await;
+                            trivet_base::runtime::spawn(async move {
+                                trivet_base::runtime::sleep(pause).await;
                                 let message = v1::PipelineResponse {
                                     answers: vec![wire::answer(id, single, result)],
                                     ..Default::default()
@@ -381,7 +380,7 @@ impl Cluster for Mind {
     }
 
     async fn describe_shard(&self, _: Message<v1::DescribeShardRequest>) -> Result<Reply<v1::ShardInfo>, Status> {
-        Err(to_status(&crate::types::Error::new(crate::types::Reason::UnknownShard, "no such shard")))
+        Err(to_status(&trivet_base::types::Error::new(trivet_base::types::Reason::UnknownShard, "no such shard")))
     }
 
     async fn checksum(&self, asked: Message<v1::ChecksumRequest>) -> Result<Reply<v1::ChecksumResponse>, Status> {
@@ -477,7 +476,7 @@ impl Table for Mind {
     }
 
     async fn describe(&self, _: Message<v1::DescribeTableRequest>) -> Result<Reply<v1::TableInfo>, Status> {
-        Err(to_status(&crate::types::Error::new(crate::types::Reason::UnknownTable, "no such table")))
+        Err(to_status(&trivet_base::types::Error::new(trivet_base::types::Reason::UnknownTable, "no such table")))
     }
 
     async fn list(&self, _: Message<v1::ListTablesRequest>) -> Result<Reply<v1::ListTablesResponse>, Status> {
@@ -487,7 +486,7 @@ impl Table for Mind {
 
 /// A view with this name. A fake node uses the definition as the name.
 fn view(name: &str) -> ViewDetails {
-    let table = super::super::tests::table(60, name, crate::types::Partitioning::Hash, &[(600, &[1])]);
+    let table = super::super::tests::table(60, name, trivet_base::types::Partitioning::Hash, &[(600, &[1])]);
     let definition = name.to_owned();
     ViewDetails {
         table,

@@ -16,14 +16,14 @@ use futures::Stream;
 use parking_lot::Mutex;
 use slotmap::{DefaultKey, Key, KeyData, SlotMap};
 use tokio::sync::{Notify, oneshot};
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::runtime::{Clock, Instant};
+use trivet_base::types::{Class, Error, Rank, Reason, Result};
+use trivet_wire::proto::v1;
+use trivet_wire::{encode_patience, waits_for_changes};
 
 use super::queue::{Queue, Queued};
-use crate::client::metrics;
-use crate::runtime::planted::{self, Bug};
-use crate::runtime::{Clock, Instant};
-use crate::types::{Class, Error, Rank, Reason, Result};
-use crate::wire::proto::v1;
-use crate::wire::{encode_patience, waits_for_changes};
+use crate::metrics;
 
 /// Maximum number of calls that are queued or unanswered on one connection. Further calls fail with `OVERLOADED`, so
 /// that they do not slow down an overloaded node even more.
@@ -490,9 +490,9 @@ impl Stream for Calls {
 #[cfg(test)]
 mod tests {
     use futures::task::noop_waker;
+    use trivet_base::types::Kind;
 
     use super::*;
-    use crate::types::Kind;
 
     fn flight() -> (Arc<Flight>, Clock) {
         let clock = Clock::system();
@@ -704,7 +704,7 @@ mod tests {
     async fn a_call_carries_the_time_that_is_left_when_it_is_sent() {
         let (flight, clock) = flight();
         let waiting = submit(&flight, &clock, true, 1_000);
-        crate::runtime::sleep(Duration::from_millis(400)).await;
+        trivet_base::runtime::sleep(Duration::from_millis(400)).await;
         let sent = message(&mut flight.open()).expect("a message");
         assert_eq!(sent[0].deadline_ms, 600);
         drop(waiting);

@@ -11,18 +11,18 @@ use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 use tonic::Streaming;
 use tonic::transport::Endpoint;
+use trivet_base::runtime::{self, Clock, Instant};
+use trivet_base::types::{Error, Reason, Result};
+use trivet_wire::channel::{Meant, distrust, why_not};
+use trivet_wire::proto::v1;
+use trivet_wire::proto::v1::kv_client::KvClient;
+use trivet_wire::{Channel, Credentials, RESPONSE_BYTES_MAX, error_of_status};
 
 use super::SWEEP;
 use super::flight::Flight;
-use crate::client::backoff::Backoff;
-use crate::client::known_rules::KnownRules;
-use crate::client::metrics;
-use crate::runtime::{self, Clock, Instant};
-use crate::types::{Error, Reason, Result};
-use crate::wire::channel::{Meant, distrust, why_not};
-use crate::wire::proto::v1;
-use crate::wire::proto::v1::kv_client::KvClient;
-use crate::wire::{Channel, Credentials, RESPONSE_BYTES_MAX, error_of_status};
+use crate::backoff::Backoff;
+use crate::known_rules::KnownRules;
+use crate::metrics;
 
 /// Longest wait for a connection and its stream. If a node takes longer, the client tries another one.
 const CONNECT_MAX: Duration = Duration::from_secs(1);

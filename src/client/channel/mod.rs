@@ -36,12 +36,12 @@ use bytes::Bytes;
 use link::{Cause, Failed, Link};
 
 use super::known_rules::KnownRules;
-use crate::runtime::{Clock, Instant, Stopwatch};
-use crate::types::{
+use trivet_base::runtime::{Clock, Instant, Stopwatch};
+use trivet_base::types::{
     Action, Class, Error, Rank, Reason, Request, Response, Result, ScanBounds, TableRef, Test, TraceParent,
 };
-use crate::wire::channel::Meant;
-use crate::wire::{self, Credentials, REQUEST_BYTES_MAX};
+use trivet_wire::channel::Meant;
+use trivet_wire::{self as wire, Credentials, REQUEST_BYTES_MAX};
 
 /// Interval at which the sweeper looks for overdue calls while calls are in flight. A call ends at most this long after
 /// its deadline. Each sweep takes a few microseconds.
@@ -97,7 +97,8 @@ impl Connection {
 
     /// Like [`Connection::new`], but once `meant` holds a cluster id, only nodes of that cluster answer the calls.
     /// `rules` receives the rules that the node sends.
-    pub(crate) fn meant_for(
+    #[doc(hidden)]
+    pub fn meant_for(
         meant: Meant,
         credentials: Credentials,
         rules: Arc<KnownRules>,

@@ -11,10 +11,10 @@
 use std::collections::VecDeque;
 use std::time::Duration;
 
-use crate::limits::{Admission, Window};
-use crate::runtime::Instant;
-use crate::types::{Class, Rank};
-use crate::wire::proto::v1;
+use trivet_base::limits::{Admission, Window};
+use trivet_base::runtime::Instant;
+use trivet_base::types::{Class, Rank};
+use trivet_wire::proto::v1;
 
 /// Longest time that calls may wait here before some are refused. Clients abandon an attempt after a second.
 const WAIT_MAX: Duration = Duration::from_millis(300);
@@ -154,8 +154,9 @@ fn is_late(queue: &VecDeque<Queued>, now: Instant) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use trivet_base::runtime::Clock;
+
     use super::*;
-    use crate::runtime::Clock;
 
     fn queued(id: u64, class: Class, since: Instant) -> Queued {
         let call = v1::Call { id, ..v1::Call::default() };

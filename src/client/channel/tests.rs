@@ -5,10 +5,10 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use tonic::Code;
+use trivet_base::types::{Kind, Operation, Read, ReadLevel, Write};
 
 use super::fake::{Act, FakeNode, header, plain_answer};
 use super::*;
-use crate::types::{Kind, Operation, Read, ReadLevel, Write};
 
 fn get(key: &'static str) -> Request {
     Request::Read(Read { keys: vec![key.into()], level: ReadLevel::Linearizable, any_replica: false })
@@ -43,7 +43,7 @@ async fn eventually(what: &str, holds: impl Fn() -> bool) {
 }
 
 async fn runtime_sleep(millis: u64) {
-    crate::runtime::sleep(Duration::from_millis(millis)).await;
+    trivet_base::runtime::sleep(Duration::from_millis(millis)).await;
 }
 
 #[tokio::test]
@@ -76,7 +76,7 @@ async fn concurrent_calls_share_messages() {
     connection.call("t", &get("warm"), within(&clock, 5_000), false).await.expect("answered");
     let calls = (0..200).map(|_| {
         let (connection, deadline) = (connection.clone(), within(&clock, 5_000));
-        crate::runtime::spawn(async move {
+        trivet_base::runtime::spawn(async move {
             for _ in 0..10 {
                 connection.call("t", &put("k"), deadline, false).await.expect("answered");
             }
@@ -93,7 +93,7 @@ async fn concurrent_calls_share_messages() {
 #[tokio::test]
 async fn errors_arrive_with_their_reason_and_leader_hint() {
     let node = FakeNode::start(|_| {
-        let error = Error::new(Reason::NotLeader, "ask another").with_leader(Some(crate::types::NodeId(3)));
+        let error = Error::new(Reason::NotLeader, "ask another").with_leader(Some(trivet_base::types::NodeId(3)));
         Act::Answer(Err(error))
     });
     let (connection, clock) = connect(&node);
@@ -105,7 +105,7 @@ async fn errors_arrive_with_their_reason_and_leader_hint() {
             connection.call("t", &put("k"), deadline, false).await
         };
         let error = answer.expect_err("refused");
-        assert_eq!((error.reason, error.leader), (Reason::NotLeader, Some(crate::types::NodeId(3))));
+        assert_eq!((error.reason, error.leader), (Reason::NotLeader, Some(trivet_base::types::NodeId(3))));
     }
 }
 

@@ -4,25 +4,25 @@
 use std::error::Error as _;
 
 use tonic::{ConnectError, Request as Message, Response as Reply, Status};
-
-use super::link::sized;
-use super::{Connection, late, weigh};
-use crate::client::metrics;
-use crate::client::origin::Origin;
-use crate::runtime::Instant;
-use crate::types::{
+use trivet_base::runtime::Instant;
+use trivet_base::types::{
     Class, Error, NodeId, Reason, Request, Response, Result, RuleSet, ShardId, TraceParent, percent_encoded,
 };
-use crate::wire::admin::{
+use trivet_wire::admin::{
     BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, RulesChange,
     RulesReport, ShardDetails, SlowCalls, SplitPoint, SplitReport, TableChange, TableDetails, TableLoads, Topology,
     ViewDetails, ViewVerification,
 };
-use crate::wire::proto::v1::{
+use trivet_wire::proto::v1::{
     self, call::Call, cluster_client::ClusterClient, kv_client::KvClient, rule_client::RuleClient,
     table_client::TableClient, view_client::ViewClient,
 };
-use crate::wire::{CLASS_HEADER, Channel, RESPONSE_BYTES_MAX, USER_HEADER, encode_call, error_of_status};
+use trivet_wire::{CLASS_HEADER, Channel, RESPONSE_BYTES_MAX, USER_HEADER, encode_call, error_of_status};
+
+use super::link::sized;
+use super::{Connection, late, weigh};
+use crate::metrics;
+use crate::origin::Origin;
 
 impl Connection {
     /// Sends `request` for `table` as a unary call. The errors are those of [`Connection::call`]. A write without a
@@ -32,7 +32,7 @@ impl Connection {
     }
 
     /// Like [`Connection::call_unary`], and says why the call is made.
-    pub(in crate::client) async fn call_unary_for(
+    pub(crate) async fn call_unary_for(
         &self,
         origin: &Origin,
         table: &str,
@@ -82,7 +82,7 @@ impl Connection {
         plain(cluster.status(timed(v1::StatusRequest {}, patience)).await, false)?.try_into()
     }
 
-    /// Returns the latest slow calls of all nodes: see [`Admin::slow_calls`](crate::client::Admin::slow_calls).
+    /// Returns the latest slow calls of all nodes: see [`Admin::slow_calls`](crate::Admin::slow_calls).
     pub async fn slow_calls(&self, last: std::time::Duration, limit: u32, deadline: Instant) -> Result<SlowCalls> {
         let (channel, patience) = self.channel(deadline).await?;
         let question = v1::SlowCallsRequest { last_ms: u64::try_from(last.as_millis()).unwrap_or(u64::MAX), limit };

@@ -2,9 +2,10 @@
 
 use std::time::{Duration, Instant};
 
+use trivet_base::types::{NodeId, ShardId};
+use trivet_shard::{Departure, unowned};
+
 use super::{House, LOOK_EVERY, NO_END, PATIENCE};
-use crate::shard::{Departure, unowned};
-use crate::types::{NodeId, ShardId};
 
 const KEYS: [&str; 8] = ["a", "b", "c", "d", "e", "f", "g", "h"];
 

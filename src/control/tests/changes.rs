@@ -3,13 +3,13 @@
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use trivet_base::types::{Action, Operation, Reason, Request, Response, Result, Timestamp, Write};
+use trivet_base::types::{Position, Step};
+use trivet_shard::FollowRequest;
+use trivet_storage::changes::{ChangedVersion, PageLimits};
+use trivet_storage::mvcc;
 
 use super::{House, LOOK_EVERY, PATIENCE};
-use crate::shard::FollowRequest;
-use crate::storage::changes::{ChangedVersion, PageLimits};
-use crate::storage::mvcc;
-use crate::types::{Action, Operation, Reason, Request, Response, Result, Timestamp, Write};
-use crate::types::{Position, Step};
 
 const PAGE: PageLimits = PageLimits { changes_max: 7, bytes_max: 1 << 20 };
 

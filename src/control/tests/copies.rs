@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use trivet_base::catalog::NodeState;
+use trivet_base::types::{NodeId, ShardId};
+use trivet_wire::admin::{NewTable, TableDetails};
+
 use super::elastic::until;
 use super::{House, Machine, NO_END};
-use crate::catalog::NodeState;
-use crate::types::{NodeId, ShardId};
-use crate::wire::admin::{NewTable, TableDetails};
 
 /// The number of voters of each shard of a table.
 fn nodes(table: &TableDetails) -> Vec<usize> {

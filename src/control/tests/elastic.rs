@@ -3,11 +3,12 @@
 use std::sync::Arc;
 use std::time::Instant;
 
+use trivet_base::catalog::NodeState;
+use trivet_base::types::{NodeId, Reason, ShardDescriptor, ShardId};
+use trivet_wire::admin::{NewTable, SplitPoint};
+
 use super::{House, LOOK_EVERY, Machine, NO_END, PATIENCE};
-use crate::catalog::NodeState;
-use crate::control::Control;
-use crate::types::{NodeId, Reason, ShardDescriptor, ShardId};
-use crate::wire::admin::{NewTable, SplitPoint};
+use crate::Control;
 
 /// Requests a move through the node `asked` until it is accepted, and restarts the victim whenever its disk fails.
 fn want_move(house: &mut House, victim: u64, asked: u64, shard: ShardId, from: u64, to: u64) {
@@ -27,7 +28,7 @@ fn until_on(house: &mut House, victim: u64, shard: ShardId, nodes: &[u64]) {
         house.mind(victim);
         let on = |id: &NodeId| {
             let memory = &house.machines[id].memory;
-            let record = crate::shard::Record::load(&**memory, shard).expect("it reads");
+            let record = trivet_shard::Record::load(&**memory, shard).expect("it reads");
             record.is_some_and(|record| !record.tombstone)
         };
         let there: Vec<u64> = house.machines.keys().filter(|id| on(id)).map(|id| id.0).collect();

@@ -2,9 +2,10 @@
 
 use std::time::Instant;
 
+use trivet_base::types::{NodeId, Reason, ShardId, Slot};
+use trivet_wire::admin::{SplitPoint, SplitReport};
+
 use super::{House, LOOK_EVERY, NO_END, PATIENCE};
-use crate::types::{NodeId, Reason, ShardId, Slot};
-use crate::wire::admin::{SplitPoint, SplitReport};
 
 const KEYS: [&str; 8] = ["a", "b", "c", "d", "e", "f", "g", "h"];
 
@@ -28,7 +29,7 @@ fn until_merged(house: &mut House, victim: u64, left: ShardId, right: ShardId, s
     loop {
         house.mind(victim);
         let lives = |id: &NodeId| {
-            let record = crate::shard::Record::load(&*house.machines[id].memory, right).expect("it reads");
+            let record = trivet_shard::Record::load(&*house.machines[id].memory, right).expect("it reads");
             record.is_some_and(|record| !record.tombstone)
         };
         // All nodes must know of the merge, because a node with an old catalog cache still sees two shards.

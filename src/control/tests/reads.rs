@@ -2,12 +2,13 @@
 
 use std::time::{Duration, Instant};
 
-use super::{House, LOOK_EVERY, PATIENCE};
-use crate::types::{
+use trivet_base::types::{
     Action, Answer, Operation, Outcome, Read, ReadLevel, Reason, Request, RequestId, Response, Result, Role, Slot,
     Timestamp, Token, Versioned, Write,
 };
-use crate::wire::admin::SplitPoint;
+use trivet_wire::admin::SplitPoint;
+
+use super::{House, LOOK_EVERY, PATIENCE};
 
 const ROUNDS: u64 = 10;
 
@@ -15,7 +16,7 @@ impl House {
     pub(super) fn put(&self, key: &'static str, value: String, ttl_ms: Option<u64>) -> Answer<Outcome> {
         let leader = self.leader_of(self.shard_of(key).id);
         let issued_ms = self.node(leader).clock().wall_ms();
-        let request = RequestId { client: crate::runtime::random_u64(), sequence: 1, issued_ms };
+        let request = RequestId { client: trivet_base::runtime::random_u64(), sequence: 1, issued_ms };
         let operations = vec![Operation { key: key.into(), action: Action::Put { value: value.into(), ttl_ms } }];
         let write = Write { request: Some(request), conditions: vec![], operations };
         match self.execute(leader, Request::Write(write)).expect("written") {

@@ -2,14 +2,15 @@
 
 use std::time::Instant;
 
+use trivet_base::catalog::{LostNode, NextIds, NodeRow, RecoveredReplica, RecoveredShard, RecoveryRow};
+use trivet_base::keyspace::side;
+use trivet_base::types::{Epoch, Level, NodeId, ReplicaId, ShardId, Timestamp};
+use trivet_node::membership::{Identity, recovery};
+use trivet_node::peers::ask::JoinAsk;
+use trivet_shard::{Record, Survivor};
+use trivet_storage::{Batch, Engine, Family};
+
 use super::{House, LOOK_EVERY, Machine, NO_END, PATIENCE};
-use crate::catalog::{LostNode, NextIds, NodeRow, RecoveredReplica, RecoveredShard, RecoveryRow};
-use crate::keyspace::side;
-use crate::membership::{Identity, recovery};
-use crate::peers::ask::JoinAsk;
-use crate::shard::{Record, Survivor};
-use crate::storage::{Batch, Engine, Family};
-use crate::types::{Epoch, Level, NodeId, ReplicaId, ShardId, Timestamp};
 
 const KEYS: [&str; 8] = ["a", "b", "c", "d", "e", "f", "g", "h"];
 /// The surviving node.

@@ -1,10 +1,10 @@
 //! View maintenance in cases where the result depends on which worker learns of which change.
 
 use bytes::Bytes;
+use trivet_shard::{PageRequest, Reset, Shard, ViewCommand};
+use trivet_wire::admin::NewView;
 
 use super::*;
-use crate::shard::{PageRequest, Reset, Shard, ViewCommand};
-use crate::wire::admin::NewView;
 
 const DEFINITION: &str =
     r#"{"name": "v", "kind": "rekeyed", "shards": 1, "sources": [{"table": "t", "partition_by": "user"}]}"#;

@@ -3,9 +3,10 @@
 
 use std::fmt::Write;
 
+use trivet_base::types::Edition;
+
 use super::{AGGREGATE, INCLUDING, MERGED, REKEYED, order};
-use crate::projection::{Definition, Projector, Recompute, hides};
-use crate::types::Edition;
+use crate::{Definition, Projector, Recompute, hides};
 
 /// The effects of two changes of one source row: it is created, then moves to another tag.
 fn effects(text: &str, edition: Edition) -> Vec<String> {

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use proptest::prelude::*;
+use trivet_base::types::Edition;
 
 use super::Stored;
-use crate::projection::{Definition, Effect, Projector, Recompute, coalesce, hides};
-use crate::types::Edition;
+use crate::{Definition, Effect, Projector, Recompute, coalesce, hides};
 
 /// Keys whose bytes are special for the order or the encoding of view keys.
 const KEYS: [&[u8]; 8] = [b"o/1", b"o.1", b"o1", b"{x}", b"%2F", b"\x00", b"\xFF", b"a}{"];
@@ -136,7 +136,7 @@ fn sorted(base: &Base) -> Vec<String> {
 }
 
 fn percent(key: &[u8]) -> String {
-    crate::types::percent_encoded(key)
+    trivet_base::types::percent_encoded(key)
 }
 
 fn order() -> impl Strategy<Value = Order> {
@@ -261,7 +261,7 @@ fn deleting_an_absent_view_row_still_writes_a_deletion() {
     let definition = Definition::parse(PARTS).expect("it is one");
     let projector = Projector::new(&definition, Edition::NEWEST).expect("it is one");
     let effects = projector.effects(0, b"a", Some(br#"{"user":1}"#), None).effects;
-    let changed = crate::projection::apply(&effects, &Stored::default()).expect("memory");
+    let changed = crate::apply(&effects, &Stored::default()).expect("memory");
     let keys: Vec<(&[u8], bool)> = changed.iter().map(|(key, value)| (&key[..], value.is_some())).collect();
     assert_eq!(keys, [(&b"{1}"[..], false), (b"{1}\x01p0/a", false)]);
 }

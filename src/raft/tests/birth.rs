@@ -4,13 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use trivet_base::keyspace::{side, version};
+use trivet_base::runtime;
+use trivet_base::types::{NodeId, ReplicaId, Timestamp};
+use trivet_storage::{Batch, Family, log_keys};
+
 use super::{Base, Cluster, Host, On, SHARD, TestMachine, prefix, until};
-use crate::keyspace::{side, version};
-use crate::raft::types::Vote;
-use crate::raft::{InitialState, LogBounds, codec, write_first_entry};
-use crate::runtime;
-use crate::storage::{Batch, Family, log_keys};
-use crate::types::{NodeId, ReplicaId, Timestamp};
+use crate::types::Vote;
+use crate::{InitialState, LogBounds, codec, write_first_entry};
 
 /// Adds replica 10n on node n. With `birth`, the replica starts with one inherited payload. Otherwise it needs a
 /// snapshot first.

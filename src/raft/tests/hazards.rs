@@ -7,14 +7,14 @@ use bytes::Bytes;
 use futures::future::join_all;
 use prost::Message;
 use tokio::sync::oneshot;
+use trivet_base::runtime;
+use trivet_base::types::{NodeId, ReplicaId};
+use trivet_storage::{Batch, Engine, Family, log_keys};
+use trivet_wire::proto::internal as proto;
 
 use super::super::codec;
 use super::{Base, Cluster, On, PATIENCE, SHARD, index, stored_mark, until};
-use crate::raft::{GroupRole, Kind, LogBounds, ProposeError, ReadError};
-use crate::runtime;
-use crate::storage::{Batch, Engine, Family, log_keys};
-use crate::types::{NodeId, ReplicaId};
-use crate::wire::proto::internal as proto;
+use crate::{GroupRole, Kind, LogBounds, ProposeError, ReadError};
 
 async fn three_replicas_apply_the_same(on: On) {
     let cluster = Cluster::new(on, 3, 0, LogBounds::default()).await;
@@ -137,7 +137,7 @@ async fn after_a_crash_the_state_is_never_ahead_of_the_log() {
             let mark = stored_mark(&**memory, SHARD).map(|mark| codec::decode_mark(mark).expect("a mark").0);
             let last = {
                 let (start, end) = log_keys::entries_range(SHARD, 0, u64::MAX);
-                let mut cursor = crate::storage::Reader::cursor(&**memory, Family::Log, &start, &end);
+                let mut cursor = trivet_storage::Reader::cursor(&**memory, Family::Log, &start, &end);
                 cursor.seek_last();
                 let entry = cursor.entry().map(|(_, value)| Bytes::copy_from_slice(value));
                 entry.map(|entry| codec::decode_entry(entry).expect("an entry").id)
@@ -327,11 +327,11 @@ async fn a_replica_does_not_start_on_the_log_of_another_or_after_its_removal() {
     };
     host.group.stop().await;
     let start = |replica: u64| {
-        let options = crate::raft::Options::new(SHARD, ReplicaId(replica), NodeId(1));
+        let options = crate::Options::new(SHARD, ReplicaId(replica), NodeId(1));
         let machine = Box::new(super::TestMachine::open(SHARD, engine.clone()));
         let transport = std::sync::Arc::new(super::Link { net: cluster.net.clone(), me: NodeId(1) });
         let clock = runtime::Clock::system();
-        crate::raft::Group::start(options, engine.clone(), host.writer.clone(), machine, transport, clock)
+        crate::Group::start(options, engine.clone(), host.writer.clone(), machine, transport, clock)
     };
     record(10, false);
     let refused = start(11).await.err().expect("the log belongs to replica 10");

@@ -6,10 +6,10 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
+use trivet_base::runtime;
 
 use super::{Cluster, On, index, timers};
-use crate::raft::{Group, LogBounds, ProposeError};
-use crate::runtime;
+use crate::{Group, LogBounds, ProposeError};
 
 #[derive(Default)]
 struct Seen {

@@ -8,13 +8,13 @@ use openraft::entry::RaftEntry;
 use openraft::storage::{IOFlushed, RaftLogStorage, RaftLogStorageExt};
 use openraft::type_config::TypeConfigExt;
 use tokio::sync::oneshot;
+use trivet_base::runtime;
+use trivet_storage::{Engine, LogWriter};
 
 use super::super::log::LogStore;
 use super::super::types::{Command, LeaderId, LogEntry, LogId, Payload, TypeConfig, Vote};
 use super::{Base, On, SHARD, Stall, writer};
-use crate::raft::LogBounds;
-use crate::runtime;
-use crate::storage::{Engine, LogWriter};
+use crate::LogBounds;
 
 fn id(term: u64, index: u64) -> LogId {
     LogId::new(LeaderId { term, node_id: 10 }, index)

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use openraft::entry::RaftPayload;
+use trivet_base::types::{NodeId, ReplicaId};
 
 use super::super::types::{Membership, Payload};
 use super::{Cluster, On, index, until};
-use crate::raft::{ChangeError, GroupRole, LogBounds, TransferError};
-use crate::types::{NodeId, ReplicaId};
+use crate::{ChangeError, GroupRole, LogBounds, TransferError};
 
 fn replicas(ids: &[u64]) -> BTreeSet<ReplicaId> {
     ids.iter().copied().map(ReplicaId).collect()

@@ -20,19 +20,19 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use parking_lot::{Condvar, Mutex};
 use tokio::sync::oneshot;
+use trivet_base::keyspace::{side, version};
+use trivet_base::runtime::{self, Clock, random_u64};
+use trivet_base::types::{NodeId, Outcome, Outcomes, ReplicaId, ShardId, Timestamp};
+use trivet_storage::{
+    self as storage, Batch, Cursor, Engine, Family, Horizons, LogWriter, Lookup, Memory, Mutation, Ranges, Reader,
+    Rocks, TableWriter, Tier,
+};
+use trivet_wire::proto::internal::{SnapshotHeader, Vote};
 
 use super::{
     Cut, Cutter, Entry, Group, Kind, LogBounds, Machine, Options, Outgoing, Staged, Status, Timers, Transport,
     TransportError,
 };
-use crate::keyspace::{side, version};
-use crate::runtime::{self, Clock, random_u64};
-use crate::storage::{
-    self, Batch, Cursor, Engine, Family, Horizons, LogWriter, Lookup, Memory, Mutation, Ranges, Reader, Rocks,
-    TableWriter, Tier,
-};
-use crate::types::{NodeId, Outcome, Outcomes, ReplicaId, ShardId, Timestamp};
-use crate::wire::proto::internal::{SnapshotHeader, Vote};
 
 const SHARD: ShardId = ShardId(5);
 /// Timeout of a wait. It is long enough for a computer that runs many tests at the same time.
@@ -461,8 +461,7 @@ impl Transport for Link {
 
 fn is_conflict(payload: &Bytes) -> bool {
     use prost::Message;
-
-    use crate::wire::proto::internal::{AppendResponse, append_response::Outcome};
+    use trivet_wire::proto::internal::{AppendResponse, append_response::Outcome};
     matches!(AppendResponse::decode(payload.clone()), Ok(AppendResponse { outcome: Some(Outcome::Conflict(_)) }))
 }
 

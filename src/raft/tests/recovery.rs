@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use bytes::Bytes;
+use trivet_base::runtime;
+use trivet_base::types::{NodeId, ReplicaId};
+use trivet_storage::Batch;
 
 use super::{Cluster, On, SHARD, content, stored_mark, until};
-use crate::raft::{LogBounds, StoppedReplica};
-use crate::runtime;
-use crate::storage::Batch;
-use crate::types::{NodeId, ReplicaId};
+use crate::{LogBounds, StoppedReplica};
 
 fn remains(cluster: &Cluster, at: usize) -> StoppedReplica {
     let engine = cluster.hosts[at].base.engine();

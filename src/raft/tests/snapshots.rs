@@ -8,16 +8,16 @@ use std::time::Duration;
 use bytes::Bytes;
 use openraft::entry::RaftEntry;
 use openraft::storage::{RaftSnapshotBuilder, RaftStateMachine};
+use trivet_base::runtime;
+use trivet_base::types::ReplicaId;
+use trivet_storage::Engine;
+use trivet_wire::proto::internal as proto;
 
 use super::super::apply::{Applier, SnapshotFiles};
 use super::super::codec;
 use super::super::types::{Command, LeaderId, LogEntry, LogId, Payload, StoredMembership};
 use super::{Base, Cluster, On, SHARD, TestMachine, content, until};
-use crate::raft::{LogBounds, SnapshotError, Staged};
-use crate::runtime;
-use crate::storage::Engine;
-use crate::types::ReplicaId;
-use crate::wire::proto::internal as proto;
+use crate::{LogBounds, SnapshotError, Staged};
 
 const SMALL: LogBounds =
     LogBounds { bytes_max: 20_000, keep_bytes: 5_000, held_bytes_max: u64::MAX, held_keep_bytes: u64::MAX };
@@ -280,7 +280,7 @@ async fn a_snapshot_aborted_by_its_sender_during_installation_does_no_harm(on: O
     assert_eq!(applied.len(), 102);
     assert!(!cluster.net.gives_up.load(Ordering::Relaxed), "the sender has aborted");
     let group = cluster.hosts[behind].group.clone();
-    assert_ne!(group.status().part, crate::raft::GroupRole::Stopped);
+    assert_ne!(group.status().part, crate::GroupRole::Stopped);
     let staging = cluster.hosts[behind].base.engine().staging();
     until("the files are deleted", || {
         std::fs::read_dir(&staging)

@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use openraft::StorageError;
 use openraft::testing::log::{StoreBuilder, Suite};
+use trivet_storage::{Engine, LogWriter};
 
 use super::super::apply::Applier;
 use super::super::log::LogStore;
 use super::super::types::TypeConfig;
 use super::{Base, On, SHARD, TestMachine, writer};
-use crate::raft::LogBounds;
-use crate::storage::{Engine, LogWriter};
+use crate::LogBounds;
 
 struct Builder(On);
 

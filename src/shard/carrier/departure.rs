@@ -5,16 +5,16 @@
 //! a departure. The departure owns the guest's range and survives a crash, and the node completes it in a second step.
 
 use prost::Message;
+use trivet_base::keyspace::side;
+use trivet_base::types::{Epoch, Result, ShardId};
+use trivet_storage::{self as storage, Batch, Engine, Family, Reader};
+use trivet_wire::proto::internal as log;
 
-use crate::keyspace::side;
-use crate::shard::command::Leaver;
-use crate::shard::owners;
-use crate::shard::record::Record;
-use crate::shard::splitting::{Home, initial_state};
-use crate::shard::state::State;
-use crate::storage::{self, Batch, Engine, Family, Reader};
-use crate::types::{Epoch, Result, ShardId};
-use crate::wire::proto::internal as log;
+use crate::command::Leaver;
+use crate::owners;
+use crate::record::Record;
+use crate::splitting::{Home, initial_state};
+use crate::state::State;
 
 /// A former guest on this node.
 #[derive(Clone, Debug, PartialEq, Eq)]

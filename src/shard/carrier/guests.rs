@@ -4,19 +4,19 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use parking_lot::{Mutex, MutexGuard};
+use trivet_base::keyspace::side;
+use trivet_base::runtime::Instant;
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::types::{Epoch, Error, Outcome, Outcomes, Reason, Result, ShardId};
+use trivet_storage::{self as storage, Batch, Engine, Family};
 
 use super::departure::Departure;
-use crate::keyspace::side;
-use crate::runtime::Instant;
-use crate::runtime::planted::{self, Bug};
-use crate::shard::command::{Exchange, Piece, Proposal};
-use crate::shard::ledger::{Ledger, Work};
-use crate::shard::shared::Shared;
-use crate::shard::splitting::{News, initial_state};
-use crate::shard::state::State;
-use crate::shard::{merging, owners};
-use crate::storage::{self, Batch, Engine, Family};
-use crate::types::{Epoch, Error, Outcome, Outcomes, Reason, Result, ShardId};
+use crate::command::{Exchange, Piece, Proposal};
+use crate::ledger::{Ledger, Work};
+use crate::shared::Shared;
+use crate::splitting::{News, initial_state};
+use crate::state::State;
+use crate::{merging, owners};
 
 /// The log of a carrier that has had guests is removed up to this index. So a new member begins with a snapshot, and
 /// never applies the entry of a shard that joined before the member was added.
@@ -33,7 +33,7 @@ pub struct Guests {
 
 impl Guests {
     /// Recovers the guests from storage.
-    pub(in crate::shard) fn load(engine: &dyn Engine, carrier: ShardId) -> storage::Result<Guests> {
+    pub(crate) fn load(engine: &dyn Engine, carrier: ShardId) -> storage::Result<Guests> {
         let mut ledgers = Ledgers::new();
         for (shard, state) in owners::guests(engine, side::guests_of(carrier))? {
             ledgers.entry(shard).or_insert(Ledger::new(shard, state)).publish_horizon(engine);
@@ -42,17 +42,17 @@ impl Guests {
     }
 
     /// The guests, each with the state that it shares with its readers.
-    pub(in crate::shard) fn all(&self) -> Vec<(ShardId, Arc<Shared>)> {
+    pub(crate) fn all(&self) -> Vec<(ShardId, Arc<Shared>)> {
         self.ledgers.lock().values().map(|ledger| (ledger.shard, ledger.shared.clone())).collect()
     }
 
     /// The newest time of issue of any request that a guest has seen.
-    pub(in crate::shard) fn issued_max_ms(&self) -> u64 {
+    pub(crate) fn issued_max_ms(&self) -> u64 {
         self.ledgers.lock().values().map(|ledger| ledger.state.issued_max_ms).max().unwrap_or(0)
     }
 
     /// Begins to apply entries.
-    pub(in crate::shard) fn begin(&self) -> Applying<'_> {
+    pub(crate) fn begin(&self) -> Applying<'_> {
         Applying { carrier: self.carrier, ledgers: self.ledgers.lock(), touched: Vec::new() }
     }
 
@@ -73,7 +73,7 @@ impl Guests {
 
     /// Prepares for a snapshot with these guests: ends the guests that it lacks or has at another epoch, and returns
     /// their states.
-    pub(in crate::shard) fn end_all_except(&self, coming: &[(ShardId, State)]) -> Vec<State> {
+    pub(crate) fn end_all_except(&self, coming: &[(ShardId, State)]) -> Vec<State> {
         let epochs: BTreeMap<ShardId, Epoch> = coming.iter().map(|(shard, state)| (*shard, state.epoch)).collect();
         let mut ended = Vec::new();
         self.ledgers.lock().retain(|shard, ledger| {
@@ -88,7 +88,7 @@ impl Guests {
     }
 
     /// Publishes the guests of an installed snapshot.
-    pub(in crate::shard) fn replace(&self, installed: Vec<(ShardId, State)>, engine: &dyn Engine, now: Instant) {
+    pub(crate) fn replace(&self, installed: Vec<(ShardId, State)>, engine: &dyn Engine, now: Instant) {
         let mut ledgers = self.ledgers.lock();
         for (shard, state) in installed {
             ledgers.entry(shard).or_insert_with(|| Ledger::new(shard, state.clone())).replace(state, engine, now);
@@ -97,7 +97,7 @@ impl Guests {
 }
 
 /// The guests while the state machine applies entries.
-pub(in crate::shard) struct Applying<'a> {
+pub(crate) struct Applying<'a> {
     carrier: ShardId,
     ledgers: MutexGuard<'a, Ledgers>,
     /// The guests that the entries concern.
@@ -219,12 +219,7 @@ impl Applying<'_> {
 }
 
 /// Gives a carrier the epoch that follows an exchange, or returns the reason why the exchange has no effect.
-pub(in crate::shard) fn advance(
-    carrier: ShardId,
-    state: &mut State,
-    exchange: &Exchange,
-    members_at: u64,
-) -> Result<()> {
+pub(crate) fn advance(carrier: ShardId, state: &mut State, exchange: &Exchange, members_at: u64) -> Result<()> {
     if exchange.epoch != state.epoch || exchange.sealed <= state.epoch {
         return Err(Error::new(Reason::WrongEpoch, format!("the guests of {carrier} have changed meanwhile")));
     }

@@ -3,19 +3,19 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-
-use super::Departure;
-use crate::keyspace::{Layout, side};
-use crate::raft::{Entry, Machine};
-use crate::runtime::Clock;
-use crate::shard::command::{ChildReplica, Command, Exchange, Leaver, Piece, Proposal, Seal};
-use crate::shard::machine::ShardMachine;
-use crate::shard::{Home, Record, State, other_owner, survivors};
-use crate::storage::{self, Engine, Lookup, Memory, Tier, mvcc};
-use crate::types::{
+use trivet_base::keyspace::{Layout, side};
+use trivet_base::runtime::Clock;
+use trivet_base::types::{
     Action, Epoch, Incarnation, NodeId, Operation, Outcomes, Partitioning, Reason, ReplicaId, RequestId, ShardId,
     TableId, Timestamp, Write,
 };
+use trivet_raft::{Entry, Machine};
+use trivet_storage::{self as storage, Engine, Lookup, Memory, Tier, mvcc};
+
+use super::Departure;
+use crate::command::{ChildReplica, Command, Exchange, Leaver, Piece, Proposal, Seal};
+use crate::machine::ShardMachine;
+use crate::{Home, Record, State, other_owner, survivors};
 
 const CARRIER: ShardId = ShardId(9);
 const NOW_MS: u64 = 1_700_000_000_000;
@@ -87,7 +87,7 @@ fn exchange(epoch: Epoch, joining: &[u64], leaving: &[u64]) -> Proposal {
 }
 
 fn sums(outcomes: &Outcomes) -> Vec<Result<i64, Reason>> {
-    let sum = |outcome: &crate::types::Outcome| outcome.integers[0].expect("an increment");
+    let sum = |outcome: &trivet_base::types::Outcome| outcome.integers[0].expect("an increment");
     outcomes.iter().map(|outcome| outcome.as_ref().map(sum).map_err(|error| error.reason)).collect()
 }
 

@@ -2,10 +2,10 @@
 
 use bytes::Bytes;
 use prost::Message;
+use trivet_base::types::{Error, Position, Result, Step, Timestamp};
+use trivet_wire::proto::internal as log;
 
 use super::{Repair, Reset, ViewCommand, ViewUpdate};
-use crate::types::{Error, Position, Result, Step, Timestamp};
-use crate::wire::proto::internal as log;
 
 impl ViewCommand {
     /// Converts to the format used in the log and between nodes.

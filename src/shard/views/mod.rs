@@ -29,14 +29,14 @@ mod tests;
 mod update;
 
 use bytes::Bytes;
+use trivet_base::keyspace::Layout;
+use trivet_base::types::{Outcome, Partitioning, Position, TableId, Timestamp};
+use trivet_storage as storage;
+use trivet_storage::mvcc::Version;
 
 use super::evaluate::Scratch;
 use super::outcomes::Verdict;
 use super::state::State;
-use crate::keyspace::Layout;
-use crate::storage;
-use crate::storage::mvcc::Version;
-use crate::types::{Outcome, Partitioning, Position, TableId, Timestamp};
 
 /// Rows removed by one [`Reset`].
 const RESET_ROWS: usize = 2_000;
@@ -55,7 +55,7 @@ pub struct ViewUpdate {
     pub from: Position,
     /// The position of the view after the update.
     pub to: Position,
-    /// Encoded effects on the view's rows ([`projection::Effect`](crate::projection::Effect)).
+    /// Encoded effects on the view's rows ([`projection::Effect`](trivet_projection::Effect)).
     pub effects: Vec<Bytes>,
 }
 

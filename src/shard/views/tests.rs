@@ -3,16 +3,17 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use trivet_base::keyspace::Watermarks;
+use trivet_base::runtime::Clock;
+use trivet_base::types::{Edition, Epoch, Incarnation, NodeId, Outcomes, Reason, ShardId, Step};
+use trivet_projection::{Definition, Effect, Projector, Recompute, coalesce, hides};
+use trivet_raft::{Entry, Machine};
+use trivet_storage::{Engine, Memory};
+
 use super::*;
-use crate::keyspace::Watermarks;
-use crate::projection::{Definition, Effect, Projector, Recompute, coalesce, hides};
-use crate::raft::{Entry, Machine};
-use crate::runtime::Clock;
-use crate::shard::command::{Command, Proposal};
-use crate::shard::machine::ShardMachine;
-use crate::shard::splitting::Home;
-use crate::storage::{Engine, Memory};
-use crate::types::{Edition, Epoch, Incarnation, NodeId, Outcomes, Reason, ShardId, Step};
+use crate::command::{Command, Proposal};
+use crate::machine::ShardMachine;
+use crate::splitting::Home;
 
 const NOW_MS: u64 = 1_700_000_000_000;
 const STATS: &str = r#"{"name":"stats","kind":"aggregate","sources":[{"table":"t","partition_by":"u"}],
@@ -79,8 +80,8 @@ impl View {
     fn rows(&self) -> BTreeMap<String, String> {
         let layout = layout(TableId(7));
         let (start, end) = layout.table_range();
-        let limits = crate::storage::mvcc::ScanLimits { rows_max: 1_000, bytes_max: usize::MAX, count_only: false };
-        let page = crate::storage::mvcc::scan(&*self.engine, &start, &end, Timestamp::MAX, 0, false, limits);
+        let limits = trivet_storage::mvcc::ScanLimits { rows_max: 1_000, bytes_max: usize::MAX, count_only: false };
+        let page = trivet_storage::mvcc::scan(&*self.engine, &start, &end, Timestamp::MAX, 0, false, limits);
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
         let rows =
             page.expect("storage works").rows.into_iter().map(|(key, version)| {

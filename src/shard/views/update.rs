@@ -8,17 +8,17 @@ use std::cell::{Ref, RefCell};
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use trivet_base::keyspace::{Layout, Watermarks, prefix_end};
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::types::{Error, Reason, Result, ScanBounds, Timestamp};
+use trivet_projection::{self as projection, Effect, Members};
+use trivet_storage as storage;
+use trivet_storage::mvcc::ScanLimits;
 
 use super::{Decision, ViewUpdate, layout, outcome, version};
-use crate::keyspace::{Layout, Watermarks, prefix_end};
-use crate::projection::{self, Effect, Members};
-use crate::runtime::planted::{self, Bug};
-use crate::shard::evaluate::Scratch;
-use crate::shard::faults;
-use crate::shard::state::State;
-use crate::storage;
-use crate::storage::mvcc::ScanLimits;
-use crate::types::{Error, Reason, Result, ScanBounds, Timestamp};
+use crate::evaluate::Scratch;
+use crate::faults;
+use crate::state::State;
 
 /// Limits on the hidden rows of a tag that are read together. For a larger group, this scan is wasted.
 const HIDDEN_MAX: ScanLimits = ScanLimits { rows_max: 24, bytes_max: 64 << 10, count_only: false };
@@ -181,13 +181,13 @@ mod tests {
     use std::sync::atomic::{AtomicUsize, Ordering};
 
     use proptest::prelude::*;
+    use trivet_base::keyspace;
+    use trivet_base::types::{Edition, Epoch, Position, TableId};
+    use trivet_projection::{Definition, Projector, Recompute, coalesce};
+    use trivet_storage::mvcc::Version;
+    use trivet_storage::{Batch, Cursor, Engine, Family, Lookup, Memory, Reader, Tier};
 
     use super::*;
-    use crate::keyspace;
-    use crate::projection::{Definition, Projector, Recompute, coalesce};
-    use crate::storage::mvcc::Version;
-    use crate::storage::{Batch, Cursor, Engine, Family, Lookup, Memory, Reader, Tier};
-    use crate::types::{Edition, Epoch, Position, TableId};
 
     const TABLE: TableId = TableId(7);
     const STATS: &str = r#"{"name":"stats","kind":"aggregate","sources":[{"table":"t","partition_by":"u"}],

@@ -147,7 +147,7 @@ fn read(clock: ClockId) -> Duration {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::storage::{Batch, Engine, Family, Options, Rocks};
+    use crate::{Batch, Engine, Family, Options, Rocks};
 
     #[test]
     fn a_flush_of_log_or_data_pauses_and_still_ends() {

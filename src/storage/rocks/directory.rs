@@ -14,9 +14,10 @@ use std::io::{self, Write};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
+use trivet_base::types::Level;
+
 use super::super::{Error, Result};
 use super::mark::Mark;
-use crate::types::Level;
 
 /// Content of the file `FORMAT` for a feature level. A build refuses a store whose number it does not know.
 fn format_of(level: Level) -> String {

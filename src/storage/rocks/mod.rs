@@ -39,14 +39,15 @@ use rocksdb::{
 use self::background::PACER;
 use self::directory::Directory;
 pub use self::options::Options;
+use trivet_base::keyspace::side;
+use trivet_base::types::Level;
+
 use self::reader::{PointReads, RocksSnapshot};
 use self::rows::Rows;
 use super::{
     Batch, Cursor, Engine, Error, Family, Horizons, Lookup, Mutation, RESERVE_BYTES, RESERVE_PART, Ranges, Reader,
     Result, TableWriter, Tier, metrics, sweep,
 };
-use crate::keyspace::side;
-use crate::types::Level;
 
 /// Bytes that a change needs in a RocksDB write batch besides its key and value.
 const CHANGE_OVERHEAD_BYTES: usize = 12;

@@ -204,11 +204,11 @@ mod tests {
     use std::sync::Arc;
 
     use rocksdb::perf::{PerfContext, PerfMetric, PerfStatsLevel, set_perf_stats};
+    use trivet_base::keyspace::{Layout, version};
+    use trivet_base::types::{Partitioning, TableId, Timestamp};
 
-    use crate::keyspace::{Layout, version};
-    use crate::storage::mvcc::{self, Version};
-    use crate::storage::{Batch, Engine, Family, Lookup, Options, Rocks, Tier};
-    use crate::types::{Partitioning, TableId, Timestamp};
+    use crate::mvcc::{self, Version};
+    use crate::{Batch, Engine, Family, Lookup, Options, Rocks, Tier};
 
     const KEYS: u64 = 12_000;
     /// A value is as large as a block, so that the file has one block and one index entry per key.

@@ -16,10 +16,10 @@ use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
 use rocksdb::{ReadOptions, ReadTier};
+use trivet_base::keyspace::side;
 
 use super::super::{Batch, Engine, Error, Family, Mutation, Ranges, Reader, Result, log_keys};
 use super::{Rocks, options};
-use crate::keyspace::side;
 
 /// Minimum garbage, in bytes, for which files are rewritten. Less is left to the next regular compaction, also because
 /// the measured size of a range is accurate only to a few blocks.

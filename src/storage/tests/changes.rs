@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use proptest::collection::vec;
 use proptest::prelude::*;
+use trivet_base::keyspace::version;
+use trivet_base::types::Timestamp;
 
 use super::{Family, cases, encoded, open};
-use crate::keyspace::version;
-use crate::storage::changes::{self, ChangedVersion, Interval, PageLimits};
-use crate::storage::mvcc::{SCAN_STEPS_MAX, Version};
-use crate::storage::{Batch, Engine, Memory};
-use crate::types::Timestamp;
+use crate::changes::{self, ChangedVersion, Interval, PageLimits};
+use crate::mvcc::{SCAN_STEPS_MAX, Version};
+use crate::{Batch, Engine, Memory};
 
 /// For each key, its versions by time.
 type Model = BTreeMap<u8, BTreeMap<u64, Version>>;

@@ -9,10 +9,10 @@ use std::sync::Arc;
 use std::sync::mpsc;
 
 use bytes::Bytes;
+use trivet_base::types::{Level, ShardId};
 
 use super::{Engine, Family, Reader, copy_of, crash_copy, dump_all, found, open};
-use crate::storage::{Batch, Error, LogChange, LogOp, LogWriter, Lookup, Options, Rocks, Tier, log_keys};
-use crate::types::{Level, ShardId};
+use crate::{Batch, Error, LogChange, LogOp, LogWriter, Lookup, Options, Rocks, Tier, log_keys};
 
 fn put(engine: &dyn Engine, family: Family, key: &[u8], value: &[u8]) {
     let mut batch = Batch::new();
@@ -380,7 +380,7 @@ fn helper_process_that_writes_until_it_is_killed() {
     let writer = LogWriter::start(store.clone()).unwrap();
     for index in 1.. {
         let entry = Bytes::from(format!("entry {index}"));
-        let done = Box::new(move |result: crate::storage::Result<()>| {
+        let done = Box::new(move |result: crate::Result<()>| {
             result.unwrap();
             println!("acknowledged {index}");
         });

@@ -7,13 +7,13 @@ use std::sync::mpsc;
 
 use bytes::Bytes;
 use parking_lot::{Condvar, Mutex};
+use trivet_base::types::ShardId;
 
 use super::{Engine, Family, Reader, dump_all, found};
-use crate::storage::{
+use crate::{
     Batch, Cursor, Error, FatalHook, Horizons, LogChange, LogOp, LogWriter, Lookup, Memory, Ranges, Result,
     TableWriter, Tier, log_keys,
 };
-use crate::types::ShardId;
 
 /// An in-memory engine whose syncs wait for permits, and whose writes and syncs fail on demand.
 struct Gated {
@@ -332,7 +332,7 @@ async fn waiting_for_a_log_entry_ends_once_the_entry_is_written() {
     let written = writer.written(ShardId(1));
     assert_eq!(written.index(), 41, "what was stored before counts");
     written.wait(41).await;
-    let waiting = crate::runtime::spawn(async move { written.wait(43).await });
+    let waiting = trivet_base::runtime::spawn(async move { written.wait(43).await });
     writer.submit(LogOp { group: ShardId(1), change: append(42..=42, "x"), done: None });
     writer.submit(LogOp { group: ShardId(1), change: append(43..=43, "x"), done: None });
     waiting.await.unwrap();

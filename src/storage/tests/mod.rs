@@ -13,10 +13,10 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use proptest::prelude::ProptestConfig;
+use trivet_base::keyspace::Layout;
+use trivet_base::types::{Partitioning, TableId};
 
 use super::{Engine, Family, Lookup, Options, Reader, Rocks};
-use crate::keyspace::Layout;
-use crate::types::{Partitioning, TableId};
 
 /// Number of cases per property: `default`, or the value of `PROPTEST_CASES`.
 fn cases(default: u32) -> ProptestConfig {

@@ -5,11 +5,11 @@ use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
 use bytes::Bytes;
+use trivet_base::keyspace::{Layout, version};
+use trivet_base::types::{Partitioning, ShardId, TableId, Timestamp};
 
 use super::{Engine, Family, Rocks, copy_of, crash_copy, dump_all, open};
-use crate::keyspace::{Layout, version};
-use crate::storage::{Batch, Error, Options, log_keys, metrics};
-use crate::types::{Partitioning, ShardId, TableId, Timestamp};
+use crate::{Batch, Error, Options, log_keys, metrics};
 
 const VALUE_BYTES: usize = 64 << 10;
 const MIB: u64 = 1 << 20;

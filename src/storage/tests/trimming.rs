@@ -5,12 +5,12 @@ use std::sync::Arc;
 use bytes::Bytes;
 use proptest::collection::vec;
 use proptest::prelude::*;
+use trivet_base::keyspace::{side, version};
+use trivet_base::types::{RequestId, ShardId, Timestamp};
 
 use super::{Engine, Family, Rocks, cases, crash_copy, dump_all, encoded, open};
-use crate::keyspace::{side, version};
-use crate::storage::mvcc::{self, ScanLimits, Version};
-use crate::storage::{Batch, Memory};
-use crate::types::{RequestId, ShardId, Timestamp};
+use crate::mvcc::{self, ScanLimits, Version};
+use crate::{Batch, Memory};
 
 const ALL: (&[u8], &[u8]) = (b"", &[0xFF; 16]);
 
@@ -142,8 +142,8 @@ fn a_partial_compaction_never_revives_deleted_versions() {
         // horizon.
         store.flush_for_test();
         for key in 0..=round {
-            let newest = mvcc::newest(&*store, &encoded(&[key]), Timestamp::MAX, crate::storage::Tier::Disk).unwrap();
-            assert!(!matches!(newest, crate::storage::Lookup::Found(version) if version.value.is_some()));
+            let newest = mvcc::newest(&*store, &encoded(&[key]), Timestamp::MAX, crate::Tier::Disk).unwrap();
+            assert!(!matches!(newest, crate::Lookup::Found(version) if version.value.is_some()));
         }
     }
     let limits = ScanLimits { rows_max: 1000, bytes_max: usize::MAX, count_only: false };

@@ -6,11 +6,11 @@ use std::sync::Arc;
 use bytes::Bytes;
 use proptest::collection::vec;
 use proptest::prelude::*;
+use trivet_base::keyspace::version;
+use trivet_base::types::Timestamp;
 
 use super::{Engine, Family, Reader, Rocks, cases, crash_copy, dump, dump_all, encoded, found, open, table};
-use crate::keyspace::version;
-use crate::storage::{Batch, Memory, Tier};
-use crate::types::Timestamp;
+use crate::{Batch, Memory, Tier};
 
 const FAMILIES: [Family; 3] = [Family::Log, Family::Raft, Family::Data];
 const KEYS: u8 = 4;
@@ -137,7 +137,7 @@ fn compare(rocks: &dyn Reader, memory: &dyn Reader) {
             assert_eq!(rocks.first_version(&prefix, &from, Tier::Disk).unwrap(), expected, "{prefix:?} at {time}");
             // The cache may be unable to answer, but must not answer wrongly.
             let cached = rocks.first_version(&prefix, &from, Tier::Cache).unwrap();
-            assert!(cached == expected || cached == crate::storage::Lookup::NeedsDisk);
+            assert!(cached == expected || cached == crate::Lookup::NeedsDisk);
         }
         let shortest = memory.first_version(&prefix, &prefix, Tier::Disk).unwrap();
         assert_eq!(rocks.first_version(&prefix, &prefix, Tier::Disk).unwrap(), shortest);

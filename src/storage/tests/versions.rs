@@ -7,12 +7,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use bytes::Bytes;
 use proptest::collection::vec;
 use proptest::prelude::*;
+use trivet_base::keyspace::version;
+use trivet_base::types::{RequestId, Timestamp};
 
 use super::{Engine, Family, cases, encoded, found, open};
-use crate::keyspace::version;
-use crate::storage::mvcc::{self, Origin, SCAN_STEPS_MAX, ScanLimits, Version};
-use crate::storage::{Batch, Error, Lookup, Memory, Tier};
-use crate::types::{RequestId, Timestamp};
+use crate::mvcc::{self, Origin, SCAN_STEPS_MAX, ScanLimits, Version};
+use crate::{Batch, Error, Lookup, Memory, Tier};
 
 fn value(timestamp: u64, value: &'static str) -> Version {
     Version { timestamp: Timestamp(timestamp), value: Some(value.into()), expires_ms: None }

@@ -2,8 +2,9 @@
 
 use std::time::Duration;
 
-use crate::types::{NodeId, ShardId};
-use crate::wire::proto::v1;
+use trivet_base::types::{NodeId, ShardId};
+
+use crate::proto::v1;
 
 /// How the cluster is balanced, and what will move next.
 #[derive(Clone, Debug, Default, PartialEq, serde::Serialize, serde::Deserialize)]

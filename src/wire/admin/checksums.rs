@@ -1,8 +1,9 @@
 //! Checksums of the content of a shard's replicas.
 
-use crate::types::{NodeId, ReplicaId, Result, ShardId};
-use crate::wire::errors::{error_of_failure, to_failure};
-use crate::wire::proto::v1;
+use trivet_base::types::{NodeId, ReplicaId, Result, ShardId};
+
+use crate::errors::{error_of_failure, to_failure};
+use crate::proto::v1;
 
 /// The checksum of one replica.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -73,8 +74,9 @@ impl From<v1::ChecksumResponse> for ChecksumReport {
 
 #[cfg(test)]
 mod tests {
+    use trivet_base::types::{Error, Reason};
+
     use super::*;
-    use crate::types::{Error, Reason};
 
     #[test]
     fn checksum_reports_survive_encoding_and_decoding() {

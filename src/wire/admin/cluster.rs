@@ -1,8 +1,9 @@
 //! Nodes, the topology that clients use for routing, and the status of the cluster.
 
+use trivet_base::types::{ClusterId, Error, Incarnation, NodeId, Problem, Result};
+
 use super::tables::{ShardDetails, TableDetails};
-use crate::types::{ClusterId, Error, Incarnation, NodeId, Problem, Result};
-use crate::wire::proto::v1;
+use crate::proto::v1;
 
 /// A node as described to clients.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -163,10 +164,12 @@ impl TryFrom<v1::StatusResponse> for ClusterStatus {
 #[cfg(test)]
 mod tests {
     use bytes::Bytes;
+    use trivet_base::types::{
+        Epoch, Partitioning, ReplicaId, ReplicaRole, ShardId, TableDescriptor, TableId, TableState,
+    };
 
     use super::*;
-    use crate::types::{Epoch, Partitioning, ReplicaId, ReplicaRole, ShardId, TableDescriptor, TableId, TableState};
-    use crate::wire::admin::{ReplicaDetails, ShardLoad};
+    use crate::admin::{ReplicaDetails, ShardLoad};
 
     fn topology() -> Topology {
         let replicas = (1..=3).map(|id| ReplicaDetails { id: ReplicaId(id), node: NodeId(id), voter: id != 3 });
@@ -230,7 +233,7 @@ mod tests {
             node: NodeId(1),
             healthy: false,
             problems: vec!["node 3 is down".to_owned()],
-            findings: vec![Problem::of_node(crate::types::ProblemCode::DiskSlow, NodeId(2), "slow")],
+            findings: vec![Problem::of_node(trivet_base::types::ProblemCode::DiskSlow, NodeId(2), "slow")],
             notes: vec!["node 2 drains".to_owned()],
             nodes: topology.nodes.clone(),
             tables: topology.tables.clone(),

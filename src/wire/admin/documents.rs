@@ -2,7 +2,7 @@
 //! called a bad document. The report says how many there are and why, and which fields of the definition occur in no
 //! document.
 
-use crate::wire::proto::v1;
+use crate::proto::v1;
 
 /// How the documents in a view's current sources match its definition.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -2,8 +2,9 @@
 
 use std::time::Duration;
 
-use crate::types::{Level, Timestamp};
-use crate::wire::proto::v1;
+use trivet_base::types::{Level, Timestamp};
+
+use crate::proto::v1;
 
 /// The feature level of the cluster, and the newest one that it can have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]

@@ -34,4 +34,4 @@ pub use views::{
 };
 pub use wishes::{GROUP_DELIMITER_BYTES_MAX, HISTORY_MS_DEFAULT, NewTable, TableChange};
 
-pub use crate::types::SHARDS_MAX;
+pub use trivet_base::types::SHARDS_MAX;

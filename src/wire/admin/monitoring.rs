@@ -1,7 +1,8 @@
 //! Problems, slow calls and the load of tables.
 
-use crate::types::{NodeId, Problem, Severity, ShardId, TableId};
-use crate::wire::proto::v1;
+use trivet_base::types::{NodeId, Problem, Severity, ShardId, TableId};
+
+use crate::proto::v1;
 
 impl From<Problem> for v1::Problem {
     fn from(Problem { code, severity, node, sentence, remedy }: Problem) -> v1::Problem {

@@ -2,8 +2,9 @@
 
 use std::time::Duration;
 
-use crate::types::RuleSet;
-use crate::wire::proto::v1;
+use trivet_base::types::RuleSet;
+
+use crate::proto::v1;
 
 /// A change of the rules.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -115,8 +116,9 @@ impl From<v1::ApplyRulesResponse> for RulesReport {
 
 #[cfg(test)]
 mod tests {
+    use trivet_base::types::Rule;
+
     use super::*;
-    use crate::types::Rule;
 
     #[test]
     fn rules_and_their_changes_survive_encoding_and_decoding() {

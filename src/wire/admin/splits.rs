@@ -1,10 +1,10 @@
 //! Requests to split a shard, and their results.
 
 use bytes::Bytes;
+use trivet_base::types::{Error, Result, Slot};
 
 use super::tables::ShardDetails;
-use crate::types::{Error, Result, Slot};
-use crate::wire::proto::v1;
+use crate::proto::v1;
 
 /// The place at which to split a shard.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -71,8 +71,9 @@ impl TryFrom<v1::SplitShardResponse> for SplitReport {
 
 #[cfg(test)]
 mod tests {
+    use trivet_base::types::Reason;
+
     use super::*;
-    use crate::types::Reason;
 
     #[test]
     fn split_points_survive_encoding_and_decoding_and_invalid_ones_are_refused() {

@@ -1,13 +1,13 @@
 //! Tables, shards and their members as described to clients.
 
 use bytes::Bytes;
-
-use super::wishes::GROUP_DELIMITER_BYTES_MAX;
-use crate::types::{
+use trivet_base::types::{
     Epoch, Error, Incarnation, NodeId, Partitioning, ReplicaDescriptor, ReplicaId, ReplicaRole, Result,
     ShardDescriptor, ShardId, TableDescriptor, TableId, TableState, ViewDescriptor,
 };
-use crate::wire::proto::v1;
+
+use super::wishes::GROUP_DELIMITER_BYTES_MAX;
+use crate::proto::v1;
 
 /// A replica as described to clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,9 +3,10 @@
 //!
 //! A definition is plain text in this module. Only the components that maintain views interpret it.
 
+use trivet_base::types::{Error, Result};
+
 use super::{TableDetails, ViewDocuments};
-use crate::types::{Error, Result};
-use crate::wire::proto::v1;
+use crate::proto::v1;
 
 /// Longest definition, in bytes. The catalog stores it, and every node holds the catalog in memory.
 pub const DEFINITION_BYTES_MAX: usize = 64 << 10;
@@ -317,9 +318,10 @@ impl TryFrom<v1::VerifyViewResponse> for ViewVerification {
 
 #[cfg(test)]
 mod tests {
+    use trivet_base::types::{Partitioning, Reason, TableDescriptor, TableId, TableState};
+
     use super::super::tables::routing_view_descriptor;
     use super::*;
-    use crate::types::{Partitioning, Reason, TableDescriptor, TableId, TableState};
 
     fn view(state: ViewState, lags: Option<Vec<ViewLag>>) -> ViewDetails {
         let table = TableDescriptor {
@@ -365,8 +367,11 @@ mod tests {
     #[test]
     fn clients_can_distinguish_a_view_from_a_table() {
         let mut table = view(ViewState::Ready, None).table;
-        table.table.view =
-            Some(crate::types::ViewDescriptor { sources: vec![TableId(3)], ready: true, ..routing_view_descriptor() });
+        table.table.view = Some(trivet_base::types::ViewDescriptor {
+            sources: vec![TableId(3)],
+            ready: true,
+            ..routing_view_descriptor()
+        });
         let told = TableDetails::try_from(v1::TableInfo::from(table.clone())).expect("decodes");
         assert_eq!(
             told.table.view,

@@ -1,10 +1,10 @@
 //! Requests to create a table, with all checks that do not need the cluster's state.
 
 use bytes::Bytes;
+use trivet_base::types::{Error, Limits, Partitioning, Reason, Result, SHARDS_MAX, check_table_name};
 
 use super::tables::{decode_partitioning, encode_partitioning};
-use crate::types::{Error, Limits, Partitioning, Reason, Result, SHARDS_MAX, check_table_name};
-use crate::wire::proto::v1;
+use crate::proto::v1;
 
 /// Longest group delimiter, in bytes. It is limited because every key is searched for it.
 pub const GROUP_DELIMITER_BYTES_MAX: usize = 16;

@@ -376,9 +376,17 @@ impl Drop for Cluster {
     }
 }
 
-/// Path of the binary under test: `TRIVET_BINARY` if set, else the one built with the tests.
+/// The root of the repository.
+pub fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the package of the tests is in the repository")
+}
+
+/// Path of the binary under test: `TRIVET_BINARY` if set, else the one in the target directory of this test.
 pub fn binary_path() -> PathBuf {
-    std::env::var_os("TRIVET_BINARY").map_or_else(|| PathBuf::from(env!("CARGO_BIN_EXE_trivet")), PathBuf::from)
+    let built = || Path::new(env!("CARGO_TARGET_TMPDIR")).with_file_name("release").join("trivet");
+    let path = std::env::var_os("TRIVET_BINARY").map_or_else(built, PathBuf::from);
+    assert!(path.is_file(), "{} is missing: `tests/run cluster` builds it, or set TRIVET_BINARY", path.display());
+    path
 }
 
 /// Command that runs the binary under test, without the caller's `TRIVET_` variables.

@@ -24,7 +24,7 @@ impl Shim {
 
     /// Preloads the library into a node that is not started yet; `None` if the library cannot be compiled.
     pub fn of_node(cluster: &mut Cluster, id: u64) -> Option<Shim> {
-        let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("jepsen/src/disk/shim.c");
+        let source = crate::harness::root().join("jepsen/src/disk/shim.c");
         let (library, control) = (cluster.root().join("shim.so"), cluster.root().join(format!("shim{id}")));
         let mut compiler = Command::new("gcc");
         compiler.args(["-shared", "-fPIC", "-O2", "-o"]).arg(&library).arg(&source).arg("-ldl");

@@ -11,7 +11,7 @@ use crate::harness::{Cluster, Finished, put};
 const RULES: &str = "cluster/monitoring/alerts.yml";
 
 fn path(file: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join(file)
+    crate::harness::root().join(file)
 }
 
 fn read(file: &str) -> String {

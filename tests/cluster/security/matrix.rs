@@ -129,7 +129,7 @@ fn callers(cluster: &Secured) -> Vec<Caller> {
 #[test]
 fn the_model_has_a_decision_for_every_method() {
     let sets = [
-        &include_bytes!(concat!(env!("OUT_DIR"), "/trivet_all.bin"))[..],
+        trivet::wire::proto::ALL_DESCRIPTORS,
         tonic_health::pb::FILE_DESCRIPTOR_SET,
         tonic_reflection::pb::v1::FILE_DESCRIPTOR_SET,
         tonic_reflection::pb::v1alpha::FILE_DESCRIPTOR_SET,
@@ -144,7 +144,7 @@ fn the_model_has_a_decision_for_every_method() {
     }
     let modelled: BTreeSet<String> = calls().into_iter().map(|(method, ..)| method).collect();
     let differing: Vec<_> = served.symmetric_difference(&modelled).collect();
-    assert!(differing.is_empty(), "decide on {differing:?} in model.rs and in src/service/guard/methods.rs");
+    assert!(differing.is_empty(), "decide on {differing:?} in model.rs and in src/server/service/guard/methods.rs");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -4,43 +4,25 @@
 //! say how the file is written and read (see `ReadOptions`). The rest of the input is the file.
 //!
 //! The result must be rows or an error. It must not depend on how the file is divided into reads. Line numbers never
-//! decrease. Rows contain what the file says, and exports are imported unchanged. The target includes source files of
-//! the command-line program, because the library does not contain them.
+//! decrease. Rows contain what the file says, and exports are imported unchanged.
 #![no_main]
 
 mod support;
-
-#[path = "../../../src/cli"]
-#[allow(dead_code, reason = "the command line uses the rest")]
-mod cli {
-    pub mod text;
-    pub mod time;
-    pub mod import {
-        pub mod cell;
-        pub mod decode;
-        pub mod documents;
-        pub mod header;
-        pub mod records;
-        pub mod rows;
-        pub mod table;
-        pub mod template;
-    }
-}
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::io::{Cursor, Read, Write};
 
 use bytes::Bytes;
-use cli::import::cell::Mark;
-use cli::import::rows::{Format, Row, Rows, Shape};
-use cli::import::template::Template;
-use cli::text;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use libfuzzer_sys::fuzz_target;
 use serde_json::value::RawValue;
 use serde_json::{Map, Value};
+use trivet_cli::common::text;
+use trivet_cli::import::cell::Mark;
+use trivet_cli::import::rows::{Format, Row, Rows, Shape};
+use trivet_cli::import::template::Template;
 
 /// Memory that every input may use, whatever its length: for two read buffers, for decompression, and for JSON that
 /// takes much memory per byte.

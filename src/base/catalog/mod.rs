@@ -1,0 +1,48 @@
+//! The cluster's own state, as typed rows of a table.
+//!
+//! Nodes, tables, shards and desired replicas are rows of the system table (table 0, ordered by key, with one shard:
+//! shard 0). Keys are text and values are JSON, so `trivet scan system` prints them in readable form. A write takes
+//! effect only if the rows have not changed since it was computed. So if two controllers both believe that they lead,
+//! at most one of their conflicting changes takes effect.
+//!
+//! ```text
+//! cluster                            ClusterRow       the id of the cluster
+//! node/{id:020}                      NodeRow          one node and the data directory it runs on
+//! left/{id:020}                      LeftRow          a decommissioned node, whose data directory must not come back
+//! table/{id:010}                     TableDescriptor  one table
+//! table_name/{name}                  table id         names of tables that serve requests
+//! shard/{table:010}/{id:020}         ShardDescriptor  one shard or carrier: range, epoch, desired replicas
+//! counter/{table|shard|replica}      number           the next free id of its kind; never decreases
+//! balancing                          BalancingRow     whether automatic balancing is paused
+//! recovery                           RecoveryRow      the last recovery from a lost quorum, and its open entries
+//! level                              LevelRow         the feature level of the cluster
+//! hold/{place}                       HoldRow          history that the backups in a place still need
+//! rule/{name}                        Rule             what happens to some calls, or a switch of an application
+//! access/…                           Policy           roles, users and tokens; clients cannot read the values
+//! ```
+//!
+//! How the catalog changes: `control`, on the node that leads shard 0, passes its [`Directory`] and the requested
+//! change to a function in [`change`]. The function returns a [`Write`](crate::types::Write), which `control` sends to
+//! the system table. If a condition failed, the directory was out of date: `control` reads it again and builds the
+//! change again. Every node receives the changed rows and brings its replicas to the desired state.
+//!
+//! Invariants
+//! - A [`Directory`] is immutable; [`Directory::apply`] returns the next one from changed rows and their versions.
+//! - A table serves requests only after its shard rows have covered its whole key range without gap or overlap.
+//! - Ids of tables, shards and replicas come from counters, are allocated by compare-and-swap, and are never reused.
+//! - Unknown kinds of rows and unknown fields of known rows are ignored, so that a newer node may add some.
+//!
+//! Out of scope: deciding on the desired state (control and placement do that), and the actual state (a shard's own log
+//! is authoritative for its range and members). Everything here is pure.
+
+mod access;
+pub mod change;
+mod directory;
+mod rows;
+
+pub use access::hide_secrets;
+pub use directory::{Directory, Load, TableEntry};
+pub use rows::{
+    BalancingRow, ClusterRow, Counter, HoldRow, LeftRow, LevelRow, LostNode, NextIds, NodeRow, NodeState,
+    RecoveredReplica, RecoveredShard, RecoveryRow, RowKey, decode_row, encode_row,
+};

@@ -1,0 +1,33 @@
+//! Time, randomness and tasks.
+//!
+//! All sources of nondeterminism enter here, so that a simulation can control them: the monotonic clock and the wall
+//! clock ([`Clock`]), random numbers ([`random_u64`]), tasks and timers ([`spawn`], [`sleep`]). Other modules must not
+//! call the system's own functions for these; Clippy checks this (`.clippy.toml`). Monotonic time measures ages and
+//! deadlines. Wall time is only a proposal for the timestamps of versions: the state machine of a shard makes sure that
+//! its timestamps grow.
+//!
+//! In a [`simulation`], time, randomness and the order of tasks come from one seed. [`planted`] lists the faults that a
+//! test build can have on purpose.
+//!
+//! [`Guarded`] is a stream that holds a permit while it is open, and that can be closed from outside. Both servers,
+//! gRPC and HTTP, use it. [`Lifecycle`] notifies the tasks of a node when the node stops.
+//! [`Stopwatch`] measures what a call waits for.
+
+mod clock;
+mod guarded;
+mod lifecycle;
+pub mod planted;
+mod secrets;
+pub mod simulation;
+mod stopwatch;
+mod tasks;
+mod timekeeper;
+
+pub use clock::{Clock, ManualClock};
+pub use guarded::{Guard, Guarded};
+pub use lifecycle::Lifecycle;
+pub use secrets::{cryptography, secret_bytes};
+pub use stopwatch::{Stopwatch, Wait, waiting};
+pub use tasks::{Task, random_u64, sleep, sleep_until, spawn, spawn_blocking, timeout, timeout_at, yield_now};
+pub use timekeeper::{Timekeeper, lead_of};
+pub use tokio::time::Instant;

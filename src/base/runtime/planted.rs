@@ -1,0 +1,192 @@
+//! Planted faults: faults built in on purpose, which the tests must find.
+//!
+//! A fault takes effect only after a call of `plant`. The simulation calls it, so it tests the same library that is shipped. The
+//! binary calls it only if it is built with the cargo feature `planted`; the shipped binary cannot have a fault.
+
+use std::sync::atomic::{AtomicU8, Ordering};
+
+/// The environment variable that names the fault of a test's process.
+const VARIABLE: &str = "TRIVET_PLANTED";
+/// The value of [`PLANTED`] in a process without a fault.
+const NONE: u8 = u8::MAX;
+
+/// The fault of this process, as the number of its variant.
+static PLANTED: AtomicU8 = AtomicU8::new(NONE);
+
+/// A planted fault. The fault takes effect where the code calls [`is`] with it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Bug {
+    /// A leader answers linearizable reads without confirming its leadership with a quorum.
+    UnconfirmedRead,
+    /// Any replica answers linearizable reads from its own state.
+    FollowerRead,
+    /// Snapshots omit the outcome records of requests.
+    OutcomesLostInSnapshot,
+    /// The log writer reports a batch as done before it is durable.
+    AckBeforeSync,
+    /// The log writer reports the newest append of a batch before the older ones, and before the sync.
+    CallbacksOutOfOrder,
+    /// A restarted leader continues its term without an election.
+    LeaderRestore,
+    /// An increment starts from the value of an expired version.
+    TtlResurrection,
+    /// Conditions are evaluated when a write is proposed, not when it is applied.
+    ConditionBeforeLog,
+    /// The effects of log entries and the applied position are written in two batches.
+    TornBatch,
+    /// A node that retries a client's write forgets that an earlier attempt may have taken effect.
+    ForgottenAttempt,
+    /// The child of a split is written in a second batch, after the one that takes its range from the parent.
+    TornSplit,
+    /// A shard accepts writes that were routed by an outdated range.
+    WrongEpochAccepted,
+    /// A proof of age contains the time at which the replica received it, not the time at which the replica requested
+    /// it.
+    AgeUnderReported,
+    /// The right shard of a merge is not sealed and accepts writes until it is absorbed.
+    UnsealedMerge,
+    /// A scan skips the rest of a shard's range if that range has changed since the scan was planned.
+    ScanSkipsAtSplit,
+    /// A search of the stored versions for changes continues on a replica that lags behind the consumer's position.
+    ChangesOfALaggard,
+    /// The tail of recent changes does not restart after a snapshot or a merge, although these bring changes that are
+    /// not in the shard's log.
+    TailAcrossAGap,
+    /// A consumer whose position is older than the history window gets the changes that are left, not an error.
+    SilentTrim,
+    /// When a document moves from one partition of a view to another, view maintenance sends the change only to the new
+    /// partition.
+    SkippedViewEvent,
+    /// View maintenance advances the watermark first and writes the rows afterwards.
+    CursorBeforeRows,
+    /// A view's shard applies view updates from any start position, not only from its watermark.
+    WatermarkFallsBack,
+    /// A view's shard applies its last view update again if it is sent twice.
+    IntakeTwice,
+    /// A read of a view compares the session token with the view's own versions, not with those of its sources.
+    TokenOfTheView,
+    /// A view that stops at bad documents also stops at a bad version that has been replaced by a newer one.
+    StopAtReplaced,
+    /// A node stamps versions with its machine's wall clock, however far that has jumped.
+    ClockFollowedAnywhere,
+    /// A client that refuses calls because of overload also refuses writes that it has already sent.
+    RefusedAfterSending,
+    /// A client accepts the rules of a node that lags behind the others.
+    OlderRules,
+    /// An entry of the near cache states the age that it had when it was stored.
+    CopyNeverAges,
+    /// A caller of a hot key shares a read that the client has already sent.
+    JoinsSentRead,
+    /// A queue accepts the token of any delivery of a job, not only of the newest.
+    OldTokenAccepted,
+    /// A client schedules a job without regard to the floor of its lane.
+    JobBeforeHead,
+    /// The states of a carrier's guests are written in a second batch, after the carrier's log position.
+    TornGuests,
+    /// A guest does not end for its readers when it leaves its carrier, so the carrier's proofs of age still count.
+    GuestReadAfterLeaving,
+    /// A carrier acknowledges the writes of a guest that has left it.
+    GuestWrittenAfterLeaving,
+}
+
+impl Bug {
+    /// All planted faults.
+    pub const ALL: [Bug; 34] = [
+        Bug::UnconfirmedRead,
+        Bug::FollowerRead,
+        Bug::OutcomesLostInSnapshot,
+        Bug::AckBeforeSync,
+        Bug::CallbacksOutOfOrder,
+        Bug::LeaderRestore,
+        Bug::TtlResurrection,
+        Bug::ConditionBeforeLog,
+        Bug::TornBatch,
+        Bug::ForgottenAttempt,
+        Bug::TornSplit,
+        Bug::WrongEpochAccepted,
+        Bug::AgeUnderReported,
+        Bug::UnsealedMerge,
+        Bug::ScanSkipsAtSplit,
+        Bug::ChangesOfALaggard,
+        Bug::TailAcrossAGap,
+        Bug::SilentTrim,
+        Bug::SkippedViewEvent,
+        Bug::CursorBeforeRows,
+        Bug::WatermarkFallsBack,
+        Bug::IntakeTwice,
+        Bug::TokenOfTheView,
+        Bug::StopAtReplaced,
+        Bug::ClockFollowedAnywhere,
+        Bug::RefusedAfterSending,
+        Bug::OlderRules,
+        Bug::CopyNeverAges,
+        Bug::JoinsSentRead,
+        Bug::OldTokenAccepted,
+        Bug::JobBeforeHead,
+        Bug::TornGuests,
+        Bug::GuestReadAfterLeaving,
+        Bug::GuestWrittenAfterLeaving,
+    ];
+
+    /// The name of the fault in `TRIVET_PLANTED`.
+    pub fn name(self) -> &'static str {
+        match self {
+            Bug::UnconfirmedRead => "unconfirmed-read",
+            Bug::FollowerRead => "follower-read",
+            Bug::OutcomesLostInSnapshot => "outcomes-lost-in-snapshot",
+            Bug::AckBeforeSync => "ack-before-sync",
+            Bug::CallbacksOutOfOrder => "callbacks-out-of-order",
+            Bug::LeaderRestore => "leader-restore",
+            Bug::TtlResurrection => "ttl-resurrection",
+            Bug::ConditionBeforeLog => "condition-before-log",
+            Bug::TornBatch => "torn-batch",
+            Bug::ForgottenAttempt => "forgotten-attempt",
+            Bug::TornSplit => "torn-split",
+            Bug::WrongEpochAccepted => "wrong-epoch-accepted",
+            Bug::AgeUnderReported => "age-under-reported",
+            Bug::UnsealedMerge => "unsealed-merge",
+            Bug::ScanSkipsAtSplit => "scan-skips-at-split",
+            Bug::ChangesOfALaggard => "changes-of-a-laggard",
+            Bug::TailAcrossAGap => "tail-across-a-gap",
+            Bug::SilentTrim => "silent-trim",
+            Bug::SkippedViewEvent => "skipped-view-event",
+            Bug::CursorBeforeRows => "cursor-before-rows",
+            Bug::WatermarkFallsBack => "watermark-falls-back",
+            Bug::IntakeTwice => "intake-twice",
+            Bug::TokenOfTheView => "token-of-the-view",
+            Bug::StopAtReplaced => "stop-at-replaced",
+            Bug::ClockFollowedAnywhere => "clock-followed-anywhere",
+            Bug::RefusedAfterSending => "refused-after-sending",
+            Bug::OlderRules => "older-rules",
+            Bug::CopyNeverAges => "copy-never-ages",
+            Bug::JoinsSentRead => "joins-sent-read",
+            Bug::OldTokenAccepted => "old-token-accepted",
+            Bug::JobBeforeHead => "job-before-head",
+            Bug::TornGuests => "torn-guests",
+            Bug::GuestReadAfterLeaving => "guest-read-after-leaving",
+            Bug::GuestWrittenAfterLeaving => "guest-written-after-leaving",
+        }
+    }
+}
+
+/// Whether this process has the planted fault.
+#[inline]
+pub fn is(bug: Bug) -> bool {
+    PLANTED.load(Ordering::Relaxed) == bug as u8
+}
+
+/// Gives this process a fault, for the rest of its life. Only tests of the tests may call this.
+#[doc(hidden)]
+pub fn plant(bug: Bug) {
+    PLANTED.store(bug as u8, Ordering::Relaxed);
+}
+
+/// Plants the fault that `TRIVET_PLANTED` names, if any, and returns it. Panics if there is no fault of this name.
+#[doc(hidden)]
+pub fn plant_from_environment() -> Option<Bug> {
+    let name = std::env::var(VARIABLE).ok().filter(|name| !name.is_empty())?;
+    let found = Bug::ALL.into_iter().find(|bug| bug.name() == name);
+    let bug = found.unwrap_or_else(|| panic!("{VARIABLE}={name} names no planted fault; see `Bug::name`"));
+    plant(bug);
+    Some(bug)
+}

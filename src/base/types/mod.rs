@@ -1,0 +1,53 @@
+//! Types that all other modules use.
+//!
+//! They are ids (each kind has its own type, so they cannot be mixed up), timestamps, requests and responses as plain
+//! values, the descriptors in the catalog, and errors. Nothing here does I/O, reads a clock or uses protobuf. So every
+//! other module may depend on this one, and this one depends on no other.
+
+mod address;
+mod attempts;
+mod duration;
+mod edition;
+mod error;
+mod ids;
+mod increment;
+mod level;
+mod limits;
+mod older;
+mod position;
+mod problem;
+mod rank;
+mod request;
+mod rule;
+mod schema;
+mod text;
+mod timestamp;
+mod trace;
+
+pub use address::{split_address, split_target};
+pub use attempts::Attempts;
+pub use duration::{parse_duration, show_duration_ms};
+pub use edition::Edition;
+pub use error::{Error, Kind, Reason, Result};
+pub use ids::{ClusterId, Epoch, Incarnation, NodeId, ReplicaId, ShardId, Slot, TableId};
+pub use increment::BoundedIncrement;
+pub use level::Level;
+pub use limits::{Limits, SHARDS_MAX};
+pub use position::{Position, Step};
+pub use problem::{Problem, ProblemCode, Severity};
+pub use rank::{Class, Rank};
+pub use request::{
+    Action, Answer, Change, ChangeKind, ChangesPage, ChangesRequest, Condition, Header, Observed, Operation, Outcome,
+    Outcomes, Page, Read, ReadLevel, Request, RequestId, Response, Role, Row, ScanBounds, ScanRequest, Test, Token,
+    Versioned, Write,
+};
+pub use rule::{Facts, Matches, Period, RateLimit, Rule, RuleSet, Sharing, Verb};
+#[doc(hidden)]
+pub use schema::hex_bytes;
+pub use schema::{
+    ExchangeIntent, MergeIntent, Partitioning, ReplicaDescriptor, ReplicaRole, ShardDescriptor, SplitIntent,
+    TABLE_NAME_BYTES_MAX, TableDescriptor, TableRef, TableState, ViewDescriptor, check_table_name,
+};
+pub use text::{percent_decoded, percent_encoded};
+pub use timestamp::Timestamp;
+pub use trace::TraceParent;

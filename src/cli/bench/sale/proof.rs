@@ -1,0 +1,94 @@
+//! Checks the result of a sale against the tables.
+
+use serde_json::{Value, json};
+use trivet_base::types::{Result, ScanBounds};
+use trivet_client::Table;
+use trivet_client::orders::schema::ORDERS;
+
+use super::shop::{Shop, stock_key};
+use crate::bench::queue::insist;
+
+/// The state after a sale. Each list names buyers, sorted.
+#[derive(Clone)]
+pub struct Proof {
+    items: u32,
+    /// The number of items that are left; `None` if the row is missing or is not a number.
+    stock: Option<i64>,
+    winners: Vec<String>,
+    reservations: Vec<String>,
+    orders: Vec<String>,
+}
+
+/// Reads the stock, the reservations, and every row of the table of orders.
+pub async fn collect(shop: &Shop, items: u32) -> Result<Proof> {
+    let stock = insist(|| shop.table.get(stock_key(&shop.item))).await?.body;
+    let stock = stock.and_then(|row| std::str::from_utf8(&row.value).ok()?.parse().ok());
+    let of_reservation = |value: &[u8]| Some(value.escape_ascii().to_string());
+    let of_order = |value: &[u8]| {
+        let order: Value = serde_json::from_slice(value).ok()?;
+        (order["items"][0]["product_id"] == *shop.item)
+            .then(|| order["user_id"].as_str().unwrap_or_default().to_owned())
+    };
+    let (reserved, all_orders) = (ScanBounds::Prefix(shop.reservations().into()), shop.client.table(ORDERS));
+    let reservations = insist(|| buyers(&shop.table, reserved.clone(), &of_reservation)).await?;
+    let orders = insist(|| buyers(&all_orders, ScanBounds::All, &of_order)).await?;
+    Ok(Proof { items, stock, winners: shop.board.winners(), reservations, orders })
+}
+
+async fn buyers(table: &Table, bounds: ScanBounds, of: &dyn Fn(&[u8]) -> Option<String>) -> Result<Vec<String>> {
+    let (mut scan, mut buyers) = (table.scan(bounds), Vec::new());
+    while let Some(page) = scan.next_page().await? {
+        buyers.extend(page.body.rows.iter().filter_map(|row| of(row.value.as_ref()?)));
+    }
+    buyers.sort();
+    Ok(buyers)
+}
+
+impl Proof {
+    /// Whether all items are sold, and exactly the buyers who were promised one have a reservation and one order.
+    pub fn holds(&self) -> bool {
+        let is_sold_out = self.stock == Some(0) && self.winners.len() == self.items as usize;
+        is_sold_out && self.reservations == self.winners && self.orders == self.winners
+    }
+
+    pub fn json(&self) -> Value {
+        json!({
+            "items": self.items,
+            "stock": self.stock,
+            "winners": self.winners.len(),
+            "reservations": self.reservations.len(),
+            "orders": self.orders.len(),
+            "proven": self.holds(),
+        })
+    }
+
+    pub fn render(&self) -> String {
+        let (items, stock) = (self.items, self.stock.map_or("missing".to_owned(), |stock| stock.to_string()));
+        let [winners, reservations, orders] = [&self.winners, &self.reservations, &self.orders].map(Vec::len);
+        let verdict = match self.holds() {
+            true => "proven: each item has exactly one order, for the buyer who was promised it",
+            false => "MISMATCH: the orders differ from the items or from the promises to the buyers",
+        };
+        format!(
+            "{items} items, {winners} promised, {reservations} reservations, {orders} orders, stock {stock}\n{verdict}\n"
+        )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_proof_fails_for_a_lost_doubled_or_misdirected_order() {
+        let list = |names: &str| names.chars().map(String::from).collect::<Vec<_>>();
+        let good =
+            Proof { items: 2, stock: Some(0), winners: list("ab"), reservations: list("ab"), orders: list("ab") };
+        assert!(good.holds());
+        for wrong in ["a", "aa", "abb", "ac"] {
+            assert!(!Proof { orders: list(wrong), ..good.clone() }.holds(), "{wrong}");
+            assert!(!Proof { reservations: list(wrong), ..good.clone() }.holds(), "{wrong}");
+        }
+        assert!(!Proof { stock: Some(-1), ..good.clone() }.holds() && !Proof { items: 1, ..good }.holds());
+    }
+}

@@ -1,0 +1,78 @@
+//! Parses and prints times.
+
+use chrono::{DateTime, SecondsFormat, Utc};
+use trivet_base::types::Timestamp;
+#[allow(unused_imports, reason = "the fuzz targets compile this file on its own")]
+pub use trivet_base::types::{parse_duration, show_duration_ms};
+
+/// Parses a version, or a time in RFC 3339 form. A time means the newest possible version of that millisecond.
+pub fn parse_version_or_time(text: &str) -> Result<Timestamp, String> {
+    if !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit()) {
+        return parse_version(text);
+    }
+    let ms = parse_rfc3339(text).ok_or_else(|| {
+        format!("'{text}' is neither a version (a number) nor a time such as 2026-01-31T12:00:00Z or 2026-01-31T12:00:00.250+02:00")
+    })?;
+    Ok(Timestamp::from_millis(ms + 1).previous())
+}
+
+/// Parses a time in RFC 3339 form into milliseconds since 1970.
+pub fn parse_time_ms(text: &str) -> Result<u64, String> {
+    parse_rfc3339(text).ok_or_else(|| format!("'{text}' is not a time: write it like 2026-01-31T12:00:00.250Z"))
+}
+
+/// Parses a version in its printed form: one decimal number.
+pub fn parse_version(text: &str) -> Result<Timestamp, String> {
+    text.parse()
+        .map(Timestamp)
+        .map_err(|_| format!("'{text}' is not a version: versions are numbers, as printed by `get -o json`"))
+}
+
+/// Milliseconds since 1970 of an RFC 3339 time; `None` if the text is not such a time, or the time is before 1970.
+fn parse_rfc3339(text: &str) -> Option<u64> {
+    u64::try_from(DateTime::parse_from_rfc3339(text).ok()?.timestamp_millis()).ok()
+}
+
+/// Formats a time in RFC 3339 form, in UTC with milliseconds.
+pub fn show_time_ms(ms: u64) -> String {
+    let time = i64::try_from(ms).ok().and_then(DateTime::from_timestamp_millis);
+    time.unwrap_or(DateTime::<Utc>::MAX_UTC).to_rfc3339_opts(SecondsFormat::Millis, true)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn times_are_parsed_in_utc_and_with_an_offset() {
+        assert_eq!(parse_rfc3339("1970-01-01T00:00:00Z"), Some(0));
+        assert_eq!(parse_rfc3339("2000-02-29T23:59:59.5Z"), Some(951_868_799_500));
+        assert_eq!(parse_rfc3339("2026-01-31T12:00:00.250+02:00"), parse_rfc3339("2026-01-31T10:00:00.250Z"));
+        for wrong in [
+            "2026-02-30T00:00:00Z",
+            "2026-01-31T12:00:00",
+            "2026-01-31",
+            "2026-13-01T00:00:00Z",
+            "1969-12-31T23:59:59Z",
+            "2026-01-31T12:00:00.Z",
+            "2026-01-31T12:00:00+2:00",
+            "2026-01-31T+1:00:00Z",
+        ] {
+            assert_eq!(parse_rfc3339(wrong), None, "{wrong}");
+        }
+        for ms in [0, 951_868_799_500, 1_795_000_000_123, 4_102_444_800_000, 253_402_300_799_999] {
+            assert_eq!(parse_rfc3339(&show_time_ms(ms)), Some(ms));
+        }
+        assert_eq!(show_time_ms(951_868_799_500), "2000-02-29T23:59:59.500Z");
+        assert!(show_time_ms(u64::MAX).starts_with('+'), "the latest time that can be shown");
+    }
+
+    #[test]
+    fn a_point_in_time_includes_all_versions_written_in_its_millisecond() {
+        let at = parse_version_or_time("2000-02-29T23:59:59.500Z").expect("a time");
+        assert_eq!((at.millis(), at.counter()), (951_868_799_500, u16::MAX));
+        assert_eq!(parse_version_or_time("77"), Ok(Timestamp(77)));
+        assert!(parse_version_or_time("yesterday").is_err());
+        assert!(parse_version_or_time("99999999999999999999999").is_err());
+    }
+}

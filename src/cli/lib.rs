@@ -1,0 +1,51 @@
+//! The command line: the subcommands of the `trivet` binary that call a cluster.
+//!
+//! Each subcommand prints its result on the standard output: as text and tables for people, or as JSON for programs.
+//! Progress and errors go to the standard error. The process ends with one of the exit codes in [`common::exit`].
+//!
+//! JSON output follows these rules:
+//!
+//! - With `-o jsonl`, each row is a JSON document on its own line.
+//! - With `-o json`, the rows of a table are printed the same way, but a list of tables, views, shards or nodes is one
+//!   array.
+//! - Versions are strings, because they do not fit into a JSON number.
+//! - Bytes that are not UTF-8 are printed as hex, in a field whose name ends in `_hex`.
+//!
+//! How a command runs: the binary parses a [`Verb`], and [`run`] passes it to the module of its name. The module calls
+//! the cluster through the Rust client, and formats the result with the pure functions in [`render`]. This crate cannot
+//! run a node: the binary has the commands that do (`src/commands`).
+//!
+//! Retries, routing and deadlines are not implemented here, but in the client. The nodes check the requests.
+
+#[macro_use]
+pub mod common;
+
+mod backup;
+mod batch;
+mod bench;
+mod checkpoint;
+mod cluster;
+mod data;
+mod export;
+#[doc(hidden)]
+pub mod import;
+mod lease;
+mod loads;
+mod merge;
+mod node;
+mod orders;
+mod queue;
+pub mod render;
+mod rule;
+mod scan;
+mod security;
+mod shard;
+mod slow;
+mod snapshot;
+mod table;
+mod verb;
+mod view;
+mod watch;
+
+pub use backup::{StartCluster, TemporaryCluster};
+pub use verb::{Verb, run};

@@ -1,0 +1,216 @@
+//! The routing client.
+//!
+//! Promise: a call ends by its deadline, either with a response or with a truthful error. A definite error means that
+//! the request had no effect. `RESULT_UNDETERMINED` means that the request may or may not have had an effect. Every
+//! write carries a request id that all its attempts share, so it takes effect at most once however often it is sent.
+//!
+//! How a request is routed:
+//!
+//! 1. A [`Table`] method builds a plain [`Request`](trivet_base::types::Request).
+//! 2. `core` finds the shard in the newest cluster map, which lists all nodes, tables and shards (`map`, refreshed by
+//!    `topologies`). It sends the request to the shard's leader over that node's [`Connection`].
+//! 3. After a failure, `retry` decides what to do: follow the leader hint at once, fetch a newer cluster map, try
+//!    another node, or pause.
+//!
+//! A budget limits the number of retries, so that clients do not overload a cluster that is already failing. A call
+//! that pauses before a retry continues early if the shard's leader has responded to another call of this client. Calls
+//! that were refused because of overload have a smaller budget, and nothing shortens their pauses. While a node is
+//! overloaded, the client itself refuses most of the calls that the node would refuse (`channel/queue`). A hung node
+//! delays a call by one second, the timeout of the first attempt.
+//!
+//! Reads whose level allows any replica to answer (`any`, `max_age`) are spread over the replicas. All other reads go
+//! to the leader. A client can also select a replica for all its reads, the nearest or the least loaded one
+//! ([`ReadFrom`], `replicas`). A replica only answers if it can prove the requested freshness. A [`Session`] remembers
+//! the newest version it has seen of each shard, and its reads return at least that version from any replica.
+//!
+//! Invariants
+//! - Safety does not depend on this module: if the client's cluster map is outdated, the nodes refuse the request and
+//!   the client fetches a newer map.
+//! - Limits exist for calls in flight per connection, redirects, retries, and waits for a newer cluster map.
+//! - A call takes two short locks: one on the retry budget, and one on the connection's table of calls. Selecting the
+//!   least loaded replica also locks the table of calls of each replica's connection.
+//!
+//! [`Changes`] follows the changes of a table page by page (implemented in `following`). [`Client::snapshot`] chooses a
+//! version at which several tables can be read together (`snapshot`).
+//!
+//! A client can keep recent answers in its memory (`near`). Clients follow the rules of operators (`known_rules`).
+//! Reads can accept an older state or a default value during an outage (`fallback`). Callers of a hot key share
+//! their reads (`hot`).
+//!
+//! Not supported: hedged reads, and batches across shards. A batch that spans shards is refused with `CROSS_SHARD`.
+
+pub mod orders;
+pub mod queue;
+
+pub mod metrics;
+
+mod access;
+mod admin;
+mod backoff;
+mod changes;
+mod channel;
+mod core;
+mod fallback;
+#[doc(hidden)]
+pub mod following;
+mod hot;
+mod known_rules;
+mod map;
+mod near;
+mod options;
+mod origin;
+mod outage;
+mod replicas;
+mod retry;
+mod scan;
+mod session;
+#[doc(hidden)]
+pub mod snapshot;
+mod table;
+#[cfg(test)]
+mod tests;
+mod topologies;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+pub use access::login;
+pub use admin::Admin;
+pub use changes::{Changes, Followed};
+#[cfg(test)]
+pub(crate) use channel::fake;
+pub use channel::{Caller, Connection};
+pub use options::{Options, ReadFrom};
+pub use scan::Scan;
+pub use session::Session;
+pub use table::Table;
+
+use trivet_base::runtime::Clock;
+use trivet_base::types::{Class, ClusterId, Epoch, NodeId, Result, ShardId, TraceParent};
+use trivet_wire::Credentials;
+
+use self::core::Core;
+use self::origin::Origin;
+use topologies::Topologies;
+pub use trivet_wire::{AccessToken, Tls};
+
+/// A client of one cluster. Clones and the handles made from them share connections and state. These are released when
+/// the last clone and the last handle are dropped.
+#[derive(Clone)]
+pub struct Client {
+    core: Arc<Core>,
+    origin: Origin,
+}
+
+impl Client {
+    /// Connects to the cluster through any of the `endpoints` (`host:port`), within the deadline of `options`. The
+    /// client learns the addresses of the other nodes from the node that responds.
+    ///
+    /// Errors: `INVALID_REQUEST` without endpoints, `NOT_READY` when no node responds, `UNAUTHENTICATED` if the
+    /// nodes refuse the client or the client refuses their certificates.
+    pub async fn connect(endpoints: &[String], options: Options) -> Result<Client> {
+        Client::connect_with(endpoints, options, Clock::system()).await
+    }
+
+    /// Like [`Client::connect`], but with a clock chosen by the caller.
+    pub async fn connect_with(endpoints: &[String], options: Options, clock: Clock) -> Result<Client> {
+        let patience = options.deadline;
+        Client::connect_within(endpoints, options, clock, patience).await
+    }
+
+    /// Like [`Client::connect_with`], but with a separate timeout for reaching the first node.
+    pub async fn connect_within(
+        endpoints: &[String],
+        options: Options,
+        clock: Clock,
+        patience: Duration,
+    ) -> Result<Client> {
+        let deadline = clock.now() + patience;
+        let credentials = Credentials::new(options.tls.clone(), options.token.clone())?;
+        let topologies = Topologies::connect(endpoints, credentials, clock.clone(), deadline).await?;
+        Ok(Client { core: Arc::new(Core::new(topologies, options, clock)), origin: Origin::default() })
+    }
+
+    /// Returns a handle to the data of a table. If the table does not exist, the first request through the handle
+    /// fails.
+    pub fn table(&self, name: impl Into<Arc<str>>) -> Table {
+        Table::new(self.core.clone(), name.into(), None, self.origin.clone())
+    }
+
+    /// Returns a client whose tables and sessions have this class: see [`Table::class`].
+    pub fn class(&self, class: Class) -> Client {
+        Client { core: self.core.clone(), origin: Origin { class: Some(class), ..self.origin.clone() } }
+    }
+
+    /// Returns a client whose calls are made on behalf of this end user: see [`Table::on_behalf_of`].
+    pub fn on_behalf_of(&self, user: impl Into<Arc<str>>) -> Client {
+        Client { core: self.core.clone(), origin: Origin { user: Some(user.into()), ..self.origin.clone() } }
+    }
+
+    /// Returns a client whose calls belong to this span: see [`Table::traced`].
+    pub fn traced(&self, parent: TraceParent) -> Client {
+        Client { core: self.core.clone(), origin: Origin { trace: Some(parent), ..self.origin.clone() } }
+    }
+
+    /// Returns a client with this class and this user, where given.
+    #[doc(hidden)]
+    pub fn called_by(&self, class: Option<Class>, user: Option<&str>) -> Client {
+        let user = user.map(Arc::from).or_else(|| self.origin.user.clone());
+        Client {
+            core: self.core.clone(),
+            origin: Origin { class: class.or(self.origin.class), user, trace: self.origin.trace },
+        }
+    }
+
+    /// The client's clock.
+    pub(crate) fn clock(&self) -> &Clock {
+        &self.core.clock
+    }
+
+    /// The default timeout of a data call.
+    pub(crate) fn deadline(&self) -> Duration {
+        self.core.options.deadline
+    }
+
+    /// Returns a client with this class and user, where this one has none.
+    pub(crate) fn unless_said(&self, class: Class, user: &str) -> Client {
+        let Origin { class: said, user: named, trace } = self.origin.clone();
+        let origin = Origin { class: said.or(Some(class)), user: named.or_else(|| Some(user.into())), trace };
+        Client { core: self.core.clone(), origin }
+    }
+
+    /// Whether a feature of the application is on: false if a rule with this name is off. Operators change rules with
+    /// `trivet rule`, and clients learn about each change at once. Without such a rule, the feature is on.
+    ///
+    /// A rule can be on for a part of the users only. Then use the client of [`Client::on_behalf_of`].
+    pub fn is_on(&self, feature: &str) -> bool {
+        self.switch(feature).unwrap_or(true)
+    }
+
+    /// Like [`Client::is_on`], but `None` if there is no such rule or if it has ended. So a new feature can stay off
+    /// until an operator turns it on.
+    pub fn switch(&self, feature: &str) -> Option<bool> {
+        self.core.topologies.rules().switch(feature, self.origin.user.as_deref(), self.core.clock.wall_ms())
+    }
+
+    /// Starts a session. Its reads see its own writes and never go back in time.
+    pub fn session(&self) -> Session {
+        Session::new(self.core.clone(), self.origin.clone())
+    }
+
+    /// Returns a handle to the administrative operations of the cluster.
+    pub fn admin(&self) -> Admin {
+        Admin::new(self.core.clone())
+    }
+
+    /// The id of the cluster that the client is connected to.
+    pub fn cluster(&self) -> ClusterId {
+        self.core.topologies.current().as_ref().map(|map| map.cluster).unwrap_or_default()
+    }
+
+    /// The shard that owns a key, its epoch, and the node that leads it, according to the client's current cluster map.
+    pub fn locate(&self, table: &str, key: &[u8]) -> Option<(ShardId, Epoch, Option<NodeId>)> {
+        let (shard, epoch) = self.core.shard_of(table, key)?;
+        Some((shard, epoch, self.core.leader_of(table, key)))
+    }
+}

@@ -1,0 +1,221 @@
+//! Archives closed orders. Each order is copied and then deleted. Both writes have conditions, so if a run is
+//! interrupted at any point, the next run finishes its work.
+//!
+//! ```text
+//! 1  orders_archive  ORDER ID              written if absent, or if the copy there has an older version
+//! 2  orders          ORDER ID              deleted if it still has the version that was copied
+//!    orders          {ORDER ID}/archived   the fence, written in the same batch
+//! ```
+//!
+//! - *A live order takes precedence over its copy*: readers look in `orders` first. Both exist if a crash prevents the
+//!   second write, or if a refund is requested between the two writes. Readers then ignore the copy.
+//! - *A copy records the version of the order.* A run never replaces a copy by an older version, and it deletes an
+//!   order only after copying the current version. So even if runs overlap, the archive keeps the content that the
+//!   order had when it was deleted.
+//! - *The fence* is a row that stops a delayed submission (see `create`) from creating the order again. It expires
+//!   after an hour. By then, shards have long stopped accepting such an old request.
+//!
+//! Closed orders are found by a scan of the whole table. A call examines a limited number of rows and returns a token
+//! for the next call. Left out: an index of closed orders, because every transition would have to write a second row.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::stream::{self, StreamExt, TryStreamExt};
+use serde::{Deserialize, Serialize};
+use serde_json::value::RawValue;
+use trivet_base::types::{
+    Action, Answer, Condition, Error, Operation, Reason, Result, Row, ScanRequest, Test, Timestamp, Write,
+};
+
+use super::document::{self, Order};
+use super::schema::{ORDERS, ORDERS_ARCHIVE};
+use super::{Orders, hint, keys, page_token};
+
+/// Default for the number of orders archived in one call.
+pub const ARCHIVE_LIMIT_DEFAULT: u32 = 500;
+/// Maximum number of orders archived in one call.
+pub const ARCHIVE_LIMIT_MAX: u32 = 1_000;
+/// A call stops after examining about this many rows, which takes a few seconds at most.
+const EXAMINED_MAX: u64 = 20_000;
+/// Maximum number of rows in a page of the scan.
+const PAGE_ROWS_MAX: usize = 256;
+/// Number of orders archived concurrently. This is faster than one by one, because shards replicate concurrent writes
+/// together.
+const MOVES_AT_ONCE: usize = 8;
+/// Maximum number of attempts to write a copy while other runs keep changing it.
+const COPIES_MAX: usize = 4;
+/// How long a fence lasts. Delayed requests are accepted for up to 15 minutes, and clocks may differ by some minutes.
+const FENCE_TTL: Duration = Duration::from_secs(3_600);
+
+/// A request to archive orders.
+#[derive(Clone, Debug, PartialEq, Eq, Default)]
+pub struct ArchiveWish {
+    /// Archive closed orders that have not changed for this long.
+    pub older_than: Duration,
+    /// Return the orders that would be archived, and change nothing.
+    pub dry_run: bool,
+    /// Maximum number of orders to archive; 0 means [`ARCHIVE_LIMIT_DEFAULT`].
+    pub limit: u32,
+    /// The token that the last call returned; `None` for the first call.
+    pub page_token: Option<Bytes>,
+}
+
+/// The result of one call.
+#[derive(Clone, Debug, PartialEq, Eq, Default)]
+pub struct Archived {
+    /// Number of order rows examined.
+    pub examined: u64,
+    /// The orders that were archived, or that would be with `dry_run`.
+    pub order_ids: Vec<String>,
+    /// Number of archived orders that another run had already copied.
+    pub resumed: u32,
+    /// Orders skipped because they changed during the call.
+    pub changed: u32,
+    /// Rows skipped because they are not valid order documents.
+    pub unreadable: u32,
+    /// The token for the next call; `None` when all orders have been examined.
+    pub page_token: Option<Bytes>,
+}
+
+/// A row of the archive: the document of the order, byte for byte, and the version that the order had.
+#[derive(Serialize, Deserialize)]
+struct Copy {
+    order: Box<RawValue>,
+    /// Stored as text, because not every JSON parser keeps such large numbers exact.
+    version: String,
+    archived_ms: u64,
+}
+
+/// What a call has done with one order.
+enum Fate {
+    Young,
+    Unreadable,
+    Changed,
+    Moved { order_id: String, resumed: bool },
+}
+
+/// Decodes a row of the archive into the order and the version that it had when it was archived.
+pub(super) fn read(value: &[u8]) -> Result<(Order, Timestamp)> {
+    let copy: Copy = document::decode(ORDERS_ARCHIVE, value)?;
+    Ok((document::decode(ORDERS_ARCHIVE, copy.order.get().as_bytes())?, version_of(&copy)?))
+}
+
+fn version_of(copy: &Copy) -> Result<Timestamp> {
+    copy.version.parse().map(Timestamp).map_err(|_| {
+        let text = format!("a row of table {ORDERS_ARCHIVE} has no valid version: repair or remove the row");
+        Error::new(Reason::PreconditionFailed, text)
+    })
+}
+
+impl Orders {
+    /// Archives closed orders, up to the limits of one call. If the call fails, orders that it has already archived
+    /// stay archived, and a repeat continues with the others.
+    ///
+    /// Errors: `INVALID_CURSOR` if the page token is invalid or belongs to a call with another `older_than` or
+    /// `dry_run`.
+    pub async fn archive(&self, wish: &ArchiveWish) -> Result<Answer<Archived>> {
+        let question = format!("archive {} {}", wish.older_than.as_millis(), wish.dry_run);
+        let mut cursor = wish.page_token.as_ref().map(|token| page_token::decode(&question, token)).transpose()?;
+        let limit = match wish.limit {
+            0 => ARCHIVE_LIMIT_DEFAULT,
+            limit => limit.min(ARCHIVE_LIMIT_MAX),
+        } as usize;
+        let mut done = Archived::default();
+        loop {
+            let request = ScanRequest {
+                // Read no more rows than the limit still allows to archive. So this call handles every row that it
+                // reads, and the next call can continue at the cursor of this scan.
+                rows_max: (limit - done.order_ids.len()).min(PAGE_ROWS_MAX),
+                cursor: cursor.take(),
+                ..ScanRequest::default()
+            };
+            let Answer { header, body: page } = self.table(ORDERS).scan_page(request).await.map_err(hint)?;
+            let orders = page.rows.into_iter().filter(|row| !keys::is_fence(&row.key));
+            let fates: Vec<Fate> = stream::iter(orders.map(|row| self.archive_one(row, wish)))
+                .buffered(MOVES_AT_ONCE)
+                .try_collect()
+                .await
+                .map_err(hint)?;
+            for fate in fates {
+                done.examined += 1;
+                match fate {
+                    Fate::Young => {}
+                    Fate::Unreadable => done.unreadable += 1,
+                    Fate::Changed => done.changed += 1,
+                    Fate::Moved { order_id, resumed } => {
+                        done.order_ids.push(order_id);
+                        done.resumed += u32::from(resumed);
+                    }
+                }
+            }
+            cursor = page.cursor;
+            if cursor.is_none() || done.order_ids.len() >= limit || done.examined >= EXAMINED_MAX {
+                done.page_token = cursor.map(|cursor| page_token::encode(&question, &cursor));
+                return Ok(Answer { header, body: done });
+            }
+        }
+    }
+
+    async fn archive_one(&self, row: Row, wish: &ArchiveWish) -> Result<Fate> {
+        let Some(value) = row.value else { return Ok(Fate::Unreadable) };
+        let (Ok(order), Ok(document)) = (document::decode::<Order>(ORDERS, &value), serde_json::from_slice(&value))
+        else {
+            return Ok(Fate::Unreadable);
+        };
+        let now_ms = self.clock.wall_ms();
+        let age = Duration::from_millis(now_ms.saturating_sub(order.updated_ms));
+        if !order.status.is_closed() || age < wish.older_than {
+            return Ok(Fate::Young);
+        }
+        if wish.dry_run {
+            return Ok(Fate::Moved { order_id: order.order_id, resumed: false });
+        }
+        let copy = Copy { order: document, version: row.timestamp.to_string(), archived_ms: now_ms };
+        let Some(resumed) = self.copy(&row.key, &copy, row.timestamp).await? else { return Ok(Fate::Changed) };
+        let fence = Action::Put { value: Bytes::from_static(b"{}"), ttl_ms: Some(FENCE_TTL.as_millis() as u64) };
+        let write = Write {
+            request: None,
+            conditions: vec![Condition { key: row.key.clone(), test: Test::Version(row.timestamp) }],
+            operations: vec![
+                Operation { key: row.key, action: Action::Delete },
+                Operation { key: keys::fence(&order.order_id), action: fence },
+            ],
+        };
+        match self.table(ORDERS).batch(write).await?.body.applied {
+            true => Ok(Fate::Moved { order_id: order.order_id, resumed }),
+            false => Ok(Fate::Changed),
+        }
+    }
+
+    /// Makes sure that the archive has a copy of this version. Returns whether the copy was there already, or `None` if
+    /// the archive has a copy of a later version.
+    async fn copy(&self, key: &Bytes, copy: &Copy, version: Timestamp) -> Result<Option<bool>> {
+        let value = document::encode(copy)?;
+        let mut expected = Test::Absent;
+        for _ in 0..COPIES_MAX {
+            let written =
+                self.table(ORDERS_ARCHIVE).compare_and_swap(key.clone(), expected, Some(value.clone())).await?;
+            if written.body.applied {
+                return Ok(Some(false));
+            }
+            let Some(current) = written.body.observed.as_ref().and_then(|observed| observed.current.as_ref()) else {
+                // Another client has deleted the copy since the last attempt.
+                expected = Test::Absent;
+                continue;
+            };
+            let there = document::decode::<Copy>(ORDERS_ARCHIVE, &current.value).and_then(|copy| version_of(&copy));
+            match there {
+                Ok(there) if there == version => return Ok(Some(true)),
+                Ok(there) if there > version => return Ok(None),
+                // The copy has an older version or is not readable. It can be replaced, because the order itself still
+                // exists.
+                Ok(_) | Err(_) => expected = Test::Version(current.timestamp),
+            }
+        }
+        Err(Error::new(
+            Reason::Conflict,
+            "another run keeps archiving the same order: try again when that run has ended",
+        ))
+    }
+}

@@ -1,0 +1,289 @@
+//! Orders as JSON documents: the submission, the stored order and its steps.
+//!
+//! An order is one JSON document in one row. The document contains the trace, which is the list of all steps. So a step
+//! and the status that it leads to are written together: no reader sees one without the other, and archiving an order
+//! moves a single row. In return, the number of steps must be limited ([`REFUNDS_MAX`]). Only rejected refunds make a
+//! trace long, because a refund can be requested again; without them, an order has at most six steps.
+//!
+//! Only this module should write these rows: each step rewrites the document and drops fields that this module does not
+//! know.
+
+use bytes::Bytes;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use trivet_base::types::{Error, Reason, Result};
+
+use super::amount::Amount;
+use super::keys::{self, ID_BYTES_MAX, NAME_BYTES_MAX, NOTE_BYTES_MAX};
+use super::state::{self, Status};
+
+/// Maximum number of items in an order.
+pub const ITEMS_MAX: usize = 200;
+/// Maximum quantity of one item.
+pub const QUANTITY_MAX: u32 = 1_000_000;
+/// Maximum number of refund requests for one order. It limits the length of the trace but never blocks an order: a
+/// refund in progress can always be granted or rejected, and after a rejection the order can still move forward.
+pub const REFUNDS_MAX: usize = 16;
+/// How far in the future `created_ms` may be. Lists are sorted by it, newest first, so an order from the far future
+/// would stay on top.
+const CREATED_AHEAD_MAX_MS: u64 = 86_400_000;
+
+/// One item of an order.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Item {
+    /// The id of the product.
+    pub product_id: String,
+    /// The number of pieces.
+    pub quantity: u32,
+    /// The price of one piece, if given.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub price: Option<Amount>,
+}
+
+/// One change of an order's status.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Step {
+    /// The status before the step; `None` for the step that created the order.
+    pub from: Option<Status>,
+    /// The status after the step.
+    pub to: Status,
+    /// The time of the step in milliseconds since 1970, by the clock of the process that wrote it. Never less than the
+    /// time of the step before.
+    pub at_ms: u64,
+    /// The person or program that made the step.
+    pub who: String,
+    /// The reason, as free text.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub note: String,
+    /// The id of the request that made the step.
+    pub request_id: String,
+}
+
+/// An order.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Order {
+    /// The order's id.
+    pub order_id: String,
+    /// The submitter's own unique name for the order, such as the number of a cart.
+    pub business_key: String,
+    /// The id of the user.
+    pub user_id: String,
+    /// The current status.
+    pub status: Status,
+    /// The total amount.
+    pub amount: Amount,
+    /// The items.
+    pub items: Vec<Item>,
+    /// When the order was placed, in milliseconds since 1970.
+    pub created_ms: u64,
+    /// When the order got its current status, in milliseconds since 1970.
+    pub updated_ms: u64,
+    /// The order's steps, oldest first. Empty if the order was read from the view `orders_by_user`, which omits them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub trace: Vec<Step>,
+}
+
+impl Order {
+    /// The status in which the current refund was requested; `None` if no refund is in progress.
+    pub fn refund_origin(&self) -> Option<Status> {
+        let last = self.trace.last()?;
+        if last.to == Status::Refunding { last.from } else { None }
+    }
+
+    /// Returns the order after one more step, or an error if the step is not allowed.
+    pub fn moved(&self, wish: &Move, now_ms: u64) -> Result<Order> {
+        state::check(self.status, self.refund_origin(), wish.to)?;
+        let asked = self.trace.iter().filter(|step| step.to == Status::Refunding).count();
+        if wish.to == Status::Refunding && asked >= REFUNDS_MAX {
+            let text = format!("{REFUNDS_MAX} refunds of this order were requested and rejected: no more are allowed");
+            return Err(Error::new(Reason::PreconditionFailed, text));
+        }
+        // Clocks of different nodes differ, but times in the trace must not decrease.
+        let at_ms = self.trace.last().map_or(now_ms, |last| now_ms.max(last.at_ms));
+        let mut next = self.clone();
+        next.trace.push(Step {
+            from: Some(self.status),
+            to: wish.to,
+            at_ms,
+            who: wish.who.clone(),
+            note: wish.note.clone(),
+            request_id: wish.request_id.clone(),
+        });
+        next.status = wish.to;
+        next.updated_ms = at_ms;
+        Ok(next)
+    }
+}
+
+/// The content of a submission, without the request id.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Submission {
+    /// The submitter's own unique name for the order, such as the number of a cart.
+    pub business_key: String,
+    /// The id of the user.
+    pub user_id: String,
+    /// The total amount.
+    pub amount: Amount,
+    /// The items.
+    pub items: Vec<Item>,
+    /// When the order was placed, in milliseconds since 1970; `None` means now.
+    pub created_ms: Option<u64>,
+}
+
+/// A submission and its request id.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NewOrder {
+    /// Identifies the request when it is repeated.
+    pub request_id: String,
+    /// The content of the order.
+    pub submission: Submission,
+}
+
+impl NewOrder {
+    /// Rejects a submission with missing or invalid fields.
+    pub fn check(&self, now_ms: u64) -> Result<()> {
+        keys::check_text("the request id", &self.request_id, NAME_BYTES_MAX)?;
+        let submission = &self.submission;
+        keys::check_text("the business key", &submission.business_key, ID_BYTES_MAX)?;
+        keys::check_text("the user id", &submission.user_id, ID_BYTES_MAX)?;
+        if submission.items.len() > ITEMS_MAX {
+            let text = format!("the order has {} items; at most {ITEMS_MAX} are allowed", submission.items.len());
+            return Err(Error::invalid(text));
+        }
+        for (item, number) in submission.items.iter().zip(1..) {
+            keys::check_text(&format!("the product id of item {number}"), &item.product_id, ID_BYTES_MAX)?;
+            if !(1..=QUANTITY_MAX).contains(&item.quantity) {
+                let text =
+                    format!("item {number} has a quantity of {}: it must be from 1 to {QUANTITY_MAX}", item.quantity);
+                return Err(Error::invalid(text));
+            }
+        }
+        match submission.created_ms {
+            Some(0) => Err(Error::invalid("created_ms is 0: omit it, or set the time when the order was placed")),
+            Some(at) if at > now_ms.saturating_add(CREATED_AHEAD_MAX_MS) => {
+                Err(Error::invalid("created_ms is more than a day in the future: use milliseconds since 1970"))
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+/// A requested step.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Move {
+    /// The requested status.
+    pub to: Status,
+    /// The person or program that makes the step.
+    pub who: String,
+    /// The reason, as free text.
+    pub note: String,
+    /// Identifies the request when it is repeated.
+    pub request_id: String,
+}
+
+impl Move {
+    /// Rejects a request with missing or invalid fields.
+    pub fn check(&self) -> Result<()> {
+        keys::check_text("the request id", &self.request_id, NAME_BYTES_MAX)?;
+        keys::check_text("the name in `who`", &self.who, NAME_BYTES_MAX)?;
+        keys::check_length("the note", &self.note, NOTE_BYTES_MAX)
+    }
+
+    /// Whether `step`, which was recorded under the same request id, is the requested one. If it is, this request is a
+    /// repeat.
+    pub fn made(&self, step: &Step) -> bool {
+        (step.to, &step.who, &step.note) == (self.to, &self.who, &self.note)
+    }
+}
+
+/// Encodes a row as JSON.
+pub fn encode(row: &impl Serialize) -> Result<Bytes> {
+    let text = serde_json::to_vec(row).map_err(|_| Error::internal("a document cannot be encoded as JSON"))?;
+    Ok(text.into())
+}
+
+/// Decodes a row of `table` from JSON. Users can write to the table, so a row may be anything. The error gives the
+/// position of the problem but none of the content.
+pub fn decode<T: DeserializeOwned>(table: &str, text: &[u8]) -> Result<T> {
+    serde_json::from_slice(text).map_err(|error| {
+        let text = format!(
+            "a row of table {table} is not a valid document (line {}, column {}): repair or remove the row",
+            error.line(),
+            error.column()
+        );
+        Error::new(Reason::PreconditionFailed, text)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn order() -> Order {
+        Order {
+            order_id: "o-1".into(),
+            business_key: "cart-17".into(),
+            user_id: "42".into(),
+            status: Status::AwaitingPayment,
+            amount: Amount::parse("12.5").expect("an amount"),
+            items: vec![Item { product_id: "p-1".into(), quantity: 2, price: None }],
+            created_ms: 1_000,
+            updated_ms: 1_000,
+            trace: vec![Step {
+                from: None,
+                to: Status::AwaitingPayment,
+                at_ms: 1_000,
+                who: "42".into(),
+                note: String::new(),
+                request_id: "r-1".into(),
+            }],
+        }
+    }
+
+    fn wish(to: Status) -> Move {
+        Move { to, who: "shop".into(), note: String::new(), request_id: "r".into() }
+    }
+
+    /// The definitions of the views use these field names.
+    #[test]
+    fn order_documents_have_the_fields_that_views_use() {
+        let text = encode(&order()).expect("written");
+        let expected = concat!(
+            r#"{"order_id":"o-1","business_key":"cart-17","user_id":"42","status":"awaiting_payment","amount":12.50,"#,
+            r#""items":[{"product_id":"p-1","quantity":2}],"created_ms":1000,"updated_ms":1000,"#,
+            r#""trace":[{"from":null,"to":"awaiting_payment","at_ms":1000,"who":"42","request_id":"r-1"}]}"#
+        );
+        assert_eq!(text, expected);
+        assert_eq!(decode::<Order>("orders", &text), Ok(order()));
+        let wrong = decode::<Order>("orders", br#"{"order_id":"secret""#).expect_err("cut off");
+        assert!(wrong.message.contains("table orders") && !wrong.message.contains("secret"), "{wrong}");
+    }
+
+    #[test]
+    fn timestamps_in_an_order_trace_never_decrease_even_if_clocks_differ() {
+        let paid = order().moved(&wish(Status::Paid), 2_000).expect("allowed");
+        let shipped = paid.moved(&wish(Status::Shipped), 500).expect("allowed");
+        assert_eq!((shipped.status, shipped.updated_ms), (Status::Shipped, 2_000));
+        let times: Vec<u64> = shipped.trace.iter().map(|step| step.at_ms).collect();
+        assert_eq!(times, [1_000, 2_000, 2_000]);
+        let refunding = shipped.moved(&wish(Status::Refunding), 3_000).expect("allowed");
+        assert_eq!(refunding.refund_origin(), Some(Status::Shipped));
+        assert!(refunding.moved(&wish(Status::Paid), 3_000).is_err(), "the refund was not requested in this status");
+        assert_eq!(refunding.moved(&wish(Status::Shipped), 3_000).expect("rejected").refund_origin(), None);
+    }
+
+    #[test]
+    fn an_order_at_the_refund_limit_accepts_no_more_refund_requests_but_can_be_completed() {
+        let mut order = order().moved(&wish(Status::Paid), 1).expect("allowed");
+        for _ in 0..REFUNDS_MAX {
+            order = order.moved(&wish(Status::Refunding), 1).expect("requested");
+            order = order.moved(&wish(Status::Paid), 1).expect("rejected");
+        }
+        let refused = order.moved(&wish(Status::Refunding), 1).expect_err("the limit is reached");
+        assert_eq!(refused.reason, Reason::PreconditionFailed);
+        for to in [Status::Shipped, Status::Completed] {
+            order = order.moved(&wish(to), 1).expect("forward steps stay allowed");
+        }
+        assert_eq!(order.trace.len(), 2 + 2 * REFUNDS_MAX + 2);
+    }
+}

@@ -1,0 +1,312 @@
+//! Reads an order by its id, a user's orders and totals, and a product.
+//!
+//! Every answer has the header of the replica that served it, including the answer's age. The caller chooses how fresh
+//! the data must be. Read levels work on views as they do on tables: `at_least` with the token of a write waits until
+//! the view has applied that write.
+//!
+//! A read looks for an order in `orders` first and in the archive second. Archiving copies an order before it deletes
+//! it. So if a linearizable read finds the order in neither table, the order did not exist when the read began. The
+//! archive is always read with a linearizable read, because a lagging replica could miss an order that has just left
+//! `orders`.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use serde::Deserialize;
+use serde_json::value::RawValue;
+use trivet_base::types::{
+    Answer, Error, Header, ReadLevel, Reason, Result, ScanBounds, ScanRequest, Timestamp, Versioned,
+};
+
+use super::archive;
+use super::document::{self, Order};
+use super::keys::ID_BYTES_MAX;
+use super::schema::{ORDERS, ORDERS_ARCHIVE, ORDERS_BY_USER, PRODUCTS, USER_STATS};
+use super::state::Status;
+use super::transition::unknown_order;
+use super::{Orders, hint, keys, page_token};
+use crate::Table;
+
+/// Default number of orders in a page.
+pub const PAGE_SIZE_DEFAULT: u32 = 50;
+/// Maximum number of orders in a page.
+pub const PAGE_SIZE_MAX: u32 = 500;
+/// Maximum number of view pages read for one page of a list. Without this limit, a call with a status filter could read
+/// any number of orders that do not match.
+const SCANS_MAX: usize = 32;
+/// A page of a list ends when its rows reach this many bytes. The last page read from the view can exceed the limit,
+/// but the response stays smaller than the 4 MiB that gRPC clients accept.
+const LISTED_BYTES_MAX: usize = 1 << 20;
+/// The total of a user without orders.
+const SPENT_NOTHING: &str = "0.00";
+
+/// An order, its version, and where it was found.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Found {
+    /// The order.
+    pub order: Order,
+    /// The version that the order's row in `orders` has, or had when the order was archived.
+    pub version: Timestamp,
+    /// Whether the order is in the archive.
+    pub archived: bool,
+}
+
+/// A request for one order, for one product, or for the totals of one user.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ReadWish {
+    /// The id of the order, product or user.
+    pub id: String,
+    /// How fresh the data must be.
+    pub level: ReadLevel,
+}
+
+/// A request for a page of a user's orders.
+#[derive(Clone, Debug, PartialEq, Eq, Default)]
+pub struct ListWish {
+    /// The id of the user.
+    pub user_id: String,
+    /// Return only orders in one of these statuses; if empty, all orders.
+    pub statuses: Vec<Status>,
+    /// Maximum number of orders in the page; 0 means [`PAGE_SIZE_DEFAULT`].
+    pub page_size: u32,
+    /// The token of the page before; `None` for the first page.
+    pub page_token: Option<Bytes>,
+    /// How fresh the view must be.
+    pub level: ReadLevel,
+}
+
+/// An order in a list, without its trace.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ListedOrder {
+    /// The order.
+    pub order: Order,
+    /// The version of the order's row in the view.
+    pub version: Timestamp,
+}
+
+/// A page of a list.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Listed {
+    /// The orders, newest first.
+    pub orders: Vec<ListedOrder>,
+    /// The token for the next page; `None` at the end of the list.
+    pub page_token: Option<Bytes>,
+    /// Number of rows skipped because they are not valid orders.
+    pub unreadable: u32,
+}
+
+/// The number and the total amount of a user's orders.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct UserStats {
+    /// The id of the user.
+    pub user_id: String,
+    /// Number of orders that are neither cancelled nor refunded.
+    pub orders: u64,
+    /// The total amount of the counted orders, as a decimal number.
+    pub spent: String,
+    /// When the first of the counted orders was created, in milliseconds since 1970.
+    pub first_ms: Option<u64>,
+    /// When the last of the counted orders was created, in milliseconds since 1970.
+    pub last_ms: Option<u64>,
+    /// The version of the row in the view; `None` for a user without orders.
+    pub version: Option<Timestamp>,
+}
+
+/// The parts of a product, each a JSON document.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Product {
+    /// The product's id.
+    pub product_id: String,
+    /// The base data, such as the name.
+    pub base: Option<String>,
+    /// The specification.
+    pub spec: Option<String>,
+    /// The price.
+    pub price: Option<String>,
+    /// The version of the row in the view.
+    pub version: Timestamp,
+}
+
+/// The row of a user in the view `user_stats`.
+#[derive(Deserialize)]
+struct StatsRow {
+    orders: u64,
+    #[serde(default)]
+    spent: Option<Box<RawValue>>,
+    #[serde(default)]
+    first: Option<u64>,
+    #[serde(default)]
+    last: Option<u64>,
+}
+
+/// The row of a product in the view `products`.
+#[derive(Deserialize)]
+struct ProductRow {
+    #[serde(default)]
+    base: Option<Box<RawValue>>,
+    #[serde(default)]
+    spec: Option<Box<RawValue>>,
+    #[serde(default)]
+    price: Option<Box<RawValue>>,
+}
+
+impl Orders {
+    /// Returns an order with its trace, live or archived.
+    ///
+    /// Errors: `INVALID_REQUEST`, `UNKNOWN_DOCUMENT`.
+    pub async fn get(&self, order_id: &str, level: ReadLevel) -> Result<Answer<Found>> {
+        keys::check_order_id(order_id)?;
+        self.find(order_id, level).await.map_err(hint)?.ok_or_else(unknown_order)
+    }
+
+    /// Like [`Orders::get`], but returns `None` if there is no such order.
+    pub(super) async fn find(&self, order_id: &str, level: ReadLevel) -> Result<Option<Answer<Found>>> {
+        let key = keys::order(order_id);
+        let Answer { header, body } = self.table(ORDERS).get_with(key.clone(), level).await?;
+        if let Some(row) = body {
+            let order = document::decode(ORDERS, &row.value)?;
+            let found = Found { order, version: row.timestamp, archived: false };
+            return Ok(Some(Answer { header, body: found }));
+        }
+        let Answer { header, body } = self.table(ORDERS_ARCHIVE).get_with(key, ReadLevel::Linearizable).await?;
+        let Some(row) = body else { return Ok(None) };
+        let (order, version) = archive::read(&row.value)?;
+        Ok(Some(Answer { header, body: Found { order, version, archived: true } }))
+    }
+
+    /// Returns a page of a user's orders, newest first. A page can be short or even empty without being the last one:
+    /// only a page without a token is the last.
+    ///
+    /// Errors: `INVALID_REQUEST`; `INVALID_CURSOR` if the page token is invalid or belongs to another request; the
+    /// errors of a view that is not as fresh as requested.
+    pub async fn list(&self, wish: &ListWish) -> Result<Answer<Listed>> {
+        keys::check_text("the user id", &wish.user_id, ID_BYTES_MAX)?;
+        let question = wish.question();
+        let mut cursor = wish.page_token.as_ref().map(|token| page_token::decode(&question, token)).transpose()?;
+        let page_size = match wish.page_size {
+            0 => PAGE_SIZE_DEFAULT,
+            size => size.min(PAGE_SIZE_MAX),
+        } as usize;
+        let view = self.table(ORDERS_BY_USER);
+        let mut listed = Listed { orders: Vec::new(), page_token: None, unreadable: 0 };
+        let mut first: Option<Header> = None;
+        let mut bytes = 0;
+        for _ in 0..SCANS_MAX {
+            let request = ScanRequest {
+                bounds: ScanBounds::Tag(keys::view_tag(&wish.user_id)),
+                // Read no more rows than the page still lacks. So the page takes every matching row that is read, and
+                // the next page can continue at the cursor of this scan.
+                rows_max: page_size - listed.orders.len(),
+                cursor: cursor.take(),
+                level: wish.level,
+                ..ScanRequest::default()
+            };
+            let Answer { header, body: page } = view.scan_page(request).await.map_err(hint)?;
+            // All rows of a user have the same tag, so all pages come from one shard. The list is as old as its oldest
+            // page.
+            first = Some(first.map_or(header.clone(), |first| older(first, header)));
+            for row in page.rows {
+                let order = row.value.as_deref().map(|value| document::decode::<Order>(ORDERS_BY_USER, value));
+                match order {
+                    Some(Ok(order)) if wish.statuses.is_empty() || wish.statuses.contains(&order.status) => {
+                        bytes += row.value.as_ref().map_or(0, Bytes::len);
+                        listed.orders.push(ListedOrder { order, version: row.timestamp });
+                    }
+                    Some(Ok(_)) => {}
+                    Some(Err(_)) | None => listed.unreadable += 1,
+                }
+            }
+            cursor = page.cursor;
+            if cursor.is_none() || listed.orders.len() >= page_size || bytes >= LISTED_BYTES_MAX {
+                break;
+            }
+        }
+        listed.page_token = cursor.map(|cursor| page_token::encode(&question, &cursor));
+        let header = first.ok_or_else(|| Error::internal("a list was made without reading a page"))?;
+        Ok(Answer { header, body: listed })
+    }
+
+    /// Returns the number and the total amount of a user's orders, without cancelled and refunded ones. An unknown user
+    /// has 0 orders.
+    pub async fn user_stats(&self, user_id: &str, level: ReadLevel) -> Result<Answer<UserStats>> {
+        keys::check_text("the user id", user_id, ID_BYTES_MAX)?;
+        let Answer { header, body } = self.view_row(&self.table(USER_STATS), user_id, level).await?;
+        let Some(row) = body else {
+            let spent = SPENT_NOTHING.to_owned();
+            let user_id = user_id.to_owned();
+            let none = UserStats { user_id, orders: 0, spent, first_ms: None, last_ms: None, version: None };
+            return Ok(Answer { header, body: none });
+        };
+        let StatsRow { orders, spent, first, last } = document::decode(USER_STATS, &row.value)?;
+        let spent = two_places(spent.as_deref().map_or(SPENT_NOTHING, RawValue::get));
+        let (user_id, version) = (user_id.to_owned(), Some(row.timestamp));
+        let stats = UserStats { user_id, orders, spent, first_ms: first, last_ms: last, version };
+        Ok(Answer { header, body: stats })
+    }
+
+    /// Returns all parts of a product.
+    ///
+    /// Errors: `INVALID_REQUEST`, `UNKNOWN_DOCUMENT` if the product has no parts.
+    pub async fn product(&self, product_id: &str, level: ReadLevel) -> Result<Answer<Product>> {
+        keys::check_text("the product id", product_id, ID_BYTES_MAX)?;
+        let Answer { header, body } = self.view_row(&self.table(PRODUCTS), product_id, level).await?;
+        let row = body.ok_or_else(|| {
+            let text =
+                "there is no product with this id: no part of it was written, or the view has not applied it yet";
+            Error::new(Reason::UnknownDocument, text)
+        })?;
+        let ProductRow { base, spec, price } = document::decode(PRODUCTS, &row.value)?;
+        let text = |part: Option<Box<RawValue>>| part.map(|part| part.get().to_owned());
+        let product = Product {
+            product_id: product_id.to_owned(),
+            base: text(base),
+            spec: text(spec),
+            price: text(price),
+            version: row.timestamp,
+        };
+        Ok(Answer { header, body: product })
+    }
+
+    async fn view_row(&self, view: &Table, id: &str, level: ReadLevel) -> Result<Answer<Option<Versioned>>> {
+        view.get_with(keys::view_row(id), level).await.map_err(hint)
+    }
+}
+
+impl ListWish {
+    /// The parameters that must be the same for all pages.
+    fn question(&self) -> String {
+        let mut statuses: Vec<&str> = self.statuses.iter().map(|status| status.as_str()).collect();
+        statuses.sort_unstable();
+        statuses.dedup();
+        format!("list {} {}", statuses.join(","), self.user_id)
+    }
+}
+
+/// Formats a sum with two decimal places, like an amount. The view omits zeros at the end of a sum.
+fn two_places(sum: &str) -> String {
+    match sum.split_once('.') {
+        None => format!("{sum}.00"),
+        Some((_, places)) if places.len() < 2 => format!("{sum}0"),
+        Some(_) => sum.to_owned(),
+    }
+}
+
+/// Returns the header with the greater age. An unknown age counts as the greatest.
+fn older(one: Header, other: Header) -> Header {
+    let age = |header: &Header| header.age.unwrap_or(Duration::MAX);
+    if age(&other) > age(&one) { other } else { one }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn sums_of_amounts_are_printed_with_two_decimal_places() {
+        for (sum, written) in
+            [("0", "0.00"), ("12.5", "12.50"), ("385.61", "385.61"), ("70000000000000", "70000000000000.00")]
+        {
+            assert_eq!(two_places(sum), written);
+        }
+    }
+}

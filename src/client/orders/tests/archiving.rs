@@ -1,0 +1,206 @@
+//! Archiving: which orders it moves, a crash at each write, overlapping runs, and reads afterwards.
+
+use std::time::Duration;
+
+use trivet_base::types::{ReadLevel, Reason};
+
+use super::*;
+use crate::orders::{ArchiveWish, Archived, keys};
+
+const DAY_MS: u64 = 86_400_000;
+
+fn older_than_a_day() -> ArchiveWish {
+    ArchiveWish { older_than: Duration::from_millis(DAY_MS), ..ArchiveWish::default() }
+}
+
+async fn archive(store: &Store, wish: &ArchiveWish) -> Archived {
+    store.orders.archive(wish).await.expect("archived").body
+}
+
+#[tokio::test]
+async fn old_closed_orders_are_archived_and_stay_readable() {
+    let store = Store::start().await;
+    let old = store.order_moved_through("old", &[Status::Cancelled]).await;
+    let open = store.order_moved_through("open", &[Status::Paid]).await;
+    store.pass_ms(DAY_MS);
+    let young = store.order_moved_through("young", &[Status::Cancelled]).await;
+    let before = store.orders.get(&old, ReadLevel::Linearizable).await.expect("found").body;
+
+    let planned = archive(&store, &ArchiveWish { dry_run: true, ..older_than_a_day() }).await;
+    assert_eq!((planned.order_ids.as_slice(), planned.examined), (&[old.clone()][..], 3));
+    assert!(store.direct(|tables| tables.order(&old)).is_some(), "a dry run moves nothing");
+
+    let done = archive(&store, &older_than_a_day()).await;
+    assert_eq!((done.order_ids.as_slice(), done.resumed, done.page_token), (&[old.clone()][..], 0, None));
+    let found = store.orders.get(&old, ReadLevel::Any).await.expect("found").body;
+    assert_eq!((&found.order, found.version, found.archived), (&before.order, before.version, true));
+    for id in [&open, &young] {
+        assert!(!store.orders.get(id, ReadLevel::Any).await.expect("found").body.archived);
+    }
+    assert_eq!(archive(&store, &older_than_a_day()).await.order_ids, Vec::<String>::new());
+}
+
+#[tokio::test]
+async fn an_archived_order_cannot_change_or_be_created_again() {
+    let store = Store::start().await;
+    let id = store.order_moved_through("cart-1", &[Status::Paid, Status::Shipped, Status::Completed]).await;
+    store.pass_ms(DAY_MS);
+    archive(&store, &older_than_a_day()).await;
+
+    let message = refused(store.transition(&step(&id, Status::Refunding, "r")).await, Reason::PreconditionFailed);
+    assert!(message.contains("archived as completed"), "{message}");
+    let repeat = store.transition(&step(&id, Status::Completed, "cart-1 3")).await.expect("a repeat of its last step");
+    assert!(repeat.repeated && repeat.found.archived);
+
+    for wait_ms in [0, 2 * DAY_MS] {
+        store.pass_ms(wait_ms);
+        let again = store.create(&new_order("another", "cart-1")).await.expect("an answer");
+        assert!(again.duplicate && again.found.archived);
+        assert_eq!(again.found.order.order_id, id);
+    }
+    assert_eq!(store.direct(|tables| tables.keys("orders")), Vec::<String>::new(), "the fence has expired, too");
+}
+
+#[tokio::test]
+async fn an_order_is_archived_even_if_its_damaged_archive_copy_is_deleted_concurrently() {
+    let store = Store::start().await;
+    let id = store.order_moved_through("cart-1", &[Status::Cancelled]).await;
+    store.pass_ms(DAY_MS);
+    store.direct(|tables| tables.put("orders_archive", id.clone(), "damaged"));
+    let key = id.clone();
+    store.before_write(1, move |tables| tables.delete("orders_archive", key.as_bytes()));
+    assert_eq!(archive(&store, &older_than_a_day()).await.order_ids, std::slice::from_ref(&id));
+    assert!(store.orders.get(&id, ReadLevel::Any).await.expect("found").body.archived);
+}
+
+/// Lets each of the two writes fail in turn, because its request or its response is lost.
+#[tokio::test]
+async fn archiving_interrupted_at_any_write_is_finished_by_the_next_run() {
+    for at in 0..2 {
+        for fault in [Fault::Lost, Fault::Unanswered] {
+            let case = format!("write {at} {fault:?}");
+            let store = Store::start().await;
+            let id = store.order_moved_through("cart-1", &[Status::Cancelled]).await;
+            store.pass_ms(DAY_MS);
+            store.fail(at, fault);
+            store.orders.archive(&older_than_a_day()).await.expect_err(&case);
+            let found = store.orders.get(&id, ReadLevel::Any).await.expect(&case).body;
+            assert_eq!(found.archived, (at, fault) == (1, Fault::Unanswered), "{case}");
+
+            let copied = (at, fault) == (0, Fault::Unanswered) || (at, fault) == (1, Fault::Lost);
+            let done = archive(&store, &older_than_a_day()).await;
+            assert_eq!(done.resumed, u32::from(copied), "{case}");
+            let again = store.orders.get(&id, ReadLevel::Any).await.expect(&case).body;
+            assert_eq!((again.order, again.archived), (found.order, true), "{case}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn archiving_an_order_replaces_its_outdated_archive_copy() {
+    let store = Store::start().await;
+    let id = store.order_moved_through("cart-1", &[Status::Paid, Status::Shipped, Status::Completed]).await;
+    store.pass_ms(DAY_MS);
+    store.fail(1, Fault::Lost);
+    store.orders.archive(&older_than_a_day()).await.expect_err("copied, not deleted");
+    for (to, request) in [(Status::Refunding, "ask"), (Status::Refunded, "grant")] {
+        let moved =
+            store.transition(&step(&id, to, request)).await.expect("the live order takes precedence over its copy");
+        assert!(!moved.found.archived);
+    }
+    store.pass_ms(DAY_MS);
+    let done = archive(&store, &older_than_a_day()).await;
+    assert_eq!((done.order_ids.len(), done.resumed), (1, 0));
+    let found = store.orders.get(&id, ReadLevel::Any).await.expect("found").body;
+    assert_eq!((found.order.status, found.order.trace.len()), (Status::Refunded, 6));
+}
+
+#[tokio::test]
+async fn an_order_that_changes_during_archiving_is_not_archived() {
+    for at in 0..2 {
+        let store = Store::start().await;
+        let id = store.order_moved_through("cart-1", &[Status::Paid, Status::Shipped, Status::Completed]).await;
+        store.pass_ms(DAY_MS);
+        let changing = id.clone();
+        store.before_write(at, move |tables| {
+            let mut order = tables.order(&changing).expect("there");
+            order.status = Status::Refunding;
+            tables.put("orders", changing.clone(), serde_json::to_vec(&order).expect("written"));
+        });
+        let done = archive(&store, &older_than_a_day()).await;
+        assert_eq!((done.changed, done.order_ids.len()), (1, 0), "before write {at}");
+        let found = store.orders.get(&id, ReadLevel::Any).await.expect("found").body;
+        assert_eq!((found.order.status, found.archived), (Status::Refunding, false));
+    }
+}
+
+/// A run is delayed after it has read an order. Meanwhile the order changes, and another run archives it.
+#[tokio::test]
+async fn a_delayed_archive_run_does_not_overwrite_a_newer_archive_copy() {
+    let store = Store::start().await;
+    let id = store.order_moved_through("cart-1", &[Status::Cancelled]).await;
+    store.pass_ms(DAY_MS);
+    let key = id.clone();
+    store.before_write(0, move |tables| {
+        let value = tables.get("orders", key.as_bytes()).expect("there");
+        let order: serde_json::Value = serde_json::from_slice(&value).expect("JSON");
+        let newer = serde_json::json!({"order": order, "version": u64::MAX.to_string(), "archived_ms": 1});
+        tables.put("orders_archive", key.clone(), newer.to_string());
+        tables.delete("orders", key.as_bytes());
+    });
+    let done = archive(&store, &older_than_a_day()).await;
+    assert_eq!((done.changed, done.order_ids.len()), (1, 0));
+    assert_eq!(store.orders.get(&id, ReadLevel::Any).await.expect("found").body.version.0, u64::MAX);
+}
+
+#[tokio::test]
+async fn overlapping_archive_runs_move_each_order_once() {
+    let store = Store::start().await;
+    let mut ids = Vec::new();
+    for number in 0..10 {
+        ids.push(store.order_moved_through(&format!("cart-{number}"), &[Status::Cancelled]).await);
+    }
+    store.pass_ms(DAY_MS);
+    let wish = older_than_a_day();
+    let (one, other) = futures::join!(archive(&store, &wish), archive(&store, &wish));
+    let mut moved = [one.order_ids, other.order_ids].concat();
+    moved.sort_unstable();
+    ids.sort_unstable();
+    assert_eq!(moved, ids);
+    assert_eq!(store.direct(|tables| tables.keys("orders_archive")), ids);
+}
+
+#[tokio::test]
+async fn an_archive_run_continues_at_the_page_token_of_the_previous_one() {
+    let store = Store::start().await;
+    for number in 0..7 {
+        store.order_moved_through(&format!("cart-{number}"), &[Status::Cancelled]).await;
+        store.order_moved_through(&format!("open-{number}"), &[]).await;
+    }
+    store.direct(|tables| tables.put("orders", "o-zzz", "no order at all"));
+    store.pass_ms(DAY_MS);
+    for dry_run in [true, false] {
+        let mut wish = ArchiveWish { limit: 2, dry_run, ..older_than_a_day() };
+        let (mut moved, mut examined, mut unreadable) = (Vec::new(), 0, 0);
+        loop {
+            let done = archive(&store, &wish).await;
+            assert!(done.order_ids.len() <= 2);
+            moved.extend(done.order_ids);
+            examined += done.examined;
+            unreadable += done.unreadable;
+            wish.page_token = done.page_token;
+            if wish.page_token.is_none() {
+                break;
+            }
+        }
+        moved.sort_unstable();
+        moved.dedup();
+        assert_eq!((moved.len(), examined, unreadable), (7, 15, 1), "dry run: {dry_run}");
+    }
+    assert!(store.direct(|tables| tables.get("orders", b"o-zzz")).is_some(), "the invalid row is kept");
+
+    let wish = ArchiveWish { limit: 2, ..older_than_a_day() };
+    store.order_moved_through("more", &[Status::Cancelled]).await;
+    let foreign = Some(keys::view_tag("foreign"));
+    refused(store.orders.archive(&ArchiveWish { page_token: foreign, ..wish }).await, Reason::InvalidCursor);
+}

@@ -1,0 +1,103 @@
+//! Changes the status of an order: reads the order, checks the step, and writes it with compare-and-swap. If another
+//! write came in between, it tries again.
+//!
+//! The write that changes the status also adds the step to the trace, with its request id. So a repeated request finds
+//! its own step there and returns it. That works even if the first response was lost or the order has moved on since. A
+//! different step under the same request id is rejected. Request ids must be unique only within one order.
+
+use trivet_base::types::{Answer, Error, ReadLevel, Reason, Result, Test, Timestamp};
+
+use super::document::{self, Move, Step};
+use super::read::Found;
+use super::schema::ORDERS;
+use super::{Orders, hint, keys};
+
+/// Maximum number of attempts while other writes keep changing the order. An attempt only fails if another write
+/// succeeded.
+const ATTEMPTS_MAX: usize = 16;
+
+/// A request to change the status of an order.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TransitionWish {
+    /// The id of the order.
+    pub order_id: String,
+    /// The requested step.
+    pub step: Move,
+    /// If given, the step is only made if the order has this version.
+    pub if_version: Option<Timestamp>,
+}
+
+/// The response to a transition.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Moved {
+    /// The current order. If the request is a repeat, later requests may have changed the order since the step.
+    pub found: Found,
+    /// The step that the request made.
+    pub step: Step,
+    /// Whether an earlier attempt of this request had already made the step.
+    pub repeated: bool,
+}
+
+impl Orders {
+    /// Changes the status of an order. If the outcome is unknown, repeat the call with the same request id.
+    ///
+    /// Errors: `INVALID_REQUEST`; `UNKNOWN_DOCUMENT`; `PRECONDITION_FAILED` if the current status does not allow the
+    /// step, the order's version differs from `if_version`, or the order is archived; `REQUEST_MISMATCH` if the request
+    /// id was used for a different step of the order; `CONFLICT` if other writes kept changing the order.
+    pub async fn transition(&self, wish: &TransitionWish) -> Result<Answer<Moved>> {
+        wish.step.check()?;
+        keys::check_order_id(&wish.order_id)?;
+        let orders = self.critical(&wish.order_id);
+        for _ in 0..ATTEMPTS_MAX {
+            if let Some(answer) = orders.attempt(wish).await.map_err(hint)? {
+                return Ok(answer);
+            }
+        }
+        let text =
+            format!("other writes changed the order during all {ATTEMPTS_MAX} attempts: read it, then try again");
+        Err(Error::new(Reason::Conflict, text))
+    }
+
+    /// Makes one attempt. Returns `None` if another write came in between.
+    async fn attempt(&self, wish: &TransitionWish) -> Result<Option<Answer<Moved>>> {
+        let Some(answer) = self.find(&wish.order_id, ReadLevel::Linearizable).await? else {
+            return Err(unknown_order());
+        };
+        let Found { order, version, archived } = &answer.body;
+        if let Some(step) = order.trace.iter().find(|step| step.request_id == wish.step.request_id) {
+            if !wish.step.made(step) {
+                let text = "this request id was used for another step of this order: use a new request id";
+                return Err(Error::new(Reason::RequestMismatch, text));
+            }
+            let moved = Moved { step: step.clone(), repeated: true, found: answer.body };
+            return Ok(Some(Answer { header: answer.header, body: moved }));
+        }
+        if *archived {
+            let text = format!("the order is archived as {}: archived orders cannot change", order.status);
+            return Err(Error::new(Reason::PreconditionFailed, text));
+        }
+        if wish.if_version.is_some_and(|wanted| wanted != *version) {
+            let text = format!(
+                "`if_version` does not match: the order has version {version} and is {}; read it, then decide again",
+                order.status
+            );
+            return Err(Error::new(Reason::PreconditionFailed, text));
+        }
+        let next = order.moved(&wish.step, self.clock.wall_ms())?;
+        let key = keys::order(&wish.order_id);
+        let value = document::encode(&next)?;
+        let written = self.table(ORDERS).compare_and_swap(key, Test::Version(*version), Some(value)).await?;
+        if !written.body.applied {
+            return Ok(None);
+        }
+        let step =
+            next.trace.last().cloned().ok_or_else(|| Error::internal("a step was made but is missing in the trace"))?;
+        let found = Found { order: next, version: written.body.timestamp, archived: false };
+        Ok(Some(Answer { header: written.header, body: Moved { found, step, repeated: false } }))
+    }
+}
+
+/// The error for an id that no order has.
+pub(super) fn unknown_order() -> Error {
+    Error::new(Reason::UnknownDocument, "there is no live or archived order with this id: check the id")
+}

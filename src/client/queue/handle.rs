@@ -1,0 +1,75 @@
+//! The handle of a queue, and the state that its clones share.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+
+use trivet_base::types::{Class, Error, Result, TABLE_NAME_BYTES_MAX, check_table_name};
+
+use super::head::Floor;
+use super::rows::{LANES, Lane};
+use super::table::OwnTable;
+use super::waiting::Timetable;
+use crate::Client;
+
+/// The name of a queue's table is this prefix and the name of the queue.
+const PREFIX: &str = "queue.";
+
+/// A handle to one queue. Keep it or clone it: clones share what they have learned, which saves requests.
+#[derive(Clone)]
+pub struct Queue {
+    pub(super) rows: OwnTable,
+    /// The floor of each lane, as last seen.
+    floors: Arc<[AtomicU64; LANES]>,
+    pub(super) timetable: Arc<Timetable>,
+}
+
+impl Client {
+    /// Returns a handle to a queue. The first put or take creates its table.
+    ///
+    /// Errors: `INVALID_REQUEST` for an invalid name.
+    pub fn queue(&self, name: &str) -> Result<Queue> {
+        let table = table_of_queue(name);
+        if check_table_name(name).and(check_table_name(&table)).is_err() {
+            let longest = TABLE_NAME_BYTES_MAX - PREFIX.len();
+            return Err(Error::invalid(format!(
+                "a queue's name is 1 to {longest} letters, digits, '_', '-' or '.', and begins with a letter or a digit"
+            )));
+        }
+        Ok(Queue { rows: OwnTable::new(self, &table), floors: Arc::default(), timetable: Arc::new(Timetable::new()) })
+    }
+}
+
+/// The name of the table that stores a queue.
+pub fn table_of_queue(name: &str) -> String {
+    format!("{PREFIX}{name}")
+}
+
+/// The name of the queue that a table stores. `None` for other tables.
+pub fn queue_of_table(table: &str) -> Option<&str> {
+    table.strip_prefix(PREFIX).filter(|name| check_table_name(name).is_ok())
+}
+
+impl Queue {
+    /// Returns a handle with this timeout for each table operation. One call may need several operations.
+    pub fn within(&self, patience: Duration) -> Queue {
+        Queue { rows: self.rows.within(patience), ..self.clone() }
+    }
+
+    /// Returns a handle whose calls have this class and this end user, where given.
+    pub fn called_by(&self, class: Option<Class>, user: Option<&str>) -> Queue {
+        Queue { rows: self.rows.called_by(class, user), ..self.clone() }
+    }
+
+    pub(super) fn now_ms(&self) -> u64 {
+        self.rows.clock().wall_ms()
+    }
+
+    pub(super) fn floor(&self, lane: Lane) -> Floor {
+        Floor(self.floors[lane.0].load(Ordering::Relaxed))
+    }
+
+    pub(super) fn learn_floor(&self, lane: Lane, floor: Floor) {
+        self.floors[lane.0].store(floor.0, Ordering::Relaxed);
+    }
+}

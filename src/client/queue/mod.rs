@@ -1,0 +1,61 @@
+//! Job queues and leases. Like an application, this module uses only the client.
+//!
+//! Promises:
+//! - A job that was put stays until a worker acknowledges it or a caller cancels it. Delivery is at least once.
+//! - A queue accepts a key once, until [`DONE_KEPT`] after its job has ended.
+//! - Each delivery of a job has a greater token. The queue accepts only the token of the newest delivery.
+//! - A job whose last attempt fails becomes a dead letter.
+//!
+//! A queue is the hash table `queue.NAME`. Its jobs are divided into 16 *lanes*. The rows of a lane share a tag, so each
+//! step of a job is one atomic batch, and the version of the job's row decides between concurrent steps (`rows`). Wall
+//! clocks only decide when a job is due. A wrong clock makes a job early, late or repeated, but never loses it.
+//!
+//! | file | job |
+//! |---|---|
+//! | `job`, `rows` | the states of a job, and how they are stored |
+//! | `steps` | put, acknowledge, fail, renew, cancel, revive |
+//! | `take`, `head` | find and lease due jobs, without reading the deleted rows of past jobs |
+//! | `waiting` | wake workers by the table's change stream |
+//! | `work` | the loop of a worker |
+//! | `inspect` | counts and dead letters |
+//! | `lease` | named locks with fencing tokens |
+//!
+//! Out of scope: strict order, priorities (use several queues), and delivery of one job to several consumers (follow
+//! the changes of a table).
+//!
+//! ```no_run
+//! # mod trivet { pub use {trivet_base::types, trivet_client::{self as client, queue}}; }
+//! # async fn example(client: trivet::client::Client) -> trivet::types::Result<()> {
+//! # async fn send(_: trivet::queue::Job) -> std::io::Result<()> { Ok(()) }
+//! use std::time::Duration;
+//! use trivet::queue::{NewJob, Work};
+//!
+//! let mails = client.queue("mails")?;
+//! mails.put(NewJob::new("o-17", "remind user 42").after(Duration::from_secs(600))).await?;
+//! mails.work(&Work::default(), |job| send(job)).await?;
+//! # Ok(())
+//! # }
+//! ```
+
+mod convert;
+mod handle;
+mod head;
+mod inspect;
+mod job;
+mod lease;
+mod rows;
+mod steps;
+mod table;
+mod take;
+mod waiting;
+mod work;
+
+pub use handle::{Queue, queue_of_table, table_of_queue};
+pub use inspect::{Counts, DEAD_PAGE_MAX, DeadLetters};
+pub use job::{
+    ATTEMPTS_DEFAULT, BODY_BYTES_MAX, DELAY_MAX, DONE_KEPT, Job, KEY_BYTES_MAX, LEASE_DEFAULT, LEASE_MAX, LEASE_MIN,
+    NewJob, Receipt, State,
+};
+pub use lease::{Acquired, LEASES_TABLE, Lease, Leases};
+pub use take::{TAKE_MAX, Take};
+pub use work::{CONCURRENCY_MAX, Work};

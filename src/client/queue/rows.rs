@@ -1,0 +1,201 @@
+//! The rows of a queue (docs/internals/formats.md). `L` is the lane, one hex digit.
+//!
+//! | key | value |
+//! |---|---|
+//! | `job/{L}KEY` | the [`Summary`] as one line of JSON, then the body |
+//! | `due/{L}TIME/KEY` | the summary of a waiting or leased job; these rows are the lane's *schedule* |
+//! | `dead/{L}KEY` | the summary of a dead letter |
+//! | `head/{L}`, `floor/{L}` | where the schedule begins (`head`) |
+//!
+//! The job's row is the truth. The rows `due/` and `dead/` are indexes, and change in the same batch.
+
+use bytes::Bytes;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use trivet_base::keyspace::tag;
+use trivet_base::types::{Action, Condition, Error, Operation, Result, Row, Test, Versioned, Write};
+
+use super::job::{DONE_KEPT, Job, State};
+
+/// Number of lanes, and so the greatest number of shards that a queue can use. It is part of the stored format.
+pub(super) const LANES: usize = 16;
+/// The prefix of all rows of the schedules.
+pub(super) const DUE: &str = "due/";
+/// Digits of a time in a key: enough for every timestamp.
+const TIME_DIGITS: usize = 15;
+/// A time after that of every job.
+pub(super) const NEVER_MS: u64 = 10u64.pow(TIME_DIGITS as u32) - 1;
+
+/// A part of a queue whose rows share a tag. The number is below [`LANES`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Lane(pub(super) usize);
+
+impl Lane {
+    /// The lane of a job.
+    pub(super) fn of(key: &str) -> Lane {
+        Lane(crc32fast::hash(tag(key.as_bytes())) as usize % LANES)
+    }
+
+    /// All lanes, beginning with the number `first`.
+    pub(super) fn all_from(first: usize) -> impl Iterator<Item = Lane> {
+        (0..LANES).map(move |step| Lane(first.wrapping_add(step) % LANES))
+    }
+
+    /// The key of a row of this lane.
+    pub(super) fn key(self, kind: &str, rest: &str) -> Bytes {
+        format!("{kind}/{{{:x}}}{rest}", self.0).into()
+    }
+
+    /// The key of a position in the schedule.
+    pub(super) fn due(self, position: &Position) -> Bytes {
+        self.key("due", &format!("{:0TIME_DIGITS$}/{}", position.due_ms, position.key))
+    }
+}
+
+/// A position in a schedule. Positions have the same order as their keys.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(super) struct Position {
+    pub(super) due_ms: u64,
+    pub(super) key: String,
+}
+
+impl Position {
+    /// The position before all jobs that are due at this time.
+    pub(super) fn at(due_ms: u64) -> Position {
+        Position { due_ms, key: String::new() }
+    }
+
+    /// Decodes the key of a row of a schedule.
+    pub(super) fn parse(key: &[u8]) -> Option<(Lane, Position)> {
+        let (_, rest) = std::str::from_utf8(key).ok()?.split_once('}')?;
+        let (time, job) = rest.split_once('/')?;
+        let (lane, position) = (Lane::of(job), Position { due_ms: time.parse().ok()?, key: job.to_owned() });
+        (lane.due(&position) == key).then_some((lane, position))
+    }
+}
+
+/// A job without its key and body.
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct Summary {
+    pub(super) state: State,
+    pub(super) due_ms: u64,
+    attempts: u32,
+    attempts_max: u32,
+    /// Length of the body.
+    pub(super) bytes: u32,
+    /// Missing in the row that a delivery writes, because the version of that row is the token.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    token: Option<u64>,
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    error: String,
+}
+
+impl Summary {
+    /// Decodes a row of an index.
+    pub(super) fn of(row: &Row) -> Result<Summary> {
+        from_json(&row.key, row.value.as_deref().unwrap_or_default())
+    }
+}
+
+/// The key of a job's row.
+pub(super) fn job_key(key: &str) -> Bytes {
+    Lane::of(key).key("job", key)
+}
+
+/// The key of a job's row in an index, if it has one.
+pub(super) fn index_key(job: &Job) -> Option<Bytes> {
+    let lane = Lane::of(&job.key);
+    match job.state {
+        State::Waiting | State::Leased => Some(lane.due(&Position { due_ms: job.due_ms, key: job.key.clone() })),
+        State::Dead => Some(lane.key("dead", &job.key)),
+        State::Done | State::Cancelled => None,
+    }
+}
+
+/// Decodes a job's row.
+pub(super) fn decode(key: &str, row: Versioned) -> Result<Job> {
+    let end = row.value.iter().position(|byte| *byte == b'\n').ok_or_else(|| foreign(&job_key(key)))?;
+    let Summary { state, due_ms, attempts, attempts_max, token, error, .. } =
+        from_json(&job_key(key), &row.value[..end])?;
+    let token = token.unwrap_or(if state == State::Leased { row.timestamp.0 } else { 0 });
+    let body = row.value.slice(end + 1..);
+    Ok(Job { key: key.to_owned(), body, state, due_ms, attempts, attempts_max, error, token, row: Some(row) })
+}
+
+/// Adds a step of a job to a batch. The batch then applies only if the job is still `old`. Returns the new value of the
+/// job's row.
+pub(super) fn step(write: &mut Write, old: Option<&Job>, new: &Job) -> Bytes {
+    let Job { state, due_ms, attempts, attempts_max, .. } = *new;
+    let (bytes, token, error) = (new.body.len() as u32, Some(new.token).filter(|token| *token != 0), new.error.clone());
+    let summary = to_json(&Summary { state, due_ms, attempts, attempts_max, bytes, token, error });
+    let value = Bytes::from([&summary[..], b"\n", &new.body].concat());
+    let ttl_ms = state.is_final().then_some(DONE_KEPT.as_millis() as u64);
+    let key = job_key(&new.key);
+    write.conditions.push(unchanged(key.clone(), old.and_then(|old| old.row.as_ref())));
+    write.operations.push(Operation { key, action: Action::Put { value: value.clone(), ttl_ms } });
+    write.operations.extend(old.and_then(index_key).map(|key| Operation { key, action: Action::Delete }));
+    write.operations.extend(index_key(new).map(|key| put(key, summary)));
+    value
+}
+
+/// The condition that a key still has this row.
+pub(super) fn unchanged(key: Bytes, row: Option<&Versioned>) -> Condition {
+    Condition { key, test: row.map_or(Test::Absent, |row| Test::Version(row.timestamp)) }
+}
+
+pub(super) fn put(key: Bytes, value: Bytes) -> Operation {
+    Operation { key, action: Action::Put { value, ttl_ms: None } }
+}
+
+pub(super) fn to_json(value: &impl Serialize) -> Bytes {
+    serde_json::to_vec(value).expect("numbers and strings can be written as JSON").into()
+}
+
+pub(super) fn from_json<T: DeserializeOwned>(key: &[u8], value: &[u8]) -> Result<T> {
+    serde_json::from_slice(value).map_err(|_| foreign(key))
+}
+
+/// The error for a row that this module has not written.
+pub(super) fn foreign(key: &[u8]) -> Error {
+    let key = key.escape_ascii();
+    Error::invalid(format!("the row '{key}' lacks the format of queues and leases: delete it, or roll it back"))
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+    use trivet_base::types::Timestamp;
+
+    use super::*;
+    use crate::queue::NewJob;
+
+    #[test]
+    fn the_stored_form_of_a_job_does_not_change() {
+        let waiting = NewJob::new("123456789", "a\nb").checked(1_700_000_000_000).expect("valid");
+        let mut write = Write::default();
+        let value = step(&mut write, Some(&waiting), &waiting.taken(1_700_000_000_000, 500));
+        let keys: Vec<&Bytes> = write.operations.iter().map(|operation| &operation.key).collect();
+        assert_eq!(keys, ["job/{6}123456789", "due/{6}001700000000000/123456789", "due/{6}001700000000500/123456789"]);
+        let summary = r#"{"state":"leased","due_ms":1700000000500,"attempts":1,"attempts_max":16,"bytes":3}"#;
+        assert_eq!(value, format!("{summary}\na\nb"));
+        let read = decode("123456789", Versioned { timestamp: Timestamp(77), value, expires_ms: None }).expect("a job");
+        assert_eq!((read.token, &read.body[..]), (77, &b"a\nb"[..]));
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: proptest::test_runner::RngSeed::Fixed(1), ..Default::default() })]
+
+        #[test]
+        fn the_keys_of_a_schedule_keep_their_lane_and_order(
+            one in (0..NEVER_MS, "[a{}/é]{1,6}"),
+            other in (0..NEVER_MS, "[a{}/é]{1,6}"),
+        ) {
+            let [one, other] = [one, other].map(|(due_ms, key)| Position { due_ms, key });
+            let lane = Lane::of(&one.key);
+            let (due, job) = (lane.due(&one), job_key(&one.key));
+            prop_assert_eq!(tag(&due), tag(&job));
+            prop_assert_eq!(due.cmp(&lane.due(&other)), one.cmp(&other));
+            prop_assert_eq!(Position::parse(&due), Some((lane, one)));
+        }
+    }
+}

@@ -1,0 +1,152 @@
+//! The steps of a single job. Each is one conditional batch. A caller may repeat a step whose outcome is unknown.
+
+use std::time::Duration;
+
+use futures::FutureExt;
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::runtime::random_u64;
+use trivet_base::types::{Error, Observed, Reason, Result, Versioned, Write};
+
+use super::handle::Queue;
+use super::head::Floor;
+use super::job::{Job, NewJob, Receipt, State, check_name, delay_ms, lease_ms};
+use super::rows::{self, Lane};
+use super::table::{CONFLICTS_MAX, contended};
+
+/// Computes the next state of a job from the current one and the wall time. `None` leaves the job as it is.
+type Decide<'a> = &'a (dyn Fn(&Job, u64) -> Result<Option<Job>> + Sync);
+
+/// The result of a conditional batch.
+enum Written {
+    /// The job has this new row.
+    Applied(Versioned),
+    /// The job had another row than expected.
+    Found(Option<Versioned>),
+}
+
+impl Queue {
+    /// Adds a job. Returns false and changes nothing if the queue already knows its key.
+    pub async fn put(&self, new: NewJob) -> Result<bool> {
+        let job = new.checked(self.now_ms())?;
+        let written = self.rows.creating(|| self.write(None, &job).boxed()).await?;
+        Ok(matches!(written, Written::Applied(_)))
+    }
+
+    /// Reads a job.
+    ///
+    /// Errors: `UNKNOWN_DOCUMENT` if the queue does not know the key.
+    pub async fn get(&self, key: &str) -> Result<Job> {
+        self.change(key, None, &|_, _| Ok(None)).await
+    }
+
+    /// Marks a job as done. This succeeds after the end of the lease too, until another worker takes the job.
+    ///
+    /// Errors: `PRECONDITION_FAILED` if the job was delivered again, cancelled or reported as failed.
+    pub async fn ack(&self, receipt: &Receipt) -> Result<Job> {
+        self.settle(receipt, &[State::Done], &|job, now_ms| Ok(Some(job.ended(State::Done, now_ms)))).await
+    }
+
+    /// Reports a failed attempt. The job is due again after `pause`, or becomes a dead letter if this was its last
+    /// attempt. The default pause doubles with each attempt, from about a second to about an hour.
+    ///
+    /// Errors: `PRECONDITION_FAILED` if the job was delivered again, cancelled or acknowledged.
+    pub async fn fail(&self, receipt: &Receipt, error: &str, pause: Option<Duration>) -> Result<Job> {
+        let pause_ms = pause.map(delay_ms).transpose()?;
+        self.settle(receipt, &[State::Waiting, State::Dead], &|job, now_ms| {
+            Ok(Some(job.failed(error, now_ms, pause_ms.unwrap_or_else(|| job.pause_ms(random_u64())))))
+        })
+        .await
+    }
+
+    /// Lets the lease of a job end this long from now. The token stays the same.
+    ///
+    /// Errors: `PRECONDITION_FAILED` if the caller no longer holds the job.
+    pub async fn renew(&self, receipt: &Receipt, lease: Duration) -> Result<Job> {
+        let lease_ms = lease_ms(lease)?;
+        self.settle(receipt, &[], &|job, now_ms| Ok(Some(Job { due_ms: now_ms + lease_ms, ..job.clone() }))).await
+    }
+
+    /// Removes a waiting, leased or dead job. A worker that has the job notices this at its next step.
+    ///
+    /// Errors: `PRECONDITION_FAILED` if the job is done; `UNKNOWN_DOCUMENT`.
+    pub async fn cancel(&self, key: &str) -> Result<Job> {
+        self.change(key, None, &|job, now_ms| match job.state {
+            State::Done => Err(Error::new(Reason::PreconditionFailed, "the job is done, so it cannot be cancelled")),
+            State::Cancelled => Ok(None),
+            _ => Ok(Some(job.ended(State::Cancelled, now_ms))),
+        })
+        .await
+    }
+
+    /// Makes a dead letter due at once, with all its attempts.
+    ///
+    /// Errors: `PRECONDITION_FAILED` if the job is no dead letter; `UNKNOWN_DOCUMENT`.
+    pub async fn revive(&self, key: &str) -> Result<Job> {
+        self.change(key, None, &|job, now_ms| {
+            if job.state != State::Dead {
+                let text = format!("the job is {}, and only dead letters can be revived", job.state.as_str());
+                return Err(Error::new(Reason::PreconditionFailed, text));
+            }
+            Ok(Some(Job { state: State::Waiting, due_ms: now_ms, attempts: 0, ..job.clone() }))
+        })
+        .await
+    }
+
+    /// Makes a step that only the holder of a job may make. The states `repeated` show that the holder has made it.
+    async fn settle(&self, receipt: &Receipt, repeated: &[State], decide: Decide<'_>) -> Result<Job> {
+        self.change(&receipt.key, receipt.row.clone(), &|job, now_ms| {
+            let is_newest = (job.token == receipt.token && job.token != 0) || planted::is(Bug::OldTokenAccepted);
+            match job.state {
+                State::Leased if is_newest => decide(job, now_ms),
+                state if is_newest && repeated.contains(&state) => Ok(None),
+                state => {
+                    let text = format!("this token does not hold the job, which is {}: stop its work", state.as_str());
+                    Err(Error::new(Reason::PreconditionFailed, text))
+                }
+            }
+        })
+        .await
+    }
+
+    /// Changes a job as `decide` says, and returns it. `known` is a row that the job has had.
+    async fn change(&self, key: &str, known: Option<Versioned>, decide: Decide<'_>) -> Result<Job> {
+        check_name("the key of a job", key)?;
+        let mut row = match known {
+            Some(row) => Some(row),
+            None => self.rows.get(rows::job_key(key)).await?,
+        };
+        for _ in 0..CONFLICTS_MAX {
+            let unknown = || Error::new(Reason::UnknownDocument, "the queue has no job with this key: check the key");
+            let old = rows::decode(key, row.ok_or_else(unknown)?)?;
+            let Some(new) = decide(&old, self.now_ms())? else { return Ok(old) };
+            match self.write(Some(&old), &new).await? {
+                Written::Applied(row) => return rows::decode(key, row),
+                Written::Found(found) => row = found,
+            }
+        }
+        Err(contended())
+    }
+
+    /// Replaces `old` with `new`, and keeps the due time at or after the lane's floor.
+    async fn write(&self, old: Option<&Job>, new: &Job) -> Result<Written> {
+        let lane = Lane::of(&new.key);
+        let mut floor = self.floor(lane);
+        for _ in 0..CONFLICTS_MAX {
+            let is_bound = new.state.is_scheduled() && !planted::is(Bug::JobBeforeHead);
+            let due_ms = if is_bound { new.due_ms.max(floor.0) } else { new.due_ms };
+            let mut write = Write::default();
+            let value = rows::step(&mut write, old, &Job { due_ms, ..new.clone() });
+            write.conditions.extend(is_bound.then(|| floor.holds(lane)));
+            let outcome = self.rows.write(write).await?;
+            match outcome.observed {
+                None => {
+                    return Ok(Written::Applied(Versioned { timestamp: outcome.timestamp, value, expires_ms: None }));
+                }
+                Some(Observed { condition: 0, current }) => return Ok(Written::Found(current)),
+                Some(Observed { current, .. }) => floor = Floor::decode(lane, current.as_ref())?,
+            }
+            self.learn_floor(lane, floor);
+        }
+        Err(contended())
+    }
+}

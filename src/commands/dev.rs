@@ -1,0 +1,98 @@
+//! `trivet dev`: a cluster of one node for development and tests, alone or around a command.
+
+use std::path::PathBuf;
+
+use futures::FutureExt;
+use futures::future::LocalBoxFuture;
+use rustix::process::{Pid, Signal, kill_process};
+use tokio::process::Command;
+use trivet::testing::Cluster;
+use trivet_cli::TemporaryCluster;
+use trivet_cli::common::child::{Signals, code};
+use trivet_cli::common::exit::{Ended, Exit, Stop};
+use trivet_cli::common::global::Global;
+use trivet_cli::common::identity::Identity;
+
+/// Runs a cluster of one node, for development and tests.
+///
+/// The node uses free ports. Its data are in a temporary directory, which is removed at the end. With COMMAND, the
+/// cluster runs as long as the command, and `trivet dev` exits with its exit code. The command finds the cluster by the
+/// environment variable TRIVET_ENDPOINTS, which `trivet` itself also reads.
+#[derive(Clone, Debug, clap::Args)]
+#[command(
+    after_help = "Examples:\n  trivet dev\n  trivet dev -- cargo test\n  trivet dev -- sh -c 'trivet table create t --hash && trivet put t k v'\n  trivet dev --data ~/shop"
+)]
+pub struct Args {
+    /// Keep the data in this directory, and continue with them at the next start
+    #[arg(long, value_name = "DIR")]
+    data: Option<PathBuf>,
+    /// What the node logs on the standard error: error, warn, info, or directives such as info,trivet::raft=warn
+    #[arg(long, value_name = "LEVEL", default_value = "error")]
+    log: String,
+    /// Command to run, with its arguments
+    #[arg(value_name = "COMMAND", trailing_var_arg = true, allow_hyphen_values = true)]
+    command: Vec<String>,
+}
+
+/// Runs `dev`.
+pub async fn run(args: Args, global: &Global) -> Ended {
+    trivet::ops::logs::install(&args.log, trivet::ops::logs::Format::Text)
+        .map_err(|error| Stop::usage(format!("--log: {error}")))?;
+    let mut signals = Signals::catch()?;
+    let started = match &args.data {
+        Some(directory) => Cluster::start_with_data(directory).await,
+        None => Cluster::start().await,
+    };
+    let cluster = started.map_err(|error| Stop::error(error.to_string()))?;
+    let ended = match args.command.split_first() {
+        None => {
+            if global.json() {
+                let http = cluster.http_address();
+                say!("{}", serde_json::json!({"endpoints": cluster.endpoint(), "http": http}));
+            } else {
+                say!("export TRIVET_ENDPOINTS={}", cluster.endpoint());
+                eprintln!(
+                    "the node runs until you press Ctrl-C; metrics and health: http://{}",
+                    cluster.http_address()
+                );
+            }
+            signals.next().await;
+            Ok(None)
+        }
+        Some((program, rest)) => {
+            let mut command = Command::new(program);
+            command.args(rest).env("TRIVET_ENDPOINTS", cluster.endpoint()).kill_on_drop(true);
+            // These belong to another cluster: this one is open.
+            for variable in Identity::VARIABLES {
+                command.env_remove(variable);
+            }
+            match command.spawn() {
+                Err(error) => Err(Stop::error(format!("cannot run {program}: {error}"))),
+                Ok(mut child) => loop {
+                    tokio::select! {
+                        status = child.wait() => break status.map(Some).map_err(Stop::from),
+                        // A terminal sends Ctrl-C to the command too, so only wait until it has ended.
+                        signal = signals.next() => if signal == Signal::TERM {
+                            let pid = child.id().and_then(|pid| Pid::from_raw(pid.cast_signed()));
+                            // An error means that the command has just ended.
+                            let _ = pid.map(|pid| kill_process(pid, signal));
+                        }
+                    }
+                },
+            }
+        }
+    };
+    cluster.stop().await;
+    match ended? {
+        Some(status) if !status.success() => std::process::exit(code(status)),
+        _ => Ok(Exit::Ok),
+    }
+}
+
+/// Starts the cluster into which `backup verify --restore` restores.
+pub fn temporary_cluster() -> LocalBoxFuture<'static, Ended<TemporaryCluster>> {
+    Box::pin(async {
+        let cluster = Cluster::start().await.map_err(|error| Stop::error(error.to_string()))?;
+        Ok(TemporaryCluster { endpoint: cluster.endpoint(), stop: cluster.stop().boxed_local() })
+    })
+}

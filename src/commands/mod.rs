@@ -1,0 +1,119 @@
+//! The command line of the binary.
+//!
+//! The commands in this folder need the server: `serve` and `dev` run a node, and `debug` opens the data directories of
+//! stopped nodes. `completions` and `man` describe the whole command line. All other commands come from `trivet_cli`,
+//! which uses only the client.
+
+mod completions;
+mod debug;
+mod dev;
+mod serve;
+#[cfg(test)]
+mod tests;
+
+use clap::{CommandFactory, Parser, Subcommand};
+use futures::FutureExt;
+use futures::future::LocalBoxFuture;
+use tokio::runtime::{Builder, Runtime};
+use trivet_cli::common::exit::{Ended, Exit, Stop};
+use trivet_cli::common::global::Global;
+
+/// A distributed, sharded key-value store whose replicas know how stale their data is.
+///
+/// Commands that read or write data take a TABLE, then a KEY. You can connect to any node of the cluster.
+#[derive(Debug, Parser)]
+#[command(name = "trivet", version, max_term_width = 100, propagate_version = false)]
+#[command(after_help = "\
+Exit codes:
+  0 done   1 failed   2 wrong usage   3 not found, or a condition did not hold
+  4 unavailable, timed out or outcome unknown   5 cluster not healthy
+  6 verification found a mismatch   7 denied
+
+Examples:
+  trivet table create orders --hash --shards 8
+  trivet put orders o-1 '{\"amount\": 1177}'
+  trivet get orders o-1 -o json
+  trivet scan orders --prefix o- --limit 10
+  trivet cluster status")]
+pub struct Cli {
+    #[command(flatten)]
+    global: Global,
+    #[command(subcommand)]
+    verb: Verb,
+}
+
+#[derive(Debug, Subcommand)]
+enum Verb {
+    Serve(trivet::server::Flags),
+    #[command(flatten)]
+    Client(trivet_cli::Verb),
+    #[command(subcommand)]
+    Debug(debug::Verb),
+    Dev(dev::Args),
+    Completions(completions::Completions),
+    #[command(hide = true)]
+    Man(completions::Man),
+    Version(Version),
+}
+
+/// Prints the version of this binary.
+#[derive(Clone, Debug, clap::Args)]
+#[command(after_help = "Example:\n  trivet version")]
+struct Version {}
+
+impl Cli {
+    /// Runs the command, and prints its error on the standard error if it fails.
+    pub fn run(self) -> Exit {
+        let Cli { global, verb } = self;
+        // A node that runs in this process needs a thread that does not wait for the command.
+        let with_node = std::thread::available_parallelism().map_or(2, usize::from).max(2);
+        let ended = match verb {
+            Verb::Serve(flags) => serve::run(&flags),
+            Verb::Client(verb) => {
+                complete(verb.threads(with_node), trivet_cli::run(verb, &global, dev::temporary_cluster))
+            }
+            Verb::Debug(verb) => debug::run(verb, &global),
+            Verb::Dev(args) => complete(with_node, dev::run(args, &global).boxed_local()),
+            Verb::Completions(args) => completions::print(&args, Cli::command()),
+            Verb::Man(args) => completions::write_manual(&args, Cli::command()),
+            Verb::Version(Version {}) => version(&global),
+        };
+        ended.unwrap_or_else(|stop| {
+            if !stop.message.is_empty() {
+                eprintln!("trivet: {}", stop.message);
+            }
+            stop.exit
+        })
+    }
+}
+
+/// Runs a command to its end on a new runtime. `block_on` polls in several places; the box keeps the compiler from
+/// copying the command into each.
+fn complete(threads: usize, command: LocalBoxFuture<'_, Ended>) -> Ended {
+    let runtime = runtime(threads)?;
+    let ended = runtime.block_on(command);
+    // Do not wait for blocking threads: one may be reading a pipe that is never closed.
+    runtime.shutdown_background();
+    ended
+}
+
+fn runtime(threads: usize) -> Ended<Runtime> {
+    let mut builder = match threads {
+        1 => Builder::new_current_thread(),
+        _ => Builder::new_multi_thread(),
+    };
+    if threads > 1 {
+        builder.worker_threads(threads);
+    }
+    builder.enable_all().build().map_err(|error| Stop::error(format!("cannot start the async runtime: {error}")))
+}
+
+fn version(global: &Global) -> Ended {
+    let version = env!("CARGO_PKG_VERSION");
+    if global.json() {
+        say!("{}", serde_json::json!({"name": "trivet", "version": version}));
+    } else {
+        say!("trivet {version}");
+    }
+    Ok(Exit::Ok)
+}

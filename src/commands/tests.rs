@@ -1,0 +1,129 @@
+//! Tests of the whole command line.
+
+use super::*;
+
+/// Appends the help texts of a command and all its subcommands, each under its full name. The flags of `serve` are
+/// tested with the server.
+#[cfg(not(feature = "peers"))]
+fn helps(command: &mut clap::Command, name: &str, into: &mut String) {
+    into.push_str(&format!("$ {name} --help\n{}\n", command.render_long_help()));
+    for below in command.get_subcommands_mut().filter(|below| !matches!(below.get_name(), "serve" | "help")) {
+        let name = format!("{name} {}", below.get_name());
+        helps(below, &name, into);
+    }
+}
+
+#[test]
+#[cfg(not(feature = "peers"))]
+fn every_command_has_a_help_text() {
+    let mut command = Cli::command().term_width(100);
+    command.build();
+    let mut text = String::new();
+    helps(&mut command, "trivet", &mut text);
+    trivet_cli::golden!("src/commands/golden/help.txt", &text);
+    for (at, _) in text.match_indices("\n$ ") {
+        let help = text[at + 1..].split("\n$ ").next().unwrap_or_default();
+        let is_group = help.contains("\nCommands:\n");
+        assert!(is_group || help.contains("\nExample"), "no example: {}", help.lines().next().unwrap_or_default());
+    }
+}
+
+fn parse(line: &str) -> Result<Cli, clap::error::ErrorKind> {
+    Cli::try_parse_from(line.split(' ')).map_err(|error| error.kind())
+}
+
+#[test]
+fn valid_command_lines_are_parsed_and_invalid_ones_refused() {
+    Cli::command().debug_assert();
+    for good in [
+        "trivet get t k --as-of 7",
+        "trivet -o json get t k --level max-age=2s",
+        "trivet put t k v --ttl 30m --endpoints a:1,b:2",
+        "trivet put t k --file x",
+        "trivet incr t k -5",
+        "trivet incr t k -5 --min -3",
+        "trivet cas t k v --absent --ttl 5s",
+        "trivet scan t -o jsonl",
+        "trivet get t k --endpoints a:1,[::1]:2,",
+        "trivet cas t k v --absent",
+        "trivet cas t k --delete --expect-version 7",
+        "trivet scan t --tag a --reverse --limit 5",
+        "trivet rollback t k --to 7 --dry-run",
+        "trivet watch t --tag a --previous --only puts --after 7 --limit 3 --cursors",
+        "trivet import t f.csv --key {a}/{b}",
+        "trivet table create t --hash --shards 8",
+        "trivet table create t --range --split a --split b --group-delimiter /",
+        "trivet view create - --wait --replication 1 --history 7d",
+        "trivet view create --wait=5m v.toml",
+        "trivet view create v.toml --dry-run -o json",
+        "trivet view verify v --repair",
+        "trivet view drop v --dry-run",
+        "trivet order setup --shards 3 --dry-run",
+        "trivet order create --user 42 --key k --amount 12.50 --item p-1:2:6.25 --created 2026-01-31T12:00:00Z",
+        "trivet order transition o-1 paid --if-version 7 --request r",
+        "trivet order list 42 --status paid --status refunded --limit 5 --level at-least=7",
+        "trivet order archive --older-than 90d --limit 5 --dry-run",
+        "trivet shard checksum --all",
+        "trivet rule apply - --dry-run",
+        "trivet rule on new-cart --share 12.5% --for 2h",
+        "trivet queue work mails --concurrency 4 -- sh -c true",
+        "trivet bench sale --items 5 -o json",
+        "trivet rule off a b",
+        "trivet get t k --or-older any --on-behalf-of user-7",
+        "trivet cluster status --wait 60s -o json",
+        "trivet bench --mix read=95,write=5 --distribution zipfian:0.99 --pids 1,2,3",
+        "trivet bench --verify j --ops 5",
+        "trivet debug recover plan a.json b.json --lost 3,4 --lost 5 --save p",
+        "trivet debug recover apply p --data d --dry-run",
+        "trivet debug recover apply p --data d --yes-i-accept-that-data-may-be-lost",
+    ] {
+        assert!(parse(good).is_ok(), "{good}: {:?}", parse(good).err());
+    }
+    for bad in [
+        "trivet get t",
+        "trivet get t k --as-of 7 --level any",
+        "trivet put t k",
+        "trivet put t k v --file x",
+        "trivet put t k v --ttl 5",
+        "trivet cas t k v",
+        "trivet cas t k --delete --absent --ttl 5s",
+        "trivet get t k --endpoints a:1,b",
+        "trivet get t k --endpoints http://a:1",
+        "trivet get t k --endpoints a:0",
+        "trivet cas t k v --absent --expect x",
+        "trivet scan t --tag a --prefix b",
+        "trivet watch t --only both",
+        "trivet watch t --resume 00 --checkpoint f",
+        "trivet import t f --key orders",
+        "trivet table create t",
+        "trivet table create t --hash --range",
+        "trivet table create t --hash --split a",
+        "trivet table create t --range --shards 3",
+        "trivet view create",
+        "trivet view create v.toml --wait --dry-run",
+        "trivet view create v.toml --wait 5m",
+        "trivet view create v.toml --replication 0",
+        "trivet view verify",
+        "trivet order create --user 42 --key k",
+        "trivet order create --user 42 --key k --amount -5",
+        "trivet order create --user 42 --key k --amount 5 --item p-1:none",
+        "trivet order transition o-1 lost",
+        "trivet order list 42 --status lost",
+        "trivet order list 42 --limit 0",
+        "trivet order archive",
+        "trivet shard checksum",
+        "trivet queue work mails",
+        "trivet queue revive mails",
+        "trivet bench queue q --put 1 --take 1",
+        "trivet bench --rate 5 sale",
+        "trivet rule off",
+        "trivet rule on a --share 10",
+        "trivet get t k --as-of 7 --or-older 5m",
+        "trivet bench --mix reads=1",
+        "trivet bench --rate 0",
+        "trivet bench --time 5s --ops 5",
+        "trivet debug recover apply p --data d",
+    ] {
+        assert!(parse(bad).is_err(), "{bad}");
+    }
+}

@@ -1,0 +1,519 @@
+//! Counts per node and table. They are computed from the inventory, and updated whenever a step is planned.
+//!
+//! Nodes, tables and shards are identified by their positions, in the order of their ids. Planned steps and moves in
+//! progress are treated as done, so each need sees the effects of the needs before it. A shard with a planned step or a
+//! change in progress is not changed again.
+
+use std::collections::BTreeMap;
+
+use trivet_base::types::{NodeId, ReplicaId, ShardId, TableId};
+
+use super::load::{FOLLOWING, LEADING};
+use super::shares::{self, Band, Sharer, Whole};
+use super::{Bounds, Inventory, Moving, NodeEntry, NodeState, Step, Why};
+use crate::placement::CAPACITY_MAX;
+
+/// A node and what it holds.
+pub struct Node {
+    pub id: NodeId,
+    pub zone: usize,
+    pub capacity: u64,
+    pub standing: NodeState,
+    pub reachable: bool,
+    /// The operator has requested that the node's replicas move away.
+    pub leaves: bool,
+    pub spare: bool,
+    /// The node reports the use of its processors.
+    pub tells_work: bool,
+    /// Number of replicas on the node.
+    pub held: u64,
+    /// Number of shards that the node leads.
+    pub led: u64,
+    /// Bytes of the node's replicas.
+    pub bytes: u64,
+    /// Requests per second of the node's replicas, each weighted with `LEADING` or `FOLLOWING`.
+    pub load: u64,
+    /// The node's fair share of all replicas.
+    pub share: f64,
+    /// The range of replica counts that are close enough to the node's fair share.
+    pub band: Band,
+}
+
+impl Node {
+    /// Whether new replicas may be placed here.
+    pub fn can_take(&self) -> bool {
+        self.stays() && self.reachable
+    }
+
+    /// Whether replicas move to and from this node just to spread them evenly. Replicas on other nodes either stay
+    /// where they are or have to leave anyway.
+    pub fn is_evened(&self) -> bool {
+        self.stays() && self.reachable && !self.spare
+    }
+
+    /// Whether replicas on this node may stay.
+    pub fn stays(&self) -> bool {
+        self.standing == NodeState::Serving
+    }
+
+    /// Whether the node may lead shards.
+    pub fn can_lead(&self) -> bool {
+        self.can_take()
+    }
+}
+
+/// The distribution of a table over the nodes.
+pub struct Table {
+    /// For each node, the number of its replicas of the table.
+    pub held: Vec<u64>,
+    /// For each node, the number of its voters of the table.
+    pub voters: Vec<u64>,
+    /// For each node, the number of the table's shards that it leads.
+    pub led: Vec<u64>,
+    /// For each node, the range of replica counts that are close enough to its share of the table.
+    pub bands: Vec<Band>,
+}
+
+/// A member of a shard's group.
+#[derive(Clone, Copy)]
+pub struct Replica {
+    pub id: ReplicaId,
+    pub node: usize,
+    pub voter: bool,
+    /// A read replica.
+    pub reader: bool,
+}
+
+/// A shard.
+pub struct Shard {
+    pub id: ShardId,
+    pub table: usize,
+    pub replicas: Vec<Replica>,
+    /// The desired number of voters.
+    pub desired: usize,
+    /// The desired number of read replicas.
+    pub desired_readers: usize,
+    /// The preferred zone of the read replicas. `None` also if no node is in that zone.
+    pub reader_zone: Option<usize>,
+    /// The number of voters that the shard always keeps.
+    pub least: usize,
+    pub leader: Option<usize>,
+    /// The shard shares the log of a carrier.
+    pub is_guest: bool,
+    pub bytes: u64,
+    pub load: u64,
+    /// A change is in progress or was just planned.
+    pub taken: bool,
+}
+
+impl Shard {
+    /// The number of voters.
+    pub fn voters(&self) -> usize {
+        self.replicas.iter().filter(|replica| replica.voter).count()
+    }
+
+    /// The number of read replicas.
+    pub fn readers(&self) -> usize {
+        self.replicas.iter().filter(|replica| replica.reader).count()
+    }
+}
+
+/// The inventory, and the steps planned so far.
+pub struct Model<'a> {
+    pub bounds: &'a Bounds,
+    pub nodes: Vec<Node>,
+    /// The number of zones.
+    pub zones: usize,
+    pub tables: Vec<Table>,
+    pub shards: Vec<Shard>,
+    /// For each node, the shards that have a replica on it.
+    pub on: Vec<Vec<usize>>,
+    /// Whether a change was in progress when planning began.
+    pub busy: bool,
+    /// Whether a step that is needed has to wait for other changes, or for a node that is silent.
+    pub held_back: bool,
+    pub steps: Vec<Step>,
+    pub stuck: Vec<String>,
+    /// The sum of the loads of all nodes.
+    pub total_load: u64,
+    /// The capacity of the nodes that share the load.
+    pub serving_capacity: u64,
+    /// Number of shards that are moving.
+    moving: usize,
+    /// For each node, the number of moves to and from it.
+    moving_at: Vec<usize>,
+    transfers: usize,
+}
+
+impl<'a> Model<'a> {
+    /// Builds the model of an inventory.
+    pub fn new(picture: &Inventory, bounds: &'a Bounds) -> Model<'a> {
+        let mut model = Model {
+            bounds,
+            nodes: Vec::new(),
+            zones: 0,
+            tables: Vec::new(),
+            shards: Vec::new(),
+            on: Vec::new(),
+            busy: false,
+            held_back: false,
+            steps: Vec::new(),
+            stuck: Vec::new(),
+            total_load: 0,
+            serving_capacity: 0,
+            moving: 0,
+            moving_at: Vec::new(),
+            transfers: 0,
+        };
+        let positions = model.read_nodes(picture);
+        model.read_shards(picture, &positions);
+        model.total_load = model.nodes.iter().map(|node| node.load).sum();
+        model.serving_capacity = model.nodes.iter().filter(|node| model.serves(node)).map(|node| node.capacity).sum();
+        model.share_out();
+        model
+    }
+
+    fn read_nodes(&mut self, picture: &Inventory) -> BTreeMap<NodeId, usize> {
+        let mut zones: BTreeMap<&str, usize> = picture.nodes.iter().map(|node| (node.zone.as_str(), 0)).collect();
+        for (number, zone) in zones.values_mut().enumerate() {
+            *zone = number;
+        }
+        self.zones = zones.len().max(1);
+        let mut known: BTreeMap<NodeId, Option<&NodeEntry>> =
+            picture.nodes.iter().map(|node| (node.node, Some(node))).collect();
+        for shard in &picture.shards {
+            for replica in &shard.replicas {
+                known.entry(replica.node).or_insert(None);
+            }
+            if let Some(moving) = shard.moving {
+                known.entry(moving.to).or_insert(None);
+            }
+        }
+        self.nodes = known
+            .iter()
+            .map(|(&id, node)| Node {
+                id,
+                zone: node.map_or(0, |node| zones[node.zone.as_str()]),
+                capacity: node.map_or(0, |node| u64::from(node.capacity.min(CAPACITY_MAX))),
+                standing: match node {
+                    None => NodeState::Lost,
+                    Some(node) if node.capacity == 0 && node.standing == NodeState::Serving => NodeState::Draining,
+                    Some(node) => node.standing,
+                },
+                reachable: node.is_some_and(|node| node.reachable && node.standing != NodeState::Lost),
+                leaves: node
+                    .is_none_or(|node| node.leaves || node.standing == NodeState::Draining || node.capacity == 0),
+                spare: node.is_some_and(|node| node.spare),
+                tells_work: node.is_some_and(|node| node.processors.is_some()),
+                held: 0,
+                led: 0,
+                bytes: 0,
+                load: 0,
+                share: 0.0,
+                band: Band::default(),
+            })
+            .collect();
+        self.on = vec![Vec::new(); self.nodes.len()];
+        self.moving_at = vec![0; self.nodes.len()];
+        known.into_keys().enumerate().map(|(at, id)| (id, at)).collect()
+    }
+
+    fn read_shards(&mut self, picture: &Inventory, positions: &BTreeMap<NodeId, usize>) {
+        let nodes = self.nodes.len();
+        let users = || picture.shards.iter().filter(|shard| shard.shard != ShardId::SYSTEM);
+        let mut tables: BTreeMap<TableId, usize> = users().map(|shard| (shard.table, 0)).collect();
+        for (at, table) in tables.values_mut().enumerate() {
+            *table = at;
+        }
+        self.tables = tables
+            .iter()
+            .map(|_| Table {
+                held: vec![0; nodes],
+                voters: vec![0; nodes],
+                led: vec![0; nodes],
+                bands: vec![Band::default(); nodes],
+            })
+            .collect();
+        let mut sorted: Vec<_> = users().collect();
+        sorted.sort_by_key(|shard| shard.shard);
+        for shard in sorted {
+            let mut replicas: Vec<Replica> = shard
+                .replicas
+                .iter()
+                .map(|replica| Replica {
+                    id: replica.replica,
+                    node: positions[&replica.node],
+                    voter: replica.voter,
+                    reader: replica.reader,
+                })
+                .collect();
+            let mut leader = shard.leader.and_then(|leader| positions.get(&leader).copied());
+            if shard.is_busy() {
+                self.busy = true;
+                self.moving += 1;
+            }
+            if let Some(Moving { replica, to }) = shard.moving {
+                let to = positions[&to];
+                self.moving_at[to] += 1;
+                if let Some(at) = replicas.iter().position(|member| member.id == replica) {
+                    let from = replicas[at].node;
+                    replicas[at].node = to;
+                    self.moving_at[from] += 1;
+                    // The inventory may list the new replica too. It is counted once, in place of the replica that it
+                    // replaces.
+                    let mut places = 0..;
+                    replicas.retain(|member| places.next() == Some(at) || member.node != to);
+                    leader = leader.map(|node| if node == from { to } else { node });
+                }
+            }
+            let leader = leader.filter(|&at| replicas.iter().any(|member| member.node == at));
+            self.shards.push(Shard {
+                id: shard.shard,
+                table: tables[&shard.table],
+                replicas,
+                desired: shard.desired,
+                desired_readers: shard.desired_readers,
+                reader_zone: (shard.reader_zone.as_deref()).and_then(|zone| {
+                    let node = picture.nodes.iter().find(|node| node.zone == zone)?;
+                    Some(self.nodes[positions[&node.node]].zone)
+                }),
+                least: shard.least,
+                leader,
+                is_guest: shard.carrier.is_some(),
+                bytes: shard.bytes,
+                // Limit the load, so that no sum overflows.
+                load: shard.load.min(u32::MAX.into()),
+                taken: shard.is_busy(),
+            });
+        }
+        for at in 0..self.shards.len() {
+            for replica in self.shards[at].replicas.clone() {
+                self.put(at, replica);
+            }
+            if let Some(leader) = self.shards[at].leader {
+                self.set_leader(at, leader);
+            }
+        }
+    }
+
+    /// Computes the shares of all nodes, for each table and for all tables together.
+    pub fn share_out(&mut self) {
+        let sharers: Vec<Sharer> = (self.nodes.iter().enumerate())
+            .filter(|(_, node)| node.is_evened())
+            .map(|(at, node)| Sharer { node: at, zone: node.zone, capacity: node.capacity })
+            .collect();
+        let mut in_use = vec![false; self.zones];
+        for node in self.nodes.iter().filter(|node| node.stays() && (!node.spare || node.held > 0)) {
+            in_use[node.zone] = true;
+        }
+        let zones_in_use = (in_use.iter().filter(|&&used| used).count() as u64).max(1);
+        let mut wholes = vec![Whole { fixed: vec![0; self.zones], ..Whole::default() }; self.tables.len()];
+        for shard in &self.shards {
+            let whole = &mut wholes[shard.table];
+            let voters = shard.replicas.iter().filter(|replica| replica.voter).count() as u64;
+            whole.shards += 1;
+            whole.replicas += shard.replicas.len() as u64;
+            whole.zone.low += voters / zones_in_use;
+            whole.zone.high += voters.div_ceil(zones_in_use) + (shard.replicas.len() as u64 - voters);
+        }
+        let mut all = vec![0.0; self.nodes.len()];
+        let mut shares = vec![0.0; self.nodes.len()];
+        for (table, whole) in self.tables.iter_mut().zip(&mut wholes) {
+            for (at, node) in self.nodes.iter().enumerate() {
+                shares[at] = 0.0;
+                if node.stays() && !node.is_evened() {
+                    whole.fixed[node.zone] += table.held[at];
+                    whole.replicas -= table.held[at];
+                    shares[at] = table.held[at] as f64;
+                }
+            }
+            shares::divide(whole, &sharers, &mut shares);
+            for (at, &share) in shares.iter().enumerate() {
+                table.bands[at] = Band::around(share, self.bounds.tolerance);
+                all[at] += share;
+            }
+        }
+        for (node, share) in self.nodes.iter_mut().zip(all) {
+            node.share = share;
+            node.band = Band::around(share, self.bounds.tolerance);
+        }
+    }
+
+    /// Whether a node takes part in serving requests.
+    pub fn serves(&self, node: &Node) -> bool {
+        node.can_lead() && (!node.spare || node.held > 0)
+    }
+
+    /// Whether a shard is ready for changes other than repairs: no change of it is planned or in progress, it has a
+    /// leader, and all its voters respond.
+    pub fn is_steady(&self, shard: usize) -> bool {
+        let shard = &self.shards[shard];
+        let present = |replica: &Replica| !replica.voter || self.nodes[replica.node].reachable;
+        !shard.taken && shard.leader.is_some() && shard.replicas.iter().all(present)
+    }
+
+    /// Whether a shard has a replica on a node.
+    pub fn holds(&self, shard: usize, node: usize) -> bool {
+        self.shards[shard].replicas.iter().any(|replica| replica.node == node)
+    }
+
+    /// How many replicas of the shard, other than `replica`, are in a zone. Those on lost or draining nodes are not
+    /// counted. If `replica` is a voter, only voters are counted.
+    pub fn crowd(&self, shard: usize, replica: usize, zone: usize) -> usize {
+        let all = &self.shards[shard].replicas;
+        let voter = all[replica].voter;
+        let meets = |(at, other): &(usize, &Replica)| {
+            let node = &self.nodes[other.node];
+            *at != replica && (other.voter || !voter) && node.zone == zone && node.stays()
+        };
+        all.iter().enumerate().filter(meets).count()
+    }
+
+    /// How many voters of a shard are in a zone, without those on lost or draining nodes.
+    pub fn voters_in(&self, shard: usize, zone: usize) -> usize {
+        let here = |replica: &&Replica| {
+            let node = &self.nodes[replica.node];
+            replica.voter && node.zone == zone && node.stays()
+        };
+        self.shards[shard].replicas.iter().filter(here).count()
+    }
+
+    /// How full a node would be with one more replica, relative to its share. For a hot spare, the share is computed
+    /// from its capacity.
+    pub fn fullness(&self, node: usize) -> f64 {
+        let node = &self.nodes[node];
+        let share = if node.spare { self.share_of_capacity(node.capacity) } else { node.share };
+        (node.held + 1) as f64 / share.max(f64::MIN_POSITIVE)
+    }
+
+    fn share_of_capacity(&self, capacity: u64) -> f64 {
+        let evened = self.nodes.iter().filter(|node| node.is_evened());
+        let (share, all) = evened.fold((0.0, 0), |(share, all), node| (share + node.share, all + node.capacity));
+        if all == 0 { capacity as f64 } else { share * capacity as f64 / all as f64 }
+    }
+
+    /// Whether the limit on simultaneous moves is reached.
+    pub fn is_full(&self) -> bool {
+        self.moving >= self.bounds.moves_max
+    }
+
+    /// Whether the limits per node allow one more move between two nodes. There is no limit for a lost node.
+    pub fn has_room(&self, from: usize, to: usize) -> bool {
+        let room = |node: usize| self.moving_at[node] < self.bounds.moves_per_node_max;
+        (self.nodes[from].standing == NodeState::Lost || room(from)) && room(to)
+    }
+
+    /// Whether any shard is moving, or will move by a planned step.
+    pub fn is_moving(&self) -> bool {
+        self.moving > 0
+    }
+
+    /// How many more leaderships may be transferred.
+    pub fn transfers_left(&self) -> usize {
+        self.bounds.transfers_max.saturating_sub(self.transfers)
+    }
+
+    /// Plans a move. If the replica leads, its replacement will lead.
+    pub fn relocate(&mut self, shard: usize, replica: usize, to: usize, why: Why) {
+        let Replica { id, node: from, .. } = self.shards[shard].replicas[replica];
+        debug_assert!(
+            !self.shards[shard].taken && !self.holds(shard, to),
+            "a shard has one change at a time and one replica per node"
+        );
+        self.steps.push(Step::Move { shard: self.shards[shard].id, replica: id, to: self.nodes[to].id, why });
+        self.moving += 1;
+        self.moving_at[from] += 1;
+        self.moving_at[to] += 1;
+        let led = self.shards[shard].leader == Some(from);
+        if led {
+            self.clear_leader(shard);
+        }
+        self.take_away(shard, self.shards[shard].replicas[replica]);
+        self.shards[shard].replicas[replica].node = to;
+        self.put(shard, self.shards[shard].replicas[replica]);
+        if led {
+            self.set_leader(shard, to);
+        }
+        self.shards[shard].taken = true;
+    }
+
+    /// Plans one more replica of a shard. The leader sends it the data, so this also counts as a move from the leader's
+    /// node.
+    pub fn add(&mut self, shard: usize, to: usize, voter: bool, why: Why) {
+        debug_assert!(
+            !self.shards[shard].taken && !self.holds(shard, to),
+            "a shard has one change at a time and one replica per node"
+        );
+        self.steps.push(Step::Add { shard: self.shards[shard].id, to: self.nodes[to].id, voter, why });
+        self.moving += 1;
+        self.moving_at[to] += 1;
+        if let Some(leader) = self.shards[shard].leader {
+            self.moving_at[leader] += 1;
+        }
+        // The replica gets its id when the step is carried out.
+        let replica = Replica { id: ReplicaId(0), node: to, voter, reader: !voter };
+        self.shards[shard].replicas.push(replica);
+        self.put(shard, replica);
+        self.shards[shard].taken = true;
+    }
+
+    /// Plans to remove a replica that does not lead its shard.
+    pub fn remove(&mut self, shard: usize, replica: usize, why: Why) {
+        debug_assert!(!self.shards[shard].taken, "a shard has one change at a time");
+        let gone = self.shards[shard].replicas.remove(replica);
+        self.steps.push(Step::Remove { shard: self.shards[shard].id, replica: gone.id, why });
+        self.moving += 1;
+        self.moving_at[gone.node] += 1;
+        self.take_away(shard, gone);
+        self.shards[shard].taken = true;
+    }
+
+    /// Plans to transfer a leadership to the voter on `to`.
+    pub fn transfer(&mut self, shard: usize, to: usize, why: Why) {
+        debug_assert!(!self.shards[shard].taken, "a shard has one change at a time");
+        self.steps.push(Step::Transfer { shard: self.shards[shard].id, to: self.nodes[to].id, why });
+        self.transfers += 1;
+        self.clear_leader(shard);
+        self.set_leader(shard, to);
+        self.shards[shard].taken = true;
+    }
+
+    fn put(&mut self, shard: usize, Replica { node, voter, .. }: Replica) {
+        let Shard { table, bytes, load, .. } = self.shards[shard];
+        self.tables[table].held[node] += 1;
+        self.tables[table].voters[node] += u64::from(voter);
+        self.on[node].push(shard);
+        let node = &mut self.nodes[node];
+        node.held += 1;
+        node.bytes = node.bytes.saturating_add(bytes);
+        node.load += FOLLOWING * load;
+    }
+
+    fn take_away(&mut self, shard: usize, Replica { node, voter, .. }: Replica) {
+        let Shard { table, bytes, load, .. } = self.shards[shard];
+        self.tables[table].held[node] -= 1;
+        self.tables[table].voters[node] -= u64::from(voter);
+        self.on[node].retain(|&held| held != shard);
+        let node = &mut self.nodes[node];
+        node.held -= 1;
+        node.bytes = node.bytes.saturating_sub(bytes);
+        node.load -= FOLLOWING * load;
+    }
+
+    fn set_leader(&mut self, shard: usize, node: usize) {
+        let Shard { table, load, .. } = self.shards[shard];
+        self.shards[shard].leader = Some(node);
+        self.tables[table].led[node] += 1;
+        self.nodes[node].led += 1;
+        self.nodes[node].load += (LEADING - FOLLOWING) * load;
+    }
+
+    fn clear_leader(&mut self, shard: usize) {
+        let Shard { table, load, leader, .. } = self.shards[shard];
+        let Some(node) = leader else { return };
+        self.shards[shard].leader = None;
+        self.tables[table].led[node] -= 1;
+        self.nodes[node].led -= 1;
+        self.nodes[node].load -= (LEADING - FOLLOWING) * load;
+    }
+}

@@ -1,0 +1,248 @@
+//! Compares this node's wall clock with those of the other members.
+//!
+//! Versions are stamped with the leader's wall time, and the time of a shard never goes back. After a single timestamp
+//! that is hours ahead, the shard refuses requests, expires values and trims history hours too early. So a node stamps
+//! versions with a time of its own, which does not follow a jump of the machine's clock at once
+//! (`runtime::Timekeeper`). Every [`ASK_EVERY`] it requests the clocks of the other members, and [`ClockJudge`] decides
+//! which time is right. A node whose machine clock differs from the majority's reports this and transfers its
+//! leaderships (`replicas`). While it still leads, it stamps versions with the time of the majority.
+//!
+//! A member reports its wall clock, in milliseconds, in the response to an identity request. The clock is assumed to
+//! have been read in the middle of the round trip, whose duration is limited by [`ASK_TIMEOUT`]. Nodes of older
+//! releases do not report their clock. For them, the `date` header of the gRPC response is used, which is precise to a
+//! second.
+//!
+//! Out of scope: correcting the machine's clock, which is up to the operator.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use arc_swap::ArcSwap;
+use bytes::Bytes;
+use futures::future::join_all;
+use parking_lot::Mutex;
+use trivet_base::limits::{ClockJudge, Clocks, Judgement, NEW_TIME_AFTER, apart, clocks_agree};
+use trivet_base::runtime::{lead_of, sleep, timeout};
+use trivet_base::types::{Error, NodeId, Reason, Result};
+
+use super::member::Member;
+use super::metrics;
+use crate::peers::To;
+use crate::peers::ask::{self, IdentityAnswer, Introduction, Question};
+
+/// Interval between comparisons of the clocks.
+const ASK_EVERY: Duration = Duration::from_secs(2);
+/// Timeout of a request for a member's clocks. The largest error of a comparison is half of this time.
+const ASK_TIMEOUT: Duration = Duration::from_millis(500);
+
+/// Interval between comparisons in [`MemberClocks::settle`], which ends after [`SETTLE_MAX`] at the latest.
+const SETTLE_EVERY: Duration = Duration::from_millis(100);
+const SETTLE_MAX: Duration = Duration::from_secs(5);
+
+/// The members' clocks, as measured by this node.
+pub struct MemberClocks {
+    member: Arc<Member>,
+    judge: Mutex<ClockJudge>,
+    last: ArcSwap<Comparison>,
+}
+
+/// The result of one comparison of the clocks.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Comparison {
+    /// Milliseconds by which this machine's clock is ahead of the majority's; `None` without a majority.
+    off_ms: Option<i64>,
+    /// Milliseconds by which this machine's clock is ahead of the time that this node stamps versions with.
+    set_ms: i64,
+    /// Whether the machine clocks of a majority of the members differ from the time that this node stamps versions
+    /// with.
+    disputed: bool,
+    /// The members whose clocks are wrong, each with the milliseconds by which its clock is ahead. The clocks are
+    /// compared with the majority's time or, if there is no majority, with this machine's clock.
+    others: BTreeMap<NodeId, i64>,
+}
+
+impl Comparison {
+    fn of(machine: i64, others: &BTreeMap<NodeId, Clocks>, judgement: &Judgement) -> Comparison {
+        let right = judgement.agreed.unwrap_or(machine);
+        let wrong = others.iter().filter(|(_, clocks)| !clocks_agree(clocks.machine, right));
+        Comparison {
+            off_ms: judgement.agreed.map(|agreed| machine.saturating_sub(agreed)),
+            set_ms: machine.saturating_sub(judgement.kept),
+            disputed: judgement.disputed,
+            others: wrong.map(|(&node, clocks)| (node, clocks.machine.saturating_sub(right))).collect(),
+        }
+    }
+
+    fn is_wrong(&self) -> bool {
+        self.off_ms.is_some_and(|off| !clocks_agree(off, 0))
+    }
+
+    /// An error text that says what is wrong with the clocks, and the next step; `None` if nothing is wrong.
+    fn problem(&self) -> Option<String> {
+        let agrees = clocks_agree(self.set_ms, 0);
+        match self.off_ms {
+            Some(off) if !clocks_agree(off, 0) => Some(format!(
+                "the clock is {} the clocks of the other members: this node transfers its leaderships; correct the clock \
+                 and keep it synchronized",
+                apart(off)
+            )),
+            Some(_) if self.disputed => Some(format!(
+                "the clocks of most members are {} the time of this cluster: new writes are stamped with the new time within {} s; if it \
+                 is wrong, set the clocks back before then",
+                apart(self.set_ms),
+                NEW_TIME_AFTER.as_secs()
+            )),
+            None if !self.others.is_empty() => {
+                let (node, off) = self.others.first_key_value()?;
+                Some(format!(
+                    "the clock of node {} is {} the clock of this node, and no majority of members says which is right; \
+                     correct the wrong one and keep both synchronized",
+                    node.0,
+                    apart(*off)
+                ))
+            }
+            None if !agrees => Some(format!(
+                "the clock was set and is {} the time of this cluster, and too few members respond to say which is right: new \
+                 versions keep the time of this cluster; check the clock",
+                apart(self.set_ms)
+            )),
+            _ => None,
+        }
+    }
+}
+
+impl MemberClocks {
+    /// Creates a `MemberClocks` that has not compared any clocks yet.
+    pub fn new(member: Arc<Member>) -> MemberClocks {
+        MemberClocks { member, judge: Mutex::default(), last: ArcSwap::default() }
+    }
+
+    /// Whether this machine's clock differs from the majority's.
+    pub fn is_wrong(&self) -> bool {
+        self.last.load().is_wrong()
+    }
+
+    /// Whether the clock of another member differs from the majority's.
+    pub fn is_wrong_on(&self, node: NodeId) -> bool {
+        let last = self.last.load();
+        last.off_ms.is_some() && last.others.contains_key(&node)
+    }
+
+    /// Fails if this machine's clock differs from the majority's. The error says by how much, and what to do.
+    pub fn check(&self) -> Result<()> {
+        let last = self.last.load();
+        match last.problem().filter(|_| last.is_wrong()) {
+            Some(problem) => Err(Error::new(Reason::NotReady, problem)),
+            None => Ok(()),
+        }
+    }
+
+    /// An error text that says what is wrong with the clocks, and the next step; `None` if nothing is wrong.
+    pub fn problem(&self) -> Option<String> {
+        self.last.load().problem()
+    }
+
+    /// Milliseconds by which this machine's clock is ahead of the majority's; `None` without a majority.
+    pub fn off_ms(&self) -> Option<i64> {
+        self.last.load().off_ms
+    }
+
+    /// Waits until a majority of the members has confirmed the time that this node stamps versions with. The wait is
+    /// limited, because members may be down, and unsynchronized clocks may all differ. Call it before the first replica
+    /// of this node runs.
+    pub async fn settle(&self) {
+        let deadline = self.member.clock().now() + SETTLE_MAX;
+        loop {
+            self.compare().await;
+            if self.member.clock().keeper().is_none() || self.confirmed_wall_ms().is_some() {
+                return;
+            }
+            if self.member.clock().now() >= deadline {
+                return tracing::warn!(
+                    "no majority of the members agrees on the time: new writes are stamped with the time of this machine; synchronize the clocks of all nodes"
+                );
+            }
+            sleep(SETTLE_EVERY).await;
+        }
+    }
+
+    /// Requests the clocks of the other members, and adjusts the time that this node stamps versions with.
+    async fn compare(&self) {
+        let Some(keeper) = self.member.clock().keeper() else { return };
+        let addresses = self.addresses_of_others();
+        let asked = addresses.iter().map(|address| self.clocks_at(address));
+        let answers: BTreeMap<NodeId, Clocks> = join_all(asked).await.into_iter().flatten().collect();
+        let others: Vec<Clocks> = answers.values().copied().collect();
+        let (machine, before) = (lead_of(self.member.clock().machine_ms()), keeper.lead());
+        let judgement =
+            self.judge.lock().judge((machine, before), &others, addresses.len() + 1, self.member.clock().now());
+        keeper.set_lead(judgement.kept);
+        keeper.set_disputed(judgement.disputed);
+        if !clocks_agree(before, judgement.kept) {
+            let moved = apart(judgement.kept.saturating_sub(before));
+            tracing::warn!(
+                "this node has adjusted the time that it stamps writes with to that of its cluster: the new time is {moved} the previous one"
+            );
+        }
+        let now = Comparison::of(machine, &answers, &judgement);
+        if let Some(off_ms) = now.off_ms {
+            ::metrics::gauge!(metrics::CLOCK_OFFSET).set(off_ms as f64 / 1e3);
+        }
+        let problem = now.problem();
+        let before = self.last.swap(Arc::new(now)).problem();
+        match (before, problem) {
+            (None, Some(problem)) => tracing::warn!("{problem}"),
+            (Some(_), None) => tracing::info!("the clock agrees with those of the other members again"),
+            _ => {}
+        }
+    }
+
+    /// The wall time that this node stamps versions with, if a majority has confirmed it.
+    pub fn confirmed_wall_ms(&self) -> Option<u64> {
+        self.judge.lock().is_confirmed().then(|| self.member.clock().wall_ms())
+    }
+
+    /// The addresses of the other members. If the catalog does not list this node yet, they come from the node's start
+    /// options.
+    fn addresses_of_others(&self) -> BTreeSet<String> {
+        let directory = self.member.directory();
+        if directory.node(self.member.id()).is_none() {
+            return self.member.given().into_iter().map(|given| given.address).collect();
+        }
+        let others = directory.nodes().filter(|row| row.id != self.member.id());
+        others.map(|row| self.member.peers().address(row.id).unwrap_or_else(|| row.address.clone())).collect()
+    }
+
+    /// Requests the clocks of the node at an address.
+    async fn clocks_at(&self, address: &str) -> Option<(NodeId, Clocks)> {
+        let asked = self.member.clock().now();
+        let (body, date_ms) = self
+            .member
+            .peers()
+            .ask_dated(address, To::Member, Introduction::KIND, Bytes::new(), ASK_TIMEOUT)
+            .await
+            .ok()?;
+        let passed = self.member.clock().now().saturating_duration_since(asked) / 2;
+        let passed_ms = i64::try_from(passed.as_millis()).unwrap_or(i64::MAX);
+        let lead = |wall_ms: u64| lead_of(wall_ms).saturating_add(passed_ms);
+        let answer: IdentityAnswer = ask::decode(&body).ok()?;
+        let machine = answer.machine_ms.or(date_ms).map(lead)?;
+        (answer.node != self.member.id()).then_some((answer.node, Clocks { machine, kept: answer.wall_ms.map(lead) }))
+    }
+}
+
+/// Compares the clocks until the node stops.
+pub async fn run(clocks: Arc<MemberClocks>) {
+    let mut catalog = clocks.member.directory_changes();
+    let watch = async {
+        // Wait for the catalog cache first: a node that was started without a list of other nodes gets their addresses
+        // from it.
+        let _ = timeout(ASK_EVERY, catalog.changed()).await;
+        loop {
+            clocks.compare().await;
+            sleep(ASK_EVERY).await;
+        }
+    };
+    clocks.member.life().run_until_stopping(watch).await;
+}

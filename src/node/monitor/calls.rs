@@ -1,0 +1,229 @@
+//! Measures each call, and passes the measurement to the slow log, the traces and the counts by table.
+
+use std::cmp::Reverse;
+use std::pin::Pin;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock};
+use std::task::{Context, Poll};
+use std::time::Duration;
+
+use trivet_base::runtime::{Instant, Stopwatch, Wait, spawn};
+use trivet_base::types::{Problem, ProblemCode, Result, TraceParent};
+use trivet_storage::LogWriter;
+use trivet_wire::admin::SlowCall;
+
+use super::otlp::{self, Collector};
+use super::rows::Rows;
+use super::slow::{SlowAsk, SlowLog};
+use super::tables::{NodeLoad, Tables};
+use super::traces::{Trace, Tracer};
+use crate::membership::Member;
+
+/// The failure of a call whose caller stopped waiting.
+const CANCELLED: &str = "CANCELLED";
+
+/// The settings of the slow log and of traces.
+#[derive(Clone, Debug)]
+pub struct MonitorOptions {
+    /// A call that takes this many milliseconds is slow; 0 turns the slow log off.
+    pub slow_ms: u64,
+    /// The receiver of spans; `None` turns traces off.
+    pub collector: Option<Collector>,
+    /// One in this many calls without a trace context begins a trace; 0 means none.
+    pub sample_one_in: u64,
+}
+
+/// How a call uses its table.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Usage {
+    /// It reads.
+    Read,
+    /// It writes.
+    Write,
+    /// It waits for changes, jobs or a lease, so it is never slow and is not counted for a table.
+    Poll,
+}
+
+/// The facts about a call that are known when it arrives.
+#[derive(Clone, Copy, Debug)]
+pub struct Arrival {
+    /// When the call arrived.
+    pub at: Instant,
+    /// The name of the method.
+    pub method: &'static str,
+    /// How the call uses its table.
+    pub usage: Usage,
+    /// Whether another node forwarded the call.
+    pub forwarded: bool,
+    /// The trace context that the caller sent.
+    pub parent: Option<TraceParent>,
+}
+
+/// The measurements of this node's calls.
+pub struct Monitor {
+    member: Arc<Member>,
+    writer: LogWriter,
+    slow_us: AtomicU64,
+    slow: SlowLog,
+    tables: Arc<Tables>,
+    rows: Arc<Rows>,
+    tracer: OnceLock<Tracer>,
+}
+
+impl Monitor {
+    /// Creates a monitor. It logs and exports nothing before [`Monitor::start`].
+    pub fn new(member: Arc<Member>, writer: LogWriter) -> Monitor {
+        let (slow, tables, rows, tracer) = Default::default();
+        Monitor { member, writer, slow_us: AtomicU64::new(u64::MAX), slow, tables, rows, tracer }
+    }
+
+    /// Applies the settings and starts the background tasks, which end when the node stops. Call it once.
+    pub fn start(&self, options: MonitorOptions) {
+        if options.slow_ms > 0 {
+            self.slow_us.store(options.slow_ms.saturating_mul(1_000), Ordering::Relaxed);
+        }
+        let (member, tables) = (self.member.clone(), self.tables.clone());
+        spawn(async move { member.life().run_until_stopping(tables.run(&member)).await });
+        if let Some(collector) = options.collector {
+            let (tracer, spans) = Tracer::new(options.sample_one_in);
+            assert!(self.tracer.set(tracer).is_ok(), "a monitor is started only once");
+            let member = self.member.clone();
+            spawn(async move { member.life().run_until_stopping(otlp::run(collector, &member, spans)).await });
+        }
+    }
+
+    /// The latest slow calls of this node, newest first.
+    pub fn slow_calls(&self, question: SlowAsk) -> Vec<SlowCall> {
+        self.slow.latest(question, self.member.clock().now())
+    }
+
+    /// The calls that clients send to this node, and the sizes of the shards that it leads.
+    pub async fn load(&self) -> NodeLoad {
+        NodeLoad { shards: self.rows.sizes(&self.member).await, rates: self.tables.rates() }
+    }
+
+    /// The metrics by table, as Prometheus text.
+    pub fn table_metrics(&self) -> String {
+        self.tables.render()
+    }
+
+    /// The problem `DISK_SLOW`, if this node has it.
+    pub fn slow_disk(&self) -> Option<Problem> {
+        let sentence = self.writer.slowness(self.member.clock().now())?;
+        Some(Problem::of_node(ProblemCode::DiskSlow, self.member.id(), &sentence))
+    }
+
+    fn finish(&self, call: &mut Call, failure: Option<&'static str>) {
+        let (took_us, counts) = (call.watch.took_us(), call.usage != Usage::Poll);
+        // The node that has forwarded a call counts it.
+        if let Some((table, _)) = call.watch.place().filter(|_| counts && !call.forwarded) {
+            self.tables.count(table, call.usage == Usage::Write, failure.is_some(), took_us);
+        }
+        let slow = counts && took_us >= self.slow_us.load(Ordering::Relaxed);
+        if slow || call.trace.is_some() {
+            self.keep(call, failure, slow);
+        }
+    }
+
+    #[cold]
+    fn keep(&self, call: &mut Call, failure: Option<&'static str>, slow: bool) {
+        let (now, tracer) = (self.member.clock().now(), self.tracer.get());
+        let logged = slow && self.slow.admits(now);
+        if logged && tracer.is_some() && call.trace.is_none() {
+            call.trace = Some(Box::new(Trace::root()));
+        }
+        let span = tracer.zip(call.trace.as_deref().copied().filter(|trace| trace.own.sampled));
+        if !logged && span.is_none() {
+            return;
+        }
+        let record = self.describe(call, failure, now);
+        if logged {
+            self.slow.add(record.clone(), now);
+        }
+        if let Some((tracer, trace)) = span {
+            tracer.export(trace, record, self.member.clock());
+        }
+    }
+
+    fn describe(&self, call: &mut Call, failure: Option<&'static str>, now: Instant) -> SlowCall {
+        let (watch, directory) = (&mut call.watch, self.member.directory());
+        let took_us = watch.took_us();
+        // A write waits for the disk and for the followers at the same time. The disk is charged while it is slow.
+        let delayed = self.writer.slow_within(Duration::from_micros(watch.waited_us(Wait::Replication)), now);
+        let delayed_us = watch.shift(Wait::Replication, Wait::Disk, delayed);
+        let causes = [(delayed_us, ProblemCode::DiskSlow), (watch.waited_us(Wait::Leader), ProblemCode::NoLeader)];
+        let waits = Wait::ALL.into_iter().filter(|wait| watch.waited_us(*wait) > 0);
+        let mut waits: Vec<_> = waits.map(|wait| (wait.as_str().to_owned(), watch.waited_us(wait))).collect();
+        waits.sort_by_key(|(_, us)| Reverse(*us));
+        SlowCall {
+            time_ms: self.member.clock().wall_ms(),
+            node: self.member.id(),
+            method: call.method.to_owned(),
+            table: watch.place().and_then(|(table, _)| Some(directory.table(table)?.descriptor.name.clone())),
+            shard: watch.place().map(|(_, shard)| shard),
+            forwarded: call.forwarded,
+            took_us,
+            waits,
+            failure: failure.map(str::to_owned),
+            problem: causes.iter().find(|(us, _)| *us > took_us / 2).map(|(_, code)| code.as_str().to_owned()),
+            trace: call.trace.as_ref().map(|trace| trace.own.trace_id()),
+        }
+    }
+}
+
+struct Call {
+    watch: Stopwatch,
+    method: &'static str,
+    usage: Usage,
+    forwarded: bool,
+    /// Boxed, because few calls have a trace and the future of every call has space for this field.
+    trace: Option<Box<Trace>>,
+}
+
+/// The future of a call, which records its measurement when it completes or is dropped.
+pub struct Measured<'a, F> {
+    /// `None` once the measurement is recorded.
+    monitor: Option<&'a Monitor>,
+    call: Call,
+    work: F,
+}
+
+impl<'a, F> Measured<'a, F> {
+    /// Measures `work`. Without a monitor, only runs it.
+    pub fn new(monitor: Option<&'a Monitor>, arrival: Arrival, work: F) -> Measured<'a, F> {
+        let Arrival { at, method, usage, forwarded, parent } = arrival;
+        let trace = match monitor.and_then(|monitor| monitor.tracer.get()) {
+            Some(tracer) => tracer.begin(parent, !forwarded && usage != Usage::Poll),
+            None => parent.map(Trace::passed_on),
+        };
+        let call = Call { watch: Stopwatch::since(at), method, usage, forwarded, trace: trace.map(Box::new) };
+        Measured { monitor, call, work }
+    }
+}
+
+impl<T, F: Future<Output = Result<T>> + Unpin> Future for Measured<'_, F> {
+    type Output = Result<T>;
+
+    fn poll(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Result<T>> {
+        let this = self.get_mut();
+        let work = Pin::new(&mut this.work);
+        let Some(monitor) = this.monitor else { return work.poll(context) };
+        let trace = this.call.trace.as_ref().map(|trace| trace.own);
+        let polled = this.call.watch.lap(monitor.member.clock(), trace, || work.poll(context));
+        if let Poll::Ready(result) = &polled {
+            this.monitor = None;
+            monitor.finish(&mut this.call, result.as_ref().err().map(|error| error.reason.as_str()));
+        }
+        polled
+    }
+}
+
+impl<F> Drop for Measured<'_, F> {
+    fn drop(&mut self) {
+        // The slowest calls end this way: their callers give up.
+        if let Some(monitor) = self.monitor {
+            self.call.watch.lap(monitor.member.clock(), None, || ());
+            monitor.finish(&mut self.call, Some(CANCELLED));
+        }
+    }
+}

@@ -1,0 +1,30 @@
+//! The metrics of problems, slow calls and traces. `busiest` has the metrics by table.
+
+use metrics::{describe_counter, describe_gauge, gauge};
+use trivet_base::types::{Problem, ProblemCode};
+
+/// Problems that this node sees, by code.
+pub const PROBLEMS: &str = "trivet_problems";
+/// Calls that took at least `log.slow_ms`.
+pub const SLOW_CALLS: &str = "trivet_slow_calls_total";
+/// Spans that the collector has accepted.
+pub const SPANS_SENT: &str = "trivet_spans_sent_total";
+/// Spans that were dropped.
+pub const SPANS_DROPPED: &str = "trivet_spans_dropped_total";
+
+/// Registers the metrics with their descriptions and labels.
+pub fn describe() {
+    describe_gauge!(PROBLEMS, "Problems that this node sees, by code");
+    describe_counter!(SLOW_CALLS, "Calls that took at least log.slow_ms, including those that the slow log omits");
+    describe_counter!(SPANS_SENT, "Spans that the trace collector has accepted");
+    describe_counter!(SPANS_DROPPED, "Spans dropped because the trace collector failed or was too slow");
+    show_problems(&[]);
+}
+
+/// Sets the gauge of every code to the number of such problems.
+pub fn show_problems(problems: &[Problem]) {
+    for code in ProblemCode::ALL {
+        let count = problems.iter().filter(|problem| problem.code == code.as_str()).count();
+        gauge!(PROBLEMS, "code" => code.as_str(), "severity" => code.severity().as_str()).set(count as f64);
+    }
+}

@@ -1,0 +1,489 @@
+//! The other nodes: their addresses, and one stream to each of them for the messages of all Raft groups.
+
+use std::collections::HashMap;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock, Weak};
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::future::BoxFuture;
+use parking_lot::{Mutex, RwLock};
+use tokio::sync::{mpsc, oneshot};
+use tokio_stream::wrappers::ReceiverStream;
+use tonic::transport::Endpoint;
+use trivet_base::runtime::{Clock, Instant, random_u64, sleep, spawn, timeout, yield_now};
+use trivet_base::types::{ClusterId, Error, NodeId, Result};
+use trivet_raft::{Cut, Outgoing, Transport, TransportError};
+use trivet_wire::proto::internal::peer_client::PeerClient;
+use trivet_wire::proto::internal::{Frame, FrameBatch, SnapshotHeader, Vote};
+use trivet_wire::{Channel, Credentials};
+
+use super::addresses::Addresses;
+use super::ask::Answers;
+use super::{metrics, snapshots};
+
+/// Maximum number of frames that wait for one peer. If more are sent, the peer is reported to Raft as unreachable, and
+/// Raft backs off.
+const QUEUE_FRAMES_MAX: usize = 16_384;
+/// Maximum number of frames in one flush.
+const FLUSH_FRAMES_MAX: usize = 1_024;
+/// A flush is full at this many bytes of payload.
+const FLUSH_BYTES_MAX: usize = 2 << 20;
+/// Maximum number of flushes that HTTP/2 has not taken yet. Two keep the connection busy, while further frames collect
+/// for the next flush.
+const FLUSHES_IN_FLIGHT_MAX: usize = 2;
+/// Timeout of a connection attempt.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
+/// Shortest and longest wait between attempts to reach a peer that does not respond.
+const RECONNECT_WAIT: (Duration, Duration) = (Duration::from_millis(50), Duration::from_millis(500));
+/// Interval and timeout of HTTP/2 pings. They detect a half-open connection, caused by a partition or a lost machine.
+const PING_INTERVAL: Duration = Duration::from_secs(2);
+const PING_TIMEOUT: Duration = Duration::from_secs(2);
+/// Maximum size of a message between nodes. It has to hold a full flush, or one log entry with the largest batch of
+/// writes.
+pub const MESSAGE_BYTES_MAX: usize = 64 << 20;
+/// A peer counts as alive for this long after its last message.
+const ALIVE_WITHIN: Duration = Duration::from_secs(3);
+
+/// Settings of every connection between nodes.
+pub fn endpoint(address: &str) -> Result<Endpoint> {
+    let endpoint = Endpoint::from_shared(format!("http://{address}"))
+        .map_err(|_| Error::invalid(format!("'{address}' is not an address of the form host:port")))?;
+    Ok(endpoint
+        .connect_timeout(CONNECT_TIMEOUT)
+        .tcp_nodelay(true)
+        .http2_keep_alive_interval(PING_INTERVAL)
+        .keep_alive_timeout(PING_TIMEOUT)
+        .keep_alive_while_idle(true)
+        .initial_stream_window_size(4 << 20)
+        .initial_connection_window_size(8 << 20))
+}
+
+/// A client of the peer service, over this channel.
+pub(super) fn peer_client(channel: Channel) -> PeerClient<Channel> {
+    PeerClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX).max_encoding_message_size(MESSAGE_BYTES_MAX)
+}
+
+/// The other nodes, as seen from this one.
+pub struct Peers {
+    me: NodeId,
+    /// The address at which others reach this node.
+    address: String,
+    clock: Clock,
+    pub(super) credentials: Credentials,
+    /// The cluster that every message names; 0 until this node is a member.
+    cluster: AtomicU64,
+    addresses: RwLock<HashMap<NodeId, Addresses>>,
+    links: RwLock<HashMap<NodeId, Arc<Link>>>,
+    /// Connections for frequent requests, each with its address.
+    pub(super) kept: Mutex<HashMap<NodeId, (String, Channel)>>,
+    /// Reports that a link broke or that a node has started again.
+    signs: mpsc::Sender<Sign>,
+    /// Answers the requests that this node sends to itself.
+    own_answers: OnceLock<Weak<dyn Answers>>,
+}
+
+/// A reason to check whether a node is gone.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Sign {
+    /// The link to the node broke.
+    LinkBroke(NodeId),
+    /// The node announced a start that was not known here, so it no longer leads the shards that it led before.
+    StartedAgain(NodeId),
+}
+
+type Pending = HashMap<u64, oneshot::Sender<Result<Bytes, TransportError>>>;
+
+/// The link to one peer.
+struct Link {
+    queue: mpsc::Sender<Question>,
+    heard: Arc<Heard>,
+}
+
+/// A request frame, with the channel for its response.
+type Question = (Frame, oneshot::Sender<Result<Bytes, TransportError>>);
+
+/// When something was last received from a peer.
+type Heard = Mutex<Option<Instant>>;
+
+impl Peers {
+    /// The peers of the node `me`, which is reached at `address`. Each link is created when it is first used.
+    pub fn new(
+        me: NodeId,
+        address: &str,
+        credentials: Credentials,
+        clock: Clock,
+        signs: mpsc::Sender<Sign>,
+    ) -> Arc<Peers> {
+        let mut own = Addresses::default();
+        own.list(address);
+        Arc::new(Peers {
+            me,
+            address: address.to_owned(),
+            clock,
+            credentials,
+            cluster: AtomicU64::new(0),
+            addresses: RwLock::new(HashMap::from([(me, own)])),
+            links: RwLock::default(),
+            kept: Mutex::default(),
+            signs,
+            own_answers: OnceLock::new(),
+        })
+    }
+
+    /// This node's id.
+    pub fn me(&self) -> NodeId {
+        self.me
+    }
+
+    /// The address at which others reach this node.
+    pub fn own_address(&self) -> &str {
+        &self.address
+    }
+
+    /// Sets the handler of the requests that this node sends to itself.
+    pub fn set_own_answers(&self, answers: Weak<dyn Answers>) {
+        assert!(self.own_answers.set(answers).is_ok(), "the answers of this node are set once");
+    }
+
+    pub(super) fn own_answers(&self) -> Option<Arc<dyn Answers>> {
+        self.own_answers.get()?.upgrade()
+    }
+
+    /// Sets the cluster that every message names, once it is known.
+    pub fn set_cluster(&self, cluster: ClusterId) {
+        self.cluster.store(cluster.0, Ordering::Relaxed);
+    }
+
+    /// The cluster of this node, once it is a member of one.
+    pub fn cluster(&self) -> Option<ClusterId> {
+        Some(ClusterId(self.cluster.load(Ordering::Relaxed))).filter(|cluster| cluster.0 != 0)
+    }
+
+    /// Updates a node's address from the catalog. An existing link stays open; the next connection uses the new
+    /// address.
+    pub fn set_address(&self, node: NodeId, address: &str) {
+        // This node knows its own address, and its row in the catalog may be outdated.
+        if node != self.me {
+            self.addresses.write().entry(node).or_default().list(address);
+        }
+    }
+
+    /// Sets the address at which another node was seen, whatever the catalog lists.
+    pub fn see(&self, node: NodeId, address: &str) {
+        if node != self.me {
+            self.addresses.write().entry(node).or_default().see(address);
+        }
+    }
+
+    /// Records that a node could not be reached at this address. The next connection uses its other known address, if
+    /// any.
+    pub fn miss(&self, node: NodeId, address: &str) {
+        if let Some(known) = self.addresses.write().get_mut(&node) {
+            known.miss(address);
+        }
+    }
+
+    /// The address for the next connection to a node.
+    pub fn address(&self, node: NodeId) -> Option<String> {
+        self.addresses.read().get(&node)?.address().cloned()
+    }
+
+    /// All known addresses of the other nodes.
+    pub fn addresses(&self) -> Vec<String> {
+        let addresses = self.addresses.read();
+        addresses.iter().filter(|&(&node, _)| node != self.me).flat_map(|(_, known)| known.all().cloned()).collect()
+    }
+
+    /// The nodes whose address is known.
+    pub fn known(&self) -> Vec<NodeId> {
+        self.addresses.read().keys().copied().collect()
+    }
+
+    /// Whether something was received from a node recently.
+    pub fn is_alive(&self, node: NodeId) -> bool {
+        if node == self.me {
+            return true;
+        }
+        let heard = self.links.read().get(&node).and_then(|link| *link.heard.lock());
+        heard.is_some_and(|heard| self.clock.now().saturating_duration_since(heard) < ALIVE_WITHIN)
+    }
+
+    /// Reports a sign that a node may be gone. The sign is dropped if too many are waiting.
+    pub fn tell(&self, sign: Sign) {
+        let _ = self.signs.try_send(sign);
+    }
+
+    /// Records that a node was gone at time `at`. If something was received from the node after `at`, it still counts
+    /// as alive; otherwise it counts as gone until its next message.
+    pub fn silence(&self, node: NodeId, at: Instant) {
+        if let Some(link) = self.links.read().get(&node) {
+            link.heard.lock().take_if(|heard| *heard <= at);
+        }
+    }
+
+    /// Closes all links.
+    pub fn close(&self) {
+        self.links.write().clear();
+        self.kept.lock().clear();
+    }
+
+    fn link(self: &Arc<Peers>, to: NodeId) -> Arc<Link> {
+        if let Some(link) = self.links.read().get(&to) {
+            return link.clone();
+        }
+        let mut links = self.links.write();
+        links
+            .entry(to)
+            .or_insert_with(|| {
+                let (queue, queued) = mpsc::channel(QUEUE_FRAMES_MAX);
+                let heard = Arc::new(Heard::new(None));
+                spawn(run(Arc::downgrade(self), to, heard.clone(), queued));
+                Arc::new(Link { queue, heard })
+            })
+            .clone()
+    }
+}
+
+/// The last message in a chain of errors, which names the actual cause.
+pub(super) fn root_cause(error: &(dyn std::error::Error + 'static)) -> String {
+    let mut cause = error;
+    while let Some(deeper) = cause.source() {
+        cause = deeper;
+    }
+    cause.to_string()
+}
+
+/// Sends the messages of Raft groups to other nodes.
+pub struct PeerTransport(pub Arc<Peers>);
+
+impl Transport for PeerTransport {
+    fn send(&self, to: NodeId, frame: Outgoing) -> oneshot::Receiver<Result<Bytes, TransportError>> {
+        let (answer, answered) = oneshot::channel();
+        let frame = Frame {
+            group: frame.group.0,
+            from_replica: frame.from.0,
+            to_replica: frame.to.0,
+            kind: frame.kind.number(),
+            correlation: 0,
+            answer: false,
+            payload: frame.payload,
+            refused: None,
+        };
+        if let Err(error) = self.0.link(to).queue.try_send((frame, answer)) {
+            let (_, answer) = error.into_inner();
+            let _ = answer.send(Err(TransportError::Unreachable(
+                "too many messages wait to be sent to this node; it may be overloaded or unreachable".to_owned(),
+            )));
+        }
+        answered
+    }
+
+    fn send_snapshot(
+        &self,
+        to: NodeId,
+        mut header: SnapshotHeader,
+        cut: Box<dyn Cut>,
+    ) -> BoxFuture<'static, Result<Vote, TransportError>> {
+        header.cluster = self.0.cluster.load(Ordering::Relaxed);
+        let (address, credentials) = (self.0.address(to), self.0.credentials.clone());
+        Box::pin(async move {
+            let address = address.ok_or_else(|| TransportError::Unreachable(format!("{to} has no known address")))?;
+            snapshots::send(&credentials, &address, header, cut).await
+        })
+    }
+}
+
+/// Maintains one link: connects when there is a frame to send, and reconnects with increasing waits.
+async fn run(peers: Weak<Peers>, to: NodeId, heard: Arc<Heard>, mut queue: mpsc::Receiver<Question>) {
+    let mut wait = RECONNECT_WAIT.0;
+    let mut first = None;
+    loop {
+        if first.is_none() {
+            first = queue.recv().await;
+        }
+        let (Some(peers), true) = (peers.upgrade(), first.is_some()) else { return };
+        let stood = match peers.address(to) {
+            Some(address) => {
+                let connected = connect(&peers, to, &address).await;
+                match connected {
+                    Ok(connection) => {
+                        wait = RECONNECT_WAIT.0;
+                        let taken = first.take();
+                        converse(&peers, to, &heard, connection, taken, &mut queue).await;
+                        ::metrics::counter!(metrics::LINKS_BROKEN).increment(1);
+                        peers.tell(Sign::LinkBroke(to));
+                        Ok(())
+                    }
+                    Err(error) => {
+                        peers.miss(to, &address);
+                        Err(error)
+                    }
+                }
+            }
+            None => Err(format!("{to} has no known address")),
+        };
+        // All requests made while there is no link fail at once. Raft has its own timing for retries.
+        let why = stood.err().unwrap_or_else(|| "the connection broke".to_owned());
+        let refuse = |answer: oneshot::Sender<Result<Bytes, TransportError>>| {
+            let _ = answer.send(Err(TransportError::Unreachable(why.clone())));
+        };
+        if let Some((_, answer)) = first.take() {
+            refuse(answer);
+        }
+        drop(peers);
+        let jitter = Duration::from_millis(random_u64() % 20);
+        let pause = sleep(wait + jitter);
+        tokio::pin!(pause);
+        loop {
+            tokio::select! {
+                () = &mut pause => break,
+                asked = queue.recv() => match asked {
+                    Some((_, answer)) => refuse(answer),
+                    None => return,
+                },
+            }
+        }
+        wait = (wait * 2).min(RECONNECT_WAIT.1);
+    }
+}
+
+struct Connection {
+    flushes: mpsc::Sender<FrameBatch>,
+    answers: tonic::Streaming<FrameBatch>,
+}
+
+async fn connect(peers: &Peers, to: NodeId, address: &str) -> Result<Connection, String> {
+    let endpoint = endpoint(address).map_err(|error| error.message)?;
+    let attempt = async {
+        let channel =
+            Channel::connect_as(&peers.credentials, address, &endpoint).await.map_err(|error| root_cause(&*error))?;
+        let (flushes, outgoing) = mpsc::channel(FLUSHES_IN_FLIGHT_MAX);
+        // The first flush identifies this node, so that the peer can respond to the call at once.
+        let hello = FrameBatch {
+            cluster: peers.cluster.load(Ordering::Relaxed),
+            from_node: peers.me.0,
+            to_node: to.0,
+            frames: Vec::new(),
+        };
+        let _ = flushes.try_send(hello);
+        let answers = peer_client(channel)
+            .frames(ReceiverStream::new(outgoing))
+            .await
+            .map_err(|status| status.message().to_owned())?
+            .into_inner();
+        Ok(Connection { flushes, answers })
+    };
+    timeout(2 * CONNECT_TIMEOUT, attempt).await.unwrap_or_else(|| Err(format!("{address} did not answer in time")))
+}
+
+/// Exchanges frames over an open link until it breaks.
+async fn converse(
+    peers: &Peers,
+    to: NodeId,
+    heard: &Heard,
+    connection: Connection,
+    first: Option<Question>,
+    queue: &mut mpsc::Receiver<Question>,
+) {
+    let Connection { flushes, mut answers } = connection;
+    let mut pending: Pending = HashMap::new();
+    let mut next = 1u64;
+    let mut taken: Vec<_> = first.into_iter().collect();
+    *heard.lock() = Some(peers.clock.now());
+    loop {
+        if !taken.is_empty() {
+            // Other groups may be about to send frames that could join this flush. So wait for one turn of the
+            // scheduler, and until HTTP/2 can take another flush.
+            yield_now().await;
+            let permit = tokio::select! {
+                permit = flushes.reserve() => permit,
+                answered = answers.message() => {
+                    if !take_answers(answered, &mut pending, heard, &peers.clock) { break }
+                    continue;
+                }
+            };
+            let Ok(permit) = permit else { break };
+            let mut bytes: usize = taken.iter().map(|(frame, _)| frame.payload.len()).sum();
+            while taken.len() < FLUSH_FRAMES_MAX && bytes < FLUSH_BYTES_MAX {
+                let Ok(asked) = queue.try_recv() else { break };
+                bytes += asked.0.payload.len();
+                taken.push(asked);
+            }
+            let mut frames = Vec::with_capacity(taken.len());
+            for (mut frame, answer) in taken.drain(..) {
+                frame.correlation = next;
+                pending.insert(next, answer);
+                next += 1;
+                frames.push(frame);
+            }
+            ::metrics::counter!(metrics::FRAMES_SENT).increment(frames.len() as u64);
+            ::metrics::histogram!(metrics::FLUSH_FRAMES).record(frames.len() as f64);
+            permit.send(FrameBatch {
+                cluster: peers.cluster.load(Ordering::Relaxed),
+                from_node: peers.me.0,
+                to_node: to.0,
+                frames,
+            });
+        }
+        tokio::select! {
+            answered = answers.message() => {
+                if !take_answers(answered, &mut pending, heard, &peers.clock) { break }
+            }
+            asked = queue.recv() => match asked {
+                Some(asked) => taken.push(asked),
+                None => break,
+            },
+        }
+    }
+    for (_, answer) in taken {
+        let _ = answer.send(Err(TransportError::Unreachable("the connection broke".to_owned())));
+    }
+    for (_, answer) in pending {
+        let _ = answer.send(Err(TransportError::Closed));
+    }
+}
+
+/// Passes responses to the callers; returns false if the link is broken.
+fn take_answers(
+    answered: Result<Option<FrameBatch>, tonic::Status>,
+    pending: &mut Pending,
+    heard: &Heard,
+    clock: &Clock,
+) -> bool {
+    let Ok(Some(batch)) = answered else { return false };
+    *heard.lock() = Some(clock.now());
+    for frame in batch.frames {
+        let Some(answer) = pending.remove(&frame.correlation) else { continue };
+        let _ = answer.send(match frame.refused {
+            Some(why) => Err(TransportError::Refused(why)),
+            None => Ok(frame.payload),
+        });
+    }
+    // Callers that gave up leave their entries behind. Remove them occasionally so that they do not accumulate.
+    if pending.len() > QUEUE_FRAMES_MAX {
+        pending.retain(|_, answer| !answer.is_closed());
+    }
+    true
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn an_outdated_probe_does_not_mark_a_live_node_as_gone() {
+        let clock = Clock::system();
+        let (signs, _seen) = mpsc::channel(1);
+        let links = Peers::new(NodeId(1), "one:1", Credentials::default(), clock.clone(), signs);
+        let link = links.link(NodeId(2));
+        let refused = clock.now();
+        let heard = refused + Duration::from_millis(1);
+        *link.heard.lock() = Some(heard);
+        links.silence(NodeId(2), refused);
+        assert!(links.is_alive(NodeId(2)), "it came back since");
+        links.silence(NodeId(2), heard);
+        assert!(!links.is_alive(NodeId(2)));
+        links.silence(NodeId(3), heard);
+    }
+}

@@ -1,0 +1,30 @@
+//! Sends messages to the other nodes, and knows their addresses.
+//!
+//! - `links`: sends the messages of all Raft groups to each peer as frames on one multiplexed stream.
+//! - `snapshots`: transfers of snapshots, on connections of their own, so that they delay no heartbeat.
+//! - [`ask`]: infrequent requests, as unary calls; `calls` sends them.
+//! - `addresses`: the addresses at which a node can be reached.
+//!
+//! A link to a peer is one gRPC stream. Requests are sent in batches: everything that has queued up goes into one
+//! flush. Responses return on the same stream and are matched by correlation numbers. The other node sends its own
+//! requests over its own link.
+//!
+//! Order: the frames of one link arrive in the order in which they were sent, and are passed to their groups in that
+//! order. When a link breaks, all requests in flight fail at once, and so do those made while it is down, so that Raft
+//! backs off. A broken link is also a [`Sign`] that the process of the peer may have ended.
+//!
+//! Every message names its cluster, and the node or replica that it is meant for. A node refuses messages that are not
+//! meant for it.
+//!
+//! Out of scope: the receiving side, which needs the replicas of the node (`node::peer_service`).
+
+mod addresses;
+pub mod ask;
+mod calls;
+mod links;
+pub mod metrics;
+mod snapshots;
+
+pub use calls::To;
+pub use links::{MESSAGE_BYTES_MAX, PeerTransport, Peers, Sign, endpoint};
+pub use snapshots::{receive_header, stage};

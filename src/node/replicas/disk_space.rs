@@ -1,0 +1,292 @@
+//! Monitors the free disk space of this node. When little is left, the node stops leading. When even less is left, it
+//! also stops accepting data.
+//!
+//! If the disk were full, the node would have to stop, because it must not acknowledge what it cannot write. So the
+//! node checks the free space every [`LOOK_EVERY`] and reacts earlier, at two thresholds.
+//! - *Little* space (less than the engine's reserve): the node transfers its leaderships to nodes with enough space,
+//!   and refuses writes with `DISK_FULL` where it still leads.
+//! - *None* (less than half the reserve): the node also refuses log entries and snapshots, if the other voters have a
+//!   majority without it. Its replicas lag and catch up later; heartbeats, votes and reads continue.
+//!
+//! The catalog still accepts writes in both cases, so that the operator can drop tables to free disk space. The node
+//! returns to normal automatically when there is enough space again.
+//!
+//! A node with little space reports this every [`TELL_EVERY`] to the nodes with which it shares groups, and learns from
+//! their responses which of them have enough. So leaderships are not transferred from one full node to the next. And a
+//! leader with enough space refuses writes that no majority could store, instead of letting them time out.
+//!
+//! Out of scope: freeing disk space, which is up to the operator. `sweeper` and `reclaim` only remove deleted data.
+
+use std::collections::{BTreeSet, HashMap};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU8, AtomicU64, Ordering};
+use std::time::Duration;
+
+use futures::future::join_all;
+use parking_lot::Mutex;
+use trivet_base::limits::{Reserve, Room};
+use trivet_base::runtime::{Instant, sleep, spawn_blocking};
+use trivet_base::types::{Error, NodeId, Reason, Result, ShardId};
+use trivet_shard::Shard;
+use trivet_storage::RESERVE_BYTES;
+
+use super::handover::Handover;
+use super::metrics;
+use crate::membership::{Member, MemberClocks};
+use crate::peers::ask::Question;
+
+/// Interval between checks of the disk. It is this short because a fast disk can write a few hundred MiB in this time,
+/// about as much as the whole reserve.
+const LOOK_EVERY: Duration = Duration::from_millis(250);
+/// Interval between reports to the other nodes while there is little space.
+const TELL_EVERY: Duration = Duration::from_secs(1);
+/// Timeout of one such report.
+const TELL_TIMEOUT: Duration = Duration::from_millis(500);
+/// How long a report from another node stays valid. This is longer than several report intervals, so that a lost report
+/// does no harm.
+const TOLD_KEPT: Duration = Duration::from_secs(4);
+/// The retry delay sent to clients whose writes are refused. A leadership transfer takes less time.
+const REFUSED_RETRY: Duration = Duration::from_millis(100);
+
+/// Reports to another node whether the sender has enough free disk space. The response says the same about the
+/// receiver.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct RoomAsk {
+    /// The node that reports.
+    pub node: NodeId,
+    /// Whether this node has enough free disk space.
+    pub enough: bool,
+}
+
+impl Question for RoomAsk {
+    const KIND: &'static str = "room";
+    type Answer = bool;
+}
+
+/// The free disk space of this node, and what other nodes have reported about theirs.
+pub struct DiskSpace {
+    member: Arc<Member>,
+    clocks: Arc<MemberClocks>,
+    handover: Arc<Handover>,
+    reserve: Reserve,
+    reserve_bytes: u64,
+    mine: AtomicU8,
+    free: AtomicU64,
+    /// The last report of each node. While this node leads no shard, only these reports show which nodes are alive.
+    others: Mutex<HashMap<NodeId, Report>>,
+    /// Whether another node has reported little space, so that a write need not take the lock.
+    any_other: AtomicBool,
+}
+
+/// A report of another node about its free disk space.
+struct Report {
+    enough: bool,
+    at: Instant,
+}
+
+impl Report {
+    fn is_valid(&self, now: Instant) -> bool {
+        now.saturating_duration_since(self.at) < TOLD_KEPT
+    }
+}
+
+impl DiskSpace {
+    /// The disk counts as having enough space until the first check.
+    pub fn new(member: Arc<Member>, clocks: Arc<MemberClocks>, handover: Arc<Handover>) -> DiskSpace {
+        let reserve_bytes = member.engine().reserve_bytes().unwrap_or(RESERVE_BYTES);
+        DiskSpace {
+            member,
+            clocks,
+            handover,
+            reserve: Reserve::new(reserve_bytes),
+            reserve_bytes,
+            mine: AtomicU8::new(Room::Enough as u8),
+            free: AtomicU64::new(u64::MAX),
+            others: Mutex::default(),
+            any_other: AtomicBool::new(false),
+        }
+    }
+
+    /// The free disk space of this node, as a level.
+    pub fn level(&self) -> Room {
+        Room::from_number(self.mine.load(Ordering::Relaxed))
+    }
+
+    fn note(&self, node: NodeId, enough: bool, now: Instant) {
+        let mut others = self.others.lock();
+        others.insert(node, Report { enough, at: now });
+        self.any_other.store(others.values().any(|report| !report.enough), Ordering::Relaxed);
+    }
+
+    /// Whether another node has recently reported little free disk space.
+    fn lacks(&self, node: NodeId, now: Instant) -> bool {
+        if !self.any_other.load(Ordering::Relaxed) {
+            return false;
+        }
+        let mut others = self.others.lock();
+        others.retain(|_, report| report.is_valid(now));
+        self.any_other.store(others.values().any(|report| !report.enough), Ordering::Relaxed);
+        others.get(&node).is_some_and(|report| !report.enough)
+    }
+
+    /// Whether another node has recently reported its free disk space.
+    fn has_reported(&self, node: NodeId, now: Instant) -> bool {
+        self.others.lock().get(&node).is_some_and(|report| report.is_valid(now))
+    }
+
+    /// Whether this node and all these nodes have enough free disk space, as far as this node knows.
+    pub fn is_enough_on(&self, mut nodes: impl Iterator<Item = NodeId>) -> bool {
+        let now = self.member.clock().now();
+        self.level() == Room::Enough && nodes.all(|node| !self.lacks(node, now))
+    }
+
+    /// Whether another node can take leaderships from this one: it has not reported little disk space, and its clock is
+    /// not known to be wrong.
+    pub fn can_lead(&self, other: NodeId) -> bool {
+        !self.lacks(other, self.member.clock().now()) && !self.clocks.is_wrong_on(other)
+    }
+
+    /// Whether there is enough free disk space. The error says how much is left, and what to do.
+    pub fn check(&self) -> Result<()> {
+        if self.level() == Room::Enough {
+            return Ok(());
+        }
+        let free = self.free.load(Ordering::Relaxed) >> 20;
+        let reserve = self.reserve_bytes >> 20;
+        Err(Error::new(
+            Reason::DiskFull,
+            format!("the disk is nearly full: {free} MiB are free, {reserve} MiB are needed; free some disk space"),
+        ))
+    }
+
+    /// Refuses a write to a shard led here if this node's disk is nearly full, or if no majority of voters has enough
+    /// disk space.
+    pub fn refuse_write(&self, shard: &Shard) -> Result<()> {
+        let refused = |error: Error| {
+            ::metrics::counter!(metrics::WRITES_REFUSED_FULL).increment(1);
+            Err(error.with_retry_after(REFUSED_RETRY))
+        };
+        if let Err(error) = self.check() {
+            return refused(error);
+        }
+        if !self.any_other.load(Ordering::Relaxed) {
+            return Ok(());
+        }
+        let (with_room, voters) = self.voters_with_room(shard);
+        if with_room * 2 > voters {
+            return Ok(());
+        }
+        refused(Error::new(
+            Reason::DiskFull,
+            format!(
+                "only {with_room} of the {voters} nodes with a voter of {} run and have enough free disk space: free some disk space on the others",
+                shard.id()
+            ),
+        ))
+    }
+
+    /// Whether this node refuses entries and snapshots of a shard. It does so if its disk is full and the other voters
+    /// have a majority without it. Otherwise it must accept entries: a new leader, for example, answers no reads until
+    /// its first entry is committed. Such entries are few, because the leader then refuses all client writes
+    /// (`refuse_write`).
+    pub fn takes_no_more_of(&self, shard: ShardId) -> bool {
+        if shard == ShardId::SYSTEM || self.level() != Room::None {
+            return false;
+        }
+        let Some(hosted) = self.member.replicas().get(shard) else { return false };
+        let (with_room, voters) = self.voters_with_room(&hosted);
+        with_room * 2 > voters
+    }
+
+    /// The number of voters of a shard that are alive and have enough disk space, as far as this node knows, and the
+    /// number of all voters.
+    fn voters_with_room(&self, shard: &Shard) -> (usize, usize) {
+        let now = self.member.clock().now();
+        let voters = shard.group().status().voters;
+        let has_room = |node: NodeId| {
+            if node == self.member.id() {
+                self.level() == Room::Enough
+            } else {
+                (self.member.hears(node) || self.has_reported(node, now)) && !self.lacks(node, now)
+            }
+        };
+        (voters.values().filter(|&&node| has_room(node)).count(), voters.len())
+    }
+
+    /// Answers a [`RoomAsk`]: records the report of another node, and returns whether this node has enough free disk
+    /// space.
+    pub fn answer(&self, told: RoomAsk) -> bool {
+        self.note(told.node, told.enough, self.member.clock().now());
+        self.level() == Room::Enough
+    }
+}
+
+/// Monitors the free disk space until the node stops.
+pub async fn run(space: Arc<DiskSpace>) {
+    let watch = async {
+        let mut told = None;
+        loop {
+            look(&space, &mut told).await;
+            sleep(LOOK_EVERY).await;
+        }
+    };
+    space.member.life().run_until_stopping(watch).await;
+}
+
+async fn look(space: &DiskSpace, told: &mut Option<Instant>) {
+    let engine = space.member.engine().clone();
+    // Run on a thread that may block, because this calls the file system.
+    let Ok(Ok(free)) = spawn_blocking(move || engine.free_bytes()).await else { return };
+    let before = space.level();
+    let room = space.reserve.judge(before, free);
+    space.free.store(free, Ordering::Relaxed);
+    space.mine.store(room as u8, Ordering::Relaxed);
+    ::metrics::gauge!(metrics::DISK_ROOM).set(f64::from(room as u8));
+    if room != before {
+        let free_mib = free >> 20;
+        match room {
+            Room::Enough => tracing::info!(free_mib, "the disk has enough free space again"),
+            Room::Little => {
+                tracing::warn!(
+                    free_mib,
+                    "the disk is nearly full: this node leads no more writes; free some disk space"
+                )
+            }
+            Room::None => {
+                tracing::error!(
+                    free_mib,
+                    "the disk is full: this node accepts no more log entries; free some disk space"
+                )
+            }
+        }
+    }
+    let now = space.member.clock().now();
+    if room == Room::Enough {
+        if told.take().is_some() {
+            tell(space, true).await;
+        }
+        return;
+    }
+    if told.is_none_or(|last| now.saturating_duration_since(last) >= TELL_EVERY) {
+        *told = Some(now);
+        tell(space, false).await;
+    }
+    space.handover.pass_on(|_, to| space.can_lead(to)).await;
+}
+
+/// Reports to the nodes that share groups with this one, and records their responses.
+async fn tell(space: &DiskSpace, enough: bool) {
+    let voters =
+        space.member.replicas().groups().into_iter().flat_map(|shard| shard.group().status().voters.into_values());
+    let others: BTreeSet<NodeId> = voters.filter(|&other| other != space.member.id()).collect();
+    let question = RoomAsk { node: space.member.id(), enough };
+    let peers = space.member.peers();
+    let told = others.iter().map(|&other| peers.ask_for(other, &question, TELL_TIMEOUT));
+    let now = space.member.clock().now();
+    for (&other, answer) in others.iter().zip(join_all(told).await) {
+        // Record nothing for a node that does not respond: `voters_with_room` does not count dead nodes anyway.
+        if let Ok(enough) = answer {
+            space.note(other, enough, now);
+        }
+    }
+}

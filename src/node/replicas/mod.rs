@@ -1,0 +1,75 @@
+//! The replicas of this node. Creates, changes and removes them until they match
+//! the catalog, and transfers their leaderships to other nodes.
+//!
+//! - [`Host`] starts replicas; `removal` removes them.
+//! - `reconcile`: creates replicas, and starts the next step of every other change. `busy`: keeps a step from running
+//!   twice at the same time.
+//! - `members`: changes the members of a group to those that the catalog wants.
+//! - `splits`, `merges`: the steps of a split and of a merge.
+//! - `exchanges`: the steps by which shards join and leave a carrier. `guests`: serves the guests of the carriers on
+//!   this node, and creates the replicas of those that have left.
+//! - `takeover`: campaigns early when another node's process has ended, without waiting for the election timeout.
+//! - `handover`: transfers leaderships: one on request, all of them before a stop.
+//! - `fitness`: transfers leaderships while the disk is stalled or the clock is wrong.
+//! - `disk_space`: transfers leaderships when the disk is nearly full, and later refuses log entries.
+//! - `sweeper`: removes deleted rows from the disk; `reclaim`: frees the disk space of dropped tables and of replicas
+//!   that have moved away.
+//!
+//! Invariants: the id of a replica that was destroyed here is never used again. The catalog only says which ranges the
+//! shards should have; a range changes when the log of its shard says so. Every step is safe to repeat, so the node
+//! continues after a crash at any point.
+//!
+//! Out of scope: choosing the desired replicas and ranges (`control`).
+
+mod busy;
+mod disk_space;
+mod exchanges;
+mod fitness;
+mod guests;
+mod handover;
+mod hosting;
+mod members;
+mod merges;
+pub mod metrics;
+mod reclaim;
+mod reconcile;
+mod removal;
+mod splits;
+mod sweeper;
+mod takeover;
+
+pub use disk_space::{DiskSpace, RoomAsk};
+pub use exchanges::{AllSealedAsk, ExchangeNews, StoredAsk};
+pub use fitness::Fitness;
+pub use handover::{Handover, NeededAsk, StoppingAsk, TransferAsk};
+pub use hosting::Host;
+#[cfg(test)]
+pub(crate) use members::tests::real;
+pub use members::{MemberAnswer, MemberAsk};
+pub use merges::{MergeNews, ReleaseAsk, SealAsk, SealedAsk};
+pub use reconcile::recover;
+pub use splits::SplitNews;
+pub use takeover::{SIGNS_MAX, Takeover};
+
+use std::sync::Arc;
+
+use tokio::sync::mpsc;
+use trivet_base::runtime::spawn;
+use trivet_shard::News;
+
+use crate::peers::Sign;
+
+/// Starts the background tasks that manage the replicas.
+pub fn start(host: &Arc<Host>, takeover: &Arc<Takeover>, signs: mpsc::Receiver<Sign>, news: mpsc::Receiver<News>) {
+    spawn(fitness::run(host.fitness.clone()));
+    spawn(reclaim::run(host.clone()));
+    spawn(disk_space::run(host.fitness.space().clone()));
+    spawn(sweeper::run(host.clone()));
+    spawn(splits::welcome(host.clone(), news));
+    spawn(takeover::run(takeover.clone(), signs));
+}
+
+/// Starts the reconciler. Call [`recover`] first.
+pub fn keep_reconciling(host: &Arc<Host>) {
+    spawn(reconcile::run(host.clone()));
+}

@@ -1,0 +1,323 @@
+//! Serves one page of a table's changes: requests them from all shards in parallel, and advances the position in each.
+//!
+//! A cursor is a list of ranges, each with the position that the client has reached there ([`ChangesCursor`]). For a
+//! page, each range is cut at the shard boundaries into pieces, so that each piece lies in one shard. All pieces are
+//! requested at the same time: from the local replica if it keeps up with its leader, otherwise from the node that
+//! leads the shard. The first piece with changes ends the wait. The page also contains the changes of other pieces that
+//! have arrived by that time; the next page requests the remaining pieces again. An unreachable shard delays only its
+//! own piece. That piece keeps its position, and the age of the page is greater or unknown.
+//!
+//! The first page fixes a position for every piece, so a client that continues from its cursor receives every later
+//! change.
+//!
+//! If a piece no longer lies in one shard when it is requested (`WRONG_EPOCH`), it is cut again. A position is valid
+//! for whichever shard owns the range, so splits, merges, moves and failovers need no other handling.
+//!
+//! Out of scope: following changes page by page (`client::following`). The client sends a separate request for each
+//! piece, so that changes in one piece do not interrupt the wait for the others.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::StreamExt;
+use futures::future::{BoxFuture, FutureExt};
+use futures::stream::FuturesUnordered;
+use trivet_base::catalog::TableEntry;
+use trivet_base::keyspace::{ChangesCursor, Filter, Part};
+use trivet_base::runtime::{Instant, timeout_at};
+use trivet_base::types::{
+    Answer, Change, ChangeKind, ChangesPage, ChangesRequest, Error, Header, Kind, Position, Reason, Request, Response,
+    Result, ShardDescriptor, TableState, Timestamp, Versioned,
+};
+use trivet_projection as projection;
+use trivet_shard::{FollowRequest, Shard};
+use trivet_storage as storage;
+
+use super::door::{Router, mismatched};
+use super::routing::{Context, Routed};
+
+/// A page is answered this long before the caller's deadline, so that the response arrives in time.
+const HEADROOM: Duration = Duration::from_millis(50);
+/// How long a request forwarded to another node waits there for changes. Shorter than the timeout of an attempt.
+const WAIT_ELSEWHERE_MAX: Duration = Duration::from_secs(1);
+/// A local replica whose newest proof of age is older than this counts as lagging; the leader is asked instead.
+const COPY_AGE_MAX: Duration = Duration::from_secs(3);
+/// Approximate limit of the bytes that one shard adds to a page.
+const PIECE_BYTES_MAX: usize = 256 << 10;
+
+/// A shard's response for one piece.
+struct PieceResponse {
+    changes: Vec<Change>,
+    /// Whether the shard returned changes, even if the filter removed all of them.
+    got_on: bool,
+    /// The piece with its new position; several pieces if another node has cut it.
+    parts: Vec<Part>,
+    header: Header,
+    /// All changes acknowledged before this time have been returned.
+    proven: Option<Instant>,
+}
+
+/// A part of the requested ranges that lies in one shard.
+struct Piece {
+    part: Part,
+    /// See [`PieceResponse::proven`].
+    proven: Option<Instant>,
+}
+
+/// The parameters that all pieces of a page share.
+struct Page<'a> {
+    router: &'a Router,
+    request: &'a ChangesRequest,
+    filter: Option<Filter>,
+    context: Context,
+    /// Wait for changes until this time.
+    until: Instant,
+    /// The page must be answered by this time.
+    latest: Instant,
+}
+
+impl Router {
+    /// Returns the next page of changes. Pieces whose shard cannot be reached keep their position.
+    ///
+    /// Errors: `CURSOR_TRIMMED`, `INVALID_CURSOR`, `UNKNOWN_TABLE` if the table was dropped, and internal errors.
+    pub(super) async fn changes(
+        &self,
+        entry: &Arc<TableEntry>,
+        request: ChangesRequest,
+        context: Context,
+    ) -> Result<Answer<ChangesPage>> {
+        let layout = &entry.layout;
+        let cursor = match &request.cursor {
+            Some(bytes) => ChangesCursor::decode(bytes, layout, &request.bounds)?,
+            None => ChangesCursor::begin(layout, &request.bounds, request.after)?,
+        };
+        let filter = layout.scan_range(&request.bounds)?.filter;
+        let now = self.member.clock().now();
+        let latest = context.deadline.checked_sub(HEADROOM).map_or(now, |latest| latest.max(now));
+        let until = (now + request.wait).min(latest);
+        Page { router: self, request: &request, filter, context, until, latest }.fill(entry, cursor).await
+    }
+
+    /// Whether this node has a replica of the shard that is known to keep up with its leader.
+    fn copy_keeps_up(&self, entry: &TableEntry, anchor: &[u8]) -> bool {
+        let shard = self.member.replicas().get(entry.shards.locate(anchor).id);
+        shard.is_some_and(|shard| shard.keeps_up(COPY_AGE_MAX))
+    }
+}
+
+impl Page<'_> {
+    async fn fill(&self, entry: &Arc<TableEntry>, cursor: ChangesCursor) -> Result<Answer<ChangesPage>> {
+        let mut entry = entry.clone();
+        let mut pieces: Vec<Option<Piece>> = Vec::new();
+        let mut asked = FuturesUnordered::new();
+        for part in cursor.parts {
+            self.ask(&entry, part, None, &mut pieces, &mut asked);
+        }
+        let (mut changes, mut bytes, mut header) = (Vec::new(), 0, None);
+        loop {
+            let unbegun = pieces.iter().flatten().any(|piece| piece.part.position.is_none());
+            let next = if unbegun {
+                // The first cursor must contain a position for every piece, so wait for all of them.
+                timeout_at(self.latest, asked.next()).await.flatten()
+            } else if changes.is_empty() {
+                // The request for a reachable piece ends by itself. This timeout is for pieces whose shard cannot be
+                // reached.
+                timeout_at(self.until + HEADROOM / 2, asked.next()).await.flatten()
+            } else if bytes < self.router.limits.page_bytes_max && changes.len() < self.request.changes_max {
+                asked.next().now_or_never().flatten()
+            } else {
+                None
+            };
+            let Some((number, result)) = next else { break };
+            let late = self.router.member.clock().now() >= self.until;
+            match result {
+                Ok(told) => {
+                    pieces[number] = None;
+                    let quiet = told.changes.is_empty();
+                    bytes += told.changes.iter().map(size).sum::<usize>();
+                    changes.extend(told.changes);
+                    header = Some(told.header);
+                    for part in told.parts {
+                        if quiet && (!late || told.got_on && changes.is_empty()) && !self.context.forwarded {
+                            self.ask(&entry, part, told.proven, &mut pieces, &mut asked);
+                        } else {
+                            pieces.push(Some(Piece { part, proven: told.proven }));
+                        }
+                    }
+                }
+                Err(error) if self.context.forwarded => return Err(error),
+                Err(error) => {
+                    entry = self.still_there(&entry)?;
+                    let Some(Piece { part, proven }) = pieces[number].take() else { continue };
+                    match error.kind() {
+                        Kind::Refresh if !late => self.ask(&entry, part, proven, &mut pieces, &mut asked),
+                        // The attempts have lasted until the deadline. This piece has no proof, so the page reports no
+                        // age.
+                        Kind::Redirect | Kind::Refresh | Kind::Unavailable | Kind::Undetermined => {
+                            pieces.push(Some(Piece { part, proven: None }));
+                        }
+                        _ => return Err(error),
+                    }
+                }
+            }
+        }
+        let pieces: Vec<Piece> = pieces.into_iter().flatten().collect();
+        if pieces.iter().any(|piece| piece.part.position.is_none()) {
+            let why = "a shard cannot be reached, so its first position is unknown: try again in a moment";
+            return Err(Error::new(Reason::NoQuorum, why));
+        }
+        Ok(self.answer(&entry, changes, pieces, header))
+    }
+
+    /// Cuts a range of the cursor at the shard boundaries, and requests each piece.
+    fn ask<'s>(
+        &'s self,
+        entry: &Arc<TableEntry>,
+        part: Part,
+        proven: Option<Instant>,
+        pieces: &mut Vec<Option<Piece>>,
+        asked: &mut FuturesUnordered<BoxFuture<'s, (usize, Result<PieceResponse>)>>,
+    ) {
+        for part in cut(entry, part) {
+            let (entry, number, this) = (entry.clone(), pieces.len(), part.clone());
+            pieces.push(Some(Piece { part, proven }));
+            asked.push(async move { (number, self.piece(&entry, this).await) }.boxed());
+        }
+    }
+
+    /// Builds the page from the changes received and the positions of all pieces.
+    fn answer(
+        &self,
+        entry: &TableEntry,
+        changes: Vec<Change>,
+        mut pieces: Vec<Piece>,
+        header: Option<Header>,
+    ) -> Answer<ChangesPage> {
+        let mut header = header.unwrap_or_else(|| self.router.idle_header(entry));
+        // The page is as old as its oldest piece. If a piece has no proof, the age is unknown.
+        let oldest = pieces.iter().map(|piece| piece.proven).min().flatten();
+        header.age = oldest.map(|oldest| self.router.member.clock().now().saturating_duration_since(oldest));
+        pieces.sort_by(|one, other| one.part.start.cmp(&other.part.start));
+        let cursor = ChangesCursor { parts: pieces.into_iter().map(|piece| piece.part).collect() };
+        let cursor = cursor.encode(&entry.layout, &self.request.bounds);
+        Answer { header, body: ChangesPage { changes, cursor } }
+    }
+
+    /// The current entry of the table, if the table is still in service.
+    fn still_there(&self, entry: &TableEntry) -> Result<Arc<TableEntry>> {
+        let TableEntry { descriptor, .. } = entry;
+        let now = self.router.member.directory().table(descriptor.id).cloned();
+        now.filter(|now| now.descriptor.state == TableState::Ready).ok_or_else(|| {
+            Error::new(Reason::UnknownTable, format!("table '{}' was dropped and has no more changes", descriptor.name))
+        })
+    }
+
+    /// Requests one piece from the shard that owns it.
+    async fn piece(&self, entry: &Arc<TableEntry>, part: Part) -> Result<PieceResponse> {
+        let (router, request, context, until) = (self.router, self.request, self.context, self.until);
+        let layout = &entry.layout;
+        let sent = router.member.clock().now();
+        let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| {
+            // A piece without a position begins at the current state of this replica. If the replica lags, the client
+            // receives some older changes too, but misses none.
+            let now = || Position::after(shard.state().last_timestamp);
+            let follow = FollowRequest {
+                start: part.start.clone(),
+                end: part.end.clone(),
+                position: part.position.clone().unwrap_or_else(now),
+                with_replaced: request.with_previous,
+                limits: storage::changes::PageLimits {
+                    changes_max: request.changes_max.max(1),
+                    bytes_max: PIECE_BYTES_MAX,
+                },
+                until: None,
+                with_progress: false,
+            };
+            async move { shard.changes(descriptor.epoch, follow, until).await }
+        };
+        let remote = || {
+            let alone = ChangesCursor { parts: vec![part.clone()] };
+            let wait = until.saturating_duration_since(router.member.clock().now()).min(WAIT_ELSEWHERE_MAX);
+            let cursor = Some(alone.encode(layout, &request.bounds));
+            Request::Changes(ChangesRequest { cursor, after: None, wait, ..request.clone() })
+        };
+        let copies = context.forwarded || router.copy_keeps_up(entry, &part.start);
+        let routed = router.routing.route(entry, &part.start, copies, true, false, context, local, remote).await?;
+        match routed {
+            Routed::Here(served, descriptor) => {
+                let header = router.header(&served, &descriptor);
+                let proven = served.age.and_then(|age| router.member.clock().now().checked_sub(age));
+                let got_on = !served.body.changes.is_empty();
+                let mut changes = Vec::with_capacity(served.body.changes.len());
+                for change in served.body.changes {
+                    let key = layout.decode(&change.key)?;
+                    let wanted = match request.only {
+                        None => true,
+                        Some(ChangeKind::Put) => change.version.value.is_some(),
+                        Some(ChangeKind::Delete) => change.version.value.is_none(),
+                    };
+                    let hidden = entry.descriptor.view.is_some() && projection::hides(&key);
+                    if wanted && !hidden && self.filter.as_ref().is_none_or(|filter| filter.matches(&key)) {
+                        changes.push(shown(key, change));
+                    }
+                }
+                let parts = vec![part.at(served.body.position)];
+                Ok(PieceResponse { changes, got_on, parts, header, proven })
+            }
+            Routed::There(Response::Changes(Answer { header, body })) => {
+                let cursor = ChangesCursor::decode(&body.cursor, layout, &request.bounds)?;
+                if !covers(&cursor.parts, &part) {
+                    return Err(mismatched());
+                }
+                // The other node measured the age after `sent`, so `sent` minus the age is a safe lower bound.
+                let proven = header.age.and_then(|age| sent.checked_sub(age));
+                Ok(PieceResponse { changes: body.changes, got_on: false, parts: cursor.parts, header, proven })
+            }
+            Routed::There(_) => Err(mismatched()),
+        }
+    }
+}
+
+/// Cuts a part at the shard boundaries.
+fn cut(entry: &TableEntry, part: Part) -> Vec<Part> {
+    let starts: Vec<Bytes> = (entry.shards.overlapping(&part.start, &part.end))
+        .map(|shard| Bytes::copy_from_slice(&shard.start))
+        .filter(|start| *start > part.start)
+        .collect();
+    let mut pieces = Vec::with_capacity(starts.len() + 1);
+    let mut rest = part;
+    for start in starts {
+        let (left, right) = rest.cut(&start);
+        pieces.push(left);
+        rest = right;
+    }
+    pieces.push(rest);
+    pieces
+}
+
+/// Whether these parts together are exactly `part`.
+fn covers(parts: &[Part], part: &Part) -> bool {
+    let mut reached = &part.start;
+    for next in parts {
+        if next.start != *reached {
+            return false;
+        }
+        reached = &next.end;
+    }
+    *reached == part.end
+}
+
+fn size(change: &Change) -> usize {
+    let value = change.value.as_ref().map_or(0, Bytes::len);
+    change.key.len() + value + change.previous.as_ref().map_or(0, |previous| previous.value.len())
+}
+
+fn shown(key: Bytes, change: storage::changes::ChangedVersion) -> Change {
+    let storage::changes::ChangedVersion { version, replaced, .. } = change;
+    let previous = replaced.and_then(|replaced| {
+        let (timestamp, expires_ms): (Timestamp, _) = (replaced.timestamp, replaced.expires_ms);
+        replaced.value.map(|value| Versioned { timestamp, value, expires_ms })
+    });
+    Change { key, timestamp: version.timestamp, value: version.value, expires_ms: version.expires_ms, previous }
+}

@@ -1,0 +1,418 @@
+//! The entry point for requests about data: `(table, Request) -> Response`, on any node.
+//!
+//! The node uses its catalog cache to find the shard that owns the key. If the local replica can answer, it does: a
+//! leader answers everything, and any other replica answers a read if it can prove that its data is fresh enough.
+//! Otherwise the node forwards the request, once, to the node that leads the shard. A forwarded request is marked
+//! `forwarded`, and is answered or refused but never forwarded again. So no request travels in circles, and a client
+//! without any routing still reaches every key through any node.
+//!
+//! If an error proves that the request had no effect (not the leader, changed range, no connection), the node retries
+//! until the deadline (`routing`). A write with an unknown outcome is retried only under its request id, which makes
+//! the retry safe. Without a request id the caller receives `RESULT_UNDETERMINED`.
+//!
+//! Scans, which cross shards, are served page by page in `paging`, and changes in `changes`. Each page is routed in the
+//! same way.
+//!
+//! Each call copies its future several times, and a future has the size of its largest branch. So this module and the
+//! modules that it calls box the branches that few calls take, such as scans and retries. The test
+//! `the_async_future_of_a_pipelined_call_takes_at_most_4_kib_of_memory` limits the size.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::future::join_all;
+use parking_lot::Mutex;
+use trivet_base::catalog::TableEntry;
+use trivet_base::keyspace::of_view;
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::runtime::{Instant, Wait, timeout_at, waiting};
+use trivet_base::types::{
+    Answer, Error, Header, Limits, Outcome, Page, Read, ReadLevel, Reason, Request, Response, Result, Row,
+    ShardDescriptor, TableId, Timestamp, Versioned, Write,
+};
+use trivet_shard::{Served, Shard};
+
+use super::freshness::{Freshness, Reached};
+use super::metrics::Requests;
+use super::routing::{Context, Routed, Routing, copies_may_answer};
+use crate::membership::Member;
+use crate::replicas::Fitness;
+
+/// How long this node treats a table as unknown after the catalog's leader has confirmed that it does not exist.
+const UNKNOWN_TABLE_KEPT: Duration = Duration::from_millis(200);
+/// Number of unknown names remembered. Limits the memory that a flood of wrong names can use.
+const UNKNOWN_TABLES_MAX: usize = 1_024;
+
+/// The entry point for requests about data.
+pub struct Router {
+    pub(super) member: Arc<Member>,
+    pub(super) routing: Arc<Routing>,
+    pub(super) freshness: Arc<Freshness>,
+    pub(super) limits: Limits,
+    fitness: Arc<Fitness>,
+    requests: Requests,
+    /// When each unknown table name was last looked up.
+    unknown_tables: Mutex<HashMap<String, Instant>>,
+}
+
+impl Router {
+    /// Creates the router of a node. It refuses writes while the node is not fit to lead ([`Fitness`]).
+    pub fn new(
+        member: Arc<Member>,
+        routing: Arc<Routing>,
+        freshness: Arc<Freshness>,
+        fitness: Arc<Fitness>,
+        limits: Limits,
+    ) -> Router {
+        Router {
+            member,
+            routing,
+            freshness,
+            limits,
+            fitness,
+            requests: Requests::look_up(),
+            unknown_tables: Mutex::default(),
+        }
+    }
+
+    /// Executes one request about the data of one table.
+    ///
+    /// Errors: `UNKNOWN_TABLE`, `CROSS_SHARD`, `INVALID_CURSOR` and the refusals of the shard. `NOT_LEADER` and
+    /// `WRONG_EPOCH` are returned only for forwarded requests; for other requests, the node retries until the deadline.
+    pub async fn execute(&self, table: &str, request: Request, context: Context) -> Result<Response> {
+        let entry = self.table(table, context.deadline).await?;
+        if context.table.is_some_and(|meant| meant != entry.descriptor.id) {
+            let text = format!("the name {table} now belongs to another table: look the table up again");
+            return Err(Error::new(Reason::ShardNotHere, text));
+        }
+        // Convert the keys to the form in which the view stores them. Do this before the request is forwarded, because
+        // a node of an older release does not do it.
+        let request = if entry.descriptor.view.is_some() { of_view(request) } else { request };
+        match request {
+            Request::Write(write) => {
+                self.requests.write.increment(1);
+                self.write(&entry, write, context).await.map(Response::Written)
+            }
+            Request::Read(read) => {
+                self.requests.read.increment(1);
+                self.read(&entry, read, context).await.map(Response::Values)
+            }
+            Request::Scan(scan) => {
+                self.requests.scan.increment(1);
+                Box::pin(self.scan(&entry, scan, context)).await.map(Response::Page)
+            }
+            Request::History { key, before, rows_max } => {
+                self.requests.history.increment(1);
+                Box::pin(self.history(&entry, key, before, rows_max, context)).await.map(Response::Page)
+            }
+            Request::Changes(changes) => {
+                self.requests.changes.increment(1);
+                Box::pin(self.changes(&entry, changes, context)).await.map(Response::Changes)
+            }
+        }
+    }
+
+    /// Returns the table with this name. If the node does not know the name, its catalog cache may be outdated. So the
+    /// node requests the newest revision from the catalog's leader before it reports an unknown table.
+    ///
+    /// Errors: `UNKNOWN_TABLE`, or the reason why the catalog could not be read.
+    pub async fn table(&self, name: &str, deadline: Instant) -> Result<Arc<TableEntry>> {
+        let known = self.member.directory().table_by_name(name).cloned();
+        match known {
+            Some(entry) => Ok(entry),
+            None => Box::pin(self.table_in_newest_catalog(name, deadline)).await,
+        }
+    }
+
+    async fn table_in_newest_catalog(&self, name: &str, deadline: Instant) -> Result<Arc<TableEntry>> {
+        let unknown =
+            || Error::new(Reason::UnknownTable, format!("there is no table '{name}'; `trivet table list` shows them"));
+        let now = self.member.clock().now();
+        let asked_lately = {
+            let mut tables = self.unknown_tables.lock();
+            if tables.len() >= UNKNOWN_TABLES_MAX {
+                tables.retain(|_, asked| now.saturating_duration_since(*asked) < UNKNOWN_TABLE_KEPT);
+            }
+            tables.get(name).is_some_and(|asked| now.saturating_duration_since(*asked) < UNKNOWN_TABLE_KEPT)
+        };
+        if asked_lately {
+            return Err(unknown());
+        }
+        let caught_up = timeout_at(deadline, async {
+            let revision = self.member.newest_revision().await?;
+            self.member.wait_for_revision(revision).await;
+            Ok::<_, Error>(())
+        });
+        match caught_up.await {
+            Some(Ok(())) => {}
+            Some(Err(error)) => return Err(error),
+            None => return Err(Error::new(Reason::DeadlineExceeded, "the catalog could not be read in time")),
+        }
+        if let Some(entry) = self.member.directory().table_by_name(name) {
+            return Ok(entry.clone());
+        }
+        let mut tables = self.unknown_tables.lock();
+        if tables.len() < UNKNOWN_TABLES_MAX {
+            tables.insert(name.to_owned(), now);
+        }
+        Err(unknown())
+    }
+
+    async fn write(&self, entry: &Arc<TableEntry>, write: Write, context: Context) -> Result<Answer<Outcome>> {
+        if entry.descriptor.id == TableId::SYSTEM {
+            return Err(Error::new(
+                Reason::ReadOnlyTable,
+                "the system table cannot be written directly: use the commands `trivet table`, `node` and `shard`",
+            ));
+        }
+        if entry.descriptor.view.is_some() {
+            let text = format!("{} is a view: write to the tables that it is derived from", entry.descriptor.name);
+            return Err(Error::new(Reason::ReadOnlyTable, text));
+        }
+        let layout = &entry.layout;
+        let mut keys = (write.operations.iter().map(|operation| &operation.key))
+            .chain(write.conditions.iter().map(|condition| &condition.key));
+        let first = keys
+            .next()
+            .ok_or_else(|| Error::new(Reason::BatchTooLarge, "a batch needs at least one operation or condition"))?;
+        let atom = layout.atom(first);
+        if keys.any(|key| layout.atom(key) != atom) {
+            return Err(Error::new(
+                Reason::CrossShard,
+                "the keys of a batch must share a tag (hash tables: {tag}) or a group (range tables with a delimiter), \
+                 so that they stay in one shard",
+            ));
+        }
+        let anchor = layout.encode(first);
+        let repeatable = write.request.is_some();
+        let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| {
+            let mut encoded = write.clone();
+            for condition in &mut encoded.conditions {
+                condition.key = layout.encode(&condition.key);
+            }
+            for operation in &mut encoded.operations {
+                operation.key = layout.encode(&operation.key);
+            }
+            async move {
+                self.fitness.refuse_write(&shard)?;
+                shard.admit(context.rank)?;
+                shard.write(descriptor.epoch, encoded, context.deadline).await
+            }
+        };
+        let remote = || Request::Write(write.clone());
+        let response = self.routing.route(entry, &anchor, false, repeatable, true, context, local, remote).await?;
+        match response {
+            Routed::Here(served, descriptor) => Ok(self.answer_of(served, &descriptor)),
+            Routed::There(Response::Written(answer)) => Ok(answer),
+            Routed::There(_) => Err(mismatched()),
+        }
+    }
+
+    async fn read(
+        &self,
+        entry: &Arc<TableEntry>,
+        read: Read,
+        context: Context,
+    ) -> Result<Vec<Answer<Option<Versioned>>>> {
+        let mut entry = entry.clone();
+        loop {
+            match self.read_by(&entry, &read, context).await {
+                Err(error) if error.reason == Reason::WrongEpoch && !context.forwarded => {
+                    entry = self.newer(entry, error, context)?;
+                }
+                done => return done,
+            }
+        }
+    }
+
+    /// Returns the current entry of a table, so that a request that was planned with an outdated entry can be planned
+    /// again. Returns `error` if no time is left or there is no newer entry.
+    pub(super) fn newer(&self, entry: Arc<TableEntry>, error: Error, context: Context) -> Result<Arc<TableEntry>> {
+        let newer = self.member.directory().table(entry.descriptor.id).cloned();
+        newer.filter(|newer| newer.shards != entry.shards && self.member.clock().now() < context.deadline).ok_or(error)
+    }
+
+    /// Reads each key from its shard. `entry` determines the shards.
+    async fn read_by(
+        &self,
+        entry: &Arc<TableEntry>,
+        read: &Read,
+        context: Context,
+    ) -> Result<Vec<Answer<Option<Versioned>>>> {
+        let encoded: Vec<Bytes> = read.keys.iter().map(|key| entry.layout.encode(key)).collect();
+        match encoded.len() {
+            1 => self.read_group(entry, read, encoded, &[0], context).await,
+            _ => Box::pin(self.read_groups(entry, read, encoded, context)).await,
+        }
+    }
+
+    /// Groups the keys by shard, and reads all groups concurrently.
+    async fn read_groups(
+        &self,
+        entry: &Arc<TableEntry>,
+        read: &Read,
+        encoded: Vec<Bytes>,
+        context: Context,
+    ) -> Result<Vec<Answer<Option<Versioned>>>> {
+        let mut groups: Vec<(Arc<ShardDescriptor>, Vec<usize>)> = Vec::new();
+        for (position, key) in encoded.iter().enumerate() {
+            let shard = entry.shards.locate(key);
+            match groups.iter_mut().find(|(known, _)| known.id == shard.id) {
+                Some((_, positions)) => positions.push(position),
+                None => groups.push((shard.clone(), vec![position])),
+            }
+        }
+        let reads = groups.iter().map(|(_, positions)| {
+            let keys = positions.iter().map(|&position| encoded[position].clone()).collect();
+            self.read_group(entry, read, keys, positions, context)
+        });
+        let mut answers: Vec<Option<Answer<Option<Versioned>>>> = vec![None; read.keys.len()];
+        for ((_, positions), group) in groups.iter().zip(join_all(reads).await) {
+            for (&position, answer) in positions.iter().zip(group?) {
+                answers[position] = Some(answer);
+            }
+        }
+        Ok(answers.into_iter().map(|answer| answer.expect("each key belongs to one group")).collect())
+    }
+
+    /// Reads keys that lie in one shard.
+    async fn read_group(
+        &self,
+        entry: &Arc<TableEntry>,
+        read: &Read,
+        keys: Vec<Bytes>,
+        positions: &[usize],
+        context: Context,
+    ) -> Result<Vec<Answer<Option<Versioned>>>> {
+        let level = if planted::is(Bug::FollowerRead) { ReadLevel::Any } else { read.level };
+        let copies = copies_may_answer(level, read.any_replica);
+        let keys = &keys;
+        let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| async move {
+            match &entry.descriptor.view {
+                None => shard.read(descriptor.epoch, keys, level, context.deadline).await,
+                Some(view) => {
+                    let reach = Box::pin(self.freshness.reach_view(entry, view, &shard, level, context.deadline));
+                    let reached = waiting(Wait::View, reach).await?;
+                    let served = shard.read(descriptor.epoch, keys, reached.level, context.deadline).await?;
+                    Ok(self.aged(served, reached))
+                }
+            }
+        };
+        let remote = || {
+            let keys = positions.iter().map(|&position| read.keys[position].clone()).collect();
+            Request::Read(Read { keys, level, any_replica: read.any_replica })
+        };
+        match self.routing.route(entry, &keys[0], copies, true, keys.len() == 1, context, local, remote).await? {
+            Routed::Here(served, descriptor) => {
+                let header = self.header(&served, &descriptor);
+                Ok(served.body.into_iter().map(|body| Answer { header: header.clone(), body }).collect())
+            }
+            Routed::There(Response::Values(answers)) if answers.len() == keys.len() => Ok(answers),
+            Routed::There(_) => Err(mismatched()),
+        }
+    }
+
+    /// The newest versions of a key, up to the limits of a page. The page has a cursor if it ended because of the size
+    /// of the values.
+    async fn history(
+        &self,
+        entry: &Arc<TableEntry>,
+        key: Bytes,
+        before: Option<Timestamp>,
+        rows_max: usize,
+        context: Context,
+    ) -> Result<Answer<Page>> {
+        let encoded = entry.layout.encode(&key);
+        let limits = &self.limits;
+        let (rows_max, bytes_max) = (rows_max.clamp(1, limits.page_rows_max), limits.page_bytes_max);
+        let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| {
+            let encoded = encoded.clone();
+            let before = before.unwrap_or(Timestamp::MAX);
+            async move { shard.history(descriptor.epoch, encoded, before, (rows_max, bytes_max), context.deadline).await }
+        };
+        let remote = || Request::History { key: key.clone(), before, rows_max };
+        match self.routing.route(entry, &encoded, false, true, true, context, local, remote).await? {
+            Routed::Here(served, descriptor) => {
+                let header = self.header(&served, &descriptor);
+                let rows = served.body.into_iter().map(|version| Row {
+                    key: key.clone(),
+                    timestamp: version.timestamp,
+                    value: version.value,
+                    expires_ms: version.expires_ms,
+                });
+                Ok(Answer { header, body: page_of_history(rows.collect(), None, bytes_max) })
+            }
+            // A node of an older release sends all versions, regardless of their size, so cut the page here.
+            Routed::There(Response::Page(Answer { header, body: Page { rows, cursor, .. } })) => {
+                Ok(Answer { header, body: page_of_history(rows, cursor, bytes_max) })
+            }
+            Routed::There(_) => Err(mismatched()),
+        }
+    }
+
+    /// Replaces the age of a response from a view by the age that the view's sources prove. The age relative to the
+    /// view's own leader says nothing about the sources.
+    pub(super) fn aged<T>(&self, served: Served<T>, reached: Reached) -> Served<T> {
+        let now = self.member.clock().now();
+        Served { age: reached.proven.map(|asked| now.saturating_duration_since(asked)), ..served }
+    }
+
+    pub(super) fn header<T>(&self, served: &Served<T>, descriptor: &ShardDescriptor) -> Header {
+        let identity = self.member.identity().expect("a node with replicas is a member");
+        Header {
+            cluster: identity.cluster,
+            node: identity.node,
+            shard: descriptor.id,
+            epoch: served.epoch,
+            role: served.role,
+            as_of: served.as_of,
+            age: served.age,
+            degraded: false,
+        }
+    }
+
+    /// The header of a response for which no shard was queried.
+    pub(super) fn idle_header(&self, entry: &TableEntry) -> Header {
+        let identity = self.member.identity().expect("a node with a catalog is a member");
+        let first = entry.shards.iter().next().expect("a table has shards");
+        Header {
+            cluster: identity.cluster,
+            node: identity.node,
+            shard: first.id,
+            epoch: first.epoch,
+            role: trivet_base::types::Role::Follower,
+            as_of: Timestamp::ZERO,
+            age: None,
+            degraded: false,
+        }
+    }
+
+    fn answer_of<T>(&self, served: Served<T>, descriptor: &ShardDescriptor) -> Answer<T> {
+        Answer { header: self.header(&served, descriptor), body: served.body }
+    }
+}
+
+/// Cuts the page after the version at which the total size of the values reaches `bytes_max`. If the page is cut, its
+/// cursor is the version before which the next page starts.
+fn page_of_history(mut rows: Vec<Row>, cursor: Option<Bytes>, bytes_max: usize) -> Page {
+    let mut bytes = 0;
+    let full = rows.iter().position(|row| {
+        bytes += row.value.as_ref().map_or(0, Bytes::len);
+        bytes >= bytes_max
+    });
+    let cursor = match full {
+        Some(last) => {
+            rows.truncate(last + 1);
+            Some(Bytes::from(rows[last].timestamp.to_string()))
+        }
+        None => cursor,
+    };
+    Page { count: rows.len() as u64, rows, cursor }
+}
+
+/// The error for a response that does not belong to the request.
+pub fn mismatched() -> Error {
+    Error::internal("another node sent a response of the wrong kind; check that all nodes run compatible versions")
+}

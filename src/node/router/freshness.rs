@@ -1,0 +1,415 @@
+//! Determines how old a replica of a view is, and waits until it is fresh enough for a read.
+//!
+//! A view is a copy of its sources, so the sources prove its age. The node notes the time and requests the newest
+//! version of every shard of every source, confirmed by a quorum. The result is a [`Proof`]. When a replica of a shard
+//! of the view has applied all these versions, it contains every write that was acknowledged before the request. The
+//! age of the replica is then the time since the request. This holds for leaders and followers, so any replica can give
+//! a linearizable answer if the proof was requested after the read arrived. No clock of another node is involved.
+//!
+//! Reads share requests. While a request is in flight, newly arriving reads wait for the next one, and then all use its
+//! result.
+
+use std::collections::{HashMap, VecDeque};
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use parking_lot::Mutex;
+use trivet_base::catalog::TableEntry;
+use trivet_base::keyspace::Watermark;
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::runtime::{Instant, sleep, spawn, timeout_at};
+use trivet_base::types::{Error, ReadLevel, Reason, Result, TableId, Timestamp, ViewDescriptor};
+use trivet_projection::stops_at_bad_documents;
+use trivet_shard::Shard;
+
+use super::newest::{NewestAnswer, newest_of_shards};
+use crate::membership::Member;
+use crate::peers::ask::ASK_TIMEOUT;
+
+/// Maximum number of proofs kept for one view. The older ones show the age of replicas that lag.
+const PROOFS_MAX: usize = 32;
+/// Maximum age of the newest proof while a view is read at level `any`. Such a read reports the age that a proof shows.
+/// Without regular new proofs, the reported age would be much greater than the real one.
+const ANY_AGE_PROVEN: Duration = Duration::from_millis(100);
+/// Retry delay for clients that read a view while it is being built.
+const BUILT_RETRY: Duration = Duration::from_secs(1);
+/// How long a read waits for a follower to catch up.
+const COPY_WAIT: Duration = Duration::from_millis(300);
+/// Pause between two attempts to query the sources.
+const ASK_AGAIN: Duration = Duration::from_millis(50);
+/// A read is answered, or refused with the reason, this long before the caller's deadline.
+const HEADROOM: Duration = Duration::from_millis(50);
+/// Maximum number of source ranges named in an error.
+const NAMED_MAX: usize = 5;
+
+/// The newest versions of a view's sources at one moment.
+#[derive(Debug)]
+struct Proof {
+    /// When the versions were requested. They cover every write acknowledged before.
+    asked: Instant,
+    /// Ranges of encoded keys of the sources, each with its newest version.
+    newest: Vec<(Bytes, Bytes, Timestamp)>,
+}
+
+/// The proofs of one view.
+#[derive(Default)]
+struct Known {
+    proofs: Mutex<VecDeque<Arc<Proof>>>,
+    /// Locked while a request to the sources is in flight.
+    asking: tokio::sync::Mutex<()>,
+}
+
+/// The proofs of all views that this node has read.
+pub struct Freshness {
+    member: Arc<Member>,
+    views: Mutex<HashMap<TableId, Arc<Known>>>,
+}
+
+/// A source that a view lags behind.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SourceLag {
+    /// The source.
+    pub table: TableId,
+    /// Whether the view is still copying the initial state of the source.
+    pub building: bool,
+}
+
+/// How a replica can answer a read of a view.
+#[derive(Clone, Copy, Debug)]
+pub struct Reached {
+    /// The level at which to read the replica.
+    pub level: ReadLevel,
+    /// The replica contains every write to the sources acknowledged before this time. `None` if no such time is known.
+    pub proven: Option<Instant>,
+}
+
+impl Freshness {
+    /// Creates a `Freshness` without proofs.
+    pub fn new(member: Arc<Member>) -> Freshness {
+        Freshness { member, views: Mutex::default() }
+    }
+
+    /// Waits until a replica of a view can answer a read at this level.
+    ///
+    /// Errors: `VIEW_BEHIND`, which names the sources that the view lags behind; `TOO_STALE`, which names the leader,
+    /// if a follower does not catch up in time.
+    pub async fn reach_view(
+        self: &Arc<Self>,
+        entry: &TableEntry,
+        view: &ViewDescriptor,
+        shard: &Shard,
+        level: ReadLevel,
+        deadline: Instant,
+    ) -> Result<Reached> {
+        let ready = view.ready || matches!(level, ReadLevel::Any | ReadLevel::AsOf(_));
+        if !ready {
+            let text = format!("{} is being built; `trivet view describe` shows the progress", entry.descriptor.name);
+            return Err(Error::new(Reason::ViewBehind, text).with_retry_after(BUILT_RETRY));
+        }
+        let known = self.of(entry.descriptor.id);
+        let now = self.member.clock().now();
+        let deadline = deadline.checked_sub(HEADROOM).map_or(now, |latest| latest.max(now));
+        // A follower may be cut off from its leader, so do not wait long for it. The leader has the newest rows of the
+        // view.
+        let leads = shard.is_leader();
+        let deadline = if leads { deadline } else { deadline.min(now + COPY_WAIT) };
+        let age_max = match level {
+            ReadLevel::AsOf(_) => return Ok(Reached { level, proven: None }),
+            ReadLevel::Any => {
+                self.prove_in_background(entry, &known, ANY_AGE_PROVEN);
+                return Ok(Reached { level, proven: known.newest_within(shard) });
+            }
+            ReadLevel::MaxAge(age) => {
+                // Request the next proof when half of the allowed age has passed, so that later reads need not wait.
+                self.prove_in_background(entry, &known, age / 2);
+                let proven = known.newest_within(shard);
+                if proven.is_some_and(|asked| now.saturating_duration_since(asked) <= age) {
+                    return Ok(Reached { level: ReadLevel::Any, proven });
+                }
+                age
+            }
+            ReadLevel::AtLeast(token)
+                if (self.ranges_of_sources(view)).is_some_and(|ranges| has_taken(shard, &ranges, token.timestamp)) =>
+            {
+                return Ok(Reached { level: ReadLevel::Any, proven: known.newest_within(shard) });
+            }
+            ReadLevel::AtLeast(_) | ReadLevel::Linearizable => Duration::ZERO,
+        };
+        // A proof that another read has requested since this time is new enough.
+        let since = now.checked_sub(age_max).unwrap_or(now);
+        let behind = |proof: Option<&Proof>| {
+            if leads {
+                return self.behind(entry, shard, proof);
+            }
+            let text =
+                format!("this replica of {} did not catch up in time: read from its leader", entry.descriptor.name);
+            Error::new(Reason::TooStale, text).with_leader(shard.leader().map(|(_, node)| node))
+        };
+        let Some(proof) = timeout_at(deadline, self.sources_since(entry, &known, since, true)).await else {
+            return Err(behind(None));
+        };
+        let proof = proof?;
+        let upto = match level {
+            ReadLevel::AtLeast(token) => token.timestamp,
+            _ => Timestamp::MAX,
+        };
+        let mut applied = shard.applied();
+        loop {
+            applied.borrow_and_update();
+            if proof.is_reached(shard, upto) {
+                // If the replica has applied only some of the versions of this proof, this proof does not show the age
+                // of the replica, but an older one may.
+                let proven = (upto == Timestamp::MAX).then_some(proof.asked).or_else(|| known.newest_within(shard));
+                return Ok(Reached { level: ReadLevel::Any, proven });
+            }
+            match timeout_at(deadline, applied.changed()).await {
+                Some(Ok(())) => {}
+                _ => return Err(behind(Some(&proof))),
+            }
+        }
+    }
+
+    /// The key ranges of all sources of a view. `None` while this node's catalog cache is too old to contain all
+    /// of them.
+    fn ranges_of_sources(&self, view: &ViewDescriptor) -> Option<Vec<(Bytes, Bytes)>> {
+        let directory = self.member.directory();
+        view.sources.iter().map(|source| Some(directory.table(*source)?.layout.table_range())).collect()
+    }
+
+    /// Returns a proof requested at or after `since`. Set `awaited` if a reader waits until the view has applied the
+    /// versions of the proof.
+    async fn sources_since(
+        &self,
+        entry: &TableEntry,
+        known: &Known,
+        since: Instant,
+        awaited: bool,
+    ) -> Result<Arc<Proof>> {
+        let newest = || known.proofs.lock().back().filter(|proof| proof.asked >= since).cloned();
+        loop {
+            let _asking = known.asking.lock().await;
+            if let Some(proof) = newest() {
+                return Ok(proof);
+            }
+            let asked = self.member.clock().now();
+            match self.newest_of_sources(entry, awaited).await {
+                Ok(newest) => {
+                    let proof = Arc::new(Proof { asked, newest });
+                    known.keep(proof.clone());
+                    return Ok(proof);
+                }
+                Err(error) if error.reason == Reason::UnknownTable => return Err(error),
+                Err(error) => {
+                    tracing::debug!(view = entry.descriptor.name, %error, "a source did not report its newest version");
+                    sleep(ASK_AGAIN).await;
+                }
+            }
+        }
+    }
+
+    /// Requests a proof in the background if the newest one is older than `age`.
+    fn prove_in_background(self: &Arc<Self>, entry: &TableEntry, known: &Arc<Known>, age: Duration) {
+        let now = self.member.clock().now();
+        let old = known.proofs.lock().back().is_none_or(|proof| now.saturating_duration_since(proof.asked) > age);
+        if !old || known.asking.try_lock().is_err() {
+            return;
+        }
+        if let Some(entry) = self.member.directory().table(entry.descriptor.id).cloned() {
+            let (freshness, known) = (self.clone(), known.clone());
+            spawn(async move {
+                let _ = timeout_at(now + ASK_TIMEOUT, freshness.sources_since(&entry, &known, now, false)).await;
+            });
+        }
+    }
+
+    /// Requests the newest versions of all shards of all sources, each confirmed by a quorum.
+    async fn newest_of_sources(&self, entry: &TableEntry, awaited: bool) -> Result<Vec<(Bytes, Bytes, Timestamp)>> {
+        let directory = self.member.directory();
+        let mut all = Vec::new();
+        for source in entry.descriptor.view.iter().flat_map(|view| &view.sources) {
+            let source = directory.table(*source).ok_or_else(|| {
+                Error::new(Reason::UnknownTable, format!("a source of {} was dropped", entry.descriptor.name))
+            })?;
+            let answers = newest_of_shards(&self.member, source.shards.iter(), awaited).await?;
+            let range = |NewestAnswer { start, end, at }| (Bytes::from(start), Bytes::from(end), at);
+            let mut ranges: Vec<_> = answers.into_iter().map(range).collect();
+            ranges.sort();
+            let (mut reached, end) = source.layout.table_range();
+            for (start, until, _) in &ranges {
+                if *start > reached {
+                    break;
+                }
+                reached = reached.max(until.clone());
+            }
+            if reached < end {
+                let text = format!("shards of {} are being split or merged", source.descriptor.name);
+                return Err(Error::new(Reason::WrongEpoch, text));
+            }
+            all.extend(ranges);
+        }
+        Ok(all)
+    }
+
+    /// The error for a read that has waited too long. It names the sources that the view lags behind.
+    fn behind(&self, entry: &TableEntry, shard: &Shard, proof: Option<&Proof>) -> Error {
+        let name = &entry.descriptor.name;
+        let Some(proof) = proof else {
+            return Error::new(
+                Reason::ViewBehind,
+                format!("the sources of {name} did not report their newest versions in time; try again"),
+            );
+        };
+        let directory = self.member.directory();
+        let sections = sections(shard);
+        let mut lagging: Vec<String> = Vec::new();
+        for (start, end, at) in &proof.newest {
+            if sections.iter().all(|section| stands_at(section, start, end, *at)) {
+                continue;
+            }
+            let source = directory.tables().find(|table| {
+                let (from, to) = table.layout.table_range();
+                from <= *start && *end <= to
+            });
+            if let Some(source) = source {
+                let range = source.layout.describe(start, end);
+                lagging.push(format!("{} ({range})", source.descriptor.name));
+            }
+        }
+        if lagging.is_empty() {
+            let text = format!("{name} was not as fresh as the read requires, but has caught up since; try again");
+            return Error::new(Reason::ViewBehind, text).with_retry_after(ASK_AGAIN);
+        }
+        let more = lagging.len().saturating_sub(NAMED_MAX);
+        lagging.truncate(NAMED_MAX);
+        let mut text = format!("{name} is not as fresh as the read requires: it lags behind {}", lagging.join(", "));
+        if more > 0 {
+            text.push_str(&format!(" and {more} more"));
+        }
+        if entry.descriptor.view.as_ref().is_some_and(|view| stops_at_bad_documents(&view.definition)) {
+            text.push_str(&format!("; `trivet view describe {name}` shows whether it has stopped at a bad document"));
+        }
+        Error::new(Reason::ViewBehind, text).with_retry_after(ASK_AGAIN)
+    }
+
+    /// Returns the sources that these sections of a view lag behind. A section is a range of the view with its own
+    /// positions in the sources. Queries all shards of the sources.
+    pub async fn view_is_behind(&self, entry: &TableEntry, sections: &[Watermark]) -> Result<Vec<SourceLag>> {
+        let newest = self.newest_of_sources(entry, false).await?;
+        let directory = self.member.directory();
+        let mut lags: Vec<SourceLag> = Vec::new();
+        for (start, end, at) in &newest {
+            let behind: Vec<_> = sections.iter().filter(|section| !stands_at(section, start, end, *at)).collect();
+            if behind.is_empty() {
+                continue;
+            }
+            let building = behind.iter().any(|section| {
+                section
+                    .within(start, end)
+                    .iter()
+                    .any(|part| part.position.as_ref().is_some_and(|at| at.after == Timestamp::ZERO))
+            });
+            let table = directory.tables().find(|table| {
+                let (from, to) = table.layout.table_range();
+                from <= *start && *end <= to
+            });
+            let Some(table) = table.map(|table| table.descriptor.id) else { continue };
+            match lags.iter_mut().find(|lag| lag.table == table) {
+                Some(lag) => lag.building |= building,
+                None => lags.push(SourceLag { table, building }),
+            }
+        }
+        Ok(lags)
+    }
+
+    fn of(&self, view: TableId) -> Arc<Known> {
+        let mut views = self.views.lock();
+        if !views.contains_key(&view) {
+            let directory = self.member.directory();
+            views.retain(|known, _| directory.table(*known).is_some());
+        }
+        views.entry(view).or_default().clone()
+    }
+}
+
+impl Known {
+    /// Adds a proof. If there are too many, drops the one whose neighbours are closest to each other in proportion to
+    /// their age. So the age grows by a similar factor from each proof to the next older one, and some proof is close
+    /// to the age of any replica.
+    fn keep(&self, proof: Arc<Proof>) {
+        let mut proofs = self.proofs.lock();
+        if proofs.len() >= PROOFS_MAX {
+            let gap = |at: usize| {
+                let (older, newer) = (proofs[at - 1].asked, proofs[at + 1].asked);
+                (newer - older).as_secs_f64() / (proof.asked - older).as_secs_f64()
+            };
+            let densest = (1..proofs.len() - 1).min_by(|&one, &other| gap(one).total_cmp(&gap(other)));
+            densest.map(|at| proofs.remove(at));
+        }
+        proofs.push_back(proof);
+    }
+
+    /// Returns the latest known time for which this holds: the replica contains every write to the sources that was
+    /// acknowledged before that time.
+    fn newest_within(&self, shard: &Shard) -> Option<Instant> {
+        let proofs = self.proofs.lock();
+        let sections = sections(shard);
+        proofs.iter().rfind(|proof| proof.is_reached_by(&sections, Timestamp::MAX)).map(|proof| proof.asked)
+    }
+}
+
+fn sections(shard: &Shard) -> Vec<Watermark> {
+    let state = shard.state();
+    state.watermarks.sections(&state.start, &state.end)
+}
+
+fn stands_at(section: &Watermark, start: &Bytes, end: &Bytes, at: Timestamp) -> bool {
+    let mut parts = section.within(start, end).into_iter();
+    parts.all(|part| part.position.is_some_and(|position| position.covers(at)))
+}
+
+/// Whether this replica has applied everything up to a version, in all of these ranges of the sources.
+fn has_taken(shard: &Shard, sources: &[(Bytes, Bytes)], upto: Timestamp) -> bool {
+    if planted::is(Bug::TokenOfTheView) {
+        return shard.state().last_timestamp >= upto;
+    }
+    let sections = sections(shard);
+    sources.iter().all(|(start, end)| sections.iter().all(|section| stands_at(section, start, end, upto)))
+}
+
+impl Proof {
+    fn is_reached(&self, shard: &Shard, upto: Timestamp) -> bool {
+        self.is_reached_by(&sections(shard), upto)
+    }
+
+    /// Whether these sections of a view have applied the versions of the proof, or at least everything up to `upto`.
+    fn is_reached_by(&self, sections: &[Watermark], upto: Timestamp) -> bool {
+        let mut newest = self.newest.iter();
+        newest.all(|(start, end, at)| sections.iter().all(|section| stands_at(section, start, end, (*at).min(upto))))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use trivet_base::runtime::Clock;
+
+    use super::*;
+
+    #[test]
+    fn each_kept_freshness_proof_is_at_most_twice_as_old_as_the_next_newer_one() {
+        const EVERY: Duration = Duration::from_millis(100);
+        const ROUNDS: u32 = 20_000;
+        let (known, began) = (Known::default(), Clock::system().now());
+        for round in 0..=ROUNDS {
+            known.keep(Arc::new(Proof { asked: began + EVERY * round, newest: Vec::new() }));
+        }
+        let now = began + EVERY * ROUNDS;
+        let ages: Vec<Duration> = known.proofs.lock().iter().rev().map(|proof| now - proof.asked).collect();
+        assert!(
+            ages.len() <= PROOFS_MAX && ages[0] == Duration::ZERO && ages.last() == Some(&(EVERY * ROUNDS)),
+            "{ages:?}"
+        );
+        // A replica that lags by slightly more than one proof gets the age of the next older one.
+        assert!(ages[1..].windows(2).all(|pair| pair[1] <= pair[0] * 2), "{ages:?}");
+    }
+}

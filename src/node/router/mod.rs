@@ -1,0 +1,25 @@
+//! Routes requests for data.
+//!
+//! A request sent to any node reaches a replica that can answer it.
+//!
+//! - `door`: the entry point, `(table, Request) -> Response`. It answers a request from a local replica, or forwards it
+//!   to a node that can answer.
+//! - `routing`: makes the attempts for one request, and chooses the error if all of them fail.
+//! - `paging`: scans, page by page; `changes`: the changes of a table, page by page.
+//! - `freshness`: the age of a replica of a view, and the wait until it is fresh enough for a read; `newest`: the
+//!   newest versions of the view's sources.
+//!
+//! Out of scope: the connections of clients (`service`), and the order of writes (`shard`).
+
+mod changes;
+mod door;
+mod freshness;
+pub mod metrics;
+mod newest;
+mod paging;
+mod routing;
+
+pub use door::{Router, mismatched};
+pub use freshness::{Freshness, SourceLag};
+pub use newest::{NewestAsk, NewestOfOneAsk, answer_one, answer_several, newest_of_shards};
+pub use routing::{Context, Routed, Routing};

@@ -1,0 +1,140 @@
+//! The newest versions of source shards, each confirmed by a quorum.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::{join, join_all};
+use trivet_base::runtime::Instant;
+use trivet_base::types::{Error, NodeId, Reason, ReplicaRole, Result, ShardDescriptor, ShardId, Timestamp};
+use trivet_shard::Shard;
+
+use crate::membership::Member;
+use crate::peers::ask::Question;
+
+/// How long a local replica of a source may take to prove that it is current. After that, the leader is asked.
+const HERE_WAIT: Duration = Duration::from_millis(100);
+
+/// Requests the newest versions of source shards from a node. An entry of the answer is `None` if the node does not
+/// lead the shard or could not confirm the version.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct NewestAsk {
+    /// The source shards.
+    pub shards: Vec<ShardId>,
+    /// Whether a reader waits until a view has applied these versions.
+    pub awaited: bool,
+}
+
+impl Question for NewestAsk {
+    const KIND: &'static str = "newest_of_several";
+    type Answer = Vec<Option<NewestAnswer>>;
+}
+
+/// Requests the newest version of one source shard from its leader.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct NewestOfOneAsk(NewestAsk);
+
+impl Question for NewestOfOneAsk {
+    const KIND: &'static str = "newest";
+    type Answer = NewestAnswer;
+}
+
+/// The newest version of a source shard.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct NewestAnswer {
+    /// First encoded key of the shard.
+    pub start: Vec<u8>,
+    /// First encoded key after the shard.
+    pub end: Vec<u8>,
+    /// The newest version. It covers every write acknowledged before the request.
+    pub at: Timestamp,
+}
+
+impl NewestAnswer {
+    /// The answer of a replica whose state was just proven to be current.
+    fn of(replica: &Shard) -> Result<NewestAnswer> {
+        let state = replica.state();
+        if state.sealed_for.is_some() {
+            return Err(Error::new(Reason::WrongEpoch, format!("{} is being merged into another shard", replica.id())));
+        }
+        Ok(NewestAnswer { start: state.start.to_vec(), end: state.end.to_vec(), at: state.last_timestamp })
+    }
+}
+
+/// Answers a [`NewestAsk`].
+pub async fn answer_several(member: &Member, question: NewestAsk, deadline: Instant) -> Vec<Option<NewestAnswer>> {
+    let asked = question.shards.iter().map(|&shard| newest_here(member, shard, question.awaited, deadline));
+    join_all(asked).await.into_iter().map(Result::ok).collect()
+}
+
+/// Answers a [`NewestOfOneAsk`].
+pub async fn answer_one(
+    member: &Member,
+    NewestOfOneAsk(question): NewestOfOneAsk,
+    deadline: Instant,
+) -> Result<NewestAnswer> {
+    let [shard] = question.shards[..] else {
+        return Err(Error::invalid("a request for the newest version must name exactly one shard"));
+    };
+    newest_here(member, shard, question.awaited, deadline).await
+}
+
+/// The newest version of a shard that this node leads.
+async fn newest_here(member: &Member, shard: ShardId, awaited: bool, deadline: Instant) -> Result<NewestAnswer> {
+    let replica = member.hosted(shard)?;
+    if !replica.is_leader() {
+        return Err(replica.not_leader());
+    }
+    replica.catch_up(deadline, awaited).await?;
+    NewestAnswer::of(&replica)
+}
+
+/// Requests the newest versions of these shards with few messages. If this node hosts a replica of a shard, the replica
+/// confirms its newest version itself, over the existing link to its leader. The other shards are grouped by their
+/// preferred leaders, and each of these nodes gets one request. If a shard is still without an answer, its current
+/// leader gets a separate request.
+pub async fn newest_of_shards(
+    member: &Member,
+    shards: impl Iterator<Item = &Arc<ShardDescriptor>>,
+    awaited: bool,
+) -> Result<Vec<NewestAnswer>> {
+    let mut here = Vec::new();
+    let mut of_nodes: BTreeMap<NodeId, Vec<&Arc<ShardDescriptor>>> = BTreeMap::new();
+    let mut alone = Vec::new();
+    for shard in shards {
+        match member.current_replica(shard) {
+            Some(replica) => here.push((replica, shard)),
+            None => match shard.replicas.iter().find(|replica| replica.role == ReplicaRole::Voter) {
+                Some(first) => of_nodes.entry(first.node).or_default().push(shard),
+                None => alone.push(shard),
+            },
+        }
+    }
+    let deadline = member.clock().now() + HERE_WAIT;
+    let proven = here.into_iter().map(|(replica, shard)| async move {
+        let caught_up = replica.catch_up(deadline, awaited).await;
+        (caught_up.and_then(|()| NewestAnswer::of(&replica)).ok(), shard)
+    });
+    let asked = of_nodes.into_iter().map(|(leader, shards)| async move {
+        let question = NewestAsk { shards: shards.iter().map(|shard| shard.id).collect(), awaited };
+        let answer = member.peers().ask(leader, &question).await;
+        let answers = answer.ok().filter(|answers| answers.len() == shards.len());
+        answers.unwrap_or_else(|| vec![None; shards.len()]).into_iter().zip(shards)
+    });
+    let (proven, asked) = join(join_all(proven), join_all(asked)).await;
+    let mut newest = Vec::new();
+    for (answer, shard) in proven.into_iter().chain(asked.into_iter().flatten()) {
+        match answer {
+            Some(answer) => newest.push(answer),
+            None => alone.push(shard),
+        }
+    }
+    let asked = alone.into_iter().map(|shard| async move {
+        let question = NewestOfOneAsk(NewestAsk { shards: vec![shard.id], awaited });
+        member.ask_shard_leader(shard, &question).await
+    });
+    for answer in join_all(asked).await {
+        newest.push(answer?);
+    }
+    Ok(newest)
+}

@@ -1,0 +1,429 @@
+//! Routes one request from this node to a replica that can answer it, and retries until the deadline.
+//!
+//! The target is the replica on this node if it leads the shard, or if any replica may answer the request. Otherwise it
+//! is the node that leads the shard. A local replica that does not lead is asked only once: if it cannot prove the
+//! required freshness, the leader is asked as if there were no local replica. The router skips a local replica whose
+//! epoch is older than the catalog's.
+//!
+//! If an attempt at a write may have taken effect, the final error says so ([`Attempts`]). `client::retry` applies the
+//! same rule to the attempts of a client.
+
+use std::collections::HashMap;
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+use parking_lot::RwLock;
+use tokio::sync::watch;
+use trivet_base::catalog::TableEntry;
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::runtime::{Instant, Stopwatch, Wait, random_u64, timeout_at, waiting};
+use trivet_base::types::{
+    Attempts, Error, Kind, NodeId, Rank, ReadLevel, Reason, ReplicaId, Request, Response, Result, ShardDescriptor,
+    ShardId, TableId, TableRef,
+};
+use trivet_client::{Caller, Connection};
+use trivet_raft::Status;
+use trivet_shard::{Served, Shard};
+
+use super::metrics;
+use crate::membership::Member;
+
+/// Wait between attempts. It ends early when the shard gets a new leader ([`another_leads`]) or a new range. So no time
+/// is lost after a leadership transfer, the first election of a new shard or an early election, which take only a few
+/// milliseconds. Other elections take about a second, and more frequent attempts would only add load.
+const RETRY_WAIT: Duration = Duration::from_millis(40);
+/// Timeout of one forwarded attempt that can be repeated safely: a node that hangs must not use up the whole deadline.
+const ATTEMPT_TIMEOUT: Duration = Duration::from_millis(1_500);
+
+/// The parameters of a call besides its request.
+#[derive(Clone, Copy, Debug)]
+pub struct Context {
+    /// Give up at this time.
+    pub deadline: Instant,
+    /// Another node has forwarded the request, so answer or refuse it, but do not forward it again.
+    pub forwarded: bool,
+    /// The id of the intended table, if the caller knows it. Several tables may have had the same name over time.
+    pub table: Option<TableId>,
+    /// How important the call is.
+    pub rank: Rank,
+}
+
+impl Context {
+    /// The context of a call that no other node has forwarded.
+    pub fn new(deadline: Instant, rank: Rank) -> Context {
+        Context { deadline, forwarded: false, table: None, rank }
+    }
+}
+
+/// Where the next attempt can be made.
+enum Target {
+    Here(Arc<Shard>),
+    There(NodeId),
+    Nowhere,
+}
+
+/// An answer, with its origin.
+pub enum Routed<T> {
+    /// From a replica of this node.
+    Here(Served<T>, Arc<ShardDescriptor>),
+    /// From another node.
+    There(Response),
+}
+
+/// Whether a replica other than the leader may answer a read, if it can. For a linearizable read, it would have to
+/// contact the leader anyway, and the client would not learn where the leader is. So it answers such a read only if the
+/// client accepts any replica.
+pub fn copies_may_answer(level: ReadLevel, any_replica: bool) -> bool {
+    any_replica || level != ReadLevel::Linearizable
+}
+
+/// The failed attempts of one call, as far as they decide its final error.
+#[derive(Debug, Default)]
+struct Failures {
+    attempts: Attempts,
+    /// The last refusal by a leader whose disk was full.
+    told: Option<Error>,
+}
+
+impl Failures {
+    /// Records a failed attempt that is followed by another.
+    fn note(&mut self, error: &Error) {
+        self.attempts.note(error);
+        if error.reason == Reason::DiskFull {
+            self.told = Some(error.clone());
+        }
+    }
+
+    /// The error to return when the last attempt failed with `error`.
+    fn last_word(self, error: Error) -> Error {
+        // A timeout or a missing leader at the end says less than the reason that a leader gave.
+        let says_little = matches!(error.reason, Reason::DeadlineExceeded | Reason::NoQuorum | Reason::NotLeader);
+        let error = self.told.filter(|_| says_little).unwrap_or(error);
+        if planted::is(Bug::ForgottenAttempt) { error } else { self.attempts.last_word(error) }
+    }
+}
+
+/// Finds the replica for a request.
+pub struct Routing {
+    member: Arc<Member>,
+    /// Connections to the public services of other nodes, each with its address.
+    connections: RwLock<HashMap<NodeId, (String, Arc<Connection>)>>,
+}
+
+impl Routing {
+    /// Creates a `Routing` without connections. It connects to another node when the first request is forwarded there.
+    pub fn new(member: Arc<Member>) -> Routing {
+        Routing { member, connections: RwLock::default() }
+    }
+
+    /// Closes all connections.
+    pub fn close(&self) {
+        self.connections.write().clear();
+    }
+
+    /// A connection to the public services of another node.
+    fn connection(&self, node: NodeId) -> Result<Arc<Connection>> {
+        let address = self
+            .member
+            .peers()
+            .address(node)
+            .ok_or_else(|| Error::new(Reason::UnknownNode, format!("{node} has no known address")))?;
+        if let Some((known, connection)) = self.connections.read().get(&node)
+            && *known == address
+        {
+            return Ok(connection.clone());
+        }
+        let meant = self.member.identity().map(|identity| OnceLock::from(identity.cluster)).unwrap_or_default();
+        let clock = self.member.clock().clone();
+        let credentials = self.member.options().credentials.clone();
+        let connection = Connection::meant_for(Arc::new(meant), credentials, Arc::default(), address.as_str(), clock);
+        let connection = Arc::new(connection);
+        self.connections.write().insert(node, (address, connection.clone()));
+        Ok(connection)
+    }
+
+    /// Finds the replica that can answer for the key `anchor` and sends it the request. Retries until the deadline as
+    /// long as no attempt can have taken effect or a repeat is safe. If `only_anchor` is false, the request concerns
+    /// more keys than `anchor` and was planned for the current range of the shard. If that range changes, the caller
+    /// receives `WRONG_EPOCH` and has to plan again.
+    #[allow(clippy::too_many_arguments)]
+    pub async fn route<T, L, F, R>(
+        &self,
+        entry: &Arc<TableEntry>,
+        anchor: &[u8],
+        copies: bool,
+        repeatable: bool,
+        only_anchor: bool,
+        context: Context,
+        local: L,
+        remote: R,
+    ) -> Result<Routed<T>>
+    where
+        L: Fn(Arc<Shard>, Arc<ShardDescriptor>) -> F,
+        F: Future<Output = Result<Served<T>>>,
+        R: Fn() -> Request,
+    {
+        // Requests name the table by id too, because another table may get the name meanwhile.
+        let table = TableRef { name: &entry.descriptor.name, id: Some(entry.descriptor.id) };
+        let mut entry = entry.clone();
+        let mut hint: Option<NodeId> = None;
+        let mut failed: Option<NodeId> = None;
+        let mut failures = Failures::default();
+        let mut copies = copies;
+        // The shard for which this call has already waited until a new leader on this node accepts writes.
+        let mut leads: Option<ShardId> = None;
+        loop {
+            let descriptor = entry.shards.locate(anchor).clone();
+            Stopwatch::note_place(entry.descriptor.id, descriptor.id);
+            let believed = self.member.replicas().get(descriptor.id).and_then(|shard| shard.leader());
+            let error = match self.place(&descriptor, copies, hint.take(), failed.take(), context.forwarded) {
+                Target::Here(shard) => match local(shard, descriptor.clone()).await {
+                    Ok(served) => return Ok(Routed::Here(served, descriptor)),
+                    Err(error) => {
+                        copies &= error.kind() != Kind::Redirect;
+                        error
+                    }
+                },
+                Target::There(node) => {
+                    ::metrics::counter!(metrics::FORWARDED).increment(1);
+                    let now = self.member.clock().now();
+                    let patience = if repeatable { ATTEMPT_TIMEOUT } else { context.deadline.duration_since(now) };
+                    let deadline = context.deadline.min(now + patience);
+                    let asked = match self.connection(node) {
+                        Ok(connection) => {
+                            // The rules were applied by this node, so the other one need not know the user.
+                            let caller = Caller { rank: context.rank, ruled: None, user: None, trace: None };
+                            waiting(
+                                Wait::Forward,
+                                Box::pin(connection.call_for(table, &remote(), deadline, true, caller)),
+                            )
+                            .await
+                        }
+                        Err(error) => Err(error),
+                    };
+                    match asked {
+                        Ok(response) => return Ok(Routed::There(response)),
+                        Err(error) => {
+                            // A leader whose disk is full remains the right target until it has transferred its
+                            // leadership.
+                            let answered = error.kind() == Kind::Redirect || error.reason == Reason::DiskFull;
+                            if error.leader != Some(node) && !answered {
+                                failed = Some(node);
+                            }
+                            error
+                        }
+                    }
+                }
+                Target::Nowhere => Error::new(
+                    Reason::NoQuorum,
+                    format!("no leader of {} is known to this node right now; try again in a moment", descriptor.id),
+                )
+                .with_retry_after(RETRY_WAIT),
+            };
+            let again = match error.kind() {
+                // `freshness` has already waited for the lagging view until the deadline.
+                _ if error.reason == Reason::ViewBehind => false,
+                Kind::Redirect | Kind::Refresh | Kind::Unavailable => true,
+                Kind::Undetermined => repeatable,
+                _ => false,
+            };
+            let redirect = error.leader.filter(|&leader| leader != self.member.id());
+            let wait = if redirect.is_some() && error.kind() == Kind::Redirect {
+                Duration::ZERO
+            } else {
+                RETRY_WAIT + Duration::from_millis(random_u64() % 20)
+            };
+            let now = self.member.clock().now();
+            if !again || context.forwarded || now + wait >= context.deadline {
+                return Err(failures.last_word(error));
+            }
+            failures.note(&error);
+            hint = redirect;
+            match self.member.replicas().get(descriptor.id) {
+                Some(hosted) if error.reason != Reason::WrongEpoch => {
+                    // Wait only once: if the leader refuses for another reason, it will do so again.
+                    let begins = hosted.is_leader() && leads.replace(descriptor.id) != Some(descriptor.id);
+                    waiting(Wait::Leader, Box::pin(self.wait_for_another_leader(&hosted, believed, begins, wait)))
+                        .await;
+                }
+                // The shard's range has changed, or this node has no replica of the shard. In both cases, only the
+                // catalog shows when to try again.
+                _ => {
+                    waiting(Wait::Leader, Box::pin(self.wait_for_another_range(&entry, anchor, &descriptor, wait)))
+                        .await
+                }
+            }
+            // The range may have changed meanwhile.
+            if let Some(newer) = self.member.directory().table(entry.descriptor.id) {
+                entry = newer.clone();
+                if !only_anchor && entry.shards.locate(anchor).epoch != descriptor.epoch {
+                    return Err(
+                        failures.last_word(Error::new(Reason::WrongEpoch, "the range of the shard has changed"))
+                    );
+                }
+            }
+        }
+    }
+
+    /// Waits until the local replica `hosted` knows a leader other than `believed`, or until the timeout. If `begins`
+    /// is set, `hosted` was just elected, and the wait also ends when it accepts writes.
+    async fn wait_for_another_leader(
+        &self,
+        hosted: &Shard,
+        believed: Option<(ReplicaId, NodeId)>,
+        begins: bool,
+        patience: Duration,
+    ) {
+        let until = self.member.clock().now() + patience;
+        timeout_at(until, async {
+            tokio::select! {
+                () = another_leads(hosted.group().watch(), believed) => {}
+                () = may_write(hosted, until), if begins => {}
+            }
+        })
+        .await;
+    }
+
+    /// Waits until the catalog shows a new epoch for the range around `anchor`, or until the timeout. A shard that was
+    /// just split knows its new range some milliseconds before the catalog does.
+    async fn wait_for_another_range(
+        &self,
+        entry: &TableEntry,
+        anchor: &[u8],
+        known: &ShardDescriptor,
+        patience: Duration,
+    ) {
+        let mut changes = self.member.directory_changes();
+        let deadline = self.member.clock().now() + patience;
+        loop {
+            changes.borrow_and_update();
+            let directory = self.member.directory();
+            let now = directory.table(entry.descriptor.id).map(|table| table.shards.locate(anchor).epoch);
+            if now != Some(known.epoch) || timeout_at(deadline, changes.changed()).await.is_none() {
+                return;
+            }
+        }
+    }
+
+    /// Selects the target of the next attempt.
+    fn place(
+        &self,
+        descriptor: &ShardDescriptor,
+        copies: bool,
+        hint: Option<NodeId>,
+        failed: Option<NodeId>,
+        forwarded: bool,
+    ) -> Target {
+        if forwarded {
+            return self.member.replicas().get(descriptor.id).map_or(Target::Nowhere, Target::Here);
+        }
+        let hosted = self.member.current_replica(descriptor);
+        // A leader that transfers its leadership refuses requests and names its successor before it stops being the
+        // leader itself. Asking it again at once would loop until the successor leads.
+        if let Some(shard) = &hosted
+            && (copies || (shard.is_leader() && hint.is_none()))
+        {
+            return Target::Here(shard.clone());
+        }
+        let elsewhere = |node: &NodeId| *node != self.member.id();
+        let mut others = descriptor.replicas.iter().map(|replica| replica.node).filter(elsewhere);
+        let known = match &hosted {
+            Some(shard) => shard.leader().map(|(_, node)| node),
+            // This node has no current replica. Ask a node that has one: it answers or names the leader.
+            None => others.clone().find(|&node| self.member.hears(node)),
+        };
+        match hint.or(known).filter(elsewhere).filter(|node| Some(*node) != failed) {
+            Some(node) => Target::There(node),
+            None if hosted.is_some() => Target::Nowhere,
+            None => others.find(|node| Some(*node) != failed).map_or(Target::Nowhere, Target::There),
+        }
+    }
+}
+
+/// Waits until a local replica knows a leader other than `believed`, which was its leader before the failed attempt.
+/// The node that refused the request cannot be used instead, because `believed` may have redirected the call to it. The
+/// wait would then end at once, and the call would alternate between the two nodes without a pause.
+async fn another_leads(mut status: watch::Receiver<Status>, believed: Option<(ReplicaId, NodeId)>) {
+    if status.wait_for(|status| status.leader.is_some() && status.leader != believed).await.is_err() {
+        // The replica has stopped, so wait until the caller's timeout.
+        std::future::pending::<()>().await;
+    }
+}
+
+/// Waits until a new leader on this node is confirmed by a majority; it accepts no writes earlier.
+async fn may_write(shard: &Shard, until: Instant) {
+    if shard.confirm(until).await.is_err() {
+        std::future::pending::<()>().await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use trivet_base::runtime::timeout;
+
+    use super::*;
+    use crate::replicas::real;
+
+    fn last_word(reasons: &[Reason]) -> Reason {
+        let mut failures = Failures::default();
+        let error = |reason: &Reason| Error::new(*reason, "for a test");
+        let (last, before) = reasons.split_last().expect("an attempt");
+        before.iter().for_each(|reason| failures.note(&error(reason)));
+        failures.last_word(error(last)).reason
+    }
+
+    #[test]
+    fn a_write_error_is_definite_only_if_no_attempt_can_have_taken_effect() {
+        use Reason::*;
+        for last in [NotLeader, NoQuorum, DeadlineExceeded, DiskFull, NotReady, ShardNotHere, WrongEpoch, Overloaded] {
+            assert_eq!(last_word(&[NotLeader, last]), last);
+            assert_eq!(last_word(&[ResultUndetermined, last]), ResultUndetermined, "{last:?}");
+            assert_eq!(last_word(&[ResultUndetermined, NotLeader, last]), ResultUndetermined, "{last:?}");
+        }
+        for last in [RequestExpired, ValueTooLarge, InvalidRequest, WrongCluster, Internal] {
+            assert_eq!(last_word(&[ResultUndetermined, last]), ResultUndetermined, "{last:?}");
+            assert_eq!(last_word(&[last]), last);
+        }
+        assert_eq!(last_word(&[ResultUndetermined]), ResultUndetermined);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_request_is_retried_as_soon_as_another_replica_leads() {
+        let at = |node: u64| Status { leader: Some((ReplicaId(node), NodeId(node))), ..real(1, &[1, 2, 3], &[], &[]) };
+        let unled = Status { leader: None, ..at(1) };
+        let (sender, status) = watch::channel(at(1));
+        let patience = Duration::from_secs(1);
+        let waits = |believed: Option<u64>| {
+            let believed = believed.map(|node| (ReplicaId(node), NodeId(node)));
+            timeout(patience, another_leads(status.clone(), believed))
+        };
+        assert_eq!(waits(Some(2)).await, Some(()), "another replica leads than before");
+        assert_eq!(waits(None).await, Some(()), "a new shard had no leader before");
+        assert_eq!(waits(Some(1)).await, None, "the same replica still leads");
+        let (told, ()) = tokio::join!(waits(Some(1)), async {
+            sender.send_replace(unled.clone());
+            tokio::task::yield_now().await;
+            sender.send_replace(at(3));
+        });
+        assert_eq!(told, Some(()));
+        sender.send_replace(unled);
+        drop(sender);
+        assert_eq!(waits(Some(1)).await, None, "a stopped replica does not end the wait");
+    }
+
+    #[test]
+    fn a_rejection_by_the_shard_is_definite_even_after_an_undetermined_attempt() {
+        use Reason::*;
+        assert_eq!(last_word(&[ResultUndetermined, NotAnInteger]), NotAnInteger);
+        assert_eq!(last_word(&[ResultUndetermined, RequestMismatch]), RequestMismatch);
+    }
+
+    #[test]
+    fn a_full_disk_is_reported_rather_than_a_missing_leader() {
+        use Reason::*;
+        assert_eq!(last_word(&[DiskFull, NotLeader]), DiskFull);
+        assert_eq!(last_word(&[DiskFull, DeadlineExceeded]), DiskFull);
+        assert_eq!(last_word(&[DiskFull, NotReady]), NotReady);
+        assert_eq!(last_word(&[DiskFull, ResultUndetermined, NoQuorum]), ResultUndetermined);
+    }
+}

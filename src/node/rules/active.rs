@@ -1,0 +1,243 @@
+//! The rules that are on, by table, and their decisions.
+
+use std::collections::HashMap;
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+
+use ::metrics::Counter;
+
+use super::quotas::{Quota, Quotas, Wanted};
+use super::{Verdict, metrics};
+use trivet_base::catalog::change::SYSTEM_TABLE;
+use trivet_base::runtime::Instant;
+use trivet_base::types::{Error, Facts, RateLimit, Reason, Result, Rule, RuleSet, Sharing};
+
+/// A call that rules decide about.
+#[derive(Clone, Copy, Debug)]
+pub struct Call<'a> {
+    /// What rules know about it.
+    pub facts: Facts<'a>,
+    /// How long its caller still waits.
+    pub patience: Duration,
+    /// The current time.
+    pub now: Instant,
+}
+
+/// A rule that is on, with its counters.
+pub struct Active {
+    name: String,
+    rule: Rule,
+    /// Distinguishes the limits of this rule from those of others. It is the same on all nodes.
+    seed: u64,
+    calls: AtomicU64,
+    refused: AtomicU64,
+    /// The metrics for admitted and refused calls. `None` for a trial.
+    hits: Option<[Counter; 2]>,
+}
+
+impl Active {
+    /// Activates a rule.
+    pub fn new(name: &str, rule: &Rule) -> Active {
+        Active { hits: Some(metrics::hits(name)), ..Active::with_seed(name, rule.clone(), hash_of(&("rule", name))) }
+    }
+
+    /// Observes what a rule would do. It does not share its counts with the active rule of the same name.
+    pub fn trial(name: &str, rule: &Rule, trial: u64) -> Active {
+        let rule = Rule { observe: true, ..rule.clone() };
+        Active::with_seed(name, rule, hash_of(&(trial, name)))
+    }
+
+    fn with_seed(name: &str, rule: Rule, seed: u64) -> Active {
+        // While the rule is active, its times do not matter.
+        let rule = Rule { on: true, off_until_ms: None, until_ms: None, ..rule };
+        let (calls, refused) = (AtomicU64::new(0), AtomicU64::new(0));
+        Active { name: name.to_owned(), rule, seed, calls, refused, hits: None }
+    }
+
+    /// Numbers of calls: all that the rule concerned, and those that it refused or would have refused.
+    pub fn counts(&self) -> (u64, u64) {
+        (self.calls.load(Ordering::Relaxed), self.refused.load(Ordering::Relaxed))
+    }
+
+    /// Adds the rule's decision about a call to the verdict.
+    fn judge(&self, call: &Call<'_>, quotas: &Quotas, verdict: &mut Verdict) -> Result<()> {
+        if !self.rule.concerns(&self.name, &call.facts, 0) {
+            return Ok(());
+        }
+        self.calls.fetch_add(1, Ordering::Relaxed);
+        let decision = self.refusal(call, quotas);
+        if let Some([admitted, refused]) = &self.hits {
+            if decision.is_ok() { admitted.increment(1) } else { refused.increment(1) }
+        }
+        if decision.is_err() {
+            self.refused.fetch_add(1, Ordering::Relaxed);
+        }
+        if !self.rule.observe {
+            verdict.wait = verdict.wait.max(decision?);
+            verdict.class = verdict.class.max(self.rule.class);
+            verdict.fallback |= self.rule.fallback;
+        }
+        Ok(())
+    }
+
+    /// Refuses a call, or returns how long it must wait.
+    fn refusal(&self, call: &Call<'_>, quotas: &Quotas) -> Result<Duration> {
+        if self.rule.refuse {
+            let text = format!("the rule '{}' refuses this call; `trivet rule list` shows the rules", self.name);
+            return Err(Error::new(Reason::RefusedByRule, text));
+        }
+        let Some(limit) = self.rule.limit else { return Ok(Duration::ZERO) };
+        let key = match limit.per {
+            Sharing::User => hash_of(&(self.seed, call.facts.user)),
+            Sharing::Address => hash_of(&(self.seed, call.facts.address)),
+            Sharing::All => self.seed,
+        };
+        let quota = Quota { key, allowed: limit.calls.into(), period: limit.period.length() };
+        let wait_max = Duration::from_millis(self.rule.wait_ms.into());
+        let wait_max = Some(wait_max).filter(|wait| !wait.is_zero()).map(|wait| wait.min(call.patience));
+        quotas.take(&Wanted { quota, wait_max }, call.now).map_err(|wait| {
+            let text = format!("the rule '{}' limits these calls to {limit}: slow down", self.name);
+            Error::new(Reason::RateLimited, text).with_retry_after(wait)
+        })
+    }
+}
+
+fn hash_of<T: Hash>(value: &T) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    value.hash(&mut hasher);
+    hasher.finish()
+}
+
+/// The active rules, by table.
+#[derive(Default)]
+pub struct ActiveRules {
+    /// All rules, active or not.
+    pub all: Arc<RuleSet>,
+    /// For each table that a rule names: the rules that can concern it.
+    tables: HashMap<String, Vec<Arc<Active>>>,
+    /// The rules for all other tables.
+    others: Vec<Arc<Active>>,
+}
+
+impl ActiveRules {
+    /// Arranges these rules.
+    pub fn new(all: Arc<RuleSet>, active: impl Iterator<Item = Arc<Active>>) -> ActiveRules {
+        let mut active: Vec<Arc<Active>> = active.collect();
+        // A call that one rule refuses should not use up the limits that other callers share. Trials see all calls.
+        active.sort_by_key(|active| match (&active.rule.limit, active.rule.refuse) {
+            _ if active.hits.is_none() => 0,
+            (_, true) => 1,
+            (Some(RateLimit { per: Sharing::User | Sharing::Address, .. }), false) => 2,
+            _ => 3,
+        });
+        let names = active.iter().flat_map(|active| &active.rule.matches.table);
+        let concerns = |active: &Arc<Active>, table: &str| {
+            let named = &active.rule.matches.table;
+            named.is_empty() || named.iter().any(|name| name == table)
+        };
+        let of = |table: &str| active.iter().filter(|active| concerns(active, table)).cloned().collect();
+        let tables = names.map(|table| (table.clone(), of(table))).collect();
+        let others = active.iter().filter(|active| active.rule.matches.table.is_empty()).cloned().collect();
+        ActiveRules { all, tables, others }
+    }
+
+    /// Whether no rule concerns any call.
+    pub fn is_empty(&self) -> bool {
+        self.others.is_empty() && self.tables.is_empty()
+    }
+
+    /// Decides about a call.
+    pub fn judge(&self, call: &Call<'_>, quotas: &Quotas) -> Result<Verdict> {
+        let mut verdict = Verdict::default();
+        // Clients read the catalog in order to work at all.
+        if call.facts.table != SYSTEM_TABLE {
+            for active in self.tables.get(call.facts.table).unwrap_or(&self.others) {
+                active.judge(call, quotas, &mut verdict)?;
+            }
+        }
+        Ok(verdict)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use trivet_base::runtime::Clock;
+    use trivet_base::types::{Class, Verb};
+
+    use super::*;
+
+    fn rules(rules: &[(&str, &str)]) -> ActiveRules {
+        let active = |(name, json): &(&str, &str)| {
+            Arc::new(Active::new(name, &serde_json::from_str::<Rule>(json).expect("a rule")))
+        };
+        ActiveRules::new(Arc::default(), rules.iter().map(active))
+    }
+
+    #[test]
+    fn rules_refuse_limit_and_reclassify_calls() {
+        let now = Clock::system().now();
+        let quotas = Quotas::default();
+        let active = rules(&[
+            ("black", r#"{"match": {"table": "products", "user": "bot"}, "refuse": true}"#),
+            ("crawlers", r#"{"match": {"table": "products", "verb": "scan"}, "limit": "2/s per user"}"#),
+            ("only-counted", r#"{"match": {"verb": "write"}, "refuse": true, "observe": true}"#),
+            ("vip", r#"{"match": {"user": "user-7"}, "class": "critical"}"#),
+        ]);
+        let judge = |table, verb, user| {
+            let facts = Facts { table, verb, user: Some(user), class: Class::Normal, address: None };
+            let call = Call { facts, patience: Duration::from_secs(1), now };
+            active.judge(&call, &quotas).map_err(|error| error.reason)
+        };
+        assert_eq!(judge("products", Verb::Read, "bot"), Err(Reason::RefusedByRule));
+        assert_eq!(judge("orders", Verb::Read, "bot"), Ok(Verdict::default()));
+        let scans: Vec<_> = (0..3).map(|_| judge("products", Verb::Scan, "user-1")).collect();
+        assert_eq!(scans, [Ok(Verdict::default()), Ok(Verdict::default()), Err(Reason::RateLimited)]);
+        let vip = Verdict { class: Some(Class::Critical), ..Verdict::default() };
+        assert_eq!(judge("products", Verb::Scan, "user-7"), Ok(vip), "each user has a limit");
+        assert_eq!(judge("orders", Verb::Write, "user-7"), Ok(vip));
+        let counted = active.others.iter().find(|active| active.name == "only-counted").expect("it is active");
+        assert_eq!(counted.counts(), (1, 1), "the observed rule counts what it would refuse");
+    }
+
+    #[test]
+    fn refused_callers_do_not_use_up_the_limits_of_others() {
+        let now = Clock::system().now();
+        let quotas = Quotas::default();
+        let active = rules(&[
+            ("a-all", r#"{"limit": "10/s"}"#),
+            ("b-crawlers", r#"{"match": {"user": "crawler"}, "limit": "2/s per user"}"#),
+            ("c-black", r#"{"match": {"user": "bot"}, "refuse": true}"#),
+        ]);
+        let answered = |user| {
+            let facts = Facts { table: "t", verb: Verb::Read, user: Some(user), class: Class::Normal, address: None };
+            let call = Call { facts, patience: Duration::ZERO, now };
+            (0..100).filter(|_| active.judge(&call, &quotas).is_ok()).count()
+        };
+        assert_eq!([answered("bot"), answered("crawler"), answered("customer")], [0, 2, 8]);
+    }
+
+    #[test]
+    fn a_trial_changes_nothing() {
+        let rule = serde_json::from_str(r#"{"class": "bulk", "fallback": true, "limit": "1/h"}"#).expect("a rule");
+        let trial = Arc::new(Active::trial("t", &rule, 7));
+        let active = ActiveRules::new(Arc::default(), std::iter::once(trial.clone()));
+        let facts = Facts { table: "t", verb: Verb::Read, user: None, class: Class::Normal, address: None };
+        let call = Call { facts, patience: Duration::ZERO, now: Clock::system().now() };
+        let quotas = Quotas::default();
+        assert!((0..5).all(|_| active.judge(&call, &quotas) == Ok(Verdict::default())));
+        assert_eq!(trial.counts(), (5, 4));
+    }
+
+    #[test]
+    fn no_rule_concerns_the_system_table() {
+        let active = rules(&[("all", r#"{"match": {"verb": "read"}, "refuse": true}"#)]);
+        let now = Clock::system().now();
+        let read = |table| {
+            let facts = Facts { table, verb: Verb::Read, user: None, class: Class::Normal, address: None };
+            active.judge(&Call { facts, patience: Duration::ZERO, now }, &Quotas::default()).is_ok()
+        };
+        assert!(read(SYSTEM_TABLE) && !read("orders"));
+    }
+}

@@ -1,0 +1,149 @@
+//! Applies the rules of operators to the calls that this node receives.
+//!
+//! A rule is a row of the catalog. This module follows the catalog, and decides for each call whether a rule refuses,
+//! limits, delays or reclassifies it.
+//!
+//! Promise: a node always applies the newest rules that it knows, also while the catalog has no quorum. A call is
+//! judged once, by the node that receives it from the client. Without rules, that costs one load of a pointer.
+//!
+//! - `text`: reads rules as people write them.
+//! - `active`: the rules that are on, by table, and their decisions.
+//! - `quotas`: counts calls for limits; `exchange` tells the other nodes about the counts, so that a limit holds for
+//!   all nodes together.
+//! - `trial`: observes what new rules would do.
+//!
+//! Out of scope: changing rules (`control`), and the rules in clients (`client`).
+
+mod active;
+mod exchange;
+pub mod metrics;
+mod quotas;
+mod text;
+mod trial;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use arc_swap::ArcSwap;
+use futures::FutureExt;
+use parking_lot::Mutex;
+use tokio::sync::watch;
+
+pub use exchange::DemandAsk;
+pub use text::parse;
+pub use trial::{TRIAL_TIME, TrialAsk};
+
+use active::{Active, ActiveRules, Call};
+use quotas::Quotas;
+
+use crate::membership::Member;
+use trivet_base::runtime::{Instant, sleep, spawn};
+use trivet_base::types::{Class, Facts, Result, RuleSet};
+
+/// Longest time until the node checks again whether a rule has ended or begun. Its wall clock may have been set
+/// meanwhile.
+const CHECK_MAX: Duration = Duration::from_secs(60);
+
+/// What the rules say about an admitted call.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Verdict {
+    /// The class that the call gets.
+    pub class: Option<Class>,
+    /// How long the call must wait before it is executed.
+    pub wait: Duration,
+    /// Whether a read that allows an older state should get it at once.
+    pub fallback: bool,
+}
+
+/// The rules of a node.
+pub struct Rules {
+    member: Arc<Member>,
+    active: ArcSwap<ActiveRules>,
+    /// The revision of the rules that clients should know. Announces each change.
+    announced: watch::Sender<u64>,
+    quotas: Quotas,
+    /// Rules that are only observed, by the number of their trial.
+    trials: Mutex<trial::Trials>,
+}
+
+impl Rules {
+    /// Starts to follow the rules of the cluster, until the node stops.
+    pub fn start(member: Arc<Member>) -> Arc<Rules> {
+        let rules = Arc::new(Rules {
+            active: ArcSwap::default(),
+            announced: watch::Sender::new(0),
+            quotas: Quotas::default(),
+            trials: Mutex::default(),
+            member,
+        });
+        for task in [rules.clone().follow().boxed(), exchange::run(rules.clone()).boxed()] {
+            let member = rules.member.clone();
+            spawn(async move { member.life().run_until_stopping(task).await });
+        }
+        rules
+    }
+
+    /// Decides about a call whose caller waits until this deadline.
+    ///
+    /// Errors: `REFUSED_BY_RULE`, `RATE_LIMITED`.
+    pub fn judge(&self, facts: &Facts<'_>, deadline: Instant) -> Result<Verdict> {
+        let active = self.active.load();
+        if active.is_empty() {
+            return Ok(Verdict::default());
+        }
+        let now = self.member.clock().now();
+        let patience = deadline.saturating_duration_since(now);
+        active.judge(&Call { facts: *facts, patience, now }, &self.quotas)
+    }
+
+    /// All rules that this node knows.
+    pub fn known(&self) -> Arc<RuleSet> {
+        self.active.load().all.clone()
+    }
+
+    /// Announces the revision of the rules whenever they change.
+    pub fn changes(&self) -> watch::Receiver<u64> {
+        self.announced.subscribe()
+    }
+
+    async fn follow(self: Arc<Self>) {
+        let mut changes = self.member.directory_changes();
+        loop {
+            changes.borrow_and_update();
+            let next = self.refresh();
+            tokio::select! {
+                changed = changes.changed() => if changed.is_err() { return },
+                () = sleep(next) => {}
+            }
+        }
+    }
+
+    /// Activates the rules of the catalog and those of trials. Returns when to do so again, because a rule ends or
+    /// begins then.
+    fn refresh(&self) -> Duration {
+        // Held until the end, so that concurrent calls cannot activate an older state last.
+        let trials = self.trials.lock();
+        let directory = self.member.directory();
+        self.quotas.set_nodes(directory.nodes().count());
+        let now_ms = self.member.clock().wall_ms();
+        let known = self.known();
+        let is_same = directory.rules().eq(known.rules.iter().map(|(name, rule)| (name.as_str(), rule)));
+        let all = if is_same && known.revision > 0 {
+            known.clone()
+        } else {
+            let rules = directory.rules().map(|(name, rule)| (name.to_owned(), rule.clone())).collect();
+            Arc::new(RuleSet { revision: directory.revision().0, rules })
+        };
+        let observed = trials.rules().cloned();
+        let in_force = all.rules.iter().filter(|(_, rule)| rule.is_on(now_ms) && rule.has_effect());
+        let in_force = in_force.map(|(name, rule)| Arc::new(Active::new(name, rule)));
+        self.active.store(Arc::new(ActiveRules::new(all.clone(), observed.chain(in_force))));
+        drop(trials);
+        if all.revision != known.revision {
+            self.announced.send_replace(all.revision);
+        }
+        let times = all.rules.values().flat_map(|rule| [rule.until_ms, rule.off_until_ms]).flatten();
+        let next = times.filter(|time| *time > now_ms).min();
+        next.map_or(CHECK_MAX, |time| Duration::from_millis(time - now_ms).min(CHECK_MAX))
+    }
+}

@@ -1,0 +1,72 @@
+//! The rights that a request for rows needs.
+//!
+//! A write also needs the right to read each key whose value its outcome can reveal: those of conditions and
+//! increments. A scan beyond the granted keys is refused, not filtered.
+
+use trivet_base::access::{Keys, Need, Principal, Right};
+use trivet_base::catalog::change::SYSTEM_TABLE;
+use trivet_base::catalog::{Directory, TableEntry};
+use trivet_base::keyspace::of_view;
+use trivet_base::types::{
+    Action, ChangesRequest, Error, Partitioning, Reason, Request, Result, ScanBounds, ScanRequest,
+};
+
+/// Refuses a request that the caller's roles do not allow.
+pub(super) fn require(caller: &Principal<'_>, directory: &Directory, table: &str, request: &Request) -> Result<()> {
+    if table == SYSTEM_TABLE {
+        return caller.require(Need::Cluster(Right::Monitor));
+    }
+    // A table that this node does not know yet may be an ordinary one.
+    let entry = directory.table_by_name(table).map(|entry| &**entry);
+    let granted = entry.map_or(table, |_| directory.granted_name(table));
+    let key = |right, key: &[u8]| caller.require(Need::Table(right, granted, Keys::Under(key)));
+    if let Request::Write(write) = request {
+        for operation in &write.operations {
+            key(Right::Write, &operation.key)?;
+            if matches!(operation.action, Action::Increment { .. }) {
+                key(Right::Read, &operation.key)?;
+            }
+        }
+        return write.conditions.iter().try_for_each(|condition| key(Right::Read, &condition.key));
+    }
+    if caller.meets(Need::Table(Right::Read, granted, Keys::ALL)) {
+        return Ok(());
+    }
+    // Grants apply to the keys as a view stores them.
+    let stored = entry.filter(|entry| entry.descriptor.view.is_some()).map(|_| of_view(request.clone()));
+    match stored.as_ref().unwrap_or(request) {
+        Request::Read(read) => read.keys.iter().try_for_each(|one| key(Right::Read, one)),
+        Request::History { key: one, .. } => key(Right::Read, one),
+        Request::Scan(ScanRequest { bounds, .. }) | Request::Changes(ChangesRequest { bounds, .. }) => {
+            require_bounds(caller, granted, entry, bounds)
+        }
+        Request::Write(_) => unreachable!("writes are checked above"),
+    }
+}
+
+/// Checks the scan of a caller that may not read the whole table.
+fn require_bounds(caller: &Principal<'_>, table: &str, entry: Option<&TableEntry>, bounds: &ScanBounds) -> Result<()> {
+    let group;
+    let keys = match (bounds, entry.map(|entry| &entry.descriptor.partitioning)) {
+        (ScanBounds::Prefix(prefix), _) => Keys::Under(prefix),
+        (ScanBounds::Range(Some(from), Some(to)), _) => Keys::Between(from, to),
+        (ScanBounds::Tag(tag), Some(Partitioning::Range { group_delimiter: Some(delimiter) })) => {
+            group = [tag.strip_suffix(delimiter.as_bytes()).unwrap_or(tag), delimiter.as_bytes()].concat();
+            Keys::Under(&group)
+        }
+        _ => Keys::ALL,
+    };
+    caller.require(Need::Table(Right::Read, table, keys))?;
+    let unknown =
+        || Error::new(Reason::UnknownTable, format!("there is no table '{table}'; `trivet table list` shows them"));
+    // A filtered scan visits the keys of others too, and its cursors would reveal them.
+    if entry.ok_or_else(unknown)?.layout.scan_range(bounds)?.filter.is_some() {
+        let text = format!(
+            "{} may read only some keys of the hash table {table}, and this scan would visit all: use a prefix that \
+             contains a whole {{tag}}, or a range table",
+            caller.name
+        );
+        return Err(Error::new(Reason::PermissionDenied, text));
+    }
+    Ok(())
+}

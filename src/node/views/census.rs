@@ -1,0 +1,196 @@
+//! Counts the bad documents in a view's sources, by reason, while the client waits for the answer.
+//!
+//! A bad document is one that the definition of the view cannot use. The leaders of the source shards check the current
+//! documents against the definition. They compute no rows and compare nothing, so this takes about a second, while a
+//! comparison (`verify`) takes minutes. The result covers documents that were just written. The check has a time limit:
+//! if there are more documents than it can read in that time, the result covers only the first ones.
+//!
+//! The result for a shard is reused until the shard changes, but at least for [`KEPT_FOR`] times the duration of the
+//! examination. So repeated requests use at most a tenth of one thread's time. A node runs one examination at a time.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::join_all;
+use trivet_base::catalog::TableEntry;
+use trivet_base::runtime::{Instant, spawn_blocking};
+use trivet_base::types::{Edition, Error, ReadLevel, Result, ShardId, TableId, Timestamp};
+use trivet_projection::{Census, Surveyor};
+use trivet_shard::{PageRequest, Shard};
+
+use super::page::document;
+use super::projector::{edition_of, projector_of};
+use super::verify::page_request;
+use crate::membership::Member;
+use crate::peers::ask::{ASK_TIMEOUT, Question};
+
+/// A result is reused for this many times the duration of its examination, even if the shard has changed.
+const KEPT_FOR: u32 = 10;
+/// Rows read at once.
+const PAGE_ROWS: usize = 1_000;
+
+/// Asks a node to examine the source documents of these views, in the source shards that the node leads.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct CensusAsk {
+    views: Vec<TableId>,
+    /// Time limit for all views together, in milliseconds.
+    time_ms: u64,
+}
+
+impl Question for CensusAsk {
+    const KIND: &'static str = "view_census";
+    type Answer = Vec<ShardCensus>;
+}
+
+/// Findings about the documents of one source shard, for one view.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct ShardCensus {
+    view: TableId,
+    source: TableId,
+    shard: ShardId,
+    census: Census,
+    /// Whether all documents were examined.
+    complete: bool,
+}
+
+/// Findings about the documents of one source, for one view.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct SourceCensus {
+    /// The findings.
+    pub census: Census,
+    /// Whether all documents were examined.
+    pub complete: bool,
+}
+
+/// The stored result of an examination.
+struct Kept {
+    version: Timestamp,
+    edition: Edition,
+    made: Instant,
+    took: Duration,
+    found: ShardCensus,
+}
+
+/// Examines the source documents of views, and stores the results for repeated requests.
+pub struct Censuses {
+    member: Arc<Member>,
+    /// The stored results of this node, by view and source shard.
+    kept: tokio::sync::Mutex<HashMap<(TableId, ShardId), Kept>>,
+}
+
+impl Censuses {
+    /// Creates a `Censuses` without stored results.
+    pub fn new(member: Arc<Member>) -> Censuses {
+        Censuses { member, kept: tokio::sync::Mutex::default() }
+    }
+
+    /// Examines the documents of the sources of these views. Returns for each view the findings about its sources, in
+    /// the order of its definition. `time` limits how long documents are examined.
+    pub async fn of_views(&self, views: &[Arc<TableEntry>], time: Duration) -> HashMap<TableId, Vec<SourceCensus>> {
+        let directory = self.member.directory();
+        let ids = views.iter().map(|view| view.descriptor.id).collect();
+        let question = CensusAsk { views: ids, time_ms: u64::try_from(time.as_millis()).unwrap_or(u64::MAX) };
+        let living =
+            directory.nodes().map(|row| row.id).filter(|&node| node == self.member.id() || self.member.hears(node));
+        let asked = living.map(|node| self.member.peers().ask_for(node, &question, time + ASK_TIMEOUT));
+        // Nodes of older releases do not know this request. A shard without an answer makes the result incomplete.
+        let told = join_all(asked).await.into_iter().filter_map(Result::<Vec<ShardCensus>>::ok).flatten();
+        let mut told: HashMap<(TableId, ShardId), ShardCensus> =
+            told.map(|found| ((found.view, found.shard), found)).collect();
+        let mut all = HashMap::new();
+        for entry in views {
+            let sources = entry.descriptor.view.iter().flat_map(|view| &view.sources);
+            let of_source = |source: &TableId| {
+                let mut sum = SourceCensus { complete: true, ..SourceCensus::default() };
+                for shard in directory.table(*source).into_iter().flat_map(|source| source.shards.iter()) {
+                    match told.remove(&(entry.descriptor.id, shard.id)) {
+                        Some(found) => {
+                            sum.complete &= found.complete;
+                            sum.census.add(found.census);
+                        }
+                        None => sum.complete = false,
+                    }
+                }
+                sum
+            };
+            all.insert(entry.descriptor.id, sources.map(of_source).collect());
+        }
+        all
+    }
+
+    /// Answers a [`CensusAsk`].
+    pub async fn answer(&self, question: CensusAsk) -> Result<Vec<ShardCensus>> {
+        // The time limit includes the wait for other examinations.
+        let until = self.member.clock().now() + Duration::from_millis(question.time_ms);
+        let mut kept = self.kept.lock().await;
+        let directory = self.member.directory();
+        kept.retain(|(view, shard), _| {
+            directory.table(*view).is_some() && self.member.replicas().get(*shard).is_some()
+        });
+        let mut all = Vec::new();
+        for entry in question.views.iter().filter_map(|view| directory.table(*view)) {
+            let Some(view) = &entry.descriptor.view else { continue };
+            let edition = edition_of(view, &directory);
+            for (number, source) in view.sources.iter().enumerate() {
+                let Some(source) = directory.table(*source) else { continue };
+                let shards = source.shards.iter().filter_map(|shard| self.member.replicas().get(shard.id));
+                for shard in shards.filter(|shard| shard.is_leader()) {
+                    let key = (entry.descriptor.id, shard.id());
+                    let (version, began) = (shard.state().last_timestamp, self.member.clock().now());
+                    let known = kept.get(&key).filter(|kept| {
+                        let is_newest = kept.found.complete && kept.version == version;
+                        kept.edition == edition && (is_newest || began < kept.made + kept.took * KEPT_FOR)
+                    });
+                    if let Some(known) = known {
+                        all.push(known.found.clone());
+                        continue;
+                    }
+                    if began >= until {
+                        continue;
+                    }
+                    let (definition, edition, projector) = projector_of(entry, &directory)?;
+                    let surveyor = Surveyor::new(&definition, number, projector, edition)?;
+                    let (census, complete) = self.examine(source, &shard, surveyor, until).await?;
+                    let (view, source, shard) = (entry.descriptor.id, source.descriptor.id, shard.id());
+                    let found = ShardCensus { view, source, shard, census, complete };
+                    let made = self.member.clock().now();
+                    kept.insert(key, Kept { version, edition, made, took: made - began, found: found.clone() });
+                    all.push(found);
+                }
+            }
+        }
+        Ok(all)
+    }
+
+    /// Examines the documents of a shard, one page at a time. Returns the findings, and whether they cover all
+    /// documents.
+    async fn examine(
+        &self,
+        source: &TableEntry,
+        shard: &Shard,
+        mut surveyor: Surveyor,
+        until: Instant,
+    ) -> Result<(Census, bool)> {
+        let state = shard.state();
+        let mut from = Some(state.start.clone());
+        while let Some(start) = from.take_if(|_| self.member.clock().now() < until) {
+            let request = page_request(start, state.end.clone(), state.last_timestamp, PAGE_ROWS);
+            // Read the current state: a shard without writes has no version to read at.
+            let request = PageRequest { level: ReadLevel::Any, ..request };
+            let page = shard.scan(state.epoch, request, until + ASK_TIMEOUT).await?.body;
+            from = page.next;
+            let layout = source.layout.clone();
+            let looked = spawn_blocking(move || {
+                for (key, version) in &page.rows {
+                    if let Some(value) = document(Some(version)) {
+                        surveyor.add(&layout.decode(key)?, value);
+                    }
+                }
+                Ok::<_, Error>(surveyor)
+            });
+            surveyor = looked.await.map_err(|_| Error::internal("the examination of documents was cancelled"))??;
+        }
+        Ok((surveyor.census(), from.is_none()))
+    }
+}

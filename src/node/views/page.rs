@@ -1,0 +1,183 @@
+//! Reads one page of a source shard and computes its effects on ranges of the view.
+//!
+//! A page contains either rows of the source's initial state, or changes since a position. Each entry has the old and
+//! the new version of one row. The effects are computed only once, for all ranges of the view that are at the same
+//! position. A bad document is one that the definition of the view cannot use. It counts as absent, or the view stops
+//! at it (`unfit`).
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::runtime::{spawn_blocking, timeout_at};
+use trivet_base::types::{Error, Position, ReadLevel, Reason, Result, Step, Timestamp};
+use trivet_projection::coalesce;
+use trivet_shard::{FollowRequest, PageRequest};
+use trivet_storage::changes::PageLimits;
+use trivet_storage::mvcc::Version;
+
+use super::bad_documents::BadDocument;
+use super::feed::Feed;
+use super::worker::Worker;
+use super::{faults, metrics};
+use crate::peers::ask::ASK_TIMEOUT;
+
+/// The effects of one page of the source on the view.
+pub(super) struct Page {
+    /// The effects on each range of the view.
+    pub effects: Vec<Vec<Bytes>>,
+    /// Bad documents at which the view may have to stop, with their encoded keys and versions.
+    pub unfit: Vec<(Bytes, Timestamp, BadDocument)>,
+}
+
+/// A row of the source before and after a change.
+pub(super) struct Changed {
+    key: Bytes,
+    before: Option<Version>,
+    after: Option<Version>,
+}
+
+impl Changed {
+    /// Approximate size in a page, in bytes.
+    pub fn bytes(&self) -> usize {
+        let of = |version: &Option<Version>| {
+            version.iter().flat_map(|version| &version.value).map(Bytes::len).sum::<usize>()
+        };
+        self.key.len() + of(&self.before) + of(&self.after)
+    }
+}
+
+/// The document that views see in a version. `None` for a deletion, and for a value with a time to live, because no
+/// change would report its expiry.
+pub(super) fn document(version: Option<&Version>) -> Option<&[u8]> {
+    version.filter(|version| version.expires_ms.is_none()).and_then(|version| version.value.as_deref())
+}
+
+impl Worker {
+    /// Reads the next page of a feed. Returns the changed rows and the feed's position after the page.
+    pub(super) async fn page(
+        &self,
+        feed: &Feed,
+        limits: PageLimits,
+        until: Option<Timestamp>,
+    ) -> Result<(Vec<Changed>, Position)> {
+        let (start, end) = feed.source.clone();
+        let epoch = self.shard.state().epoch;
+        let now = self.maintenance.member.clock().now();
+        let step = match &feed.position {
+            Position { step: Some(step), .. } if step.whole => Some(step.clone()),
+            position if *position == Position::BEGINNING => {
+                // At its beginning, a feed gets the current state of the source. If the source is empty, wait for a
+                // write.
+                let mut applied = self.shard.applied();
+                if self.shard.state().last_timestamp == Timestamp::ZERO {
+                    let _ = timeout_at(now + self.news_wait(), applied.changed()).await;
+                    return Ok((Vec::new(), feed.position.clone()));
+                }
+                let upto = self.shard.state().last_timestamp;
+                Some(Step { upto, before: end.clone(), whole: true })
+            }
+            _ => None,
+        };
+        if let Some(Step { upto, before, .. }) = step {
+            let request = PageRequest {
+                start,
+                end: before,
+                reverse: true,
+                count_only: false,
+                rows_max: limits.changes_max,
+                bytes_max: limits.bytes_max,
+                level: ReadLevel::AsOf(upto),
+            };
+            let page = self.shard.scan(epoch, request, now + ASK_TIMEOUT).await?.body;
+            let to = match page.next {
+                Some(before) => Position { step: Some(Step { upto, before, whole: true }), ..Position::BEGINNING },
+                None => Position::after(upto),
+            };
+            let rows = page.rows.into_iter().map(|(key, version)| Changed { key, before: None, after: Some(version) });
+            return Ok((rows.collect(), to));
+        }
+        let position = feed.position.clone();
+        let request = FollowRequest { start, end, position, with_replaced: true, limits, until, with_progress: true };
+        let wait = match until {
+            Some(_) => Duration::ZERO,
+            None => self.news_wait(),
+        };
+        let page = self.shard.changes(epoch, request, now + wait).await?.body;
+        let changes = page.changes.into_iter().map(|change| Changed {
+            key: change.key,
+            before: change.replaced,
+            after: Some(change.version),
+        });
+        Ok((changes.collect(), page.position))
+    }
+
+    /// Makes the view stop at the first of these documents that is still the newest version of its key in the source.
+    ///
+    /// Errors: `VIEW_BEHIND` if there is such a document.
+    pub(super) async fn stop_at(&self, unfit: Vec<(Bytes, Timestamp, BadDocument)>) -> Result<()> {
+        if unfit.is_empty() {
+            return Ok(());
+        }
+        let keys: Vec<Bytes> = unfit.iter().map(|(key, ..)| key.clone()).collect();
+        let deadline = self.maintenance.member.clock().now() + ASK_TIMEOUT;
+        let newest = self.shard.read(self.shard.state().epoch, &keys, ReadLevel::Any, deadline).await?.body;
+        let still = unfit.into_iter().zip(newest).find_map(|((_, version, unfit), newest)| {
+            let is_newest = newest.is_some_and(|newest| newest.timestamp == version);
+            (is_newest || planted::is(Bug::StopAtReplaced)).then_some(unfit)
+        });
+        let Some(unfit) = still else { return Ok(()) };
+        let (view, shard) = (&self.entry.descriptor, self.shard.id());
+        let (name, why) = (&view.name, unfit.why.clone());
+        let text = format!("{name} has stopped at a bad document; `trivet view describe {name}` shows which one");
+        if self.maintenance.stops.note(view.id, shard, unfit) {
+            // Logs must not contain keys.
+            tracing::error!(view = name, %shard, why, "{text}");
+        }
+        Err(Error::new(Reason::ViewBehind, text))
+    }
+
+    /// Computes the effects of changes on each of these ranges of the view.
+    pub(super) async fn project(&self, changes: Vec<Changed>, views: Vec<(Bytes, Bytes)>) -> Result<Page> {
+        let mut page = Page { effects: vec![Vec::new(); views.len()], unfit: Vec::new() };
+        if changes.is_empty() {
+            return Ok(page);
+        }
+        let (projector, layout, view, source) =
+            (self.projector.clone(), self.layout.clone(), self.entry.layout.clone(), self.source);
+        let (name, stops, table) = (self.entry.descriptor.name.clone(), self.stops, self.table);
+        let projected = spawn_blocking(move || {
+            let mut all = Vec::new();
+            for change in changes {
+                let key = layout.decode(&change.key)?;
+                let mut projected =
+                    projector.effects(source, &key, document(change.before.as_ref()), document(change.after.as_ref()));
+                if planted::is(Bug::SkippedViewEvent)
+                    && let Some(after) = document(change.after.as_ref())
+                {
+                    faults::forget_former_partition(&projector, source, &key, after, &mut projected.effects);
+                }
+                if let (Some(why), Some(version)) = (projected.bad, change.after) {
+                    tracing::debug!(view = name, why, "a document is bad for a view");
+                    if stops {
+                        let unfit = BadDocument { source: table, key: key.to_vec(), why };
+                        page.unfit.push((change.key, version.timestamp, unfit));
+                    } else {
+                        ::metrics::counter!(metrics::VIEW_BAD_DOCUMENTS, "view" => name.clone()).increment(1);
+                    }
+                }
+                all.extend(projected.effects);
+            }
+            for effect in coalesce(all) {
+                let anchor = view.encode(&[b"{", &effect.tag[..], b"}"].concat());
+                let place = views.iter().position(|(start, end)| *start <= anchor && anchor < *end);
+                // Other feeds send the effects on other ranges.
+                if let Some(place) = place {
+                    page.effects[place].push(effect.encode());
+                }
+            }
+            Ok(page)
+        });
+        projected.await.map_err(|_| Error::internal("a projection was cancelled"))?
+    }
+}

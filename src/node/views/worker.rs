@@ -1,0 +1,424 @@
+//! Updates one view from one shard of a source, on the node that leads that shard.
+//!
+//! The ranges of a view may be at different positions in the source, because some have applied more changes than
+//! others. Ranges at the same position need the same changes next, and form a *feed* ([`Feed`]). A worker first asks
+//! all shards of the view for their positions, which usually gives a single feed. In each step of a feed, the worker
+//! reads one page of changes, computes their effects once, and sends each range the effects on its rows.
+//!
+//! - The ranges that have applied these effects stay together in the feed, at the new position.
+//! - A range may fail to apply them, because its shard has no leader, was split, or has already received them from
+//!   another worker. After a pause, the worker asks for the position of the range again. Until the range has caught up
+//!   with the others, it is a feed of its own.
+//! - If one feed lags behind the others by less than a page, the others wait, so that the next page is read and
+//!   projected only once, for all of them. If the feed lags more, or fails, the others continue without it.
+//!
+//! A new or reset range starts with the state of the source at one moment. It gets this state page by page, from the
+//! last key to the first. Then it gets the changes since that moment.
+//!
+//! A worker that lags is throttled while clients use the source ([`Throttle`]). A worker that has caught up with a busy
+//! source waits a short time between two pages, so that changes collect. The wait ends early if a reader needs these
+//! changes in the view ([`Shard::awaited`]).
+//!
+//! Memory: each feed holds one page. The number of feeds is limited by the number of the view's shards, times the
+//! number of parts of the source's range that have different positions.
+//!
+//! If the source has trimmed changes that the view needs, the worker marks the view as rebuilding in the catalog. Then
+//! it resets the affected ranges: it removes their rows, and the ranges copy the source again from the beginning. If
+//! the worker fails meanwhile, any worker that finds such a range continues the removal. Reads with a freshness
+//! guarantee fail until the view has been compared with its sources again.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::StreamExt;
+use futures::future::{BoxFuture, FutureExt, join_all};
+use futures::stream::FuturesUnordered;
+use trivet_base::catalog::TableEntry;
+use trivet_base::keyspace::{Layout, Part};
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::runtime::{random_u64, sleep, sleep_until, yield_now};
+use trivet_base::types::{Error, Position, Reason, Result, Step, TableId, Timestamp};
+use trivet_projection::{BadDocuments, Projector};
+use trivet_shard::{Reset, Shard, ViewCommand, ViewUpdate};
+
+use super::bad_documents::{STOPPED_WAIT, Stops};
+use super::feed::{Feed, Lost, join};
+use super::lag::Progress;
+use super::meter::Asked;
+use super::page::{Changed, Page};
+use super::projector::projector_of;
+use super::shards::ViewShards;
+use super::throttle::Throttle;
+use super::{ChangeViewAsk, faults, metrics};
+use crate::membership::Member;
+
+/// Longest time that a step waits for changes. After it, the worker checks whether shards have changed. It also asks
+/// the view for positions again: the worker of another source shard may have reset a range, and no change in this
+/// source shows that.
+const CHANGES_WAIT: Duration = Duration::from_secs(5);
+/// Like [`CHANGES_WAIT`], while the view is being built.
+const BUILDING_WAIT: Duration = Duration::from_millis(500);
+/// Number of ranges whose positions a feed requests again after [`CHANGES_WAIT`]. They are chosen at random, so that
+/// none is left out for long. Requesting all positions takes one request for each pair of a source shard and a view
+/// shard. So a feed does that only while the view is being built; a view with reset ranges counts as being built.
+const ASKED_AGAIN: usize = 4;
+/// Pause of a lagging feed while this node's replica of the source has not applied the feed's next changes yet.
+const BEHIND_WAIT: Duration = Duration::from_millis(10);
+/// Pause after a failure.
+const RETRY_WAIT: Duration = Duration::from_millis(100);
+/// Pause after shards have changed.
+const RANGE_WAIT: Duration = Duration::from_millis(20);
+/// Pause after a failed attempt to reset ranges whose changes were trimmed.
+const RESET_RETRY_WAIT: Duration = Duration::from_secs(5);
+
+/// State shared by all workers of a node.
+pub(super) struct Maintenance {
+    pub member: Arc<Member>,
+    pub shards: Arc<ViewShards>,
+    pub stops: Arc<Stops>,
+}
+
+pub(super) struct Worker {
+    pub(super) maintenance: Arc<Maintenance>,
+    pub(super) entry: Arc<TableEntry>,
+    /// The number of the source in the definition, its id, and the layout of its keys.
+    pub(super) source: usize,
+    pub(super) table: TableId,
+    pub(super) layout: Layout,
+    pub(super) shard: Arc<Shard>,
+    pub(super) projector: Arc<Projector>,
+    /// Whether the view stops at bad documents.
+    pub(super) stops: bool,
+    /// The position of the slowest feed.
+    progress: Progress,
+    pace: Throttle,
+}
+
+/// Runs until the task is aborted, the view or the source is dropped, or this node no longer leads the shard.
+pub(super) async fn run(
+    maintenance: Arc<Maintenance>,
+    view: TableId,
+    source: usize,
+    shard: Arc<Shard>,
+    progress: Progress,
+) {
+    let member = maintenance.member.clone();
+    loop {
+        let Some(entry) = member.directory().table(view).cloned() else { return };
+        let Some(table) = entry.descriptor.view.as_ref().and_then(|view| view.sources.get(source)) else { return };
+        let table = *table;
+        let Some(layout) = member.directory().table(table).map(|table| table.layout.clone()) else { return };
+        let (projector, stops) = match projector_of(&entry, &member.directory()) {
+            Ok((definition, _, projector)) => (Arc::new(projector), definition.on_bad_document == BadDocuments::Stop),
+            Err(error) => {
+                tracing::error!(view = entry.descriptor.name, %error, "this node cannot use the definition of a view: replace the view by one with a valid definition");
+                // If the definition or the edition changes, `workers` replaces this worker.
+                sleep(RESET_RETRY_WAIT).await;
+                continue;
+            }
+        };
+        let (maintenance, shard, progress) = (maintenance.clone(), shard.clone(), progress.clone());
+        let pace = Throttle::new(member.clock().now(), Asked::of(&shard));
+        let worker = Worker {
+            maintenance,
+            entry,
+            source,
+            table,
+            layout,
+            shard: shard.clone(),
+            projector,
+            stops,
+            progress,
+            pace,
+        };
+        let ended = worker.work().await;
+        if !shard.is_leader() {
+            // The new leader of the shard starts a worker of its own.
+            return;
+        }
+        let Err(error) = ended else {
+            // Shards have changed, so request the positions again.
+            sleep(RANGE_WAIT).await;
+            continue;
+        };
+        let gone = matches!(error.reason, Reason::CursorTrimmed | Reason::HistoryTrimmed);
+        if gone {
+            ::metrics::counter!(metrics::VIEW_FELL_BEHIND).increment(1);
+            let view = &worker.entry.descriptor.name;
+            tracing::warn!(view, shard = %shard.id(), %error, "a view needs changes that its source has already trimmed; the view is being rebuilt");
+            match worker.reset_trimmed_ranges().await {
+                Ok(()) => continue,
+                Err(error) => tracing::warn!(view, %error, "a view could not be rebuilt yet; trying again"),
+            }
+        }
+        let stopped = error.reason == Reason::ViewBehind;
+        sleep(match (gone, stopped) {
+            (true, _) => RESET_RETRY_WAIT,
+            (false, true) => STOPPED_WAIT,
+            (false, false) => RETRY_WAIT,
+        })
+        .await;
+    }
+}
+
+/// The result of one of the worker's futures.
+#[derive(Default)]
+struct Event {
+    /// The number of the step that has ended, if this is the result of a step.
+    stepped: Option<u64>,
+    /// Feeds that can continue.
+    ready: Vec<Feed>,
+    /// Ranges whose positions must be requested.
+    lost: Vec<Lost>,
+}
+
+impl Worker {
+    /// Runs the feeds. Returns when the view, its shards or the source shard have changed, or with an error that
+    /// affects all feeds.
+    async fn work(&self) -> Result<()> {
+        let state = self.shard.state();
+        let source = (state.start.clone(), state.end.clone());
+        let mut running: FuturesUnordered<BoxFuture<'_, Result<Event>>> = FuturesUnordered::new();
+        let mut under_way: Vec<(u64, Feed)> = Vec::new();
+        let mut ready: Vec<Feed> = Vec::new();
+        let mut steps = 0;
+        running.push(self.find(vec![Lost { view: self.entry.layout.table_range(), source }], Duration::ZERO));
+        loop {
+            let same_view = self.maintenance.member.directory().table(self.entry.descriptor.id).is_some_and(|now| {
+                now.shards == self.entry.shards && now.descriptor.view == self.entry.descriptor.view
+            });
+            if !same_view || self.shard.state().epoch != state.epoch || !self.shard.is_leader() {
+                return Ok(());
+            }
+            join(&mut ready);
+            // Start the lagging feeds first, because the others wait for them.
+            ready.sort_by_key(|feed| feed.position.after);
+            let mut waiting = Vec::new();
+            let goals: Vec<Timestamp> = ready.iter().map(|feed| feed.position.after).collect();
+            for feed in std::mem::take(&mut ready) {
+                let after = feed.position.after;
+                if under_way.iter().any(|(_, other)| other.position.after < after && !other.far) {
+                    waiting.push(feed);
+                    continue;
+                }
+                let others = under_way.iter().map(|(_, other)| other.position.after).chain(goals.iter().copied());
+                let until = others.filter(|&other| other > after).min();
+                steps += 1;
+                under_way.push((steps, feed.clone()));
+                running.push(self.step(steps, feed, until).boxed());
+            }
+            ready = waiting;
+            let positions = under_way.iter().map(|(_, feed)| feed).chain(&ready).map(|feed| &feed.position);
+            self.progress.note(positions.clone());
+            self.pin(positions);
+            // Several steps may need no wait at all, so let other tasks run.
+            yield_now().await;
+            let Some(event) = running.next().await else {
+                return Err(Error::internal("a view worker has no running steps; it is restarted"));
+            };
+            let event = event?;
+            under_way.retain(|(number, _)| Some(*number) != event.stepped);
+            ready.extend(event.ready);
+            if !event.lost.is_empty() {
+                running.push(self.find(event.lost, RETRY_WAIT));
+            }
+        }
+    }
+
+    /// Whether the view is being built. Meanwhile it refuses reads with a freshness guarantee.
+    fn is_building(&self) -> bool {
+        self.entry.descriptor.view.as_ref().is_none_or(|view| !view.ready)
+    }
+
+    /// How long a step waits for changes.
+    pub(super) fn news_wait(&self) -> Duration {
+        if self.is_building() { BUILDING_WAIT } else { CHANGES_WAIT }
+    }
+
+    /// While the view is being built, makes the source keep the history that the view has yet to read.
+    fn pin<'a>(&self, positions: impl Iterator<Item = &'a Position>) {
+        if !self.is_building() {
+            return;
+        }
+        let from = |position: &Position| match &position.step {
+            Some(step) if step.whole => step.upto,
+            _ => position.after,
+        };
+        if let Some(oldest) = positions.map(from).filter(|from| *from > Timestamp::ZERO).min() {
+            self.shard.pin_history(self.entry.descriptor.id, oldest);
+        }
+    }
+
+    /// Marks the view as rebuilding, then resets the ranges that need trimmed changes.
+    async fn reset_trimmed_ranges(&self) -> Result<()> {
+        let name = &self.entry.descriptor.name;
+        let news = ChangeViewAsk { ready: Some(false), rebuilding: Some(true), ..ChangeViewAsk::of(name) };
+        self.maintenance.member.ask_system_leader(&news).await?;
+        for shard in self.entry.shards.iter() {
+            let view = (Bytes::copy_from_slice(&shard.start), Bytes::copy_from_slice(&shard.end));
+            let answer = self.maintenance.shards.watermarks(&self.entry, &view.0).await?;
+            let source = self.shard.state();
+            let gone = |part: &Part| match &part.position {
+                Some(Position { step: Some(Step { upto, whole: true, .. }), .. }) => *upto < source.horizon,
+                Some(Position { after, .. }) => {
+                    *after > Timestamp::ZERO && *after < source.trimmed.within(&part.start, &part.end)
+                }
+                None => false,
+            };
+            for section in answer.sections(&view.0, &view.1)? {
+                for part in section.within(&source.start, &source.end).into_iter().filter(&gone) {
+                    let view = (section.start.clone(), section.end.clone());
+                    let expected = part.position.unwrap_or_default();
+                    tracing::info!(view = name, shard = %shard.id, ?expected, "a range of a view is being reset");
+                    let clear = ViewCommand::Reset(Reset { view, source: (part.start, part.end), expected });
+                    // Each command removes some rows. The last one finds no rows left, or finds that another worker has
+                    // finished the removal.
+                    while !self.maintenance.shards.send(&self.entry, &section.start, &clear).await? {}
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Continues to remove the rows of ranges that are being reset. The worker that started the removal may have
+    /// failed, but it had already marked the view as rebuilding.
+    async fn continue_reset(&self, feed: &Feed) -> Vec<Lost> {
+        let source = feed.source.clone();
+        let cleared = feed.views.iter().map(|view| {
+            let reset = Reset { view: view.clone(), source: source.clone(), expected: feed.position.clone() };
+            let clear = ViewCommand::Reset(reset);
+            async move { self.maintenance.shards.send(&self.entry, &view.0, &clear).await }
+        });
+        for (view, cleared) in feed.views.iter().zip(join_all(cleared).await) {
+            tracing::debug!(view = self.entry.descriptor.name, range = ?view, ?cleared, "removing rows of a view");
+        }
+        feed.views.iter().map(|view| Lost { view: view.clone(), source: source.clone() }).collect()
+    }
+
+    /// After a pause, asks the view's shards which source positions these ranges have reached.
+    fn find(&self, lost: Vec<Lost>, pause: Duration) -> BoxFuture<'_, Result<Event>> {
+        async move {
+            sleep(pause).await;
+            let mut asked = Vec::new();
+            for Lost { view: (start, end), source } in &lost {
+                for shard in self.entry.shards.overlapping(start, end) {
+                    let from = start.clone().max(Bytes::copy_from_slice(&shard.start));
+                    let to = end.clone().min(Bytes::copy_from_slice(&shard.end));
+                    asked.push(async move {
+                        (self.maintenance.shards.watermarks(&self.entry, &from).await, (from, to), source)
+                    });
+                }
+            }
+            let mut event = Event::default();
+            for (answer, view, source) in join_all(asked).await {
+                match answer {
+                    Ok(answer) if answer.start <= view.0 && view.1 <= answer.end => {
+                        for section in answer.sections(&view.0, &view.1)? {
+                            for part in section.within(&source.0, &source.1) {
+                                event.ready.push(Feed {
+                                    source: (part.start, part.end),
+                                    position: part.position.unwrap_or_default(),
+                                    views: vec![(section.start.clone(), section.end.clone())],
+                                    far: false,
+                                    read: None,
+                                });
+                            }
+                        }
+                    }
+                    answer => {
+                        // The shard did not answer, or it was split or merged, which the catalog cache will soon show.
+                        tracing::debug!(
+                            view = self.entry.descriptor.name,
+                            ?answer,
+                            "the position of a view's shard could not be read; trying again"
+                        );
+                        event.lost.push(Lost { view, source: source.clone() });
+                    }
+                }
+            }
+            Ok(event)
+        }
+        .boxed()
+    }
+
+    /// Reads one page for a feed and sends its effects to the view.
+    async fn step(&self, number: u64, feed: Feed, until: Option<Timestamp>) -> Result<Event> {
+        let mut event = Event { stepped: Some(number), ..Event::default() };
+        if feed.position.is_removing() {
+            event.lost = self.continue_reset(&feed).await;
+            return Ok(event);
+        }
+        let newest = self.shard.state().last_timestamp;
+        let now = self.maintenance.member.clock().now();
+        let gait = self.pace.gait(now, Asked::of(&self.shard), &feed.position, newest);
+        if let (Some(last), None, false) = (feed.read, until, feed.far) {
+            // This feed has caught up. Let changes collect, unless a reader waits for them.
+            self.shard.awaited().since(last, gait.gathers_until(last, feed.views.len())).await;
+        }
+        let began = self.maintenance.member.clock().now();
+        let (changes, to) = self.page(&feed, gait.limits, until).await?;
+        let count = changes.len();
+        let is_full = gait.is_full(count, changes.iter().map(Changed::bytes).sum());
+        if changes.is_empty() && to == feed.position {
+            if until.is_some() {
+                // The previous leader of the source shard has already sent these changes to other ranges, but this
+                // replica has not applied them yet.
+                sleep(BEHIND_WAIT).await;
+                event.ready.push(feed);
+                return Ok(event);
+            }
+            let some = if self.is_building() { usize::MAX } else { ASKED_AGAIN };
+            let (asked, rest) = feed.take_ranges(random_u64(), some);
+            let mut event = self.find(asked, Duration::ZERO).await?;
+            event.stepped = Some(number);
+            event.ready.extend(rest);
+            return Ok(event);
+        }
+        let Page { effects, unfit } = self.project(changes, feed.views.clone()).await?;
+        self.stop_at(unfit).await?;
+        let sent = feed.views.iter().zip(effects).map(|(view, effects)| {
+            let mut update = ViewUpdate {
+                view: view.clone(),
+                source: feed.source.clone(),
+                from: feed.position.clone(),
+                to: to.clone(),
+                effects,
+            };
+            async move {
+                if planted::is(Bug::CursorBeforeRows)
+                    && !faults::advance_first(&self.maintenance.shards, &self.entry, &mut update).await?
+                {
+                    return Ok(false);
+                }
+                self.maintenance.shards.send(&self.entry, &view.0, &ViewCommand::Update(update)).await
+            }
+        });
+        let mut moved = Vec::new();
+        for (view, taken) in feed.views.iter().zip(join_all(sent).await) {
+            if let Err(error) = &taken {
+                tracing::debug!(view = self.entry.descriptor.name, %error, "a shard of a view did not apply an update");
+            }
+            match taken {
+                Ok(true) => moved.push(view.clone()),
+                _ => event.lost.push(Lost { view: view.clone(), source: feed.source.clone() }),
+            }
+        }
+        ::metrics::counter!(metrics::VIEW_INTAKES).increment(moved.len() as u64);
+        ::metrics::counter!(metrics::VIEW_INTAKES_REFUSED).increment(event.lost.len() as u64);
+        if !moved.is_empty() {
+            event.ready.push(Feed { position: to, views: moved, far: is_full, read: Some(began), ..feed });
+        }
+        if is_full {
+            // Many changes are left. Pause, so that client requests can use the processor and the disk first.
+            let now = self.maintenance.member.clock().now();
+            let rested = now + self.pace.rest(&gait, count, now - began);
+            if gait.late {
+                sleep_until(rested).await;
+            } else {
+                self.shard.awaited().since(began, rested).await;
+            }
+        }
+        Ok(event)
+    }
+}

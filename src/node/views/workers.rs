@@ -1,0 +1,91 @@
+//! Runs the view workers of this node. There is one for each pair of a source shard that the node leads and a view
+//! derived from that source.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use trivet_base::runtime::{Task, sleep, spawn};
+use trivet_base::types::{Edition, Problem, ShardId, TableId};
+use trivet_shard::Shard;
+
+use super::lag::{Lags, Progress};
+use super::metrics;
+use super::projector::edition_of;
+use super::worker::{self, Maintenance};
+
+/// Interval at which the node checks which workers it needs.
+const LOOK_EVERY: Duration = Duration::from_millis(200);
+
+/// Starts and stops workers until the node stops. Keeps the `problems` of their views up to date.
+pub async fn run(maintenance: Arc<Maintenance>, problems: Arc<Mutex<Vec<Problem>>>) {
+    let member = &maintenance.member;
+    let mut workers: HashMap<(TableId, ShardId), Worker> = HashMap::new();
+    let mut lags = Lags::default();
+    loop {
+        arrange(&maintenance, &mut workers);
+        let progress = workers.iter().map(|((view, _), worker)| (*view, &worker.replica, &worker.progress));
+        *problems.lock() = lags.measure(member, &maintenance.stops, progress);
+        let mut changes = member.directory_changes();
+        tokio::select! {
+            _ = changes.changed() => {}
+            () = sleep(LOOK_EVERY) => {}
+            () = member.life().stopping() => break,
+        }
+    }
+    workers.into_values().for_each(|worker| worker.task.abort());
+}
+
+/// A running worker.
+struct Worker {
+    /// If the definition, the edition or the replica changes, the worker is replaced.
+    definition: String,
+    edition: Edition,
+    replica: Arc<Shard>,
+    progress: Progress,
+    task: Task<()>,
+}
+
+/// Starts the workers that are missing and stops those that are not needed.
+fn arrange(maintenance: &Arc<Maintenance>, workers: &mut HashMap<(TableId, ShardId), Worker>) {
+    let member = &maintenance.member;
+    let directory = member.directory();
+    let mut wanted = HashMap::new();
+    for entry in directory.tables() {
+        let Some(view) = entry.descriptor.view.as_ref().filter(|view| !view.paused) else { continue };
+        for (source, table) in view.sources.iter().enumerate() {
+            let shards = directory.table(*table).into_iter().flat_map(|source| source.shards.iter());
+            for shard in shards {
+                if let Some(replica) = member.replicas().get(shard.id).filter(|replica| replica.is_leader()) {
+                    wanted.insert((entry.descriptor.id, shard.id), (entry, view, source, replica));
+                }
+            }
+        }
+    }
+    workers.retain(|key, worker| {
+        let same = wanted.get(key).is_some_and(|(_, view, _, replica)| {
+            view.definition == worker.definition
+                && edition_of(view, &directory) == worker.edition
+                && Arc::ptr_eq(replica, &worker.replica)
+                && !worker.task.is_finished()
+        });
+        if !same {
+            worker.task.abort();
+        }
+        same
+    });
+    for (key, (entry, view, source, replica)) in wanted {
+        workers.entry(key).or_insert_with(|| {
+            let progress = Progress::default();
+            Worker {
+                definition: view.definition.clone(),
+                edition: edition_of(view, &directory),
+                replica: replica.clone(),
+                progress: progress.clone(),
+                task: spawn(worker::run(maintenance.clone(), entry.descriptor.id, source, replica, progress)),
+            }
+        });
+    }
+    ::metrics::gauge!(metrics::VIEW_WORKERS).set(workers.len() as f64);
+}

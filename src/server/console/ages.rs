@@ -1,0 +1,84 @@
+//! Measures how old the views are.
+//!
+//! The proof is that of a read (`router/freshness`), for all shards of a view: take the newest versions of the sources,
+//! and wait until the view has applied them. If it does not, its positions in the sources give the age by the clock.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::StreamExt;
+use futures::future::try_join_all;
+use serde::Serialize;
+use trivet_base::catalog::TableEntry;
+use trivet_base::keyspace::Watermark;
+use trivet_base::runtime::{sleep, timeout_at};
+use trivet_base::types::{Result, TableId, Timestamp};
+use trivet_node::Node;
+use trivet_node::router::newest_of_shards;
+
+/// The pauses before each look at the positions of a view. After the last look, the view counts as behind.
+const PAUSES_MS: [u64; 4] = [0, 50, 200, 750];
+/// Time limit for all views.
+const MEASURE_TIMEOUT: Duration = Duration::from_secs(3);
+/// Maximum number of views that are measured at the same time.
+const CONCURRENT_MAX: usize = 16;
+
+/// The age of a view.
+#[derive(Serialize)]
+pub(super) struct Age {
+    id: TableId,
+    /// Whether the view still lacked versions of its sources at the last look.
+    behind: bool,
+    /// The view contains every write that is older. `None` if it has nothing yet of some part of a source.
+    age_ms: Option<u64>,
+}
+
+/// The ages of the views whose shards and sources respond in time.
+pub(super) async fn of_views(node: &Node) -> Vec<Age> {
+    let (directory, deadline) = (node.directory(), node.clock().now() + MEASURE_TIMEOUT);
+    let views = directory.tables().filter(|entry| entry.descriptor.view.is_some());
+    let measurements: Vec<_> = views.map(|view| timeout_at(deadline, measure(node, view))).collect();
+    let ages: Vec<_> = futures::stream::iter(measurements).buffer_unordered(CONCURRENT_MAX).collect().await;
+    ages.into_iter().flatten().flatten().collect()
+}
+
+async fn measure(node: &Node, view: &TableEntry) -> Result<Age> {
+    let (id, directory, asked) = (view.descriptor.id, node.directory(), node.clock().now());
+    let sources = view.descriptor.view.iter().flat_map(|view| &view.sources);
+    let shards: Vec<_> = sources.flat_map(|source| directory.shards_of(*source)).cloned().collect();
+    let newest = newest_of_shards(node.member(), shards.iter(), false).await?;
+    let newest: Vec<_> = newest.into_iter().map(|shard| (shard.start.into(), shard.end.into(), shard.at)).collect();
+    let mut oldest = Timestamp::ZERO;
+    for pause in PAUSES_MS {
+        sleep(Duration::from_millis(pause)).await;
+        match oldest_lagging(&sections(node, view).await?, &newest) {
+            Some(position) => oldest = position,
+            None => {
+                return Ok(Age {
+                    id,
+                    behind: false,
+                    age_ms: Some((node.clock().now() - asked).as_millis() as u64 + 1),
+                });
+            }
+        }
+    }
+    let age_ms = (oldest != Timestamp::ZERO).then(|| node.clock().wall_ms().saturating_sub(oldest.millis()));
+    Ok(Age { id, behind: true, age_ms })
+}
+
+async fn sections(node: &Node, view: &TableEntry) -> Result<Vec<Watermark>> {
+    let asked = view.shards.iter().map(|shard| async move {
+        let answer = node.views().shards.watermarks(view, &shard.start).await?;
+        answer.sections(&Bytes::copy_from_slice(&shard.start), &Bytes::copy_from_slice(&shard.end))
+    });
+    Ok(try_join_all(asked).await?.into_iter().flatten().collect())
+}
+
+/// The oldest position among those that have not reached the newest version of their range of a source.
+fn oldest_lagging(sections: &[Watermark], newest: &[(Bytes, Bytes, Timestamp)]) -> Option<Timestamp> {
+    let lagging = newest.iter().flat_map(|(start, end, at)| {
+        let positions = sections.iter().flat_map(|section| section.within(start, end)).map(|part| part.position);
+        positions.filter(|position| !position.as_ref().is_some_and(|position| position.covers(*at)))
+    });
+    lagging.map(|position| position.map_or(Timestamp::ZERO, |position| position.after)).min()
+}

@@ -1,0 +1,37 @@
+//! The web console on the HTTP port (docs/operate/console.md).
+//!
+//! The console changes nothing, and shows no keys or values. It needs no quorum: it reads this node's catalog cache and
+//! the reports of the nodes that respond. It keeps a bounded history in memory, and releases the node when that begins
+//! to stop.
+//!
+//! - `observer`: decides when to ask the other nodes, and shares their answers among all browsers.
+//! - `picture`: the cluster at one moment; `events`: sentences about the differences between two pictures.
+//! - `history`: the last hour of this node's metrics; `ages`: how old the views are.
+//! - `routes`: serves these as JSON, and the files of `web/`, which browsers run as they are.
+//!
+//! Out of scope: TLS and login, which the HTTP port applies to all its routes.
+
+mod ages;
+mod events;
+mod history;
+mod observer;
+mod picture;
+mod routes;
+#[cfg(test)]
+mod tests;
+
+use std::sync::Arc;
+
+pub use routes::ROUTES;
+
+use trivet_control::Control;
+use trivet_node::Node;
+
+/// Starts the console of a node, and returns its routes. `metrics` renders the node's metrics as Prometheus text.
+pub fn start(
+    node: &Arc<Node>,
+    control: &Arc<Control>,
+    metrics: impl Fn() -> String + Send + Sync + 'static,
+) -> axum::Router {
+    routes::router(observer::Observer::start(node, control, Arc::new(metrics)))
+}

@@ -1,0 +1,209 @@
+//! Collects what the console shows, at a bounded cost.
+//!
+//! All browsers share each answer, so their number does not change the load of the other nodes. Without a browser, the
+//! observer reads only local state, and asks the other nodes only after a change or while the cluster is unhealthy. The
+//! events of a failover are therefore known when somebody opens the console afterwards.
+
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use serde::Serialize;
+use trivet_base::runtime::{Clock, Instant, sleep, spawn, spawn_blocking};
+use trivet_base::types::{NodeId, Timestamp};
+use trivet_control::Control;
+use trivet_node::Node;
+use trivet_wire::admin::{SlowCalls, TableLoads};
+
+use super::ages::{self, Age};
+use super::events::Events;
+use super::history::{History, POINT_EVERY, Point, Reading};
+use super::picture::Picture;
+
+/// How long an answer is shared. Pages refresh once a second.
+const SHARED_FOR: Duration = Duration::from_millis(900);
+/// Interval between two looks at the local state.
+const LOOK_EVERY: Duration = Duration::from_secs(1);
+/// Pause after a survey without a browser, for each node. All nodes together survey once in this time on average.
+const PAUSE_PER_NODE: Duration = Duration::from_secs(2);
+/// The slow calls that the console shows.
+const SLOW_CALLS_WITHIN: Duration = Duration::from_secs(3_600);
+const SLOW_CALLS_MAX: usize = 200;
+
+type Metrics = Arc<dyn Fn() -> String + Send + Sync>;
+
+/// The response of `/api/v1/cluster`.
+#[derive(Default, Serialize)]
+pub(super) struct Survey {
+    #[serde(flatten)]
+    picture: Picture,
+    events: Events,
+    backups: Vec<Backup>,
+}
+
+/// A place that expects its next backup.
+#[derive(Serialize)]
+struct Backup {
+    place: String,
+    due_ms: u64,
+}
+
+/// The response of `/api/v1/tables`.
+#[derive(Default, Serialize)]
+pub(super) struct Tables {
+    #[serde(flatten)]
+    loads: TableLoads,
+    views: Vec<Age>,
+}
+
+/// The response of `/api/v1/history`.
+#[derive(Serialize)]
+pub(super) struct Past {
+    points: Vec<Point>,
+    events: Events,
+}
+
+/// The newest answer to one question, and until when it is shared.
+type Shared<T> = tokio::sync::Mutex<(Arc<T>, Option<Instant>)>;
+
+/// The state of a node's console.
+pub(super) struct Observer {
+    node: Weak<Node>,
+    control: Weak<Control>,
+    clock: Clock,
+    survey: Shared<Survey>,
+    tables: Shared<Tables>,
+    slow_calls: Shared<SlowCalls>,
+    history: Mutex<History>,
+}
+
+impl Observer {
+    /// Starts the background tasks. They end soon after the node begins to stop.
+    pub fn start(node: &Arc<Node>, control: &Arc<Control>, metrics: Metrics) -> Arc<Observer> {
+        let observer = Arc::new(Observer {
+            node: Arc::downgrade(node),
+            control: Arc::downgrade(control),
+            clock: node.clock().clone(),
+            survey: Shared::default(),
+            tables: Shared::default(),
+            slow_calls: Shared::default(),
+            history: Mutex::default(),
+        });
+        spawn(observer.clone().record(metrics));
+        spawn(observer.clone().watch());
+        observer
+    }
+
+    fn running(&self) -> Option<Arc<Node>> {
+        self.node.upgrade().filter(|node| !node.member().life().is_stopping())
+    }
+
+    /// Returns the shared answer, or replaces it by that of `ask`, which gets the last one. Returns `None` as soon as
+    /// the node begins to stop, so that no request keeps the storage open.
+    async fn share<T, F>(
+        &self,
+        shared: &Shared<T>,
+        ask: impl FnOnce(Arc<Node>, Arc<Control>, Arc<T>) -> F,
+    ) -> Option<Arc<T>>
+    where
+        F: Future<Output = T>,
+    {
+        let mut newest = shared.lock().await;
+        let (node, control) = (self.running()?, self.control.upgrade()?);
+        if newest.1.is_none_or(|until| until <= self.clock.now()) {
+            tokio::select! {
+                () = node.member().life().stopping() => return None,
+                answer = ask(node.clone(), control, newest.0.clone()) => {
+                    *newest = (Arc::new(answer), Some(self.clock.now() + SHARED_FOR));
+                }
+            }
+        }
+        Some(newest.0.clone())
+    }
+
+    /// The cluster as its nodes report it.
+    pub async fn survey(&self) -> Option<Arc<Survey>> {
+        self.share(&self.survey, |node, control, last| async move {
+            // Nodes report at once, even if the status then waits for a silent one.
+            let at_ms = node.clock().wall_ms();
+            let picture = Picture::new(control.status().await, at_ms, &last.picture);
+            let mut events = last.events.clone();
+            events.add(&last.picture, &picture);
+            let directory = node.directory();
+            let regular = directory.holds().filter(|(_, hold)| hold.awaits_next);
+            let backups = regular.map(|(place, hold)| Backup { place: place.to_owned(), due_ms: hold.until_ms });
+            Survey { picture, events, backups: backups.collect() }
+        })
+        .await
+    }
+
+    /// The load of the tables and the age of the views.
+    pub async fn tables(&self) -> Option<Arc<Tables>> {
+        self.share(&self.tables, |node, control, _| async move {
+            let (loads, views) = futures::join!(control.table_loads(), ages::of_views(&node));
+            Tables { loads, views }
+        })
+        .await
+    }
+
+    /// The newest slow calls of all nodes.
+    pub async fn slow_calls(&self) -> Option<Arc<SlowCalls>> {
+        self.share(&self.slow_calls, |_, control, _| async move {
+            control.slow_calls(SLOW_CALLS_WITHIN, SLOW_CALLS_MAX).await
+        })
+        .await
+    }
+
+    /// What this node has recorded. It asks no other node.
+    pub async fn past(&self) -> Past {
+        let events = self.survey.lock().await.0.events.clone();
+        Past { points: self.history.lock().points.clone().into(), events }
+    }
+
+    async fn record(self: Arc<Self>, metrics: Metrics) {
+        while self.running().is_some() {
+            let metrics = metrics.clone();
+            // Rendering reads files in /proc.
+            if let Ok(reading) = spawn_blocking(move || Reading::parse(&metrics())).await {
+                self.history.lock().add(self.clock.now(), self.clock.wall_ms(), reading);
+            }
+            sleep(POINT_EVERY).await;
+        }
+    }
+
+    async fn watch(self: Arc<Self>) {
+        let mut surveyed = None;
+        loop {
+            sleep(LOOK_EVERY).await;
+            let Some(signs) = self.running().map(|node| Signs::of(&node)) else { return };
+            if surveyed.as_ref() != Some(&signs) || !self.survey.lock().await.0.picture.healthy {
+                // A shared answer may be older than the change.
+                self.survey.lock().await.1 = None;
+                self.survey().await;
+                sleep(PAUSE_PER_NODE * signs.heard.len() as u32).await;
+                surveyed = Some(signs);
+            }
+        }
+    }
+}
+
+/// The local state that changes when something happens in the cluster.
+#[derive(PartialEq, Eq)]
+struct Signs {
+    revision: Timestamp,
+    heard: Vec<bool>,
+    leaders: Vec<Option<NodeId>>,
+    slow_disk: bool,
+}
+
+impl Signs {
+    fn of(node: &Node) -> Signs {
+        let directory = node.directory();
+        Signs {
+            revision: directory.revision(),
+            heard: directory.nodes().map(|row| node.member().hears(row.id)).collect(),
+            leaders: node.replicas().of_tables().iter().map(|shard| shard.leader().map(|(_, node)| node)).collect(),
+            slow_disk: node.monitor().slow_disk().is_some(),
+        }
+    }
+}

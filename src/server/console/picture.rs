@@ -1,0 +1,213 @@
+//! The cluster at one moment, as the pages show it. The ranges of shards are left out, because their bounds are keys.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::Serialize;
+use trivet_base::types::{Problem, TableId, ViewDescriptor};
+use trivet_control::without_key;
+use trivet_wire::admin::{ClusterStatus, ShardDetails, TableDetails};
+
+/// The name under which the shard of the system table is shown. No table can have it.
+const CATALOG: &str = "the catalog";
+/// A rate over a longer time would not describe the present.
+const RATE_SPAN_MS_MAX: u64 = 10_000;
+/// How long a leader counts as new. The legend of the map names this time.
+const NEW_LEADER_MS: u64 = 30_000;
+
+/// Nodes, tables, shards and problems.
+#[derive(Default, Serialize)]
+pub(super) struct Picture {
+    pub at_ms: u64,
+    pub cluster: String,
+    /// The node that took the picture.
+    pub node: u64,
+    pub healthy: bool,
+    pub problems: Vec<Problem>,
+    pub notes: Vec<String>,
+    pub nodes: Vec<Member>,
+    pub tables: Vec<Table>,
+    pub shards: Vec<Shard>,
+}
+
+/// A node.
+#[derive(Serialize)]
+pub(super) struct Member {
+    pub id: u64,
+    pub alive: bool,
+    pub standing: String,
+    pub version: String,
+    address: String,
+    http_address: String,
+    zone: String,
+    replicas: Option<u32>,
+    leaders: Option<u32>,
+}
+
+/// A table or view.
+#[derive(Serialize)]
+pub(super) struct Table {
+    pub id: TableId,
+    pub name: String,
+    pub shards: usize,
+    copies: u32,
+    pub view: Option<View>,
+}
+
+/// A view, without its definition, which can contain values.
+#[derive(Serialize)]
+pub(super) struct View {
+    pub state: &'static str,
+    sources: Vec<TableId>,
+}
+
+/// Whether a shard serves.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub(super) enum ShardState {
+    Healthy,
+    /// It moves, splits or merges.
+    Changing,
+    /// It serves, but one of its nodes does not respond.
+    Reduced,
+    /// A majority of its voters responds, and none leads.
+    Electing,
+    /// No majority of its voters responds.
+    Stopped,
+}
+
+/// A shard. Its replicas are named by their nodes.
+#[derive(Serialize)]
+pub(super) struct Shard {
+    pub id: u64,
+    table: String,
+    pub state: ShardState,
+    pub leader: Option<u64>,
+    /// The predecessor of a new leader.
+    pub former_leader: Option<u64>,
+    voters: Vec<u64>,
+    read_replicas: Vec<u64>,
+    bytes: Option<u64>,
+    pub requests_per_second: Option<f32>,
+    /// The leader, or during an election the last one.
+    #[serde(skip)]
+    pub last_leader: Option<u64>,
+    #[serde(skip)]
+    led_since_ms: u64,
+    /// The responding replicas, and the sum of their request counters.
+    #[serde(skip)]
+    counted: (Vec<u64>, Option<u64>),
+}
+
+impl Picture {
+    /// The picture of a status. Rates and new leaders follow from the comparison with the `last` picture.
+    pub fn new(status: ClusterStatus, at_ms: u64, last: &Picture) -> Picture {
+        let alive = status.nodes.iter().filter(|node| node.alive).map(|node| node.id.0).collect();
+        let known: BTreeMap<u64, &Shard> = last.shards.iter().map(|shard| (shard.id, shard)).collect();
+        let named = status.tables.iter().flat_map(|table| table.shards.iter().map(|shard| (&*table.table.name, shard)));
+        let shards = named.chain(status.system.iter().map(|shard| (CATALOG, shard))).map(|(table, details)| {
+            let mut shard = Shard::new(table, details, &alive);
+            if let Some(was) = known.get(&shard.id) {
+                shard.compare(was, last.at_ms, at_ms);
+            }
+            shard
+        });
+        let nodes = status.nodes.into_iter().map(|node| Member {
+            id: node.id.0,
+            alive: node.alive,
+            standing: node.standing,
+            version: node.version,
+            address: node.address,
+            http_address: node.http_address,
+            zone: node.zone,
+            replicas: node.replicas,
+            leaders: node.leaders,
+        });
+        let is_no_problem = |note: &&String| status.findings.iter().all(|problem| problem.sentence != **note);
+        Picture {
+            at_ms,
+            cluster: status.cluster.to_string(),
+            node: status.node.0,
+            healthy: status.healthy,
+            notes: status.notes.iter().filter(is_no_problem).map(|note| without_key(note)).collect(),
+            problems: status.findings,
+            nodes: nodes.collect(),
+            tables: status.tables.iter().map(Table::new).collect(),
+            shards: shards.collect(),
+        }
+    }
+}
+
+impl Table {
+    fn new(TableDetails { table, shards }: &TableDetails) -> Table {
+        let view = table.view.as_ref().map(|view| {
+            let state = match view {
+                ViewDescriptor { paused: true, .. } => "paused",
+                ViewDescriptor { ready: true, .. } => "ready",
+                ViewDescriptor { rebuilding: true, .. } => "rebuilding",
+                _ => "building",
+            };
+            View { state, sources: view.sources.clone() }
+        });
+        Table { id: table.id, name: table.name.clone(), shards: shards.len(), copies: table.replication, view }
+    }
+}
+
+impl Shard {
+    fn new(table: &str, details: &ShardDetails, alive: &BTreeSet<u64>) -> Shard {
+        let nodes = |voter: bool| -> Vec<u64> {
+            details.replicas.iter().filter(|replica| replica.voter == voter).map(|replica| replica.node.0).collect()
+        };
+        let (voters, read_replicas) = (nodes(true), nodes(false));
+        let responding: Vec<u64> =
+            alive.iter().copied().filter(|node| voters.contains(node) || read_replicas.contains(node)).collect();
+        let state = if 2 * voters.iter().filter(|node| alive.contains(node)).count() <= voters.len() {
+            ShardState::Stopped
+        } else if details.leader.is_none() {
+            ShardState::Electing
+        } else if details.replicas.iter().any(|replica| !alive.contains(&replica.node.0)) {
+            ShardState::Reduced
+        } else if details.settled == Some(false) {
+            ShardState::Changing
+        } else {
+            ShardState::Healthy
+        };
+        // A leader that has lost its majority still claims to lead, but commits nothing.
+        let leader = details.leader.map(|node| node.0).filter(|_| state != ShardState::Stopped);
+        Shard {
+            id: details.id.0,
+            table: table.to_owned(),
+            state,
+            leader,
+            former_leader: None,
+            voters,
+            read_replicas,
+            bytes: details.load.map(|load| load.bytes),
+            requests_per_second: None,
+            last_leader: leader,
+            led_since_ms: 0,
+            counted: (responding, details.load.map(|load| load.requests)),
+        }
+    }
+
+    fn compare(&mut self, was: &Shard, then_ms: u64, now_ms: u64) {
+        // Only the leader measures the size, and the data does not shrink during an election.
+        self.bytes = self.bytes.or(was.bytes);
+        self.last_leader = self.leader.or(was.last_leader);
+        if self.last_leader != was.last_leader {
+            (self.former_leader, self.led_since_ms) = (was.last_leader, now_ms);
+        } else if now_ms.saturating_sub(was.led_since_ms) < NEW_LEADER_MS {
+            (self.former_leader, self.led_since_ms) = (was.former_leader, was.led_since_ms);
+        }
+        let span_ms = now_ms.saturating_sub(then_ms);
+        // The sum jumps when a replica leaves or returns.
+        if self.counted.0 == was.counted.0 && (1..=RATE_SPAN_MS_MAX).contains(&span_ms) {
+            let requests = self.counted.1.zip(was.counted.1).and_then(|(now, then)| now.checked_sub(then));
+            self.requests_per_second = requests.map(|requests| 1_000.0 * requests as f32 / span_ms as f32);
+        }
+    }
+
+    /// The nodes that hold a replica.
+    pub fn holders(&self) -> impl Iterator<Item = u64> {
+        self.voters.iter().chain(&self.read_replicas).copied()
+    }
+}

@@ -1,0 +1,200 @@
+//! Checks every request to the HTTP port, and logs browsers in and out.
+//!
+//! Probes, the start page, the files of the console and the login are open. Every other path needs the right `monitor`,
+//! so a new path is closed by default. A browser keeps its token in a cookie that scripts and other sites cannot use.
+
+use std::net::IpAddr;
+use std::sync::{Arc, OnceLock, Weak};
+
+use axum::extract::{ConnectInfo, DefaultBodyLimit, Request, State};
+use axum::http::{HeaderMap, HeaderValue, StatusCode, header, uri::Authority};
+use axum::middleware::{Next, from_fn_with_state};
+use axum::response::{IntoResponse, Response};
+use axum::routing::{get, post};
+use axum::{Json, Router};
+use serde_json::json;
+use trivet_base::access::{Need, Right};
+use trivet_base::types::{Error, Kind, Reason, Result};
+use trivet_control::{Control, LOGIN_LASTS};
+use trivet_node::security::{Gatekeeper, Permit};
+use trivet_wire::access::LoginRequest;
+
+use super::listener::Visitor;
+
+/// The name of the cookie. Browsers accept a cookie with this prefix only over TLS, and only for the host that sets it.
+const COOKIE: &str = "__Host-trivet=";
+/// Maximum size of a login request.
+const LOGIN_BYTES_MAX: usize = 4 << 10;
+const LOGIN: &str = "/api/v1/login";
+const LOGOUT: &str = "/api/v1/logout";
+const SESSION: &str = "/api/v1/session";
+
+/// The state of the checks.
+pub(super) struct Guard {
+    /// Whether the node runs with TLS.
+    pub(super) tls: bool,
+    /// The host names under which the console answers without TLS.
+    pub(super) hosts: Vec<String>,
+    /// Set once a node with TLS has started. The references are weak, so that the port does not keep the node alive.
+    pub(super) node: OnceLock<(Weak<Gatekeeper>, Weak<Control>)>,
+}
+
+/// An error as an HTTP response.
+struct Refusal(Error);
+
+impl From<Error> for Refusal {
+    fn from(error: Error) -> Refusal {
+        Refusal(error)
+    }
+}
+
+impl IntoResponse for Refusal {
+    fn into_response(self) -> Response {
+        let status = match (self.0.reason, self.0.kind()) {
+            (Reason::Unauthenticated, _) => StatusCode::UNAUTHORIZED,
+            (Reason::PermissionDenied, _) => StatusCode::FORBIDDEN,
+            (_, Kind::BackOff) => StatusCode::TOO_MANY_REQUESTS,
+            (_, Kind::Invalid) => StatusCode::BAD_REQUEST,
+            _ => StatusCode::SERVICE_UNAVAILABLE,
+        };
+        let challenge = (status == StatusCode::UNAUTHORIZED).then_some([(header::WWW_AUTHENTICATE, "Bearer")]);
+        (status, challenge, Json(json!({ "reason": self.0.reason.as_str(), "message": self.0.message })))
+            .into_response()
+    }
+}
+
+/// Adds the routes of logins, and guards all routes.
+pub(super) fn guarded(routes: Router, guard: Arc<Guard>) -> Router {
+    let logins = Router::new()
+        .route(LOGIN, post(login).layer(DefaultBodyLimit::max(LOGIN_BYTES_MAX)))
+        .route(LOGOUT, post(logout))
+        .route(SESSION, get(session));
+    routes.merge(logins.with_state(guard.clone())).layer(from_fn_with_state(guard, check))
+}
+
+async fn check(
+    State(guard): State<Arc<Guard>>,
+    ConnectInfo(visitor): ConnectInfo<Visitor>,
+    request: Request,
+    next: Next,
+) -> Result<Response, Refusal> {
+    let path = request.uri().path();
+    if path.starts_with("/api/") && !visitor.0.tls {
+        guard.check_host(request.headers())?;
+    }
+    let is_probe = matches!(path, "/livez" | "/readyz");
+    if guard.tls && !is_probe {
+        let name = if path == "/metrics" { "/metrics" } else { "/console" };
+        let permit = guard.permit(&visitor, name, authorization(request.headers()))?;
+        // Without this, the console would ask for a password over plaintext.
+        if !visitor.0.tls && !permit.keeper().admits_plaintext() {
+            return Err(Error::new(Reason::Unauthenticated, "this node accepts TLS only: use https://").into());
+        }
+        if !matches!(path, "/" | "/console" | LOGIN | LOGOUT | SESSION) && !path.starts_with("/console/") {
+            require_monitor(&permit).await?;
+        }
+    }
+    let mut response = next.run(request).await;
+    response.headers_mut().insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
+    response.headers_mut().entry(header::CACHE_CONTROL).or_insert(HeaderValue::from_static("no-store"));
+    Ok(response)
+}
+
+async fn require_monitor(permit: &Permit) -> Result<()> {
+    permit.admit().await?;
+    permit.check(|caller| caller.require(Need::Cluster(Right::Monitor)))
+}
+
+impl Guard {
+    fn started(&self) -> Result<(Arc<Gatekeeper>, Arc<Control>)> {
+        if !self.tls {
+            return Err(Error::invalid("this node runs without TLS, so it has no logins"));
+        }
+        let started = self.node.get().and_then(|(keeper, control)| keeper.upgrade().zip(control.upgrade()));
+        started.ok_or_else(|| Error::new(Reason::NotReady, "this node is starting or stopping: use another node"))
+    }
+
+    fn permit(&self, visitor: &Visitor, path: &'static str, authorization: Option<Vec<u8>>) -> Result<Permit> {
+        Ok(Permit::new(self.started()?.0, visitor.0.clone(), path, authorization.as_deref()))
+    }
+
+    /// Refuses unknown host names. A foreign site could point its own name at this node, and then read the console in
+    /// its visitor's browser (DNS rebinding). With TLS, the certificate prevents that.
+    fn check_host(&self, headers: &HeaderMap) -> Result<()> {
+        let authority = headers.get(header::HOST).and_then(|host| Authority::try_from(host.as_bytes()).ok());
+        let host = authority.as_ref().map_or("", Authority::host);
+        let mut names = self.hosts.iter().map(String::as_str).chain(["localhost"]);
+        if host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok() || names.any(|name| name.eq_ignore_ascii_case(host))
+        {
+            return Ok(());
+        }
+        let text = "this node does not know the host name: use its IP address, or add the name to `http_hosts`";
+        Err(Error::new(Reason::PermissionDenied, text))
+    }
+}
+
+/// The header `authorization`, or the cookie in the same form.
+fn authorization(headers: &HeaderMap) -> Option<Vec<u8>> {
+    let cookies = headers.get_all(header::COOKIE).iter().flat_map(|line| line.as_bytes().split(|&byte| byte == b';'));
+    let mut tokens = cookies.filter_map(|cookie| cookie.trim_ascii().strip_prefix(COOKIE.as_bytes()));
+    headers.get(header::AUTHORIZATION).map(|header| header.as_bytes().to_vec()).or_else(|| tokens.next().map(bearer))
+}
+
+fn bearer(token: &[u8]) -> Vec<u8> {
+    [b"Bearer ", token].concat()
+}
+
+fn with_cookie(token: &str, seconds: u64) -> Response {
+    let cookie = format!("{COOKIE}{token}; Path=/; Max-Age={seconds}; Secure; HttpOnly; SameSite=Strict");
+    ([(header::SET_COOKIE, cookie)], Json(json!({}))).into_response()
+}
+
+#[derive(serde::Deserialize)]
+#[serde(untagged)]
+enum Login {
+    Password { user: String, password: String },
+    Token { token: String },
+}
+
+/// `Json` requires its content type, which the form of another site cannot send.
+async fn login(
+    State(guard): State<Arc<Guard>>,
+    ConnectInfo(visitor): ConnectInfo<Visitor>,
+    Json(login): Json<Login>,
+) -> Result<Response, Refusal> {
+    let token = match login {
+        Login::Token { token } => token.trim().to_owned(),
+        Login::Password { user, password } => {
+            let request = LoginRequest { user, password, new_password: None };
+            guard.started()?.1.login(&guard.permit(&visitor, LOGIN, None)?, request).await?.token
+        }
+    };
+    require_monitor(&guard.permit(&visitor, LOGIN, Some(bearer(token.as_bytes())))?).await?;
+    Ok(with_cookie(&token, LOGIN_LASTS.as_secs()))
+}
+
+async fn logout(
+    State(guard): State<Arc<Guard>>,
+    ConnectInfo(visitor): ConnectInfo<Visitor>,
+    headers: HeaderMap,
+) -> Result<Response, Refusal> {
+    guard.started()?.1.logout(&guard.permit(&visitor, LOGOUT, authorization(&headers))?).await?;
+    Ok(with_cookie("", 0))
+}
+
+async fn session(
+    State(guard): State<Arc<Guard>>,
+    ConnectInfo(visitor): ConnectInfo<Visitor>,
+    headers: HeaderMap,
+) -> Response {
+    let permit = guard.permit(&visitor, SESSION, authorization(&headers)).ok();
+    let (named, keeper) =
+        (permit.as_ref().filter(|permit| !permit.is_anonymous()), permit.as_ref().map(Permit::keeper));
+    Json(json!({
+        "name": named.and_then(|permit| permit.inspect(|caller| caller.name.to_owned())),
+        "enforced": keeper.is_some_and(|keeper| keeper.enforces()),
+        "tls": visitor.0.tls,
+        "certificate_expires_ms": keeper.map(|keeper| keeper.certificates().expires_ms()),
+    }))
+    .into_response()
+}

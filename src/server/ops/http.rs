@@ -1,0 +1,246 @@
+//! The HTTP port: metrics, health checks, and a page that lists them.
+//!
+//! `listener` accepts the connections, and `guard` checks each request.
+//!
+//! A probe needs only the status of a health check, 200 or 503. For people, the body names the failed checks. With
+//! `?verbose` it lists every check as JSON.
+
+use std::io;
+use std::net::SocketAddr;
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+use axum::extract::{RawQuery, Request, State};
+use axum::http::{HeaderMap, StatusCode, header};
+use axum::response::{IntoResponse, Redirect, Response};
+use axum::routing::get;
+use axum::{Json, Router};
+use serde_json::{Map, Value, json};
+use tokio::net::TcpListener;
+use tokio_util::sync::CancellationToken;
+use tower::ServiceExt;
+use trivet_base::runtime::{self, Task};
+use trivet_control::Control;
+use trivet_node::security::{Certificates, Gatekeeper};
+
+use super::guard::{Guard, guarded};
+use super::listener::{Bounded, Visitor};
+use super::{Checks, Recorder};
+
+/// How long the port waits for responses in flight when it closes.
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// The content served by the HTTP port.
+#[derive(Clone)]
+pub struct Endpoints {
+    /// The first line of the page. It identifies the node.
+    pub title: String,
+    /// The source of /metrics.
+    pub recorder: Recorder,
+    /// The checks of /livez.
+    pub live: Checks,
+    /// The checks of /readyz.
+    pub ready: Checks,
+    /// The node's certificate; `None` without TLS.
+    pub certificates: Option<Arc<Certificates>>,
+    /// The host names under which the console answers without TLS, besides `localhost`.
+    pub hosts: Vec<String>,
+}
+
+/// A running HTTP port.
+pub struct Http {
+    address: SocketAddr,
+    closing: CancellationToken,
+    served: Task<()>,
+    pages: Pages,
+    guard: Arc<Guard>,
+}
+
+/// Further routes, which exist only once the node has started.
+type Pages = Arc<OnceLock<Router>>;
+
+impl Http {
+    /// Serves HTTP on this listener until [`Http::close`] is called.
+    pub fn serve(listener: TcpListener, endpoints: Endpoints) -> io::Result<Http> {
+        let address = listener.local_addr()?;
+        let closing = CancellationToken::new();
+        let signal = closing.clone().cancelled_owned();
+        let bounded = Bounded::new(listener, endpoints.certificates.clone());
+        let (pages, tls) = (Pages::default(), endpoints.certificates.is_some());
+        let guard = Arc::new(Guard { tls, hosts: endpoints.hosts.clone(), node: OnceLock::new() });
+        let routes = guarded(router(endpoints, pages.clone()), guard.clone());
+        let serve = axum::serve(bounded, routes.into_make_service_with_connect_info::<Visitor>())
+            .with_graceful_shutdown(signal);
+        let served = runtime::spawn(async move {
+            if let Err(error) = serve.await {
+                tracing::error!(%error, "the HTTP port has failed: metrics and health checks are unavailable until the node is restarted");
+            }
+        });
+        Ok(Http { address, closing, served, pages, guard })
+    }
+
+    /// Lets the port identify its callers. Until then, a port with TLS answers only probes.
+    pub fn identify_with(&self, keeper: &Arc<Gatekeeper>, control: &Arc<Control>) {
+        let _ = self.guard.node.set((Arc::downgrade(keeper), Arc::downgrade(control)));
+    }
+
+    /// Serves these routes too. Only the first call has an effect.
+    pub fn mount(&self, pages: Router) {
+        let _ = self.pages.set(pages.fallback(not_found));
+    }
+
+    /// The address that the port listens on.
+    pub fn address(&self) -> SocketAddr {
+        self.address
+    }
+
+    /// Closes the port. Responses in flight get a short time to finish.
+    pub async fn close(self) {
+        self.closing.cancel();
+        let stop = self.served.abort_handle();
+        if runtime::timeout(CLOSE_TIMEOUT, self.served).await.is_none() {
+            stop.abort();
+        }
+    }
+}
+
+async fn not_found() -> Response {
+    (StatusCode::NOT_FOUND, "not found; see / for the valid paths\n").into_response()
+}
+
+fn router(endpoints: Endpoints, pages: Pages) -> Router {
+    Router::new()
+        .route("/", get(page))
+        .route("/metrics", get(metrics))
+        .route("/livez", get(|State(e): State<Arc<Endpoints>>, RawQuery(query)| async move { health(&e.live, query) }))
+        .route(
+            "/readyz",
+            get(|State(e): State<Arc<Endpoints>>, RawQuery(query)| async move { health(&e.ready, query) }),
+        )
+        .fallback(|request: Request| async move {
+            match pages.get() {
+                Some(pages) => pages.clone().oneshot(request).await.into_response(),
+                None => not_found().await,
+            }
+        })
+        .with_state(Arc::new(endpoints))
+}
+
+async fn page(State(endpoints): State<Arc<Endpoints>>, headers: HeaderMap) -> Response {
+    if headers.get(header::ACCEPT).is_some_and(|accept| accept.as_bytes().starts_with(b"text/html")) {
+        return Redirect::temporary("console/").into_response();
+    }
+    format!(
+        "{}\n\n\
+         /metrics          Prometheus metrics\n\
+         /livez            200 if the process works, else 503\n\
+         /readyz           200 if the node is ready for requests, else 503\n\
+         /livez?verbose    result of every check, as JSON (also /readyz?verbose)\n\n\
+         A browser shows the console here. Data and administration are served over gRPC on another port.\n",
+        endpoints.title
+    )
+    .into_response()
+}
+
+async fn metrics(State(endpoints): State<Arc<Endpoints>>) -> Response {
+    // `version` is the version of the Prometheus text format.
+    ([(header::CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")], endpoints.recorder.render()).into_response()
+}
+
+fn health(checks: &Checks, query: Option<String>) -> Response {
+    let findings = checks.run();
+    let failed: Vec<_> = findings.iter().filter(|finding| finding.problem.is_some()).collect();
+    let status = if failed.is_empty() { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
+    let verbose =
+        query.is_some_and(|query| query.split('&').any(|word| word == "verbose" || word.starts_with("verbose=")));
+    if verbose {
+        let entry = |problem: &Option<String>| match problem {
+            None => json!({ "ok": true }),
+            Some(problem) => json!({ "ok": false, "problem": problem }),
+        };
+        let named: Map<String, Value> =
+            findings.iter().map(|finding| (finding.name.to_owned(), entry(&finding.problem))).collect();
+        return (status, Json(json!({ "ok": failed.is_empty(), "checks": named }))).into_response();
+    }
+    if failed.is_empty() {
+        return (status, "ok\n").into_response();
+    }
+    let lines: String =
+        failed.iter().map(|f| format!("{}: {}\n", f.name, f.problem.as_deref().unwrap_or_default())).collect();
+    (status, lines).into_response()
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::io::{AsyncReadExt, AsyncWriteExt};
+    use tokio::net::TcpStream;
+
+    use super::*;
+
+    async fn start() -> (Http, Checks) {
+        let ready = Checks::new();
+        let endpoints = Endpoints {
+            certificates: None,
+            hosts: Vec::new(),
+            title: "trivet node 7".into(),
+            recorder: Recorder::install(),
+            live: Checks::new(),
+            ready: ready.clone(),
+        };
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        (Http::serve(listener, endpoints).expect("it serves"), ready)
+    }
+
+    async fn ask(http: &Http, path: &str) -> (u16, String) {
+        let mut stream = TcpStream::connect(http.address()).await.expect("it listens");
+        let request = format!("GET {path} HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n");
+        stream.write_all(request.as_bytes()).await.expect("it reads");
+        let mut answer = String::new();
+        stream.read_to_string(&mut answer).await.expect("it answers text");
+        let (head, body) = answer.split_once("\r\n\r\n").expect("a head and a body");
+        (head.split(' ').nth(1).expect("a status").parse().expect("a number"), body.to_owned())
+    }
+
+    #[tokio::test]
+    async fn health_responses_name_the_failed_checks() {
+        let (http, ready) = start().await;
+        assert_eq!(ask(&http, "/readyz").await, (200, "ok\n".into()));
+        ready.set("storage", || Ok(()));
+        ready.fail("catalog", "the catalog has not been read yet");
+        assert_eq!(ask(&http, "/readyz").await, (503, "catalog: the catalog has not been read yet\n".into()));
+        let (status, body) = ask(&http, "/readyz?verbose").await;
+        let body: Value = serde_json::from_str(&body).expect("JSON");
+        assert_eq!(status, 503);
+        assert_eq!(body["ok"], false);
+        assert_eq!(body["checks"]["storage"]["ok"], true);
+        assert_eq!(body["checks"]["catalog"]["problem"], "the catalog has not been read yet");
+        assert_eq!(ask(&http, "/livez").await, (200, "ok\n".into()));
+        http.close().await;
+    }
+
+    #[tokio::test]
+    async fn all_endpoints_listed_on_the_http_start_page_respond() {
+        let (http, _) = start().await;
+        let (status, page) = ask(&http, "/").await;
+        assert_eq!(status, 200);
+        assert!(page.starts_with("trivet node 7\n"), "{page}");
+        let paths: Vec<_> =
+            page.lines().filter_map(|line| line.split_whitespace().next()).filter(|w| w.starts_with('/')).collect();
+        assert_eq!(paths.len(), 4);
+        for path in paths {
+            assert_eq!(ask(&http, path).await.0, 200, "{path}");
+        }
+        assert!(ask(&http, "/metrics").await.1.contains("process_resident_memory_bytes"));
+        assert_eq!(ask(&http, "/nothing").await.0, 404);
+        http.close().await;
+    }
+
+    #[tokio::test]
+    async fn a_stopped_http_server_refuses_new_connections() {
+        let (http, _) = start().await;
+        let address = http.address();
+        let _idle = TcpStream::connect(address).await.expect("it listens");
+        http.close().await;
+        assert!(TcpStream::connect(address).await.is_err());
+    }
+}

@@ -1,0 +1,168 @@
+//! The log: one line per event on standard error, as text for people or as JSON for programs.
+//!
+//! Log lines contain ids (node, shard, replica, request) and never keys or values of users. Libraries log only warnings
+//! and errors unless the configured level says otherwise: they would report a stray connection or an unreachable peer
+//! hundreds of times. Debug and trace events are compiled out of release builds.
+
+use std::io;
+
+use serde::{Deserialize, Serialize};
+use tracing_subscriber::EnvFilter;
+use tracing_subscriber::filter::ParseError;
+use tracing_subscriber::fmt::MakeWriter;
+
+use super::log_targets::{PublicPaths, translate};
+
+/// The format of a log line.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Format {
+    /// Time, level, module, message and fields as text.
+    Text,
+    /// One JSON object per event.
+    Json,
+}
+
+/// Levels for libraries whose events are noise at `info`:
+/// - While a node is down, openraft warns once per election and peer.
+/// - `openraft::raft` reports errors that are expected: a message to a replica that was stopped on purpose, a request
+///   that can no longer be answered, a membership change that a change of leader interrupted.
+/// - The heartbeat workers of openraft report each response that arrives after a replica was stopped on purpose.
+///
+/// Trivet's modules `raft` and `node` log these events themselves.
+const QUIET: &str = "h2=warn,hyper=warn,tonic=warn,tower=warn,openraft=error,openraft::raft=off,\
+                     openraft::core::heartbeat::worker=off";
+
+/// Checks a log level or filter. Returns what is wrong with it.
+pub fn check(level: &str) -> Result<(), String> {
+    filter(level).map(|_| ()).map_err(|error| format!("`{level}` is not a log level or filter: {error}"))
+}
+
+/// Starts to send the log of this process to standard error. Only the first call has an effect, so several nodes in one
+/// test process share one log.
+pub fn install(level: &str, format: Format) -> Result<(), String> {
+    let filter = filter(level).map_err(|error| format!("`{level}` is not a log level or filter: {error}"))?;
+    // After the first call, tracing rejects the new subscriber and keeps the first one, as intended.
+    let _ = tracing::subscriber::set_global_default(subscriber(filter, format, io::stderr));
+    Ok(())
+}
+
+fn filter(level: &str) -> Result<EnvFilter, ParseError> {
+    // A later directive overrides an earlier one, so the configured level comes last.
+    EnvFilter::builder().parse(format!("{QUIET},{}", translate(level)))
+}
+
+fn subscriber<W>(filter: EnvFilter, format: Format, writer: W) -> Box<dyn tracing::Subscriber + Send + Sync>
+where
+    W: for<'a> MakeWriter<'a> + Send + Sync + 'static,
+{
+    let lines = tracing_subscriber::fmt().with_env_filter(filter).with_writer(writer).with_ansi(false);
+    match format {
+        Format::Text => Box::new(lines.map_event_format(PublicPaths).finish()),
+        Format::Json => {
+            let lines = lines.json().flatten_event(true).with_current_span(false).with_span_list(false);
+            Box::new(lines.map_event_format(PublicPaths).finish())
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use parking_lot::Mutex;
+
+    use super::*;
+
+    #[derive(Clone, Default)]
+    struct Sink(Arc<Mutex<Vec<u8>>>);
+
+    impl io::Write for Sink {
+        fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+            self.0.lock().extend_from_slice(bytes);
+            Ok(bytes.len())
+        }
+
+        fn flush(&mut self) -> io::Result<()> {
+            Ok(())
+        }
+    }
+
+    impl<'a> MakeWriter<'a> for Sink {
+        type Writer = Sink;
+
+        fn make_writer(&'a self) -> Sink {
+            self.clone()
+        }
+    }
+
+    fn logged(level: &str, format: Format) -> String {
+        let sink = Sink::default();
+        tracing::subscriber::with_default(subscriber(filter(level).expect("a level"), format, sink.clone()), || {
+            tracing::info!(node = 3, "it is up");
+            tracing::warn!("it is slow");
+            tracing::info!(target: "h2::server", "chatter");
+            tracing::error!(target: "openraft::raft", "stopped on purpose");
+            tracing::error!(target: "openraft::core::raft_core", "broken");
+        });
+        let bytes = sink.0.lock().clone();
+        String::from_utf8(bytes).expect("a log is text")
+    }
+
+    #[test]
+    fn log_levels_are_applied_and_libraries_log_only_warnings_and_errors_by_default() {
+        let text = logged("info", Format::Text);
+        assert!(text.contains("it is up node=3") && text.contains("it is slow"), "{text}");
+        assert!(!text.contains("chatter") && !text.contains('\x1b'), "{text}");
+        assert!(text.contains("broken") && !text.contains("on purpose"), "{text}");
+        assert!(!logged("warn", Format::Text).contains("it is up"));
+        assert!(logged("info,h2=info", Format::Text).contains("chatter"));
+    }
+
+    #[test]
+    fn filters_name_modules_by_their_public_paths() {
+        let shown = |level: &str| {
+            let sink = Sink::default();
+            let filter = filter(level).expect("a filter");
+            tracing::subscriber::with_default(subscriber(filter, Format::Text, sink.clone()), || {
+                tracing::info!(target: "trivet_raft::group", "<raft>");
+                tracing::info!(target: "trivet_node::formation", "<node>");
+                tracing::info!(target: "trivet_node::views::worker", "<worker>");
+                tracing::info!(target: "trivet_node::views::scrub", "<scrub>");
+            });
+            let text = String::from_utf8(sink.0.lock().clone()).expect("a log is text");
+            assert!(!text.contains("trivet_") && text.lines().all(|line| line.contains(" trivet::")), "{text}");
+            text.lines().filter_map(|line| line.split(['<', '>']).nth(1)).collect::<Vec<_>>().join(" ")
+        };
+        for (level, expected) in [
+            ("info,trivet::raft=warn", "node worker scrub"),
+            ("warn,trivet=info", "raft node worker scrub"),
+            ("warn,trivet::views=info", "worker scrub"),
+            ("warn,trivet::views::worker=info", "worker"),
+            ("warn,trivet::node=info", "node"),
+            ("trivet::node", "node"),
+            ("info,trivet::node=off", "raft worker scrub"),
+            ("error,trivet=info,trivet::node=warn,trivet::views::scrub=warn", "raft worker"),
+            ("warn,trivet::r=info", "raft"),
+            ("warn,trivet_node::views::scrub=info", "scrub"),
+        ] {
+            assert_eq!(shown(level), expected, "{level}");
+        }
+    }
+
+    #[test]
+    fn each_json_log_line_is_an_object() {
+        let text = logged("info", Format::Json);
+        let line: serde_json::Value = serde_json::from_str(text.lines().next().expect("a line")).expect("JSON");
+        assert_eq!((line["level"].as_str(), line["message"].as_str()), (Some("INFO"), Some("it is up")));
+        assert_eq!(line["node"], 3);
+        assert_eq!(line["target"], "trivet::ops::logs::tests");
+        assert!(line["timestamp"].is_string());
+    }
+
+    #[test]
+    fn invalid_log_levels_are_rejected() {
+        assert!(check("info").is_ok() && check("warn,trivet::raft=error").is_ok());
+        assert!(check("trivet=loud").expect_err("no such level").starts_with("`trivet=loud` is not a log level"));
+    }
+}

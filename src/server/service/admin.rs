@@ -1,0 +1,419 @@
+//! `trivet.v1.Table`, `trivet.v1.View` and `trivet.v1.Cluster`: the administration of the cluster.
+//!
+//! Every call goes to `control`, which finds the node that can answer it. The topology and the list of tables come from
+//! this node's catalog cache, so every node answers these requests without asking another one.
+//!
+//! If a change is not confirmed in time, it may or may not have been made. Unlike data writes, these calls have no
+//! request id. So the caller must check whether the change was made before it repeats the call.
+
+use std::time::Duration;
+
+use prost::Message;
+use tonic::metadata::MetadataMap;
+use tonic::{Request, Response, Status};
+use trivet_base::catalog::NodeState;
+use trivet_base::runtime::timeout_at;
+use trivet_base::types::{Error, NodeId, Reason, Result, ShardId};
+use trivet_control::Control;
+use trivet_wire::admin::{NewTable, NewView, SplitPoint};
+use trivet_wire::proto::v1::{self, cluster_server, table_server, view_server};
+use trivet_wire::to_status;
+
+use super::deadline::{self, Effect};
+use super::edge::Edge;
+use super::guard::visible::Visible;
+use super::metrics::Method;
+use super::parts::{Room, first_items};
+
+/// Timeout of calls without a deadline. It is longer than for data calls, because creating a table takes until all its
+/// shards have leaders.
+const DEADLINE_DEFAULT: Duration = Duration::from_secs(30);
+/// Default and maximum timeout for comparing a view with its sources, which reads whole tables.
+const VERIFY_DEADLINE_MAX: Duration = Duration::from_secs(600);
+
+/// The implementation behind `TableServer`.
+pub struct Table {
+    edge: Edge,
+}
+
+/// The implementation behind `ViewServer`.
+pub struct View {
+    edge: Edge,
+}
+
+/// The implementation behind `ClusterServer`.
+pub struct Cluster {
+    edge: Edge,
+}
+
+impl Table {
+    /// Creates the service. `edge` gives access to the node.
+    pub fn new(edge: Edge) -> Table {
+        Table { edge }
+    }
+}
+
+impl View {
+    /// Creates the service. `edge` gives access to the node.
+    pub fn new(edge: Edge) -> View {
+        View { edge }
+    }
+}
+
+impl Cluster {
+    /// Creates the service. `edge` gives access to the node.
+    pub fn new(edge: Edge) -> Cluster {
+        Cluster { edge }
+    }
+}
+
+/// Message for a call that only reads and was not answered in time.
+const UNANSWERED: &str = "the cluster did not respond in time: retry the call";
+/// Message for a call that may have changed something.
+const UNCONFIRMED: &str = "the change was not confirmed in time: check whether it was made before you repeat the call";
+
+/// Advice for callers if a list is longer than they accept.
+const LIST_IN_PARTS: &str =
+    "set `partial`, and request the next part with the last id as `after` as long as the response has `more`";
+/// Advice for callers if a topology or status is longer than they accept. Most of its length comes from the tables.
+const LIST_TABLES: &str = "trivet.v1.Table/List returns the same tables in parts";
+
+/// Returns the response, or an error if it is longer than the caller accepts.
+fn whole<A: Message>(answer: A, room: Room) -> Result<A> {
+    room.check(answer.encoded_len(), LIST_TABLES).map(|()| answer)
+}
+
+impl Edge {
+    /// Executes one administrative call. Refuses it if too many calls are in progress, limits its time and counts it.
+    pub(super) async fn administer<T, A>(
+        &self,
+        metadata: &MetadataMap,
+        effect: Effect,
+        work: impl AsyncFnOnce(&Control) -> Result<A>,
+    ) -> Result<Response<T>, Status>
+    where
+        T: From<A>,
+    {
+        let asked = deadline::asked(metadata).unwrap_or(DEADLINE_DEFAULT);
+        self.administer_for(deadline::granted(Some(asked)), effect, work).await
+    }
+
+    /// Like [`Edge::administer`], but with this timeout instead of the one that the caller requested.
+    async fn administer_for<T, A>(
+        &self,
+        patience: Duration,
+        effect: Effect,
+        work: impl AsyncFnOnce(&Control) -> Result<A>,
+    ) -> Result<Response<T>, Status>
+    where
+        T: From<A>,
+    {
+        let started = self.clock().now();
+        let by = started + patience;
+        let result = async {
+            let _place = self.admit()?;
+            let Some((_, control)) = self.door().node() else {
+                return Err(Error::new(Reason::NotReady, "there is no node behind this port"));
+            };
+            timeout_at(by, work(control)).await.unwrap_or_else(|| Err(effect.too_late(UNANSWERED, UNCONFIRMED)))
+        }
+        .await;
+        self.answered(Method::Administration, started);
+        result.map(|answer| Response::new(answer.into())).map_err(|error| {
+            self.meters().failed(&error);
+            to_status(&error)
+        })
+    }
+}
+
+#[tonic::async_trait]
+impl table_server::Table for Table {
+    async fn create(&self, request: Request<v1::CreateTableRequest>) -> Result<Response<v1::TableInfo>, Status> {
+        let (metadata, _, wish) = request.into_parts();
+        let edge = &self.edge;
+        edge.administer(&metadata, Effect::Change, async |control| {
+            control.create_table(NewTable::decode(wish, edge.limits())?).await
+        })
+        .await
+    }
+
+    async fn drop(&self, request: Request<v1::DropTableRequest>) -> Result<Response<v1::DropTableResponse>, Status> {
+        let (metadata, _, wish) = request.into_parts();
+        self.edge
+            .administer(&metadata, Effect::Change, async |control| {
+                let id = control.drop_table(&wish.name, wish.dry_run).await?;
+                Ok(v1::DropTableResponse { id: id.0 })
+            })
+            .await
+    }
+
+    async fn alter(&self, request: Request<v1::AlterTableRequest>) -> Result<Response<v1::TableInfo>, Status> {
+        let (metadata, _, wish) = request.into_parts();
+        self.edge.administer(&metadata, Effect::Change, async |control| control.alter_table(wish.into()).await).await
+    }
+
+    async fn truncate(&self, request: Request<v1::TruncateTableRequest>) -> Result<Response<v1::TableInfo>, Status> {
+        let (metadata, _, wish) = request.into_parts();
+        self.edge
+            .administer(&metadata, Effect::Change, async |control| {
+                control.truncate_table(&wish.name, wish.dry_run).await
+            })
+            .await
+    }
+
+    async fn describe(&self, request: Request<v1::DescribeTableRequest>) -> Result<Response<v1::TableInfo>, Status> {
+        let (metadata, _, question) = request.into_parts();
+        self.edge
+            .administer(&metadata, Effect::None, async |control| control.describe_table(&question.name).await)
+            .await
+    }
+
+    async fn list(&self, request: Request<v1::ListTablesRequest>) -> Result<Response<v1::ListTablesResponse>, Status> {
+        let (metadata, extensions, wish) = request.into_parts();
+        let (room, visible) = (Room::of(&extensions, wish.partial, self.edge.limits()), Visible::to(&extensions));
+        self.edge
+            .administer(&metadata, Effect::None, async |control| {
+                control.prepare_list().await?;
+                let tables = control.tables(false).into_iter().filter(|table| table.table.id.0 > wish.after);
+                let tables = tables.filter(|table| visible.table(&table.table.name));
+                let (tables, more) = first_items(tables.map(Into::into).collect(), room, LIST_IN_PARTS)?;
+                Ok(v1::ListTablesResponse { tables, more })
+            })
+            .await
+    }
+}
+
+#[tonic::async_trait]
+impl view_server::View for View {
+    async fn create(&self, request: Request<v1::CreateViewRequest>) -> Result<Response<v1::ViewInfo>, Status> {
+        let (metadata, _, wish) = request.into_parts();
+        self.edge
+            .administer(&metadata, Effect::Change, async |control| control.create_view(NewView::decode(wish)?).await)
+            .await
+    }
+
+    async fn describe(&self, request: Request<v1::DescribeViewRequest>) -> Result<Response<v1::ViewInfo>, Status> {
+        let (metadata, extensions, question) = request.into_parts();
+        let visible = Visible::to(&extensions);
+        self.edge
+            .administer(&metadata, Effect::None, async |control| {
+                Ok(visible.view(control.describe_view(&question.name).await?))
+            })
+            .await
+    }
+
+    async fn list(&self, request: Request<v1::ListViewsRequest>) -> Result<Response<v1::ListViewsResponse>, Status> {
+        let (metadata, extensions, wish) = request.into_parts();
+        let (room, visible) = (Room::of(&extensions, wish.partial, self.edge.limits()), Visible::to(&extensions));
+        self.edge
+            .administer(&metadata, Effect::None, async |control| {
+                control.prepare_list().await?;
+                let views = control.views().await.into_iter().filter(|view| view.table.table.id.0 > wish.after);
+                let views = views.filter(|view| visible.table(&view.table.table.name)).map(|view| visible.view(view));
+                let (views, more) = first_items(views.collect(), room, LIST_IN_PARTS)?;
+                Ok(v1::ListViewsResponse { views, more })
+            })
+            .await
+    }
+
+    async fn pause(&self, request: Request<v1::PauseViewRequest>) -> Result<Response<v1::ViewInfo>, Status> {
+        let (metadata, _, wish) = request.into_parts();
+        self.edge
+            .administer(&metadata, Effect::Change, async |control| control.pause_view(&wish.name, wish.paused).await)
+            .await
+    }
+
+    async fn verify(
+        &self,
+        request: Request<v1::VerifyViewRequest>,
+    ) -> Result<Response<v1::VerifyViewResponse>, Status> {
+        let (metadata, _, wish) = request.into_parts();
+        let asked = deadline::asked(&metadata).unwrap_or(VERIFY_DEADLINE_MAX);
+        let patience = deadline::granted_within(asked, VERIFY_DEADLINE_MAX);
+        let effect = if wish.repair { Effect::Change } else { Effect::None };
+        self.edge
+            .administer_for(patience, effect, async |control| {
+                control.verify_view(&wish.name, wish.shard.map(ShardId), wish.repair).await
+            })
+            .await
+    }
+}
+
+#[tonic::async_trait]
+impl cluster_server::Cluster for Cluster {
+    async fn topology(&self, request: Request<v1::TopologyRequest>) -> Result<Response<v1::TopologyResponse>, Status> {
+        let room = Room::of(request.extensions(), false, self.edge.limits());
+        let answer = async |control: &Control| {
+            let rules = Some((&control.rules()).into());
+            let mut topology = v1::TopologyResponse { rules, ..control.topology().into() };
+            let visible = Visible::to(request.extensions());
+            topology.tables.retain(|table| visible.table(&table.name));
+            whole(topology, room)
+        };
+        self.edge.administer(request.metadata(), Effect::None, answer).await
+    }
+
+    async fn status(&self, request: Request<v1::StatusRequest>) -> Result<Response<v1::StatusResponse>, Status> {
+        let room = Room::of(request.extensions(), false, self.edge.limits());
+        let answer = async |control: &Control| {
+            let mut status = control.status().await;
+            Visible::to(request.extensions()).notes(&mut status.notes);
+            whole(v1::StatusResponse::from(status), room)
+        };
+        self.edge.administer(request.metadata(), Effect::None, answer).await
+    }
+
+    async fn slow_calls(
+        &self,
+        request: Request<v1::SlowCallsRequest>,
+    ) -> Result<Response<v1::SlowCallsResponse>, Status> {
+        let (last, limit) = (Duration::from_millis(request.get_ref().last_ms), request.get_ref().limit as usize);
+        let answer = async |control: &Control| Ok(control.slow_calls(last, limit).await);
+        self.edge.administer(request.metadata(), Effect::None, answer).await
+    }
+
+    async fn table_loads(
+        &self,
+        request: Request<v1::TableLoadsRequest>,
+    ) -> Result<Response<v1::TableLoadsResponse>, Status> {
+        let visible = Visible::to(request.extensions());
+        let answer = async |control: &Control| {
+            let mut loads = control.table_loads().await;
+            loads.tables.retain(|table| visible.table(&table.name));
+            Ok(loads)
+        };
+        self.edge.administer(request.metadata(), Effect::None, answer).await
+    }
+
+    async fn describe_shard(
+        &self,
+        request: Request<v1::DescribeShardRequest>,
+    ) -> Result<Response<v1::ShardInfo>, Status> {
+        let (metadata, _, question) = request.into_parts();
+        let shard = ShardId(question.shard);
+        self.edge.administer(&metadata, Effect::None, async |control| control.describe_shard(shard).await).await
+    }
+
+    async fn checksum(&self, request: Request<v1::ChecksumRequest>) -> Result<Response<v1::ChecksumResponse>, Status> {
+        let (metadata, _, question) = request.into_parts();
+        let shard = ShardId(question.shard);
+        self.edge.administer(&metadata, Effect::None, async |control| control.checksum(shard).await).await
+    }
+
+    async fn transfer_leader(
+        &self,
+        request: Request<v1::TransferLeaderRequest>,
+    ) -> Result<Response<v1::TransferLeaderResponse>, Status> {
+        let (metadata, _, wish) = request.into_parts();
+        let (shard, to) = (ShardId(wish.shard), NodeId(wish.to_node));
+        self.edge
+            .administer(&metadata, Effect::Change, async |control| {
+                control.transfer_leader(shard, to).await.map(|()| v1::TransferLeaderResponse {})
+            })
+            .await
+    }
+
+    async fn split_shard(
+        &self,
+        request: Request<v1::SplitShardRequest>,
+    ) -> Result<Response<v1::SplitShardResponse>, Status> {
+        let (metadata, _, wish) = request.into_parts();
+        self.edge
+            .administer(&metadata, Effect::Change, async |control| {
+                control.split_shard(ShardId(wish.shard), SplitPoint::decode(wish.at)?, wish.dry_run).await
+            })
+            .await
+    }
+
+    async fn merge_shards(
+        &self,
+        request: Request<v1::MergeShardsRequest>,
+    ) -> Result<Response<v1::MergeShardsResponse>, Status> {
+        let (metadata, _, wish) = request.into_parts();
+        self.edge
+            .administer(&metadata, Effect::Change, async |control| {
+                let shard = control.merge_shards(ShardId(wish.left), ShardId(wish.right), wish.dry_run).await?;
+                Ok(v1::MergeShardsResponse { shard: Some(shard.into()) })
+            })
+            .await
+    }
+
+    async fn balance(&self, request: Request<v1::BalanceRequest>) -> Result<Response<v1::BalanceResponse>, Status> {
+        let visible = Visible::to(request.extensions());
+        self.edge
+            .administer(request.metadata(), Effect::None, async |control| {
+                Ok(visible.balance(control.balance(None).await?))
+            })
+            .await
+    }
+
+    async fn set_balancing(
+        &self,
+        request: Request<v1::SetBalancingRequest>,
+    ) -> Result<Response<v1::SetBalancingResponse>, Status> {
+        let (metadata, _, wish) = request.into_parts();
+        self.edge
+            .administer(&metadata, Effect::Change, async |control| {
+                control.set_balancing(wish.paused).await.map(|()| v1::SetBalancingResponse {})
+            })
+            .await
+    }
+
+    async fn set_standing(
+        &self,
+        request: Request<v1::SetStandingRequest>,
+    ) -> Result<Response<v1::BalanceResponse>, Status> {
+        let (metadata, extensions, wish) = request.into_parts();
+        let node = NodeId(wish.node);
+        self.edge
+            .administer(&metadata, Effect::Change, async |control| {
+                let standing = NodeState::named(&wish.standing)?;
+                control.set_standing(node, standing, wish.dry_run).await?;
+                Ok(Visible::to(&extensions).balance(control.balance(Some((node, standing))).await?))
+            })
+            .await
+    }
+
+    async fn decommission(
+        &self,
+        request: Request<v1::DecommissionRequest>,
+    ) -> Result<Response<v1::DecommissionResponse>, Status> {
+        let (metadata, _, wish) = request.into_parts();
+        self.edge
+            .administer(&metadata, Effect::Change, async |control| {
+                control.decommission(NodeId(wish.node), wish.dry_run).await.map(|()| v1::DecommissionResponse {})
+            })
+            .await
+    }
+
+    async fn upgrade(&self, request: Request<v1::UpgradeRequest>) -> Result<Response<v1::UpgradeResponse>, Status> {
+        let (metadata, _, wish) = request.into_parts();
+        self.edge.administer(&metadata, Effect::Change, async |control| control.upgrade(wish.dry_run).await).await
+    }
+
+    async fn hold_history(
+        &self,
+        request: Request<v1::HoldHistoryRequest>,
+    ) -> Result<Response<v1::HoldHistoryResponse>, Status> {
+        let (metadata, _, wish) = request.into_parts();
+        self.edge
+            .administer(&metadata, Effect::Change, async |control| {
+                control.hold_history(wish.into()).await.map(|()| v1::HoldHistoryResponse {})
+            })
+            .await
+    }
+
+    async fn move_shard(
+        &self,
+        request: Request<v1::MoveShardRequest>,
+    ) -> Result<Response<v1::MoveShardResponse>, Status> {
+        let (metadata, _, wish) = request.into_parts();
+        let (shard, from, to) = (ShardId(wish.shard), NodeId(wish.from_node), NodeId(wish.to_node));
+        self.edge
+            .administer(&metadata, Effect::Change, async |control| {
+                let shard = control.move_shard(shard, from, to, wish.dry_run).await?;
+                Ok(v1::MoveShardResponse { shard: Some(shard.into()) })
+            })
+            .await
+    }
+}

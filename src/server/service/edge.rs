@@ -1,0 +1,265 @@
+//! State that all calls share: a limit on the calls in progress, access to the node, and metrics.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
+
+use tokio::sync::Notify;
+use tokio_util::sync::CancellationToken;
+use trivet_base::runtime::{Clock, Instant};
+use trivet_base::types::{Class, Error, Limits, Rank, Reason, Request, RequestId, Response, Result};
+use trivet_node::router::Context;
+use trivet_node::rules::Rules;
+
+use super::door::Door;
+use super::metrics::{Meters, Method};
+use super::processor::Processor;
+
+/// Maximum number of calls in progress on all connections together. It limits their memory. Overload is noticed much
+/// earlier ([`Processor`], `pipeline`).
+pub const CALLS_MAX: usize = 32_768;
+/// Suggested wait for callers that were refused because of too many calls.
+const OVERLOADED_RETRY_AFTER: Duration = Duration::from_millis(100);
+
+/// State and functions shared by all gRPC services. Clones are cheap and refer to the same state.
+#[derive(Clone)]
+pub struct Edge {
+    shared: Arc<Shared>,
+}
+
+struct Shared {
+    door: Door,
+    limits: Limits,
+    clock: Clock,
+    stopping: CancellationToken,
+    in_flight: AtomicUsize,
+    idle: Notify,
+    meters: Meters,
+    processor: Processor,
+}
+
+/// One of [`CALLS_MAX`] places for calls in progress. Dropping it frees the place.
+pub struct CallSlot<'a> {
+    shared: &'a Shared,
+}
+
+impl Drop for CallSlot<'_> {
+    fn drop(&mut self) {
+        self.shared.meters.in_flight.decrement(1);
+        if self.shared.in_flight.fetch_sub(1, Ordering::AcqRel) == 1 {
+            self.shared.idle.notify_waiters();
+        }
+    }
+}
+
+impl Edge {
+    /// Creates the shared state. `door` gives access to the node.
+    pub fn new(door: Door, limits: Limits, clock: Clock) -> Edge {
+        let shared = Shared {
+            door,
+            limits,
+            processor: Processor::new(clock.clone()),
+            clock,
+            stopping: CancellationToken::new(),
+            in_flight: AtomicUsize::new(0),
+            idle: Notify::new(),
+            meters: Meters::look_up(),
+        };
+        Edge { shared: Arc::new(shared) }
+    }
+
+    /// The limits on requests.
+    pub fn limits(&self) -> &Limits {
+        &self.shared.limits
+    }
+
+    /// The clock.
+    pub fn clock(&self) -> &Clock {
+        &self.shared.clock
+    }
+
+    /// The metrics.
+    pub fn meters(&self) -> &Meters {
+        &self.shared.meters
+    }
+
+    /// Decides which unary calls the node refuses because of overload.
+    pub fn processor(&self) -> &Processor {
+        &self.shared.processor
+    }
+
+    /// Access to the node.
+    pub fn door(&self) -> &Door {
+        &self.shared.door
+    }
+
+    /// The rules for calls. `None` in tests without a node.
+    pub fn rules(&self) -> Option<&Arc<Rules>> {
+        self.shared.door.node().map(|(node, _)| node.rules())
+    }
+
+    /// The rank of a call of this class that arrives now.
+    pub fn rank_of(&self, class: Class, user: Option<&str>) -> Rank {
+        match user {
+            Some(user) => Rank::of_user(class, user, self.shared.clock.wall_ms()),
+            None => self.shared.processor.any_rank(class),
+        }
+    }
+
+    /// Fires when the service begins to stop.
+    pub fn stopping(&self) -> &CancellationToken {
+        &self.shared.stopping
+    }
+
+    /// Reserves a place for one call. If no place is free, or the node is stopping, returns the error for the caller.
+    pub fn admit(&self) -> Result<CallSlot<'_>> {
+        let shared = &*self.shared;
+        if shared.stopping.is_cancelled() {
+            return Err(stopping_error());
+        }
+        if shared.in_flight.fetch_add(1, Ordering::AcqRel) >= CALLS_MAX {
+            shared.in_flight.fetch_sub(1, Ordering::AcqRel);
+            let text = format!("{CALLS_MAX} calls are in progress on this node: retry later, or use another node");
+            return Err(Error::new(Reason::Overloaded, text).with_retry_after(OVERLOADED_RETRY_AFTER));
+        }
+        shared.meters.in_flight.increment(1);
+        Ok(CallSlot { shared })
+    }
+
+    /// Executes one request. The caller must count the call with [`Edge::answered`].
+    pub async fn answer(&self, table: &str, request: Request, context: Context) -> Result<Response> {
+        let admitted = self.admit();
+        let result = match admitted {
+            Ok(_place) if self.shared.clock.now() >= context.deadline => {
+                self.shared.meters.abandoned.increment(1);
+                let text = "the deadline passed before the node could begin with the call; use a longer deadline";
+                Err(Error::new(Reason::DeadlineExceeded, text))
+            }
+            Ok(_place) => {
+                let id = request_id(&request);
+                let result = self.shared.door.execute(table, request, context).await;
+                if let (Err(error), Some(id)) = (&result, id) {
+                    log_write_failure(error, id);
+                }
+                result
+            }
+            Err(error) => Err(error),
+        };
+        if let Err(error) = &result {
+            self.shared.meters.failed(error);
+        }
+        result
+    }
+
+    /// If a unary call was refused because of overload, counts that and waits before the error is sent.
+    pub async fn hold_back(&self, error: &Error, rank: Rank, deadline: Instant) {
+        if error.reason == Reason::Overloaded {
+            self.shared.meters.refused(rank.class());
+            let held = self.shared.processor.hold_refusal(deadline);
+            self.shared.stopping.run_until_cancelled(held).await;
+        }
+    }
+
+    /// Executes one request and counts it as one call.
+    pub async fn call(
+        &self,
+        method: Method,
+        table: &str,
+        request: Request,
+        patience: Duration,
+        rank: Rank,
+    ) -> Result<Response> {
+        let started = self.shared.clock.now();
+        let context = Context::new(started + patience, rank);
+        let result = self.answer(table, request, context).await;
+        self.answered(method, started);
+        result
+    }
+
+    /// Counts a call that is answered now, and records its duration since `started`.
+    pub fn answered(&self, method: Method, started: Instant) {
+        self.shared.meters.answered(method, self.shared.clock.now() - started);
+    }
+
+    /// Refuses new calls from now on and waits for those in flight, at most until `deadline`. Returns whether all calls
+    /// were completed.
+    pub async fn drain(&self, deadline: Instant) -> bool {
+        self.shared.stopping.cancel();
+        loop {
+            let idle = self.shared.idle.notified();
+            tokio::pin!(idle);
+            // Register before reading the count, so that the end of the last call is not missed.
+            idle.as_mut().enable();
+            if self.shared.in_flight.load(Ordering::Acquire) == 0 {
+                return true;
+            }
+            if trivet_base::runtime::timeout_at(deadline, idle).await.is_none() {
+                return self.shared.in_flight.load(Ordering::Acquire) == 0;
+            }
+        }
+    }
+}
+
+/// The error for calls to a node that is stopping.
+pub fn stopping_error() -> Error {
+    Error::new(Reason::NotReady, "this node is stopping: use another node")
+}
+
+fn request_id(request: &Request) -> Option<RequestId> {
+    match request {
+        Request::Write(write) => write.request,
+        _ => None,
+    }
+}
+
+/// Logs the request id of a write that failed with an internal error, so that an operator can find this write.
+fn log_write_failure(error: &Error, id: RequestId) {
+    if matches!(error.reason, Reason::Internal | Reason::Corruption) {
+        let (client, sequence) = (format_args!("{:016x}", id.client), id.sequence);
+        tracing::error!(%client, sequence, reason = error.reason.as_str(), "a write failed with an internal error");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use trivet_base::runtime;
+
+    use super::*;
+    use crate::service::testing::{self, read};
+
+    #[tokio::test]
+    async fn draining_refuses_new_calls_and_waits_for_those_in_flight() {
+        let (door, gate) = testing::gated_door();
+        let clock = Clock::system();
+        let edge = Edge::new(door, Limits::default(), clock.clone());
+        let old = runtime::spawn({
+            let edge = edge.clone();
+            async move { edge.call(Method::Get, "t", read("k"), Duration::from_secs(5), Rank::TOP).await }
+        });
+        gate.entered().await;
+
+        assert!(!edge.drain(clock.now() + Duration::from_millis(20)).await, "one call is in flight");
+        let refused = edge.call(Method::Get, "t", read("k"), Duration::from_secs(5), Rank::TOP).await;
+        let refused = refused.expect_err("stopping");
+        assert_eq!(refused.reason, Reason::NotReady);
+
+        let drained = runtime::spawn({
+            let (edge, deadline) = (edge.clone(), clock.now() + Duration::from_secs(5));
+            async move { edge.drain(deadline).await }
+        });
+        gate.open();
+        assert!(drained.await.expect("no panic"));
+        assert!(old.await.expect("no panic").is_ok());
+    }
+
+    #[tokio::test]
+    async fn calls_beyond_the_concurrency_limit_are_refused_until_running_calls_end() {
+        let edge = Edge::new(testing::echo_door(), Limits::default(), Clock::system());
+        let places: Vec<_> = (0..CALLS_MAX).map(|_| edge.admit().expect("a place")).collect();
+        let refused = edge.admit().err().expect("no place left");
+        assert_eq!(refused.reason, Reason::Overloaded);
+        assert!(refused.retry_after.is_some());
+        drop(places);
+        assert!(edge.admit().is_ok());
+    }
+}

@@ -1,0 +1,132 @@
+//! `Kv.Changes`: a stream of pages with the changes of a table.
+//!
+//! Each page is requested only when the connection has accepted the previous one. So for a slow reader, the node
+//! buffers at most one page for each range of keys (see `client::following`).
+//!
+//! The stream ends when the client disconnects, when the caller's deadline passes, or when an error prevents progress.
+//! When the node stops, the stream ends with NOT_READY, and the client can continue at another node from its last
+//! cursor.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::{BoxFuture, FutureExt};
+use futures::stream::{self, Stream};
+use tonic::{Request, Status};
+use trivet_base::keyspace::Layout;
+use trivet_base::runtime::{self, Instant};
+use trivet_base::types::{self, Answer, ChangesPage, ChangesRequest, Error, Rank, Reason, Response, Result};
+use trivet_client::following::{Ask, Following};
+use trivet_node::router::Context;
+use trivet_node::security::Permit;
+use trivet_wire::proto::v1;
+use trivet_wire::{Question, to_status};
+
+use super::deadline;
+use super::edge::{Edge, stopping_error};
+use super::metrics::Method;
+use super::parts::Caller;
+
+/// Default interval after which a page is sent even without changes.
+const EVERY: Duration = Duration::from_secs(1);
+/// The shortest interval that a caller can set.
+const EVERY_MIN: Duration = Duration::from_millis(10);
+
+/// Requests pages of changes from this node.
+struct Behind {
+    edge: Edge,
+    table: String,
+}
+
+/// The state of one stream of changes.
+pub struct Follower {
+    edge: Edge,
+    following: Following<Behind>,
+    /// The caller's deadline for the whole stream, if it set one.
+    deadline: Option<Instant>,
+    /// The caller with its table and request, on a node with TLS.
+    guarded: Option<(Arc<Permit>, String, types::Request)>,
+}
+
+impl Follower {
+    /// Creates the stream for a call. Refuses a call that is incomplete or exceeds the limits.
+    pub fn open(edge: Edge, request: Request<v1::ChangesRequest>) -> Result<Follower> {
+        let asked = deadline::asked(request.metadata());
+        let deadline = asked.and_then(|asked| edge.clock().now().checked_add(asked));
+        let permit = Caller::permit(request.extensions());
+        let (table, question) = request.into_inner().decode(edge.limits())?;
+        let guarded = permit.map(|permit| (permit, table.clone(), question.clone()));
+        let types::Request::Changes(mut changes) = question else {
+            return Err(Error::internal("a request for changes was decoded as a request of a different type"));
+        };
+        changes.wait = if changes.wait.is_zero() { EVERY } else { changes.wait.max(EVERY_MIN) };
+        let behind = Behind { edge: edge.clone(), table };
+        let following = Following::new(behind, edge.clock().clone(), changes);
+        Ok(Follower { edge, following, deadline, guarded })
+    }
+
+    /// Checks that the caller may read these changes now.
+    pub async fn allow(&mut self) -> Result<()> {
+        let Some((permit, table, request)) = &self.guarded else { return Ok(()) };
+        permit.allow(table, request).await
+    }
+
+    /// Returns the next page. `None` if the caller's deadline has passed.
+    pub async fn next(&mut self) -> Result<Option<v1::ChangesResponse>> {
+        let started = self.edge.clock().now();
+        let next = self.edge.stopping().run_until_cancelled(self.following.next());
+        let page = match self.deadline {
+            Some(deadline) => match runtime::timeout_at(deadline, next).await {
+                Some(page) => page,
+                None => return Ok(None),
+            },
+            None => next.await,
+        };
+        let page = page.ok_or_else(stopping_error)??;
+        // The caller may have lost its right while the node waited for this page.
+        self.allow().await?;
+        self.edge.answered(Method::Changes, started);
+        v1::ChangesResponse::try_from(Response::Changes(page)).map(Some)
+    }
+
+    /// The stream of all further pages.
+    pub fn pages(self) -> impl Stream<Item = std::result::Result<v1::ChangesResponse, Status>> + Send {
+        stream::try_unfold(self, |mut follower| async move {
+            let page = follower.next().await.map_err(|error| to_status(&error))?;
+            Ok(page.map(|page| (page, follower)))
+        })
+    }
+}
+
+impl Ask for Behind {
+    fn ask(&self, request: ChangesRequest) -> BoxFuture<'static, Result<Answer<ChangesPage>>> {
+        let (edge, table) = (self.edge.clone(), self.table.clone());
+        async move {
+            // An overloaded node does not end streams: their clients would have to start again.
+            let context = Context::new(edge.clock().now() + deadline::DEFAULT, Rank::TOP);
+            match edge.answer(&table, types::Request::Changes(request), context).await? {
+                Response::Changes(answer) => Ok(answer),
+                _ => Err(Error::internal("the response to a request for changes has the wrong type")),
+            }
+        }
+        .boxed()
+    }
+
+    fn is_view(&self) -> bool {
+        let node = self.edge.door().node();
+        let entry = node.and_then(|(node, _)| node.directory().table_by_name(&self.table).cloned());
+        entry.is_some_and(|entry| entry.descriptor.view.is_some())
+    }
+
+    fn layout(&self) -> Result<Layout> {
+        let node = self.edge.door().node();
+        let entry = node.and_then(|(node, _)| node.directory().table_by_name(&self.table).cloned());
+        let gone = || {
+            Error::new(
+                Reason::UnknownTable,
+                format!("there is no table '{}': create it first, or check the name", self.table),
+            )
+        };
+        entry.map(|entry| entry.layout.clone()).ok_or_else(gone)
+    }
+}

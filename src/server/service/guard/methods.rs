@@ -1,0 +1,252 @@
+//! The rights that each gRPC method needs.
+
+use std::fmt::Debug;
+
+use bytes::Bytes;
+use prost::Message;
+use trivet_base::access::Right::{self, Backup, Cluster, Monitor, Read, Schema, Users, Write};
+use trivet_base::access::{Keys, Need, Principal};
+use trivet_base::catalog::Directory;
+use trivet_base::types::{Error, Result};
+use trivet_client::orders::schema::{ORDER_KEYS, ORDERS, ORDERS_ARCHIVE, ORDERS_BY_USER, PRODUCTS, USER_STATS};
+use trivet_client::queue::{LEASES_TABLE, table_of_queue};
+use trivet_projection::Definition;
+use trivet_wire::access::AccessChange;
+use trivet_wire::proto::orders::v1 as orders;
+use trivet_wire::proto::queue::v1 as queue;
+use trivet_wire::proto::v1;
+
+/// Maximum number of characters of a request in the audit log.
+pub(super) const RECORDED_MAX: usize = 16 << 10;
+
+/// The result of a check. An allowed call has a description if the audit log must record it.
+type Checked = Result<Option<String>>;
+
+/// Which callers may call a method.
+#[derive(Clone, Copy)]
+pub(super) enum Decision {
+    /// All callers.
+    Open,
+    /// Only nodes.
+    Nodes,
+    /// All admitted callers.
+    Identity,
+    /// All admitted callers. The service then checks the keys of each request.
+    Rows,
+    /// The callers that pass this check of the request's message.
+    Message(fn(&Scope<'_>, Bytes) -> Checked),
+}
+
+/// A decision by a check of the decoded message.
+macro_rules! by {
+    ($message:ty, $check:expr) => {
+        Decision::Message(|scope, bytes| {
+            let check: fn(&Scope<'_>, $message) -> Checked = $check;
+            let unreadable = |error| Error::invalid(format!("the message cannot be read: {error}"));
+            check(scope, <$message>::decode(bytes).map_err(unreadable)?)
+        })
+    };
+}
+
+const MONITOR: Decision = by!((), |scope, ()| scope.looks(Need::Cluster(Monitor)));
+
+const METHODS: &[(&str, Decision)] = &[
+    ("/trivet.v1.Kv/Get", Decision::Rows),
+    ("/trivet.v1.Kv/Put", Decision::Rows),
+    ("/trivet.v1.Kv/BatchGet", Decision::Rows),
+    ("/trivet.v1.Kv/Batch", Decision::Rows),
+    ("/trivet.v1.Kv/Delete", Decision::Rows),
+    ("/trivet.v1.Kv/Increment", Decision::Rows),
+    ("/trivet.v1.Kv/IncrementAtLeast", Decision::Rows),
+    ("/trivet.v1.Kv/CompareAndSwap", Decision::Rows),
+    ("/trivet.v1.Kv/Scan", Decision::Rows),
+    ("/trivet.v1.Kv/ScanPage", Decision::Rows),
+    ("/trivet.v1.Kv/History", Decision::Rows),
+    ("/trivet.v1.Kv/Rollback", Decision::Rows),
+    ("/trivet.v1.Kv/Changes", Decision::Rows),
+    ("/trivet.v1.Kv/ChangesPage", Decision::Rows),
+    ("/trivet.v1.Kv/Pipeline", Decision::Rows),
+    ("/trivet.v1.Kv/Snapshot", by!(v1::SnapshotRequest, snapshot)),
+    ("/trivet.internal.Peer/Frames", Decision::Nodes),
+    ("/trivet.internal.Peer/Snapshot", Decision::Nodes),
+    ("/trivet.internal.Peer/Ask", Decision::Nodes),
+    ("/trivet.v1.Table/Create", by!(v1::CreateTableRequest, |scope, asked| scope.defines(&asked.name, &asked))),
+    ("/trivet.v1.Table/Drop", by!(v1::DropTableRequest, |scope, asked| scope.defines(&asked.name, &asked))),
+    ("/trivet.v1.Table/Truncate", by!(v1::TruncateTableRequest, |scope, asked| scope.defines(&asked.name, &asked))),
+    ("/trivet.v1.Table/Alter", by!(v1::AlterTableRequest, alter_table)),
+    ("/trivet.v1.Table/Describe", by!(v1::DescribeTableRequest, |scope, asked| scope.sees(&asked.name))),
+    ("/trivet.v1.Table/List", Decision::Identity),
+    ("/trivet.v1.View/Create", by!(v1::CreateViewRequest, create_view)),
+    ("/trivet.v1.View/Describe", by!(v1::DescribeViewRequest, |scope, asked| scope.sees(&asked.name))),
+    ("/trivet.v1.View/List", Decision::Identity),
+    ("/trivet.v1.View/Pause", by!(v1::PauseViewRequest, |scope, asked| scope.defines(&asked.name, &asked))),
+    ("/trivet.v1.View/Verify", by!(v1::VerifyViewRequest, verify_view)),
+    ("/trivet.v1.Cluster/Topology", Decision::Identity),
+    ("/trivet.v1.Cluster/TableLoads", Decision::Identity),
+    ("/trivet.v1.Cluster/Status", MONITOR),
+    ("/trivet.v1.Cluster/SlowCalls", MONITOR),
+    ("/trivet.v1.Cluster/DescribeShard", MONITOR),
+    ("/trivet.v1.Cluster/Balance", MONITOR),
+    ("/trivet.v1.Cluster/Checksum", by!((), |scope, ()| scope.looks(Need::Cluster(Cluster)))),
+    ("/trivet.v1.Cluster/TransferLeader", by!(v1::TransferLeaderRequest, operate)),
+    ("/trivet.v1.Cluster/SplitShard", by!(v1::SplitShardRequest, operate)),
+    ("/trivet.v1.Cluster/MergeShards", by!(v1::MergeShardsRequest, operate)),
+    ("/trivet.v1.Cluster/MoveShard", by!(v1::MoveShardRequest, operate)),
+    ("/trivet.v1.Cluster/SetBalancing", by!(v1::SetBalancingRequest, operate)),
+    ("/trivet.v1.Cluster/SetStanding", by!(v1::SetStandingRequest, operate)),
+    ("/trivet.v1.Cluster/Decommission", by!(v1::DecommissionRequest, operate)),
+    ("/trivet.v1.Cluster/Upgrade", by!(v1::UpgradeRequest, operate)),
+    ("/trivet.v1.Cluster/HoldHistory", by!(v1::HoldHistoryRequest, |scope, asked| scope.changes(Backup, &asked))),
+    ("/trivet.v1.Rule/Apply", by!(v1::ApplyRulesRequest, operate)),
+    // Every client receives the rules anyway, to read its switches.
+    ("/trivet.v1.Rule/List", Decision::Identity),
+    ("/trivet.v1.Auth/Login", Decision::Open),
+    ("/trivet.v1.Auth/Logout", Decision::Identity),
+    ("/trivet.v1.Auth/WhoAmI", Decision::Identity),
+    ("/trivet.v1.Auth/List", by!((), |scope, ()| scope.looks(Need::Cluster(Users)))),
+    ("/trivet.v1.Auth/Change", by!(v1::AccessChange, change_access)),
+    ("/trivet.v1.Auth/Callers", MONITOR),
+    // The next three services reach their tables with the node's certificate, so the guard checks these tables.
+    ("/trivet.orders.v1.Orders/CreateOrder", by!(orders::CreateOrderRequest, create_order)),
+    ("/trivet.orders.v1.Orders/Transition", by!(orders::TransitionRequest, transition)),
+    ("/trivet.orders.v1.Orders/GetOrder", by!((), |scope, ()| scope.reads(&[ORDERS, ORDERS_ARCHIVE]))),
+    ("/trivet.orders.v1.Orders/ListUserOrders", by!((), |scope, ()| scope.reads(&[ORDERS_BY_USER]))),
+    ("/trivet.orders.v1.Orders/UserStats", by!((), |scope, ()| scope.reads(&[USER_STATS]))),
+    ("/trivet.orders.v1.Orders/GetProduct", by!((), |scope, ()| scope.reads(&[PRODUCTS]))),
+    ("/trivet.orders.v1.Orders/Archive", by!((), |scope, ()| scope.writes(&[ORDERS, ORDERS_ARCHIVE], Keys::ALL, ""))),
+    ("/trivet.queue.v1.Queue/Put", by!(queue::PutRequest, |scope, job| scope.queues(&job.queue, &job.key))),
+    ("/trivet.queue.v1.Queue/Take", by!(queue::TakeRequest, |scope, asked| scope.queues(&asked.queue, ""))),
+    ("/trivet.queue.v1.Queue/Ack", by!(queue::AckRequest, |scope, job| scope.queues(&job.queue, &job.key))),
+    ("/trivet.queue.v1.Queue/Fail", by!(queue::FailRequest, |scope, job| scope.queues(&job.queue, &job.key))),
+    ("/trivet.queue.v1.Queue/Renew", by!(queue::RenewRequest, |scope, job| scope.queues(&job.queue, &job.key))),
+    ("/trivet.queue.v1.Queue/Cancel", by!(queue::JobRequest, |scope, job| scope.queues(&job.queue, &job.key))),
+    ("/trivet.queue.v1.Queue/Revive", by!(queue::JobRequest, |scope, job| scope.queues(&job.queue, &job.key))),
+    ("/trivet.queue.v1.Queue/Get", by!(queue::JobRequest, |scope, job| scope.reads_queue(&job.queue))),
+    ("/trivet.queue.v1.Queue/Count", by!(queue::CountRequest, |scope, asked| scope.reads_queue(&asked.queue))),
+    ("/trivet.queue.v1.Queue/ListDead", by!(queue::ListDeadRequest, |scope, asked| scope.reads_queue(&asked.queue))),
+    ("/trivet.queue.v1.Leases/Acquire", by!(queue::AcquireRequest, |scope, asked| scope.leases(&asked.name))),
+    ("/trivet.queue.v1.Leases/Renew", by!(queue::RenewLeaseRequest, |scope, asked| scope.leases(&asked.name))),
+    ("/trivet.queue.v1.Leases/Release", by!(queue::ReleaseRequest, |scope, asked| scope.leases(&asked.name))),
+    ("/grpc.health.v1.Health/Check", Decision::Open),
+    ("/grpc.health.v1.Health/Watch", Decision::Open),
+    ("/grpc.reflection.v1.ServerReflection/ServerReflectionInfo", Decision::Identity),
+    ("/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo", Decision::Identity),
+];
+
+/// The name and the decision of a method. `None` for a method without a decision.
+pub(super) fn decision(path: &str) -> Option<(&'static str, Decision)> {
+    METHODS.iter().find(|(method, _)| *method == path).copied()
+}
+
+/// The input of a check.
+pub(super) struct Scope<'a> {
+    pub(super) caller: &'a Principal<'a>,
+    pub(super) directory: &'a Directory,
+}
+
+impl Scope<'_> {
+    fn looks(&self, need: Need<'_>) -> Checked {
+        self.caller.require(need).map(|()| None)
+    }
+
+    fn sees(&self, table: &str) -> Checked {
+        self.looks(Need::See(self.directory.granted_name(table)))
+    }
+
+    fn changes(&self, right: Right, request: &dyn Debug) -> Checked {
+        self.caller.require(Need::Cluster(right)).map(|()| Some(format!("{request:?}")))
+    }
+
+    fn defines(&self, table: &str, request: &dyn Debug) -> Checked {
+        self.caller
+            .require(Need::Table(Schema, self.directory.granted_name(table), Keys::ALL))
+            .map(|()| Some(format!("{request:?}")))
+    }
+
+    fn reads(&self, tables: &[&str]) -> Checked {
+        tables
+            .iter()
+            .try_fold(None, |_, table| self.looks(Need::Table(Read, self.directory.granted_name(table), Keys::ALL)))
+    }
+
+    /// Requires the rights to read and write. If a table is audited, the record names `subject`, never a value.
+    fn writes(&self, tables: &[&str], keys: Keys<'_>, subject: &str) -> Checked {
+        for table in tables {
+            self.caller.require(Need::Table(Write, table, keys))?;
+            self.caller.require(Need::Table(Read, table, keys))?;
+        }
+        Ok(tables.iter().find(|table| self.directory.policy().audits(table)).map(|table| format!("{table} {subject}")))
+    }
+
+    fn queues(&self, queue: &str, job: &str) -> Checked {
+        self.writes(&[&table_of_queue(queue)], Keys::ALL, job)
+    }
+
+    fn reads_queue(&self, queue: &str) -> Checked {
+        self.reads(&[&table_of_queue(queue)])
+    }
+
+    fn leases(&self, name: &str) -> Checked {
+        self.writes(&[LEASES_TABLE], Keys::Under(name.as_bytes()), name)
+    }
+}
+
+fn operate(scope: &Scope<'_>, request: impl Debug) -> Checked {
+    scope.changes(Cluster, &request)
+}
+
+/// A snapshot of all tables reveals only a version, so it needs no right.
+fn snapshot(scope: &Scope<'_>, request: v1::SnapshotRequest) -> Checked {
+    request.tables.iter().try_fold(None, |_, table| scope.sees(table))
+}
+
+/// Grants follow names. So a caller may rename only a table that it can already read and write, and only to such a
+/// name.
+fn alter_table(scope: &Scope<'_>, request: v1::AlterTableRequest) -> Checked {
+    if let Some(new_name) = &request.new_name {
+        scope.defines(new_name, &request)?;
+        scope.writes(&[&request.name, new_name], Keys::ALL, "")?;
+    }
+    scope.defines(&request.name, &request)
+}
+
+/// A view copies its sources.
+fn create_view(scope: &Scope<'_>, request: v1::CreateViewRequest) -> Checked {
+    let definition = Definition::parse(&request.definition)?;
+    scope.reads(&definition.source_tables())?;
+    scope.defines(&definition.name, &request)
+}
+
+/// The result shows rows of the view and keys of its sources.
+fn verify_view(scope: &Scope<'_>, request: v1::VerifyViewRequest) -> Checked {
+    scope.reads(&[&request.name])?;
+    let view = trivet_base::catalog::change::view_named(scope.directory, &request.name)?.descriptor.view.iter();
+    for source in view.flat_map(|view| &view.sources).filter_map(|&source| scope.directory.descriptor(source)) {
+        scope.reads(&[&source.name])?;
+    }
+    if request.repair { scope.defines(&request.name, &request) } else { Ok(None) }
+}
+
+fn change_access(scope: &Scope<'_>, request: v1::AccessChange) -> Checked {
+    let Some(mut change) = request.change else { return scope.looks(Need::Cluster(Users)) };
+    if let AccessChange::CreateUser(user) | AccessChange::AlterUser(user) = &mut change {
+        user.password = user.password.take().map(|_| "(hidden)".into());
+    }
+    match scope.changes(Users, &change)? {
+        // Otherwise harmless grants could push a harmful one out of the record.
+        Some(record) if record.len() > RECORDED_MAX => {
+            Err(Error::invalid("the change is too long for the audit log: make it in several steps"))
+        }
+        record => Ok(record),
+    }
+}
+
+fn create_order(scope: &Scope<'_>, request: orders::CreateOrderRequest) -> Checked {
+    let recorded = scope.writes(&[ORDERS, ORDER_KEYS], Keys::ALL, &request.business_key)?;
+    scope.reads(&[ORDERS_ARCHIVE]).map(|_| recorded)
+}
+
+fn transition(scope: &Scope<'_>, request: orders::TransitionRequest) -> Checked {
+    let recorded = scope.writes(&[ORDERS], Keys::ALL, &request.order_id)?;
+    scope.reads(&[ORDERS_ARCHIVE]).map(|_| recorded)
+}

@@ -1,0 +1,101 @@
+//! Checks every call to the gRPC port of a node that runs with TLS, before the call reaches its service.
+//!
+//! `methods` has one decision for each method, and a method without one cannot be called. If the decision depends on
+//! the request, the guard reads the message itself. Only `kv` and `pipeline` check their own requests, which are too
+//! frequent to be decoded twice. `visible` removes from responses what the caller may not see.
+
+mod methods;
+pub mod visible;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::body::{Body, to_bytes};
+use axum::extract::{Request, State};
+use axum::http::header::AUTHORIZATION;
+use axum::middleware::{Next, from_fn_with_state};
+use axum::response::Response;
+use serde_json::json;
+use tonic::Status;
+use trivet_base::runtime::{random_u64, timeout};
+use trivet_base::types::{Error, Reason, Result};
+use trivet_node::Node;
+use trivet_node::security::{Gatekeeper, Permit};
+use trivet_wire::{error_of_status, to_status};
+
+use self::methods::{Decision, RECORDED_MAX, Scope};
+use super::explain::unknown_service;
+use super::parts::Caller;
+
+/// Maximum size of a message from a caller that has not proved an identity.
+const OPEN_BYTES_MAX: usize = 4 << 10;
+/// Maximum size of a message that the guard decodes. It holds a key of the default maximum size for each new shard.
+const MESSAGE_BYTES_MAX: usize = 2 << 20;
+/// How long a caller may take to send a message that the guard reads.
+const MESSAGE_TIMEOUT: Duration = Duration::from_secs(30);
+
+#[derive(Clone)]
+struct Guard {
+    node: Arc<Node>,
+    keeper: Arc<Gatekeeper>,
+}
+
+/// Guards all routes, if the node runs with TLS.
+pub fn guarded(routes: axum::Router, node: &Arc<Node>) -> axum::Router {
+    let Some(keeper) = node.gatekeeper() else { return routes };
+    routes.layer(from_fn_with_state(Guard { node: node.clone(), keeper: keeper.clone() }, serve))
+}
+
+async fn serve(State(guard): State<Guard>, request: Request, next: Next) -> Response {
+    guard.serve(request, next).await.unwrap_or_else(|error| to_status(&error).into_http())
+}
+
+impl Guard {
+    async fn serve(self, mut request: Request, next: Next) -> Result<Response> {
+        let Some((method, decision)) = methods::decision(request.uri().path()) else {
+            return Ok(unknown_service().await.map(Body::new));
+        };
+        let authorization = request.headers_mut().remove(AUTHORIZATION);
+        let caller = request.extensions_mut().get_mut::<Caller>().expect("every connection has a caller");
+        let authorization = authorization.as_ref().map(|header| header.as_bytes());
+        let permit = Arc::new(Permit::new(self.keeper, caller.peer.clone(), method, authorization));
+        caller.permit = Some(permit.clone());
+
+        let mut change = None;
+        match decision {
+            Decision::Open => drop(message(&mut request, OPEN_BYTES_MAX).await?),
+            Decision::Nodes => permit.admit_node()?,
+            Decision::Identity | Decision::Rows => permit.admit().await?,
+            Decision::Message(check) => {
+                permit.admit().await?;
+                let (message, directory) = (message(&mut request, MESSAGE_BYTES_MAX).await?, self.node.directory());
+                change = permit.check(|caller| check(&Scope { caller, directory: &directory }, message))?;
+            }
+        }
+        let Some(change) = change else { return Ok(next.run(request).await) };
+
+        let (id, shown) = (format!("{:016x}", random_u64()), change.chars().take(RECORDED_MAX).collect::<String>());
+        permit.record("change", json!({ "id": id, "request": shown, "whole": shown == change })).await?;
+        let response = next.run(request).await;
+        // A unary call that fails has its status in the headers.
+        let error = Status::from_header_map(response.headers()).map(|status| error_of_status(&status, true));
+        permit.note("outcome", json!({ "id": id, "outcome": error.map_or("OK", |error| error.reason.as_str()) }));
+        Ok(response)
+    }
+}
+
+/// Returns the only message of a request, and leaves the same bytes in the request.
+async fn message(request: &mut Request, bytes_max: usize) -> Result<bytes::Bytes> {
+    let read = timeout(MESSAGE_TIMEOUT, to_bytes(std::mem::take(request.body_mut()), bytes_max)).await;
+    let body = read.and_then(Result::ok).ok_or_else(|| {
+        Error::new(Reason::BatchTooLarge, format!("the message is incomplete, or longer than {bytes_max} bytes"))
+    })?;
+    *request.body_mut() = Body::from(body.clone());
+    // A gRPC message follows a byte that says whether it is compressed, and its length.
+    match body.split_first_chunk::<5>() {
+        Some(([0, length @ ..], rest)) if u32::from_be_bytes(*length) as usize == rest.len() => {
+            Ok(body.slice_ref(rest))
+        }
+        _ => Err(Error::invalid("the call must have exactly one message, without compression")),
+    }
+}

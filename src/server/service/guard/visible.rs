@@ -1,0 +1,57 @@
+//! Limits lists and descriptions to what their caller may see.
+
+use std::sync::Arc;
+
+use tonic::Extensions;
+use trivet_base::access::{Keys, Need, Right};
+use trivet_control::without_key;
+use trivet_node::security::Permit;
+use trivet_wire::admin::BalanceReport;
+use trivet_wire::proto::v1;
+
+use crate::service::parts::Caller;
+
+/// The part of the cluster that a caller may see. On a node without TLS, that is all of it.
+pub struct Visible(Option<Arc<Permit>>);
+
+impl Visible {
+    /// The part for the caller of a request with these extensions.
+    pub fn to(extensions: &Extensions) -> Visible {
+        Visible(Caller::permit(extensions))
+    }
+
+    /// Whether the caller may know that this table exists.
+    pub fn table(&self, name: &str) -> bool {
+        self.0.as_ref().is_none_or(|permit| permit.sees(name))
+    }
+
+    /// Removes the keys and fields of documents from a description, unless the caller may read the view's sources.
+    pub fn view(&self, view: impl Into<v1::ViewInfo>) -> v1::ViewInfo {
+        let mut view = view.into();
+        if !view.sources.iter().all(|source| self.meets(Need::Table(Right::Read, source, Keys::ALL))) {
+            view.documents = None;
+            for document in view.lags.iter_mut().flat_map(|lag| &mut lag.stopped_at) {
+                (document.key, document.why) =
+                    ("(hidden)".into(), "only callers that may read the source see why".into());
+            }
+        }
+        view
+    }
+
+    /// Removes hot keys from notes, unless the caller may read all tables.
+    pub fn notes(&self, notes: &mut [String]) {
+        if !self.meets(Need::Table(Right::Read, "*", Keys::ALL)) {
+            notes.iter_mut().for_each(|note| *note = without_key(note));
+        }
+    }
+
+    /// Removes hot keys from a report of the balancer, in the same way.
+    pub fn balance(&self, mut report: BalanceReport) -> BalanceReport {
+        self.notes(&mut report.stuck);
+        report
+    }
+
+    fn meets(&self, need: Need<'_>) -> bool {
+        self.0.as_ref().is_none_or(|permit| permit.meets(need))
+    }
+}

@@ -1,0 +1,72 @@
+//! How important a unary call or a stream is, from its gRPC metadata.
+
+use tonic::metadata::MetadataMap;
+use trivet_base::types::{Class, Error, Rank, Result, percent_decoded};
+use trivet_wire::{CLASS_HEADER, USER_HEADER};
+
+use super::edge::Edge;
+
+/// The class and the end user from the metadata.
+pub struct Importance {
+    /// The class, if the caller names one.
+    pub class: Option<Class>,
+    /// The end user, if the caller names one.
+    pub user: Option<String>,
+}
+
+impl Importance {
+    /// Reads the metadata of a call.
+    ///
+    /// Errors: `INVALID_REQUEST` for an unknown class, or if a value is not ASCII text.
+    pub fn of(metadata: &MetadataMap) -> Result<Importance> {
+        let class = text(metadata, CLASS_HEADER)?.map(str::parse).transpose()?;
+        let decoded = |user: &str| percent_decoded(user.as_bytes()).and_then(|bytes| String::from_utf8(bytes).ok());
+        let invalid = || Error::invalid(format!("the metadata `{USER_HEADER}` is not percent-encoded text"));
+        let user = text(metadata, USER_HEADER)?.map(|user| decoded(user).ok_or_else(invalid)).transpose()?;
+        Ok(Importance { class, user })
+    }
+
+    /// The rank of the call. `default` is its class if the caller names none.
+    pub fn rank(&self, edge: &Edge, default: Class) -> Rank {
+        edge.rank_of(self.class.unwrap_or(default), self.user.as_deref())
+    }
+}
+
+fn text<'a>(metadata: &'a MetadataMap, name: &str) -> Result<Option<&'a str>> {
+    let invalid =
+        |_| Error::invalid(format!("the metadata `{name}` must be ASCII text; percent-encode other characters"));
+    metadata.get(name).map(|value| value.to_str().map_err(invalid)).transpose()
+}
+
+#[cfg(test)]
+mod tests {
+    use trivet_base::runtime::Clock;
+    use trivet_base::types::{Limits, Reason};
+
+    use super::*;
+    use crate::service::testing;
+
+    #[tokio::test]
+    async fn the_class_and_the_user_of_a_unary_call_determine_its_rank() {
+        let edge = Edge::new(testing::echo_door(), Limits::default(), Clock::system());
+        let of = |headers: &[(&'static str, &'static str)]| {
+            let mut metadata = MetadataMap::new();
+            for (name, value) in headers {
+                metadata.insert(*name, value.parse().expect("ASCII"));
+            }
+            Importance::of(&metadata).map(|told| told.rank(&edge, Class::Normal))
+        };
+        assert_eq!(of(&[]).expect("valid").class(), Class::Normal);
+        assert_ne!(of(&[]), of(&[]), "calls without a user get different ranks");
+        assert_eq!(of(&[(CLASS_HEADER, "critical")]).expect("valid").class(), Class::Critical);
+        let user = [(CLASS_HEADER, "bulk"), (USER_HEADER, "user-42")];
+        assert_eq!(of(&user), of(&user));
+        assert_eq!(of(&user).expect("valid").class(), Class::Bulk);
+        assert_eq!(
+            of(&[(USER_HEADER, "m%C3%BCller")]),
+            Ok(Rank::of_user(Class::Normal, "müller", edge.clock().wall_ms()))
+        );
+        let unknown = of(&[(CLASS_HEADER, "vip")]).expect_err("no such class");
+        assert_eq!(unknown.reason, Reason::InvalidRequest);
+    }
+}

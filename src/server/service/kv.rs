@@ -1,0 +1,358 @@
+//! `trivet.v1.Kv`: each unary call is one request to the node, and a scan stream requests its pages one by one.
+//! `follow` implements the streams of changes, and `pipeline` the pipelined streams.
+
+use std::net::IpAddr;
+use std::pin::{Pin, pin};
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::stream::{self, Stream};
+use prost::Message;
+use tonic::metadata::MetadataMap;
+use tonic::{Request, Response, Status, Streaming};
+use trivet_base::runtime::{self, Instant};
+use trivet_base::types::{
+    self, Answer, BoundedIncrement, Class, Error, Rank, Read, ReadLevel, Reason, ScanRequest, Verb,
+};
+use trivet_node::router::Context;
+use trivet_node::security::Permit;
+use trivet_wire::proto::v1::{self, kv_server};
+use trivet_wire::{Question, error_of_status, to_status};
+
+use super::edge::{Edge, stopping_error};
+use super::follow::Follower;
+use super::importance::Importance;
+use super::measure::trace_of;
+use super::metrics::Method;
+use super::parts::{ASK_FOR_LESS, Caller, Room};
+use super::pipeline::pipeline;
+use super::steering::{Asker, Steered};
+use super::{deadline, snapshot};
+
+/// Shortest pause of a scan whose next page a rule does not allow yet.
+const LIMITED_WAIT_MIN: Duration = Duration::from_millis(5);
+
+/// The implementation behind `KvServer`.
+pub struct Kv {
+    edge: Edge,
+}
+
+type Answers<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
+
+impl Kv {
+    /// Creates the service. `edge` gives access to the node.
+    pub fn new(edge: Edge) -> Kv {
+        Kv { edge }
+    }
+
+    fn unary<Q, A>(&self, method: Method, request: Request<Q>) -> impl Future<Output = Result<Response<A>, Status>>
+    where
+        Q: Question,
+        A: TryFrom<types::Response, Error = Error> + Message,
+    {
+        self.within(Room::on_stream(false), method, request)
+    }
+
+    /// Like `unary`, but `room` limits the length of the response.
+    async fn within<Q, A>(&self, room: Room, method: Method, request: Request<Q>) -> Result<Response<A>, Status>
+    where
+        Q: Question,
+        A: TryFrom<types::Response, Error = Error> + Message,
+    {
+        let started = self.edge.clock().now();
+        let (metadata, extensions, question) = request.into_parts();
+        let deadline = started + deadline::granted(deadline::asked(&metadata));
+        let older = question.older();
+        let decoded = question.decode(self.edge.limits()).and_then(|(table, question)| {
+            let importance = Importance::of(&metadata)?;
+            let rank = importance.rank(&self.edge, Class::of(&question));
+            Ok((table, question, importance.user, rank))
+        });
+        let (table, question, user, rank) = decoded.map_err(|error| self.refused(&error))?;
+        if let Some(permit) = Caller::permit(&extensions) {
+            permit.allow(&table, &question).await.map_err(|error| self.refused(&error))?;
+        }
+        let asker = Asker { user: user.as_deref(), address: Caller::address(&extensions) };
+        let steered = self.edge.steer_and_wait(&table, Verb::of(&question), asker, rank, deadline).await;
+        let Steered { rank, fallback, .. } = steered.map_err(|error| to_status(&error))?;
+        let context = Context::new(deadline, rank);
+        let answered = match self.edge.processor().admit(rank) {
+            Ok(_admitted) => match older {
+                // Boxed, because the future of every call would otherwise have space for this rare one.
+                Some(age) => {
+                    let work = Box::pin(room.ask_or_older(&self.edge, &table, question, context, age, fallback));
+                    self.edge.measure(method, started, false, trace_of(&metadata), work).await
+                }
+                None => {
+                    let work = pin!(room.ask(&self.edge, &table, question, context));
+                    self.edge.measure(method, started, false, trace_of(&metadata), work).await
+                }
+            },
+            Err(error) => {
+                self.edge.meters().failed(&error);
+                Err(error)
+            }
+        };
+        if let Err(error) = &answered {
+            self.edge.hold_back(error, rank, deadline).await;
+        }
+        self.edge.answered(method, started);
+        let answer = A::try_from(answered.map_err(|error| to_status(&error))?).map_err(|error| self.refused(&error))?;
+        room.check(answer.encoded_len(), ASK_FOR_LESS).map_err(|error| self.refused(&error))?;
+        Ok(Response::new(answer))
+    }
+
+    fn refused(&self, error: &Error) -> Status {
+        self.edge.meters().failed(error);
+        to_status(error)
+    }
+}
+
+#[tonic::async_trait]
+impl kv_server::Kv for Kv {
+    async fn get(&self, request: Request<v1::GetRequest>) -> Result<Response<v1::GetResponse>, Status> {
+        self.unary(Method::Get, request).await
+    }
+
+    async fn batch_get(&self, request: Request<v1::BatchGetRequest>) -> Result<Response<v1::BatchGetResponse>, Status> {
+        let room = Room::of(request.extensions(), request.get_ref().partial, self.edge.limits());
+        self.within(room, Method::BatchGet, request).await
+    }
+
+    async fn put(&self, request: Request<v1::PutRequest>) -> Result<Response<v1::WriteResponse>, Status> {
+        self.unary(Method::Put, request).await
+    }
+
+    async fn delete(&self, request: Request<v1::DeleteRequest>) -> Result<Response<v1::WriteResponse>, Status> {
+        self.unary(Method::Delete, request).await
+    }
+
+    async fn increment(&self, request: Request<v1::IncrementRequest>) -> Result<Response<v1::WriteResponse>, Status> {
+        self.unary(Method::Increment, request).await
+    }
+
+    async fn increment_at_least(
+        &self,
+        request: Request<v1::IncrementAtLeastRequest>,
+    ) -> Result<Response<v1::WriteResponse>, Status> {
+        let v1::IncrementAtLeastRequest { table, key, delta, min, .. } = request.get_ref().clone();
+        let patience = deadline::granted(deadline::asked(request.metadata()));
+        let deadline = self.edge.clock().now() + patience;
+        let refusal = match self.unary::<_, v1::WriteResponse>(Method::Increment, request).await {
+            Ok(mut answer) => {
+                // Only the first integer is the sum. The operations that check the lower bound return integers too, but
+                // the client does not need them.
+                answer.get_mut().integers.truncate(1);
+                return Ok(answer);
+            }
+            Err(status) if error_of_status(&status, true).reason != Reason::NotAnInteger => return Err(status),
+            Err(status) => status,
+        };
+        let read = Read { keys: vec![key.clone()], level: ReadLevel::Linearizable, any_replica: false };
+        let context = Context::new(deadline, Rank::TOP);
+        // If the read fails, its error tells the client to try again; the refusal would say that the value is no
+        // integer.
+        let current = self.edge.answer(&table, types::Request::Read(read), context).await;
+        let types::Response::Values(values) = current.map_err(|error| self.refused(&error))? else {
+            return Err(refusal);
+        };
+        let [Answer { header, body: current }] = <[_; 1]>::try_from(values).map_err(|_| refusal.clone())?;
+        let outcome = BoundedIncrement { key, delta, min }.refused(current, header.as_of).ok_or(refusal)?;
+        let answer = types::Response::Written(Answer { header, body: outcome });
+        v1::WriteResponse::try_from(answer).map(Response::new).map_err(|error| self.refused(&error))
+    }
+
+    async fn compare_and_swap(
+        &self,
+        request: Request<v1::CompareAndSwapRequest>,
+    ) -> Result<Response<v1::WriteResponse>, Status> {
+        self.unary(Method::CompareAndSwap, request).await
+    }
+
+    async fn batch(&self, request: Request<v1::WriteRequest>) -> Result<Response<v1::WriteResponse>, Status> {
+        self.unary(Method::Batch, request).await
+    }
+
+    async fn scan_page(&self, request: Request<v1::ScanRequest>) -> Result<Response<v1::ScanResponse>, Status> {
+        self.unary(Method::ScanPage, request).await
+    }
+
+    async fn history(&self, request: Request<v1::HistoryRequest>) -> Result<Response<v1::ScanResponse>, Status> {
+        let room = Room::of(request.extensions(), request.get_ref().partial, self.edge.limits());
+        self.within(room, Method::History, request).await
+    }
+
+    async fn rollback(&self, request: Request<v1::RollbackRequest>) -> Result<Response<v1::WriteResponse>, Status> {
+        self.unary(Method::Rollback, request).await
+    }
+
+    async fn snapshot(&self, request: Request<v1::SnapshotRequest>) -> Result<Response<v1::SnapshotResponse>, Status> {
+        let started = self.edge.clock().now();
+        let until = started + deadline::granted(deadline::asked(request.metadata()));
+        let chosen = snapshot::choose(&self.edge, &request.into_inner().tables, until).await;
+        self.edge.answered(Method::Snapshot, started);
+        let version = chosen.map_err(|error| self.refused(&error))?.0;
+        Ok(Response::new(v1::SnapshotResponse { version }))
+    }
+
+    type ScanStream = Answers<v1::ScanResponse>;
+
+    async fn scan(&self, request: Request<v1::ScanRequest>) -> Result<Response<Self::ScanStream>, Status> {
+        let mut pages = Pages::open(self.edge.clone(), request).map_err(|error| self.refused(&error))?;
+        // If the first page fails, the whole call fails.
+        let first = match pages.next().await {
+            Ok(first) => first,
+            Err(error) => {
+                self.edge.hold_back(&error, pages.rank, self.edge.clock().now() + pages.patience()).await;
+                return Err(to_status(&error));
+            }
+        };
+        let rest = stream::try_unfold(pages, |mut pages| async move {
+            match pages.is_over() {
+                true => Ok(None),
+                false => pages.next().await.map(|page| Some((page, pages))).map_err(|error| to_status(&error)),
+            }
+        });
+        let all = stream::StreamExt::chain(stream::iter([Ok(first)]), rest);
+        Ok(Response::new(Box::pin(all)))
+    }
+
+    async fn changes_page(
+        &self,
+        request: Request<v1::ChangesRequest>,
+    ) -> Result<Response<v1::ChangesResponse>, Status> {
+        self.unary(Method::ChangesPage, request).await
+    }
+
+    type ChangesStream = Answers<v1::ChangesResponse>;
+
+    async fn changes(&self, request: Request<v1::ChangesRequest>) -> Result<Response<Self::ChangesStream>, Status> {
+        let (table, address) = (request.get_ref().table.clone(), Caller::address(request.extensions()));
+        let importance = Importance::of(request.metadata()).map_err(|error| self.refused(&error))?;
+        let mut follower = Follower::open(self.edge.clone(), request).map_err(|error| self.refused(&error))?;
+        follower.allow().await.map_err(|error| self.refused(&error))?;
+        let asker = Asker { user: importance.user.as_deref(), address };
+        let (rank, deadline) =
+            (importance.rank(&self.edge, Class::Normal), self.edge.clock().now() + deadline::DEFAULT);
+        let steered = self.edge.steer_and_wait(&table, Verb::Changes, asker, rank, deadline).await;
+        steered.map_err(|error| to_status(&error))?;
+        // If the first page fails, the whole call fails.
+        let first = follower.next().await.map_err(|error| to_status(&error))?;
+        let all = stream::StreamExt::chain(stream::iter(first.map(Ok)), follower.pages());
+        Ok(Response::new(Box::pin(all)))
+    }
+
+    type PipelineStream = Answers<v1::PipelineResponse>;
+
+    async fn pipeline(
+        &self,
+        request: Request<Streaming<v1::PipelineRequest>>,
+    ) -> Result<Response<Self::PipelineStream>, Status> {
+        Caller::opens_stream(request.extensions());
+        let caller = request.extensions().get::<Caller>().cloned();
+        Ok(Response::new(Box::pin(pipeline(self.edge.clone(), caller, request.into_inner()))))
+    }
+}
+
+/// A scan in progress. The next page is requested only when the connection has accepted the previous one. So for a slow
+/// reader, at most one page is held in memory.
+struct Pages {
+    edge: Edge,
+    table: String,
+    scan: ScanRequest,
+    /// Number of rows still to return. `None` if there is no limit.
+    wanted: Option<u64>,
+    /// The caller's deadline for the whole scan, if it set one.
+    deadline: Option<Instant>,
+    /// The end user, if the caller names one.
+    user: Option<String>,
+    /// The address of the caller.
+    address: Option<IpAddr>,
+    /// The identity of the caller, on a node with TLS.
+    permit: Option<Arc<Permit>>,
+    /// How important the scan is.
+    rank: Rank,
+    /// The trace context that the caller sent.
+    trace: Option<types::TraceParent>,
+    /// Whether the first page has been requested.
+    begun: bool,
+    over: bool,
+}
+
+impl Pages {
+    fn open(edge: Edge, request: Request<v1::ScanRequest>) -> types::Result<Pages> {
+        let deadline = whole_deadline(&edge, request.metadata());
+        let (metadata, extensions, question) = request.into_parts();
+        // Here, `limit` is the number of rows on all pages together. In other methods, it is the number of rows on one
+        // page.
+        let wanted = Some(question.limit).filter(|&limit| limit != 0);
+        let (table, request) = question.decode(edge.limits())?;
+        let types::Request::Scan(scan) = request else {
+            return Err(Error::internal("a scan request was decoded as a request of a different type"));
+        };
+        let class = if wanted.is_some() { Class::of(&types::Request::Scan(scan.clone())) } else { Class::Bulk };
+        let importance = Importance::of(&metadata)?;
+        let rank = importance.rank(&edge, class);
+        let (user, address) = (importance.user, Caller::address(&extensions));
+        let trace = trace_of(&metadata);
+        let permit = Caller::permit(&extensions);
+        Ok(Pages { edge, table, scan, wanted, deadline, user, address, permit, rank, trace, begun: false, over: false })
+    }
+
+    fn is_over(&self) -> bool {
+        self.over
+    }
+
+    async fn next(&mut self) -> types::Result<v1::ScanResponse> {
+        if self.edge.stopping().is_cancelled() {
+            return Err(stopping_error());
+        }
+        let rows_max = self.edge.limits().page_rows_max;
+        self.scan.rows_max = self.wanted.map_or(rows_max, |wanted| rows_max.min(wanted as usize));
+        let request = types::Request::Scan(self.scan.clone());
+        if let Some(permit) = &self.permit {
+            permit.allow(&self.table, &request).await?;
+        }
+        let rank = self.steer().await?;
+        // Only the first page can be refused. Otherwise the work for the earlier pages would be wasted.
+        let is_first = !std::mem::replace(&mut self.begun, true);
+        let _admitted = if is_first { Some(self.edge.processor().admit(rank)?) } else { None };
+        let work = Box::pin(self.edge.call(Method::Scan, &self.table, request, self.patience(), rank));
+        let response = self.edge.measure(Method::Scan, self.edge.clock().now(), false, self.trace, work).await?;
+        let page = v1::ScanResponse::try_from(response)?;
+        self.scan.cursor.clone_from(&page.cursor);
+        self.wanted = self.wanted.map(|wanted| wanted.saturating_sub(page.count));
+        self.over = page.cursor.is_none() || self.wanted == Some(0);
+        Ok(page)
+    }
+
+    /// Applies the rules to the next page, and returns its rank. A limit only delays the pages after the first.
+    async fn steer(&self) -> types::Result<Rank> {
+        loop {
+            let asker = Asker { user: self.user.as_deref(), address: self.address };
+            let (now, patience) = (self.edge.clock().now(), self.patience());
+            let wait = match self.edge.steer_and_wait(&self.table, Verb::Scan, asker, self.rank, now + patience).await {
+                Ok(steered) => return Ok(steered.rank),
+                Err(Error { reason: Reason::RateLimited, retry_after: Some(wait), .. }) if self.begun => wait,
+                Err(error) => return Err(error),
+            };
+            let wait = wait.max(LIMITED_WAIT_MIN);
+            if self.deadline.is_some_and(|deadline| now + wait >= deadline) {
+                let text = "a rule limits these calls, and the next page would come after the deadline";
+                return Err(Error::new(Reason::RateLimited, text).with_retry_after(wait));
+            }
+            let waited = self.edge.stopping().run_until_cancelled(runtime::sleep(wait)).await;
+            waited.ok_or_else(stopping_error)?;
+        }
+    }
+
+    fn patience(&self) -> Duration {
+        let left = self.deadline.map(|deadline| deadline.saturating_duration_since(self.edge.clock().now()));
+        left.unwrap_or(deadline::DEFAULT).min(deadline::DEFAULT)
+    }
+}
+
+/// The caller's deadline for a whole stream. It may be later than the maximum for single calls.
+fn whole_deadline(edge: &Edge, metadata: &MetadataMap) -> Option<Instant> {
+    edge.clock().now().checked_add(deadline::asked(metadata)?)
+}

@@ -1,0 +1,177 @@
+//! Runs the calls of services that are libraries on the client: orders, queues and leases.
+//!
+//! These libraries need a client of the cluster. So at the first call, this node connects to its own gRPC port.
+//! That client has the node's certificate and all rights, so `guard` checks the caller's rights first.
+
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
+use std::sync::Arc;
+use std::time::Duration;
+
+use quick_cache::sync::Cache;
+use tokio::sync::Mutex;
+use tonic::metadata::MetadataMap;
+use tonic::{Response, Status};
+use trivet_base::runtime::{Wait, timeout_at, waiting};
+use trivet_base::types::{Class, Rank, Result};
+use trivet_client::orders::Orders;
+use trivet_client::queue::{Leases, Queue};
+use trivet_client::{Client, Options};
+use trivet_wire::to_status;
+
+use super::deadline::{self, Effect};
+use super::edge::Edge;
+use super::importance::Importance;
+use super::measure::trace_of;
+use super::metrics::Method;
+
+/// Longest wait for the first connection to this node's own port.
+const CONNECT_MAX: Duration = Duration::from_secs(5);
+/// Maximum number of queues whose handles the node keeps. The callers of a queue share one change stream through it.
+const QUEUES_MAX: usize = 1_024;
+/// Message for a call that only reads and was not answered in time.
+const UNANSWERED: &str = "the tables of this service did not respond in time: retry the call";
+/// Message for a call that may have changed something.
+const UNCONFIRMED: &str =
+    "the call was not completed in time and may be half done: repeat it with the same request id or key";
+
+/// The libraries, with a client that connects at the first call.
+#[derive(Clone)]
+pub struct Library {
+    edge: Edge,
+    endpoint: Arc<str>,
+    connected: Arc<Mutex<Option<Arc<Connected>>>>,
+}
+
+struct Connected {
+    client: Client,
+    queues: Cache<String, Queue>,
+}
+
+/// An admitted call. Its handles have the class, the end user and the timeout of the call.
+pub struct Call {
+    library: Library,
+    importance: Importance,
+    /// The timeout of the call.
+    pub patience: Duration,
+}
+
+impl Library {
+    /// Prepares a client that connects to this port later.
+    pub fn of(port: SocketAddr, edge: Edge) -> Library {
+        Library { edge, endpoint: own_endpoint(port).into(), connected: Arc::default() }
+    }
+
+    /// The state that all services share.
+    pub fn edge(&self) -> &Edge {
+        &self.edge
+    }
+
+    /// Returns the node's handle to a queue.
+    pub async fn queue(&self, name: &str) -> Result<Queue> {
+        let connected = self.connected().await?;
+        connected.queues.get_or_insert_with(name, || connected.client.queue(name))
+    }
+
+    async fn connected(&self) -> Result<Arc<Connected>> {
+        let mut connected = self.connected.lock().await;
+        if let Some(connected) = &*connected {
+            return Ok(connected.clone());
+        }
+        let keeper = self.edge.door().node().and_then(|(node, _)| node.gatekeeper());
+        let tls = keeper.map(|keeper| keeper.certificates().outgoing().clone());
+        let (endpoints, options) =
+            ([self.endpoint.to_string()], Options { deadline: CONNECT_MAX, tls, ..Options::default() });
+        let client = Box::pin(Client::connect_with(&endpoints, options, self.edge.clock().clone())).await?;
+        Ok(connected.insert(Arc::new(Connected { client, queues: Cache::new(QUEUES_MAX) })).clone())
+    }
+
+    /// Drops the client's connection to this node's own port. Otherwise the closing port would wait for that
+    /// connection.
+    pub fn close(&self) {
+        // If the lock is held, another call is connecting right now. That call fails when the port closes.
+        if let Ok(mut connected) = self.connected.try_lock() {
+            connected.take();
+        }
+    }
+
+    /// Admits a call, runs `work` until the call's deadline, and counts the call.
+    pub async fn call<A, F: Future<Output = Result<A>>>(
+        &self,
+        method: Method,
+        effect: Effect,
+        metadata: MetadataMap,
+        work: impl FnOnce(Call) -> F,
+    ) -> Result<Response<A>, Status> {
+        let started = self.edge.clock().now();
+        let patience = deadline::granted(deadline::asked(&metadata));
+        let default = match method {
+            Method::CreateOrder | Method::Transition => Class::Critical,
+            _ => Class::Normal,
+        };
+        let mut rank = Rank::TOP;
+        let result = async {
+            let importance = Importance::of(&metadata)?;
+            rank = importance.rank(&self.edge, default);
+            let _place = self.edge.admit()?;
+            let _admitted = self.edge.processor().admit(rank)?;
+            let work = std::pin::pin!(work(Call { library: self.clone(), importance, patience }));
+            let work = self.edge.measure(method, started, false, trace_of(&metadata), waiting(Wait::Forward, work));
+            timeout_at(started + patience, work).await.unwrap_or_else(|| Err(effect.too_late(UNANSWERED, UNCONFIRMED)))
+        }
+        .await;
+        if let Err(error) = &result {
+            self.edge.hold_back(error, rank, started + patience).await;
+        }
+        self.edge.answered(method, started);
+        result.map(Response::new).map_err(|error| {
+            self.edge.meters().failed(&error);
+            to_status(&error)
+        })
+    }
+}
+
+impl Call {
+    /// The orders.
+    pub async fn orders(&self) -> Result<Orders> {
+        Ok(Orders::with_clock(self.client().await?, self.library.edge.clock().clone()).within(self.patience))
+    }
+
+    /// The leases.
+    pub async fn leases(&self) -> Result<Leases> {
+        Ok(self.client().await?.leases().within(self.patience))
+    }
+
+    /// A queue.
+    pub async fn queue(&self, name: &str) -> Result<Queue> {
+        let Importance { class, user } = &self.importance;
+        Ok(self.library.queue(name).await?.called_by(*class, user.as_deref()).within(self.patience))
+    }
+
+    async fn client(&self) -> Result<Client> {
+        Ok(self.library.connected().await?.client.called_by(self.importance.class, self.importance.user.as_deref()))
+    }
+}
+
+/// The address at which this node reaches its own port.
+fn own_endpoint(port: SocketAddr) -> String {
+    // A port that is open on all addresses is reached on the loopback address.
+    let address = match port.ip() {
+        IpAddr::V4(address) if address.is_unspecified() => IpAddr::V4(Ipv4Addr::LOCALHOST),
+        IpAddr::V6(address) if address.is_unspecified() => IpAddr::V6(Ipv6Addr::LOCALHOST),
+        address => address,
+    };
+    SocketAddr::new(address, port.port()).to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_libraries_connect_to_the_cluster_through_their_own_node() {
+        let endpoint = |text: &str| own_endpoint(text.parse().expect("an address"));
+        assert_eq!(endpoint("0.0.0.0:7401"), "127.0.0.1:7401");
+        assert_eq!(endpoint("[::]:7401"), "[::1]:7401");
+        assert_eq!(endpoint("10.0.0.7:7401"), "10.0.0.7:7401");
+    }
+}

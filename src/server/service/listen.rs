@@ -1,0 +1,350 @@
+//! Connections to the gRPC port: which ones are accepted, and how they end.
+//!
+//! Programs that do not speak gRPC may connect too, such as browsers, scanners, or a monitoring agent with the wrong
+//! port number. So a connection is accepted only if its first bytes arrive within [`PREFACE_TIMEOUT`] and match the
+//! HTTP/2 preface. A plain HTTP/1 request gets a response that says in one line what this port is for. All other
+//! connections are closed without a response. Refused connections are counted, and logged at most once a minute.
+//!
+//! A node with TLS also accepts a handshake. It still accepts HTTP/2 in plaintext, for health checks and to tell
+//! callers that they need TLS. [`Connections::watch`] closes connections that lose their right to stay open.
+//!
+//! At most [`CONNECTIONS_MAX`] connections are open. Further ones wait in the kernel's queue.
+//!
+//! When the port closes, it waits until its connections have ended. [`Connections::abort`] ends those that take too
+//! long.
+
+use std::collections::HashMap;
+use std::io;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::task::Context;
+use std::time::Duration;
+
+use futures::task::AtomicWaker;
+use metrics::{counter, gauge};
+use parking_lot::Mutex;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
+use tokio_stream::wrappers::ReceiverStream;
+use tokio_util::sync::CancellationToken;
+use tonic::transport::server::Connected;
+use trivet_base::runtime::{self, Clock, Guard, Guarded, Instant};
+use trivet_node::security::{Gatekeeper, MaybeTls, Peer, Port, is_handshake};
+
+use super::authority::Readable;
+use super::coalescing::Coalescing;
+use super::metrics::{CONNECTIONS, CONNECTIONS_REFUSED};
+use super::parts::Caller;
+
+/// Maximum number of open connections. A client needs one or a few. Each costs a file descriptor and some tens of KiB.
+pub const CONNECTIONS_MAX: usize = 4_096;
+/// How long a connection may take to send its first bytes.
+const PREFACE_TIMEOUT: Duration = Duration::from_secs(5);
+/// The preface, with which every HTTP/2 connection begins.
+const PREFACE: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
+/// Pause after a failed accept, so that the loop does not spin. The usual cause is a lack of file descriptors.
+const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
+/// How often open connections are checked for expired certificates and forbidden plaintext.
+const CHECK_EVERY: Duration = Duration::from_millis(500);
+/// Shortest time between two log lines about refused connections.
+const LOG_INTERVAL: Duration = Duration::from_secs(60);
+/// Maximum number of bytes of a refused HTTP/1 request that are read and discarded. If the request is not read, the
+/// client may not receive the response.
+const REFUSED_BYTES_MAX: u64 = 64 << 10;
+
+const NOT_HTTP1: &str = "This port speaks gRPC (HTTP/2). Metrics and health are served on the node's HTTP port.\n";
+
+/// The open connections of a port.
+#[derive(Clone, Default)]
+pub struct Connections {
+    open: Arc<Mutex<Open>>,
+    /// The security of the node; `None` without TLS.
+    keeper: Option<Arc<Gatekeeper>>,
+}
+
+#[derive(Default)]
+struct Open {
+    next: u64,
+    switches: HashMap<u64, Arc<Switch>>,
+}
+
+/// Lets [`Connections::abort`] end one connection.
+struct Switch {
+    off: AtomicBool,
+    reader: AtomicWaker,
+    peer: Arc<Peer>,
+    /// Whether the connection had no right to stay open at the last check. If it never had one, it has no streams.
+    barred: AtomicBool,
+}
+
+impl Switch {
+    fn abort(&self) {
+        self.off.store(true, Ordering::Release);
+        self.reader.wake();
+    }
+}
+
+impl Connections {
+    /// The connections of a node with this security.
+    pub fn new(keeper: Option<Arc<Gatekeeper>>) -> Connections {
+        Connections { open: Arc::default(), keeper }
+    }
+
+    /// Aborts all open connections.
+    pub fn abort(&self) {
+        self.switches().iter().for_each(|switch| switch.abort());
+    }
+
+    /// Aborts each connection when its certificate lapses, or when the cluster forbids plaintext. Never returns.
+    async fn watch(&self) {
+        let Some(keeper) = &self.keeper else { return std::future::pending().await };
+        loop {
+            runtime::sleep(CHECK_EVERY).await;
+            for switch in self.switches() {
+                let barred = keeper.must_close(&switch.peer);
+                if !switch.barred.swap(barred, Ordering::Relaxed) && barred {
+                    switch.abort();
+                }
+            }
+        }
+    }
+
+    fn switches(&self) -> Vec<Arc<Switch>> {
+        self.open.lock().switches.values().cloned().collect()
+    }
+
+    fn enter(&self, stream: MaybeTls, peer: Peer, place: OwnedSemaphorePermit) -> Connection {
+        let barred = !peer.tls && self.keeper.as_ref().is_some_and(|keeper| keeper.must_close(&peer));
+        let switch = Arc::new(Switch {
+            off: false.into(),
+            reader: AtomicWaker::new(),
+            peer: peer.into(),
+            barred: barred.into(),
+        });
+        let mut open = self.open.lock();
+        let id = open.next;
+        open.next += 1;
+        open.switches.insert(id, switch.clone());
+        gauge!(CONNECTIONS).increment(1);
+        let entry = Entry { switch, id, connections: self.clone(), _place: place };
+        Readable::new(Guarded::new(Coalescing::new(stream), entry))
+    }
+}
+
+/// Accepts connections until `closing` fires. The returned stream contains those that speak HTTP/2.
+pub fn accept(
+    listener: TcpListener,
+    connections: Connections,
+    closing: CancellationToken,
+    clock: Clock,
+) -> ReceiverStream<io::Result<Connection>> {
+    // Passes the accepted connections to the server. The server takes them at once, so a capacity of one is enough.
+    let (sender, receiver) = mpsc::channel(1);
+    let strangers = Arc::new(RefusalLog { clock, logged: Mutex::new(None) });
+    runtime::spawn(async move {
+        let places = Arc::new(Semaphore::new(CONNECTIONS_MAX));
+        let accept = async {
+            loop {
+                let place = places.clone().acquire_owned().await.expect("the semaphore is never closed");
+                match listener.accept().await {
+                    Ok((stream, peer)) => {
+                        let greeting = NewConnection { stream, peer, place, strangers: strangers.clone() };
+                        runtime::spawn(greeting.run(connections.clone(), sender.clone()));
+                    }
+                    Err(_) => runtime::sleep(ACCEPT_PAUSE).await,
+                }
+            }
+        };
+        tokio::select! {
+            () = accept => {}
+            () = connections.watch() => {}
+            () = closing.cancelled() => {}
+        }
+    });
+    ReceiverStream::new(receiver)
+}
+
+/// A connection that has not sent anything yet.
+struct NewConnection {
+    stream: TcpStream,
+    peer: SocketAddr,
+    place: OwnedSemaphorePermit,
+    strangers: Arc<RefusalLog>,
+}
+
+impl NewConnection {
+    async fn run(mut self, connections: Connections, sender: mpsc::Sender<io::Result<Connection>>) {
+        // Disables Nagle's algorithm, which delays small frames until the previous ones are acknowledged.
+        let _ = self.stream.set_nodelay(true);
+        let mut head = [0; PREFACE.len()];
+        let spoken = match runtime::timeout(PREFACE_TIMEOUT, self.stream.peek(&mut head)).await {
+            None => "nothing",
+            // The client has only checked whether the port is open.
+            Some(Ok(0) | Err(_)) => return,
+            Some(Ok(count)) if PREFACE.starts_with(&head[..count]) => {
+                let (stream, peer) = (MaybeTls::Left(self.stream), Peer::plaintext(self.peer.ip()));
+                // Sending fails if the port is closing and the server has already ended.
+                let _ = sender.send(Ok(connections.enter(stream, peer, self.place))).await;
+                return;
+            }
+            Some(Ok(count)) => language(&head[..count]),
+        };
+        if let ("tls", Some(keeper)) = (spoken, &connections.keeper) {
+            match runtime::timeout(PREFACE_TIMEOUT, keeper.certificates().accept(Port::Grpc, self.stream)).await {
+                Some(Ok((stream, peer))) => drop(sender.send(Ok(connections.enter(stream, peer, self.place))).await),
+                Some(Err(error)) => {
+                    self.strangers.note(self.peer, spoken, &format!("the TLS handshake failed ({error})"))
+                }
+                None => self.strangers.note(self.peer, spoken, "the TLS handshake took too long"),
+            }
+            return;
+        }
+        let why = if spoken == "tls" { "this node runs without TLS" } else { "this port speaks gRPC over HTTP/2" };
+        self.strangers.note(self.peer, spoken, why);
+        if spoken == "http1" {
+            let answer = format!(
+                "HTTP/1.1 400 Bad Request\r\ncontent-type: text/plain\r\ncontent-length: {}\r\nconnection: close\r\n\r\n{NOT_HTTP1}",
+                NOT_HTTP1.len()
+            );
+            let _ = runtime::timeout(PREFACE_TIMEOUT, async {
+                self.stream.write_all(answer.as_bytes()).await?;
+                self.stream.shutdown().await?;
+                tokio::io::copy(&mut self.stream.take(REFUSED_BYTES_MAX), &mut tokio::io::sink()).await
+            })
+            .await;
+        }
+    }
+}
+
+/// The protocol that the first bytes of a connection suggest.
+fn language(head: &[u8]) -> &'static str {
+    const METHODS: [&[u8]; 7] = [b"GET ", b"POST ", b"HEAD ", b"PUT ", b"OPTIONS ", b"DELETE ", b"PATCH "];
+    match head {
+        _ if is_handshake(head) => "tls",
+        _ if METHODS.iter().any(|method| head.starts_with(method)) => "http1",
+        _ => "other",
+    }
+}
+
+/// Counts refused connections, and limits the number of log lines about them.
+struct RefusalLog {
+    clock: Clock,
+    logged: Mutex<Option<Instant>>,
+}
+
+impl RefusalLog {
+    fn note(&self, peer: SocketAddr, spoken: &'static str, why: &str) {
+        counter!(CONNECTIONS_REFUSED, "spoke" => spoken).increment(1);
+        let now = self.clock.now();
+        let mut logged = self.logged.lock();
+        if logged.is_none_or(|last| now - last >= LOG_INTERVAL) {
+            *logged = Some(now);
+            tracing::warn!(%peer, spoken, "refused a connection: {why}");
+        }
+    }
+}
+
+/// A connection that speaks HTTP/2.
+pub type Connection = Readable<Guarded<Coalescing<MaybeTls>, Entry>>;
+
+/// The entry of an open connection in [`Connections`]. Dropping it removes the connection from there.
+pub struct Entry {
+    switch: Arc<Switch>,
+    id: u64,
+    connections: Connections,
+    _place: OwnedSemaphorePermit,
+}
+
+impl Drop for Entry {
+    fn drop(&mut self) {
+        self.connections.open.lock().switches.remove(&self.id);
+        gauge!(CONNECTIONS).decrement(1);
+    }
+}
+
+impl Guard for Entry {
+    fn may_read(&self, context: &mut Context<'_>) -> io::Result<()> {
+        self.switch.reader.register(context.waker());
+        // Read the switch after registering the waker, so that an abort in between is not missed.
+        if self.switch.off.load(Ordering::Acquire) { Err(io::ErrorKind::ConnectionAborted.into()) } else { Ok(()) }
+    }
+}
+
+impl Connected for Connection {
+    /// Information about the client. All calls of the connection share it.
+    type ConnectInfo = Caller;
+
+    fn connect_info(&self) -> Caller {
+        Caller::of(self.stream().guard().switch.peer.clone())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures::StreamExt;
+
+    use super::*;
+
+    async fn port() -> (SocketAddr, Connections, CancellationToken, ReceiverStream<io::Result<Connection>>) {
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let address = listener.local_addr().expect("bound");
+        let (connections, closing) = (Connections::default(), CancellationToken::new());
+        let incoming = accept(listener, connections.clone(), closing.clone(), Clock::system());
+        (address, connections, closing, incoming)
+    }
+
+    async fn say(address: SocketAddr, words: &[u8]) -> String {
+        let mut stream = TcpStream::connect(address).await.expect("it listens");
+        stream.write_all(words).await.expect("it accepts");
+        let mut answer = Vec::new();
+        // Ignore errors, because the server may reset the connection after its response.
+        let _ = stream.read_to_end(&mut answer).await;
+        String::from_utf8_lossy(&answer).into_owned()
+    }
+
+    #[tokio::test]
+    async fn only_http2_connections_are_accepted() {
+        let (address, _connections, _closing, mut incoming) = port().await;
+        let told = say(address, b"GET / HTTP/1.1\r\nhost: x\r\n\r\n").await;
+        assert!(told.starts_with("HTTP/1.1 400 ") && told.ends_with(NOT_HTTP1), "{told}");
+        assert_eq!(say(address, b"\x16\x03\x01\x02\x00").await, "");
+        assert_eq!(say(address, &[0xff; 4096]).await, "");
+        drop(TcpStream::connect(address).await.expect("it listens"));
+
+        let mut guest = TcpStream::connect(address).await.expect("it listens");
+        guest.write_all(&PREFACE[..5]).await.expect("it accepts");
+        let mut connection = incoming.next().await.expect("open").expect("accepted");
+        let mut words = [0; 5];
+        connection.read_exact(&mut words).await.expect("the first bytes are still there");
+        assert_eq!(words, PREFACE[..5]);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_silent_connection_is_closed() {
+        let (address, _connections, _closing, _incoming) = port().await;
+        let said = runtime::timeout(Duration::from_secs(60), say(address, b"")).await;
+        assert_eq!(said.expect("the port closes the connection"), "");
+    }
+
+    #[tokio::test]
+    async fn open_connections_can_be_aborted_and_the_port_can_be_closed() {
+        let (address, connections, closing, mut incoming) = port().await;
+        let mut guest = TcpStream::connect(address).await.expect("it listens");
+        guest.write_all(PREFACE).await.expect("it accepts");
+        let mut connection = incoming.next().await.expect("open").expect("accepted");
+        let mut preface = [0; PREFACE.len()];
+        connection.read_exact(&mut preface).await.expect("the preface");
+        let reading = runtime::spawn(async move { connection.read(&mut [0; 1]).await });
+        tokio::task::yield_now().await;
+        connections.abort();
+        let error = reading.await.expect("no panic").expect_err("aborted");
+        assert_eq!(error.kind(), io::ErrorKind::ConnectionAborted);
+        assert!(connections.open.lock().switches.is_empty());
+
+        closing.cancel();
+        assert!(incoming.next().await.is_none());
+        assert!(TcpStream::connect(address).await.is_err());
+    }
+}

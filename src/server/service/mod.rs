@@ -1,0 +1,63 @@
+//! The gRPC service of a node.
+//!
+//! Promise: every request is checked before it reaches the node. Every call gets a response or an error by its
+//! deadline. A call that this module refuses has no effect.
+//!
+//! How a call is processed:
+//! - `listen` accepts connections that speak HTTP/2. `authority` corrects the invalid authority that some clients send.
+//! - On a node with TLS, `guard` identifies the caller and checks its rights.
+//! - `addressed` refuses calls for another cluster. tonic decodes the messages.
+//! - `kv` and `pipeline` convert each message to a plain request, which `wire` checks. `deadline` determines its
+//!   deadline.
+//! - `steering` applies the rules of operators.
+//! - `edge` admits the request, up to a limit, and passes it through `door` to the node. The node answers it from one
+//!   of its own replicas, or forwards it to a node that has one.
+//! - `measure` has the call measured, for the slow log, traces and metrics by table.
+//! - `snapshot` chooses a version at which several tables can be read together.
+//! - `parts` shortens or refuses responses that are longer than the client accepts. `explain` adds a reason to the
+//!   errors that tonic itself returns. `older` serves reads that accept an older state during an outage.
+//! - `coalescing` sends the responses to many unary calls in one system call.
+//!
+//! Administrative calls (`admin`, `auth`, `rule`) are admitted in the same way and go to `control`. `orders` and
+//! `queue` have the same port, but reach the tables through a client, as applications do (`library`). The port also
+//! serves grpc.health.v1, reflection, and the traffic between nodes, which the module `node` handles.
+//!
+//! To stop the service, first call [`Grpc::drain`], which refuses new calls and waits for those in flight. Then call
+//! [`Grpc::close`], which ends the connections.
+//!
+//! Routing and retries are not done here, but by the node and the client.
+
+mod addressed;
+mod admin;
+mod auth;
+mod authority;
+mod coalescing;
+mod deadline;
+mod door;
+mod edge;
+mod explain;
+mod follow;
+mod grpc;
+mod guard;
+mod importance;
+mod kv;
+mod library;
+mod listen;
+mod measure;
+pub mod metrics;
+mod older;
+mod orders;
+mod parts;
+mod pipeline;
+mod processor;
+mod queue;
+mod queue_gauges;
+mod rule;
+mod snapshot;
+mod steering;
+#[cfg(test)]
+mod testing;
+
+pub use deadline::{DEFAULT as DEADLINE_DEFAULT, MAX as DEADLINE_MAX};
+pub use door::Door;
+pub use grpc::{Grpc, Health, services};

@@ -1,0 +1,90 @@
+//! `trivet.orders.v1.Orders`: converts the messages of the service and calls the module `orders`.
+//!
+//! If a call is not completed in time, it may be half done. Repeating it with the same request id completes it.
+
+use tonic::{Request, Response, Status};
+use trivet_base::types::{Answer, Error, Result};
+use trivet_client::orders::{self, ArchiveWish, ListWish, NewOrder, ReadWish, TransitionWish};
+use trivet_wire::proto::orders::v1::{self, orders_server};
+
+use super::deadline::Effect;
+use super::library::{Call, Library};
+use super::metrics::Method;
+
+/// The implementation behind `OrdersServer`.
+pub struct Orders(pub Library);
+
+impl Orders {
+    async fn call<Q, W, B, A, F>(
+        &self,
+        method: Method,
+        effect: Effect,
+        request: Request<Q>,
+        work: impl FnOnce(orders::Orders, W) -> F,
+    ) -> Result<Response<A>, Status>
+    where
+        W: TryFrom<Q, Error = Error>,
+        F: Future<Output = Result<Answer<B>>>,
+        A: From<Answer<B>>,
+    {
+        let (metadata, _, wish) = request.into_parts();
+        let answer = |call: Call| async move {
+            let wish = W::try_from(wish)?;
+            work(call.orders().await?, wish).await.map(A::from)
+        };
+        self.0.call(method, effect, metadata, answer).await
+    }
+}
+
+#[tonic::async_trait]
+impl orders_server::Orders for Orders {
+    async fn create_order(
+        &self,
+        request: Request<v1::CreateOrderRequest>,
+    ) -> Result<Response<v1::CreateOrderResponse>, Status> {
+        let work = async |orders: orders::Orders, new: NewOrder| orders.create(&new).await;
+        self.call(Method::CreateOrder, Effect::Change, request, work).await
+    }
+
+    async fn transition(
+        &self,
+        request: Request<v1::TransitionRequest>,
+    ) -> Result<Response<v1::TransitionResponse>, Status> {
+        let work = async |orders: orders::Orders, wish: TransitionWish| orders.transition(&wish).await;
+        self.call(Method::Transition, Effect::Change, request, work).await
+    }
+
+    async fn get_order(&self, request: Request<v1::GetOrderRequest>) -> Result<Response<v1::GetOrderResponse>, Status> {
+        let work = async |orders: orders::Orders, wish: ReadWish| orders.get(&wish.id, wish.level).await;
+        self.call(Method::GetOrder, Effect::None, request, work).await
+    }
+
+    async fn list_user_orders(
+        &self,
+        request: Request<v1::ListUserOrdersRequest>,
+    ) -> Result<Response<v1::ListUserOrdersResponse>, Status> {
+        let work = async |orders: orders::Orders, wish: ListWish| orders.list(&wish).await;
+        self.call(Method::ListUserOrders, Effect::None, request, work).await
+    }
+
+    async fn user_stats(
+        &self,
+        request: Request<v1::UserStatsRequest>,
+    ) -> Result<Response<v1::UserStatsResponse>, Status> {
+        let work = async |orders: orders::Orders, wish: ReadWish| orders.user_stats(&wish.id, wish.level).await;
+        self.call(Method::UserStats, Effect::None, request, work).await
+    }
+
+    async fn archive(&self, request: Request<v1::ArchiveRequest>) -> Result<Response<v1::ArchiveResponse>, Status> {
+        let work = async |orders: orders::Orders, wish: ArchiveWish| orders.archive(&wish).await;
+        self.call(Method::Archive, Effect::Change, request, work).await
+    }
+
+    async fn get_product(
+        &self,
+        request: Request<v1::GetProductRequest>,
+    ) -> Result<Response<v1::GetProductResponse>, Status> {
+        let work = async |orders: orders::Orders, wish: ReadWish| orders.product(&wish.id, wish.level).await;
+        self.call(Method::GetProduct, Effect::None, request, work).await
+    }
+}

@@ -1,0 +1,669 @@
+//! The pipelined stream: many calls on one stream, executed concurrently and answered as soon as they are ready.
+//!
+//! Most of a node's traffic comes through these streams. To keep the cost per call low, a call has no task and no
+//! channel of its own. Instead, each stream is one state machine, polled by the task that writes the connection's
+//! frames. Each poll starts the calls that have arrived, advances every call that can continue, and sends all answers
+//! that are ready in one message. Calls that wait for the same proposal or the same confirmation of leadership are
+//! woken together, so their answers are sent together.
+//!
+//! Overload: if calls that can continue wait too long for their turn, the node asks the client to have fewer calls in
+//! progress on this stream ([`Window`]). To measure the wait, a probe runs among the calls: it sleeps for a short time,
+//! then waits for its turn like a call.
+//!
+//! The stream also tells the client the rules of operators: when it begins, and whenever they change. Another entry
+//! among the calls waits for these changes.
+//!
+//! Limits: a stream has at most [`CALLS_MAX`] calls and [`BYTES_MAX`] bytes of requests in progress. At the limit, the
+//! node stops reading from the stream, and HTTP/2's flow control makes the sender wait. If more than [`FLUSH_BYTES`] of
+//! answers or more than [`FLUSH_GETS`] gets are ready, they are sent in several messages.
+//!
+//! The stream ends when the client has closed its side and every answer is sent. When the node stops, it still reads
+//! calls for [`LINGER`] and refuses each of them, so that the callers know that these calls had no effect. Then the
+//! stream ends with NOT_READY. When the client disconnects, its calls are dropped. To find out the outcomes of its
+//! writes, the client repeats them with the same request ids.
+
+use std::collections::VecDeque;
+use std::future::Future;
+use std::net::IpAddr;
+use std::pin::{Pin, pin};
+use std::sync::Arc;
+use std::task::{Context, Poll};
+use std::time::Duration;
+
+use futures::stream::{FuturesUnordered, Stream, StreamExt};
+use prost::Message;
+use tokio::sync::watch;
+use tokio_util::sync::WaitForCancellationFutureOwned;
+use tonic::Status;
+use trivet_base::limits::Window;
+use trivet_base::runtime::{self, Instant, Wait, waiting};
+use trivet_base::types::{Class, Verb};
+use trivet_node::router;
+use trivet_node::security::Permit;
+use trivet_wire::proto::v1::{self, Answer, Call, PipelineRequest, PipelineResponse};
+use trivet_wire::{self as wire, IncomingCall, to_failure, to_status};
+
+use super::deadline;
+use super::edge::{Edge, stopping_error};
+use super::metrics::Method;
+use super::parts::{ASK_FOR_LESS, Caller, Room};
+use super::steering::{Asker, Steered};
+
+/// Maximum number of calls in progress on one stream. This is enough for hundreds of concurrent callers. A higher limit
+/// would not help, because one log entry contains no more commands than this.
+pub const CALLS_MAX: usize = 1_024;
+/// Maximum number of bytes of requests in progress on one stream: several of the largest batches.
+pub const BYTES_MAX: usize = 32 << 20;
+/// Once the collected answers have this size, they are sent as one message, and further answers go into the next one.
+/// At this size, the fixed cost of a message does not matter, and every client accepts it.
+pub const FLUSH_BYTES: usize = 1 << 20;
+/// Once this many gets are answered, the stream sends them before it continues. One confirmation of leadership wakes all
+/// waiting gets. If they left in one message, client and node would take turns, and each would idle while the other works.
+pub const FLUSH_GETS: usize = 32;
+/// How long a probe sleeps.
+const PROBE_INTERVAL: Duration = Duration::from_millis(20);
+/// How long a stopping node still reads calls in order to refuse them: some round trips.
+const LINGER: Duration = Duration::from_millis(250);
+
+/// Answers the calls that arrive on `incoming` from this caller.
+pub fn pipeline<S>(
+    edge: Edge,
+    caller: Option<Caller>,
+    incoming: S,
+) -> impl Stream<Item = Result<PipelineResponse, Status>> + Send
+where
+    S: Stream<Item = Result<PipelineRequest, Status>> + Send + Unpin + 'static,
+{
+    let stopping = Box::pin(edge.stopping().clone().cancelled_owned());
+    edge.meters().pipelines.increment(1);
+    let mut pipeline = Pipeline {
+        // Without the box, `FuturesUnordered::push` would copy the large future several times.
+        serve: |started| Box::pin(serve_call(started)),
+        incoming: Some(incoming),
+        waiting: VecDeque::new(),
+        running: FuturesUnordered::new(),
+        running_bytes: 0,
+        window: Window::new(edge.clock().now()),
+        announced: Window::FIRST,
+        probing: false,
+        active: false,
+        following: false,
+        has_news: true,
+        rules_told: 0,
+        flushing: false,
+        stopping: Stop::Awaited(stopping),
+        failure: None,
+        address: caller.as_ref().map(|caller| caller.peer.address),
+        permit: caller.and_then(|caller| caller.permit),
+        edge,
+    };
+    pipeline.follow_rules();
+    pipeline
+}
+
+/// An entry of a stream.
+struct Started {
+    edge: Edge,
+    work: Work,
+    size: usize,
+    /// When the call arrived, or when the probe ends its sleep.
+    at: Instant,
+}
+
+enum Work {
+    /// Executes a call from this address. It is boxed, because its future keeps this value until the end.
+    Call(Box<Call>, Option<IpAddr>, Option<Arc<Permit>>),
+    /// Measures how long calls wait for their turn.
+    Probe,
+    /// Waits until the rules change.
+    Rules(watch::Receiver<u64>),
+}
+
+/// How an entry has ended.
+#[allow(clippy::large_enum_variant, reason = "nearly all entries are calls")]
+enum Done {
+    Answer(Answer),
+    Probe,
+    Rules,
+}
+
+/// An entry that has ended.
+struct Finished {
+    done: Done,
+    size: usize,
+    method: Option<Method>,
+    at: Instant,
+}
+
+async fn serve_call(started: Started) -> Finished {
+    let Started { edge, work, size, at } = started;
+    let (call, address, permit) = match work {
+        Work::Call(call, address, permit) => (call, address, permit),
+        // These futures are boxed, because every call's future has space for them.
+        Work::Probe => {
+            Box::pin(runtime::sleep_until(at)).await;
+            return Finished { done: Done::Probe, size, method: None, at };
+        }
+        Work::Rules(mut changes) => {
+            Box::pin(async move {
+                if changes.changed().await.is_err() {
+                    std::future::pending::<()>().await;
+                }
+            })
+            .await;
+            return Finished { done: Done::Rules, size, method: None, at };
+        }
+    };
+    // Taken apart, because the future would otherwise keep the whole call.
+    let IncomingCall { id, question, single, partial, patience, forwarded, table: table_id, rank, user, older, trace } =
+        wire::call(*call, edge.limits());
+    let (method, result) = match question {
+        Ok((table, request)) => {
+            let method = Method::of(&request);
+            let deadline = at + deadline::granted(patience);
+            let rank = rank.unwrap_or_else(|| edge.processor().any_rank(Class::of(&request)));
+            // The future does not keep the values of this block while the call runs.
+            let steered = {
+                let (permit, user) = (permit, user);
+                let allowed = match &permit {
+                    None => Ok(()),
+                    Some(permit) if forwarded => permit.admit_node(),
+                    Some(permit) => {
+                        permit.count();
+                        permit.allow(&table, &request).await
+                    }
+                };
+                if let Err(error) = allowed {
+                    edge.meters().failed(&error);
+                    Err(error)
+                } else if forwarded {
+                    // The node that received the call from the client has applied the rules.
+                    Ok(Steered::unchanged(rank))
+                } else {
+                    let asker = Asker { user: Some(&*user).filter(|user| !user.is_empty()), address };
+                    edge.steer(&table, Verb::of(&request), asker, rank, deadline)
+                }
+            };
+            let result = match steered {
+                Ok(Steered { rank, fallback, wait }) => {
+                    let context = router::Context { deadline, forwarded, table: table_id, rank };
+                    let room = Room::on_stream(partial);
+                    match older {
+                        None if wait.is_zero() => {
+                            let work = pin!(room.ask(&edge, &table, request, context));
+                            edge.measure(method, at, forwarded, trace, work).await
+                        }
+                        // Few calls get here, so they do not enlarge the future of every call.
+                        _ => {
+                            let (edge, table) = (&edge, &table);
+                            let work = Box::pin(async move {
+                                if !wait.is_zero() {
+                                    waiting(Wait::Queue, pin!(runtime::sleep(wait))).await;
+                                }
+                                match older {
+                                    Some(age) => room.ask_or_older(edge, table, request, context, age, fallback).await,
+                                    None => room.ask(edge, table, request, context).await,
+                                }
+                            });
+                            edge.measure(method, at, forwarded, trace, work).await
+                        }
+                    }
+                }
+                Err(error) => Err(error),
+            };
+            (Some(method), result)
+        }
+        Err(error) => {
+            edge.meters().failed(&error);
+            (None, Err(error))
+        }
+    };
+    Finished { done: Done::Answer(wire::answer(id, single, result)), size, method, at }
+}
+
+enum Stop {
+    Awaited(Pin<Box<WaitForCancellationFutureOwned>>),
+    Lingering(Pin<Box<dyn Future<Output = ()> + Send>>),
+    Due,
+}
+
+struct Pipeline<S, F, Fut> {
+    edge: Edge,
+    serve: F,
+    /// `None` after the client has closed its side.
+    incoming: Option<S>,
+    /// Calls that were received, but cannot start yet because of the limits, and when they arrived.
+    waiting: VecDeque<(Call, Instant)>,
+    running: FuturesUnordered<Fut>,
+    running_bytes: usize,
+    window: Window,
+    /// The window that the client knows.
+    announced: usize,
+    /// Whether a probe runs.
+    probing: bool,
+    /// Whether a call has been started since the probe began.
+    active: bool,
+    /// Whether an entry waits until the rules change.
+    following: bool,
+    /// Whether the rules may be newer than those that the client knows.
+    has_news: bool,
+    /// The revision of the rules that the client knows.
+    rules_told: u64,
+    /// Whether the next poll must let the connection send the last message.
+    flushing: bool,
+    /// The address of the client.
+    address: Option<IpAddr>,
+    /// The identity of the client, on a node with TLS.
+    permit: Option<Arc<Permit>>,
+    stopping: Stop,
+    /// The error that ended the client's side. It is sent to the client after the last answer.
+    failure: Option<Status>,
+}
+
+impl<S, F, Fut> Pipeline<S, F, Fut>
+where
+    S: Stream<Item = Result<PipelineRequest, Status>> + Unpin,
+    F: Fn(Started) -> Fut,
+    Fut: Future<Output = Finished>,
+{
+    /// Number of running calls.
+    fn calls(&self) -> usize {
+        self.running.len() - usize::from(self.probing) - usize::from(self.following)
+    }
+
+    fn is_full(&self) -> bool {
+        self.calls() >= CALLS_MAX || self.running_bytes >= BYTES_MAX
+    }
+
+    fn start(&mut self, call: Call, at: Instant) {
+        let size = call.encoded_len();
+        self.running_bytes += size;
+        let work = Work::Call(Box::new(call), self.address, self.permit.clone());
+        self.running.push((self.serve)(Started { edge: self.edge.clone(), work, size, at }));
+        self.active = true;
+        if !self.probing {
+            self.window.begin(self.edge.clock().now());
+            self.probe();
+        }
+        self.window.note_calls(self.calls());
+    }
+
+    fn probe(&mut self) {
+        let at = self.edge.clock().now() + PROBE_INTERVAL;
+        self.running.push((self.serve)(Started { edge: self.edge.clone(), work: Work::Probe, size: 0, at }));
+        (self.probing, self.active) = (true, false);
+    }
+
+    /// Waits for the next change of the rules.
+    fn follow_rules(&mut self) {
+        if let Some(rules) = self.edge.rules() {
+            let (edge, work) = (self.edge.clone(), Work::Rules(rules.changes()));
+            let at = self.edge.clock().now();
+            self.running.push((self.serve)(Started { edge, work, size: 0, at }));
+            self.following = true;
+        }
+    }
+
+    /// The rules, if the client does not know the newest ones.
+    fn news(&mut self) -> Option<v1::RuleSet> {
+        let rules = self.edge.rules()?;
+        if let Some(permit) = &self.permit {
+            // The client may have lost its identity since it opened the stream.
+            permit.inspect(|_| ())?;
+        }
+        let revision = *rules.changes().borrow();
+        if revision == self.rules_told {
+            return None;
+        }
+        self.rules_told = revision;
+        Some((&*rules.known()).into())
+    }
+
+    /// Notes how long the probe has waited for its turn since `due`. A client that reads slowly also delays the probe,
+    /// and then gets a smaller window, because it cannot receive more answers anyway. Continues to measure while calls
+    /// arrive, or while calls wait and the window can grow.
+    fn end_probe(&mut self, due: Instant) {
+        let now = self.edge.clock().now();
+        self.probing = false;
+        self.window.note_calls(self.calls());
+        if let Some(shortest) = self.window.note_wait(now.saturating_duration_since(due), now) {
+            self.edge.meters().turn_wait.record(shortest);
+            self.edge.door().note_wait(shortest);
+        }
+        if self.active || self.window.is_tight(self.calls()) {
+            self.probe();
+        }
+    }
+
+    /// Starts the calls that have arrived, as far as the limits allow.
+    fn poll_incoming(&mut self, cx: &mut Context<'_>) {
+        loop {
+            // If no call is running, the next one may start even if it is larger than the limit. Otherwise it would
+            // never be answered.
+            while (self.calls() == 0 || !self.is_full())
+                && let Some((call, at)) = self.waiting.pop_front()
+            {
+                self.start(call, at);
+            }
+            if self.is_full() || !self.waiting.is_empty() {
+                return;
+            }
+            let Some(incoming) = &mut self.incoming else { return };
+            match incoming.poll_next_unpin(cx) {
+                Poll::Ready(Some(Ok(request))) => {
+                    let now = self.edge.clock().now();
+                    self.waiting.extend(request.calls.into_iter().map(|call| (call, now)));
+                }
+                Poll::Ready(Some(Err(status))) => {
+                    self.failure = Some(wire::explain(&status).unwrap_or(status));
+                    self.incoming = None;
+                }
+                Poll::Ready(None) => self.incoming = None,
+                Poll::Pending => return,
+            }
+        }
+    }
+
+    /// Collects the answers that are ready, up to the size of one message.
+    fn poll_running(&mut self, cx: &mut Context<'_>) -> Vec<Answer> {
+        let (mut answers, mut bytes, mut gets, mut now) = (Vec::new(), 0, 0, None);
+        while bytes < FLUSH_BYTES
+            && !self.flushing
+            && let Poll::Ready(Some(finished)) = self.running.poll_next_unpin(cx)
+        {
+            let mut answer = match finished.done {
+                Done::Answer(answer) => answer,
+                Done::Probe => {
+                    self.end_probe(finished.at);
+                    continue;
+                }
+                Done::Rules => {
+                    self.following = false;
+                    self.follow_rules();
+                    self.has_news = true;
+                    continue;
+                }
+            };
+            self.running_bytes -= finished.size;
+            self.window.note_answer();
+            if let Some(method) = finished.method {
+                let now = *now.get_or_insert_with(|| self.edge.clock().now());
+                self.edge.meters().answered(method, now - finished.at);
+            }
+            if let Err(error) = Room::on_stream(false).check(answer.encoded_len(), ASK_FOR_LESS) {
+                answer.answer = Some(trivet_wire::proto::v1::answer::Answer::Failure(to_failure(&error)));
+            }
+            bytes += answer.encoded_len();
+            gets += usize::from(matches!(finished.method, Some(Method::Get)));
+            self.flushing = gets == FLUSH_GETS;
+            answers.push(answer);
+        }
+        answers
+    }
+
+    /// Whether the stream must end because the node is stopping: [`LINGER`] has passed since the node began to stop.
+    fn poll_stop(&mut self, cx: &mut Context<'_>) -> bool {
+        loop {
+            match &mut self.stopping {
+                Stop::Awaited(signal) => match signal.as_mut().poll(cx) {
+                    Poll::Ready(()) => self.stopping = Stop::Lingering(Box::pin(runtime::sleep(LINGER))),
+                    Poll::Pending => return false,
+                },
+                Stop::Lingering(time) => match time.as_mut().poll(cx) {
+                    Poll::Ready(()) => self.stopping = Stop::Due,
+                    Poll::Pending => return false,
+                },
+                Stop::Due => return true,
+            }
+        }
+    }
+}
+
+impl<S, F, Fut> Stream for Pipeline<S, F, Fut>
+where
+    S: Stream<Item = Result<PipelineRequest, Status>> + Unpin,
+    F: Fn(Started) -> Fut + Unpin,
+    Fut: Future<Output = Finished>,
+{
+    type Item = Result<PipelineResponse, Status>;
+
+    fn poll_next(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Self::Item>> {
+        let this = &mut *self;
+        if std::mem::take(&mut this.flushing) {
+            // gRPC joins messages until the stream has none ready.
+            cx.waker().wake_by_ref();
+            return Poll::Pending;
+        }
+        loop {
+            this.poll_incoming(cx);
+            let answers = this.poll_running(cx);
+            let window = this.window.size();
+            // If all calls wait for something else, no answer would tell the client that it may send more.
+            let wider = window > this.announced;
+            let rules = if std::mem::take(&mut this.has_news) { this.news() } else { None };
+            if !answers.is_empty() || wider || rules.is_some() {
+                this.announced = window;
+                if !answers.is_empty() {
+                    this.edge.meters().flush_answers.record(answers.len() as f64);
+                }
+                let window = u32::try_from(window).unwrap_or(u32::MAX);
+                return Poll::Ready(Some(Ok(PipelineResponse { answers, window, rules })));
+            }
+            if this.calls() > 0 {
+                // The task is woken when a running call completes. Then it can also start calls that the limits have
+                // delayed.
+                this.poll_stop(cx);
+                return Poll::Pending;
+            }
+            if !this.waiting.is_empty() {
+                continue;
+            }
+            if this.incoming.is_none() {
+                return Poll::Ready(this.failure.take().map(Err));
+            }
+            if this.poll_stop(cx) {
+                this.incoming = None;
+                this.failure = None;
+                return Poll::Ready(Some(Err(to_status(&stopping_error()))));
+            }
+            return Poll::Pending;
+        }
+    }
+}
+
+impl<S, F, Fut> Drop for Pipeline<S, F, Fut> {
+    fn drop(&mut self) {
+        self.edge.meters().pipelines.decrement(1);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures::channel::mpsc;
+    use trivet_base::runtime::Clock;
+    use trivet_base::types::Limits;
+    use trivet_wire::proto::v1::{GetRequest, answer, call};
+
+    use super::*;
+    use crate::service::testing;
+
+    fn get(id: u64, key: &str) -> Call {
+        let get = GetRequest { table: "t".into(), key: key.to_owned().into(), level: None };
+        Call { id, call: Some(call::Call::Get(get)), ..Call::default() }
+    }
+
+    fn message(calls: Vec<Call>) -> Result<PipelineRequest, Status> {
+        Ok(PipelineRequest { calls })
+    }
+
+    fn ids(response: Option<Result<PipelineResponse, Status>>) -> Vec<u64> {
+        let answers = response.expect("not the end").expect("no failure").answers;
+        let mut ids: Vec<_> = answers.into_iter().map(|answer| answer.id).collect();
+        ids.sort_unstable();
+        ids
+    }
+
+    /// The future of each call is copied several times, so it must be small. With 14 KB, the copies take a fifth of a
+    /// node's processor time.
+    #[test]
+    fn the_async_future_of_a_pipelined_call_takes_at_most_4_kib_of_memory() {
+        let edge = Edge::new(testing::echo_door(), Limits::default(), Clock::system());
+        let at = edge.clock().now();
+        let size = size_of_val(&serve_call(Started {
+            edge,
+            work: Work::Call(Box::new(get(1, "k")), None, None),
+            size: 0,
+            at,
+        }));
+        assert!(size <= 4_096, "{size} bytes: box the branches that few calls take");
+    }
+
+    #[tokio::test]
+    async fn answers_that_are_ready_are_sent_in_one_message() {
+        let edge = Edge::new(testing::echo_door(), Limits::default(), Clock::system());
+        let (sender, receiver) = mpsc::unbounded();
+        let mut stream = Box::pin(pipeline(edge, None, receiver));
+        sender.unbounded_send(message(vec![get(1, "a"), get(2, "b")])).expect("open");
+        sender.unbounded_send(message(vec![get(3, "c")])).expect("open");
+        assert_eq!(ids(stream.next().await), [1, 2, 3]);
+        sender.unbounded_send(message(vec![get(4, "d")])).expect("open");
+        drop(sender);
+        assert_eq!(ids(stream.next().await), [4]);
+        assert!(stream.next().await.is_none(), "the client closed and everything is answered");
+    }
+
+    #[tokio::test]
+    async fn a_slow_call_delays_no_other_call_and_is_answered_after_the_client_stops_sending() {
+        let (door, gate) = testing::gated_door();
+        let edge = Edge::new(door, Limits::default(), Clock::system());
+        let (sender, receiver) = mpsc::unbounded();
+        let mut stream = Box::pin(pipeline(edge, None, receiver));
+        sender.unbounded_send(message(vec![get(1, "slow"), get(2, "quick"), get(3, "")])).expect("open");
+        drop(sender);
+        assert_eq!(ids(stream.next().await), [2, 3]);
+        gate.open();
+        assert_eq!(ids(stream.next().await), [1]);
+        assert!(stream.next().await.is_none());
+    }
+
+    #[tokio::test]
+    async fn an_invalid_call_does_not_affect_others() {
+        let edge = Edge::new(testing::echo_door(), Limits::default(), Clock::system());
+        let mut nothing = get(2, "k");
+        nothing.call = None;
+        let calls = vec![get(1, "k"), nothing];
+        let mut stream = Box::pin(pipeline(edge, None, futures::stream::iter([message(calls)])));
+        let answers = stream.next().await.expect("an answer").expect("no failure").answers;
+        let of = |id| answers.iter().find(|a| a.id == id).and_then(|a| a.answer.clone()).expect("answered");
+        assert!(matches!(of(1), answer::Answer::Get(_)));
+        assert!(matches!(of(2), answer::Answer::Failure(failure) if failure.reason == "INVALID_REQUEST"));
+    }
+
+    #[tokio::test]
+    async fn a_stream_queues_calls_beyond_its_concurrency_limit() {
+        let (door, gate) = testing::gated_door();
+        let edge = Edge::new(door, Limits::default(), Clock::system());
+        let (sender, receiver) = mpsc::unbounded();
+        let mut stream = Box::pin(pipeline(edge, None, receiver));
+        let many = (0..CALLS_MAX as u64 + 5).map(|id| get(id, "slow")).collect();
+        sender.unbounded_send(message(many)).expect("open");
+        sender.unbounded_send(message(vec![get(9_999, "quick")])).expect("open");
+        drop(sender);
+        assert!(futures::poll!(stream.next()).is_pending());
+        assert_eq!(gate.inside(), CALLS_MAX);
+        gate.open();
+        let mut seen = 0;
+        while let Some(response) = stream.next().await {
+            seen += response.expect("no failure").answers.len();
+        }
+        assert_eq!(seen, CALLS_MAX + 6);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_client_learns_that_it_may_send_more_although_all_calls_wait() {
+        let (door, _gate) = testing::gated_door();
+        let edge = Edge::new(door, Limits::default(), Clock::system());
+        let (sender, receiver) = mpsc::unbounded();
+        let mut stream = Box::pin(pipeline(edge, None, receiver));
+        let calls = Window::FIRST as u64;
+        sender.unbounded_send(message((0..calls).map(|id| get(id, "slow")).collect())).expect("open");
+        let mut windows = vec![Window::FIRST as u32];
+        while windows.last() < Some(&(2 * calls as u32)) {
+            let told = stream.next().await.expect("open").expect("no failure");
+            assert!(told.answers.is_empty() && Some(&told.window) > windows.last(), "{told:?}");
+            windows.push(told.window);
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_client_learns_to_send_less_if_calls_wait_long_for_their_turn() {
+        let (door, gate) = testing::gated_door();
+        let edge = Edge::new(door, Limits::default(), Clock::system());
+        let (sender, receiver) = mpsc::unbounded();
+        let mut stream = Box::pin(pipeline(edge, None, receiver));
+        sender.unbounded_send(message(vec![get(1, "slow")])).expect("open");
+        // Between two turns of the stream, the processor is busy with other tasks for 100 ms.
+        for turn in 0..20 {
+            sender.unbounded_send(message(vec![get(10 + turn, "quick")])).expect("open");
+            assert_eq!(ids(stream.next().await), [10 + turn]);
+            assert!(futures::poll!(stream.next()).is_pending());
+            runtime::sleep(Duration::from_millis(100)).await;
+        }
+        gate.open();
+        let told = stream.next().await.expect("open").expect("no failure");
+        assert!((told.window as usize) < Window::FIRST / 4, "{told:?}");
+    }
+
+    #[tokio::test]
+    async fn the_first_of_many_gets_leave_before_the_others_are_executed() {
+        let edge = Edge::new(testing::echo_door(), Limits::default(), Clock::system());
+        let calls = (0..FLUSH_GETS as u64 + 5).map(|id| get(id, "k")).collect();
+        let mut stream = Box::pin(pipeline(edge, None, futures::stream::iter([message(calls)])));
+        assert_eq!(ids(stream.next().await).len(), FLUSH_GETS);
+        assert!(futures::poll!(stream.next()).is_pending(), "the connection gets a turn to send");
+        assert_eq!(ids(stream.next().await).len(), 5);
+    }
+
+    #[tokio::test]
+    async fn many_large_answers_are_spread_over_several_messages() {
+        let value = bytes::Bytes::from(vec![0; FLUSH_BYTES / 2]);
+        let edge = Edge::new(testing::constant_door(value), Limits::default(), Clock::system());
+        let calls = (0..5).map(|id| get(id, "k")).collect();
+        let mut stream = Box::pin(pipeline(edge, None, futures::stream::iter([message(calls)])));
+        let mut sizes = Vec::new();
+        while let Some(response) = stream.next().await {
+            sizes.push(response.expect("no failure").answers.len());
+        }
+        assert_eq!(sizes, [2, 2, 1]);
+    }
+
+    #[tokio::test]
+    async fn an_unreadable_message_ends_the_stream_after_all_pending_answers() {
+        let edge = Edge::new(testing::echo_door(), Limits::default(), Clock::system());
+        let broken = Err(Status::internal("failed to decode"));
+        let mut stream = Box::pin(pipeline(edge, None, futures::stream::iter([message(vec![get(1, "k")]), broken])));
+        assert_eq!(ids(stream.next().await), [1]);
+        let status = stream.next().await.expect("the failure").expect_err("a failure");
+        assert!(status.message().ends_with("failed to decode"), "{status:?}");
+        assert_eq!(wire::error_of_status(&status, true).reason, trivet_base::types::Reason::InvalidRequest);
+        assert!(stream.next().await.is_none());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_stopping_node_refuses_new_calls_and_then_ends_the_stream() {
+        let clock = Clock::system();
+        let edge = Edge::new(testing::echo_door(), Limits::default(), clock.clone());
+        let (sender, receiver) = mpsc::unbounded();
+        let mut stream = Box::pin(pipeline(edge.clone(), None, receiver));
+        assert!(futures::poll!(stream.next()).is_pending());
+        assert!(edge.drain(clock.now()).await);
+        assert!(futures::poll!(stream.next()).is_pending());
+        sender.unbounded_send(message(vec![get(1, "k")])).expect("still open");
+        let answers = stream.next().await.expect("an answer").expect("no failure").answers;
+        let Some(answer::Answer::Failure(failure)) = &answers[0].answer else { panic!("refused") };
+        assert_eq!(failure.reason, "NOT_READY");
+        let status = stream.next().await.expect("the end").expect_err("says why");
+        assert_eq!(status.code(), tonic::Code::Unavailable);
+        assert!(stream.next().await.is_none());
+    }
+}

@@ -1,0 +1,64 @@
+//! `Kv.Snapshot`: chooses a version at which several tables can be read together (see `client::snapshot`), with the reads
+//! of this node.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::future::{BoxFuture, FutureExt};
+use trivet_base::runtime::{self, Instant};
+use trivet_base::types::{Error, Header, Rank, Read, ReadLevel, Request, Response, Result, Timestamp};
+use trivet_client::snapshot::{self, SnapshotReads, SnapshotTable};
+use trivet_node::router::Context;
+
+use super::edge::Edge;
+
+/// Longest wait for a change of the catalog.
+const RENEWAL_MAX: Duration = Duration::from_millis(200);
+
+/// Chooses a version for these tables, or for all tables if there are no names.
+pub async fn choose(edge: &Edge, tables: &[String], until: Instant) -> Result<Timestamp> {
+    snapshot::choose(&Reads { edge }, tables, edge.clock(), until).await
+}
+
+/// The reads of this node.
+struct Reads<'a> {
+    edge: &'a Edge,
+}
+
+impl SnapshotReads for Reads<'_> {
+    fn tables(&self) -> Vec<SnapshotTable> {
+        let Some((node, _)) = self.edge.door().node() else { return Vec::new() };
+        let table = |entry: &std::sync::Arc<trivet_base::catalog::TableEntry>| SnapshotTable {
+            name: entry.descriptor.name.clone(),
+            layout: entry.layout.clone(),
+            shards: entry.shards.clone(),
+            is_view: entry.descriptor.view.is_some(),
+        };
+        node.directory().tables().map(table).collect()
+    }
+
+    fn read(&self, table: &str, key: Bytes, level: ReadLevel, until: Instant) -> BoxFuture<'_, Result<Header>> {
+        let (edge, table) = (self.edge, table.to_owned());
+        let wrong_type = || Error::internal("the response to a read has the wrong type");
+        async move {
+            let read = Request::Read(Read { keys: vec![key], level, any_replica: false });
+            let context = Context::new(until, Rank::TOP);
+            match edge.answer(&table, read, context).await? {
+                Response::Values(mut values) => values.pop().map(|value| value.header).ok_or_else(wrong_type),
+                _ => Err(wrong_type()),
+            }
+        }
+        .boxed()
+    }
+
+    fn renewed(&self, until: Instant) -> BoxFuture<'_, ()> {
+        let Some((node, _)) = self.edge.door().node() else { return async {}.boxed() };
+        let mut changes = node.member().directory_changes();
+        async move {
+            changes.borrow_and_update();
+            let until = until.min(self.edge.clock().now() + RENEWAL_MAX);
+            let _ = runtime::timeout_at(until, changes.changed()).await;
+        }
+        .boxed()
+    }
+}

@@ -1,0 +1,103 @@
+//! One shard, as a replicated key-value state machine.
+//!
+//! A shard owns one contiguous range of encoded keys. A command is an atomic batch of conditions and operations. The
+//! leader collects commands into proposals (`proposer`), the group's log orders them, and every replica applies them in
+//! the same way (`machine`). Every effect is a new version. The outcome of a request id is stored in the same batch as
+//! the request's effect (`outcomes`), so a repeated request gets the first outcome and has no second effect.
+//!
+//! The path of a write: `Shard::write` queues the command. The proposer puts a timestamp on the queued commands and
+//! proposes them as one entry. When the entry is committed, `machine::ShardMachine` evaluates its commands one after
+//! another, and writes versions, outcomes and the applied log position as one storage batch. Then the outcomes return
+//! to the callers.
+//!
+//! The path of a read (`reads`): any replica can serve a read, but only with data as fresh as the read requires. The
+//! applied state can show that the data is fresh enough, and so can the replica's last proof of age, which limits how
+//! old its state can be (`age`). Otherwise, the read waits at the `gate`, where one confirmation of the leadership
+//! serves all waiting reads. Then the replica reads the versions, from the block cache if possible, otherwise from the
+//! disk.
+//!
+//! Further parts:
+//! - `splitting` splits a shard by an entry of its own log. Each replica that applies the entry creates a replica of
+//!   the child shard on its node.
+//! - `merging` merges two adjacent shards by one entry in each of their logs. The first entry seals the right shard,
+//!   which then serves no more requests. The second entry makes the left shard absorb the right shard's range.
+//! - `carrier` lets many shards share one log. They then share its `line`: the group, the proposer and the gate. Each
+//!   keeps its own `ledger`, which applies its commands. `owners` finds the owner of a range on this node.
+//! - `changes` returns changes to consumers, from the `tail` of recent commands or from the stored versions.
+//! - `views` applies the commands of view maintenance. View maintenance collects changes for a short time, unless a
+//!   reader waits for them (`awaited`).
+//! - `redating` keeps a shard writable after a wrong clock has left timestamps from the future in it.
+//! - `load` counts the requests and samples their keys.
+//! - `registry` finds the replica of a shard on this node.
+//!
+//! Invariants
+//! - Timestamps within a shard only grow: a command gets the timestamp `max(stamped, last + 1)`.
+//! - The evaluation of a command is deterministic: it depends only on the log and on the state that the log has
+//!   produced. It uses neither clocks nor the order of a hash map. It ignores versions that compaction may drop,
+//!   because only some replicas still have them.
+//! - A command that the state machine refuses (`WRONG_EPOCH`, `REQUEST_EXPIRED`) has no effect and writes no version.
+//! - The applied log position is stored in the same batch as the effects. So after a crash, the stored state is that of
+//!   exactly one log position.
+//!
+//! Out of scope: which shards exist and where (`catalog`, `control`), how a request finds its shard (`router`), and how
+//! entries are replicated (`raft`).
+
+mod age;
+mod awaited;
+mod carrier;
+mod changes;
+mod checksum;
+mod command;
+mod evaluate;
+mod faults;
+#[doc(hidden)]
+pub mod fuzz;
+mod gate;
+mod handle;
+mod ledger;
+mod line;
+mod load;
+mod machine;
+mod merging;
+pub mod metrics;
+mod middle;
+mod outcomes;
+mod owners;
+mod proposer;
+mod reads;
+mod record;
+mod redating;
+mod registry;
+mod sample;
+mod shared;
+mod snapshot;
+mod splitting;
+mod start;
+mod state;
+mod survivor;
+mod tail;
+#[cfg(test)]
+mod tests;
+mod trimming;
+mod views;
+
+pub use carrier::Departure;
+pub use changes::{FollowRequest, ShardChanges};
+pub use checksum::Checksum;
+pub use command::{Abandon, Absorb, ChildReplica, Exchange, Leaver, Seal, Split};
+pub use handle::{Served, Shard};
+pub use load::Load;
+pub use merging::survivors;
+pub use owners::{other_owner, unowned};
+pub use reads::{PageRequest, ShardPage};
+pub use record::Record;
+pub use registry::Registry;
+pub use sample::{KeySample, SAMPLE_MAX};
+pub use snapshot::Summary;
+pub use splitting::{Born, Home, NEWS_MAX, News};
+pub use start::ShardOptions;
+pub use state::{State, requests_from};
+pub use survivor::Survivor;
+#[doc(hidden)]
+pub use survivor::testing;
+pub use views::{Repair, Reset, ViewCommand, ViewUpdate};

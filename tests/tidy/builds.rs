@@ -1,0 +1,66 @@
+//! Rules for the manifests: all builds share their compiled libraries, and the shipped binary has no planted fault.
+
+use std::collections::BTreeSet;
+use std::fs;
+
+use crate::layers::CRATES;
+use crate::source::{cargo, code_of, report, root, rust_files};
+
+/// The libraries that cargo compiles for a selection of packages, each with its features. A library appears twice if
+/// build scripts use it with other features than programs.
+fn libraries(selection: &[&str]) -> BTreeSet<String> {
+    let tree = cargo(&[&["tree", "--prefix", "none", "--format", "{p} [{f}]"], selection].concat());
+    let lines = tree.lines().map(|line| line.trim_end_matches(" (*)").to_owned());
+    lines.filter(|line| !line.is_empty() && !line.starts_with("trivet") && !line.starts_with("jepsen")).collect()
+}
+
+#[test]
+fn the_binary_and_the_tests_of_each_crate_use_libraries_with_the_same_features() {
+    let shared = libraries(&["--workspace"]);
+    let mut problems = Vec::new();
+    let mut compare = |what: &str, selection: &[&str]| {
+        problems.extend(libraries(selection).difference(&shared).map(|library| format!("{what}: {library}")));
+    };
+    compare("the binary (feature `one-build` in Cargo.toml)", &["-p", "trivet", "--edges", "no-dev"]);
+    for name in CRATES.iter().map(|known| known.name).chain(["tests", "tidy"]) {
+        compare(&format!("{name} (tests/one-build)"), &["-p", &format!("trivet-{name}")]);
+    }
+    report("These builds lack features that others turn on, so cargo compiles the libraries twice:", &problems);
+}
+
+#[test]
+fn the_light_client_needs_no_storage_engine_and_no_consensus() {
+    let used = libraries(&["-p", "trivet", "--no-default-features", "--edges", "no-dev"]);
+    assert!(used.iter().any(|library| library.starts_with("tonic ")), "{used:?}");
+    let heavy = ["rocksdb ", "openraft ", "cel ", "clap "];
+    let problems: Vec<String> =
+        used.into_iter().filter(|library| heavy.iter().any(|name| library.starts_with(name))).collect();
+    report("Without default features, `trivet` must not depend on:", &problems);
+}
+
+#[test]
+fn the_fast_build_covers_every_crate() {
+    let fast = fs::read_to_string(root().join(".config/fast.toml")).expect(".config/fast.toml");
+    let missing = CRATES
+        .iter()
+        .map(|known| format!("trivet-{}", known.name))
+        .filter(|name| !fast.contains(&format!("\n{name} =")));
+    report(".config/fast.toml lacks:", &missing.collect::<Vec<_>>());
+}
+
+#[test]
+fn the_shipped_binary_cannot_plant_a_fault() {
+    let sources = rust_files();
+    let plants = |code: &str| ["plant(", "plant_from_environment"].iter().any(|name| code.contains(name));
+    let planting = sources.iter().filter(|file| file.in_src().is_some() && plants(&code_of(&file.text)));
+    let planting: Vec<&str> = planting.map(|file| file.path.as_str()).collect();
+    assert_eq!(planting, ["src/base/runtime/planted.rs", "src/main.rs"]);
+    let main = fs::read_to_string(root().join("src/main.rs")).expect("src/main.rs");
+    let guarded = "#[cfg(feature = \"planted\")]\n    trivet::runtime::planted::plant_from_environment();";
+    assert!(
+        main.contains(guarded) && !plants(&main.replace(guarded, "")),
+        "only the feature `planted` may plant a fault"
+    );
+    let features = cargo(&["tree", "--workspace", "--invert", "trivet", "--depth", "0", "--format", "{f}"]);
+    assert!(features.contains("server") && !features.contains("planted"), "the features of a normal build: {features}");
+}
