@@ -45,7 +45,7 @@ prerequisites() {
 test_prerequisites() {
   local missing=() pair
   python3 -c 'import ensurepip, venv' 2>/dev/null || missing+=(python3 python3-venv)
-  for pair in chromium:chromium chromedriver:chromium-driver curl:curl openssl:openssl; do
+  for pair in chromium:chromium chromedriver:chromium-driver curl:curl openssl:openssl shellcheck:shellcheck dpkg-shlibdeps:dpkg-dev gcc:gcc; do
     command -v "${pair%:*}" >/dev/null || missing+=("${pair#*:}")
   done
   local tools=${XDG_CACHE_HOME:-$HOME/.cache}/trivet/tools
