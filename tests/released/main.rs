@@ -8,30 +8,19 @@
 //! `tests/released/make NAME` records another release.
 #![allow(clippy::disallowed_methods, reason = "the harness runs in real time, outside of the program that it tests")]
 
-/// A value of any type, for programs that are only compiled, never run.
-#[allow(dead_code, reason = "what uses it is never run")]
-fn any<T>() -> T {
-    unreachable!("the programs of a release are only compiled")
-}
-
-/// Compiles only if a type has these traits.
-macro_rules! has {
-    ($type:ty: $($traits:tt)*) => {{
-        fn has<T: $($traits)*>() {}
-        has::<$type>();
-    }};
-}
-
-/// Compiles only if a type has these fields with these types.
-macro_rules! fields {
-    ($type:ty { $($field:tt: $kind:ty),* }) => {{
-        $(let _: &$kind = &any::<$type>().$field;)*
-    }};
-}
+#[macro_use]
+mod macros;
+use macros::any;
 
 #[path = "1b8ff36/client.rs"]
 #[rustfmt::skip]
 mod client_1b8ff36;
+#[path = "7d08f7a/client.rs"]
+#[rustfmt::skip]
+mod client_7d08f7a;
+#[path = "7d08f7a/library.rs"]
+#[rustfmt::skip]
+mod library_7d08f7a;
 
 mod config;
 mod dialogue;

@@ -21,7 +21,7 @@ pub fn recording() -> Option<PathBuf> {
 pub fn releases() -> Vec<PathBuf> {
     let entries = std::fs::read_dir(records()).expect("tests/released can be read");
     let mut found: Vec<PathBuf> =
-        entries.map(|entry| entry.expect("an entry").path()).filter(|path| path.is_dir()).collect();
+        entries.map(|entry| entry.expect("an entry").path()).filter(|path| path.join("flags.txt").exists()).collect();
     found.sort();
     assert!(!found.is_empty(), "no release is recorded");
     found
