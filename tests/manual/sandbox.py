@@ -46,11 +46,12 @@ def python_with_grpc(root: Path) -> Path:
 
 def run_inside(command: list[str]) -> int:
     """Runs the command in new namespaces, with an empty directory as its last argument. Returns its exit code."""
-    unshare = ["unshare", "--net", "--pid", "--mount-proc", "--kill-child"]
+    # setpriv ends the namespaces also if this process is killed.
+    unshare = ["setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--pid", "--mount-proc", "--kill-child"]
     if os.geteuid() != 0:
         unshare.append("--map-root-user")
-    if not shutil.which("unshare") or subprocess.run([*unshare, "true"], check=False).returncode != 0:
-        raise Unavailable("cannot create namespaces with unshare: run as root, or allow user namespaces")
+    if not shutil.which("setpriv") or subprocess.run([*unshare, "true"], check=False).returncode != 0:
+        raise Unavailable("cannot create namespaces with setpriv and unshare: run as root, or allow user namespaces")
     with tempfile.TemporaryDirectory(prefix="trivet-manual-") as directory:
         # bash stays process 1, and reaps the nodes that have ended.
         return subprocess.run([*unshare, "bash", "-c", '"$@"; exit $?', "bash", *command, directory], check=False).returncode
