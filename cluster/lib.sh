@@ -66,6 +66,7 @@ test_prerequisites() {
 # All builds, tests and checks share one target directory, one profile and one RocksDB.
 build_environment() {
   export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/trivet/target}
+  export MAKEFILES=$ROOT/cluster/jemalloc.mk
   if [ -z "${ROCKSDB_LIB_DIR:-}" ]; then
     if ROCKSDB_LIB_DIR=$("$ROOT/cluster/rocksdb"); then
       export ROCKSDB_LIB_DIR ROCKSDB_STATIC=1
