@@ -1,6 +1,5 @@
 //! The script in docs/python works with every node, although it is a client without routing and without generated code.
 
-use std::path::Path;
 use std::process::Command;
 
 use crate::harness::{Cluster, finish, python_with};

@@ -1,3 +1,3 @@
-//! A program.
+//! The Rust program of docs/start.md, which `build.rs` takes from that page.
 
-fn main() {}
+include!(concat!(env!("OUT_DIR"), "/tutorial.rs"));

@@ -7,8 +7,9 @@ use std::path::Path;
 
 use super::exit::{Ended, Stop};
 
-/// Modes of files: for the owner alone, and readable by all.
+/// The mode of a file that only its owner may read.
 pub const PRIVATE: u32 = 0o600;
+/// The mode of a file that all users may read.
 pub const PUBLIC: u32 = 0o644;
 
 /// Reads a file, or the standard input for `-`, without a byte order mark and the last line break.

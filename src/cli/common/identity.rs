@@ -13,6 +13,7 @@ use super::exit::{Ended, Stop};
 use super::files;
 use super::text::hex;
 
+#[allow(missing_docs, reason = "clap would print the comment as the description of every command")]
 #[derive(Clone, Debug, clap::Args)]
 pub struct Identity {
     /// Certificate of the cluster's authority, or its directory; turns on TLS

@@ -113,6 +113,7 @@ impl Rows {
     }
 
     /// The next row; `None` at the end. An error starts with its line number.
+    #[allow(clippy::should_implement_trait, reason = "callers use the reader between two rows")]
     pub fn next(&mut self) -> Option<Result<Row, String>> {
         if self.ended {
             return None;

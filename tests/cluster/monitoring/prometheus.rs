@@ -1,6 +1,6 @@
 //! The alerting rules and the dashboard agree with the code, the documentation and a running node.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::{Command, Stdio};
 
 use serde_json::{Value, json};
