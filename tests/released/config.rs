@@ -2,6 +2,7 @@
 //! tests use values other than the defaults.
 
 use std::collections::BTreeMap;
+use std::process::Command;
 
 use toml::{Table, Value};
 
@@ -14,12 +15,17 @@ const FILE: &str = "config.toml";
 
 #[tokio::test(flavor = "multi_thread")]
 async fn configuration_keys_of_earlier_releases_still_take_effect() {
+    // The check reads the directory in `tls.dir`, whose certificate must have the name in `tls.name`.
+    let directory = tempfile::tempdir().expect("a temporary directory");
+    for arguments in ["cert ca --out ca", "cert node --ca ca --out certificates --host node.example"] {
+        finish(binary().args(arguments.split(' ')).current_dir(&directory)).ok();
+    }
+    let printed = |command: &mut Command| leaves(&finish(command.arg("--check-config").current_dir(&directory)).ok());
     for release in releases().iter().filter(|_| recording().is_none()) {
         let file = release.join(FILE);
         let file = file.to_str().expect("a path of text");
         let wanted = leaves(&read(release, FILE));
 
-        let printed = |command: &mut std::process::Command| leaves(&finish(command.arg("--check-config")).ok());
         let by_file = printed(binary().args(["serve", "--config", file]));
         expect(&wanted, &by_file, "the file");
 
@@ -32,6 +38,16 @@ async fn configuration_keys_of_earlier_releases_still_take_effect() {
         let by_flag = printed(binary().arg("serve").args(settings));
         expect(&wanted, &by_flag, "--set");
     }
+}
+
+/// A record that lacks a key would not protect it. Only the tree that is being recorded must have no further keys.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_new_record_has_every_configuration_key() {
+    let Some(release) = recording() else { return };
+    let recorded = leaves(&read(&release, FILE));
+    let known = leaves(&finish(binary().args(["serve", "--check-config", "--id", "1", "--data", "d"])).ok());
+    let lacking: Vec<&String> = known.keys().filter(|key| !recorded.contains_key(*key)).collect();
+    assert!(lacking.is_empty(), "add these keys to {}: {lacking:?}", release.join(FILE).display());
 }
 
 /// The setting `found` (the initial members) has a second name, `peers`, in configuration files and as a flag.

@@ -8,6 +8,7 @@ use std::path::Path;
 use serde_json::{Deserializer, Value};
 
 use crate::harness::{Cluster, binary_path, finish, run};
+use crate::record::{read, recording, records};
 
 /// How much of a recorded response must match.
 #[derive(Clone, Copy, PartialEq)]
@@ -22,13 +23,13 @@ pub enum Same {
 const MOVING: [&str; 3] = ["header", "shards", "lags"];
 
 /// One command and its answer.
-pub struct Exchange {
-    pub command: String,
-    pub answer: String,
+struct Exchange {
+    command: String,
+    answer: String,
 }
 
 /// Parses a recorded dialogue.
-pub fn parse(text: &str) -> Vec<Exchange> {
+fn parse(text: &str) -> Vec<Exchange> {
     let mut dialogue: Vec<Exchange> = Vec::new();
     for line in text.lines() {
         if let Some(command) = line.strip_prefix("$ ") {
@@ -42,8 +43,27 @@ pub fn parse(text: &str) -> Vec<Exchange> {
 }
 
 /// Formats a dialogue as it is recorded.
-pub fn print(dialogue: &[Exchange]) -> String {
+fn print(dialogue: &[Exchange]) -> String {
     dialogue.iter().map(|exchange| format!("$ {}\n{}", exchange.command, exchange.answer)).collect()
+}
+
+/// Runs the recorded commands in order and returns those that get a different response. While a release is being
+/// recorded, stores the responses instead.
+pub fn converse(cluster: &Cluster, release: &Path, file: &str, same: Same) -> Vec<String> {
+    let mut dialogue = parse(&read(release, file));
+    let mut differences = Vec::new();
+    for exchange in &mut dialogue {
+        let answer = ask(cluster, &exchange.command);
+        if recording().is_some() {
+            exchange.answer = answer;
+        } else if let Some(difference) = difference(&exchange.answer, &answer, same) {
+            differences.push(format!("$ {}\n    {difference}", exchange.command));
+        }
+    }
+    if recording().is_some() {
+        std::fs::write(release.join(file), print(&dialogue)).expect("a record can be written");
+    }
+    differences
 }
 
 /// Output of a command run with the binary under test. An exit code other than 0 is added as the last line.
@@ -54,16 +74,18 @@ pub fn ask(cluster: &Cluster, command: &str) -> String {
         std::os::unix::fs::symlink(binary_path(), path.join("trivet")).expect("a link to the binary under test");
     }
     let search = format!("{}:{}", path.display(), std::env::var("PATH").unwrap_or_default());
-    let words = crate::harness::root().join("tests/released/words");
+    let words = records().join("words");
     let mut shell = run(Path::new("bash"));
     shell.args(["-c", command]).current_dir(cluster.root());
     shell.env("PATH", search).env("BASH_ENV", words).env("TRIVET_ENDPOINTS", cluster.endpoints().join(","));
+    // Logins are stored there.
+    shell.env("XDG_CONFIG_HOME", cluster.root());
     let finished = finish(&mut shell);
     if finished.code == 0 { finished.out } else { format!("{}exit {}\n", finished.out, finished.code) }
 }
 
 /// First thing that is missing or different in the current response; `None` if it has all that was recorded.
-pub fn difference(recorded: &str, now: &str, same: Same) -> Option<String> {
+fn difference(recorded: &str, now: &str, same: Same) -> Option<String> {
     let (Some((documents, code)), Some((documents_now, code_now))) = (json(recorded), json(now)) else {
         return (recorded != now).then(|| format!("answered {recorded:?}, now {now:?}"));
     };

@@ -1,9 +1,10 @@
 //! Checks two promises to users of a release: their programs and their data work with every later build.
 //!
 //! Each directory beside this file records one release and is named after its commit. It holds what the build offered
-//! (flags, configuration, metrics, messages, responses to every command, the Rust client) and the data of a small
-//! cluster. The tests compare the binary under test with each record. Additions pass; anything missing or different is
-//! reported. `rolling` changes the nodes of a running cluster from the released binary to the one under test and back.
+//! (flags, configuration, metrics, messages, responses to every command, the Rust library), the data and backups of a
+//! small cluster, and a secured node. The tests compare the binary under test with each record. Additions pass;
+//! anything missing or different is reported. `rolling` changes the nodes of a running cluster from the binary of the
+//! newest release to the one under test and back.
 //!
 //! `tests/released/make NAME` records another release.
 #![allow(clippy::disallowed_methods, reason = "the harness runs in real time, outside of the program that it tests")]
@@ -22,12 +23,16 @@ mod client_7d08f7a;
 #[rustfmt::skip]
 mod library_7d08f7a;
 
+mod archive;
+mod binary;
 mod config;
 mod dialogue;
 mod flags;
+mod levels;
 mod messages;
 mod record;
 mod rolling;
+mod secured;
 mod stored;
 
 // The test clusters and the self-checking load come from the cluster tests.

@@ -6,7 +6,8 @@ use std::path::{Path, PathBuf};
 /// If this variable names a release, the tests write its record instead of comparing.
 const RECORDING: &str = "TRIVET_RECORD_RELEASE";
 
-fn records() -> PathBuf {
+/// The directory `tests/released`.
+pub fn records() -> PathBuf {
     crate::harness::root().join("tests/released")
 }
 
@@ -17,14 +18,34 @@ pub fn recording() -> Option<PathBuf> {
     Some(directory)
 }
 
-/// Directories of all releases, sorted by name.
+/// Directories of all releases, oldest version first.
 pub fn releases() -> Vec<PathBuf> {
     let entries = std::fs::read_dir(records()).expect("tests/released can be read");
     let mut found: Vec<PathBuf> =
-        entries.map(|entry| entry.expect("an entry").path()).filter(|path| path.join("flags.txt").exists()).collect();
-    found.sort();
+        entries.map(|entry| entry.expect("an entry").path()).filter(|path| path.is_dir()).collect();
+    found.sort_by_cached_key(|release| numbers(&version(release)));
     assert!(!found.is_empty(), "no release is recorded");
     found
+}
+
+/// Directory of the release with the highest version.
+pub fn newest() -> PathBuf {
+    releases().pop().expect("a release")
+}
+
+/// Name of a release, which is its commit.
+pub fn name(release: &Path) -> String {
+    release.file_name().expect("a name").to_string_lossy().into_owned()
+}
+
+/// Version of a release, such as `0.3.0`.
+fn version(release: &Path) -> String {
+    read(release, "version.txt").trim().to_owned()
+}
+
+/// The numbers by which versions are ordered.
+fn numbers(version: &str) -> Vec<u32> {
+    version.split('.').map(|number| number.parse().expect("a version such as 0.3.0")).collect()
 }
 
 /// Text of a file in the record of a release.
@@ -43,8 +64,7 @@ pub fn still_offered(file: &str, offered: &BTreeSet<String>) {
     }
     for release in releases() {
         let gone = missing(&read(&release, file), offered);
-        let name = release.file_name().expect("a name").to_string_lossy();
-        assert!(gone.is_empty(), "this build lacks what release {name} offers:\n  {}", gone.join("\n  "));
+        assert!(gone.is_empty(), "this build lacks what release {} offers:\n  {}", name(&release), gone.join("\n  "));
     }
 }
 
@@ -52,6 +72,11 @@ pub fn still_offered(file: &str, offered: &BTreeSet<String>) {
 fn missing(recorded: &str, offered: &BTreeSet<String>) -> Vec<String> {
     assert!(recorded.lines().next().is_some(), "an empty record");
     recorded.lines().filter(|line| !offered.contains(*line)).map(str::to_owned).collect()
+}
+
+#[test]
+fn versions_are_ordered_by_their_numbers() {
+    assert!(numbers("0.3.0") < numbers("0.10.0") && numbers("0.10.0") < numbers("1.0.0"));
 }
 
 #[test]

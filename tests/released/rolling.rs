@@ -1,51 +1,29 @@
-//! Changes nodes one by one from the released binary to the one under test and back, while clients write. Then changes
-//! them once more and finishes the upgrade, after which the release refuses the data, and the shards join a carrier.
+//! Changes nodes one by one from the binary of the newest release to the one under test and back, while clients write.
+//! Then changes them once more and finishes the upgrade. If that raises the feature level, the release is refused.
 
-use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
 
 use serde_json::Value;
 use tokio::task::JoinHandle;
 use trivet::orders::{Amount, Move, NewOrder, Orders, Status, Submission, TransitionWish};
-use trivet::types::{ReadLevel, Result};
+use trivet::types::{Level, ReadLevel, Result};
 use trivet::wire::proto::v1::{ShardInfo, TransferLeaderRequest};
 
-use crate::harness::{Cluster, binary_path, eventually, finish, run, wait};
+use crate::binary::newest_binary;
+use crate::harness::{Cluster, binary_path, eventually, finish, run};
+use crate::levels::raise;
 use crate::load::{Load, connect};
-use crate::record::{recording, releases};
 
-/// Time limit for building the release. On two cores this takes minutes, and most of an hour if RocksDB must be
-/// compiled too.
-const BUILT_WITHIN: Duration = Duration::from_secs(90 * 60);
 /// Enough rows for every shard to have a middle at which it can be split.
 const ROWS: u32 = 200;
-/// Exit code of `tests/released/build` if the git history lacks the release.
-const NO_HISTORY: i32 = 3;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn no_write_is_lost_during_a_rolling_upgrade_and_downgrade() {
-    for release in releases().iter().filter(|_| recording().is_none()) {
-        let name = release.file_name().and_then(|name| name.to_str()).expect("a name of text");
-        match released_binary(name) {
-            Some(released) => roll(&released).await,
-            None => println!("  skipped: rolling change from release {name}: the git history lacks its commit"),
-        }
+    if let Some(released) = newest_binary() {
+        roll(&released).await;
     }
-}
-
-/// Builds the binary of a release unless it is cached; `None` if the git history lacks the release.
-fn released_binary(name: &str) -> Option<PathBuf> {
-    let script = crate::harness::root().join("tests/released/build");
-    let mut build = Command::new(script);
-    build.arg(name).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
-    let built = wait(build.spawn().expect("the script starts"), BUILT_WITHIN);
-    if built.code == NO_HISTORY {
-        return None;
-    }
-    Some(PathBuf::from(built.ok().trim()))
 }
 
 async fn roll(released: &Path) {
@@ -59,6 +37,13 @@ async fn roll(released: &Path) {
     let by_release = |cluster: &Cluster, arguments: &[&str]| say(cluster, released, arguments);
     by_release(&cluster, &["table", "create", "single", "--hash", "--shards", "1", "--replication", "1"]);
     by_release(&cluster, &["order", "setup", "--shards", "2"]);
+    // A new cluster has the newest level that its build knows.
+    let level = by_release(&cluster, &["cluster", "upgrade", "--dry-run", "-o", "json"]);
+    let level = serde_json::from_str::<Value>(&level).expect("JSON")["level"].take();
+    let level: Level = serde_json::from_value(level).expect("a level");
+    for table in ["t", "orders"] {
+        cluster.gathered(table).await;
+    }
     // Pause the balancer. From here on, only the test moves replicas and leaders.
     by_release(&cluster, &["cluster", "pause"]);
 
@@ -71,50 +56,41 @@ async fn roll(released: &Path) {
     let clerk = Clerk::start(&cluster).await;
     for (program, other) in [(current.as_path(), released), (released, current.as_path())] {
         for id in cluster.ids() {
-            println!("  node {id} changes to {}", program.display());
-            assert_eq!(cluster.stop(id), 0, "node {id} must stop cleanly:\n{}", cluster.node(id).log_tail(20));
-            cluster.node_mut(id).program = program.to_owned();
-            cluster.start(id);
-            cluster.healthy().await;
+            restart(&mut cluster, id, program).await;
             lead(&cluster, id).await;
             // Runs commands of both builds against nodes of both builds.
             rearrange(&cluster, other, program).await;
             equal(&cluster, program).await;
         }
     }
-    finish_upgrade(&mut cluster, released, &current).await;
-    gather(&mut cluster).await;
+    finish_upgrade(&mut cluster, released, &current, level).await;
+    gather(&mut cluster, &current).await;
     clerk.finish().await;
     load.finish().await.assert_flawless(300);
     equal(&cluster, &current).await;
 }
 
-/// Changes all nodes to the current binary and raises the feature level. Before that, a node of the release prevents it.
-/// Afterwards, the release refuses the data and cannot join.
-async fn finish_upgrade(cluster: &mut Cluster, released: &Path, current: &Path) {
-    let raise = ["cluster", "upgrade"];
+/// Changes all nodes to the current binary and raises the feature level from `level`, that of the release.
+///
+/// If this build knows a higher level, a node of the release prevents the raise. Afterwards, the release refuses the
+/// data and cannot join. Otherwise the command changes nothing, and a node can still change back.
+async fn finish_upgrade(cluster: &mut Cluster, released: &Path, current: &Path, level: Level) {
+    let (is_raised, first) = (level < Level::NEWEST, cluster.ids()[0]);
     for id in cluster.ids() {
-        cluster.node_mut(id).program = current.to_owned();
-        if id == cluster.ids()[0] {
-            assert_eq!(cluster.stop(id), 0);
-            cluster.start(id);
-            cluster.healthy().await;
+        restart(cluster, id, current).await;
+        if id == first {
             lead(cluster, id).await;
-            let refused = cluster.trivet(&raise);
-            assert!(refused.code == 1 && refused.err.contains("runs 0.1.0"), "{refused:?}");
-            continue;
+            let early = cluster.trivet(&["cluster", "upgrade"]);
+            if is_raised {
+                assert!(early.code == 1 && early.err.contains("restart it with a newer build first"), "{early:?}");
+            } else {
+                assert!(early.ok().contains(&format!("the cluster is at {level}")));
+            }
         }
-        assert_eq!(cluster.stop(id), 0);
-        cluster.start(id);
-        cluster.healthy().await;
     }
-    let offered = say(cluster, current, &["cluster", "upgrade", "--dry-run"]);
-    assert!(offered.contains("feature level 0, and feature level 2 is available"), "{offered}");
-    let first = cluster.ids()[0];
-    let format = |cluster: &Cluster| std::fs::read_to_string(cluster.node(first).directory.join("store/FORMAT"));
-    assert_eq!(format(cluster).expect("a file"), "trivet storage 1\n", "a dry run changes nothing");
-    for _ in 0..2 {
-        assert!(say(cluster, current, &raise).contains("the cluster is at feature level 2"));
+    raise(cluster, level);
+    if !is_raised {
+        return restart(cluster, first, released).await;
     }
     assert_eq!(cluster.stop(first), 0);
     cluster.node_mut(first).program = released.to_owned();
@@ -128,22 +104,28 @@ async fn finish_upgrade(cluster: &mut Cluster, released: &Path, current: &Path) 
     assert!(refused.code != 0 && refused.said().contains("start the node with a newer build"), "{refused:?}");
 }
 
-/// Resumes balancing, waits until the shards that the release has created are guests, and restarts each node.
-async fn gather(cluster: &mut Cluster) {
-    assert!(cluster.shards("t").await.iter().all(|shard| shard.carrier.is_none()), "balancing is still paused");
+/// Resumes balancing, waits until all shards of the test table share a carrier, and restarts each node.
+async fn gather(cluster: &mut Cluster, current: &Path) {
     cluster.trivet(&["cluster", "resume"]).ok();
     cluster.gathered("t").await;
     for id in 1..=3 {
-        assert_eq!(cluster.stop(id), 0);
-        cluster.start(id);
-        cluster.healthy().await;
+        restart(cluster, id, current).await;
     }
+}
+
+/// Stops a node, starts it with this binary, and waits until the cluster is healthy.
+async fn restart(cluster: &mut Cluster, id: u64, program: &Path) {
+    println!("  node {id} restarts with {}", program.display());
+    assert_eq!(cluster.stop(id), 0, "node {id} must stop cleanly:\n{}", cluster.node(id).log_tail(20));
+    cluster.node_mut(id).program = program.to_owned();
+    cluster.start(id);
+    cluster.healthy().await;
 }
 
 /// Released clients keep working while the nodes change to TLS, and are told why they are refused afterwards.
 #[tokio::test(flavor = "multi_thread")]
 async fn released_clients_work_until_authentication_is_enforced() {
-    let Some(released) = released_binary("1b8ff36") else { return };
+    let Some(released) = newest_binary() else { return };
     let mut cluster = Cluster::with_table(3).await;
     let [ca, tls] = ["ca", "tls"].map(|name| cluster.root().join(name).display().to_string());
     cluster.trivet(&["cert", "ca", "--out", &ca]).ok();
@@ -199,8 +181,8 @@ async fn lead(cluster: &Cluster, id: u64) {
     }
 }
 
-/// Splits and merges shards, moves a replica and rebuilds a view: nodes of both builds must agree on all of it. They must
-/// also store the same outcome of a refused write.
+/// Splits and merges shards, moves a replica and rebuilds a view: nodes of both builds must agree on all of it. They
+/// must also store the same outcome of a refused write.
 async fn rearrange(cluster: &Cluster, one: &Path, other: &Path) {
     for refused in [&["incr", "t", "row-0"][..], &["rollback", "t", "row-0", "--to", "18446744073709551614"]] {
         let endpoints = cluster.endpoints().join(",");

@@ -1,0 +1,89 @@
+//! Packs the nodes of a cluster into the record of a release, and unpacks them again.
+
+use std::net::TcpListener;
+use std::path::Path;
+use std::process::Command;
+use std::time::{Duration, Instant};
+
+use crate::dialogue::ask;
+use crate::harness::{Cluster, finish};
+use crate::record::records;
+
+/// The stored nodes know each other by these ports of 127.44.7.1 to 127.44.7.3.
+const GRPC: u16 = 7611;
+const HTTP: u16 = 7711;
+/// A test listens here while it uses the addresses of the stored nodes. So tests take turns, also between processes.
+const TURN: (&str, u16) = ("127.44.7.1", 7610);
+/// Time limit for the tests whose turn comes first.
+const TURN_WITHIN: Duration = Duration::from_secs(10 * 60);
+
+/// Nodes with the addresses of the stored ones.
+pub struct Stored {
+    pub cluster: Cluster,
+    /// Dropped after the nodes have ended.
+    _turn: TcpListener,
+}
+
+impl Stored {
+    /// Nodes without data, not started yet.
+    pub async fn empty(count: u64) -> Stored {
+        let turn = turn().await;
+        let cluster = Cluster::of_nodes(count, |node| {
+            (node.host, node.grpc, node.http) = (format!("127.44.7.{}", node.id), GRPC, HTTP);
+            for port in [GRPC, HTTP] {
+                if let Err(error) = TcpListener::bind((node.host.as_str(), port)) {
+                    panic!("{}:{port} is in use ({error}): stop what listens there", node.host);
+                }
+            }
+        });
+        Stored { cluster, _turn: turn }
+    }
+
+    /// Nodes with the files of an archive, not started yet.
+    pub async fn unpack(count: u64, archive: &Path) -> Stored {
+        let stored = Stored::empty(count).await;
+        let mut tar = Command::new("tar");
+        finish(tar.arg("-C").arg(stored.cluster.root()).arg("--no-same-owner").arg("-xzf").arg(archive)).ok();
+        stored
+    }
+
+    /// Writes these directories of the stopped cluster to an archive.
+    pub fn pack(&self, directories: &[&str], archive: &Path) {
+        let mut tar = Command::new("tar");
+        tar.arg("-C").arg(self.cluster.root()).args(["--exclude=LOG*", "--owner=0", "--group=0", "--numeric-owner"]);
+        finish(tar.arg("-czf").arg(archive).args(directories)).ok();
+    }
+
+    /// Runs a script of this directory that fills the cluster.
+    pub fn fill(&self, script: &str, argument: &str) {
+        let said = ask(&self.cluster, &format!("'{}' {argument} 2>&1", records().join(script).display()));
+        assert!(!said.lines().last().is_some_and(|line| line.starts_with("exit ")), "{said}");
+    }
+
+    /// Starts all nodes, without waiting for them.
+    pub fn start(&mut self) {
+        for id in self.cluster.ids() {
+            self.cluster.start(id);
+        }
+    }
+
+    /// Stops all nodes, which must end cleanly.
+    pub fn stop(&mut self) {
+        for id in self.cluster.ids() {
+            assert_eq!(self.cluster.stop(id), 0, "node {id} must stop cleanly");
+        }
+    }
+}
+
+async fn turn() -> TcpListener {
+    let deadline = Instant::now() + TURN_WITHIN;
+    loop {
+        match TcpListener::bind(TURN) {
+            Ok(listener) => return listener,
+            Err(error) if Instant::now() > deadline => {
+                panic!("{TURN:?} stays in use ({error}): stop what listens there")
+            }
+            Err(_) => tokio::time::sleep(Duration::from_millis(100)).await,
+        }
+    }
+}

@@ -1,0 +1,31 @@
+//! The binary of the newest release, compiled from the git history.
+
+use std::path::PathBuf;
+use std::process::{Command, Stdio};
+use std::time::Duration;
+
+use crate::harness::wait;
+use crate::record::{name, newest, recording, records};
+
+/// Time limit for building the release. On two cores this takes minutes, and most of an hour if RocksDB must be
+/// compiled too.
+const BUILT_WITHIN: Duration = Duration::from_secs(90 * 60);
+/// Exit code of `tests/released/build` if git is missing, or its history lacks the release.
+const NO_HISTORY: i32 = 3;
+
+/// Builds the binary of the newest release unless it is cached. `None` while a release is being recorded, and if the
+/// git history lacks the release. With `CI=true`, a lack of history fails the test.
+pub fn newest_binary() -> Option<PathBuf> {
+    if recording().is_some() {
+        return None;
+    }
+    let commit = name(&newest());
+    let mut build = Command::new(records().join("build"));
+    build.arg(&commit).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    let built = wait(build.spawn().expect("the script starts"), BUILT_WITHIN);
+    if built.code == NO_HISTORY && !std::env::var("CI").is_ok_and(|value| value == "true") {
+        println!("  skipped: tests with the binary of release {commit}: the git history lacks its commit");
+        return None;
+    }
+    Some(PathBuf::from(built.ok().trim()))
+}

@@ -1,0 +1,97 @@
+//! Raises the feature level of a released cluster, and checks that builds refuse data of a level that they do not know.
+
+use trivet::types::Level;
+
+use crate::archive::Stored;
+use crate::binary::newest_binary;
+use crate::harness::{Cluster, binary_path};
+use crate::load::Load;
+use crate::record::{recording, releases};
+use crate::stored::ARCHIVE;
+
+/// File in the data directory that names the feature level.
+const MARK: &str = "store/FORMAT";
+
+/// Text of the file [`MARK`] at a level.
+fn mark(level: Level) -> String {
+    format!("trivet storage {}\n", level.0 + 1)
+}
+
+/// Checks that the data directories of all nodes name this level.
+#[track_caller]
+fn assert_marked(cluster: &Cluster, level: Level) {
+    for id in cluster.ids() {
+        let found = std::fs::read_to_string(cluster.node(id).directory.join(MARK)).expect("a file");
+        assert_eq!(found, mark(level), "node {id}");
+    }
+}
+
+/// The feature level of a cluster whose nodes all run the binary under test.
+fn level(cluster: &Cluster) -> Level {
+    let offered = cluster.trivet(&["cluster", "upgrade", "--dry-run", "-o", "json"]).json();
+    assert_eq!(offered["newest"], Level::NEWEST.0, "{offered}");
+    serde_json::from_value(offered["level"].clone()).expect("a level")
+}
+
+/// Raises the feature level from `from` to the newest one, which may be the same. A second attempt changes nothing.
+pub fn raise(cluster: &Cluster, from: Level) {
+    assert_eq!(level(cluster), from);
+    // The dry run has changed nothing.
+    assert_marked(cluster, from);
+    for _ in 0..2 {
+        let said = cluster.trivet(&["cluster", "upgrade"]).ok();
+        assert!(said.contains(&format!("the cluster is at {}", Level::NEWEST)), "{said}");
+    }
+    assert_marked(cluster, Level::NEWEST);
+}
+
+/// Starts from the stored cluster of release 0.1.0, which has no carriers, and whose balancing is paused.
+#[tokio::test(flavor = "multi_thread")]
+async fn shards_of_the_first_release_gather_under_load_after_the_feature_level_is_raised() {
+    if recording().is_some() {
+        return;
+    }
+    let mut stored = Stored::unpack(3, &releases()[0].join(ARCHIVE)).await;
+    stored.start();
+    let cluster = &mut stored.cluster;
+    cluster.healthy().await;
+    let offered = cluster.trivet(&["cluster", "upgrade", "--dry-run"]).ok();
+    assert!(offered.contains(&format!("{}, and {} is available", Level::FIRST, Level::NEWEST)), "{offered}");
+    let rows = |cluster: &Cluster| cluster.trivet(&["scan", "ordered", "-o", "json"]).ok();
+    let before = rows(cluster);
+
+    let load = Load::start(cluster, "plain", 6).await;
+    raise(cluster, Level::FIRST);
+    assert!(cluster.shards("plain").await.iter().all(|shard| shard.carrier.is_none()), "balancing is still paused");
+    cluster.trivet(&["cluster", "resume"]).ok();
+    for table in ["plain", "ordered"] {
+        cluster.gathered(table).await;
+    }
+    for id in cluster.ids() {
+        assert_eq!(cluster.stop(id), 0, "node {id} must stop cleanly");
+        cluster.start(id);
+        cluster.healthy().await;
+    }
+    load.finish().await.assert_flawless(100);
+    assert_eq!(rows(cluster), before);
+    cluster.checksums_equal("plain").await;
+    for view in ["by_note", "orders_by_user", "user_stats"] {
+        cluster.trivet(&["view", "verify", view]).ok();
+    }
+}
+
+/// The mark alone protects the data from an older build. The test writes the mark that the next level will have.
+#[tokio::test(flavor = "multi_thread")]
+async fn builds_refuse_data_of_a_later_feature_level() {
+    let mut cluster = Cluster::of(1).await;
+    assert_eq!(cluster.stop(1), 0);
+    assert_marked(&cluster, Level::NEWEST);
+    let later = Level(Level::NEWEST.0 + 1);
+    std::fs::write(cluster.node(1).directory.join(MARK), mark(later)).expect("written");
+    for program in std::iter::once(binary_path()).chain(newest_binary()) {
+        cluster.node_mut(1).program = program;
+        let refused = cluster.node(1).start_refused();
+        assert!(refused.code != 0 && refused.err.contains("use the build that wrote it"), "{refused:?}");
+        assert_marked(&cluster, later);
+    }
+}
