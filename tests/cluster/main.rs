@@ -35,6 +35,7 @@ mod large_answers;
 mod leases;
 mod limits;
 mod load;
+mod long;
 mod merges;
 mod monitoring;
 mod near_cache;

@@ -102,14 +102,15 @@ fn every_test_that_the_guarantees_name_exists() {
     };
     let names: Vec<&str> = page.split('`').filter(is_test_name).filter(|name| !name.starts_with("trivet_")).collect();
     assert!(names.len() > 50, "only {} names of tests were found", names.len());
-    let sources = rust_files();
+    let mut sources = rust_files();
+    sources.retain(|file| file.path != "tests/cluster/long.rs");
     let exists = |name: &str| {
         [format!("fn {name}("), format!(" {name}:")]
             .iter()
             .any(|text| sources.iter().any(|file| file.text.contains(text)))
     };
     let problems: Vec<String> = names.into_iter().filter(|name| !exists(name)).map(str::to_owned).collect();
-    report("docs/reference/guarantees.md names tests that do not exist:", &problems);
+    report("docs/reference/guarantees.md names tests that do not exist, or that run only with --long:", &problems);
 }
 
 #[test]

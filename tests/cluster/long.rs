@@ -1,0 +1,34 @@
+//! Tests that take minutes and show no guarantee. `tests/run` runs them only with `--long`, or when a filter names them.
+
+use std::process::Command;
+
+use crate::harness::{binary_path, finish};
+
+/// Each script creates its own cluster on its own ports and removes it again. The test does not judge the measured
+/// times.
+#[test]
+fn each_benchmark_script_prints_its_result_table() {
+    let binary = binary_path().display().to_string();
+    let scripts: [(&str, &[&str], &str, usize); 10] = [
+        ("backups", &["--rows", "400", "--rounds", "1", "--seconds", "1"], " a backup | ", 2),
+        ("cost", &[&binary, "--rounds", "1", "--seconds", "1"], " | nodes | ", 3),
+        ("failover", &["--kills", "1", "--shards", "4", "--clients", "4"], "| 1 | 4 | ", 1),
+        ("hot", &["--rounds", "1", "--seconds", "1", "--callers", "64", "--cores", "0"], "shared, first", 3),
+        ("idle", &["--groups", "8", "--seconds", "1"], " | 9 | ", 3),
+        ("jobs", &["--jobs", "5000", "--kills", "1", "--takes", "2", "--lease", "2s"], "| lost jobs | 0 |", 1),
+        ("pauses", &["--times", "1", "--keys", "400", "--rate", "50"], " | 1 | ", 7),
+        ("profile", &["--shards", "2", "--rounds", "1", "--seconds", "1", "--callers", "8"], "| put | 2 | ", 3),
+        ("switch", &["--clients", "2", "--switches", "2", "--seconds", "1"], "still off", 1),
+        ("views", &["--rounds", "1", "--seconds", "1", "--orders", "400", "--rows", "2000"], " | 100% |", 1),
+    ];
+    for (name, arguments, row, rows) in scripts {
+        let path = crate::harness::root().join("cluster").join(name);
+        let said = finish(Command::new(path).args(arguments).env("TRIVET_BIN", binary_path()));
+        assert_eq!(said.code, 0, "{name}: {said:?}");
+        assert_eq!(said.out.lines().filter(|line| line.contains(row)).count(), rows, "{name}: {said:?}");
+        if ["failover", "pauses"].contains(&name) {
+            let failed = said.out.lines().skip(2).filter(|line| !line.ends_with(" 0 |")).count();
+            assert_eq!(failed, 0, "calls failed: {}", said.out);
+        }
+    }
+}
