@@ -5,24 +5,29 @@ rustdoc leaves out private and #[doc(hidden)] items, so they are missing here to
 
 import json
 import sys
+from collections.abc import Callable
 from pathlib import Path
+from typing import Any, TypeAlias
+
+Json: TypeAlias = Any
 
 # Keys under which rustdoc lists ids.
 ID_LISTS = ("items", "impls", "implementations", "fields", "variants", "tuple")
 
 
-def what(item):
+def what(item: Json) -> str:
     """The kind of an item, such as `struct`."""
-    return next(iter(item["inner"]))
+    return str(next(iter(item["inner"])))
 
 
-def is_ours(crate):
+def is_ours(crate: str) -> bool:
     return crate == "trivet" or crate.startswith("trivet_")
 
 
-def read_crates(first):
+def read_crates(first: str) -> dict[str, Json]:
     """The crate in the file `first`, and each crate of the workspace that it names, from the same directory."""
-    crates, wanted = {}, [Path(first).stem]
+    crates: dict[str, Json] = {}
+    wanted = [Path(first).stem]
     while wanted:
         name = wanted.pop()
         if name in crates:
@@ -35,7 +40,7 @@ def read_crates(first):
     return crates
 
 
-def renumbered(value, new_id, key=None):
+def renumbered(value: Json, new_id: Callable[[int], str], key: str | None = None) -> Json:
     """A copy of JSON with all ids replaced."""
     if isinstance(value, dict):
         return {name: renumbered(part, new_id, name) for name, part in value.items()}
@@ -47,7 +52,7 @@ def renumbered(value, new_id, key=None):
 class Library:
     """The items of all crates, and the paths under which programs reach them."""
 
-    def __init__(self, file):
+    def __init__(self, file: str) -> None:
         crates = read_crates(file)
         # Each crate numbers items in its own way. Kind and path of the definition identify an item in all of them.
         defined = {
@@ -56,11 +61,11 @@ class Library:
             for number, entry in crate["paths"].items()
             if entry["crate_id"] == 0 and number in crate["index"]
         }
-        self.index = {}  # id: item
-        self.paths = {}  # id: kind and path of the definition, also for items of other projects
+        self.index: dict[str, Json] = {}  # id: item
+        self.paths: dict[str, Json] = {}  # id: kind and path of the definition, also for items of other projects
         for name, crate in crates.items():
 
-            def new_id(number, name=name, crate=crate):
+            def new_id(number: int, name: str = name, crate: Json = crate) -> str:
                 entry, own = crate["paths"].get(str(number)), f"{name}:{number}"
                 if entry is None or entry["crate_id"] == 0:
                     return own
@@ -70,12 +75,12 @@ class Library:
             self.index.update((new_id(item["id"]), renumbered(item, new_id)) for item in items)
             self.paths.update((new_id(number), entry) for number, entry in crate["paths"].items())
 
-        self.offered = set()  # every public path, re-exports included
-        self.public = {}  # id: the shortest path of an item that is not a module
+        self.offered: set[str] = set()  # every public path, re-exports included
+        self.public: dict[str, str] = {}  # id: the shortest path of an item that is not a module
         name, crate = next(iter(crates.items()))
         self.offer(f"{name}:{crate['root']}", "trivet", ())
 
-    def offer(self, module, path, around):
+    def offer(self, module: str, path: str, around: tuple[str, ...]) -> None:
         """Collects the public items of a module. `around` has the modules through which `path` leads."""
         if module in around:
             return

@@ -5,8 +5,9 @@ The code states every type that it can name, and leaves the others to inference.
 
 import re
 from collections import defaultdict
+from collections.abc import Callable
 
-from rustdoc import what
+from rustdoc import Json, Library, what
 
 # Names by which programs use foreign items, where they differ from the path of the definition.
 FOREIGN = {
@@ -47,18 +48,19 @@ SHORT = re.compile(
 FRAGILE = ("Copy", "Eq", "Hash")
 UNSTABLE = ("Drop", "StructuralPartialEq", "TrivialClone")
 KEYWORDS = ("type", "match", "move", "ref", "in", "fn", "loop", "async", "gen", "where", "use")
-NO_GENERICS = {"params": [], "where_predicates": []}
+# Writes the body of a function, given a printer and the list of arguments.
+Body = Callable[["Printer", str], str]
 
 
 class Unnamed(Exception):
     """A type that the code cannot name."""
 
 
-def identifier(name):
+def identifier(name: str) -> str:
     return f"r#{name}" if name in KEYWORDS else name
 
 
-def in_std(parts):
+def in_std(parts: list[str]) -> str:
     """The public path of an item of the standard library, from the path of its definition."""
     return "::".join(["std", parts[1], *(part for part in parts[2:3] if part in STD_INNER), parts[-1]])
 
@@ -66,11 +68,11 @@ def in_std(parts):
 class Printer:
     """Prints types and bounds. `me` replaces `Self`. With `infer`, `_` replaces types that cannot be named."""
 
-    def __init__(self, library, me=None, infer=False):
+    def __init__(self, library: Library, me: str = "", infer: bool = False) -> None:
         self.library, self.me, self.infer = library, me, infer
-        self.bound = {}  # (type parameter, id of a trait): the trait, as the conditions so far state it
+        self.bound: dict[tuple[str, str], Json] = {}  # (type parameter, id of a trait): the trait with its arguments
 
-    def path(self, of):
+    def path(self, of: Json) -> str:
         name = self.library.public.get(of["id"])
         if name is None:
             parts = self.library.paths.get(of["id"], {"path": [of["path"]]})["path"]
@@ -80,7 +82,7 @@ class Printer:
                 raise Unnamed("::".join(parts))
         return name + self.arguments(of["args"])
 
-    def arguments(self, arguments):
+    def arguments(self, arguments: Json) -> str:
         if not arguments:
             return ""
         if call := arguments.get("parenthesized"):
@@ -92,18 +94,19 @@ class Printer:
         ]
         for one in arguments["angle_bracketed"]["constraints"]:
             ((form, of),) = one["binding"].items()
-            listed.append(one["name"] + (f" = {self.type(of['type'])}" if form == "equality" else f": {self.bounds(of)}"))
+            demand = f" = {self.type(of['type'])}" if form == "equality" else f": {self.bounds(of)}"
+            listed.append(one["name"] + demand)
         return f"<{', '.join(listed)}>" if listed else ""
 
-    def trait(self, of):
+    def trait(self, of: Json) -> str:
         lifetimes = ", ".join(parameter["name"] for parameter in of["generic_params"])
         maybe = "?" if of.get("modifier") == "maybe" else ""
         return (f"for<{lifetimes}> " if lifetimes else "") + maybe + self.path(of["trait"])
 
-    def bounds(self, bounds):
+    def bounds(self, bounds: Json) -> str:
         return " + ".join(self.trait(one["trait_bound"]) if "trait_bound" in one else one["outlives"] for one in bounds)
 
-    def type(self, of):
+    def type(self, of: Json) -> str:
         try:
             return "()" if of is None else self.named_type(*next(iter(of.items())))
         except Unnamed:
@@ -111,13 +114,13 @@ class Printer:
                 return "_"
             raise
 
-    def named_type(self, form, of):
+    def named_type(self, form: str, of: Json) -> str:
         if form == "resolved_path":
             return self.path(of)
         if form == "primitive" and of != "never":
-            return of
+            return str(of)
         if form == "generic":
-            return self.me if of == "Self" else of
+            return self.me if of == "Self" else str(of)
         if form == "borrowed_ref":
             inner = self.type(of["type"])
             inner = f"({inner})" if inner.startswith(("dyn ", "impl ")) and " + " in inner else inner
@@ -133,17 +136,17 @@ class Printer:
         if form == "impl_trait" and not self.infer:
             return "impl " + self.bounds(of)
         if form == "qualified_path":
-            inner, name = Printer(self.library, self.me), of["name"] + self.arguments(of["args"])
+            strict, name = Printer(self.library, self.me), of["name"] + self.arguments(of["args"])
             # `T::Error` can be ambiguous once the conditions of an impl and of its method are joined.
             trait = of["trait"]
             if trait and not trait["path"]:
                 trait = self.bound.get((of["self_type"].get("generic"), trait["id"]))
             if trait:
-                return f"<{inner.type(of['self_type'])} as {inner.path(trait)}>::{name}"
-            return f"{inner.type(of['self_type'])}::{name}"
+                return f"<{strict.type(of['self_type'])} as {strict.path(trait)}>::{name}"
+            return f"{strict.type(of['self_type'])}::{name}"
         raise Unnamed(form)
 
-    def generics(self, *scopes):
+    def generics(self, *scopes: Json) -> tuple[list[str], list[str]]:
         """The parameters and the conditions of a function that is as generic as these scopes together."""
         lifetimes, parameters, conditions = [], [], []
         for scope in scopes:
@@ -169,7 +172,7 @@ class Printer:
         return lifetimes + parameters, conditions
 
 
-def explicit(generics, forms=("type", "const")):
+def explicit(generics: Json, forms: tuple[str, ...] = ("type", "const")) -> str:
     """The parameters that a caller can state, as `<A, B>`."""
     kinds = ((one["name"], *next(iter(one["kind"].items()))) for one in generics["params"])
     names = [name for name, form, of in kinds if form in forms and not of.get("is_synthetic")]
@@ -179,14 +182,14 @@ def explicit(generics, forms=("type", "const")):
 class Uses:
     """One function for each public item and member of a library."""
 
-    def __init__(self, library):
+    def __init__(self, library: Library) -> None:
         self.library = library
-        self.functions = {}  # path of the item or member: its function, with `{}` in place of the name
-        self.left_out = []  # path and reason of each member that no function uses
+        self.functions: dict[str, str] = {}  # path of the item or member: its function, with `{}` for the name
+        self.left_out: list[tuple[str, Unnamed]] = []  # each member that no function uses, and why
         for item, path in sorted(library.public.items(), key=lambda entry: entry[1]):
             self.item(library.index[item], path)
 
-    def add(self, name, me, scopes, body, inputs=(), waits=False):
+    def add(self, name: str, me: str, scopes: Json, body: Body, inputs: Json = (), waits: bool = False) -> None:
         """Adds a function that is generic over `scopes`. `body` gets a printer that infers, and the arguments."""
         printer = Printer(self.library, me)
         declared, given = [], []
@@ -196,25 +199,27 @@ class Uses:
                 given.append(f"a{number}")
             except Unnamed as why:
                 if "impl_trait" in str(of):
-                    return self.left_out.append((name, why))
+                    self.left_out.append((name, why))
+                    return
                 given.append("any()")
         try:
             parameters, conditions = printer.generics(*scopes)
         except Unnamed as why:
-            return self.left_out.append((name, why))
+            self.left_out.append((name, why))
+            return
         head = (f"<{', '.join(parameters)}>" if parameters else "") + f"({', '.join(declared)})"
         head += f" where {', '.join(conditions)}" if conditions else ""
         text = body(Printer(self.library, me, infer=True), ", ".join(given))
         self.functions[name] = f"{'async ' * waits}fn {{}}{head} {{ {text} }}"
 
-    def member(self, name, callee, item, me=None, scopes=()):
+    def member(self, name: str, callee: str, item: Json, me: str = "", scopes: Json = ()) -> None:
         """Uses a function, a constant or an associated type."""
         of = item["inner"][what(item)]
         if what(item) == "function":
             waits, stated = of["header"]["is_async"], explicit(of["generics"])
             callee += "::" + stated if stated else ""
 
-            def call(printer, given):
+            def call(printer: Printer, given: str) -> str:
                 return f"let _: {printer.type(of['sig']['output'])} = {callee}({given}){'.await' * waits};"
 
             self.add(name, me, [*scopes, of["generics"]], call, [kind for _, kind in of["sig"]["inputs"]], waits)
@@ -223,15 +228,15 @@ class Uses:
         else:
             self.add(name, me, scopes, lambda printer, _: f"let _: &{printer.type(of['type'])} = &{callee};")
 
-    def item(self, item, path):
+    def item(self, item: Json, path: str) -> None:
         of = item["inner"][what(item)]
         if what(item) in ("function", "constant", "static"):
             self.member(path, path, item)
         elif what(item) == "trait":
             bound = path + explicit(of["generics"], ("lifetime", "type", "const"))
             # `This` stands for any type that implements the trait.
-            trait = {"id": item["id"], "path": path, "args": {"angle_bracketed": {"args": [], "constraints": []}}}
-            trait["args"]["angle_bracketed"]["args"] = [{"type": {"generic": p["name"]}} for p in of["generics"]["params"]]
+            given = [{"type": {"generic": parameter["name"]}} for parameter in of["generics"]["params"]]
+            trait = {"id": item["id"], "path": path, "args": {"angle_bracketed": {"args": given, "constraints": []}}}
             kind = {"is_synthetic": False, "bounds": [{"trait_bound": {"trait": trait, "generic_params": []}}]}
             this = {"params": [{"name": "This", "kind": {"type": kind}}], "where_predicates": []}
             for member in self.shown(of["items"]):
@@ -243,10 +248,10 @@ class Uses:
                 if impl["trait"] is None:
                     self.methods(impl, path)
 
-    def shown(self, ids):
+    def shown(self, ids: list[str]) -> list[Json]:
         return [self.library.index[one] for one in ids if one in self.library.index]
 
-    def methods(self, impl, path):
+    def methods(self, impl: Json, path: str) -> None:
         for member in self.shown(impl["items"]):
             name = identifier(member["name"])
             try:
@@ -255,25 +260,30 @@ class Uses:
             except Unnamed as why:
                 self.left_out.append((f"{path}::{name}", why))
 
-    def fields(self, kind):
+    def fields(self, kind: Json) -> list[tuple[str, Json]]:
         if not isinstance(kind, dict):
             return []
         ((form, of),) = kind.items()
         shown = self.shown(of if form == "tuple" else of["fields"])
         return [(identifier(field["name"]), field["inner"]["struct_field"]) for field in shown]
 
-    def data(self, item, of, path):
+    def data(self, item: Json, of: Json, path: str) -> None:
         """Uses the fields or variants of a type, and the traits that it implements without arguments."""
         me, scopes = path + explicit(of["generics"], ("lifetime", "type", "const")), [of["generics"]]
         for name, kind in self.fields(of.get("kind")):
-            self.add(f"{path}.{name}", me, scopes, lambda p, _, n=name, k=kind: f"let _: &{p.type(k)} = &any::<{me}>().{n};")
+
+            def get(printer: Printer, _: str, name: str = name, kind: Json = kind) -> str:
+                return f"let _: &{printer.type(kind)} = &any::<{me}>().{name};"
+
+            self.add(f"{path}.{name}", me, scopes, get)
         for variant in self.shown(of.get("variants", [])):
             name, kind = f"{path}::{variant['name']}", variant["inner"]["variant"]["kind"]
             fields = self.fields(kind)
 
-            def read(printer, _, name=name, kind=kind, fields=fields):
+            def read(printer: Printer, _: str, name: str = name, kind: Json = kind, fields: Json = fields) -> str:
                 bound = [f"f{n}" if "tuple" in kind else f"{field}: f{n}" for n, (field, _) in enumerate(fields)]
-                pattern = "" if kind == "plain" else ("({})" if "tuple" in kind else " {{ {} }}").format(", ".join([*bound, ".."]))
+                form = "" if kind == "plain" else "({})" if "tuple" in kind else " {{ {} }}"
+                pattern = form.format(", ".join([*bound, ".."]))
                 typed = "".join(f" let _: &{printer.type(of)} = f{n};" for n, (_, of) in enumerate(fields))
                 return f"if let {name}{pattern} = &any::<{me}>() {{{typed} }}"
 
@@ -281,7 +291,7 @@ class Uses:
         if not of["generics"]["params"] and (traits := self.traits(item, of, path)):
             self.add(f"{path} traits", me, [], lambda *_: f"has!({me}: {' + '.join(traits)});")
 
-    def traits(self, item, of, path):
+    def traits(self, item: Json, of: Json, path: str) -> list[str]:
         found = set()
         for impl in (impl["inner"]["impl"] for impl in self.shown(of["impls"])):
             trait = impl["trait"]
@@ -300,7 +310,7 @@ class Uses:
         return sorted(found)
 
 
-def source(paths, functions):
+def source(paths: set[str], functions: list[str]) -> str:
     """A module that imports these paths and has these functions. Nothing calls them, so they generate no code."""
     modules = defaultdict(list)
     for path in sorted(paths):
