@@ -20,7 +20,7 @@ use trivet::views::ScrubOptions;
 use super::entropy::Random;
 use super::invariants;
 use super::network::{Host, Network};
-use super::plan::Plan;
+use super::plan::{Loss, Plan};
 use super::run::Report;
 
 /// How long a node must be silent before its replicas are rebuilt elsewhere: longer than any single fault of a run.
@@ -184,11 +184,14 @@ impl Cluster {
         let member = &mut self.members[at];
         assert!(member.up, "the node is down already");
         let unsynced = member.engine.unsynced() as u64;
-        // None, all or some of the unsynced batches survive.
-        let spared = match self.random.below(3) {
-            0 => 0,
-            1 => unsynced,
-            _ => self.random.within(0, unsynced),
+        let spared = match self.plan.loss {
+            Loss::All => 0,
+            Loss::LastBatch => unsynced.saturating_sub(1),
+            Loss::Random => match self.random.below(3) {
+                0 => 0,
+                1 => unsynced,
+                _ => self.random.within(0, unsynced),
+            },
         };
         let silently = self.random.per_mille(400);
         self.report.event(format_args!("node {} crashes, {spared} of {unsynced} unsynced batches survive", member.id));

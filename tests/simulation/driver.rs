@@ -9,8 +9,10 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use trivet::runtime::planted::{self, Bug};
 
 use super::run;
+use super::scenario::Scenario;
 
 /// Limit of the processor time of one seed, far more than any needs. A run that exceeds it loops without advancing the
 /// simulated time.
@@ -106,13 +108,19 @@ pub fn seed() -> Option<u64> {
     Some(text.parse().unwrap_or_else(|_| panic!("TRIVET_SEED={text} is not a number")))
 }
 
+/// The scenario in `TRIVET_SCENARIO`.
+fn scenario() -> Option<Scenario> {
+    let name = std::env::var("TRIVET_SCENARIO").ok()?;
+    Some(Scenario::named(&name).unwrap_or_else(|| panic!("TRIVET_SCENARIO={name} names no scenario; see scenario.rs")))
+}
+
 /// Runs one seed in this process, and prints its counts and its result.
 pub fn one_seed(seed: u64) {
     if let Ok(filter) = std::env::var("TRIVET_LOG") {
         tracing_subscriber::fmt().with_env_filter(filter).without_time().with_ansi(false).init();
     }
-    trivet::runtime::planted::plant_from_environment();
-    let verdict = run::run(seed);
+    let (bug, scenario) = (planted::plant_from_environment(), scenario());
+    let verdict = run::run(seed, scenario);
     // The test harness has already printed the start of this line.
     println!();
     if std::env::var_os("TRIVET_TRACE").is_some() {
@@ -122,16 +130,14 @@ pub fn one_seed(seed: u64) {
         println!("COUNT {count} {what}");
     }
     if let Some(violation) = &verdict.violation {
-        let planted = std::env::var("TRIVET_PLANTED").map(|bug| format!("TRIVET_PLANTED={bug} ")).unwrap_or_default();
+        let planted = bug.map(|bug| format!("TRIVET_PLANTED={} ", bug.name())).unwrap_or_default();
+        let forced = scenario.map(|scenario| format!("TRIVET_SCENARIO={} ", scenario.name())).unwrap_or_default();
         println!(
             "VIOLATION seed {seed}: {violation}\n\n{:#?}\n\nthe end of the trace:\n{}",
             verdict.plan,
             verdict.tail()
         );
-        println!(
-            "\nreplay: {planted}TRIVET_SEED={seed} TRIVET_TRACE=1 cargo test --release --test simulation seeds -- \
-             --nocapture"
-        );
+        println!("\nreplay: {planted}{forced}TRIVET_SEED={seed} TRIVET_TRACE=1 tests/run simulation seeds");
         std::process::exit(1);
     }
     println!("PASSED seed {seed}");
@@ -147,17 +153,20 @@ fn taken_by(process: u32) -> Duration {
 }
 
 /// Runs a seed in its own process. Returns the output and whether the seed passed.
-fn child(seed: u64, bug: Option<&str>, trace: bool) -> (String, bool) {
+fn child(seed: u64, scenario: Option<Scenario>, bug: Option<Bug>, trace: bool) -> (String, bool) {
     let binary = std::env::current_exe().expect("the path of this test binary is known");
     let mut command = Command::new(binary);
     command.args(["seeds", "--exact", "--nocapture", "--test-threads", "1"]);
     command.env("TRIVET_SEED", seed.to_string()).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
-    command.env_remove("TRIVET_TRACE").env_remove("TRIVET_PLANTED");
+    command.env_remove("TRIVET_TRACE").env_remove("TRIVET_PLANTED").env_remove("TRIVET_SCENARIO");
     if trace {
         command.env("TRIVET_TRACE", "1");
     }
+    if let Some(scenario) = scenario {
+        command.env("TRIVET_SCENARIO", scenario.name());
+    }
     if let Some(bug) = bug {
-        command.env("TRIVET_PLANTED", bug);
+        command.env("TRIVET_PLANTED", bug.name());
     }
     let mut process = command.spawn().expect("this test binary can be started");
     let mut out = process.stdout.take().expect("piped");
@@ -202,7 +211,7 @@ fn child(seed: u64, bug: Option<&str>, trace: bool) -> (String, bool) {
 
 /// Runs a seed and returns its trace.
 pub fn trace(seed: u64) -> String {
-    let (said, passed) = child(seed, None, true);
+    let (said, passed) = child(seed, None, None, true);
     assert!(passed, "{said}");
     let trace = said.lines().skip_while(|line| !line.contains("seed ")).take_while(|line| !line.starts_with("PASSED"));
     trace.map(|line| format!("{line}\n")).collect()
@@ -211,7 +220,8 @@ pub fn trace(seed: u64) -> String {
 /// A range of seeds to run.
 pub struct Batch {
     seeds: Range<u64>,
-    bug: Option<&'static str>,
+    scenario: Option<Scenario>,
+    bug: Option<Bug>,
     failures_max: usize,
 }
 
@@ -225,16 +235,24 @@ pub struct Ran {
 }
 
 impl Batch {
-    /// A batch of these seeds, without a planted fault.
+    /// A batch of these seeds, without a scenario or a planted fault.
     pub fn of(seeds: Range<u64>) -> Batch {
-        Batch { seeds, bug: None, failures_max: FAILURES_MAX }
+        Batch { seeds, scenario: None, bug: None, failures_max: FAILURES_MAX }
     }
 
-    /// Plants a fault in every run. The batch ends at the first seed that finds it.
-    pub fn planted(mut self, bug: &'static str) -> Batch {
-        self.bug = Some(bug);
-        self.failures_max = 1;
-        self
+    /// Forces a scenario into the plan of every run.
+    pub fn scenario(self, scenario: Scenario) -> Batch {
+        Batch { scenario: Some(scenario), ..self }
+    }
+
+    /// Plants a fault in every run.
+    pub fn planted(self, bug: Bug) -> Batch {
+        Batch { bug: Some(bug), ..self }
+    }
+
+    /// Ends the batch after this many failed seeds.
+    pub fn failures_max(self, failures_max: usize) -> Batch {
+        Batch { failures_max, ..self }
     }
 
     /// Runs the batch.
@@ -252,7 +270,7 @@ impl Batch {
                         if seed >= self.seeds.end || state.lock().0.len() >= self.failures_max {
                             return;
                         }
-                        let (said, passed) = child(seed, self.bug, false);
+                        let (said, passed) = child(seed, self.scenario, self.bug, false);
                         let mut state = state.lock();
                         state.2 += 1;
                         for line in said.lines().filter_map(|line| line.strip_prefix("COUNT ")) {
@@ -295,11 +313,16 @@ impl Ran {
         self.seeds
     }
 
+    /// How often an event happened in all runs together.
+    pub fn count(&self, what: &str) -> u64 {
+        self.counts.get(what).copied().unwrap_or(0)
+    }
+
     /// Panics if a count is below its minimum in `FLOORS`.
     pub fn floors(&self) {
         let missed = FLOORS.iter().filter_map(|(what, least)| {
             let least = least * self.seeds / 200;
-            let seen = self.counts.get(*what).copied().unwrap_or(0);
+            let seen = self.count(what);
             (seen < least).then(|| format!("{what}: {seen} of at least {least}"))
         });
         let missed: Vec<String> = missed.collect();

@@ -9,10 +9,11 @@ use trivet::raft::GroupRole;
 use trivet::runtime::simulation::DiskPace;
 use trivet::runtime::{Instant, sleep};
 use trivet::types::{NodeId, ShardId, Slot};
-use trivet::wire::admin::SplitPoint;
+use trivet::wire::admin::{NewTable, SplitPoint};
 
 use super::cluster::{Cluster, Member};
 use super::entropy::Random;
+use super::first_candidate;
 use super::invariants::{self, Watch};
 use super::network::LinkOptions;
 use super::plan::{Fault, Plan};
@@ -43,6 +44,8 @@ const SPLIT_CHECKS: usize = 200;
 /// Number of checks, one every [`CHECK_INTERVAL`], after a merge was requested. A merge only begins once both groups
 /// have their members on the same nodes.
 const MERGE_CHECKS: usize = 1_500;
+/// Number of checks, one every [`CHECK_INTERVAL`], for the first candidate of a table that was requested.
+const CANDIDATE_CHECKS: usize = 300;
 /// Maximum time from the sealing of a replica until a crash, in milliseconds.
 const SEALED_MS_MAX: u64 = 30;
 /// Interval and number of the checks whether a shard joins or leaves a carrier. Together they cover one round of the
@@ -184,16 +187,8 @@ impl Nemesis {
                     self.later(Remedy::Boot(at));
                 }
             }
-            Fault::Wipe => {
-                // At most one disk is lost per run. If a shard lost the disks of a majority, acknowledged data would be
-                // lost.
-                if !self.wiped {
-                    self.wiped = true;
-                    cluster.crash(at);
-                    cluster.wipe(at);
-                    self.later(Remedy::Boot(at));
-                }
-            }
+            Fault::Wipe => self.wipe(cluster, at),
+            Fault::WipeFirstCandidate => self.wipe_first_candidate(cluster, watch, at).await,
             Fault::Restart => {
                 if !cluster.members[at].paused {
                     cluster.stop(at).await;
@@ -293,6 +288,32 @@ impl Nemesis {
                         shard.group().snapshot_and_purge().await;
                     }
                 });
+            }
+        }
+    }
+
+    /// At most one disk is lost per run. If a shard lost the disks of a majority, acknowledged data would be lost.
+    fn wipe(&mut self, cluster: &mut Cluster, at: usize) {
+        if !self.wiped {
+            self.wiped = true;
+            cluster.crash(at);
+            cluster.wipe(at);
+            self.later(Remedy::Boot(at));
+        }
+    }
+
+    /// Asks a node to create a table, and wipes the first candidate of its shard once the other replicas have voted.
+    async fn wipe_first_candidate(&mut self, cluster: &mut Cluster, watch: &mut Watch, at: usize) {
+        let Some(control) = cluster.members[at].control().filter(|_| !self.wiped) else { return };
+        let table = NewTable::hash(format!("new{}", self.report.micros()), 1);
+        cluster.members[at].scope().spawn(async move {
+            let _ = control.create_table(table).await;
+        });
+        for _ in 0..CANDIDATE_CHECKS {
+            self.pass(cluster, watch, CHECK_INTERVAL).await;
+            if let Some(candidate) = first_candidate::find(cluster) {
+                self.report.count("first candidates wiped");
+                return self.wipe(cluster, candidate);
             }
         }
     }

@@ -54,9 +54,23 @@ pub enum Fault {
     Verdict,
     /// A guest leaves its carrier, or a node crashes while shards join or leave one.
     Regroup,
+    /// A table is created, and the first candidate of its shard loses its disk after the other replicas have voted.
+    WipeFirstCandidate,
 }
 
-/// The faults of all runs. Runs with carriers also have [`Fault::Regroup`].
+/// The unsynced batches that a crash loses.
+#[derive(Clone, Copy, Debug)]
+pub enum Loss {
+    /// None, all, or those from a random one on.
+    Random,
+    /// All of them.
+    All,
+    /// Only the newest.
+    LastBatch,
+}
+
+/// The faults of all runs. Runs with carriers also have [`Fault::Regroup`]. Only a scenario has
+/// [`Fault::WipeFirstCandidate`].
 pub const FAULTS: [Fault; 19] = [
     Fault::Crash,
     Fault::CrashAll,
@@ -98,6 +112,8 @@ pub struct Plan {
     pub log: LogBounds,
     /// Latencies of the disks without faults.
     pub pace: DiskPace,
+    /// The unsynced batches that a crash loses.
+    pub loss: Loss,
     /// Properties of the links without faults.
     pub weather: LinkOptions,
     /// How many in a thousand polls of tasks are postponed.
@@ -169,6 +185,7 @@ impl Plan {
             timers,
             log: LogBounds { bytes_max, keep_bytes, held_bytes_max: bytes_max / 4, held_keep_bytes: keep_bytes / 4 },
             pace: DiskPace { write: ms(sync / 4), sync: ms(sync), work: ms(random.below(3)) },
+            loss: Loss::Random,
             weather: LinkOptions {
                 latency: (Duration::from_micros(200), ms(latency)),
                 lost_per_mille: random.below(3),

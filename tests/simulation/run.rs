@@ -26,6 +26,7 @@ use super::oracle::{self, Clocks, Found, Versions};
 use super::plan::Plan;
 use super::queue::Queueing;
 use super::rules::Ruling;
+use super::scenario::Scenario;
 use super::views::{self, stage::Clerks};
 use super::workload::{self, History, TABLE, Worker};
 
@@ -129,13 +130,13 @@ fn now() -> Instant {
 }
 
 /// Runs a seed on a thread of its own. Call it only once per process, see [`entropy`].
-pub fn run(seed: u64) -> Verdict {
+pub fn run(seed: u64, scenario: Option<Scenario>) -> Verdict {
     entropy::seed(seed);
     let thread = std::thread::Builder::new().name("simulation".to_owned()).stack_size(16 << 20);
     let running = thread.spawn(move || {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build();
         let runtime = runtime.expect("a runtime can be built");
-        let verdict = runtime.block_on(simulate(seed));
+        let verdict = runtime.block_on(simulate(seed, scenario));
         // The nodes reference each other, so a clean shutdown of the runtime would not free them. The process ends soon
         // anyway.
         std::mem::forget(runtime);
@@ -144,8 +145,12 @@ pub fn run(seed: u64) -> Verdict {
     running.expect("a thread can be started").join().expect("the harness does not panic")
 }
 
-async fn simulate(seed: u64) -> Verdict {
+async fn simulate(seed: u64, scenario: Option<Scenario>) -> Verdict {
     let plan = Plan::draw(&mut Random::new(seed, 1), [5, 6, 7, 8].map(|stream| Random::new(seed, stream)));
+    let plan = match scenario {
+        Some(scenario) => scenario.force(plan),
+        None => plan,
+    };
     let settings = Settings { seed, wall_ms: BEGAN_MS, put_off_per_mille: plan.put_off_per_mille };
     let _entered = simulation::enter(settings);
     let report = Report { state: Arc::default(), began: now() };

@@ -1,0 +1,76 @@
+//! The simulation finds each planted fault in the fault's [`Scenario`], and the seed that finds it passes in the same
+//! scenario without the fault.
+
+use trivet::runtime::planted::Bug;
+
+use super::driver::{self, Batch};
+use super::scenario::Scenario;
+
+/// Seeds within which a fault must be found. If one seed of five exposes the fault, all miss it with a chance of 2 in
+/// 10^10; if one of ten does, with a chance of 3 in 100,000.
+const SEEDS: std::ops::Range<u64> = 0..100;
+
+/// Searches until a seed finds the fault. With `TRIVET_SEEDS`, runs all of these seeds, to show how many find it.
+fn is_found(bug: Bug) {
+    let (name, scenario) = (bug.name(), Scenario::Exposing(bug));
+    let batch = match driver::range() {
+        Some(seeds) => Batch::of(seeds).failures_max(usize::MAX),
+        None => Batch::of(SEEDS).failures_max(1),
+    };
+    let ran = batch.scenario(scenario).planted(bug).run();
+    let Some((seed, output)) = ran.failures.first() else {
+        panic!("no seed finds the planted fault {name}: adjust its conditions in scenario.rs\n{}", ran.report());
+    };
+    let violation = output.lines().next().unwrap_or_default();
+    println!("PLANTED {name}: found by {} of {} seeds: {violation}", ran.failures.len(), ran.seeds());
+    let clean = Batch::of(*seed..seed + 1).scenario(scenario).run();
+    assert!(clean.failures.is_empty(), "seed {seed} also fails without the planted fault:\n{}", clean.report());
+}
+
+macro_rules! found {
+    ($($name:ident: $bug:ident;)*) => {
+        $(#[test]
+        fn $name() {
+            is_found(Bug::$bug);
+        })*
+
+        // Does not compile if a fault has no test. Only jepsen finds `SilentTrim`, because it needs a real disk.
+        const _: fn(Bug) = |($(Bug::$bug)|* | Bug::SilentTrim)| ();
+    };
+}
+
+found! {
+    a_read_without_a_quorum_is_found: UnconfirmedRead;
+    a_linearizable_read_from_a_follower_is_found: FollowerRead;
+    outcomes_lost_in_a_snapshot_are_found: OutcomesLostInSnapshot;
+    an_acknowledgement_before_the_sync_is_found: AckBeforeSync;
+    log_callbacks_out_of_order_are_found: CallbacksOutOfOrder;
+    a_leader_that_restarts_without_an_election_is_found: LeaderRestore;
+    an_expired_value_that_returns_is_found: TtlResurrection;
+    a_condition_evaluated_when_proposed_is_found: ConditionBeforeLog;
+    a_torn_batch_is_found: TornBatch;
+    a_retry_that_forgets_an_earlier_attempt_is_found: ForgottenAttempt;
+    a_torn_split_is_found: TornSplit;
+    a_write_routed_by_an_outdated_range_is_found: WrongEpochAccepted;
+    an_understated_age_is_found: AgeUnderReported;
+    a_merge_of_an_unsealed_shard_is_found: UnsealedMerge;
+    a_scan_that_skips_keys_after_a_split_is_found: ScanSkipsAtSplit;
+    changes_from_a_lagging_replica_are_found: ChangesOfALaggard;
+    a_tail_of_changes_with_a_gap_is_found: TailAcrossAGap;
+    a_view_row_left_in_its_old_partition_is_found: SkippedViewEvent;
+    a_watermark_stored_before_its_rows_is_found: CursorBeforeRows;
+    a_watermark_that_moves_back_is_found: WatermarkFallsBack;
+    a_view_update_applied_twice_is_found: IntakeTwice;
+    a_token_compared_with_versions_of_the_view_is_found: TokenOfTheView;
+    a_view_that_stops_at_a_replaced_document_is_found: StopAtReplaced;
+    a_node_that_follows_a_wrong_clock_is_found: ClockFollowedAnywhere;
+    a_write_refused_after_it_was_sent_is_found: RefusedAfterSending;
+    a_client_that_returns_to_older_rules_is_found: OlderRules;
+    an_entry_of_the_near_cache_that_never_ages_is_found: CopyNeverAges;
+    a_caller_that_shares_a_read_already_sent_is_found: JoinsSentRead;
+    a_job_acknowledged_with_an_old_token_is_found: OldTokenAccepted;
+    a_job_scheduled_before_the_head_of_its_queue_is_found: JobBeforeHead;
+    states_of_guests_in_a_second_batch_are_found: TornGuests;
+    a_read_of_a_guest_that_has_left_is_found: GuestReadAfterLeaving;
+    a_write_to_a_guest_that_has_left_is_found: GuestWrittenAfterLeaving;
+}

@@ -1,0 +1,186 @@
+//! Scenarios: conditions that are forced into the plan of a seed, so that a rare situation becomes a common one.
+//!
+//! Each planted fault has the scenario that exposes it. So its test needs no lucky seed, which any change of the
+//! product would make useless. The seed still draws all that the scenario leaves open, such as the moments and the
+//! targets of faults. A scenario should expose its fault in at least one seed of five. To measure that:
+//!
+//! ```text
+//! TRIVET_SEEDS=0..30 tests/run simulation planted::a_torn_batch
+//! ```
+
+use std::time::Duration;
+
+use trivet::raft::{LogBounds, Timers};
+use trivet::runtime::planted::Bug;
+use trivet::runtime::simulation::DiskPace;
+
+use super::flood::FloodPlan;
+use super::plan::{Fault, Loss, Plan};
+use super::rules::RulePlan;
+use super::views::ViewPlan;
+
+/// Conditions that replace a part of the plan.
+#[derive(Clone, Copy, Debug)]
+pub enum Scenario {
+    /// The conditions that expose a planted fault. They do not plant it.
+    Exposing(Bug),
+    /// The first candidate of a new shard loses its disk after the other replicas have voted.
+    LostFirstCandidate,
+}
+
+impl Scenario {
+    /// The name of the scenario in `TRIVET_SCENARIO`.
+    pub fn name(self) -> &'static str {
+        match self {
+            Scenario::Exposing(bug) => bug.name(),
+            Scenario::LostFirstCandidate => "lost-first-candidate",
+        }
+    }
+
+    /// The scenario of this name.
+    pub fn named(name: &str) -> Option<Scenario> {
+        let mut all = Bug::ALL.into_iter().map(Scenario::Exposing).chain([Scenario::LostFirstCandidate]);
+        all.find(|scenario| scenario.name() == name)
+    }
+
+    /// Forces the conditions into a plan.
+    pub fn force(self, plan: Plan) -> Plan {
+        let plan = plan.minimal();
+        match self {
+            Scenario::Exposing(bug) => exposing(bug, plan),
+            // With equal latencies, both other replicas vote before the candidate can win.
+            Scenario::LostFirstCandidate => plan.faults(&[Fault::WipeFirstCandidate]).latency_ms(10, 10).sync_ms(0),
+        }
+    }
+}
+
+/// Adds the conditions that expose a fault to a minimal plan.
+fn exposing(bug: Bug, plan: Plan) -> Plan {
+    use Fault::*;
+    match bug {
+        // Clients must still reach the old leader while a new one accepts writes. Short deadlines keep the clients from
+        // waiting for the old leader all the time.
+        Bug::UnconfirmedRead => Plan { hasty: true, clients: 6, ..plan }
+            .faults(&[Partition])
+            .every_ms(1_000, 1_500)
+            .lasting_ms(1_000, 1_500),
+        // A follower must lag behind an acknowledged write.
+        Bug::FollowerRead => plan.faults(&[SlowDisk]),
+        // A replica must miss more entries than the leader keeps.
+        Bug::OutcomesLostInSnapshot | Bug::TailAcrossAGap => plan.short_logs().faults(&[Partition, Snapshot, Pause]),
+        // A crash must lose entries that were reported as durable.
+        Bug::AckBeforeSync | Bug::CallbacksOutOfOrder => {
+            Plan { loss: Loss::All, ..plan }.sync_ms(50).faults(&[Crash, CrashAll]).lasting_ms(50, 200)
+        }
+        // A leader must lose entries that it has sent, and be back before the others elect a new leader.
+        Bug::LeaderRestore => Plan { loss: Loss::All, ..plan }.sync_ms(50).faults(&[Crash]).lasting_ms(1, 10),
+        // The ordinary calls suffice: increments of expired counters, concurrent conditional writes.
+        Bug::TtlResurrection | Bug::ConditionBeforeLog => plan,
+        // A crash must keep the first of the two batches and lose the second.
+        Bug::TornBatch => Plan { loss: Loss::LastBatch, ..plan }.faults(&[Crash]).lasting_ms(50, 200),
+        Bug::TornSplit => Plan { loss: Loss::LastBatch, ..plan }.sync_ms(20).faults(&[Split]).lasting_ms(50, 200),
+        Bug::TornGuests => Plan { loss: Loss::LastBatch, ..plan }.carriers().faults(&[Crash]).lasting_ms(50, 200),
+        // A forwarded write must lose its response, and its deadline must end before a retry succeeds.
+        Bug::ForgottenAttempt => Plan { hasty: true, ..plan }.resets_per_100k(2_000),
+        // A call must be under way while its shard is split.
+        Bug::WrongEpochAccepted | Bug::ScanSkipsAtSplit => plan.latency_ms(1, 15).faults(&[Split, Split, Merge]),
+        // A write must be acknowledged while a follower waits for a proof of its age.
+        Bug::AgeUnderReported => Plan { tags: 1, ..plan }.faults(&[SlowDisk, Storm]),
+        // The right shard must get a write during the merge.
+        Bug::UnsealedMerge => Plan { shards: 3, ..plan }.faults(&[Merge, Split]),
+        // A consumer must continue a search on a replica that lags.
+        Bug::ChangesOfALaggard => plan.faults(&[SlowDisk, Crash, Partition]),
+        // No simulated run exposes this fault, because it needs a disk that compaction has cleared.
+        Bug::SilentTrim => plan,
+        // The ordinary calls suffice: documents that move to another user, reads with a token.
+        Bug::SkippedViewEvent | Bug::TokenOfTheView => plan.views(false),
+        // View maintenance must be interrupted between the two commands.
+        Bug::CursorBeforeRows => plan.views(false).faults(&[Crash, Transfer]),
+        // The new leader of a source must send an update while that of the old leader is not yet applied.
+        Bug::WatermarkFallsBack | Bug::IntakeTwice => plan.views(false).sync_ms(20).faults(&[Transfer, SlowDisk]),
+        Bug::StopAtReplaced => plan.views(true),
+        // While one clock is hours off, the others must agree.
+        Bug::ClockFollowedAnywhere => Plan { jump_ms: 2_000, ..plan }.faults(&[Hours]),
+        // Calls must wait so long that the client refuses some, while others are unanswered.
+        Bug::RefusedAfterSending => {
+            Plan { flood: Some(FloodPlan { after: Duration::ZERO, waves: 6, calls: 1_000 }), ..plan }.sync_ms(100)
+        }
+        // A client must receive rules from a node that lags.
+        Bug::OlderRules => Plan { rules: Some(RulePlan { pause: ms(20) }), ..plan }.faults(&[SlowDisk]),
+        Bug::CopyNeverAges => Plan { near: true, tags: 1, ..plan },
+        // A write must be acknowledged while the answer to a shared read is under way.
+        Bug::JoinsSentRead => Plan { crowd: true, ..plan }.latency_ms(1, 30),
+        Bug::OldTokenAccepted | Bug::JobBeforeHead => Plan { queue: true, ..plan },
+        // A call must be under way while its guest leaves.
+        Bug::GuestReadAfterLeaving | Bug::GuestWrittenAfterLeaving => plan.carriers().faults(&[Regroup]),
+    }
+}
+
+fn ms(millis: u64) -> Duration {
+    Duration::from_millis(millis)
+}
+
+impl Plan {
+    /// A short run of three nodes and one busy shard, without optional workloads. Its only fault is a broken
+    /// connection now and then. Such a run is cheap, and nothing else keeps the clients from the situation.
+    fn minimal(self) -> Plan {
+        let plan = Plan {
+            nodes: 3,
+            shards: 1,
+            read_replicas: 0,
+            timers: Timers { heartbeat: ms(100), election_min: ms(300), election_max: ms(600) },
+            storm: ms(4_000),
+            think: ms(20),
+            views: None,
+            flood: None,
+            rules: None,
+            near: false,
+            crowd: false,
+            queue: false,
+            hasty: false,
+            gather_after: None,
+            ..self
+        };
+        plan.faults(&[Fault::Reset]).every_ms(200, 600).lasting_ms(200, 800)
+    }
+
+    fn faults(self, faults: &[Fault]) -> Plan {
+        Plan { faults: faults.to_vec(), ..self }
+    }
+
+    fn every_ms(self, min: u64, max: u64) -> Plan {
+        Plan { between: (ms(min), ms(max)), ..self }
+    }
+
+    fn lasting_ms(self, min: u64, max: u64) -> Plan {
+        Plan { lasting: (ms(min), ms(max)), ..self }
+    }
+
+    fn sync_ms(self, sync: u64) -> Plan {
+        Plan { pace: DiskPace { write: ms(sync / 4), sync: ms(sync), ..self.pace }, ..self }
+    }
+
+    fn latency_ms(mut self, min: u64, max: u64) -> Plan {
+        self.weather.latency = (ms(min), ms(max));
+        self
+    }
+
+    fn resets_per_100k(mut self, resets: u64) -> Plan {
+        self.weather.reset_per_100k = resets;
+        self
+    }
+
+    fn short_logs(self) -> Plan {
+        Plan { log: LogBounds { bytes_max: 2 << 10, keep_bytes: 0, held_bytes_max: 512, held_keep_bytes: 0 }, ..self }
+    }
+
+    fn carriers(self) -> Plan {
+        Plan { shards: 3, gather_after: Some(ms(20)), ..self }
+    }
+
+    /// Views that exist before the first write. With `stops`, they stop at bad documents.
+    fn views(self, stops: bool) -> Plan {
+        let views = ViewPlan { users: 3, orders: 8, shards: (1, 1), clerks: 2, created_after: None, stops };
+        Plan { views: Some(views), ..self }
+    }
+}
