@@ -67,15 +67,23 @@ fn exposing(bug: Bug, plan: Plan) -> Plan {
         // A follower must lag behind an acknowledged write.
         Bug::FollowerRead => plan.faults(&[SlowDisk]),
         // A replica must miss more entries than the leader keeps.
-        Bug::OutcomesLostInSnapshot | Bug::TailAcrossAGap => plan.short_logs().faults(&[Partition, Snapshot, Pause]),
+        Bug::OutcomesLostInSnapshot => plan.short_logs().faults(&[Partition, Snapshot, Pause]),
+        // A consumer must lag behind the right shard of a merge.
+        Bug::TailAcrossAGap => Plan { shards: 3, log: LogBounds::default(), ..plan }.faults(&[Merge, Split]),
         // A crash must lose entries that were reported as durable.
         Bug::AckBeforeSync | Bug::CallbacksOutOfOrder => {
             Plan { loss: Loss::All, ..plan }.sync_ms(50).faults(&[Crash, CrashAll]).lasting_ms(50, 200)
         }
         // A leader must lose entries that it has sent, and be back before the others elect a new leader.
-        Bug::LeaderRestore => Plan { loss: Loss::All, ..plan }.sync_ms(50).faults(&[Crash]).lasting_ms(1, 10),
-        // The ordinary calls suffice: increments of expired counters, concurrent conditional writes.
-        Bug::TtlResurrection | Bug::ConditionBeforeLog => plan,
+        Bug::LeaderRestore => {
+            let timers = Timers { heartbeat: ms(200), election_min: ms(600), election_max: ms(1_200) };
+            let plan = Plan { loss: Loss::All, timers, clients: 6, storm: ms(8_000), ..plan };
+            plan.sync_ms(200).latency_ms(1, 2).faults(&[Crash]).every_ms(500, 900).lasting_ms(1, 10)
+        }
+        // The ordinary calls increment expired counters.
+        Bug::TtlResurrection => plan,
+        // Two writes of one key must be in the log at the same time.
+        Bug::ConditionBeforeLog => Plan { tags: 1, clients: 6, think: ms(5), ..plan }.sync_ms(20),
         // A crash must keep the first of the two batches and lose the second.
         Bug::TornBatch => Plan { loss: Loss::LastBatch, ..plan }.faults(&[Crash]).lasting_ms(50, 200),
         Bug::TornSplit => Plan { loss: Loss::LastBatch, ..plan }.sync_ms(20).faults(&[Split]).lasting_ms(50, 200),
@@ -85,11 +93,18 @@ fn exposing(bug: Bug, plan: Plan) -> Plan {
         // A call must be under way while its shard is split.
         Bug::WrongEpochAccepted | Bug::ScanSkipsAtSplit => plan.latency_ms(1, 15).faults(&[Split, Split, Merge]),
         // A write must be acknowledged while a follower waits for a proof of its age.
-        Bug::AgeUnderReported => Plan { tags: 1, ..plan }.faults(&[SlowDisk, Storm]),
+        Bug::AgeUnderReported => {
+            let plan = Plan { tags: 1, clients: 6, think: ms(2), ..plan }.fast();
+            plan.faults(&[SlowDisk]).every_ms(1_000, 1_500).lasting_ms(500, 1_000)
+        }
         // The right shard must get a write during the merge.
         Bug::UnsealedMerge => Plan { shards: 3, ..plan }.faults(&[Merge, Split]),
-        // A consumer must continue a search on a replica that lags.
-        Bug::ChangesOfALaggard => plan.faults(&[SlowDisk, Crash, Partition]),
+        // A consumer must continue a search on a replica that lags. A restarted replica has no tail, so it searches.
+        Bug::ChangesOfALaggard => {
+            let plan = Plan { clients: 6, storm: ms(10_000), log: LogBounds::default(), ..plan };
+            let plan = plan.sync_ms(0).latency_ms(0, 2).lost_per_mille(0);
+            plan.faults(&[Crash, SlowDisk, SlowDisk]).every_ms(500, 1_000).lasting_ms(300, 1_000)
+        }
         // No simulated run exposes this fault, because it needs a disk that compaction has cleared.
         Bug::SilentTrim => plan,
         // The ordinary calls suffice: documents that move to another user, reads with a token.
@@ -105,11 +120,15 @@ fn exposing(bug: Bug, plan: Plan) -> Plan {
         Bug::RefusedAfterSending => {
             Plan { flood: Some(FloodPlan { after: Duration::ZERO, waves: 6, calls: 1_000 }), ..plan }.sync_ms(100)
         }
-        // A client must receive rules from a node that lags.
-        Bug::OlderRules => Plan { rules: Some(RulePlan { pause: ms(20) }), ..plan }.faults(&[SlowDisk]),
-        Bug::CopyNeverAges => Plan { near: true, tags: 1, ..plan },
-        // A write must be acknowledged while the answer to a shared read is under way.
-        Bug::JoinsSentRead => Plan { crowd: true, ..plan }.latency_ms(1, 30),
+        // A client must connect again to a node that lags, which then sends its rules.
+        Bug::OlderRules => {
+            let plan = Plan { rules: Some(RulePlan { pause: ms(20) }), ..plan }.resets_per_100k(200);
+            plan.faults(&[SlowDisk, Reset, Reset, Reset]).every_ms(50, 200)
+        }
+        // Another client must overwrite a key that is in the near cache.
+        Bug::CopyNeverAges => Plan { near: true, tags: 1, clients: 6, ..plan }.sync_ms(0).latency_ms(0, 3),
+        // A write must be acknowledged while a lost packet delays the answer to a shared read.
+        Bug::JoinsSentRead => Plan { crowd: true, storm: ms(5_000), ..plan }.fast().lost_per_mille(5),
         Bug::OldTokenAccepted | Bug::JobBeforeHead => Plan { queue: true, ..plan },
         // A call must be under way while its guest leaves.
         Bug::GuestReadAfterLeaving | Bug::GuestWrittenAfterLeaving => plan.carriers().faults(&[Regroup]),
@@ -122,7 +141,7 @@ fn ms(millis: u64) -> Duration {
 
 impl Plan {
     /// A short run of three nodes and one busy shard, without optional workloads. Its only fault is a broken
-    /// connection now and then. Such a run is cheap, and nothing else keeps the clients from the situation.
+    /// connection now and then. Such a run is cheap, and no unrelated fault stalls the clients.
     fn minimal(self) -> Plan {
         let plan = Plan {
             nodes: 3,
@@ -168,6 +187,16 @@ impl Plan {
     fn resets_per_100k(mut self, resets: u64) -> Plan {
         self.weather.reset_per_100k = resets;
         self
+    }
+
+    fn lost_per_mille(mut self, lost: u64) -> Plan {
+        self.weather.lost_per_mille = lost;
+        self
+    }
+
+    /// Disks without delay, and short links that lose nothing.
+    fn fast(self) -> Plan {
+        Plan { pace: DiskPace::default(), ..self }.latency_ms(0, 1).lost_per_mille(0).resets_per_100k(0)
     }
 
     fn short_logs(self) -> Plan {
