@@ -8,7 +8,7 @@ use trivet_base::runtime::{Clock, sleep};
 use trivet_base::types::{Error, Level, Reason};
 use trivet_wire::admin::{ClusterStatus, LevelReport};
 
-use super::render;
+use super::render::{self, PauseAction};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::time;
@@ -83,8 +83,8 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
     match verb {
         Verb::Status(args) => status(&args, global).await,
         Verb::Balance(args) => balance(&args, global).await,
-        Verb::Pause(args) => set_balancing(true, args.dry_run, global).await,
-        Verb::Resume(args) => set_balancing(false, args.dry_run, global).await,
+        Verb::Pause(args) => set_balancing(PauseAction::Pause, args.dry_run, global).await,
+        Verb::Resume(args) => set_balancing(PauseAction::Resume, args.dry_run, global).await,
         Verb::Upgrade(args) => upgrade(args.dry_run, global).await,
     }
 }
@@ -133,7 +133,8 @@ async fn balance(args: &Balance, global: &Global) -> Ended {
     Ok(if args.wait.is_some() && !seen.settled { Exit::Unhealthy } else { Exit::Ok })
 }
 
-async fn set_balancing(paused: bool, dry_run: bool, global: &Global) -> Ended {
+async fn set_balancing(action: PauseAction, dry_run: bool, global: &Global) -> Ended {
+    let paused = action == PauseAction::Pause;
     let client = global.connect().await?;
     let seen = if dry_run { Some(client.admin().balance().await?) } else { None };
     if !dry_run {

@@ -15,7 +15,7 @@ use trivet_client::Client;
 use trivet_wire::admin::{DEFINITION_BYTES_MAX, NewView, TableDetails, ViewDetails, ViewState};
 
 use super::render;
-use super::render::Finding;
+use super::render::{Finding, PauseAction};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::time;
@@ -199,8 +199,8 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         }
         Verb::Verify(args) => verify(&args, global).await,
         Verb::Rebuild(args) => rebuild(&args, global).await,
-        Verb::Pause(args) => set_paused(&args.name, true, args.dry_run, global).await,
-        Verb::Resume(args) => set_paused(&args.name, false, args.dry_run, global).await,
+        Verb::Pause(args) => set_paused(&args.name, PauseAction::Pause, args.dry_run, global).await,
+        Verb::Resume(args) => set_paused(&args.name, PauseAction::Resume, args.dry_run, global).await,
         Verb::Drop(args) => drop(&args, global).await,
     }
 }
@@ -414,18 +414,18 @@ async fn look_again(client: &Client, args: &Verify, findings: &[Finding], bar: &
     Ok(left)
 }
 
-async fn set_paused(name: &str, paused: bool, dry_run: bool, global: &Global) -> Ended {
+async fn set_paused(name: &str, action: PauseAction, dry_run: bool, global: &Global) -> Ended {
     let client = global.connect().await?;
     let view = match dry_run {
         true => client.admin().view(name).await?,
-        false => client.admin().pause_view(name, paused).await?,
+        false => client.admin().pause_view(name, action == PauseAction::Pause).await?,
     };
     if global.json() {
         let mut said = render::view_json(&view);
         said["dry_run"] = dry_run.into();
         say!("{said}");
     } else {
-        say_text!("{}", render::view_pausing(&view, paused, dry_run));
+        say_text!("{}", render::view_pausing(&view, action, dry_run));
     }
     Ok(Exit::Ok)
 }

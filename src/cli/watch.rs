@@ -99,6 +99,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         changes = changes.only(kind);
     }
     let width = if args.full || !io::stdout().is_terminal() { None } else { Some(VALUE_WIDTH) };
+    let format = Format { previous: args.previous, width, json: global.json() };
     let mut followed = changes.follow();
     let mut left = args.limit.unwrap_or(u64::MAX);
     let mut told_late = false;
@@ -106,7 +107,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         let page = followed.next_page().await?;
         let count = page.body.changes.len().min(usize::try_from(left).unwrap_or(usize::MAX));
         left -= count as u64;
-        print(&page.body.changes[..count], args.previous, width, global.json())?;
+        print(&page.body.changes[..count], format)?;
         let late = page.header.age.is_none_or(|age| age > AGE_TOLD);
         if late != told_late && page.body.changes.is_empty() && io::stderr().is_terminal() {
             eprintln!(
@@ -143,7 +144,17 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     Ok(Exit::Ok)
 }
 
-fn print(changes: &[Change], previous: bool, width: Option<usize>, json: bool) -> io::Result<()> {
+/// How changes are printed.
+#[derive(Clone, Copy)]
+struct Format {
+    /// Include the value that each change replaced.
+    previous: bool,
+    /// Maximum characters of a value in text.
+    width: Option<usize>,
+    json: bool,
+}
+
+fn print(changes: &[Change], Format { previous, width, json }: Format) -> io::Result<()> {
     let line = |change: &Change| match json {
         true => format!("{}\n", render::change_json(change, previous)),
         false => render::change_line(change, previous, width) + "\n",

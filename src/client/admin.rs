@@ -32,6 +32,13 @@ pub struct Admin {
     patience: Duration,
 }
 
+/// Whether a cluster map contains a table.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Presence {
+    Present,
+    Absent,
+}
+
 impl Admin {
     pub(super) fn new(core: Arc<Core>) -> Admin {
         let patience = core.options.admin_deadline;
@@ -97,7 +104,7 @@ impl Admin {
             })
             .await?;
         if !table.dry_run {
-            self.settle(&table.name, true).await;
+            self.settle(&table.name, Presence::Present).await;
         }
         Ok(created)
     }
@@ -106,7 +113,7 @@ impl Admin {
     pub async fn drop_table(&self, name: &str, dry_run: bool) -> Result<()> {
         self.ask(None, |node, until| async move { node.drop_table(name, dry_run, until).await }).await?;
         if !dry_run {
-            self.settle(name, false).await;
+            self.settle(name, Presence::Absent).await;
         }
         Ok(())
     }
@@ -125,7 +132,7 @@ impl Admin {
             })
             .await?;
         if !change.dry_run {
-            self.settle(&altered.table.name, true).await;
+            self.settle(&altered.table.name, Presence::Present).await;
         }
         Ok(altered)
     }
@@ -169,7 +176,7 @@ impl Admin {
             })
             .await?;
         if !view.dry_run {
-            self.settle(&created.table.table.name, true).await;
+            self.settle(&created.table.table.name, Presence::Present).await;
         }
         Ok(created)
     }
@@ -312,12 +319,13 @@ impl Admin {
         }
     }
 
-    /// Waits until this client's own cluster map contains the table, or no longer contains it if `there` is false.
-    async fn settle(&self, name: &str, there: bool) {
+    /// Waits until the table is present in this client's own cluster map, or absent from it.
+    async fn settle(&self, name: &str, desired: Presence) {
+        let present = desired == Presence::Present;
         let topologies = &self.core.topologies;
         let deadline = self.core.clock.now() + SETTLE_MAX;
         while self.core.clock.now() < deadline {
-            if topologies.current().as_ref().is_some_and(|map| map.table(name).is_some() == there) {
+            if topologies.current().as_ref().is_some_and(|map| map.table(name).is_some() == present) {
                 return;
             }
             let seen = topologies.ended();

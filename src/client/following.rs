@@ -67,6 +67,14 @@ struct Piece {
     pauses: Backoff,
 }
 
+/// The pause before the next request of a range.
+#[derive(Clone, Copy)]
+enum Delay {
+    None,
+    /// The previous request failed with a temporary error. The pause grows with each such error.
+    Backoff,
+}
+
 /// The state of one consumer.
 pub struct Following<A> {
     ask: A,
@@ -134,7 +142,7 @@ impl<A: Ask> Following<A> {
                 Ok(changes) => return self.page(changes),
                 Err(error) => {
                     let last = is_final(&error);
-                    self.ask_again(number, !last);
+                    self.ask_again(number, if last { Delay::None } else { Delay::Backoff });
                     if last {
                         return Err(error);
                     }
@@ -230,7 +238,7 @@ impl<A: Ask> Following<A> {
             if same {
                 let pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
                 self.pieces[number] = Some(Piece { part, proven, pauses });
-                self.ask_again(number, false);
+                self.ask_again(number, Delay::None);
             } else {
                 self.follow(part, proven);
             }
@@ -251,17 +259,20 @@ impl<A: Ask> Following<A> {
                 self.pieces.len() - 1
             }
         };
-        self.ask_again(number, false);
+        self.ask_again(number, Delay::None);
     }
 
-    /// Sends the next request for a range, after a pause if the previous one failed.
-    fn ask_again(&mut self, number: usize, failed: bool) {
+    /// Sends the next request for a range.
+    fn ask_again(&mut self, number: usize, delay: Delay) {
         let (Some(layout), Some(piece)) = (&self.layout, &mut self.pieces[number]) else { return };
         let alone = ChangesCursor { parts: vec![piece.part.clone()] };
         let cursor = Some(alone.encode(layout, &self.request.bounds));
         let wait = WAIT.min(self.request.wait);
         let question = self.ask.ask(ChangesRequest { cursor, after: None, wait, ..self.request.clone() });
-        let pause = if failed { piece.pauses.next() } else { Duration::ZERO };
+        let pause = match delay {
+            Delay::None => Duration::ZERO,
+            Delay::Backoff => piece.pauses.next(),
+        };
         let clock = self.clock.clone();
         self.asked.push(Box::pin(async move {
             if !pause.is_zero() {

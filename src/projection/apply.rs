@@ -79,6 +79,13 @@ impl Totals {
     }
 }
 
+/// One end of a range of rows.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum End {
+    First,
+    Last,
+}
+
 /// The stored rows, overlaid with the changes made so far.
 struct Above<'a> {
     rows: &'a dyn Members,
@@ -99,7 +106,8 @@ impl Above<'_> {
 
     /// The value of the first or the last row whose key begins with `prefix`. Rows that are not JSON are skipped: they
     /// would damage the row that their value is written into.
-    fn edge(&self, prefix: &[u8], last: bool) -> Result<Option<Bytes>> {
+    fn edge(&self, prefix: &[u8], end: End) -> Result<Option<Bytes>> {
+        let last = end == End::Last;
         let from = Bytes::copy_from_slice(prefix);
         let mut changed: Vec<(&Bytes, &Option<Bytes>)> =
             self.changed.range(from..).take_while(|(key, _)| key.starts_with(prefix)).collect();
@@ -141,7 +149,8 @@ impl Above<'_> {
                 FunctionKind::Sum => sums.next().copied().unwrap_or_default().to_string(),
                 FunctionKind::Min | FunctionKind::Max => {
                     let prefix = key::under(tag, &key::members_of(place));
-                    let found = self.edge(&prefix, told.what == FunctionKind::Max)?;
+                    let end = if told.what == FunctionKind::Max { End::Last } else { End::First };
+                    let found = self.edge(&prefix, end)?;
                     found.map_or_else(|| "null".to_owned(), |raw| String::from_utf8_lossy(&raw).into_owned())
                 }
             };
@@ -158,7 +167,7 @@ impl Above<'_> {
         let mut out: Vec<u8> = Vec::new();
         for (place, part) in parts.iter().enumerate() {
             let prefix = key::under(tag, &key::members_of_part(place));
-            if let Some(document) = self.edge(&prefix, false)? {
+            if let Some(document) = self.edge(&prefix, End::First)? {
                 out.push(if out.is_empty() { b'{' } else { b',' });
                 let mut name = String::new();
                 push_text(&mut name, part);

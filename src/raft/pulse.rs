@@ -62,6 +62,15 @@ impl LeaderActivity {
     }
 }
 
+/// What a replica knows of its leader at a beat.
+#[derive(Clone, Copy)]
+struct LeaderContact {
+    /// The replica knows which replica leads.
+    known: bool,
+    /// The leader has sent a message since the last beat.
+    active: bool,
+}
+
 /// Decides whether openraft's own timer runs.
 #[derive(Debug)]
 struct ElectionTimer {
@@ -75,11 +84,11 @@ impl ElectionTimer {
     }
 
     /// Whether the timer should run from this beat on.
-    fn at_beat(&mut self, part: GroupRole, leader_known: bool, heard: bool) -> bool {
-        self.silent = if heard { 0 } else { self.silent.saturating_add(1) };
+    fn at_beat(&mut self, part: GroupRole, leader: LeaderContact) -> bool {
+        self.silent = if leader.active { 0 } else { self.silent.saturating_add(1) };
         match part {
             GroupRole::Leader => false,
-            GroupRole::Follower | GroupRole::Learner => !leader_known || self.silent >= SILENT_BEATS_MAX,
+            GroupRole::Follower | GroupRole::Learner => !leader.known || self.silent >= SILENT_BEATS_MAX,
             GroupRole::Candidate | GroupRole::Stopped => true,
         }
     }
@@ -104,7 +113,7 @@ pub fn spawn(inner: &Arc<Inner>, clock: &Clock) -> Task<()> {
                 next += beat;
             }
             let (part, leader_known) = part_of(&status.borrow());
-            let run = ticking.at_beat(part, leader_known, inner.heard.take());
+            let run = ticking.at_beat(part, LeaderContact { known: leader_known, active: inner.heard.take() });
             inner.heard.steadily.store(ticking.silent < SILENT_BEATS_MAX, Ordering::Relaxed);
             inner.raft.runtime_config().tick(run);
             // If the core's queue is full, this call waits for a place in it like every other sender.
@@ -138,20 +147,24 @@ mod tests {
     use super::*;
     use crate::Timers;
 
+    const ACTIVE: LeaderContact = LeaderContact { known: true, active: true };
+    const SILENT: LeaderContact = LeaderContact { known: true, active: false };
+    const UNKNOWN: LeaderContact = LeaderContact { known: false, active: false };
+
     #[test]
     fn the_election_timer_stops_only_while_there_is_an_active_leader() {
         let mut ticking = ElectionTimer::new();
-        assert!(ticking.at_beat(GroupRole::Follower, true, false), "a started replica has received no message yet");
-        assert!(!ticking.at_beat(GroupRole::Follower, true, true));
-        assert!(!ticking.at_beat(GroupRole::Follower, true, false), "one missing heartbeat is tolerated");
-        assert!(ticking.at_beat(GroupRole::Follower, true, false), "two missing heartbeats are a silence");
-        assert!(ticking.at_beat(GroupRole::Follower, true, false));
-        assert!(!ticking.at_beat(GroupRole::Learner, true, true));
-        assert!(ticking.at_beat(GroupRole::Follower, false, true), "no leader is known");
-        assert!(ticking.at_beat(GroupRole::Candidate, false, false));
-        assert!(!ticking.at_beat(GroupRole::Leader, true, false), "a leader needs no election timer");
+        assert!(ticking.at_beat(GroupRole::Follower, SILENT), "a started replica has received no message yet");
+        assert!(!ticking.at_beat(GroupRole::Follower, ACTIVE));
+        assert!(!ticking.at_beat(GroupRole::Follower, SILENT), "one missing heartbeat is tolerated");
+        assert!(ticking.at_beat(GroupRole::Follower, SILENT), "two missing heartbeats are a silence");
+        assert!(ticking.at_beat(GroupRole::Follower, SILENT));
+        assert!(!ticking.at_beat(GroupRole::Learner, ACTIVE));
+        assert!(ticking.at_beat(GroupRole::Follower, LeaderContact { active: true, ..UNKNOWN }), "no leader is known");
+        assert!(ticking.at_beat(GroupRole::Candidate, UNKNOWN));
+        assert!(!ticking.at_beat(GroupRole::Leader, SILENT), "a leader needs no election timer");
         assert!(
-            ticking.at_beat(GroupRole::Follower, true, false),
+            ticking.at_beat(GroupRole::Follower, SILENT),
             "a deposed leader has received no message for several beats"
         );
     }

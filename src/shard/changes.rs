@@ -74,7 +74,7 @@ pub struct ShardChanges {
 /// The result of [`Shard::look`]: what is available without waiting.
 enum Look {
     /// A page, possibly empty, and whether more changes are available.
-    Page(ShardChanges, bool),
+    Page { page: ShardChanges, more: bool },
     /// Search the stored versions for changes, starting with this step.
     Search(Step),
     /// This replica has not reached the consumer's position.
@@ -112,14 +112,14 @@ impl Shard {
             // Take the proof before reading the state, so that the state is at least as new as the proof says.
             let proof = self.proof(epoch);
             let (page, rest) = match self.look(epoch, &request)? {
-                Look::Page(page, more) if request.with_replaced => {
+                Look::Page { page, more } if request.with_replaced => {
                     let told = page.position.clone();
                     let page = self.with_replaced(page, &request).await?;
                     let rest = if more || page.position != told { Rest::Here } else { Rest::None };
                     (page, rest)
                 }
-                Look::Page(page, true) => (page, Rest::Here),
-                Look::Page(page, false) => (page, Rest::None),
+                Look::Page { page, more: true } => (page, Rest::Here),
+                Look::Page { page, more: false } => (page, Rest::None),
                 Look::Search(step) => (self.search(step, &request).await?, Rest::Here),
                 Look::Behind => {
                     (ShardChanges { changes: Vec::new(), position: request.position.clone() }, Rest::Elsewhere)
@@ -199,7 +199,8 @@ impl Shard {
                 page_of(&commands, more, newest, request)
             }
             None if newest == *after => {
-                Look::Page(ShardChanges { changes: Vec::new(), position: request.position.clone() }, false)
+                let page = ShardChanges { changes: Vec::new(), position: request.position.clone() };
+                Look::Page { page, more: false }
             }
             None => Look::Search(Step { upto: newest, before: request.end.clone(), whole: false }),
         })
@@ -289,7 +290,7 @@ fn page_of(commands: &[Arc<Applied>], more: bool, newest: Timestamp, request: &F
             if page.changes.len() > limits.changes_max || bytes >= limits.bytes_max {
                 // The last change does not fit into the page, so remove it.
                 page.cut(page.changes.len() - 1);
-                return Look::Page(page, true);
+                return Look::Page { page, more: true };
             }
             bytes += page.changes.last().map_or(0, ChangedVersion::bytes);
         }
@@ -297,5 +298,5 @@ fn page_of(commands: &[Arc<Applied>], more: bool, newest: Timestamp, request: &F
     if more && let Some(last) = commands.last() {
         page.position = Position::after(last.timestamp);
     }
-    Look::Page(page, more)
+    Look::Page { page, more }
 }

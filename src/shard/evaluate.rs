@@ -105,7 +105,7 @@ impl Scratch<'_> {
         if self.changed(start, end).nth(limits.rows_max).is_some() {
             return Ok(None);
         }
-        let page = mvcc::scan(self.reader, start, end, Timestamp::MAX, 0, false, limits)?;
+        let page = mvcc::scan_ascending(self.reader, start, end, Timestamp::MAX, 0, limits)?;
         if page.next.is_some() {
             return Ok(None);
         }
@@ -128,7 +128,7 @@ impl Scratch<'_> {
         let mut from = Some(start.clone());
         while let Some(start) = from.filter(|_| keys.len() < rows_max) {
             let limits = mvcc::ScanLimits { rows_max, bytes_max: usize::MAX, count_only: false };
-            let page = mvcc::scan(self.reader, &start, end, Timestamp::MAX, 0, false, limits)?;
+            let page = mvcc::scan_ascending(self.reader, &start, end, Timestamp::MAX, 0, limits)?;
             let known = page.rows.into_iter().map(|(key, _)| key).filter(|key| !self.found.contains_key(key));
             keys.extend(known.take(rows_max - keys.len()));
             from = page.next;

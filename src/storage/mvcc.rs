@@ -229,6 +229,19 @@ pub fn scan(
     Ok(page.result)
 }
 
+/// Like [`scan`], in ascending order.
+pub fn scan_ascending(
+    reader: &dyn Reader,
+    start: &[u8],
+    end: &[u8],
+    at: Timestamp,
+    now_ms: u64,
+    limits: ScanLimits,
+) -> Result<ScanResult> {
+    let reverse = false;
+    scan(reader, start, end, at, now_ms, reverse, limits)
+}
+
 struct Page {
     result: ScanResult,
     bytes: usize,

@@ -43,7 +43,7 @@ use trivet_wire::admin::NewTable;
 
 use self::pace::{Length, Pace};
 use self::processes::{Usage, cpu_between, usage};
-use self::record::{Recorder, Stall};
+use self::record::{InWindow, Recorder, Stall};
 use self::report::{Report, Servers, Settings};
 use self::target::{Target, Trivet};
 use self::workload::{Distribution, Kind, Mix, Numbers, SCAN_ROWS_MAX, Workload};
@@ -509,6 +509,7 @@ async fn work(shared: Arc<Shared>, mut target: Target, mut numbers: Numbers, num
         if result.is_ok() {
             shared.stall.acknowledged(now - pace.start());
         }
-        recorder.lock().note(kind, now - begin.at, result, begin.measured, pace.measures(now));
+        let in_window = InWindow { begun: begin.measured, ended: pace.measures(now) };
+        recorder.lock().note(kind, now - begin.at, result, in_window);
     }
 }

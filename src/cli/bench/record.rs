@@ -29,6 +29,20 @@ pub enum Done {
 /// Reason why an operation failed.
 pub type Failure = Cow<'static, str>;
 
+/// Which ends of an operation lie inside the measured window.
+#[derive(Clone, Copy, Debug)]
+pub struct InWindow {
+    /// The operation started, or was due to start, inside the window. Only then is its latency recorded.
+    pub begun: bool,
+    /// The operation was answered inside the window. Only then does it count towards the rate.
+    pub ended: bool,
+}
+
+impl InWindow {
+    /// The whole operation lies inside the window.
+    pub const WHOLE: InWindow = InWindow { begun: true, ended: true };
+}
+
 /// Figures recorded by the workers of one thread.
 #[derive(Debug, Default)]
 pub struct Recorder {
@@ -52,9 +66,9 @@ impl Default for Notes {
 }
 
 impl Recorder {
-    /// Records an operation. Its latency is recorded only if it started, or was due to start, inside the measured
-    /// window (`begun`). It counts towards the rate only if it was answered inside the window (`ended`).
-    pub fn note(&mut self, kind: Kind, latency: Duration, result: Result<Done, Failure>, begun: bool, ended: bool) {
+    /// Records an operation.
+    pub fn note(&mut self, kind: Kind, latency: Duration, result: Result<Done, Failure>, in_window: InWindow) {
+        let InWindow { begun, ended } = in_window;
         match result {
             Ok(done) => {
                 let notes = self.kinds.entry(kind).or_default();
@@ -191,12 +205,12 @@ mod tests {
         let mut recorder = Recorder::default();
         let ms = Duration::from_millis;
         for latency in 1..=100 {
-            recorder.note(Kind::Read, ms(latency), Ok(Done::Effect), true, latency <= 50);
+            recorder.note(Kind::Read, ms(latency), Ok(Done::Effect), InWindow { begun: true, ended: latency <= 50 });
         }
-        recorder.note(Kind::Read, ms(9_999), Ok(Done::Effect), false, false);
-        recorder.note(Kind::Write, ms(1), Ok(Done::Conflict), true, true);
-        recorder.note(Kind::Write, ms(1), Ok(Done::Conflict), false, false);
-        recorder.note(Kind::Write, ms(1), Err("NO_QUORUM".into()), true, true);
+        recorder.note(Kind::Read, ms(9_999), Ok(Done::Effect), InWindow { begun: false, ended: false });
+        recorder.note(Kind::Write, ms(1), Ok(Done::Conflict), InWindow::WHOLE);
+        recorder.note(Kind::Write, ms(1), Ok(Done::Conflict), InWindow { begun: false, ended: false });
+        recorder.note(Kind::Write, ms(1), Err("NO_QUORUM".into()), InWindow::WHOLE);
         let mut merged = Recorder::default();
         merged.merge(&recorder);
         let (by_kind, all) = merged.figures(ms(2_000));

@@ -24,7 +24,7 @@ use trivet_client::Table;
 
 use super::journal::{Counts, End, Entry, Finding, Journal, Oracle, Puts};
 use super::pace::Pace;
-use super::record::{Done, Figures, Recorder, Stall};
+use super::record::{Done, Figures, InWindow, Recorder, Stall};
 use super::workload::{Kind, Numbers, Workload};
 use super::{Args, table as ensure_table};
 use crate::common::exit::{Ended, Exit, Stop};
@@ -250,7 +250,7 @@ impl Owner {
             shared.stall.acknowledged(now - shared.pace.start());
         }
         let result = result.map(|()| Done::Effect).map_err(|error| error.reason.as_str().into());
-        shared.recorder.lock().note(kind, now - begun, result, true, true);
+        shared.recorder.lock().note(kind, now - begun, result, InWindow::WHOLE);
         now
     }
 

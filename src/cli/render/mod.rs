@@ -26,6 +26,15 @@ pub use monitoring::{missing_nodes, slow_call_json, slow_calls};
 pub use rules::{forecast_json, forecasts, rules, rules_json};
 pub use views::{Finding, verification, verification_json, view, view_json, view_pausing, view_progress, views};
 
+/// What a `pause` or `resume` command requests.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PauseAction {
+    /// Stop the background work.
+    Pause,
+    /// Continue it.
+    Resume,
+}
+
 /// A text table: a header and rows, each column as wide as its widest cell.
 pub struct Table {
     grid: Grid,

@@ -5,7 +5,7 @@ use trivet_base::types::ShardId;
 use trivet_wire::admin::{UnfitDocument, ViewDetails, ViewLag, ViewState, ViewVerification};
 
 use super::cluster::{missing_copies, shards, table_json};
-use super::{Table, documents};
+use super::{PauseAction, Table, documents};
 use crate::common::text;
 use crate::common::time::show_duration_ms;
 
@@ -154,19 +154,21 @@ fn unfit_json(document: &UnfitDocument) -> Value {
 }
 
 /// The result of pausing or resuming the maintenance of a view. With `dry_run`, the text says what would change.
-pub fn view_pausing(view: &ViewDetails, paused: bool, dry_run: bool) -> String {
+pub fn view_pausing(view: &ViewDetails, action: PauseAction, dry_run: bool) -> String {
     let name = &view.table.table.name;
     let is_paused = view.state == ViewState::Paused;
-    match (dry_run, paused) {
-        (false, true) => {
+    match (dry_run, action) {
+        (false, PauseAction::Pause) => {
             format!("paused the maintenance of view {name}: its data gets older until `trivet view resume {name}`\n")
         }
-        (false, false) => format!("resumed the maintenance of view {name}; it is {}\n", view.state.as_str()),
-        (true, _) if paused == is_paused => {
+        (false, PauseAction::Resume) => {
+            format!("resumed the maintenance of view {name}; it is {}\n", view.state.as_str())
+        }
+        (true, _) if (action == PauseAction::Pause) == is_paused => {
             format!("nothing would change: view {name} is {}\n", view.state.as_str())
         }
-        (true, true) => format!("would pause the maintenance of view {name}: its data would get older\n"),
-        (true, false) => format!("would resume the maintenance of view {name}\n"),
+        (true, PauseAction::Pause) => format!("would pause the maintenance of view {name}: its data would get older\n"),
+        (true, PauseAction::Resume) => format!("would resume the maintenance of view {name}\n"),
     }
 }
 
@@ -389,12 +391,12 @@ mod tests {
         text.push(seen.map(|view| view_progress(view) + "\n").concat());
         let mut said = String::new();
         for view in [&ready, &resting] {
-            for paused in [true, false] {
-                said += &view_pausing(view, paused, true);
+            for action in [PauseAction::Pause, PauseAction::Resume] {
+                said += &view_pausing(view, action, true);
             }
         }
-        said += &view_pausing(&resting, true, false);
-        said += &view_pausing(&ready, false, false);
+        said += &view_pausing(&resting, PauseAction::Pause, false);
+        said += &view_pausing(&ready, PauseAction::Resume, false);
         text.push(said);
         crate::golden!("golden/views.txt", &text.join("----\n"));
     }

@@ -10,38 +10,41 @@ use trivet_wire::{Credentials, RESPONSE_BYTES_MAX};
 
 use super::Connection;
 use super::link::{Failed, open};
-use super::unary::{plain, timed};
+use super::unary::{CallKind, plain, timed};
 
 impl Connection {
     /// Returns the identity that the node sees.
     pub async fn who_am_i(&self, deadline: Instant) -> Result<WhoAmIResponse> {
         let (channel, patience) = self.channel(deadline).await?;
-        plain(AuthClient::new(channel).who_am_i(timed(v1::WhoAmIRequest {}, patience)).await, false)
+        plain(AuthClient::new(channel).who_am_i(timed(v1::WhoAmIRequest {}, patience)).await, CallKind::Read)
     }
 
     /// Returns all roles, users and tokens.
     pub async fn list_access(&self, deadline: Instant) -> Result<AccessList> {
         let (channel, patience) = self.channel(deadline).await?;
         let mut auth = AuthClient::new(channel).max_decoding_message_size(RESPONSE_BYTES_MAX);
-        plain(auth.list(timed(v1::ListAccessRequest {}, patience)).await, false)
+        plain(auth.list(timed(v1::ListAccessRequest {}, patience)).await, CallKind::Read)
     }
 
     /// Changes a role, a user, a token or a setting.
     pub async fn change_access(&self, change: AccessChange, deadline: Instant) -> Result<IssuedToken> {
         let (channel, patience) = self.channel(deadline).await?;
-        plain(AuthClient::new(channel).change(timed(v1::AccessChange { change: Some(change) }, patience)).await, true)
+        plain(
+            AuthClient::new(channel).change(timed(v1::AccessChange { change: Some(change) }, patience)).await,
+            CallKind::Write,
+        )
     }
 
     /// Returns the callers without an identity.
     pub async fn callers(&self, deadline: Instant) -> Result<CallersResponse> {
         let (channel, patience) = self.channel(deadline).await?;
-        plain(AuthClient::new(channel).callers(timed(v1::CallersRequest {}, patience)).await, false)
+        plain(AuthClient::new(channel).callers(timed(v1::CallersRequest {}, patience)).await, CallKind::Read)
     }
 
     /// Revokes the token of this connection if a login has issued it.
     pub async fn logout(&self, deadline: Instant) -> Result<()> {
         let (channel, patience) = self.channel(deadline).await?;
-        plain(AuthClient::new(channel).logout(timed(v1::LogoutRequest {}, patience)).await, true).map(drop)
+        plain(AuthClient::new(channel).logout(timed(v1::LogoutRequest {}, patience)).await, CallKind::Write).map(drop)
     }
 
     /// Logs in at one node. This needs a connection without a pipelined stream, which requires an identity.
@@ -54,7 +57,7 @@ impl Connection {
         let unavailable = |why: &str| Error::new(Reason::NotReady, format!("the node at {address} {why}"));
         let call = async {
             let channel = open(address, credentials).await.map_err(|Failed { why, .. }| unavailable(&why))?;
-            plain(AuthClient::new(channel).login(timed(request, timeout)).await, false)
+            plain(AuthClient::new(channel).login(timed(request, timeout)).await, CallKind::Read)
         };
         runtime::timeout(timeout, call).await.unwrap_or_else(|| Err(unavailable("does not answer")))
     }

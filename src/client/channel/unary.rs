@@ -24,6 +24,15 @@ use super::{Connection, late, weigh};
 use crate::metrics;
 use crate::origin::Origin;
 
+/// Whether a call may change something. This decides the error for a call that gets no response.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum CallKind {
+    /// The call can be repeated without a second effect.
+    Read,
+    /// Without a response, the call fails with `RESULT_UNDETERMINED`.
+    Write,
+}
+
 impl Connection {
     /// Sends `request` for `table` as a unary call. The errors are those of [`Connection::call`]. A write without a
     /// response fails with `RESULT_UNDETERMINED`, unless there was no connection.
@@ -41,24 +50,24 @@ impl Connection {
     ) -> Result<Response> {
         weigh(request)?;
         let (channel, patience) = self.channel(deadline).await?;
-        let write = matches!(request, Request::Write(_));
+        let kind = if matches!(request, Request::Write(_)) { CallKind::Write } else { CallKind::Read };
         let call = encode_call(0, table, request, patience, false).call;
         let mut kv = sized(KvClient::new(channel));
         ::metrics::counter!(metrics::CALLS).increment(1);
         match call {
-            Some(Call::Get(question)) => plain(kv.get(data(question, patience, origin)?).await, write)?.try_into(),
+            Some(Call::Get(question)) => plain(kv.get(data(question, patience, origin)?).await, kind)?.try_into(),
             Some(Call::BatchGet(question)) => {
-                plain(kv.batch_get(data(question, patience, origin)?).await, write)?.try_into()
+                plain(kv.batch_get(data(question, patience, origin)?).await, kind)?.try_into()
             }
-            Some(Call::Write(question)) => plain(kv.batch(data(question, patience, origin)?).await, write)?.try_into(),
+            Some(Call::Write(question)) => plain(kv.batch(data(question, patience, origin)?).await, kind)?.try_into(),
             Some(Call::ScanPage(question)) => {
-                plain(kv.scan_page(data(question, patience, origin)?).await, write)?.try_into()
+                plain(kv.scan_page(data(question, patience, origin)?).await, kind)?.try_into()
             }
             Some(Call::History(question)) => {
-                plain(kv.history(data(question, patience, origin)?).await, write)?.try_into()
+                plain(kv.history(data(question, patience, origin)?).await, kind)?.try_into()
             }
             Some(Call::Changes(question)) => {
-                plain(kv.changes_page(data(question, patience, origin)?).await, write)?.try_into()
+                plain(kv.changes_page(data(question, patience, origin)?).await, kind)?.try_into()
             }
             None => Err(Error::internal("the request was not encoded as a call")),
         }
@@ -68,7 +77,7 @@ impl Connection {
     pub async fn topology(&self, deadline: Instant) -> Result<Topology> {
         let (channel, patience) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
-        let mut answer = plain(cluster.topology(timed(v1::TopologyRequest {}, patience)).await, false)?;
+        let mut answer = plain(cluster.topology(timed(v1::TopologyRequest {}, patience)).await, CallKind::Read)?;
         if let Some(rules) = answer.rules.take() {
             self.link().rules.learn(rules.into());
         }
@@ -79,7 +88,7 @@ impl Connection {
     pub async fn status(&self, deadline: Instant) -> Result<ClusterStatus> {
         let (channel, patience) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
-        plain(cluster.status(timed(v1::StatusRequest {}, patience)).await, false)?.try_into()
+        plain(cluster.status(timed(v1::StatusRequest {}, patience)).await, CallKind::Read)?.try_into()
     }
 
     /// Returns the latest slow calls of all nodes: see [`Admin::slow_calls`](crate::Admin::slow_calls).
@@ -100,7 +109,7 @@ impl Connection {
         let (channel, patience) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
         let question = v1::DescribeShardRequest { shard: shard.0 };
-        Ok(plain(cluster.describe_shard(timed(question, patience)).await, false)?.into())
+        Ok(plain(cluster.describe_shard(timed(question, patience)).await, CallKind::Read)?.into())
     }
 
     /// Returns the checksums of a shard's replicas.
@@ -108,7 +117,7 @@ impl Connection {
         let (channel, patience) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
         let question = v1::ChecksumRequest { shard: shard.0 };
-        Ok(plain(cluster.checksum(timed(question, patience)).await, false)?.into())
+        Ok(plain(cluster.checksum(timed(question, patience)).await, CallKind::Read)?.into())
     }
 
     /// Splits a shard.
@@ -122,7 +131,7 @@ impl Connection {
         let (channel, patience) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
         let question = v1::SplitShardRequest { shard: shard.0, at: at.encode(), dry_run };
-        plain(cluster.split_shard(timed(question, patience)).await, true)?.try_into()
+        plain(cluster.split_shard(timed(question, patience)).await, CallKind::Write)?.try_into()
     }
 
     /// Requests that shard `left` absorbs the adjacent shard `right`.
@@ -136,7 +145,7 @@ impl Connection {
         let (channel, patience) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
         let question = v1::MergeShardsRequest { left: left.0, right: right.0, dry_run };
-        let answer = plain(cluster.merge_shards(timed(question, patience)).await, true)?;
+        let answer = plain(cluster.merge_shards(timed(question, patience)).await, CallKind::Write)?;
         answer.shard.map(Into::into).ok_or_else(|| {
             Error::internal("the response has no shard; check that client and server versions are compatible")
         })
@@ -154,7 +163,7 @@ impl Connection {
         let (channel, patience) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
         let question = v1::MoveShardRequest { shard: shard.0, from_node: from.0, to_node: to.0, dry_run };
-        let answer = plain(cluster.move_shard(timed(question, patience)).await, true)?;
+        let answer = plain(cluster.move_shard(timed(question, patience)).await, CallKind::Write)?;
         answer.shard.map(Into::into).ok_or_else(|| {
             Error::internal("the response has no shard; check that client and server versions are compatible")
         })
@@ -164,7 +173,7 @@ impl Connection {
     pub async fn balance(&self, deadline: Instant) -> Result<BalanceReport> {
         let (channel, patience) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
-        Ok(plain(cluster.balance(timed(v1::BalanceRequest {}, patience)).await, false)?.into())
+        Ok(plain(cluster.balance(timed(v1::BalanceRequest {}, patience)).await, CallKind::Read)?.into())
     }
 
     /// Pauses or resumes automatic balancing.
@@ -172,7 +181,7 @@ impl Connection {
         let (channel, patience) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
         let wish = v1::SetBalancingRequest { paused };
-        plain(cluster.set_balancing(timed(wish, patience)).await, true).map(|_| ())
+        plain(cluster.set_balancing(timed(wish, patience)).await, CallKind::Write).map(|_| ())
     }
 
     /// Sets the desired state of a node: `serving`, `spare` or `draining`.
@@ -186,7 +195,7 @@ impl Connection {
         let (channel, patience) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
         let wish = v1::SetStandingRequest { node: node.0, standing: standing.to_owned(), dry_run };
-        Ok(plain(cluster.set_standing(timed(wish, patience)).await, true)?.into())
+        Ok(plain(cluster.set_standing(timed(wish, patience)).await, CallKind::Write)?.into())
     }
 
     /// Removes a node from the cluster. The node must hold no replica except that of the catalog.
@@ -194,34 +203,34 @@ impl Connection {
         let (channel, patience) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
         let wish = v1::DecommissionRequest { node: node.0, dry_run };
-        plain(cluster.decommission(timed(wish, patience)).await, true).map(|_| ())
+        plain(cluster.decommission(timed(wish, patience)).await, CallKind::Write).map(|_| ())
     }
 
     /// Raises the feature level of the cluster.
     pub async fn upgrade(&self, dry_run: bool, deadline: Instant) -> Result<LevelReport> {
         let (channel, patience) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
-        Ok(plain(cluster.upgrade(timed(v1::UpgradeRequest { dry_run }, patience)).await, true)?.into())
+        Ok(plain(cluster.upgrade(timed(v1::UpgradeRequest { dry_run }, patience)).await, CallKind::Write)?.into())
     }
 
     /// Keeps the history of tables for a backup.
     pub async fn hold_history(&self, hold: HistoryHold, deadline: Instant) -> Result<()> {
         let (channel, patience) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
-        plain(cluster.hold_history(timed(hold.into(), patience)).await, true).map(|_| ())
+        plain(cluster.hold_history(timed(hold.into(), patience)).await, CallKind::Write).map(|_| ())
     }
 
     /// Changes the rules, or observes what new ones would do.
     pub async fn apply_rules(&self, change: RulesChange, deadline: Instant) -> Result<RulesReport> {
         let (channel, patience) = self.channel(deadline).await?;
-        let write = !change.dry_run;
-        Ok(plain(rules(channel).apply(timed(change.into(), patience)).await, write)?.into())
+        let kind = if change.dry_run { CallKind::Read } else { CallKind::Write };
+        Ok(plain(rules(channel).apply(timed(change.into(), patience)).await, kind)?.into())
     }
 
     /// Returns the rules that this node follows.
     pub async fn list_rules(&self, deadline: Instant) -> Result<RuleSet> {
         let (channel, patience) = self.channel(deadline).await?;
-        Ok(plain(rules(channel).list(timed(v1::ListRulesRequest {}, patience)).await, false)?.into())
+        Ok(plain(rules(channel).list(timed(v1::ListRulesRequest {}, patience)).await, CallKind::Read)?.into())
     }
 
     /// Transfers the leadership of a shard to its voter on node `to`.
@@ -229,14 +238,14 @@ impl Connection {
         let (channel, patience) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
         let question = v1::TransferLeaderRequest { shard: shard.0, to_node: to.0 };
-        plain(cluster.transfer_leader(timed(question, patience)).await, true).map(|_| ())
+        plain(cluster.transfer_leader(timed(question, patience)).await, CallKind::Write).map(|_| ())
     }
 
     /// Creates a table.
     pub async fn create_table(&self, table: NewTable, deadline: Instant) -> Result<TableDetails> {
         let (channel, patience) = self.channel(deadline).await?;
         let mut tables = tables(channel);
-        plain(tables.create(timed(table.encode(), patience)).await, true)?.try_into()
+        plain(tables.create(timed(table.encode(), patience)).await, CallKind::Write)?.try_into()
     }
 
     /// Drops a table.
@@ -244,14 +253,14 @@ impl Connection {
         let (channel, patience) = self.channel(deadline).await?;
         let mut tables = tables(channel);
         let question = v1::DropTableRequest { name: name.to_owned(), dry_run };
-        plain(tables.drop(timed(question, patience)).await, true).map(|_| ())
+        plain(tables.drop(timed(question, patience)).await, CallKind::Write).map(|_| ())
     }
 
     /// Changes a table.
     pub async fn alter_table(&self, change: TableChange, deadline: Instant) -> Result<TableDetails> {
         let (channel, patience) = self.channel(deadline).await?;
         let mut tables = tables(channel);
-        plain(tables.alter(timed(change.into(), patience)).await, true)?.try_into()
+        plain(tables.alter(timed(change.into(), patience)).await, CallKind::Write)?.try_into()
     }
 
     /// Empties a table.
@@ -259,7 +268,7 @@ impl Connection {
         let (channel, patience) = self.channel(deadline).await?;
         let mut tables = tables(channel);
         let question = v1::TruncateTableRequest { name: name.to_owned(), dry_run };
-        plain(tables.truncate(timed(question, patience)).await, true)?.try_into()
+        plain(tables.truncate(timed(question, patience)).await, CallKind::Write)?.try_into()
     }
 
     /// Returns a table with its shards.
@@ -267,14 +276,14 @@ impl Connection {
         let (channel, patience) = self.channel(deadline).await?;
         let mut tables = tables(channel);
         let question = v1::DescribeTableRequest { name: name.to_owned() };
-        plain(tables.describe(timed(question, patience)).await, false)?.try_into()
+        plain(tables.describe(timed(question, patience)).await, CallKind::Read)?.try_into()
     }
 
     /// Returns all tables.
     pub async fn list_tables(&self, deadline: Instant) -> Result<Vec<TableDetails>> {
         let (channel, patience) = self.channel(deadline).await?;
         let mut tables = tables(channel);
-        let answer = plain(tables.list(timed(v1::ListTablesRequest::default(), patience)).await, false)?;
+        let answer = plain(tables.list(timed(v1::ListTablesRequest::default(), patience)).await, CallKind::Read)?;
         answer.tables.into_iter().map(TryInto::try_into).collect()
     }
 
@@ -282,7 +291,7 @@ impl Connection {
     pub async fn create_view(&self, view: NewView, deadline: Instant) -> Result<ViewDetails> {
         let (channel, patience) = self.channel(deadline).await?;
         let mut views = views(channel);
-        plain(views.create(timed(view.encode(), patience)).await, true)?.try_into()
+        plain(views.create(timed(view.encode(), patience)).await, CallKind::Write)?.try_into()
     }
 
     /// Returns a view and the sources that it lags behind.
@@ -290,14 +299,14 @@ impl Connection {
         let (channel, patience) = self.channel(deadline).await?;
         let mut views = views(channel);
         let question = v1::DescribeViewRequest { name: name.to_owned() };
-        plain(views.describe(timed(question, patience)).await, false)?.try_into()
+        plain(views.describe(timed(question, patience)).await, CallKind::Read)?.try_into()
     }
 
     /// Returns all views.
     pub async fn list_views(&self, deadline: Instant) -> Result<Vec<ViewDetails>> {
         let (channel, patience) = self.channel(deadline).await?;
         let mut views = views(channel);
-        let answer = plain(views.list(timed(v1::ListViewsRequest::default(), patience)).await, false)?;
+        let answer = plain(views.list(timed(v1::ListViewsRequest::default(), patience)).await, CallKind::Read)?;
         answer.views.into_iter().map(TryInto::try_into).collect()
     }
 
@@ -306,7 +315,7 @@ impl Connection {
         let (channel, patience) = self.channel(deadline).await?;
         let mut views = views(channel);
         let wish = v1::PauseViewRequest { name: name.to_owned(), paused };
-        plain(views.pause(timed(wish, patience)).await, true)?.try_into()
+        plain(views.pause(timed(wish, patience)).await, CallKind::Write)?.try_into()
     }
 
     /// Compares a view, or one of its shards, with the sources, and corrects differing rows if `repair` is true.
@@ -320,7 +329,8 @@ impl Connection {
         let (channel, patience) = self.channel(deadline).await?;
         let mut views = views(channel);
         let wish = v1::VerifyViewRequest { name: name.to_owned(), shard: shard.map(|shard| shard.0), repair };
-        plain(views.verify(timed(wish, patience)).await, repair)?.try_into()
+        let kind = if repair { CallKind::Write } else { CallKind::Read };
+        plain(views.verify(timed(wish, patience)).await, kind)?.try_into()
     }
 
     /// Waits for the channel. Returns it with the time that remains until the deadline.
@@ -371,10 +381,10 @@ pub(super) fn timed<Q>(question: Q, patience: std::time::Duration) -> Message<Q>
     message
 }
 
-pub(super) fn plain<T>(reply: Result<Reply<T>, Status>, write: bool) -> Result<T> {
+pub(super) fn plain<T>(reply: Result<Reply<T>, Status>, kind: CallKind) -> Result<T> {
     reply.map(Reply::into_inner).map_err(|status| {
         // Without a connection, nothing was sent.
-        error_of_status(&status, write && !never_connected(&status))
+        error_of_status(&status, kind == CallKind::Write && !never_connected(&status))
     })
 }
 
@@ -383,7 +393,7 @@ fn of_newer_build<T>(reply: Result<Reply<T>, Status>) -> Result<T> {
     if reply.as_ref().is_err_and(|status| status.code() == tonic::Code::Unimplemented) {
         return Err(Error::new(Reason::NotReady, "the node's build does not know this call: upgrade the node"));
     }
-    plain(reply, false)
+    plain(reply, CallKind::Read)
 }
 
 fn never_connected(status: &Status) -> bool {

@@ -164,7 +164,7 @@ fn catalog_rows(reader: &dyn Reader, revision: Timestamp) -> Result<Rows> {
     let mut rows = Rows::new();
     loop {
         let limits = mvcc::ScanLimits { rows_max: PAGE_ROWS, bytes_max: PAGE_BYTES, count_only: false };
-        let page = mvcc::scan(reader, &start, &end, revision, 0, false, limits)?;
+        let page = mvcc::scan_ascending(reader, &start, &end, revision, 0, limits)?;
         for (encoded, version) in page.rows {
             let Some(value) = version.value else { continue };
             // Rows of unknown kinds are not always text. They are skipped, because recovery does not need them.

@@ -71,7 +71,7 @@ pub(super) async fn read(member: &Member, revision: Timestamp) -> Result<Directo
         let mut rows: Vec<(Bytes, Timestamp, Bytes)> = Vec::new();
         loop {
             let limits = mvcc::ScanLimits { rows_max: PAGE_ROWS, bytes_max: PAGE_BYTES, count_only: false };
-            let page = mvcc::scan(&*engine, &start, &end, revision, now_ms, false, limits)?;
+            let page = mvcc::scan_ascending(&*engine, &start, &end, revision, now_ms, limits)?;
             for (encoded, version) in page.rows {
                 let Some(value) = version.value else { continue };
                 rows.push((layout.decode(&encoded)?, version.timestamp, value));

@@ -117,7 +117,7 @@ impl Monitor {
         let (took_us, counts) = (call.watch.took_us(), call.usage != Usage::Poll);
         // The node that has forwarded a call counts it.
         if let Some((table, _)) = call.watch.place().filter(|_| counts && !call.forwarded) {
-            self.tables.count(table, call.usage == Usage::Write, failure.is_some(), took_us);
+            self.tables.count(table, call.usage, failure.is_some(), took_us);
         }
         let slow = counts && took_us >= self.slow_us.load(Ordering::Relaxed);
         if slow || call.trace.is_some() {

@@ -107,7 +107,7 @@ fn led(member: &Member) -> impl Iterator<Item = Arc<Shard>> + use<> {
 async fn row_bytes(shard: &Shard, now_ms: u64) -> Option<u64> {
     let (engine, state) = (shard.engine().clone(), shard.state());
     let limits = ScanLimits { rows_max: WEIGHED_MAX, bytes_max: SAMPLE_BYTES as usize, count_only: false };
-    let scan = move || mvcc::scan(&*engine, &state.start, &state.end, state.last_timestamp, now_ms, false, limits);
+    let scan = move || mvcc::scan_ascending(&*engine, &state.start, &state.end, state.last_timestamp, now_ms, limits);
     let rows = spawn_blocking(scan).await.ok()?.ok()?.rows;
     let bytes: usize =
         rows.iter().map(|(key, row)| key.len() + row.value.as_ref().map_or(0, |value| value.len())).sum();
@@ -126,7 +126,7 @@ async fn estimate(shard: &Shard, member: &Member) -> Option<u64> {
         let (engine, state) = (shard.engine().clone(), state.clone());
         let step = move || {
             let limits = ScanLimits { rows_max: usize::MAX, bytes_max: SAMPLE_BYTES as usize, count_only };
-            let page = mvcc::scan(&*engine, &from, &state.end, state.last_timestamp, now_ms, false, limits).ok()?;
+            let page = mvcc::scan_ascending(&*engine, &from, &state.end, state.last_timestamp, now_ms, limits).ok()?;
             let sampled = engine.bytes_in(&state.start, page.next.as_ref().unwrap_or(&state.end)).ok()?;
             Some((page, sampled, engine.bytes_in(&state.start, &state.end).ok()?))
         };

@@ -14,6 +14,7 @@ use trivet_base::runtime::sleep;
 use trivet_base::types::{ShardId, TableId};
 
 use super::busiest::{Busiest, Counts};
+use super::calls::Usage;
 use super::rows::ShardSize;
 use crate::membership::Member;
 use crate::peers::ask::Question;
@@ -79,9 +80,9 @@ pub(super) struct Tables {
 }
 
 impl Tables {
-    pub(super) fn count(&self, table: TableId, write: bool, failed: bool, took_us: u64) {
+    pub(super) fn count(&self, table: TableId, usage: Usage, failed: bool, took_us: u64) {
         if let Some(counters) = self.counters.load().get(&table) {
-            let counters = &counters[usize::from(write)];
+            let counters = &counters[usize::from(usage == Usage::Write)];
             counters.calls.fetch_add(1, Relaxed);
             counters.micros.fetch_add(took_us, Relaxed);
             if failed {
@@ -94,7 +95,7 @@ impl Tables {
             all.entry(table).or_default();
             all
         });
-        self.count(table, write, failed, took_us);
+        self.count(table, usage, failed, took_us);
     }
 
     pub(super) fn rates(&self) -> BTreeMap<TableId, Rates> {
@@ -150,7 +151,8 @@ mod tests {
     #[test]
     fn rates_cover_the_last_five_ticks_and_dropped_tables_are_forgotten() {
         let (tables, table) = (Tables::default(), TableId(7));
-        (0..30).for_each(|call| tables.count(table, call < 10, false, 1));
+        (0..10).for_each(|_| tables.count(table, Usage::Write, false, 1));
+        (0..20).for_each(|_| tables.count(table, Usage::Read, false, 1));
         (0..RATE_TICKS).for_each(|_| tables.tick(&Directory::empty(), TICK));
         assert_eq!((tables.rates()[&table].reads, tables.rates()[&table].writes), (4.0, 2.0));
         tables.tick(&Directory::empty(), TICK);

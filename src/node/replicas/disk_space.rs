@@ -263,23 +263,23 @@ async fn look(space: &DiskSpace, told: &mut Option<Instant>) {
     let now = space.member.clock().now();
     if room == Room::Enough {
         if told.take().is_some() {
-            tell(space, true).await;
+            tell(space, room).await;
         }
         return;
     }
     if told.is_none_or(|last| now.saturating_duration_since(last) >= TELL_EVERY) {
         *told = Some(now);
-        tell(space, false).await;
+        tell(space, room).await;
     }
     space.handover.pass_on(|_, to| space.can_lead(to)).await;
 }
 
 /// Reports to the nodes that share groups with this one, and records their responses.
-async fn tell(space: &DiskSpace, enough: bool) {
+async fn tell(space: &DiskSpace, room: Room) {
     let voters =
         space.member.replicas().groups().into_iter().flat_map(|shard| shard.group().status().voters.into_values());
     let others: BTreeSet<NodeId> = voters.filter(|&other| other != space.member.id()).collect();
-    let question = RoomAsk { node: space.member.id(), enough };
+    let question = RoomAsk { node: space.member.id(), enough: room == Room::Enough };
     let peers = space.member.peers();
     let told = others.iter().map(|&other| peers.ask_for(other, &question, TELL_TIMEOUT));
     let now = space.member.clock().now();

@@ -217,10 +217,18 @@ enum Undecided {
     StandAgain,
 }
 
+/// The state of a voter's campaign.
+#[derive(Clone, Copy)]
+struct Campaign {
+    /// The voter was refused because its log is shorter.
+    behind: bool,
+    /// The voter has already waited once.
+    waited: bool,
+}
+
 impl Undecided {
-    /// The next action of a voter in role `part`. `behind`: this voter was refused because its log is shorter.
-    /// `waited`: this voter has already waited once.
-    fn of(part: GroupRole, behind: bool, waited: bool) -> Undecided {
+    /// The next action of a voter in role `part`.
+    fn of(part: GroupRole, Campaign { behind, waited }: Campaign) -> Undecided {
         if behind {
             // This voter cannot win, and another campaign would depose the winner.
             Undecided::Leave
@@ -249,7 +257,7 @@ async fn stand(shard: Arc<Shard>, leader: ReplicaId) {
             return;
         }
         let part = status.borrow().part;
-        match Undecided::of(part, shard.group().is_behind(), waited) {
+        match Undecided::of(part, Campaign { behind: shard.group().is_behind(), waited }) {
             Undecided::Leave => return,
             Undecided::Wait => waited = true,
             // Several candidates may have split the votes of this term. The next campaign uses a higher term.
@@ -298,11 +306,23 @@ mod tests {
     #[test]
     fn a_candidate_campaigns_again_unless_another_voter_has_a_longer_log() {
         use Undecided::*;
-        assert_eq!(Undecided::of(GroupRole::Candidate, false, false), StandAgain, "no other voter campaigned");
-        assert_eq!(Undecided::of(GroupRole::Candidate, true, false), Leave);
-        assert_eq!(Undecided::of(GroupRole::Follower, true, true), Leave);
-        assert_eq!(Undecided::of(GroupRole::Follower, false, false), Wait, "another has its vote");
-        assert_eq!(Undecided::of(GroupRole::Follower, false, true), StandAgain, "and did not win");
+        assert_eq!(
+            Undecided::of(GroupRole::Candidate, Campaign { behind: false, waited: false }),
+            StandAgain,
+            "no other voter campaigned"
+        );
+        assert_eq!(Undecided::of(GroupRole::Candidate, Campaign { behind: true, waited: false }), Leave);
+        assert_eq!(Undecided::of(GroupRole::Follower, Campaign { behind: true, waited: true }), Leave);
+        assert_eq!(
+            Undecided::of(GroupRole::Follower, Campaign { behind: false, waited: false }),
+            Wait,
+            "another has its vote"
+        );
+        assert_eq!(
+            Undecided::of(GroupRole::Follower, Campaign { behind: false, waited: true }),
+            StandAgain,
+            "and did not win"
+        );
     }
 
     #[test]

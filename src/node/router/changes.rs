@@ -35,7 +35,7 @@ use trivet_shard::{FollowRequest, Shard};
 use trivet_storage as storage;
 
 use super::door::{Router, mismatched};
-use super::routing::{Context, Routed};
+use super::routing::{Context, RoutePolicy, Routed};
 
 /// A page is answered this long before the caller's deadline, so that the response arrives in time.
 const HEADROOM: Duration = Duration::from_millis(50);
@@ -242,8 +242,9 @@ impl Page<'_> {
             let cursor = Some(alone.encode(layout, &request.bounds));
             Request::Changes(ChangesRequest { cursor, after: None, wait, ..request.clone() })
         };
-        let copies = context.forwarded || router.copy_keeps_up(entry, &part.start);
-        let routed = router.routing.route(entry, &part.start, copies, true, false, context, local, remote).await?;
+        let any_replica = context.forwarded || router.copy_keeps_up(entry, &part.start);
+        let policy = RoutePolicy { any_replica, repeatable: true, only_anchor: false };
+        let routed = router.routing.route_with(entry, &part.start, policy, context, local, remote).await?;
         match routed {
             Routed::Here(served, descriptor) => {
                 let header = router.header(&served, &descriptor);

@@ -36,7 +36,7 @@ use trivet_shard::{Served, Shard};
 
 use super::freshness::{Freshness, Reached};
 use super::metrics::Requests;
-use super::routing::{Context, Routed, Routing, copies_may_answer};
+use super::routing::{Context, RoutePolicy, Routed, Routing, copies_may_answer};
 use crate::membership::Member;
 use crate::replicas::Fitness;
 
@@ -186,7 +186,6 @@ impl Router {
             ));
         }
         let anchor = layout.encode(first);
-        let repeatable = write.request.is_some();
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| {
             let mut encoded = write.clone();
             for condition in &mut encoded.conditions {
@@ -202,7 +201,8 @@ impl Router {
             }
         };
         let remote = || Request::Write(write.clone());
-        let response = self.routing.route(entry, &anchor, false, repeatable, true, context, local, remote).await?;
+        let policy = RoutePolicy { any_replica: false, repeatable: write.request.is_some(), only_anchor: true };
+        let response = self.routing.route_with(entry, &anchor, policy, context, local, remote).await?;
         match response {
             Routed::Here(served, descriptor) => Ok(self.answer_of(served, &descriptor)),
             Routed::There(Response::Written(answer)) => Ok(answer),
@@ -287,7 +287,7 @@ impl Router {
         context: Context,
     ) -> Result<Vec<Answer<Option<Versioned>>>> {
         let level = if planted::is(Bug::FollowerRead) { ReadLevel::Any } else { read.level };
-        let copies = copies_may_answer(level, read.any_replica);
+        let any_replica = copies_may_answer(level, read.any_replica);
         let keys = &keys;
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| async move {
             match &entry.descriptor.view {
@@ -304,7 +304,8 @@ impl Router {
             let keys = positions.iter().map(|&position| read.keys[position].clone()).collect();
             Request::Read(Read { keys, level, any_replica: read.any_replica })
         };
-        match self.routing.route(entry, &keys[0], copies, true, keys.len() == 1, context, local, remote).await? {
+        let policy = RoutePolicy { any_replica, repeatable: true, only_anchor: keys.len() == 1 };
+        match self.routing.route_with(entry, &keys[0], policy, context, local, remote).await? {
             Routed::Here(served, descriptor) => {
                 let header = self.header(&served, &descriptor);
                 Ok(served.body.into_iter().map(|body| Answer { header: header.clone(), body }).collect())
@@ -333,7 +334,8 @@ impl Router {
             async move { shard.history(descriptor.epoch, encoded, before, (rows_max, bytes_max), context.deadline).await }
         };
         let remote = || Request::History { key: key.clone(), before, rows_max };
-        match self.routing.route(entry, &encoded, false, true, true, context, local, remote).await? {
+        let policy = RoutePolicy { any_replica: false, repeatable: true, only_anchor: true };
+        match self.routing.route_with(entry, &encoded, policy, context, local, remote).await? {
             Routed::Here(served, descriptor) => {
                 let header = self.header(&served, &descriptor);
                 let rows = served.body.into_iter().map(|version| Row {

@@ -52,6 +52,15 @@ struct Proof {
     newest: Vec<(Bytes, Bytes, Timestamp)>,
 }
 
+/// Why the newest versions of the sources are requested.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Purpose {
+    /// A reader waits until the view has applied these versions, so view maintenance sends them at once.
+    WaitingReader,
+    /// They only show how old the view is.
+    Measurement,
+}
+
 /// The proofs of one view.
 #[derive(Default)]
 struct Known {
@@ -146,7 +155,8 @@ impl Freshness {
                 format!("this replica of {} did not catch up in time: read from its leader", entry.descriptor.name);
             Error::new(Reason::TooStale, text).with_leader(shard.leader().map(|(_, node)| node))
         };
-        let Some(proof) = timeout_at(deadline, self.sources_since(entry, &known, since, true)).await else {
+        let Some(proof) = timeout_at(deadline, self.sources_since(entry, &known, since, Purpose::WaitingReader)).await
+        else {
             return Err(behind(None));
         };
         let proof = proof?;
@@ -177,14 +187,13 @@ impl Freshness {
         view.sources.iter().map(|source| Some(directory.table(*source)?.layout.table_range())).collect()
     }
 
-    /// Returns a proof requested at or after `since`. Set `awaited` if a reader waits until the view has applied the
-    /// versions of the proof.
+    /// Returns a proof requested at or after `since`.
     async fn sources_since(
         &self,
         entry: &TableEntry,
         known: &Known,
         since: Instant,
-        awaited: bool,
+        purpose: Purpose,
     ) -> Result<Arc<Proof>> {
         let newest = || known.proofs.lock().back().filter(|proof| proof.asked >= since).cloned();
         loop {
@@ -193,7 +202,7 @@ impl Freshness {
                 return Ok(proof);
             }
             let asked = self.member.clock().now();
-            match self.newest_of_sources(entry, awaited).await {
+            match self.newest_of_sources(entry, purpose).await {
                 Ok(newest) => {
                     let proof = Arc::new(Proof { asked, newest });
                     known.keep(proof.clone());
@@ -218,14 +227,17 @@ impl Freshness {
         if let Some(entry) = self.member.directory().table(entry.descriptor.id).cloned() {
             let (freshness, known) = (self.clone(), known.clone());
             spawn(async move {
-                let _ = timeout_at(now + ASK_TIMEOUT, freshness.sources_since(&entry, &known, now, false)).await;
+                let _ =
+                    timeout_at(now + ASK_TIMEOUT, freshness.sources_since(&entry, &known, now, Purpose::Measurement))
+                        .await;
             });
         }
     }
 
     /// Requests the newest versions of all shards of all sources, each confirmed by a quorum.
-    async fn newest_of_sources(&self, entry: &TableEntry, awaited: bool) -> Result<Vec<(Bytes, Bytes, Timestamp)>> {
+    async fn newest_of_sources(&self, entry: &TableEntry, purpose: Purpose) -> Result<Vec<(Bytes, Bytes, Timestamp)>> {
         let directory = self.member.directory();
+        let awaited = purpose == Purpose::WaitingReader;
         let mut all = Vec::new();
         for source in entry.descriptor.view.iter().flat_map(|view| &view.sources) {
             let source = directory.table(*source).ok_or_else(|| {
@@ -295,7 +307,7 @@ impl Freshness {
     /// Returns the sources that these sections of a view lag behind. A section is a range of the view with its own
     /// positions in the sources. Queries all shards of the sources.
     pub async fn view_is_behind(&self, entry: &TableEntry, sections: &[Watermark]) -> Result<Vec<SourceLag>> {
-        let newest = self.newest_of_sources(entry, false).await?;
+        let newest = self.newest_of_sources(entry, Purpose::Measurement).await?;
         let directory = self.member.directory();
         let mut lags: Vec<SourceLag> = Vec::new();
         for (start, end, at) in &newest {

@@ -22,4 +22,5 @@ mod routing;
 pub use door::{Router, mismatched};
 pub use freshness::{Freshness, SourceLag};
 pub use newest::{NewestAsk, NewestOfOneAsk, answer_one, answer_several, newest_of_shards};
+pub(crate) use routing::RoutePolicy;
 pub use routing::{Context, Routed, Routing};

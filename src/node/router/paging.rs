@@ -18,7 +18,7 @@ use trivet_projection as projection;
 use trivet_shard::{PageRequest, Shard};
 
 use super::door::{Router, mismatched};
-use super::routing::{Context, Routed, copies_may_answer};
+use super::routing::{Context, RoutePolicy, Routed, copies_may_answer};
 
 /// Maximum number of pages read for one response if the filter removes all their rows.
 const EMPTY_PAGES_MAX: usize = 16;
@@ -87,8 +87,9 @@ impl Router {
             };
             let (first, last) = if scan.reverse { (&end, &start) } else { (&start, &end) };
             let remote = || Request::Scan(ScanRequest { cursor: Some(cursor_at(first.clone())), ..scan.clone() });
-            let copies = copies_may_answer(scan.level, scan.any_replica);
-            let routed = match self.routing.route(&entry, &start, copies, true, false, context, local, remote).await {
+            let any_replica = copies_may_answer(scan.level, scan.any_replica);
+            let policy = RoutePolicy { any_replica, repeatable: true, only_anchor: false };
+            let routed = match self.routing.route_with(&entry, &start, policy, context, local, remote).await {
                 // The range of the shard has changed during the request, so select the shard again.
                 Err(error) if error.reason == Reason::WrongEpoch && !context.forwarded => {
                     entry = self.newer(entry, error, context)?;

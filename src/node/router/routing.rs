@@ -55,6 +55,17 @@ impl Context {
     }
 }
 
+/// Which replicas may answer a request, and when it may be retried.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct RoutePolicy {
+    /// A replica other than the leader may answer.
+    pub any_replica: bool,
+    /// The request changes nothing or has a request id, so it may be retried after an unknown outcome.
+    pub repeatable: bool,
+    /// The request concerns only the anchor, so it stays valid if the shard's range changes.
+    pub only_anchor: bool,
+}
+
 /// Where the next attempt can be made.
 enum Target {
     Here(Arc<Shard>),
@@ -163,20 +174,39 @@ impl Routing {
         F: Future<Output = Result<Served<T>>>,
         R: Fn() -> Request,
     {
+        let policy = RoutePolicy { any_replica: copies, repeatable, only_anchor };
+        self.route_with(entry, anchor, policy, context, local, remote).await
+    }
+
+    /// Like [`Routing::route`], with named options.
+    pub(crate) async fn route_with<T, L, F, R>(
+        &self,
+        entry: &Arc<TableEntry>,
+        anchor: &[u8],
+        policy: RoutePolicy,
+        context: Context,
+        local: L,
+        remote: R,
+    ) -> Result<Routed<T>>
+    where
+        L: Fn(Arc<Shard>, Arc<ShardDescriptor>) -> F,
+        F: Future<Output = Result<Served<T>>>,
+        R: Fn() -> Request,
+    {
         // Requests name the table by id too, because another table may get the name meanwhile.
         let table = TableRef { name: &entry.descriptor.name, id: Some(entry.descriptor.id) };
         let mut entry = entry.clone();
         let mut hint: Option<NodeId> = None;
         let mut failed: Option<NodeId> = None;
         let mut failures = Failures::default();
-        let mut copies = copies;
+        let mut copies = policy.any_replica;
         // The shard for which this call has already waited until a new leader on this node accepts writes.
         let mut leads: Option<ShardId> = None;
         loop {
             let descriptor = entry.shards.locate(anchor).clone();
             Stopwatch::note_place(entry.descriptor.id, descriptor.id);
             let believed = self.member.replicas().get(descriptor.id).and_then(|shard| shard.leader());
-            let error = match self.place(&descriptor, copies, hint.take(), failed.take(), context.forwarded) {
+            let error = match self.place(&descriptor, copies, hint.take(), failed.take(), &context) {
                 Target::Here(shard) => match local(shard, descriptor.clone()).await {
                     Ok(served) => return Ok(Routed::Here(served, descriptor)),
                     Err(error) => {
@@ -187,7 +217,8 @@ impl Routing {
                 Target::There(node) => {
                     ::metrics::counter!(metrics::FORWARDED).increment(1);
                     let now = self.member.clock().now();
-                    let patience = if repeatable { ATTEMPT_TIMEOUT } else { context.deadline.duration_since(now) };
+                    let patience =
+                        if policy.repeatable { ATTEMPT_TIMEOUT } else { context.deadline.duration_since(now) };
                     let deadline = context.deadline.min(now + patience);
                     let asked = match self.connection(node) {
                         Ok(connection) => {
@@ -224,7 +255,7 @@ impl Routing {
                 // `freshness` has already waited for the lagging view until the deadline.
                 _ if error.reason == Reason::ViewBehind => false,
                 Kind::Redirect | Kind::Refresh | Kind::Unavailable => true,
-                Kind::Undetermined => repeatable,
+                Kind::Undetermined => policy.repeatable,
                 _ => false,
             };
             let redirect = error.leader.filter(|&leader| leader != self.member.id());
@@ -256,7 +287,7 @@ impl Routing {
             // The range may have changed meanwhile.
             if let Some(newer) = self.member.directory().table(entry.descriptor.id) {
                 entry = newer.clone();
-                if !only_anchor && entry.shards.locate(anchor).epoch != descriptor.epoch {
+                if !policy.only_anchor && entry.shards.locate(anchor).epoch != descriptor.epoch {
                     return Err(
                         failures.last_word(Error::new(Reason::WrongEpoch, "the range of the shard has changed"))
                     );
@@ -312,9 +343,9 @@ impl Routing {
         copies: bool,
         hint: Option<NodeId>,
         failed: Option<NodeId>,
-        forwarded: bool,
+        context: &Context,
     ) -> Target {
-        if forwarded {
+        if context.forwarded {
             return self.member.replicas().get(descriptor.id).map_or(Target::Nowhere, Target::Here);
         }
         let hosted = self.member.current_replica(descriptor);

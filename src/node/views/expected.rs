@@ -29,7 +29,7 @@ use super::page::document;
 use super::projector::projector_of;
 use super::time_share::TimeShare;
 use super::verify::{Comparison, Moment, PAGE_TIMEOUT, Pass, SAMPLES_MAX, page_request};
-use crate::router::{Context, Routed, mismatched};
+use crate::router::{Context, RoutePolicy, Routed, mismatched};
 
 /// A range of a view's shard, with its computed rows.
 struct Section {
@@ -200,7 +200,8 @@ impl Comparison {
             })
         };
         let after = |next: Bytes| (next < *end).then_some(next);
-        match self.routing.route(source, start, true, true, false, context, local, remote).await? {
+        let policy = RoutePolicy { any_replica: true, repeatable: true, only_anchor: false };
+        match self.routing.route_with(source, start, policy, context, local, remote).await? {
             Routed::Here(served, _) => {
                 let mut rows = Vec::with_capacity(served.body.rows.len());
                 for (encoded, version) in served.body.rows {

@@ -23,7 +23,7 @@ use trivet_shard::Shard;
 
 use super::metrics;
 use super::time_share::TimeShare;
-use super::verify::{Comparison, ViewCheck};
+use super::verify::{Comparison, OnDifference, ViewCheck};
 use crate::membership::Member;
 
 /// Interval at which the node checks which comparisons are due.
@@ -75,7 +75,7 @@ async fn go_round(comparison: &Comparison, options: ScrubOptions) {
             }
             let percent = shares.get(&entry.descriptor.id).copied().unwrap_or(options.percent);
             let share = TimeShare::unasked(member.clock(), percent);
-            let compared = comparison.verify_shards(&entry, &shards, true, share).await;
+            let compared = comparison.verify_shards(&entry, &shards, OnDifference::Repair, share).await;
             let now = member.clock().now();
             let next = now + after(&entry, &compared, options.every);
             shares.insert(entry.descriptor.id, next_share(percent, options.percent, &compared));

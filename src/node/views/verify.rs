@@ -158,6 +158,13 @@ impl Pass {
     }
 }
 
+/// What a comparison does with the rows that differ.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum OnDifference {
+    Report,
+    Repair,
+}
+
 /// Compares views with their sources.
 pub struct Comparison {
     pub(super) member: Arc<Member>,
@@ -189,15 +196,16 @@ impl Comparison {
             }
         };
         let shards = question.shards.into_iter().map(|shard| self.member.hosted(shard)).collect::<Result<Vec<_>>>()?;
+        let on_difference = if question.repair { OnDifference::Repair } else { OnDifference::Report };
         if question.gently {
             let share = TimeShare::beside_clients(self.member.clock(), self.member.replicas());
-            match self.verify_shards(&entry, &shards, question.repair, share).await {
+            match self.verify_shards(&entry, &shards, on_difference, share).await {
                 // The sources trimmed their history before the slow comparison ended. Run it at full speed.
                 Err(error) if error.reason == Reason::HistoryTrimmed => {}
                 compared => return compared,
             }
         }
-        self.verify_shards(&entry, &shards, question.repair, TimeShare::asked(self.member.clock())).await
+        self.verify_shards(&entry, &shards, on_difference, TimeShare::asked(self.member.clock())).await
     }
 
     /// Like [`Self::verify`], with a limit on the time that the comparison uses.
@@ -205,7 +213,7 @@ impl Comparison {
         &self,
         entry: &TableEntry,
         shards: &[Arc<Shard>],
-        repair: bool,
+        on_difference: OnDifference,
         mut share: TimeShare,
     ) -> Result<ViewCheck> {
         let mut bytes = 0;
@@ -216,18 +224,18 @@ impl Comparison {
         let of = u32::try_from(1 + bytes / PASS_BYTES).unwrap_or(u32::MAX);
         let mut all = ViewCheck::default();
         for number in 0..of {
-            all.add(self.compare(entry, shards, Pass { number, of }, repair, &mut share).await?);
+            all.add(self.compare(entry, shards, Pass { number, of }, on_difference, &mut share).await?);
         }
         Ok(all)
     }
 
-    /// Compares the shards in one pass. With `repair`, also repairs the rows that differ.
+    /// Compares the shards in one pass.
     async fn compare(
         &self,
         entry: &TableEntry,
         shards: &[Arc<Shard>],
         pass: Pass,
-        repair: bool,
+        on_difference: OnDifference,
         share: &mut TimeShare,
     ) -> Result<ViewCheck> {
         let deadline = self.member.clock().now() + ASK_TIMEOUT;
@@ -250,7 +258,7 @@ impl Comparison {
             let (mut check, wrong) = self.differences(entry, moment, &expected.rows, pass, share).await?;
             check.unfit = expected.unfit;
             check.unfit_samples.clone_from(&expected.unfit_samples);
-            if repair {
+            if on_difference == OnDifference::Repair {
                 check.repaired = self.mend(entry, moment, wrong).await?;
             }
             note(entry, moment, &check);

@@ -22,7 +22,7 @@ use trivet_wire::{Question, error_of_status, to_status};
 use super::edge::{Edge, stopping_error};
 use super::follow::Follower;
 use super::importance::Importance;
-use super::measure::trace_of;
+use super::measure::{SentBy, trace_of};
 use super::metrics::Method;
 use super::parts::{ASK_FOR_LESS, Caller, Room};
 use super::pipeline::pipeline;
@@ -81,11 +81,11 @@ impl Kv {
                 // Boxed, because the future of every call would otherwise have space for this rare one.
                 Some(age) => {
                     let work = Box::pin(room.ask_or_older(&self.edge, &table, question, context, age, fallback));
-                    self.edge.measure(method, started, false, trace_of(&metadata), work).await
+                    self.edge.measure(method, started, SentBy::Client, trace_of(&metadata), work).await
                 }
                 None => {
                     let work = pin!(room.ask(&self.edge, &table, question, context));
-                    self.edge.measure(method, started, false, trace_of(&metadata), work).await
+                    self.edge.measure(method, started, SentBy::Client, trace_of(&metadata), work).await
                 }
             },
             Err(error) => {
@@ -318,7 +318,8 @@ impl Pages {
         let is_first = !std::mem::replace(&mut self.begun, true);
         let _admitted = if is_first { Some(self.edge.processor().admit(rank)?) } else { None };
         let work = Box::pin(self.edge.call(Method::Scan, &self.table, request, self.patience(), rank));
-        let response = self.edge.measure(Method::Scan, self.edge.clock().now(), false, self.trace, work).await?;
+        let response =
+            self.edge.measure(Method::Scan, self.edge.clock().now(), SentBy::Client, self.trace, work).await?;
         let page = v1::ScanResponse::try_from(response)?;
         self.scan.cursor.clone_from(&page.cursor);
         self.wanted = self.wanted.map(|wanted| wanted.saturating_sub(page.count));

@@ -21,7 +21,7 @@ use trivet_wire::to_status;
 use super::deadline::{self, Effect};
 use super::edge::Edge;
 use super::importance::Importance;
-use super::measure::trace_of;
+use super::measure::{SentBy, trace_of};
 use super::metrics::Method;
 
 /// Longest wait for the first connection to this node's own port.
@@ -115,7 +115,8 @@ impl Library {
             let _place = self.edge.admit()?;
             let _admitted = self.edge.processor().admit(rank)?;
             let work = std::pin::pin!(work(Call { library: self.clone(), importance, patience }));
-            let work = self.edge.measure(method, started, false, trace_of(&metadata), waiting(Wait::Forward, work));
+            let work =
+                self.edge.measure(method, started, SentBy::Client, trace_of(&metadata), waiting(Wait::Forward, work));
             timeout_at(started + patience, work).await.unwrap_or_else(|| Err(effect.too_late(UNANSWERED, UNCONFIRMED)))
         }
         .await;

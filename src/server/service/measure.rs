@@ -13,13 +13,22 @@ pub fn trace_of(metadata: &MetadataMap) -> Option<TraceParent> {
     TraceParent::parse(metadata.get(TraceParent::HEADER)?.to_str().ok()?)
 }
 
+/// The sender of a call.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum SentBy {
+    /// A client.
+    Client,
+    /// Another node, which has forwarded the call and counts it for its table.
+    Node,
+}
+
 impl Edge {
     /// Measures the work for a call that arrived `at` this time.
     pub fn measure<F>(
         &self,
         method: Method,
         at: Instant,
-        forwarded: bool,
+        sent_by: SentBy,
         parent: Option<TraceParent>,
         work: F,
     ) -> Measured<'_, F> {
@@ -31,6 +40,7 @@ impl Edge {
             Method::Changes | Method::ChangesPage | Method::QueueTake | Method::Lease => Usage::Poll,
             _ => Usage::Write,
         };
+        let forwarded = sent_by == SentBy::Node;
         let monitor = self.door().node().map(|(node, _)| node.monitor());
         Measured::new(monitor, Arrival { at, method: method.label(), usage, forwarded, parent }, work)
     }

@@ -45,6 +45,7 @@ use trivet_wire::{self as wire, IncomingCall, to_failure, to_status};
 
 use super::deadline;
 use super::edge::{Edge, stopping_error};
+use super::measure::SentBy;
 use super::metrics::Method;
 use super::parts::{ASK_FOR_LESS, Caller, Room};
 use super::steering::{Asker, Steered};
@@ -188,10 +189,11 @@ async fn serve_call(started: Started) -> Finished {
                 Ok(Steered { rank, fallback, wait }) => {
                     let context = router::Context { deadline, forwarded, table: table_id, rank };
                     let room = Room::on_stream(partial);
+                    let sent_by = if forwarded { SentBy::Node } else { SentBy::Client };
                     match older {
                         None if wait.is_zero() => {
                             let work = pin!(room.ask(&edge, &table, request, context));
-                            edge.measure(method, at, forwarded, trace, work).await
+                            edge.measure(method, at, sent_by, trace, work).await
                         }
                         // Few calls get here, so they do not enlarge the future of every call.
                         _ => {
@@ -205,7 +207,7 @@ async fn serve_call(started: Started) -> Finished {
                                     None => room.ask(edge, table, request, context).await,
                                 }
                             });
-                            edge.measure(method, at, forwarded, trace, work).await
+                            edge.measure(method, at, sent_by, trace, work).await
                         }
                     }
                 }

@@ -140,7 +140,7 @@ pub(super) fn families(options: &Options, cache: &Cache, horizons: &Arc<Horizons
     data.set_periodic_compaction_seconds(PERIODIC_COMPACTION_SECONDS);
 
     // Entries live only until the next purge, mostly in memory, so compressing them is not worthwhile.
-    let mut log = tables(cache, DBCompressionType::None, true);
+    let mut log = tables(cache, DBCompressionType::None, KeyFilter::Bloom);
     // No key has a prefix, so the filter stays empty. It exists because RocksDB then calls `has_no_prefix` for each
     // key.
     log.set_prefix_extractor(SliceTransform::create("trivet.none", |key| key, Some(has_no_prefix)));
@@ -150,7 +150,7 @@ pub(super) fn families(options: &Options, cache: &Cache, horizons: &Arc<Horizons
     // with every new file.
     log.set_compaction_style(DBCompactionStyle::Universal);
 
-    let mut raft = tables(cache, DBCompressionType::None, false);
+    let mut raft = tables(cache, DBCompressionType::None, KeyFilter::None);
     raft.set_write_buffer_size(raft_memtable);
 
     let mut unused = rocksdb::Options::default();
@@ -165,12 +165,19 @@ pub(super) fn families(options: &Options, cache: &Cache, horizons: &Arc<Horizons
 
 /// Options for table files of family `Data`, both in the database and in files to be installed or sent.
 pub(super) fn data_tables(cache: &Cache) -> rocksdb::Options {
-    let mut data = tables(cache, DBCompressionType::Lz4, true);
+    let mut data = tables(cache, DBCompressionType::Lz4, KeyFilter::Bloom);
     data.set_prefix_extractor(SliceTransform::create("trivet.key", without_timestamp, Some(has_timestamp)));
     data
 }
 
-fn tables(cache: &Cache, compression: DBCompressionType, filter: bool) -> rocksdb::Options {
+/// The filter by which lookups skip table files.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum KeyFilter {
+    None,
+    Bloom,
+}
+
+fn tables(cache: &Cache, compression: DBCompressionType, filter: KeyFilter) -> rocksdb::Options {
     let mut table = BlockBasedOptions::default();
     table.set_block_cache(cache);
     table.set_block_size(BLOCK_BYTES);
@@ -178,11 +185,11 @@ fn tables(cache: &Cache, compression: DBCompressionType, filter: bool) -> rocksd
     // files are pinned. All are partitioned, because a whole index takes several hundred kilobytes. One segment of the
     // cache could hold only a few whole indexes, so reads would decompress them over and over.
     table.set_index_type(BlockBasedIndexType::TwoLevelIndexSearch);
-    table.set_partition_filters(filter);
+    table.set_partition_filters(filter == KeyFilter::Bloom);
     table.set_cache_index_and_filter_blocks(true);
     table.set_cache_index_and_filter_blocks_with_high_priority(true);
     table.set_pin_l0_filter_and_index_blocks_in_cache(true);
-    if filter {
+    if filter == KeyFilter::Bloom {
         table.set_bloom_filter(BLOOM_BITS, false);
         // The prefix filter is enough: it serves seeks for versions as well as point reads of absent keys.
         table.set_whole_key_filtering(false);
