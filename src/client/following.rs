@@ -205,6 +205,9 @@ impl<A: Ask> Following<A> {
         let (layout, mut header) =
             (self.layout.as_ref().ok_or_else(unbegun)?, self.header.clone().ok_or_else(unbegun)?);
         let mut pieces: Vec<&Piece> = self.pieces.iter().flatten().collect();
+        // A range without a request would miss changes, and one with two requests would report them twice.
+        let (ranges, requests) = (pieces.len(), self.asked.len());
+        assert!(ranges == requests, "{ranges} ranges are followed with {requests} requests");
         pieces.sort_by(|one, other| one.part.start.cmp(&other.part.start));
         // The page is as old as its oldest range. If the age of any range is unknown, so is that of the page.
         let oldest = pieces.iter().map(|piece| piece.proven).min().flatten();

@@ -70,7 +70,8 @@ pub(super) struct Reader<'a> {
 
 impl Drop for Reader<'_> {
     fn drop(&mut self) {
-        self.slot.fetch_sub(1, Ordering::Relaxed);
+        let held = self.slot.fetch_sub(1, Ordering::Relaxed);
+        assert!(held as u32 > 0, "a read ends, but its slot {held:#x} counts no reader");
     }
 }
 
@@ -160,6 +161,15 @@ impl Table {
 }
 
 impl RoundRead {
+    /// Closes the round, so that no caller joins it after its read was sent.
+    fn close(&self) {
+        let mut rounds = self.table.core.hot.rounds.lock();
+        let round = rounds.get_mut(&self.subject).expect("a round is listed until its read has ended");
+        let is_own = round.outcome.same_channel(&self.outcome);
+        assert!(is_own && round.open, "an open round was replaced or closed (own: {is_own}, open: {})", round.open);
+        round.open = false;
+    }
+
     async fn read(&self, previous: Option<Round>, request: &Request, deadline: Instant) -> Result<Response> {
         let core = &self.table.core;
         if let Some(mut previous) = previous {
@@ -167,9 +177,7 @@ impl RoundRead {
             let longest = GATHER_MAX.min(deadline.saturating_duration_since(core.clock.now()) / 4);
             timeout(longest, previous.outcome.changed()).await;
         }
-        if let Some(round) = core.hot.rounds.lock().get_mut(&self.subject) {
-            round.open = false;
-        }
+        self.close();
         self.table.read_alone(request, &self.subject.key, deadline).await
     }
 }

@@ -160,6 +160,10 @@ impl Trouble {
                 }
             }
         };
+        assert!(
+            self.repeatable || !self.attempts.may_have_taken_effect() || matches!(next, Next::Fail(_)),
+            "a write without a request id may have taken effect, but the next step is {next:?}"
+        );
         self.last = Some(error);
         match next {
             Next::Fail(error) => Next::Fail(error),

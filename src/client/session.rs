@@ -106,6 +106,11 @@ impl Seen {
                 _ => state.newest,
             },
         };
+        assert!(
+            timestamp <= state.newest,
+            "a read needs version {timestamp}, but the session's token covers only {}",
+            state.newest
+        );
         Token { timestamp }
     }
 }

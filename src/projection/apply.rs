@@ -55,6 +55,9 @@ pub fn apply(effects: &[Effect], rows: &dyn Members) -> Result<Vec<(Bytes, Optio
             }
         }
     }
+    // A repair relies on this: it leaves a row alone only if the row has a newer version.
+    let missed = effects.iter().position(|effect| !rows.changed.contains_key(&effect.key()));
+    assert!(missed.is_none(), "effect {missed:?} of {} did not write its row", effects.len());
     Ok(rows.changed.into_iter().collect())
 }
 

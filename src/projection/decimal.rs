@@ -91,6 +91,7 @@ impl Decimal {
 
     /// The form stored in an effect.
     pub fn to_bytes(self) -> [u8; Decimal::BYTES] {
+        assert!(self.parts < SCALE, "a decimal has {} parts, so its stored form cannot be read", self.parts);
         let mut bytes = [0; Decimal::BYTES];
         bytes[..16].copy_from_slice(&self.whole.to_be_bytes());
         bytes[16..].copy_from_slice(&self.parts.to_be_bytes());
@@ -187,6 +188,7 @@ impl Digits {
     /// The absolute value, cut off after [`DIGITS`] digits behind the point. The number must have at most 38 digits
     /// before the point.
     fn magnitude(&self) -> Decimal {
+        assert!(self.point <= TOTAL_DIGITS_MAX as i64, "a decimal cannot have {} digits before the point", self.point);
         let whole = (0..self.point).fold(0_i128, |whole, place| whole * 10 + i128::from(self.digit(place)));
         let behind = self.point..self.point + DIGITS as i64;
         let parts = behind.fold(0_u64, |parts, place| parts * 10 + self.digit(place));

@@ -57,6 +57,11 @@ pub fn under(tag: &[u8], rest: &[u8]) -> Bytes {
     [b"{", tag, b"}", rest].concat().into()
 }
 
+/// Whether a key with this part after the tag belongs to a hidden row.
+pub fn hides_rest(rest: &[u8]) -> bool {
+    rest.first() == Some(&HIDDEN)
+}
+
 /// The part after the tag in the key of a group's totals.
 pub fn totals() -> Vec<u8> {
     vec![HIDDEN, b't']

@@ -26,6 +26,12 @@ fn encoded(scalar: &Scalar<'_>) -> Option<Vec<u8>> {
             if number.digits.is_empty() {
                 return Some(vec![NUMBER, ZERO]);
             }
+            // With such zeros, equal numbers would have different encodings.
+            assert!(
+                number.digits.first() != Some(&0) && number.digits.last() != Some(&0),
+                "a number of {} digits has leading or trailing zeros",
+                number.digits.len()
+            );
             // Write the position of the point first, with its sign bit flipped so that it sorts as unsigned bytes. Then
             // write the digits, each increased by one, so that all are greater than the 0 that ends them.
             let mut size = (i32::try_from(number.point).ok()? ^ i32::MIN).to_be_bytes().to_vec();

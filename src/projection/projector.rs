@@ -202,7 +202,27 @@ impl Projector {
         if part.tag.len() + 2 + longest > VIEW_KEY_BYTES_MAX {
             return Err(format!("the key of its row in the view would be longer than {VIEW_KEY_BYTES_MAX} bytes"));
         }
+        self.assert_valid(&part);
         Ok(Some(part))
+    }
+
+    /// Asserts that the view's shard can decode the effects of a contribution, and that readers see only the right
+    /// rows. The messages contain no keys or values, because logs must not.
+    fn assert_valid(&self, part: &Contribution) {
+        let Contribution { tag, rows, sums } = part;
+        assert!(
+            !tag.is_empty() && !tag.iter().any(|byte| matches!(byte, b'{' | b'}')),
+            "a tag of {} bytes is empty or contains a brace",
+            tag.len()
+        );
+        // Only a re-keyed view shows single documents.
+        let hidden = rows.iter().filter(|(rest, _)| key::hides_rest(rest)).count();
+        let members = if self.kind == Kind::Rekeyed { 0 } else { rows.len() };
+        assert!(hidden == members, "{hidden} rows of a document are hidden, but {members} are members");
+        if self.kind == Kind::Aggregate {
+            let declared = self.told.iter().filter(|value| value.what == FunctionKind::Sum).count();
+            assert!(sums.len() == declared, "a document adds to {} sums, but its group has {declared}", sums.len());
+        }
     }
 }
 

@@ -133,6 +133,8 @@ pub fn page(
         }
     }
     cursor.status()?;
+    let (count, changes_max) = (page.changes.len(), limits.changes_max.max(1));
+    assert!(count <= changes_max, "a page has {count} changes, but its limit is {changes_max}");
     Ok(page)
 }
 

@@ -85,11 +85,11 @@ pub(super) struct Pin {
 impl Drop for Pin {
     fn drop(&mut self) {
         let mut pinned = self.horizons.pinned.lock();
-        if let Some(at) = pinned.iter().position(|(spans, _)| Arc::ptr_eq(spans, &self.spans)) {
-            pinned[at].1 -= 1;
-            if pinned[at].1 == 0 {
-                pinned.swap_remove(at);
-            }
+        let at = pinned.iter().position(|(spans, _)| Arc::ptr_eq(spans, &self.spans));
+        let at = at.expect("the horizons of a snapshot stay pinned until it is dropped");
+        pinned[at].1 -= 1;
+        if pinned[at].1 == 0 {
+            pinned.swap_remove(at);
         }
     }
 }
@@ -161,6 +161,9 @@ impl Horizons {
     /// Removes the horizon of `[start, end)` at once, so that nothing in this range may be trimmed any more. Call it
     /// when a replica leaves the node.
     pub fn clear(&self, start: &[u8], end: &[u8]) {
+        if start >= end {
+            return;
+        }
         let mut told = self.told.lock();
         carve(&mut told.ranges, start, end);
         // Start from the list in effect, because `told` also holds horizons that must not take effect before the next
@@ -216,6 +219,12 @@ impl Horizons {
     pub(super) fn after_sync(&self, pending: Option<Pending>) {
         let Some(Pending { number, spans }) = pending else { return };
         let mut told = self.told.lock();
+        assert!(
+            number <= told.taken && number != told.in_effect,
+            "horizon list {number} takes effect, but list {} is in effect and the last one taken is {}",
+            told.in_effect,
+            told.taken
+        );
         if number < told.in_effect {
             return;
         }
@@ -228,12 +237,18 @@ impl Horizons {
 }
 
 fn picture(ranges: &Ranges) -> Spans {
-    Spans(
-        ranges
-            .iter()
-            .map(|(start, (end, horizon))| Span { start: start.clone(), end: end.clone(), horizon: *horizon })
-            .collect(),
-    )
+    let mut spans: Vec<Span> = Vec::with_capacity(ranges.len());
+    for (start, (end, horizon)) in ranges {
+        // With an overlap, compaction could trim a key by the horizon of another shard.
+        assert!(
+            start < end && spans.last().is_none_or(|last| last.end <= *start),
+            "horizon range {} of {} is empty or overlaps the previous one",
+            spans.len(),
+            ranges.len()
+        );
+        spans.push(Span { start: start.clone(), end: end.clone(), horizon: *horizon });
+    }
+    Spans(spans)
 }
 
 /// Removes `[start, end)` from the ranges.
@@ -258,6 +273,16 @@ fn carve(ranges: &mut Ranges, start: &[u8], end: &[u8]) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn clearing_an_inverted_range_changes_no_horizon() {
+        let horizons = Horizons::new();
+        horizons.set(b"a", b"z", Timestamp(7), 0);
+        horizons.clear(b"n", b"f");
+        horizons.after_sync(horizons.before_sync());
+        let ranges: Vec<_> = horizons.effective().iter().map(|span| (span.start.clone(), span.end.clone())).collect();
+        assert_eq!(ranges, [(Bytes::from("a"), Bytes::from("z"))]);
+    }
 
     fn sync(horizons: &Horizons) {
         let pending = horizons.before_sync();

@@ -49,6 +49,20 @@ struct Shared {
 }
 
 impl Shared {
+    /// Marks the writer as idle. Call it with the lock of the empty queue, between two batches.
+    fn fall_asleep(&self, queue: &mut Queue) {
+        // Bytes that are counted but not queued would cause back-pressure forever.
+        let bytes = self.bytes.load(Ordering::Relaxed);
+        assert!(bytes == 0, "the log writer's queue is empty, but {bytes} bytes count as queued");
+        queue.asleep = true;
+    }
+
+    /// Records the start of a batch.
+    fn begin_batch(&self, now: Instant) {
+        let unfinished = self.outstanding.lock().replace(now);
+        assert!(unfinished.is_none(), "a log batch begins before the one of {unfinished:?} is durable");
+    }
+
     fn stop(&self) {
         self.queue.lock().stopping = true;
         self.wake();
@@ -259,7 +273,11 @@ impl Worker {
             let taken = {
                 let mut queue = self.shared.queue.lock();
                 let idle = queue.ops.is_empty();
-                queue.asleep = idle;
+                if idle {
+                    self.shared.fall_asleep(&mut queue);
+                } else {
+                    queue.asleep = false;
+                }
                 match idle {
                     false => Some(queue.take_batch()),
                     true if !queue.stopping => None,
@@ -271,7 +289,7 @@ impl Worker {
                 self.shared.woken.notified().await;
                 continue;
             };
-            *self.shared.outstanding.lock() = Some(self.clock.now());
+            self.shared.begin_batch(self.clock.now());
             simulation::disk_writes().await;
             let written = match self.write(ops, hints) {
                 Ok(written) => written,
@@ -297,7 +315,7 @@ impl Worker {
                 }
                 break;
             }
-            queue.asleep = true;
+            self.shared.fall_asleep(&mut queue);
             let is_idle = self.shared.wake.wait_for(&mut queue, IDLE_CHECK_EVERY).timed_out();
             queue.asleep = false;
             if is_idle && let Err(error) = self.shared.engine.ensure_unbroken() {
@@ -328,7 +346,7 @@ impl Worker {
     }
 
     fn process(&self, ops: Vec<Queued>, hints: HashMap<ShardId, Bytes>) -> Result<(), (Error, Vec<Queued>)> {
-        *self.shared.outstanding.lock() = Some(self.clock.now());
+        self.shared.begin_batch(self.clock.now());
         let written = self.write(ops, hints)?;
         self.finish(written)?;
         // Under this lock, so that `slow_within` counts the batch exactly once.

@@ -226,6 +226,8 @@ pub fn scan(
         ascend(&mut *cursor, at, &mut page)?
     }
     cursor.status()?;
+    let (count, rows_max) = (page.result.count, limits.rows_max.max(1) as u64);
+    assert!(count <= rows_max, "a page of a scan has {count} rows, but its limit is {rows_max}");
     Ok(page.result)
 }
 

@@ -26,6 +26,8 @@ struct Submitted {
     last: u64,
     /// Number of truncations. An append queued before a truncation must not be published after it.
     generation: u64,
+    /// The generation of the operation that was published last.
+    published: u64,
 }
 
 impl Written {
@@ -70,7 +72,12 @@ impl Written {
 
     /// Registers that an operation of this generation was written, so that the log now ends at `reaches`.
     pub(super) fn publish(&self, generation: u64, reaches: u64) {
-        let submitted = self.submitted.lock();
+        let mut submitted = self.submitted.lock();
+        assert!(
+            (submitted.published..=submitted.generation).contains(&generation),
+            "a log operation of generation {generation} was written out of order: {submitted:?}"
+        );
+        submitted.published = generation;
         if submitted.generation == generation && self.index.fetch_max(reaches, Ordering::AcqRel) < reaches {
             drop(submitted);
             self.changed.notify_waiters();
@@ -81,7 +88,7 @@ impl Written {
 impl Written {
     /// The state of a stored log whose last entry has the index `last` (0 if the log is empty).
     pub(super) fn new(last: u64) -> Written {
-        let submitted = Mutex::new(Submitted { last, generation: 0 });
+        let submitted = Mutex::new(Submitted { last, generation: 0, published: 0 });
         Written { index: AtomicU64::new(last), submitted, changed: Notify::new() }
     }
 }

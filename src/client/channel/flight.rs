@@ -189,6 +189,7 @@ impl Flight {
         let stuck = state.working > 0 && !state.queue.has_next(state.working);
         let silent =
             (overdue.iter()).any(|waiter| waiter.sent == Some(state.heard) || (stuck && waiter.queued == state.heard));
+        state.assert_counts();
         let busy = !state.waiters.is_empty() || std::mem::take(&mut state.fresh);
         state.sweeping = busy;
         drop(state);
@@ -230,6 +231,8 @@ impl Flight {
         state.begin_stream(self.clock.now());
         let lingering = state.taker.take();
         let lost = state.remove(|waiter, _| waiter.sent.is_some());
+        let (left, queued) = (state.waiters.len(), state.queued);
+        assert!(left == queued, "{left} calls are left after a stream broke, but {queued} count as queued");
         drop(state);
         if let Some(lingering) = lingering {
             lingering.wake();
@@ -247,6 +250,7 @@ impl Flight {
         state.refusal = Some(error.clone());
         let queued = state.queue.clear();
         let waiters: Vec<_> = queued.into_iter().filter_map(|id| state.take(id)).collect();
+        assert!(state.queued == 0, "{} queued calls were not in the queue, so they got no error", state.queued);
         drop(state);
         self.unhealthy_until.store(UNREACHABLE, Ordering::Relaxed);
         for waiter in waiters {
@@ -331,6 +335,16 @@ impl State {
         self.working = 0;
         self.polls.clear();
         self.queue.reset(now);
+    }
+
+    /// Asserts that the counters agree with the calls. Wrong counters would refuse calls with `OVERLOADED` forever.
+    fn assert_counts(&self) {
+        let (queued, waiters, entries, bytes) = (self.queued, self.waiters.len(), self.queue.len(), self.queue.bytes());
+        assert!(
+            queued <= waiters.min(entries),
+            "{queued} calls count as queued, but there are {waiters} callers and {entries} queue entries"
+        );
+        assert!(entries > 0 || bytes == 0, "the queue of calls is empty, but {bytes} bytes count as queued");
     }
 
     fn is_full(&self, weight: usize, rank: Rank) -> bool {
@@ -448,6 +462,8 @@ impl Stream for Calls {
             let heard = state.heard;
             // An abandoned call is not sent.
             let Some(waiter) = state.waiters.get_mut(key(call.id)) else { continue };
+            // The errors below tell the caller that the call had no effect.
+            assert!(waiter.sent.is_none(), "call {} is taken from the queue, but was sent already", call.id);
             if waiter.deadline <= now {
                 expired.extend(state.take(call.id));
                 continue;

@@ -130,6 +130,7 @@ impl Page<'_> {
                 None
             };
             let Some((number, result)) = next else { break };
+            assert!(pieces[number].is_some(), "piece {number} of a page of changes was answered twice");
             let late = self.router.member.clock().now() >= self.until;
             match result {
                 Ok(told) => {
@@ -180,6 +181,8 @@ impl Page<'_> {
         asked: &mut FuturesUnordered<BoxFuture<'s, (usize, Result<PieceResponse>)>>,
     ) {
         for part in cut(entry, part) {
+            let shards = entry.shards.overlapping(&part.start, &part.end).len();
+            assert!(shards <= 1, "a piece of a page of changes lies in {shards} shards of {}", entry.descriptor.name);
             let (entry, number, this) = (entry.clone(), pieces.len(), part.clone());
             pieces.push(Some(Piece { part, proven }));
             asked.push(async move { (number, self.piece(&entry, this).await) }.boxed());

@@ -307,6 +307,9 @@ impl Router {
         let policy = RoutePolicy { any_replica, repeatable: true, only_anchor: keys.len() == 1 };
         match self.routing.route_with(entry, &keys[0], policy, context, local, remote).await? {
             Routed::Here(served, descriptor) => {
+                // The caller matches values to keys by position.
+                let (values, keys) = (served.body.len(), keys.len());
+                assert!(values == keys, "{} returned {values} values for {keys} keys", descriptor.id);
                 let header = self.header(&served, &descriptor);
                 Ok(served.body.into_iter().map(|body| Answer { header: header.clone(), body }).collect())
             }

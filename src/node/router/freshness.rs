@@ -359,6 +359,7 @@ impl Known {
             densest.map(|at| proofs.remove(at));
         }
         proofs.push_back(proof);
+        assert!(proofs.len() <= PROOFS_MAX, "{} proofs of a view are kept, more than {PROOFS_MAX}", proofs.len());
     }
 
     /// Returns the latest known time for which this holds: the replica contains every write to the sources that was

@@ -101,7 +101,9 @@ pub async fn newest_of_shards(
     let mut here = Vec::new();
     let mut of_nodes: BTreeMap<NodeId, Vec<&Arc<ShardDescriptor>>> = BTreeMap::new();
     let mut alone = Vec::new();
+    let mut count = 0;
     for shard in shards {
+        count += 1;
         match member.current_replica(shard) {
             Some(replica) => here.push((replica, shard)),
             None => match shard.replicas.iter().find(|replica| replica.role == ReplicaRole::Voter) {
@@ -136,5 +138,6 @@ pub async fn newest_of_shards(
     for answer in join_all(asked).await {
         newest.push(answer?);
     }
+    assert!(newest.len() == count, "{} newest versions were collected for {count} shards", newest.len());
     Ok(newest)
 }

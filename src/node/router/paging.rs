@@ -58,6 +58,9 @@ impl Router {
             // The part of the range that lies in this shard.
             let start = start.max(Bytes::copy_from_slice(&descriptor.start));
             let end = end.min(Bytes::copy_from_slice(&descriptor.end));
+            assert!(start < end, "a scan selected {}, which owns no part of its range", descriptor.id);
+            // A page shows a single point in time only if it comes from a single read.
+            assert!(page.count == 0, "a page with {} rows is continued in {}", page.count, descriptor.id);
             let request = PageRequest {
                 start: start.clone(),
                 end: end.clone(),

@@ -215,6 +215,9 @@ impl Routing {
                     }
                 },
                 Target::There(node) => {
+                    // Either case could send a request in circles.
+                    assert!(!context.forwarded, "a forwarded request for {} is forwarded to {node}", descriptor.id);
+                    assert!(node != self.member.id(), "{node} forwards a request for {} to itself", descriptor.id);
                     ::metrics::counter!(metrics::FORWARDED).increment(1);
                     let now = self.member.clock().now();
                     let patience =
@@ -269,6 +272,11 @@ impl Routing {
                 return Err(failures.last_word(error));
             }
             failures.note(&error);
+            assert!(
+                policy.repeatable || !failures.attempts.may_have_taken_effect(),
+                "a write without a request id is retried after {:?}",
+                error.reason
+            );
             hint = redirect;
             match self.member.replicas().get(descriptor.id) {
                 Some(hosted) if error.reason != Reason::WrongEpoch => {

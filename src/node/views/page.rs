@@ -119,9 +119,11 @@ impl Worker {
         if unfit.is_empty() {
             return Ok(());
         }
+        assert!(self.stops, "{} skips bad documents, but is about to stop at one", self.entry.descriptor.name);
         let keys: Vec<Bytes> = unfit.iter().map(|(key, ..)| key.clone()).collect();
         let deadline = self.maintenance.member.clock().now() + ASK_TIMEOUT;
         let newest = self.shard.read(self.shard.state().epoch, &keys, ReadLevel::Any, deadline).await?.body;
+        assert!(newest.len() == keys.len(), "{} versions were read for {} bad documents", newest.len(), keys.len());
         let still = unfit.into_iter().zip(newest).find_map(|((_, version, unfit), newest)| {
             let is_newest = newest.is_some_and(|newest| newest.timestamp == version);
             (is_newest || planted::is(Bug::StopAtReplaced)).then_some(unfit)

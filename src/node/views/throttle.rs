@@ -129,6 +129,7 @@ impl Throttle {
 /// The limits of a page with `1 / times` of the changes of the largest page. The limit in bytes is divided by only half
 /// of `times`, because each change also contains the version that it replaced.
 fn smaller(times: usize) -> PageLimits {
+    assert!((1..=LAGGING_DIVISOR).contains(&times), "the page-size divisor {times} is not 1 to {LAGGING_DIVISOR}");
     PageLimits { changes_max: LARGE.changes_max / times, bytes_max: LARGE.bytes_max / times.div_ceil(2) }
 }
 

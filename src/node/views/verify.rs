@@ -254,6 +254,12 @@ impl Comparison {
         let moments: Vec<Moment> = moments.collect();
         let expected = self.expected(entry, &moments, pass, share).await?;
         let mut all = ViewCheck::default();
+        assert!(
+            expected.len() == moments.len(),
+            "rows were computed for {} of {} shards",
+            expected.len(),
+            moments.len()
+        );
         for (moment, expected) in moments.iter().zip(&expected) {
             let (mut check, wrong) = self.differences(entry, moment, &expected.rows, pass, share).await?;
             check.unfit = expected.unfit;
@@ -319,6 +325,8 @@ impl Comparison {
         }
         let missing = expected.range::<Bytes, _>((ahead.as_ref(), Bound::Unbounded));
         missing.for_each(|(_, (key, value))| note(key, Difference::Missing, Some(value.clone())));
+        let (differing, listed) = (check.differing(), wrong.len() as u64);
+        assert!(differing == listed, "{differing} rows of a view differ, but {listed} are listed for repair");
         Ok((check, wrong))
     }
 

@@ -214,11 +214,21 @@ impl Worker {
             self.pin(positions);
             // Several steps may need no wait at all, so let other tasks run.
             yield_now().await;
+            // A feed that waits for a step which does not run would never continue.
+            let (feeds, futures) = (under_way.len(), running.len());
+            assert!(feeds <= futures, "{feeds} feeds count as running, but only {futures} steps and requests run");
             let Some(event) = running.next().await else {
                 return Err(Error::internal("a view worker has no running steps; it is restarted"));
             };
             let event = event?;
+            let before = under_way.len();
             under_way.retain(|(number, _)| Some(*number) != event.stepped);
+            let ended = before - under_way.len();
+            assert!(
+                ended == usize::from(event.stepped.is_some()),
+                "step {:?} has ended for {ended} feeds",
+                event.stepped
+            );
             ready.extend(event.ready);
             if !event.lost.is_empty() {
                 running.push(self.find(event.lost, RETRY_WAIT));
@@ -344,6 +354,7 @@ impl Worker {
 
     /// Reads one page for a feed and sends its effects to the view.
     async fn step(&self, number: u64, feed: Feed, until: Option<Timestamp>) -> Result<Event> {
+        assert!(!feed.views.is_empty(), "step {number} is for a feed without ranges of the view");
         let mut event = Event { stepped: Some(number), ..Event::default() };
         if feed.position.is_removing() {
             event.lost = self.continue_reset(&feed).await;
@@ -404,6 +415,9 @@ impl Worker {
                 _ => event.lost.push(Lost { view: view.clone(), source: feed.source.clone() }),
             }
         }
+        // A range that is neither in a feed nor requested again would get no more updates.
+        let (ranges, applied, lost) = (feed.views.len(), moved.len(), event.lost.len());
+        assert!(applied + lost == ranges, "of {ranges} ranges, {applied} applied an update and {lost} did not");
         ::metrics::counter!(metrics::VIEW_INTAKES).increment(moved.len() as u64);
         ::metrics::counter!(metrics::VIEW_INTAKES_REFUSED).increment(event.lost.len() as u64);
         if !moved.is_empty() {

@@ -268,6 +268,12 @@ impl<S: AsyncRead + Unpin> AsyncRead for Readable<S> {
                 }
                 continue;
             }
+            assert!(
+                this.passing == 0 && this.held.len() <= FRAME_HEAD_BYTES + HEADERS_BYTES_MAX,
+                "{} bytes of a frame are buffered while {} bytes must pass unchanged",
+                this.held.len(),
+                this.passing
+            );
             match missing(&this.held) {
                 Missing::Bytes(count) => {
                     let had = this.held.len();

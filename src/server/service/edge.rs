@@ -46,7 +46,9 @@ pub struct CallSlot<'a> {
 impl Drop for CallSlot<'_> {
     fn drop(&mut self) {
         self.shared.meters.in_flight.decrement(1);
-        if self.shared.in_flight.fetch_sub(1, Ordering::AcqRel) == 1 {
+        let before = self.shared.in_flight.fetch_sub(1, Ordering::AcqRel);
+        assert!(before > 0, "a call ends, but none counts as in progress");
+        if before == 1 {
             self.shared.idle.notify_waiters();
         }
     }

@@ -304,6 +304,8 @@ impl Pages {
     }
 
     async fn next(&mut self) -> types::Result<v1::ScanResponse> {
+        // Without a cursor, the scan would start again from its first row.
+        assert!(!self.over, "a scan of {} continues after its last page", self.table);
         if self.edge.stopping().is_cancelled() {
             return Err(stopping_error());
         }

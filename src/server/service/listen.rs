@@ -127,6 +127,8 @@ impl Connections {
         let id = open.next;
         open.next += 1;
         open.switches.insert(id, switch.clone());
+        let count = open.switches.len();
+        assert!(count <= CONNECTIONS_MAX, "{count} connections are open, more than {CONNECTIONS_MAX}");
         gauge!(CONNECTIONS).increment(1);
         let entry = Entry { switch, id, connections: self.clone(), _place: place };
         Readable::new(Guarded::new(Coalescing::new(stream), entry))

@@ -287,10 +287,13 @@ where
             self.window.begin(self.edge.clock().now());
             self.probe();
         }
-        self.window.note_calls(self.calls());
+        let calls = self.calls();
+        assert!(calls <= CALLS_MAX, "{calls} calls are in progress on one stream, more than {CALLS_MAX}");
+        self.window.note_calls(calls);
     }
 
     fn probe(&mut self) {
+        assert!(!self.probing, "a second probe starts, which would count as one of {} calls", self.calls());
         let at = self.edge.clock().now() + PROBE_INTERVAL;
         self.running.push((self.serve)(Started { edge: self.edge.clone(), work: Work::Probe, size: 0, at }));
         (self.probing, self.active) = (true, false);
@@ -400,6 +403,7 @@ where
             self.flushing = gets == FLUSH_GETS;
             answers.push(answer);
         }
+        assert!(gets <= FLUSH_GETS, "one message answers {gets} gets, more than {FLUSH_GETS}");
         answers
     }
 
@@ -457,6 +461,8 @@ where
                 this.poll_stop(cx);
                 return Poll::Pending;
             }
+            // Bytes that are counted without a call would keep the stream at its limit.
+            assert!(this.running_bytes == 0, "no call runs, but {} bytes count as in progress", this.running_bytes);
             if !this.waiting.is_empty() {
                 continue;
             }
