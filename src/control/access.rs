@@ -9,6 +9,7 @@ use serde_json::json;
 use trivet_base::access::{Grant, PolicyChange, Token, User};
 use trivet_base::catalog::change;
 use trivet_base::types::{Error, Reason, Result, Timestamp};
+use trivet_node::Node;
 use trivet_node::peers::ask::Question;
 use trivet_node::security::{CallerCount, CallersAsk, NewSecret, Permit, login_name, refusal_of_plaintext};
 use trivet_wire::access::{
@@ -16,153 +17,146 @@ use trivet_wire::access::{
     UserChange,
 };
 
-use super::{Control, VERB_TIMEOUT};
+use crate::requests::ask_leader;
+use crate::revisions::{prepare_list, wait_until_known};
+use crate::writer::CatalogWriter;
 
 /// How long the token of a login lasts.
 pub const LOGIN_LASTS: Duration = Duration::from_secs(12 * 3_600);
 
 /// A request between nodes to change the policy.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
-pub(super) struct AccessAsk(PolicyChange);
+pub struct AccessAsk(PolicyChange);
 
 impl Question for AccessAsk {
     const KIND: &'static str = "access";
     type Answer = Timestamp;
 }
 
-impl Control {
-    /// All roles, users and tokens, without secrets.
-    pub async fn access(&self) -> Result<AccessList> {
-        self.prepare_list().await?;
-        Ok(self.node.directory().policy().into())
-    }
+/// All roles, users and tokens, without secrets.
+pub async fn access(node: &Node) -> Result<AccessList> {
+    prepare_list(node).await?;
+    Ok(node.directory().policy().into())
+}
 
-    /// Changes a role, a user, a token or a setting, and waits until all nodes that respond know the change.
-    pub async fn change_access(&self, caller: &Permit, change: AccessChange) -> Result<IssuedToken> {
-        let grants = |grants: Vec<GrantInfo>| grants.into_iter().map(Grant::try_from).collect::<Result<Vec<_>>>();
-        let (passwords, mut issued) = (caller.keeper().passwords(), IssuedToken::default());
-        let change = match change {
-            AccessChange::CreateRole(role) => PolicyChange::CreateRole(role.name, grants(role.grants)?),
-            AccessChange::Grant(role) => PolicyChange::Grant(role.name, grants(role.grants)?),
-            AccessChange::Revoke(role) => PolicyChange::Revoke(role.name, grants(role.grants)?),
-            AccessChange::DropRole(name) => PolicyChange::DropRole(name),
-            AccessChange::CreateUser(UserChange { name, roles, password }) => {
-                PolicyChange::CreateUser(name, User { roles, password_hash: passwords.hash(password).await? })
-            }
-            AccessChange::AlterUser(UserChange { name, roles, password }) => {
-                PolicyChange::AlterUser(name, User { roles, password_hash: passwords.hash(password).await? })
-            }
-            AccessChange::DropUser(name) => PolicyChange::DropUser(name),
-            AccessChange::CreateToken(NewToken { name, roles, lasts_ms }) => {
-                let token;
-                (issued, token) = self.issue(&name, lasts_ms);
-                PolicyChange::CreateToken(name, Token { roles, ..token })
-            }
-            AccessChange::RevokeToken(name) => PolicyChange::RevokeToken(name),
-            AccessChange::Enforce(on) => {
-                if on {
-                    self.check_all_have_tls().await?;
-                }
-                PolicyChange::Enforce(on)
-            }
-            AccessChange::Audit(tables) => PolicyChange::Audit(tables.patterns),
-        };
-        self.change_policy(change).await.map(|()| issued)
-    }
-
-    /// Checks a password and issues a token.
-    ///
-    /// Errors: `UNAUTHENTICATED`; `RATE_LIMITED` after several failures.
-    pub async fn login(&self, caller: &Permit, request: LoginRequest) -> Result<IssuedToken> {
-        let LoginRequest { user, password, new_password } = request;
-        if !caller.peer().tls {
-            return Err(refusal_of_plaintext());
+/// Changes a role, a user, a token or a setting, and waits until all nodes that respond know the change.
+pub async fn change_access(node: &Node, caller: &Permit, change: AccessChange) -> Result<IssuedToken> {
+    let grants = |grants: Vec<GrantInfo>| grants.into_iter().map(Grant::try_from).collect::<Result<Vec<_>>>();
+    let (passwords, mut issued) = (caller.keeper().passwords(), IssuedToken::default());
+    let change = match change {
+        AccessChange::CreateRole(role) => PolicyChange::CreateRole(role.name, grants(role.grants)?),
+        AccessChange::Grant(role) => PolicyChange::Grant(role.name, grants(role.grants)?),
+        AccessChange::Revoke(role) => PolicyChange::Revoke(role.name, grants(role.grants)?),
+        AccessChange::DropRole(name) => PolicyChange::DropRole(name),
+        AccessChange::CreateUser(UserChange { name, roles, password }) => {
+            PolicyChange::CreateUser(name, User { roles, password_hash: passwords.hash(password).await? })
         }
+        AccessChange::AlterUser(UserChange { name, roles, password }) => {
+            PolicyChange::AlterUser(name, User { roles, password_hash: passwords.hash(password).await? })
+        }
+        AccessChange::DropUser(name) => PolicyChange::DropUser(name),
+        AccessChange::CreateToken(NewToken { name, roles, lasts_ms }) => {
+            let token;
+            (issued, token) = issue(node, &name, lasts_ms);
+            PolicyChange::CreateToken(name, Token { roles, ..token })
+        }
+        AccessChange::RevokeToken(name) => PolicyChange::RevokeToken(name),
+        AccessChange::Enforce(on) => {
+            if on {
+                check_all_have_tls(node).await?;
+            }
+            PolicyChange::Enforce(on)
+        }
+        AccessChange::Audit(tables) => PolicyChange::Audit(tables.patterns),
+    };
+    change_policy(node, change).await.map(|()| issued)
+}
+
+/// Checks a password and issues a token.
+pub async fn login(node: &Node, caller: &Permit, request: LoginRequest) -> Result<IssuedToken> {
+    let LoginRequest { user, password, new_password } = request;
+    if !caller.peer().tls {
+        return Err(refusal_of_plaintext());
+    }
+    caller.keeper().catch_up().await?;
+    let known = node.directory().policy().users.get(&user).cloned();
+    // An unknown name is not recorded, because it may be a password that was typed into the wrong field.
+    let details = json!({ "user": known.as_ref().map(|_| &user) });
+    let (passwords, stored) = (caller.keeper().passwords(), known.and_then(|user| user.password_hash));
+    let checked = passwords.verify(password, stored, caller.peer().address, node.clock().now()).await;
+    let checked = checked.inspect_err(|error| caller.deny(error, details))?;
+    let (name, new_password_hash) = (login_name(&user), passwords.hash(new_password).await?);
+    caller.record("login", json!({ "user": user, "token": name, "new_password": new_password_hash.is_some() })).await?;
+    let (issued, token) = issue(node, &name, Some(LOGIN_LASTS.as_millis() as u64));
+    let token = Token { user: Some(user), ..token };
+    change_policy(node, PolicyChange::Login { name, token, checked, new_password_hash }).await.map(|()| issued)
+}
+
+/// Revokes the caller's token if a login has issued it.
+pub async fn logout(node: &Node, caller: &Permit) -> Result<()> {
+    if caller.inspect(|_| ()).is_none() && !caller.is_anonymous() {
+        // The login may be newer than this node's catalog cache.
         caller.keeper().catch_up().await?;
-        let known = self.node.directory().policy().users.get(&user).cloned();
-        // An unknown name is not recorded, because it may be a password that was typed into the wrong field.
-        let details = json!({ "user": known.as_ref().map(|_| &user) });
-        let (passwords, stored) = (caller.keeper().passwords(), known.and_then(|user| user.password_hash));
-        let checked = passwords.verify(password, stored, caller.peer().address, self.node.clock().now()).await;
-        let checked = checked.inspect_err(|error| caller.deny(error, details))?;
-        let (name, new_password_hash) = (login_name(&user), passwords.hash(new_password).await?);
-        caller
-            .record("login", json!({ "user": user, "token": name, "new_password": new_password_hash.is_some() }))
-            .await?;
-        let (issued, token) = self.issue(&name, Some(LOGIN_LASTS.as_millis() as u64));
-        let token = Token { user: Some(user), ..token };
-        self.change_policy(PolicyChange::Login { name, token, checked, new_password_hash }).await.map(|()| issued)
     }
+    let Some(name) = caller.login() else { return Ok(()) };
+    change_policy(node, PolicyChange::RevokeToken(name)).await?;
+    caller.note("logout", json!({}));
+    Ok(())
+}
 
-    /// Revokes the caller's token if a login has issued it.
-    pub async fn logout(&self, caller: &Permit) -> Result<()> {
-        if caller.inspect(|_| ()).is_none() && !caller.is_anonymous() {
-            // The login may be newer than this node's catalog cache.
-            caller.keeper().catch_up().await?;
-        }
-        let Some(name) = caller.login() else { return Ok(()) };
-        self.change_policy(PolicyChange::RevokeToken(name)).await?;
-        caller.note("logout", json!({}));
-        Ok(())
-    }
-
-    /// The callers without an identity of all nodes, the most recent first.
-    pub async fn callers(&self) -> CallersResponse {
-        let (directory, peers) = (self.node.directory(), self.node.member().peers());
-        let answers = join_all(directory.nodes().map(|row| peers.ask(row.id, &CallersAsk))).await;
-        let mut all = CallersResponse::default();
-        for (node, answer) in directory.nodes().map(|row| row.id.0).zip(answers) {
-            let caller = |CallerCount { address, tls, method, calls, idle_ms }| AnonymousCaller {
-                node,
-                address: address.to_string(),
-                tls,
-                method,
-                calls,
-                idle_ms,
-            };
-            match answer {
-                Ok(Some(callers)) => all.callers.extend(callers.into_iter().map(caller)),
-                // A build without TLS does not know the question.
-                Ok(None) | Err(Error { reason: Reason::InvalidRequest, .. }) => all.without_tls.push(node),
-                Err(_) => all.silent.push(node),
-            }
-        }
-        all.callers.sort_by_key(|caller| caller.idle_ms);
-        all
-    }
-
-    /// Writes a change of the policy, on the leader of shard 0.
-    pub(super) async fn change_access_here(&self, AccessAsk(change): AccessAsk) -> Result<Timestamp> {
-        let now_ms = self.node.clock().wall_ms();
-        self.change(|directory| Ok(change::change_access(directory, change.clone(), now_ms)?.map(|write| ((), write))))
-            .await?;
-        Ok(self.node.directory().revision())
-    }
-
-    async fn change_policy(&self, change: PolicyChange) -> Result<()> {
-        let revision = self.node.member().ask_system_leader_for(&AccessAsk(change), VERB_TIMEOUT).await?;
-        self.wait_until_known(revision).await;
-        Ok(())
-    }
-
-    /// A node without TLS would be cut off by enforcement, and would still serve its data to every caller.
-    async fn check_all_have_tls(&self) -> Result<()> {
-        let CallersResponse { without_tls, silent, .. } = self.callers().await;
-        match (without_tls.first(), silent.first()) {
-            (Some(node), _) => Err(Error::invalid(format!(
-                "node {node} runs without TLS: restart it with --tls DIR --set tls.plaintext=accept first"
-            ))),
-            (_, Some(node)) => {
-                Err(Error::invalid(format!("node {node} does not respond: start it, or decommission it")))
-            }
-            (None, None) => Ok(()),
+/// The callers without an identity of all nodes, the most recent first.
+pub async fn callers(node: &Node) -> CallersResponse {
+    let (directory, peers) = (node.directory(), node.member().peers());
+    let answers = join_all(directory.nodes().map(|row| peers.ask(row.id, &CallersAsk))).await;
+    let mut all = CallersResponse::default();
+    for (node, answer) in directory.nodes().map(|row| row.id.0).zip(answers) {
+        let caller = |CallerCount { address, tls, method, calls, idle_ms }| AnonymousCaller {
+            node,
+            address: address.to_string(),
+            tls,
+            method,
+            calls,
+            idle_ms,
+        };
+        match answer {
+            Ok(Some(callers)) => all.callers.extend(callers.into_iter().map(caller)),
+            // A build without TLS does not know the question.
+            Ok(None) | Err(Error { reason: Reason::InvalidRequest, .. }) => all.without_tls.push(node),
+            Err(_) => all.silent.push(node),
         }
     }
+    all.callers.sort_by_key(|caller| caller.idle_ms);
+    all
+}
 
-    /// Creates a token without roles: the text for the caller, and the row for the catalog.
-    fn issue(&self, name: &str, lasts_ms: Option<u64>) -> (IssuedToken, Token) {
-        let (NewSecret { text, hash }, created_ms) = (NewSecret::named(name), self.node.clock().wall_ms());
-        let expires_ms = lasts_ms.map(|lasts_ms| created_ms.saturating_add(lasts_ms));
-        (IssuedToken { token: text, expires_ms }, Token { hash, roles: Vec::new(), user: None, created_ms, expires_ms })
+/// Writes a change of the policy, on the leader of shard 0.
+pub async fn change_access_here(writer: &CatalogWriter, AccessAsk(change): AccessAsk) -> Result<Timestamp> {
+    let now_ms = writer.node().clock().wall_ms();
+    writer.write_if_due(|directory| change::change_access(directory, change.clone(), now_ms)).await?;
+    Ok(writer.revision())
+}
+
+async fn change_policy(node: &Node, change: PolicyChange) -> Result<()> {
+    let revision = ask_leader(node, &AccessAsk(change)).await?;
+    wait_until_known(node, revision).await;
+    Ok(())
+}
+
+/// A node without TLS would be cut off by enforcement, and would still serve its data to every caller.
+async fn check_all_have_tls(node: &Node) -> Result<()> {
+    let CallersResponse { without_tls, silent, .. } = callers(node).await;
+    match (without_tls.first(), silent.first()) {
+        (Some(node), _) => Err(Error::invalid(format!(
+            "node {node} runs without TLS: restart it with --tls DIR --set tls.plaintext=accept first"
+        ))),
+        (_, Some(node)) => Err(Error::invalid(format!("node {node} does not respond: start it, or decommission it"))),
+        (None, None) => Ok(()),
     }
+}
+
+/// Creates a token without roles: the text for the caller, and the row for the catalog.
+fn issue(node: &Node, name: &str, lasts_ms: Option<u64>) -> (IssuedToken, Token) {
+    let (NewSecret { text, hash }, created_ms) = (NewSecret::named(name), node.clock().wall_ms());
+    let expires_ms = lasts_ms.map(|lasts_ms| created_ms.saturating_add(lasts_ms));
+    (IssuedToken { token: text, expires_ms }, Token { hash, roles: Vec::new(), user: None, created_ms, expires_ms })
 }

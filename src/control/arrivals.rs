@@ -9,11 +9,10 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use futures::future::join_all;
-use trivet_base::runtime::sleep;
+use trivet_base::runtime::{Instant, sleep};
 use trivet_base::types::NodeId;
+use trivet_node::Node;
 use trivet_node::membership::Bootstrap;
-
-use super::Control;
 
 /// A node waits for other starting nodes only during this time after its own start.
 const STARTING_MAX: Duration = Duration::from_secs(5);
@@ -22,36 +21,32 @@ const ANSWER_TIMEOUT: Duration = Duration::from_millis(500);
 /// Interval between checks.
 const LOOK_WAIT: Duration = Duration::from_millis(100);
 
-impl Control {
-    /// Returns the nodes that can be reached. If this node has just started, it first waits until `wanted` nodes can be
-    /// reached, or all nodes if there are fewer.
-    pub(super) async fn arrivals(&self, wanted: usize) -> BTreeSet<NodeId> {
-        loop {
-            let directory = self.node.directory();
-            let nodes: Vec<(NodeId, &str)> = directory.nodes().map(|row| (row.id, row.address.as_str())).collect();
-            let mut here: BTreeSet<NodeId> =
-                nodes.iter().map(|&(id, _)| id).filter(|&id| self.node.member().hears(id)).collect();
-            if here.len() < wanted.min(nodes.len()) {
-                let silent: Vec<_> = nodes.iter().filter(|(id, _)| !here.contains(id)).collect();
-                let asked =
-                    silent.iter().map(|(_, address)| self.node.member().peers().who_is_at(address, ANSWER_TIMEOUT));
-                let answers = join_all(asked).await.into_iter().flatten();
-                let cluster = self.node.member().identity().map(|identity| identity.cluster);
-                here.extend(answers.filter(|answer| answer.cluster == cluster).map(|answer| answer.node));
-            }
-            let to_come = match &self.node.options().bootstrap {
-                Bootstrap::Found { peers } => {
-                    let absent = |id: &&NodeId| directory.node(**id).is_none() && directory.left(**id).is_none();
-                    peers.keys().filter(absent).count()
-                }
-                Bootstrap::Join { .. } => 0,
-            };
-            let complete = here.len() >= wanted.min(nodes.len() + to_come);
-            let started = self.node.clock().now().saturating_duration_since(self.started);
-            if complete || started >= STARTING_MAX {
-                return here;
-            }
-            sleep(LOOK_WAIT).await;
+/// Returns the nodes that can be reached. If this node has just `started`, it first waits until `wanted` nodes can be
+/// reached, or all nodes if there are fewer.
+pub async fn arrivals(node: &Node, started: Instant, wanted: usize) -> BTreeSet<NodeId> {
+    loop {
+        let directory = node.directory();
+        let nodes: Vec<(NodeId, &str)> = directory.nodes().map(|row| (row.id, row.address.as_str())).collect();
+        let mut here: BTreeSet<NodeId> =
+            nodes.iter().map(|&(id, _)| id).filter(|&id| node.member().hears(id)).collect();
+        if here.len() < wanted.min(nodes.len()) {
+            let silent: Vec<_> = nodes.iter().filter(|(id, _)| !here.contains(id)).collect();
+            let asked = silent.iter().map(|(_, address)| node.member().peers().who_is_at(address, ANSWER_TIMEOUT));
+            let answers = join_all(asked).await.into_iter().flatten();
+            let cluster = node.member().identity().map(|identity| identity.cluster);
+            here.extend(answers.filter(|answer| answer.cluster == cluster).map(|answer| answer.node));
         }
+        let to_come = match &node.options().bootstrap {
+            Bootstrap::Found { peers } => {
+                let absent = |id: &&NodeId| directory.node(**id).is_none() && directory.left(**id).is_none();
+                peers.keys().filter(absent).count()
+            }
+            Bootstrap::Join { .. } => 0,
+        };
+        let complete = here.len() >= wanted.min(nodes.len() + to_come);
+        if complete || node.clock().now().saturating_duration_since(started) >= STARTING_MAX {
+            return here;
+        }
+        sleep(LOOK_WAIT).await;
     }
 }

@@ -11,6 +11,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::join_all;
+use parking_lot::Mutex;
 use trivet_base::catalog::{self, Directory, change};
 use trivet_base::runtime::{Instant, sleep};
 use trivet_base::types::{
@@ -18,13 +19,17 @@ use trivet_base::types::{
 };
 use trivet_node::peers::ask::Question;
 use trivet_node::replicas::TransferAsk;
-use trivet_node::{NodeReport, ProcessorReport, ProcessorTime, ShardReport};
+use trivet_node::{Node, NodeReport, ProcessorReport, ProcessorTime, ShardReport};
 use trivet_wire::admin::{BalanceReport, NodeShare};
 
-use super::carriers::carrier_of;
-use super::{Control, STEP_TIMEOUT, sizes};
+use crate::carriers::{any_is_abandoned, mind_carriers};
+use crate::guests::{carrier_of, leave_carriers};
+use crate::moves::is_free_for;
 use crate::placement::balance::{self, Bounds, Inventory, NodeEntry, Plan, Processors, ReplicaEntry, ShardEntry, Step};
 use crate::placement::carriers::Planner;
+use crate::requests::{led_by, report_of};
+use crate::sizes::{SizeHistory, mind_sizes};
+use crate::writer::{CatalogWriter, STEP_TIMEOUT};
 
 /// Interval between rounds while there is something to do.
 const LOOK_WAIT: Duration = Duration::from_secs(1);
@@ -38,19 +43,25 @@ const RATE_AFTER: f64 = 0.5;
 /// How long the leader of shard 0 may take to report the balance.
 const REPORT_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// The balancer's state between rounds.
+/// Balances the cluster while this node leads shard 0, and reports the balance.
+pub struct Balancer {
+    writer: Arc<CatalogWriter>,
+    started: Instant,
+    state: Mutex<BalancerState>,
+    /// Observations of the shards, from which automatic splits and merges are decided. To hold both locks, take that of
+    /// `state` first.
+    sizes: Mutex<SizeHistory>,
+}
+
+/// The balancer's measurements of nodes and shards between rounds.
 #[derive(Default)]
-pub(super) struct BalancerState {
+struct BalancerState {
     /// The time since which each silent node has been silent.
     silent: HashMap<NodeId, Instant>,
     /// Requests per second of each shard, measured at its leader.
     rates: HashMap<ShardId, Rate>,
     /// Processor use of each node.
     processors: HashMap<NodeId, Busy>,
-    /// Observations of the shards, from which automatic splits and merges are decided.
-    pub(super) sizes: sizes::SizeHistory,
-    /// Observations from which changes of carriers are decided.
-    pub(super) carriers: Planner,
 }
 
 /// Requests per second to the leader of a shard, smoothed.
@@ -68,139 +79,94 @@ struct Busy {
     idle: f64,
 }
 
-/// Balances the cluster until the node begins to stop.
-pub(super) async fn run(control: Arc<Control>) {
-    // A stopping node does not wait for the round to end. Changes that have begun continue without this node.
-    let rounds = async {
-        loop {
-            turn(&control).await;
-        }
-    };
-    control.node.member().life().run_until_stopping(rounds).await;
-}
-
-/// Does one round if this node leads shard 0, then waits.
-async fn turn(control: &Control) {
-    let mut wait = LOOK_WAIT;
-    if control.node.member().leads_system() {
-        match look(control).await {
-            Ok(true) => wait = REST_WAIT,
-            Ok(false) => {}
-            Err(error) => tracing::debug!(%error, "the cluster could not be balanced yet"),
-        }
-    } else {
-        *control.balancing.lock() = BalancerState::default();
-    }
-    sleep(wait).await;
-}
-
-/// Plans and begins the next steps. Returns true if nothing is left to do.
-async fn look(control: &Control) -> Result<bool> {
-    let directory = control.node.directory();
-    if directory.cluster().is_none() {
-        return Ok(true);
-    }
-    let (picture, lost, reports) = control.picture(&directory, None).await;
-    let plan = balance::plan(&picture, &Bounds::default());
-    if directory.balancing_is_paused() {
-        return Ok(!control.mind_carriers(&directory, &picture, &reports, &[]).await);
-    }
-    let hears = |node| control.node.member().hears(node);
-    if !lost.is_empty() {
-        control.change(|directory| Ok(change::relieve_lost(directory, &lost, hears)?.map(|write| ((), write)))).await?;
-    }
-    // The transfer of a guest's leadership moves that of its carrier. For any other step, the guest has to leave.
-    let changed = plan.steps.iter().filter(|step| !matches!(step, Step::Transfer { .. })).map(Step::shard);
-    if let Err(error) = control.leave_carriers(&changed.collect::<Vec<_>>(), STEP_TIMEOUT).await {
-        tracing::debug!(%error, "guests cannot leave their carriers now; the next round plans again");
-    }
-    join_all(plan.steps.iter().map(|step| control.take(step, &picture))).await;
-    let gathers = control.mind_carriers(&directory, &picture, &reports, &plan.steps).await;
-    let watched = control.mind_sizes(&directory, &picture).await?;
-    Ok(plan.settled && !watched && !gathers)
-}
-
 /// A request for the balance of the cluster, sent to the leader of shard 0. If it names a node and a state, the
 /// response describes the balance as it would be with the node in that state.
 #[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
-pub(super) struct BalanceAsk(Option<(NodeId, catalog::NodeState)>);
+pub struct BalanceAsk(Option<(NodeId, catalog::NodeState)>);
 
 impl Question for BalanceAsk {
     const KIND: &'static str = "balance";
     type Answer = BalanceReport;
 }
 
-impl Control {
-    /// Begins one step of a plan. If it cannot be done now, the next round plans again.
-    async fn take(&self, step: &Step, picture: &Inventory) {
-        tracing::info!(%step, "beginning a balancing step");
-        if let Step::Move { shard, to, .. } | Step::Add { shard, to, .. } = *step
-            && let Err(error) = self.is_free_for(shard, to).await
-        {
-            tracing::debug!(%step, %error, "the target node cannot take the replica now; the next round plans again");
-            return;
-        }
-        // A shard that has just left its carrier has new replicas on the same nodes.
-        let present = |directory: &Directory, shard: ShardId, planned: ReplicaId| {
-            let known = picture.shards.iter().find(|known| known.shard == shard && known.carrier.is_some());
-            let node = known.and_then(|known| known.replicas.iter().find(|known| known.replica == planned));
-            let own = node.and_then(|known| directory.shard(shard)?.replica_on(known.node));
-            own.map_or(planned, |own| own.id)
-        };
-        let done = match *step {
-            Step::Move { shard, replica, to, .. } => {
-                let moved = self.change(|directory| {
-                    let replica = present(directory, shard, replica);
-                    // Another change may have moved the replica in the meantime.
-                    let there = directory.shard(shard).is_some_and(|known| {
-                        known.replicas.iter().any(|known| known.id == replica) && known.replica_on(to).is_none()
-                    });
-                    let write = if there { Some(change::move_replica(directory, shard, replica, to)?.1) } else { None };
-                    Ok(write.map(|write| ((), write)))
-                });
-                moved.await.map(|_| ())
-            }
-            Step::Add { shard, to, voter, .. } => {
-                let role = if voter { ReplicaRole::Voter } else { ReplicaRole::Learner };
-                let added = self
-                    .change(|directory| Ok(change::add_replica(directory, shard, to, role)?.map(|write| ((), write))));
-                added.await.map(|_| ())
-            }
-            Step::Remove { shard, replica, .. } => {
-                let removed = self.change(|directory| {
-                    let replica = present(directory, shard, replica);
-                    Ok(change::remove_replica(directory, shard, replica)?.map(|write| ((), write)))
-                });
-                removed.await.map(|_| ())
-            }
-            Step::Transfer { shard, to, .. } => {
-                let leader = picture.shards.iter().find(|known| known.shard == shard).and_then(|known| known.leader);
-                let Some(leader) = leader else { return };
-                self.node.member().peers().ask(leader, &TransferAsk { shard, to }).await
-            }
-        };
-        if let Err(error) = done {
-            tracing::debug!(%step, %error, "a balancing step could not begin; the next round plans again");
-        }
+/// Reports the balance of the cluster and the next steps, as the leader of shard 0 sees them.
+pub async fn balance(node: &Node, what_if: Option<(NodeId, catalog::NodeState)>) -> Result<BalanceReport> {
+    node.member().ask_system_leader_for(&BalanceAsk(what_if), REPORT_TIMEOUT).await
+}
+
+impl Balancer {
+    /// A balancer without measurements, for a node that has run since `started`.
+    pub fn new(writer: Arc<CatalogWriter>, started: Instant) -> Balancer {
+        Balancer { writer, started, state: Mutex::default(), sizes: Mutex::default() }
     }
 
-    /// Reports the balance of the cluster and the next steps, as the leader of shard 0 sees them. `what_if` asks for
-    /// the plan that would follow if a node had another state.
-    pub async fn balance(&self, what_if: Option<(NodeId, catalog::NodeState)>) -> Result<BalanceReport> {
-        self.node.member().ask_system_leader_for(&BalanceAsk(what_if), REPORT_TIMEOUT).await
+    /// Balances the cluster until the node begins to stop.
+    pub async fn run(self: Arc<Self>) {
+        let mut planner = Planner::default();
+        // A stopping node does not wait for the round to end. Changes that have begun continue without this node.
+        let rounds = async {
+            loop {
+                self.turn(&mut planner).await;
+            }
+        };
+        self.writer.node().member().life().run_until_stopping(rounds).await;
     }
 
-    /// Computes the report for [`balance`](Control::balance), on the leader of shard 0.
-    pub(super) async fn balance_here(&self, BalanceAsk(what_if): BalanceAsk) -> Result<BalanceReport> {
-        let directory = self.node.directory();
-        if let Some((node, standing)) = what_if {
-            change::set_standing(&directory, node, standing)?;
+    /// Does one round if this node leads shard 0, then waits.
+    async fn turn(&self, planner: &mut Planner) {
+        let mut wait = LOOK_WAIT;
+        if self.writer.node().member().leads_system() {
+            match self.look(planner).await {
+                Ok(true) => wait = REST_WAIT,
+                Ok(false) => {}
+                Err(error) => tracing::debug!(%error, "the cluster could not be balanced yet"),
+            }
+        } else {
+            let (mut state, mut sizes) = (self.state.lock(), self.sizes.lock());
+            (*state, *sizes, *planner) = Default::default();
+        }
+        sleep(wait).await;
+    }
+
+    /// Plans and begins the next steps. Returns true if nothing is left to do.
+    async fn look(&self, planner: &mut Planner) -> Result<bool> {
+        let (writer, node) = (&*self.writer, self.writer.node());
+        let directory = node.directory();
+        if directory.cluster().is_none() {
+            return Ok(true);
+        }
+        let (picture, lost, reports) = self.picture(&directory, None).await;
+        let plan = balance::plan(&picture, &Bounds::default());
+        if directory.balancing_is_paused() {
+            return Ok(!mind_carriers(writer, planner, self.started, &directory, &picture, &reports, &[]).await);
+        }
+        let hears = |id| node.member().hears(id);
+        if !lost.is_empty() {
+            writer.write_if_due(|directory| change::relieve_lost(directory, &lost, hears)).await?;
+        }
+        // The transfer of a guest's leadership moves that of its carrier. For any other step, the guest has to leave.
+        let changed = plan.steps.iter().filter(|step| !matches!(step, Step::Transfer { .. })).map(Step::shard);
+        if let Err(error) = leave_carriers(writer, &changed.collect::<Vec<_>>(), STEP_TIMEOUT).await {
+            tracing::debug!(%error, "guests cannot leave their carriers now; the next round plans again");
+        }
+        join_all(plan.steps.iter().map(|step| take(writer, step, &picture))).await;
+        let gathers = mind_carriers(writer, planner, self.started, &directory, &picture, &reports, &plan.steps).await;
+        let watched = mind_sizes(writer, &self.sizes, &directory, &picture).await?;
+        Ok(plan.settled && !watched && !gathers)
+    }
+
+    /// Computes the report for [`balance()`], on the leader of shard 0.
+    pub async fn balance_here(&self, BalanceAsk(what_if): BalanceAsk) -> Result<BalanceReport> {
+        let node = self.writer.node();
+        let directory = node.directory();
+        if let Some((id, standing)) = what_if {
+            change::set_standing(&directory, id, standing)?;
         }
         let (picture, ..) = self.picture(&directory, what_if).await;
         let plan = balance::plan(&picture, &Bounds::default());
-        let now = self.node.clock().now();
-        let delay = self.node.options().replace_lost_after;
-        let memory = self.balancing.lock();
+        let now = node.clock().now();
+        let delay = node.options().replace_lost_after;
+        let (memory, sizes) = (self.state.lock(), self.sizes.lock());
         let silent = |node: NodeId| memory.silent.get(&node).map(|&since| now.saturating_duration_since(since));
         let nodes = shares(&directory, &picture, &plan).map(|share| NodeShare {
             silent: silent(share.node),
@@ -210,11 +176,11 @@ impl Control {
         Ok(BalanceReport {
             paused: directory.balancing_is_paused(),
             // A draining node is empty only when the carriers that its shards have left are gone too.
-            settled: plan.settled && !super::carriers::any_is_abandoned(&directory),
+            settled: plan.settled && !any_is_abandoned(&directory),
             moving: picture.shards.iter().filter(|shard| shard.is_busy()).map(|shard| shard.shard).collect(),
             steps: plan.steps.iter().map(ToString::to_string).collect(),
             nodes: nodes.collect(),
-            stuck: plan.stuck.into_iter().chain(memory.sizes.notes().cloned()).collect(),
+            stuck: plan.stuck.into_iter().chain(sizes.notes().cloned()).collect(),
         })
     }
 
@@ -224,21 +190,21 @@ impl Control {
         directory: &Directory,
         what_if: Option<(NodeId, catalog::NodeState)>,
     ) -> (Inventory, BTreeSet<NodeId>, BTreeMap<NodeId, NodeReport>) {
-        let heard: Vec<NodeId> =
-            directory.nodes().map(|row| row.id).filter(|&id| self.node.member().hears(id)).collect();
-        let reports: BTreeMap<NodeId, NodeReport> = join_all(heard.iter().map(|&node| self.report_of(node)))
+        let node = self.writer.node();
+        let heard: Vec<NodeId> = directory.nodes().map(|row| row.id).filter(|&id| node.member().hears(id)).collect();
+        let reports: BTreeMap<NodeId, NodeReport> = join_all(heard.iter().map(|&id| report_of(node, id)))
             .await
             .into_iter()
             .flatten()
             .map(|report| (report.node, report))
             .collect();
-        let now = self.node.clock().now();
-        let mut memory = self.balancing.lock();
+        let now = node.clock().now();
+        let mut memory = self.state.lock();
         memory.silent.retain(|node, _| directory.node(*node).is_some() && !reports.contains_key(node));
         for row in directory.nodes().filter(|row| !reports.contains_key(&row.id)) {
             memory.silent.entry(row.id).or_insert(now);
         }
-        let delay = self.node.options().replace_lost_after;
+        let delay = node.options().replace_lost_after;
         let is_lost = |row: &&catalog::NodeRow| {
             let silent = memory.silent.get(&row.id).map(|&since| now.saturating_duration_since(since));
             let given_up = directory.recovery().is_some_and(|recovery| recovery.has_lost(row.id, row.incarnation));
@@ -318,6 +284,57 @@ impl Control {
     }
 }
 
+/// Begins one step of a plan. If it cannot be done now, the next round plans again.
+async fn take(writer: &CatalogWriter, step: &Step, picture: &Inventory) {
+    let node = writer.node();
+    tracing::info!(%step, "beginning a balancing step");
+    if let Step::Move { shard, to, .. } | Step::Add { shard, to, .. } = *step
+        && let Err(error) = is_free_for(node, shard, to).await
+    {
+        tracing::debug!(%step, %error, "the target node cannot take the replica now; the next round plans again");
+        return;
+    }
+    // A shard that has just left its carrier has new replicas on the same nodes.
+    let present = |directory: &Directory, shard: ShardId, planned: ReplicaId| {
+        let known = picture.shards.iter().find(|known| known.shard == shard && known.carrier.is_some());
+        let former = known.and_then(|known| known.replicas.iter().find(|known| known.replica == planned));
+        let own = former.and_then(|known| directory.shard(shard)?.replica_on(known.node));
+        own.map_or(planned, |own| own.id)
+    };
+    let done = match *step {
+        Step::Move { shard, replica, to, .. } => {
+            let moved = writer.write_if_due(|directory| {
+                let replica = present(directory, shard, replica);
+                // Another change may have moved the replica in the meantime.
+                let there = directory.shard(shard).is_some_and(|known| {
+                    known.replicas.iter().any(|known| known.id == replica) && known.replica_on(to).is_none()
+                });
+                Ok(if there { Some(change::move_replica(directory, shard, replica, to)?.1) } else { None })
+            });
+            moved.await.map(|_| ())
+        }
+        Step::Add { shard, to, voter, .. } => {
+            let role = if voter { ReplicaRole::Voter } else { ReplicaRole::Learner };
+            writer.write_if_due(|directory| change::add_replica(directory, shard, to, role)).await.map(|_| ())
+        }
+        Step::Remove { shard, replica, .. } => {
+            let removed = writer.write_if_due(|directory| {
+                let replica = present(directory, shard, replica);
+                change::remove_replica(directory, shard, replica)
+            });
+            removed.await.map(|_| ())
+        }
+        Step::Transfer { shard, to, .. } => {
+            let leader = picture.shards.iter().find(|known| known.shard == shard).and_then(|known| known.leader);
+            let Some(leader) = leader else { return };
+            node.member().peers().ask(leader, &TransferAsk { shard, to }).await
+        }
+    };
+    if let Err(error) = done {
+        tracing::debug!(%step, %error, "a balancing step could not begin; the next round plans again");
+    }
+}
+
 impl BalancerState {
     /// The processor use of a node, smoothed. `None` until there are two reports, or if the node does not report its
     /// use.
@@ -366,15 +383,6 @@ impl BalancerState {
         }
         rate.per_second
     }
-}
-
-/// The leader of a shard and its report. If several replicas claim to lead, the one with the newest term counts.
-pub(super) fn led_by(shard: ShardId, reports: &BTreeMap<NodeId, NodeReport>) -> Option<(NodeId, &ShardReport)> {
-    let of_shard = |report: &&NodeReport| report.shards.binary_search_by_key(&shard, |known| known.shard).ok();
-    (reports.values())
-        .filter_map(|report| Some((report.node, &report.shards[of_shard(&report)?])))
-        .filter(|(_, reported)| reported.part == "leader")
-        .max_by_key(|(_, reported)| reported.term)
 }
 
 /// Compares each node's replicas and load with its fair share.

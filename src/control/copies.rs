@@ -8,21 +8,21 @@ use trivet_base::catalog::change::{self, REPLICATION_DEFAULT};
 use trivet_base::types::{ReplicaRole, Result, ShardDescriptor, ShardId, TableDescriptor, TableId};
 use trivet_wire::admin::{ShardDetails, TableDetails};
 
-use super::Control;
+use crate::writer::CatalogWriter;
 
 /// Maximum number of tables that a note names. The note only counts the others.
 const NAMED_MAX: usize = 3;
 
 /// Adds the desired number of voters to the rows of tables that older builds wrote without it.
-pub(super) async fn note_desired(control: &Control) -> Result<()> {
-    if change::note_desired(&control.node.directory())?.is_some() {
-        control.change(|directory| Ok(change::note_desired(directory)?.map(|write| ((), write)))).await?;
+pub async fn note_desired(writer: &CatalogWriter) -> Result<()> {
+    if change::note_desired(&writer.node().directory())?.is_some() {
+        writer.write_if_due(change::note_desired).await?;
     }
     Ok(())
 }
 
 /// The current number of voters of a table's shards; the lowest one if the shards differ.
-pub(super) fn voters(directory: &Directory, table: &TableDescriptor) -> u32 {
+pub fn voters(directory: &Directory, table: &TableDescriptor) -> u32 {
     let least = match directory.table(table.id) {
         Some(entry) => entry.shards.iter().map(|shard| voters_of(shard)).min(),
         // Only a table that does not serve needs a search among the shards of all tables.
@@ -36,14 +36,14 @@ fn voters_of(shard: &ShardDescriptor) -> u32 {
 }
 
 /// A table as clients see it: `replication` is the number of voters that its shards have now, not at creation.
-pub(super) fn details(table: &TableDescriptor, shards: Vec<ShardDetails>) -> TableDetails {
+pub fn details(table: &TableDescriptor, shards: Vec<ShardDetails>) -> TableDetails {
     let voters = |shard: &ShardDetails| shard.replicas.iter().filter(|replica| replica.voter).count() as u32;
     let replication = shards.iter().map(voters).min().unwrap_or(table.replication);
     TableDetails { table: TableDescriptor { replication, ..table.clone() }, shards }
 }
 
 /// A note with the remedy that names the tables with missing voters; `None` if no voter is missing.
-pub(super) fn note(directory: &Directory) -> Option<String> {
+pub fn note(directory: &Directory) -> Option<String> {
     let catalog =
         directory.shard(ShardId::SYSTEM).map(|system| ("the catalog", voters_of(system), REPLICATION_DEFAULT));
     let tables = directory.tables().map(|entry| &entry.descriptor).filter(|table| table.id != TableId::SYSTEM);

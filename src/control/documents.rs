@@ -7,56 +7,48 @@ use std::time::Duration;
 
 use trivet_base::catalog::TableEntry;
 use trivet_base::types::TableId;
+use trivet_node::Node;
 use trivet_node::views::SourceCensus;
 use trivet_projection::{Census, Definition};
 use trivet_wire::admin::{LackingField, UnfitDocuments, ViewDocuments};
 
-use super::Control;
+/// Counts the documents in the sources of these views. Stops after about `time`, even if some documents are not
+/// examined yet.
+pub async fn documents_of(node: &Node, views: &[Arc<TableEntry>], time: Duration) -> HashMap<TableId, ViewDocuments> {
+    let found = node.views().censuses.of_views(views, time).await;
+    let told = views.iter().filter_map(|view| {
+        let id = view.descriptor.id;
+        Some((id, documents_told(view, found.get(&id)?)?))
+    });
+    told.collect()
+}
 
-impl Control {
-    /// Counts the documents in the sources of these views. Stops after about `time`, even if some documents are not
-    /// examined yet.
-    pub(super) async fn documents_of(
-        &self,
-        views: &[Arc<TableEntry>],
-        time: Duration,
-    ) -> HashMap<TableId, ViewDocuments> {
-        let found = self.node.views().censuses.of_views(views, time).await;
-        let told = views.iter().filter_map(|view| {
-            let id = view.descriptor.id;
-            Some((id, self.documents_told(view, found.get(&id)?)?))
-        });
-        told.collect()
-    }
-
-    /// Converts the document counts of a view for clients. `None` if this node cannot read the view's definition,
-    /// because a newer release wrote it.
-    fn documents_told(&self, entry: &TableEntry, found: &[SourceCensus]) -> Option<ViewDocuments> {
-        let view = entry.descriptor.view.as_ref()?;
-        let definition = Definition::parse(&view.definition).ok()?;
-        let censuses: Vec<&Census> = found.iter().map(|source| &source.census).collect();
-        let name =
-            |source: usize| definition.sources.get(source).map(|source| source.table.clone()).unwrap_or_default();
-        let mut told = ViewDocuments { complete: true, ..ViewDocuments::default() };
-        for (source, SourceCensus { census, complete }) in found.iter().enumerate() {
-            told.documents += census.documents;
-            told.belonging += census.belonging;
-            told.complete &= complete;
-            told.unfit_until_rebuilt += census.outdated;
-            told.unfit.extend(census.unfit.iter().map(|(why, (documents, key))| UnfitDocuments {
-                table: name(source),
-                why: why.clone(),
-                documents: *documents,
-                key: key.clone().into(),
-            }));
-            if census.documents > 0 && census.belonging == 0 && census.unfit.is_empty() {
-                told.left_out.push(name(source));
-            }
+/// Converts the document counts of a view for clients. `None` if this node cannot read the view's definition,
+/// because a newer release wrote it.
+fn documents_told(entry: &TableEntry, found: &[SourceCensus]) -> Option<ViewDocuments> {
+    let view = entry.descriptor.view.as_ref()?;
+    let definition = Definition::parse(&view.definition).ok()?;
+    let censuses: Vec<&Census> = found.iter().map(|source| &source.census).collect();
+    let name = |source: usize| definition.sources.get(source).map(|source| source.table.clone()).unwrap_or_default();
+    let mut told = ViewDocuments { complete: true, ..ViewDocuments::default() };
+    for (source, SourceCensus { census, complete }) in found.iter().enumerate() {
+        told.documents += census.documents;
+        told.belonging += census.belonging;
+        told.complete &= complete;
+        told.unfit_until_rebuilt += census.outdated;
+        told.unfit.extend(census.unfit.iter().map(|(why, (documents, key))| UnfitDocuments {
+            table: name(source),
+            why: why.clone(),
+            documents: *documents,
+            key: key.clone().into(),
+        }));
+        if census.documents > 0 && census.belonging == 0 && census.unfit.is_empty() {
+            told.left_out.push(name(source));
         }
-        told.unfit.sort_by_key(|unfit| std::cmp::Reverse(unfit.documents));
-        let lacking = definition.lacking(&censuses).unwrap_or_default().into_iter();
-        told.lacking =
-            lacking.map(|(source, field, nearest)| LackingField { table: name(source), field, nearest }).collect();
-        Some(told)
     }
+    told.unfit.sort_by_key(|unfit| std::cmp::Reverse(unfit.documents));
+    let lacking = definition.lacking(&censuses).unwrap_or_default().into_iter();
+    told.lacking =
+        lacking.map(|(source, field, nearest)| LackingField { table: name(source), field, nearest }).collect();
+    Some(told)
 }

@@ -17,8 +17,9 @@ use std::time::Duration;
 
 use trivet_base::runtime::sleep;
 use trivet_base::types::{Edition, TableId};
+use trivet_node::Node;
 
-use super::Control;
+use crate::views::repair_view;
 
 /// Interval between checks.
 const LOOK_WAIT: Duration = Duration::from_millis(500);
@@ -27,20 +28,20 @@ const LOOK_WAIT: Duration = Duration::from_millis(500);
 const HEARD_WAIT: Duration = Duration::from_secs(1);
 
 /// Watches the editions of views until the node begins to stop.
-pub async fn run(control: Arc<Control>) {
+pub async fn run(node: Arc<Node>) {
     // The edition that the rows of each view follow; `None` if it is unknown.
     let mut rows_of: HashMap<TableId, Option<Edition>> = HashMap::new();
     let rounds = async {
         loop {
-            look(&control, &mut rows_of).await;
+            look(&node, &mut rows_of).await;
         }
     };
-    control.node.member().life().run_until_stopping(rounds).await;
+    node.member().life().run_until_stopping(rounds).await;
 }
 
-async fn look(control: &Control, rows_of: &mut HashMap<TableId, Option<Edition>>) {
+async fn look(node: &Node, rows_of: &mut HashMap<TableId, Option<Edition>>) {
     sleep(LOOK_WAIT).await;
-    let directory = control.node.directory();
+    let directory = node.directory();
     rows_of.retain(|view, _| directory.table(*view).is_some());
     let mut changed = Vec::new();
     for entry in directory.tables() {
@@ -52,12 +53,12 @@ async fn look(control: &Control, rows_of: &mut HashMap<TableId, Option<Edition>>
             changed.push((id, now));
         }
     }
-    if changed.is_empty() || !control.node.member().leads_system() {
+    if changed.is_empty() || !node.member().leads_system() {
         return;
     }
     sleep(HEARD_WAIT).await;
     for (view, edition) in changed {
-        match control.repair_view(view).await {
+        match repair_view(node, view).await {
             Ok(()) => {
                 rows_of.insert(view, Some(edition));
             }

@@ -6,14 +6,18 @@ use std::time::Duration;
 
 use trivet_base::catalog::{Directory, HoldRow, change};
 use trivet_base::types::{Result, Timestamp};
+use trivet_node::Node;
 use trivet_node::peers::ask::Question;
 use trivet_wire::admin::HistoryHold;
 
-use super::{Control, VERB_TIMEOUT};
+use crate::age::age_text;
+use crate::requests::ask_leader;
+use crate::revisions::wait_until_known;
+use crate::writer::CatalogWriter;
 
 /// A request between nodes to keep history for a backup.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
-pub(super) struct HoldAsk {
+pub struct HoldAsk {
     place: String,
     tables: Vec<String>,
     from: Timestamp,
@@ -26,27 +30,24 @@ impl Question for HoldAsk {
     type Answer = Timestamp;
 }
 
-impl Control {
-    /// Keeps history for the backups in a place, or stops keeping it. Replaces the previous hold of the same place.
-    ///
-    /// Errors: `UNKNOWN_TABLE`; `INVALID_REQUEST` if the feature level of the cluster is too low, or if there are too many
-    /// holds.
-    pub async fn hold_history(&self, hold: HistoryHold) -> Result<()> {
-        let HistoryHold { place, tables, from, lasts, awaits_next } = hold;
-        let lasts_ms = u64::try_from(lasts.as_millis()).unwrap_or(u64::MAX);
-        let question = HoldAsk { place, tables, from, lasts_ms, awaits_next };
-        let revision = self.node.member().ask_system_leader_for(&question, VERB_TIMEOUT).await?;
-        // A shard whose leader does not know the hold yet could still trim the history.
-        self.wait_until_known(revision).await;
-        Ok(())
-    }
+/// Keeps history for the backups in a place, or stops keeping it.
+pub async fn hold_history(node: &Node, hold: HistoryHold) -> Result<()> {
+    let HistoryHold { place, tables, from, lasts, awaits_next } = hold;
+    let lasts_ms = u64::try_from(lasts.as_millis()).unwrap_or(u64::MAX);
+    let question = HoldAsk { place, tables, from, lasts_ms, awaits_next };
+    let revision = ask_leader(node, &question).await?;
+    // A shard whose leader does not know the hold yet could still trim the history.
+    wait_until_known(node, revision).await;
+    Ok(())
+}
 
-    /// Writes the hold, on the leader of shard 0.
-    pub(super) async fn hold_here(&self, wish: HoldAsk) -> Result<Timestamp> {
-        let HoldAsk { place, tables, from, lasts_ms, awaits_next } = wish;
-        let now_ms = self.node.clock().wall_ms();
-        let until_ms = now_ms.saturating_add(lasts_ms);
-        self.change(|directory| {
+/// Writes the hold, on the leader of shard 0.
+pub async fn hold_here(writer: &CatalogWriter, wish: HoldAsk) -> Result<Timestamp> {
+    let HoldAsk { place, tables, from, lasts_ms, awaits_next } = wish;
+    let now_ms = writer.node().clock().wall_ms();
+    let until_ms = now_ms.saturating_add(lasts_ms);
+    writer
+        .write_if_due(|directory| {
             let id = |name: &String| {
                 let entry = directory.table_by_name(name).ok_or_else(|| change::unknown_table(name))?;
                 Ok(entry.descriptor.id)
@@ -54,21 +55,20 @@ impl Control {
             let tables = tables.iter().map(id).collect::<Result<Vec<_>>>()?;
             let hold = HoldRow { tables, from, until_ms, awaits_next };
             let hold = Some(&hold).filter(|_| lasts_ms > 0);
-            Ok(change::hold_history(directory, &place, hold, now_ms)?.map(|write| ((), write)))
+            change::hold_history(directory, &place, hold, now_ms)
         })
         .await?;
-        Ok(self.node.directory().revision())
-    }
+    Ok(writer.revision())
 }
 
 /// A note for each place whose next backup is overdue.
-pub(super) fn notes(directory: &Directory, now_ms: u64) -> Vec<String> {
+pub fn notes(directory: &Directory, now_ms: u64) -> Vec<String> {
     let overdue = directory.holds().filter(|(_, hold)| hold.awaits_next && hold.until_ms <= now_ms);
     let note = |(place, hold): (&str, &HoldRow)| {
-        let late = super::age_text(Duration::from_millis(now_ms - hold.until_ms));
+        let late = age_text(Duration::from_millis(now_ms - hold.until_ms));
         format!(
-            "the next backup to {place} is {late} overdue: run `trivet backup` again. It may contain all rows, because the \
-             history since the last one is no longer kept"
+            "the next backup to {place} is {late} overdue: run `trivet backup` again. It may contain all rows, because \
+             the history since the last one is no longer kept"
         )
     };
     overdue.map(note).collect()

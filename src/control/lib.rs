@@ -4,23 +4,22 @@
 //! to it. A change is computed from the current catalog and written by compare-and-swap, so two nodes that both believe
 //! they lead cannot both succeed. A change that loses the race is computed again.
 //!
-//! - `tables`: creates tables, places their replicas, and drops tables; `alter`: renames, changes and empties them;
-//!   `arrivals`: waits for nodes that are still starting.
-//! - `levels`: raises the feature level; `holds`: keeps history for backups; `rules`: changes rules.
-//! - `access`: changes roles, users and tokens, and logs users in.
-//! - `members`: nodes that join, return with new addresses, or return with an empty data directory; `standing`: node
-//!   states that operators request.
-//! - `shards`: leaders, checksums and descriptions of shards; `splits`, `merges` and `moves`: splits, merges and moves
-//!   that operators request.
-//! - `views`: creates, describes and compares views; `documents`: reports bad documents, which a view cannot use.
-//! - `status`: combines the reports of the nodes and lists problems; `clocks`: notes about clocks; `copies`: how many
-//!   voters each table has and how many are desired.
-//! - `problems`: finds problems for the status and the metrics; `activity`: slow calls and table loads of all nodes.
-//! - `recovery`: completes a recovery from a lost quorum once the nodes run again.
-//! - `duties`: automatic work of the leader of shard 0: writes the first rows of a new cluster, replaces replicas whose
-//!   disk was lost, finishes drops; `editions`: has views repaired after the rules for their rows have changed;
-//!   `balance`: moves replicas and leaderships; `sizes`: splits shards that hold or serve too much, and merges small
-//!   ones; `carriers`: lets shards share logs, and has a guest leave its carrier before it is changed.
+//! `Control` only calls its parts. The first argument of a part's function shows what the function can do: with a
+//! `Node` it reads and sends requests, and with the `CatalogWriter` it also changes the catalog. The parts are listed
+//! here lowest first, and none uses a part of a later item.
+//!
+//! - `writer`: changes the catalog as its leader; `requests`: asks other nodes; `revisions`: waits for catalog caches.
+//! - `guests`: has a guest leave its carrier; `copies`: counts present and desired voters; `arrivals`: waits for nodes
+//!   that are still starting; `shards`: leaders, checksums and descriptions of shards; `age`: ages as text.
+//! - `tables`: creates and drops tables; `alter`: renames, changes and empties them; `documents`: reports documents
+//!   that a view cannot use; `views`: creates, describes and compares views; `moves`, `splits` and `merges` of shards.
+//! - `members`: nodes that join or return; `standing`: node states that operators request; `levels`: raises the feature
+//!   level; `holds`: keeps history for backups; `rules`: changes rules; `access`: roles, users, tokens and logins.
+//! - Automatic work. `sizes`: splits and merges shards; `carriers`: lets shards share logs; `balance`: runs these two,
+//!   and moves replicas and leaderships; `recovery`: completes a recovery from a lost quorum; `duties`: bootstraps the
+//!   catalog, replaces wiped replicas, finishes drops; `editions`: has views repaired after their rules have changed.
+//! - `problems`, `clocks` and `status`: the state of the cluster; `activity`: slow calls and table loads of all nodes.
+//! - `answers`: passes the requests of other nodes to the parts.
 //!
 //! Out of scope: carrying out the changes (the reconciler in `replicas`), and deciding what to move (`placement`).
 
@@ -29,7 +28,9 @@ pub mod recover;
 
 mod access;
 mod activity;
+mod age;
 mod alter;
+mod answers;
 mod arrivals;
 mod balance;
 mod carriers;
@@ -38,6 +39,7 @@ mod copies;
 mod documents;
 mod duties;
 mod editions;
+mod guests;
 mod holds;
 mod levels;
 mod members;
@@ -45,6 +47,8 @@ mod merges;
 mod moves;
 mod problems;
 mod recovery;
+mod requests;
+mod revisions;
 mod rules;
 mod shards;
 mod sizes;
@@ -55,198 +59,335 @@ mod tables;
 #[cfg(test)]
 mod tests;
 mod views;
+mod writer;
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use serde::de::DeserializeOwned;
-
-use access::AccessAsk;
-pub use access::LOGIN_LASTS;
-use alter::AlterAsk;
-use balance::BalanceAsk;
-use carriers::LeaveAsk;
-use holds::HoldAsk;
-use levels::UpgradeAsk;
-use merges::MergeAsk;
-use moves::MoveAsk;
-use rules::RulesAsk;
-pub use sizes::without_key;
-use splits::SplitAsk;
-use standing::{BalancingAsk, DecommissionAsk, StandingAsk};
-use tables::{CreateAsk, DropAsk};
-
-use trivet_base::catalog::Directory;
-use trivet_base::keyspace::Layout;
-use trivet_base::runtime::{Instant, Task, spawn, timeout_at};
-use trivet_base::types::{Error, Outcome, Reason, Result, Write};
+use trivet_base::catalog::NodeState;
+use trivet_base::runtime::{Instant, Task, spawn};
+use trivet_base::types::{NodeId, Problem, Result, RuleSet, ShardDescriptor, ShardId, TableId};
 use trivet_node::Node;
-use trivet_node::peers::ask::{Answers, JoinAnswer, JoinAsk, Question, decode, reply};
-use trivet_node::replicas::{ExchangeNews, MergeNews, SplitNews};
-use trivet_node::views::ChangeViewAsk;
+use trivet_node::peers::ask::Answers;
+use trivet_node::security::Permit;
+use trivet_wire::access::{AccessChange, AccessList, CallersResponse, IssuedToken, LoginRequest};
+use trivet_wire::admin::{
+    BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, RulesChange,
+    RulesReport, ShardDetails, SlowCalls, SplitPoint, SplitReport, TableChange, TableDetails, TableLoads, Topology,
+    ViewDetails, ViewVerification,
+};
 
-/// Maximum number of attempts to write a change that loses the race to other writers.
-const CHANGE_TRIES: usize = 8;
-/// Timeout of one attempt at a change.
-const STEP_TIMEOUT: Duration = Duration::from_secs(3);
-/// Timeout of a request for a change, on the node that received it from the client. It allows for elections.
-const VERB_TIMEOUT: Duration = Duration::from_secs(20);
+pub use access::LOGIN_LASTS;
+use balance::Balancer;
+pub use sizes::without_key;
+use writer::CatalogWriter;
 
 /// Changes the desired state of the cluster. Every node has one `Control`.
+///
+/// The methods return boxed futures, because the body of an `async fn` is compiled again in each crate that awaits it.
+/// No future does anything before it is polled.
 pub struct Control {
     node: Arc<Node>,
     started: Instant,
-    /// Held while this node changes the catalog, one change at a time. A race with another leader is still possible,
-    /// and safe.
-    changing: tokio::sync::Mutex<()>,
+    writer: Arc<CatalogWriter>,
+    balancer: Arc<Balancer>,
     duties: parking_lot::Mutex<Vec<Task<()>>>,
-    /// The balancer's state between rounds.
-    balancing: parking_lot::Mutex<balance::BalancerState>,
+}
+
+impl Answers for Control {
+    fn answer<'a>(&'a self, kind: &'a str, body: Bytes) -> BoxFuture<'a, Result<Bytes>> {
+        Box::pin(async move { answers::answer(&self.writer, &self.balancer, self.started, kind, &body).await })
+    }
 }
 
 impl Control {
     /// Starts a node's `Control`, which handles requests of other nodes and runs the background tasks.
     pub fn start(node: Arc<Node>) -> Arc<Control> {
-        let control = Arc::new(Control {
-            node: node.clone(),
-            started: node.clock().now(),
-            changing: tokio::sync::Mutex::new(()),
-            duties: parking_lot::Mutex::default(),
-            balancing: parking_lot::Mutex::default(),
-        });
-        node.set_control(control.clone());
+        let started = node.clock().now();
+        let writer = Arc::new(CatalogWriter::new(node.clone()));
+        let balancer = Arc::new(Balancer::new(writer.clone(), started));
+        let control = Arc::new(Control { node, started, writer, balancer, duties: parking_lot::Mutex::default() });
+        // The node and its `Control` now refer to each other, until `Node::stop` drops this reference.
+        control.node.set_control(control.clone());
         *control.duties.lock() = vec![
-            spawn(duties::run(control.clone())),
-            spawn(duties::look_after_views(control.clone())),
-            spawn(editions::run(control.clone())),
-            spawn(balance::run(control.clone())),
+            spawn(duties::run(control.writer.clone())),
+            spawn(duties::look_after_views(control.writer.clone())),
+            spawn(editions::run(control.node.clone())),
+            spawn(control.balancer.clone().run()),
         ];
         control
     }
 
+    /// Keeps the gauges of problems up to date until the node stops.
+    pub fn show_problems(self: &Arc<Self>) {
+        self.duties.lock().push(spawn(problems::run(self.node.clone())));
+    }
+
     /// Waits until the background tasks have ended. They end when the node begins to stop.
-    pub async fn stop(&self) {
-        let duties = std::mem::take(&mut *self.duties.lock());
-        for duty in duties {
-            let _ = duty.await;
-        }
-    }
-
-    /// Returns a catalog cache that contains every write acknowledged before the call. Works only on the leader of
-    /// shard 0.
-    async fn fresh_directory(&self, deadline: Instant) -> Result<Arc<Directory>> {
-        let system = self.node.member().system_shard()?;
-        system.confirm(deadline).await?;
-        let newest = system.state().last_timestamp;
-        timeout_at(deadline, self.node.member().wait_for_revision(newest)).await.ok_or_else(|| {
-            Error::new(Reason::DeadlineExceeded, "the catalog could not be read in time; try again in a moment")
-        })?;
-        Ok(self.node.directory())
-    }
-
-    /// Writes to the system table. The outcome says whether the write's conditions held.
-    async fn write(&self, mut write: Write, deadline: Instant) -> Result<Outcome> {
-        let layout = Layout::system();
-        for condition in &mut write.conditions {
-            condition.key = layout.encode(&condition.key);
-        }
-        for operation in &mut write.operations {
-            operation.key = layout.encode(&operation.key);
-        }
-        let system = self.node.member().system_shard()?;
-        let epoch = system.state().epoch;
-        Ok(system.write(epoch, write, deadline).await?.body)
-    }
-
-    /// Builds a change from the current catalog and writes it, and repeats both until the write takes effect. `build`
-    /// returns `None` if nothing has to change, and an error if the change is impossible.
-    async fn change<T>(&self, build: impl Fn(&Directory) -> Result<Option<(T, Write)>>) -> Result<Option<T>> {
-        let _one_at_a_time = self.changing.lock().await;
-        for _ in 0..CHANGE_TRIES {
-            let deadline = self.node.clock().now() + STEP_TIMEOUT;
-            let directory = self.fresh_directory(deadline).await?;
-            let Some((result, write)) = build(&directory)? else { return Ok(None) };
-            if self.write(write, deadline).await?.applied {
-                // The caller may read this node's catalog cache next, so the cache must contain the change.
-                self.fresh_directory(deadline).await?;
-                return Ok(Some(result));
-            }
-        }
-        Err(Error::new(Reason::Conflict, "other changes of the catalog kept interfering with this one; try again"))
-    }
-
-    fn must_lead(&self) -> Result<()> {
-        if self.node.member().leads_system() {
-            return Ok(());
-        }
-        Err(Error::new(Reason::NotLeader, "this node does not lead the system table")
-            .with_leader(self.node.member().system_leader()))
-    }
-}
-
-/// A duration of minutes, hours or days, for notes about something that has happened.
-fn age_text(age: Duration) -> String {
-    match age.as_secs() / 60 {
-        minutes @ ..120 => format!("{minutes} minutes"),
-        minutes @ ..2_880 => format!("{} hours", minutes / 60),
-        minutes => format!("{} days", minutes / 1_440),
-    }
-}
-
-impl Answers for Control {
-    fn answer<'a>(&'a self, kind: &'a str, body: Bytes) -> BoxFuture<'a, Result<Bytes>> {
-        Box::pin(async move {
-            match kind {
-                JoinAsk::KIND => reply::<JoinAsk>(self.admit(decode(&body)?).await),
-                CreateAsk::KIND => self.lead(&body, |question| self.create_here(question)).await,
-                AlterAsk::KIND => self.lead(&body, |question| self.alter_here(question)).await,
-                DropAsk::KIND => self.lead(&body, |question| self.drop_here(question)).await,
-                UpgradeAsk::KIND => self.lead(&body, |question| self.upgrade_here(question)).await,
-                RulesAsk::KIND => self.lead(&body, |question| self.change_rules_here(question)).await,
-                AccessAsk::KIND => self.lead(&body, |question| self.change_access_here(question)).await,
-                HoldAsk::KIND => self.lead(&body, |question| self.hold_here(question)).await,
-                ChangeViewAsk::KIND => self.lead(&body, |question| self.change_view_here(question)).await,
-                SplitAsk::KIND => self.lead(&body, |question| self.split_here(question)).await,
-                MergeAsk::KIND => self.lead(&body, |question| self.merge_here(question)).await,
-                MoveAsk::KIND => self.lead(&body, |question| self.move_here(question)).await,
-                StandingAsk::KIND => self.lead(&body, |question| self.set_standing_here(question)).await,
-                DecommissionAsk::KIND => self.lead(&body, |question| self.decommission_here(question)).await,
-                BalanceAsk::KIND => self.lead(&body, |question| self.balance_here(question)).await,
-                BalancingAsk::KIND => self.lead(&body, |question| self.set_balancing_here(question)).await,
-                LeaveAsk::KIND => self.lead(&body, |question| self.leave_here(question)).await,
-                ExchangeNews::KIND => self.lead(&body, |news| self.note_exchange(news)).await,
-                SplitNews::KIND => self.lead(&body, |news| self.note_split(news)).await,
-                MergeNews::KIND => self.lead(&body, |news| self.note_merge(news)).await,
-                _ => Err(Error::invalid(format!("this node's version does not know the internal request '{kind}'"))),
+    pub fn stop(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async {
+            let duties = std::mem::take(&mut *self.duties.lock());
+            for duty in duties {
+                let _ = duty.await;
             }
         })
     }
-}
 
-impl Control {
-    /// Answers a request that only the leader of shard 0 may answer.
-    async fn lead<Q, F>(&self, body: &[u8], answer: impl FnOnce(Q) -> F) -> Result<Bytes>
-    where
-        Q: Question + DeserializeOwned,
-        F: Future<Output = Result<Q::Answer>>,
-    {
-        self.must_lead()?;
-        reply::<Q>(answer(decode(body)?).await)
+    /// Creates a table. Returns when every shard has a leader and every node that responds knows the table. If
+    /// elections take too long, it returns all the same and names the leaders elected so far.
+    ///
+    /// Errors: `TABLE_EXISTS`, `NOT_ENOUGH_NODES`, `INVALID_REQUEST`.
+    pub fn create_table(&self, wish: NewTable) -> BoxFuture<'_, Result<TableDetails>> {
+        Box::pin(tables::create_table(&self.node, wish))
     }
 
-    /// Admits a node to the cluster, on the leader of shard 0. A new node may send its request to any node, which
-    /// forwards it to the leader. Two kinds of requests are answered by the leader alone and rejected by other nodes:
-    /// those that were forwarded already, and those of existing members, which know the leader.
-    async fn admit(&self, mut question: JoinAsk) -> Result<JoinAnswer> {
-        if question.cluster.is_some() || question.passed_on {
-            self.must_lead()?;
-        }
-        if self.node.member().leads_system() {
-            return self.join(question).await;
-        }
-        question.passed_on = true;
-        self.node.member().ask_system_leader_for(&question, VERB_TIMEOUT).await
+    /// Drops a table and all its data. Returns the table's id, which is never used again.
+    pub fn drop_table<'a>(&'a self, name: &'a str, dry_run: bool) -> BoxFuture<'a, Result<TableId>> {
+        Box::pin(tables::drop_table(&self.node, name, dry_run))
+    }
+
+    /// The table that currently has the name, with its shards and the leaders that this node knows. The catalog cache
+    /// is updated first, because the table that it shows may have been dropped and created again.
+    ///
+    /// Errors: `UNKNOWN_TABLE`, or the reason why the catalog could not be read.
+    pub fn describe_table<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<TableDetails>> {
+        Box::pin(tables::describe_table(&self.node, name))
+    }
+
+    /// All tables that serve requests. Clients that route requests also need the system table.
+    pub fn tables(&self, with_system: bool) -> Vec<TableDetails> {
+        tables::tables(&self.node, with_system)
+    }
+
+    /// Changes a table or view. Returns when the nodes that respond know the change. The balancer then adds or removes
+    /// voters.
+    ///
+    /// Errors: `UNKNOWN_TABLE`, `TABLE_EXISTS` if the new name is taken, `INVALID_REQUEST`.
+    pub fn alter_table(&self, wish: TableChange) -> BoxFuture<'_, Result<TableDetails>> {
+        Box::pin(alter::alter_table(&self.node, wish))
+    }
+
+    /// Empties a table: an empty one with the same settings and shards takes its place in one write, and the former one
+    /// is dropped. Returns when every shard has a leader.
+    ///
+    /// Errors: `UNKNOWN_TABLE`, `TABLE_IN_USE` if views are derived from the table, `INVALID_REQUEST` for a view.
+    pub fn truncate_table<'a>(&'a self, name: &'a str, dry_run: bool) -> BoxFuture<'a, Result<TableDetails>> {
+        Box::pin(alter::truncate_table(&self.node, name, dry_run))
+    }
+
+    /// Prepares for a list of all tables or views: updates this node's catalog cache if the catalog can be read soon.
+    /// During an outage, the list may be older.
+    ///
+    /// Errors: `NOT_READY` if this node has just started and has not read the catalog yet, because its list would be
+    /// empty.
+    pub fn prepare_list(&self) -> BoxFuture<'_, Result<()>> {
+        Box::pin(revisions::prepare_list(&self.node))
+    }
+
+    /// Creates a view. Returns when its shards have leaders; view maintenance then fills it from its sources. With
+    /// `replace`, the new view is built as `NAME.next` and takes the place of the view called `NAME` when it is ready.
+    ///
+    /// Errors: `INVALID_REQUEST` for an invalid definition, `TABLE_EXISTS`, `UNKNOWN_TABLE` for a missing source or if
+    /// there is no view to replace.
+    pub fn create_view(&self, wish: NewView) -> BoxFuture<'_, Result<ViewDetails>> {
+        Box::pin(views::create_view(&self.node, wish))
+    }
+
+    /// Describes a view: which of its sources it lags behind, and how many of their documents it uses or cannot use.
+    pub fn describe_view<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<ViewDetails>> {
+        Box::pin(views::describe_view(&self.node, name))
+    }
+
+    /// All views, without their lags.
+    pub fn views(&self) -> BoxFuture<'_, Vec<ViewDetails>> {
+        Box::pin(views::views(&self.node))
+    }
+
+    /// Pauses or resumes the maintenance of a view.
+    pub fn pause_view<'a>(&'a self, name: &'a str, paused: bool) -> BoxFuture<'a, Result<ViewDetails>> {
+        Box::pin(views::pause_view(&self.node, name, paused))
+    }
+
+    /// Compares a view, or one shard of it, with its sources, and repairs the rows that differ if requested.
+    ///
+    /// Errors: `VIEW_BEHIND` while the view is being built, `UNKNOWN_SHARD`.
+    pub fn verify_view<'a>(
+        &'a self,
+        name: &'a str,
+        shard: Option<ShardId>,
+        repair: bool,
+    ) -> BoxFuture<'a, Result<ViewVerification>> {
+        Box::pin(views::verify_view(&self.node, name, shard, repair))
+    }
+
+    /// A shard with its leader, if this node knows the leader.
+    pub fn details_of(&self, shard: &ShardDescriptor) -> ShardDetails {
+        shards::details_of(&self.node, shard)
+    }
+
+    /// Describes a shard, with the log positions that its leader reports.
+    pub fn describe_shard(&self, shard: ShardId) -> BoxFuture<'_, Result<ShardDetails>> {
+        Box::pin(shards::describe_shard(&self.node, shard))
+    }
+
+    /// The checksum of a shard's content at one position of its log, on every replica that the catalog lists.
+    pub fn checksum(&self, shard: ShardId) -> BoxFuture<'_, Result<ChecksumReport>> {
+        Box::pin(shards::checksum(&self.node, shard))
+    }
+
+    /// Transfers the leadership of a shard to its voter on `to`. A guest first leaves its carrier, so that the other
+    /// guests keep their leader.
+    pub fn transfer_leader(&self, shard: ShardId, to: NodeId) -> BoxFuture<'_, Result<()>> {
+        Box::pin(shards::transfer_leader(&self.node, shard, to))
+    }
+
+    /// Splits a shard and returns when this node's catalog cache shows both parts. If the shard was split at this place
+    /// already, the call succeeds again.
+    ///
+    /// Errors: `UNKNOWN_SHARD`; `INVALID_REQUEST` if the shard cannot be cut there; `CONFLICT` if it is being split at
+    /// another place; `RESULT_UNDETERMINED` after the timeout, in which case the split continues.
+    pub fn split_shard(&self, shard: ShardId, at: SplitPoint, dry_run: bool) -> BoxFuture<'_, Result<SplitReport>> {
+        Box::pin(splits::split_shard(&self.node, shard, at, dry_run))
+    }
+
+    /// Requests that a shard absorbs its right neighbour. Returns when this node's catalog cache shows the request.
+    ///
+    /// Both shards keep serving while the replicas of the right one move to the nodes of the left one. Shortly
+    /// afterwards they become one shard. If a member fails at that point, the merge is aborted, both shards keep their
+    /// ranges, and the client has to request the merge again. If this merge was requested already, the call succeeds
+    /// again. With `dry_run` it returns what the left shard would become.
+    ///
+    /// Errors: `UNKNOWN_SHARD`; `INVALID_REQUEST` if the right shard does not follow the left one; `CONFLICT` if one of
+    /// them is being split, or merged with another; `NO_QUORUM` if one of them has no leader.
+    pub fn merge_shards(&self, left: ShardId, right: ShardId, dry_run: bool) -> BoxFuture<'_, Result<ShardDetails>> {
+        Box::pin(merges::merge_shards(&self.node, left, right, dry_run))
+    }
+
+    /// Requests that the replica of a shard on `from` moves to `to`. Returns when this node's catalog cache shows the
+    /// new desired state. If this move was requested already, the call succeeds again.
+    ///
+    /// Errors: `UNKNOWN_SHARD`, `UNKNOWN_NODE`; `INVALID_REQUEST` if the shard has no replica on `from`, or has one on
+    /// `to`; `NO_QUORUM` if the shard has no leader or `to` does not respond; `CONFLICT` if `to` still holds a replica
+    /// of the shard that is being removed.
+    pub fn move_shard(
+        &self,
+        shard: ShardId,
+        from: NodeId,
+        to: NodeId,
+        dry_run: bool,
+    ) -> BoxFuture<'_, Result<ShardDetails>> {
+        Box::pin(moves::move_shard(&self.node, shard, from, to, dry_run))
+    }
+
+    /// Changes the desired state of a node. Returns when this node's catalog cache shows the new state, before any
+    /// replica or leadership has moved because of it.
+    ///
+    /// Errors: `UNKNOWN_NODE`.
+    pub fn set_standing(&self, node: NodeId, standing: NodeState, dry_run: bool) -> BoxFuture<'_, Result<()>> {
+        Box::pin(standing::set_standing(&self.node, node, standing, dry_run))
+    }
+
+    /// Removes a node that holds nothing but its replica of the catalog. Its data directory can never join again.
+    ///
+    /// Errors: `UNKNOWN_NODE`; `INVALID_REQUEST` while replicas are still placed on the node, and for the last node;
+    /// `CONFLICT` while the node is still deleting replicas that have moved.
+    pub fn decommission(&self, node: NodeId, dry_run: bool) -> BoxFuture<'_, Result<()>> {
+        Box::pin(standing::decommission(&self.node, node, dry_run))
+    }
+
+    /// Pauses or resumes automatic balancing.
+    pub fn set_balancing(&self, paused: bool) -> BoxFuture<'_, Result<()>> {
+        Box::pin(standing::set_balancing(&self.node, paused))
+    }
+
+    /// Reports the balance of the cluster and the next steps, as the leader of shard 0 sees them. `what_if` asks for
+    /// the plan that would follow if a node had another state.
+    pub fn balance(&self, what_if: Option<(NodeId, NodeState)>) -> BoxFuture<'_, Result<BalanceReport>> {
+        Box::pin(balance::balance(&self.node, what_if))
+    }
+
+    /// Raises the feature level to the newest one that the builds of all nodes know. Changes nothing if the cluster has
+    /// this level already.
+    ///
+    /// Errors: `INVALID_REQUEST` if a node does not respond, or if its build knows no higher level while those of other
+    /// nodes do.
+    pub fn upgrade(&self, dry_run: bool) -> BoxFuture<'_, Result<LevelReport>> {
+        Box::pin(levels::upgrade(&self.node, dry_run))
+    }
+
+    /// Keeps history for the backups in a place, or stops keeping it. Replaces the previous hold of the same place.
+    ///
+    /// Errors: `UNKNOWN_TABLE`; `INVALID_REQUEST` if the feature level of the cluster is too low, or if there are too
+    /// many holds.
+    pub fn hold_history(&self, hold: HistoryHold) -> BoxFuture<'_, Result<()>> {
+        Box::pin(holds::hold_history(&self.node, hold))
+    }
+
+    /// Changes the rules, all together or not at all. For a dry run, all nodes observe the new rules for ten seconds.
+    ///
+    /// Errors: `INVALID_REQUEST` with the name of the rule and the reason.
+    pub fn apply_rules(&self, change: RulesChange) -> BoxFuture<'_, Result<RulesReport>> {
+        Box::pin(rules::apply_rules(&self.node, change))
+    }
+
+    /// All rules that this node follows.
+    pub fn rules(&self) -> RuleSet {
+        rules::rules(&self.node)
+    }
+
+    /// All roles, users and tokens, without secrets.
+    pub fn access(&self) -> BoxFuture<'_, Result<AccessList>> {
+        Box::pin(access::access(&self.node))
+    }
+
+    /// Changes a role, a user, a token or a setting, and waits until all nodes that respond know the change.
+    pub fn change_access<'a>(&'a self, caller: &'a Permit, change: AccessChange) -> BoxFuture<'a, Result<IssuedToken>> {
+        Box::pin(access::change_access(&self.node, caller, change))
+    }
+
+    /// Checks a password and issues a token.
+    ///
+    /// Errors: `UNAUTHENTICATED`; `RATE_LIMITED` after several failures.
+    pub fn login<'a>(&'a self, caller: &'a Permit, request: LoginRequest) -> BoxFuture<'a, Result<IssuedToken>> {
+        Box::pin(access::login(&self.node, caller, request))
+    }
+
+    /// Revokes the caller's token if a login has issued it.
+    pub fn logout<'a>(&'a self, caller: &'a Permit) -> BoxFuture<'a, Result<()>> {
+        Box::pin(access::logout(&self.node, caller))
+    }
+
+    /// The callers without an identity of all nodes, the most recent first.
+    pub fn callers(&self) -> BoxFuture<'_, CallersResponse> {
+        Box::pin(access::callers(&self.node))
+    }
+
+    /// Everything a client needs for routing, from this node's catalog cache.
+    pub fn topology(&self) -> Topology {
+        status::topology(&self.node)
+    }
+
+    /// The current status, as the nodes report it. The cluster is healthy if every node responds, and every shard has a
+    /// leader and all the members that the catalog lists.
+    pub fn status(&self) -> BoxFuture<'_, ClusterStatus> {
+        Box::pin(status::status(&self.node))
+    }
+
+    /// The problems that this node sees without asking another one.
+    pub fn problems_seen_here(&self) -> Vec<Problem> {
+        problems::problems_seen_here(&self.node)
+    }
+
+    /// The newest slow calls of all nodes that ended within the `last` time. Zero means no restriction, for both
+    /// parameters; the result never has more than [`SLOW_CALLS_MAX`](trivet_node::monitor::SLOW_CALLS_MAX) calls.
+    pub fn slow_calls(&self, last: Duration, limit: usize) -> BoxFuture<'_, SlowCalls> {
+        Box::pin(activity::slow_calls(&self.node, last, limit))
+    }
+
+    /// Rows, size and calls per second of every table and view.
+    pub fn table_loads(&self) -> BoxFuture<'_, TableLoads> {
+        Box::pin(activity::table_loads(&self.node))
     }
 }

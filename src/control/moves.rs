@@ -1,15 +1,20 @@
 //! Moves of replicas that operators request: checks the request and writes the desired state; the nodes carry it out.
 
 use trivet_base::catalog::{Directory, change};
-use trivet_base::types::{Error, NodeId, Reason, Result, ShardId, Timestamp};
+use trivet_base::types::{Error, NodeId, Reason, Result, ShardId, Timestamp, Write};
+use trivet_node::Node;
 use trivet_node::peers::ask::Question;
 use trivet_wire::admin::ShardDetails;
 
-use super::{Control, VERB_TIMEOUT};
+use crate::guests::{apart, is_due_to_carrier};
+use crate::requests::{ask_leader, report_of};
+use crate::revisions::hear_of;
+use crate::shards::{descriptor_of, details_of, leader_of};
+use crate::writer::CatalogWriter;
 
 /// A request between nodes to move a replica.
 #[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
-pub(super) struct MoveAsk {
+pub struct MoveAsk {
     shard: ShardId,
     from: NodeId,
     to: NodeId,
@@ -20,78 +25,66 @@ impl Question for MoveAsk {
     type Answer = Timestamp;
 }
 
-impl Control {
-    /// Requests that the replica of a shard on `from` moves to `to`. Returns when this node's catalog cache shows the
-    /// new desired state. If this move was requested already, the call succeeds again.
-    ///
-    /// Errors: `UNKNOWN_SHARD`, `UNKNOWN_NODE`; `INVALID_REQUEST` if the shard has no replica on `from`, or has one on
-    /// `to`; `NO_QUORUM` if the shard has no leader or `to` does not respond; `CONFLICT` if `to` still holds a replica
-    /// of the shard that is being removed.
-    pub async fn move_shard(&self, shard: ShardId, from: NodeId, to: NodeId, dry_run: bool) -> Result<ShardDetails> {
-        let descriptor = self.descriptor(shard)?;
-        // Refuses shards without a leader: such a group cannot change its members, and one that never had a leader must
-        // first be bootstrapped by its initial members.
-        self.leader_of(&descriptor).await?;
-        let wish = MoveAsk { shard, from, to };
-        if dry_run {
-            let wanted = self.check_move(wish).await?;
-            let mut details = self.details_of(&descriptor);
-            if wanted {
-                details
-                    .replicas
-                    .iter_mut()
-                    .filter(|replica| replica.node == from)
-                    .for_each(|replica| replica.node = to);
-            }
-            return Ok(details);
+/// Requests that the replica of a shard on `from` moves to `to`.
+pub async fn move_shard(node: &Node, shard: ShardId, from: NodeId, to: NodeId, dry_run: bool) -> Result<ShardDetails> {
+    let descriptor = descriptor_of(node, shard)?;
+    // Refuses shards without a leader: such a group cannot change its members, and one that never had a leader must
+    // first be bootstrapped by its initial members.
+    leader_of(node, &descriptor).await?;
+    let wish = MoveAsk { shard, from, to };
+    if dry_run {
+        let wanted = check_move(node, wish).await?;
+        let mut details = details_of(node, &descriptor);
+        if wanted {
+            details.replicas.iter_mut().filter(|replica| replica.node == from).for_each(|replica| replica.node = to);
         }
-        let revision = self.node.member().ask_system_leader_for(&wish, VERB_TIMEOUT).await?;
-        self.hear_of(revision).await?;
-        Ok(self.details_of(&*self.descriptor(shard)?))
+        return Ok(details);
     }
+    let revision = ask_leader(node, &wish).await?;
+    hear_of(node, revision).await?;
+    Ok(details_of(node, &*descriptor_of(node, shard)?))
+}
 
-    /// Writes the desired state, on the leader of shard 0. Returns a revision of the catalog that contains it.
-    pub(super) async fn move_here(&self, wish: MoveAsk) -> Result<Timestamp> {
-        self.check_move(wish).await?;
-        let begin = || self.change(|directory| Ok(wanted(directory, wish)?.map(|write| ((), write))));
-        let moved = self.apart(&[wish.shard], begin).await?;
-        if moved.is_some() {
-            tracing::info!(shard = %wish.shard, from = %wish.from, to = %wish.to, "moving a replica");
-        }
-        Ok(self.node.directory().revision())
+/// Writes the desired state, on the leader of shard 0. Returns a revision of the catalog that contains it.
+pub async fn move_here(writer: &CatalogWriter, wish: MoveAsk) -> Result<Timestamp> {
+    check_move(writer.node(), wish).await?;
+    let begin = || writer.write_if_due(|directory| wanted(directory, wish));
+    if apart(writer, &[wish.shard], begin).await? {
+        tracing::info!(shard = %wish.shard, from = %wish.from, to = %wish.to, "moving a replica");
     }
+    Ok(writer.revision())
+}
 
-    /// Checks that a replica can move. Returns false if the catalog lists it on the target node already.
-    async fn check_move(&self, wish: MoveAsk) -> Result<bool> {
-        let moves = match wanted(&self.node.directory(), wish) {
-            Err(error) if self.is_due_to_carrier(&[wish.shard], &error) => true,
-            write => write?.is_some(),
-        };
-        if moves {
-            self.is_free_for(wish.shard, wish.to).await?;
-        }
-        Ok(moves)
+/// Checks that a replica can move. Returns false if the catalog lists it on the target node already.
+async fn check_move(node: &Node, wish: MoveAsk) -> Result<bool> {
+    let moves = match wanted(&node.directory(), wish) {
+        Err(error) if is_due_to_carrier(node, &[wish.shard], &error) => true,
+        write => write?.is_some(),
+    };
+    if moves {
+        is_free_for(node, wish.shard, wish.to).await?;
     }
+    Ok(moves)
+}
 
-    /// Checks that a node can take a replica of a shard: the node must respond, and must not hold a replica of this
-    /// shard. A replica that is moving away counts too: it stays until its replacement has caught up.
-    pub(super) async fn is_free_for(&self, shard: ShardId, node: NodeId) -> Result<()> {
-        let report = self.report_of(node).await.ok_or_else(|| {
-            Error::new(
-                Reason::NoQuorum,
-                format!("{node} does not respond, so nothing is moved to it: start it, or choose another node"),
-            )
-        })?;
-        if report.shards.iter().any(|reported| reported.shard == shard) {
-            let why = format!("{node} still has a replica of {shard} that is moving away; try again when it has gone");
-            return Err(Error::new(Reason::Conflict, why));
-        }
-        Ok(())
+/// Checks that a node can take a replica of a shard: the node must respond, and must not hold a replica of this
+/// shard. A replica that is moving away counts too: it stays until its replacement has caught up.
+pub async fn is_free_for(node: &Node, shard: ShardId, to: NodeId) -> Result<()> {
+    let report = report_of(node, to).await.ok_or_else(|| {
+        Error::new(
+            Reason::NoQuorum,
+            format!("{to} does not respond, so nothing is moved to it: start it, or choose another node"),
+        )
+    })?;
+    if report.shards.iter().any(|reported| reported.shard == shard) {
+        let why = format!("{to} still has a replica of {shard} that is moving away; try again when it has gone");
+        return Err(Error::new(Reason::Conflict, why));
     }
+    Ok(())
 }
 
 /// The write that moves the replica; `None` if the catalog lists it on the target node already.
-fn wanted(directory: &Directory, wish: MoveAsk) -> Result<Option<trivet_base::types::Write>> {
+fn wanted(directory: &Directory, wish: MoveAsk) -> Result<Option<Write>> {
     let shard = directory
         .shard(wish.shard)
         .ok_or_else(|| Error::new(Reason::UnknownShard, format!("there is no shard {}", wish.shard)))?;

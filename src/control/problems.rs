@@ -8,94 +8,86 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use trivet_base::catalog::Directory;
-use trivet_base::runtime::{sleep, spawn};
+use trivet_base::runtime::sleep;
 use trivet_base::types::{NodeId, Problem, ProblemCode, ReplicaRole, ShardDescriptor, ShardId};
 use trivet_node::membership::Bootstrap;
 use trivet_node::monitor::metrics::show_problems;
-use trivet_node::{NodeReport, ShardReport};
+use trivet_node::{Node, NodeReport, ShardReport};
 
-use super::{Control, copies, holds};
+use crate::{copies, holds};
 
 /// Interval at which the gauges of problems are updated.
 const SHOW_EVERY: Duration = Duration::from_secs(2);
 
-impl Control {
-    /// Keeps the gauges of problems up to date until the node stops.
-    pub fn show_problems(self: &Arc<Self>) {
-        let control = self.clone();
-        self.duties.lock().push(spawn(async move {
-            let show = async {
-                loop {
-                    sleep(SHOW_EVERY).await;
-                    show_problems(&control.problems_seen_here());
-                }
-            };
-            control.node.member().life().run_until_stopping(show).await;
-        }));
-    }
+/// Keeps the gauges of problems up to date until the node begins to stop.
+pub async fn run(node: Arc<Node>) {
+    let show = async {
+        loop {
+            sleep(SHOW_EVERY).await;
+            show_problems(&problems_seen_here(&node));
+        }
+    };
+    node.member().life().run_until_stopping(show).await;
+}
 
-    /// The problems that this node sees without asking another one.
-    pub fn problems_seen_here(&self) -> Vec<Problem> {
-        let (member, directory, report) = (self.node.member(), self.node.directory(), self.node.report());
-        let mut problems = self.problems_in_catalog(&directory);
-        problems.extend(of_node(&report));
-        // Two followers may have no reason to exchange messages. Only the leader of the catalog expects some from every
-        // node, and so do the candidates for that role.
-        let expects_all = member.leads_system() || self.node.reach().check_catalog().is_err();
-        let is_down = |node: &NodeId| expects_all && !report.hears.contains(node);
-        problems.extend(directory.nodes().map(|row| row.id).filter(is_down).map(node_down));
-        let hosted: BTreeMap<ShardId, &ShardReport> = report.shards.iter().map(|shard| (shard.shard, shard)).collect();
-        for shard in directory.shards() {
-            let reported = hosted.get(&shard.id);
-            let failure = reported.and_then(|reported| failed(report.node, reported));
-            let unled = match member.replicas().get(shard.id) {
-                Some(replica) if failure.is_none() => !replica.group().is_led(),
-                // A node with a working replica reports the shard, if one is left.
-                _ => shard.replicas.iter().all(|replica| replica.node == report.node || is_down(&replica.node)),
-            };
-            problems.extend(failure);
-            if unled {
-                problems.push(no_leader(shard.id));
-            } else if let Some(leader) = reported.filter(|reported| reported.part == "leader") {
-                problems.extend(joining(shard, leader));
-            }
+/// The problems that this node sees without asking another one.
+pub fn problems_seen_here(node: &Node) -> Vec<Problem> {
+    let (member, directory, report) = (node.member(), node.directory(), node.report());
+    let mut problems = problems_in_catalog(node, &directory);
+    problems.extend(of_node(&report));
+    // Two followers may have no reason to exchange messages. Only the leader of the catalog expects some from every
+    // node, and so do the candidates for that role.
+    let expects_all = member.leads_system() || node.reach().check_catalog().is_err();
+    let is_down = |node: &NodeId| expects_all && !report.hears.contains(node);
+    problems.extend(directory.nodes().map(|row| row.id).filter(is_down).map(node_down));
+    let hosted: BTreeMap<ShardId, &ShardReport> = report.shards.iter().map(|shard| (shard.shard, shard)).collect();
+    for shard in directory.shards() {
+        let reported = hosted.get(&shard.id);
+        let failure = reported.and_then(|reported| failed(report.node, reported));
+        let unled = match member.replicas().get(shard.id) {
+            Some(replica) if failure.is_none() => !replica.group().is_led(),
+            // A node with a working replica reports the shard, if one is left.
+            _ => shard.replicas.iter().all(|replica| replica.node == report.node || is_down(&replica.node)),
+        };
+        problems.extend(failure);
+        if unled {
+            problems.push(no_leader(shard.id));
+        } else if let Some(leader) = reported.filter(|reported| reported.part == "leader") {
+            problems.extend(joining(shard, leader));
         }
-        problems
     }
+    problems
+}
 
-    /// The problems that the catalog shows.
-    pub(super) fn problems_in_catalog(&self, directory: &Directory) -> Vec<Problem> {
-        let mut problems = Vec::new();
-        if directory.cluster().is_none() {
-            let sentence = "the cluster is not bootstrapped yet: start a majority of its initial members";
-            problems.push(Problem::new(ProblemCode::NotBootstrapped, sentence));
-        }
-        if let Bootstrap::Found { peers } = &self.node.options().bootstrap {
-            // An initial member that was decommissioned is not missing.
-            for &node in peers.keys().filter(|&&node| directory.node(node).is_none() && directory.left(node).is_none())
-            {
-                let step = if node == self.node.id() { "it waits for the others" } else { "start it" };
-                let sentence = format!("node {} is one of the initial members and has not joined yet: {step}", node.0);
-                problems.push(Problem::new(ProblemCode::NodeNotJoined, sentence).on(node));
-            }
-        }
-        problems.extend(copies::note(directory).map(|note| Problem::new(ProblemCode::ReplicasMissing, note)));
-        let overdue = holds::notes(directory, self.node.clock().wall_ms());
-        problems.extend(overdue.into_iter().map(|note| Problem::new(ProblemCode::BackupOverdue, note)));
-        for table in directory.tables().map(|entry| &entry.descriptor) {
-            if table.view.as_ref().is_some_and(|view| view.rebuilding) {
-                problems.push(Problem::new(
-                    ProblemCode::ViewRebuilding,
-                    format!("the view {} is being rebuilt", table.name),
-                ));
-            }
-        }
-        problems
+/// The problems that the catalog shows.
+pub fn problems_in_catalog(node: &Node, directory: &Directory) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    if directory.cluster().is_none() {
+        let sentence = "the cluster is not bootstrapped yet: start a majority of its initial members";
+        problems.push(Problem::new(ProblemCode::NotBootstrapped, sentence));
     }
+    if let Bootstrap::Found { peers } = &node.options().bootstrap {
+        // An initial member that was decommissioned is not missing.
+        for &id in peers.keys().filter(|&&id| directory.node(id).is_none() && directory.left(id).is_none()) {
+            let step = if id == node.id() { "it waits for the others" } else { "start it" };
+            let sentence = format!("node {} is one of the initial members and has not joined yet: {step}", id.0);
+            problems.push(Problem::new(ProblemCode::NodeNotJoined, sentence).on(id));
+        }
+    }
+    problems.extend(copies::note(directory).map(|note| Problem::new(ProblemCode::ReplicasMissing, note)));
+    let overdue = holds::notes(directory, node.clock().wall_ms());
+    problems.extend(overdue.into_iter().map(|note| Problem::new(ProblemCode::BackupOverdue, note)));
+    for table in directory.tables().map(|entry| &entry.descriptor) {
+        if table.view.as_ref().is_some_and(|view| view.rebuilding) {
+            problems
+                .push(Problem::new(ProblemCode::ViewRebuilding, format!("the view {} is being rebuilt", table.name)));
+        }
+    }
+    problems
 }
 
 /// The problems that a node reports about itself.
-pub(super) fn of_node(report: &NodeReport) -> impl Iterator<Item = Problem> {
+pub fn of_node(report: &NodeReport) -> impl Iterator<Item = Problem> {
     // Released nodes describe their disk only by a sentence.
     let full = report.disk.as_ref().is_some_and(|sentence| sentence.contains("full"));
     let disk = if full { ProblemCode::DiskFull } else { ProblemCode::DiskStalled };
@@ -105,12 +97,14 @@ pub(super) fn of_node(report: &NodeReport) -> impl Iterator<Item = Problem> {
         .chain(report.problems.iter().cloned())
 }
 
-pub(super) fn node_down(node: NodeId) -> Problem {
+/// The problem of a node that does not respond.
+pub fn node_down(node: NodeId) -> Problem {
     let sentence = format!("node {} does not respond: check that it runs and that this node can reach it", node.0);
     Problem::new(ProblemCode::NodeDown, sentence).on(node)
 }
 
-pub(super) fn no_leader(shard: ShardId) -> Problem {
+/// The problem of a shard without a leader.
+pub fn no_leader(shard: ShardId) -> Problem {
     Problem::new(
         ProblemCode::NoLeader,
         format!("shard {} has no leader: start the nodes that hold its replicas", shard.0),
@@ -118,14 +112,14 @@ pub(super) fn no_leader(shard: ShardId) -> Problem {
 }
 
 /// The problem of a replica that has failed.
-pub(super) fn failed(node: NodeId, replica: &ShardReport) -> Option<Problem> {
+pub fn failed(node: NodeId, replica: &ShardReport) -> Option<Problem> {
     let failure = replica.failure.as_ref()?;
     let sentence = format!("shard {}: the replica on node {} has failed: {failure}", replica.shard.0, node.0);
     Some(Problem::new(ProblemCode::ReplicaFailed, sentence).on(node))
 }
 
 /// A problem for each replica that does not have its desired role yet.
-pub(super) fn joining(shard: &ShardDescriptor, leader: &ShardReport) -> impl Iterator<Item = Problem> {
+pub fn joining(shard: &ShardDescriptor, leader: &ShardReport) -> impl Iterator<Item = Problem> {
     let lacking = shard.replicas.iter().filter(|wanted| match wanted.role {
         ReplicaRole::Voter => !leader.voters.contains(&wanted.id),
         ReplicaRole::Learner => !leader.learners.contains(&wanted.id),

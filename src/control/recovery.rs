@@ -18,35 +18,38 @@ use trivet_base::catalog::{Directory, RecoveryRow, change};
 use trivet_base::types::{NodeId, Result, ShardId};
 use trivet_node::{NodeReport, ShardReport};
 
-use super::{Control, age_text};
+use crate::age::age_text;
+use crate::requests::report_of;
+use crate::writer::CatalogWriter;
 
 /// How long the cluster's status mentions a recovery, in milliseconds: a week.
 const MENTIONED_MS: u64 = 7 * 24 * 3_600 * 1_000;
 
 /// Does the next step of a recovery, on the leader of shard 0.
-pub(super) async fn look(control: &Control) -> Result<()> {
-    if let Some(mine) = control.node.member().recovery() {
+pub async fn look(writer: &CatalogWriter) -> Result<()> {
+    let node = writer.node();
+    if let Some(mine) = node.member().recovery() {
         let known = |row: &RecoveryRow| row.made_ms >= mine.made_ms;
-        if !control.node.directory().recovery().is_some_and(known) {
-            control.change(|directory| Ok(change::note_recovery(directory, mine)?.map(|write| ((), write)))).await?;
+        if !node.directory().recovery().is_some_and(known) {
+            writer.write_if_due(|directory| change::note_recovery(directory, mine)).await?;
             tracing::warn!(lost = mine.lost.len(), shards = mine.shards.len(), "recovered from a lost quorum");
         }
     }
-    let directory = control.node.directory();
+    let directory = node.directory();
     let Some(row) = directory.recovery() else { return Ok(()) };
-    adopt(control, row).await?;
+    adopt(writer, row).await?;
     if row.shards.is_empty() {
-        dismiss(control, &directory, row).await?;
+        dismiss(writer, &directory, row).await?;
     }
     Ok(())
 }
 
 /// Updates the catalog's rows of those recovered shards whose surviving replica is the leader.
-async fn adopt(control: &Control, row: &RecoveryRow) -> Result<()> {
+async fn adopt(writer: &CatalogWriter, row: &RecoveryRow) -> Result<()> {
     let mut reports: BTreeMap<NodeId, NodeReport> = BTreeMap::new();
-    for node in row.shards.iter().map(|recovered| recovered.heir.node).collect::<BTreeSet<_>>() {
-        if let Some(report) = control.report_of(node).await {
-            reports.insert(node, report);
+    for id in row.shards.iter().map(|recovered| recovered.heir.node).collect::<BTreeSet<_>>() {
+        if let Some(report) = report_of(writer.node(), id).await {
+            reports.insert(id, report);
         }
     }
     for recovered in &row.shards {
@@ -56,38 +59,35 @@ async fn adopt(control: &Control, row: &RecoveryRow) -> Result<()> {
         // The replica's epoch is final only after the replica has applied its log, because the log may contain a split.
         let leads = |report: &&ShardReport| report.part == "leader" && report.members_applied;
         let Some(led) = mine.find(leads) else { continue };
-        let adopted = control
-            .change(|directory| {
-                Ok(change::adopt_survivor(directory, recovered.shard, led.epoch)?.map(|write| ((), write)))
-            })
-            .await?;
-        if adopted.is_some() {
-            tracing::info!(shard = %recovered.shard, replica = %heir.id, node = %heir.node, "a shard was recovered from one surviving replica");
+        if writer.write_if_due(|directory| change::adopt_survivor(directory, recovered.shard, led.epoch)).await? {
+            tracing::info!(
+                shard = %recovered.shard, replica = %heir.id, node = %heir.node,
+                "a shard was recovered from one surviving replica"
+            );
         }
     }
     Ok(())
 }
 
 /// Removes the lost nodes on which no replica is placed any more.
-async fn dismiss(control: &Control, directory: &Directory, row: &RecoveryRow) -> Result<()> {
+async fn dismiss(writer: &CatalogWriter, directory: &Directory, row: &RecoveryRow) -> Result<()> {
+    let node = writer.node();
     for lost in &row.lost {
         let there = directory.node(lost.node).is_some_and(|node| node.incarnation == lost.incarnation);
         let mut others = directory.groups().filter(|shard| shard.id != ShardId::SYSTEM);
         if !there || others.any(|shard| shard.replica_on(lost.node).is_some()) {
             continue;
         }
-        let now_ms = control.node.clock().wall_ms();
-        let hears = |node| control.node.member().hears(node);
-        control
-            .change(|directory| Ok(change::remove_node(directory, lost.node, now_ms, hears)?.map(|write| ((), write))))
-            .await?;
+        let now_ms = node.clock().wall_ms();
+        let hears = |id| node.member().hears(id);
+        writer.write_if_due(|directory| change::remove_node(directory, lost.node, now_ms, hears)).await?;
         tracing::info!(node = %lost.node, "removed a lost node from the catalog");
     }
     Ok(())
 }
 
 /// Notes about the last recovery for the cluster's status.
-pub(super) fn notes(directory: &Directory, now_ms: u64) -> Vec<String> {
+pub fn notes(directory: &Directory, now_ms: u64) -> Vec<String> {
     let recent = |row: &&RecoveryRow| now_ms.saturating_sub(row.made_ms) < MENTIONED_MS;
     let Some(row) = directory.recovery().filter(recent) else { return Vec::new() };
     let names = row.lost.iter().map(|lost| lost.node.0.to_string()).collect::<Vec<_>>().join(", ");

@@ -6,19 +6,22 @@ use std::time::Duration;
 use futures::future::join_all;
 use trivet_base::catalog::{Directory, change};
 use trivet_base::runtime::random_u64;
-use trivet_base::types::{Result, Rule, RuleSet, Timestamp};
+use trivet_base::types::{Result, Rule, RuleSet, Timestamp, Write};
+use trivet_node::Node;
 use trivet_node::peers::ask::Question;
 use trivet_node::rules::{self, TRIAL_TIME, TrialAsk};
 use trivet_wire::admin::{RuleForecast, RuleSwitch, RulesChange, RulesReport};
 
-use super::{Control, VERB_TIMEOUT};
+use crate::requests::ask_leader;
+use crate::revisions::wait_until_known;
+use crate::writer::CatalogWriter;
 
 /// How long the answer to a trial may take beyond the trial.
 const TRIAL_ANSWER_MAX: Duration = Duration::from_secs(2);
 
 /// A request between nodes to change rules.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
-pub(super) struct RulesAsk {
+pub struct RulesAsk {
     put: BTreeMap<String, Rule>,
     switches: Vec<RuleSwitch>,
     drop: Vec<String>,
@@ -29,68 +32,64 @@ impl Question for RulesAsk {
     type Answer = Timestamp;
 }
 
-impl Control {
-    /// Changes the rules, all together or not at all. For a dry run, all nodes observe the new rules for ten seconds.
-    ///
-    /// Errors: `INVALID_REQUEST` with the name of the rule and the reason.
-    pub async fn apply_rules(&self, change: RulesChange) -> Result<RulesReport> {
-        let RulesChange { definitions, switches, drop, dry_run } = change;
-        let put = rules::parse(&definitions, self.node.clock().wall_ms())?;
-        let question = RulesAsk { put, switches, drop };
-        let forecasts = if dry_run {
-            // Refuses what could not be applied.
-            changed(&self.node.directory(), &question, self.node.clock().wall_ms())?;
-            self.forecast(question.put).await?
-        } else {
-            let revision = self.node.member().ask_system_leader_for(&question, VERB_TIMEOUT).await?;
-            self.wait_until_known(revision).await;
-            Vec::new()
-        };
-        Ok(RulesReport { rules: self.rules(), forecasts })
-    }
-
-    /// All rules that this node follows.
-    pub fn rules(&self) -> RuleSet {
-        let directory = self.node.directory();
-        let rules = directory.rules().map(|(name, rule)| (name.to_owned(), rule.clone())).collect();
-        RuleSet { revision: directory.revision().0, rules }
-    }
-
-    /// Writes the change, on the leader of shard 0.
-    pub(super) async fn change_rules_here(&self, question: RulesAsk) -> Result<Timestamp> {
-        let now_ms = self.node.clock().wall_ms();
-        self.change(|directory| Ok(changed(directory, &question, now_ms)?.map(|write| ((), write)))).await?;
-        Ok(self.node.directory().revision())
-    }
-
-    /// Lets all nodes that respond observe these rules, and adds up what they have seen.
-    async fn forecast(&self, mut rules: BTreeMap<String, Rule>) -> Result<Vec<RuleForecast>> {
-        rules.retain(|_, rule| rule.has_effect());
-        if rules.is_empty() {
-            return Ok(Vec::new());
-        }
-        let member = self.node.member();
-        let trial = TrialAsk { number: random_u64(), rules };
-        let nodes: Vec<_> = self.node.directory().nodes().map(|row| row.id).collect();
-        let nodes = nodes.into_iter().filter(|node| *node == self.node.id() || member.hears(*node));
-        let asked = nodes.map(|node| member.peers().ask_for(node, &trial, TRIAL_TIME + TRIAL_ANSWER_MAX));
-        let (answers, failures): (Vec<_>, Vec<_>) = join_all(asked).await.into_iter().partition(Result::is_ok);
-        let answers: Vec<Vec<RuleForecast>> = answers.into_iter().flatten().collect();
-        if answers.is_empty()
-            && let Some(Err(error)) = failures.into_iter().next()
-        {
-            return Err(error);
-        }
-        let sum = |name: &String| {
-            let seen = || answers.iter().flatten().filter(|forecast| forecast.name == *name);
-            let (calls, refused) = (seen().map(|one| one.calls).sum(), seen().map(|one| one.refused).sum());
-            RuleForecast { name: name.clone(), calls, refused }
-        };
-        Ok(trial.rules.keys().map(sum).collect())
-    }
+/// Changes the rules, all together or not at all.
+pub async fn apply_rules(node: &Node, change: RulesChange) -> Result<RulesReport> {
+    let RulesChange { definitions, switches, drop, dry_run } = change;
+    let put = rules::parse(&definitions, node.clock().wall_ms())?;
+    let question = RulesAsk { put, switches, drop };
+    let forecasts = if dry_run {
+        // Refuses what could not be applied.
+        changed(&node.directory(), &question, node.clock().wall_ms())?;
+        forecast(node, question.put).await?
+    } else {
+        let revision = ask_leader(node, &question).await?;
+        wait_until_known(node, revision).await;
+        Vec::new()
+    };
+    Ok(RulesReport { rules: rules(node), forecasts })
 }
 
-fn changed(directory: &Directory, question: &RulesAsk, now_ms: u64) -> Result<Option<trivet_base::types::Write>> {
+/// All rules that this node follows.
+pub fn rules(node: &Node) -> RuleSet {
+    let directory = node.directory();
+    let rules = directory.rules().map(|(name, rule)| (name.to_owned(), rule.clone())).collect();
+    RuleSet { revision: directory.revision().0, rules }
+}
+
+/// Writes the change, on the leader of shard 0.
+pub async fn change_rules_here(writer: &CatalogWriter, question: RulesAsk) -> Result<Timestamp> {
+    let now_ms = writer.node().clock().wall_ms();
+    writer.write_if_due(|directory| changed(directory, &question, now_ms)).await?;
+    Ok(writer.revision())
+}
+
+/// Lets all nodes that respond observe these rules, and adds up what they have seen.
+async fn forecast(node: &Node, mut rules: BTreeMap<String, Rule>) -> Result<Vec<RuleForecast>> {
+    rules.retain(|_, rule| rule.has_effect());
+    if rules.is_empty() {
+        return Ok(Vec::new());
+    }
+    let member = node.member();
+    let trial = TrialAsk { number: random_u64(), rules };
+    let nodes: Vec<_> = node.directory().nodes().map(|row| row.id).collect();
+    let nodes = nodes.into_iter().filter(|&id| id == node.id() || member.hears(id));
+    let asked = nodes.map(|id| member.peers().ask_for(id, &trial, TRIAL_TIME + TRIAL_ANSWER_MAX));
+    let (answers, failures): (Vec<_>, Vec<_>) = join_all(asked).await.into_iter().partition(Result::is_ok);
+    let answers: Vec<Vec<RuleForecast>> = answers.into_iter().flatten().collect();
+    if answers.is_empty()
+        && let Some(Err(error)) = failures.into_iter().next()
+    {
+        return Err(error);
+    }
+    let sum = |name: &String| {
+        let seen = || answers.iter().flatten().filter(|forecast| forecast.name == *name);
+        let (calls, refused) = (seen().map(|one| one.calls).sum(), seen().map(|one| one.refused).sum());
+        RuleForecast { name: name.clone(), calls, refused }
+    };
+    Ok(trial.rules.keys().map(sum).collect())
+}
+
+fn changed(directory: &Directory, question: &RulesAsk, now_ms: u64) -> Result<Option<Write>> {
     let RulesAsk { put, switches, drop } = question;
     let mut rules: BTreeMap<String, Option<Rule>> = drop.iter().map(|name| (name.clone(), None)).collect();
     rules.extend(put.iter().map(|(name, rule)| (name.clone(), Some(rule.clone()))));

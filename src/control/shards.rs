@@ -7,130 +7,129 @@ use trivet_base::runtime::{random_u64, sleep, timeout};
 use trivet_base::types::{Error, NodeId, Reason, ReplicaRole, Result, ShardDescriptor, ShardId, Timestamp};
 use trivet_node::peers::ask::ASK_TIMEOUT;
 use trivet_node::replicas::TransferAsk;
-use trivet_node::{ChecksumAsk, NoteChecksumAsk};
+use trivet_node::{ChecksumAsk, Node, NoteChecksumAsk};
 use trivet_wire::admin::{ChecksumReport, Content, ReplicaChecksum, ShardDetails};
 
-use super::{Control, carriers};
+use crate::guests::{carrier_of, leave};
+use crate::requests::report_of;
 
 /// Wait between two attempts to transfer the leadership of a new group.
 const RETRY_WAIT: Duration = Duration::from_millis(20);
 
-impl Control {
-    /// A shard with its leader, if this node knows the leader.
-    pub fn details_of(&self, shard: &ShardDescriptor) -> ShardDetails {
-        let mut details = ShardDetails::of(shard);
-        if let Some(hosted) = self.node.replicas().get(shard.id) {
-            details.leader = hosted.leader().map(|(_, node)| node);
-        }
-        details
+/// A shard with its leader, if this node knows the leader.
+pub fn details_of(node: &Node, shard: &ShardDescriptor) -> ShardDetails {
+    let mut details = ShardDetails::of(shard);
+    if let Some(hosted) = node.replicas().get(shard.id) {
+        details.leader = hosted.leader().map(|(_, node)| node);
     }
+    details
+}
 
-    pub(super) fn descriptor(&self, shard: ShardId) -> Result<std::sync::Arc<ShardDescriptor>> {
-        let directory = self.node.directory();
-        directory.shard(shard).cloned().ok_or_else(|| {
-            Error::new(Reason::UnknownShard, format!("there is no shard {shard}; `trivet shard list` shows them"))
-        })
+/// The row of a shard in this node's catalog cache.
+pub fn descriptor_of(node: &Node, shard: ShardId) -> Result<std::sync::Arc<ShardDescriptor>> {
+    let directory = node.directory();
+    directory.shard(shard).cloned().ok_or_else(|| {
+        Error::new(Reason::UnknownShard, format!("there is no shard {shard}; `trivet shard list` shows them"))
+    })
+}
+
+/// The node that leads a shard, as this node knows it or as a node with a replica reports it.
+pub async fn leader_of(node: &Node, shard: &ShardDescriptor) -> Result<NodeId> {
+    if let Some((_, leader)) = node.member().current_replica(shard).and_then(|replica| replica.leader()) {
+        return Ok(leader);
     }
+    let reports = join_all(shard.replicas.iter().map(|replica| report_of(node, replica.node))).await;
+    let leader = reports.iter().flatten().find_map(|report| {
+        report.shards.iter().find(|reported| reported.shard == shard.id).and_then(|reported| reported.leader)
+    });
+    leader.ok_or_else(|| {
+        Error::new(Reason::NoQuorum, format!("{} has no leader right now; try again in a moment", shard.id))
+    })
+}
 
-    /// The node that leads a shard, as this node knows it or as a node with a replica reports it.
-    pub(super) async fn leader_of(&self, shard: &ShardDescriptor) -> Result<NodeId> {
-        if let Some((_, leader)) = self.node.member().current_replica(shard).and_then(|replica| replica.leader()) {
-            return Ok(leader);
-        }
-        let reports = join_all(shard.replicas.iter().map(|replica| self.report_of(replica.node))).await;
-        let leader = reports.iter().flatten().find_map(|report| {
-            report.shards.iter().find(|reported| reported.shard == shard.id).and_then(|reported| reported.leader)
+/// Describes a shard, with the log positions that its leader reports.
+pub async fn describe_shard(node: &Node, shard: ShardId) -> Result<ShardDetails> {
+    let descriptor = descriptor_of(node, shard)?;
+    let mut details = ShardDetails::of(&descriptor);
+    let leader = leader_of(node, &descriptor).await?;
+    details.leader = Some(leader);
+    if let Some(report) = report_of(node, leader).await
+        && let Some(reported) = report.shards.iter().find(|reported| reported.shard == shard)
+    {
+        details.term = Some(reported.term);
+        details.last_log = Some(reported.last_log);
+        details.applied = Some(reported.applied);
+        details.settled = Some(reported.part == "leader" && reported.is_settled(&descriptor));
+    }
+    Ok(details)
+}
+
+/// The checksum of a shard's content at one position of its log, on every replica that the catalog lists.
+pub async fn checksum(node: &Node, shard: ShardId) -> Result<ChecksumReport> {
+    let before = descriptor_of(node, shard)?;
+    let report = checksum_of(node, &before).await;
+    if report.as_ref().is_ok_and(|report| report.equal) {
+        return report;
+    }
+    // A shard that joins or leaves a carrier gets other replicas, which do not know the marked position.
+    let mut changes = node.member().directory_changes();
+    let is_at_rest = |_: &Timestamp| {
+        let directory = node.directory();
+        let carrier = carrier_of(&directory, shard).and_then(|carrier| directory.shard(carrier));
+        carrier.is_none_or(|carrier| carrier.exchange.is_none())
+    };
+    timeout(ASK_TIMEOUT, changes.wait_for(is_at_rest)).await;
+    match descriptor_of(node, shard)? {
+        now if now.epoch == before.epoch => report,
+        now => checksum_of(node, &now).await,
+    }
+}
+
+async fn checksum_of(node: &Node, descriptor: &ShardDescriptor) -> Result<ChecksumReport> {
+    let shard = descriptor.id;
+    let leader = leader_of(node, descriptor).await?;
+    let (peers, name) = (node.member().peers(), random_u64());
+    peers.ask(leader, &NoteChecksumAsk { shard, name }).await?;
+    let sums = descriptor.replicas.iter().map(|replica| async {
+        let answer = peers.ask_for(replica.node, &ChecksumAsk { shard, name }, 3 * ASK_TIMEOUT).await;
+        let content = answer.map(|answer| Content {
+            applied: answer.index,
+            checksum: answer.checksum,
+            versions: answer.versions,
         });
-        leader.ok_or_else(|| {
-            Error::new(Reason::NoQuorum, format!("{} has no leader right now; try again in a moment", shard.id))
-        })
-    }
+        ReplicaChecksum { replica: replica.id, node: replica.node, content }
+    });
+    let replicas: Vec<ReplicaChecksum> = join_all(sums).await;
+    let first = replicas.first().and_then(|replica| replica.content.clone().ok());
+    let equal = first.is_some() && replicas.iter().all(|replica| replica.content.as_ref().ok() == first.as_ref());
+    Ok(ChecksumReport { shard, equal, replicas })
+}
 
-    /// Describes a shard, with the log positions that its leader reports.
-    pub async fn describe_shard(&self, shard: ShardId) -> Result<ShardDetails> {
-        let descriptor = self.descriptor(shard)?;
-        let mut details = ShardDetails::of(&descriptor);
-        let leader = self.leader_of(&descriptor).await?;
-        details.leader = Some(leader);
-        if let Some(report) = self.report_of(leader).await
-            && let Some(reported) = report.shards.iter().find(|reported| reported.shard == shard)
-        {
-            details.term = Some(reported.term);
-            details.last_log = Some(reported.last_log);
-            details.applied = Some(reported.applied);
-            details.settled = Some(reported.part == "leader" && reported.is_settled(&descriptor));
-        }
-        Ok(details)
+/// Transfers the leadership of a shard to its voter on `to`.
+pub async fn transfer_leader(node: &Node, shard: ShardId, to: NodeId) -> Result<()> {
+    let descriptor = descriptor_of(node, shard)?;
+    if node.directory().node(to).is_none() {
+        return Err(Error::new(
+            Reason::UnknownNode,
+            format!("there is no node {}; `trivet node list` shows them", to.0),
+        ));
     }
-
-    /// The checksum of a shard's content at one position of its log, on every replica that the catalog lists.
-    pub async fn checksum(&self, shard: ShardId) -> Result<ChecksumReport> {
-        let before = self.descriptor(shard)?;
-        let report = self.checksum_of(&before).await;
-        if report.as_ref().is_ok_and(|report| report.equal) {
-            return report;
-        }
-        // A shard that joins or leaves a carrier gets other replicas, which do not know the marked position.
-        let mut changes = self.node.member().directory_changes();
-        let is_at_rest = |_: &Timestamp| {
-            let directory = self.node.directory();
-            let carrier = carriers::carrier_of(&directory, shard).and_then(|carrier| directory.shard(carrier));
-            carrier.is_none_or(|carrier| carrier.exchange.is_none())
-        };
-        timeout(ASK_TIMEOUT, changes.wait_for(is_at_rest)).await;
-        match self.descriptor(shard)? {
-            now if now.epoch == before.epoch => report,
-            now => self.checksum_of(&now).await,
-        }
+    let transfer = async || {
+        let leader = leader_of(node, &*descriptor_of(node, shard)?).await?;
+        node.member().peers().ask(leader, &TransferAsk { shard, to }).await
+    };
+    let votes = descriptor.replica_on(to).is_some_and(|replica| replica.role == ReplicaRole::Voter);
+    let is_guest = carrier_of(&node.directory(), shard).is_some();
+    if !is_guest || !votes || leader_of(node, &descriptor).await? == to {
+        return transfer().await;
     }
-
-    async fn checksum_of(&self, descriptor: &ShardDescriptor) -> Result<ChecksumReport> {
-        let shard = descriptor.id;
-        let leader = self.leader_of(descriptor).await?;
-        let (peers, name) = (self.node.member().peers(), random_u64());
-        peers.ask(leader, &NoteChecksumAsk { shard, name }).await?;
-        let sums = descriptor.replicas.iter().map(|replica| async {
-            let answer = peers.ask_for(replica.node, &ChecksumAsk { shard, name }, 3 * ASK_TIMEOUT).await;
-            let content = answer.map(|answer| Content {
-                applied: answer.index,
-                checksum: answer.checksum,
-                versions: answer.versions,
-            });
-            ReplicaChecksum { replica: replica.id, node: replica.node, content }
-        });
-        let replicas: Vec<ReplicaChecksum> = join_all(sums).await;
-        let first = replicas.first().and_then(|replica| replica.content.clone().ok());
-        let equal = first.is_some() && replicas.iter().all(|replica| replica.content.as_ref().ok() == first.as_ref());
-        Ok(ChecksumReport { shard, equal, replicas })
-    }
-
-    /// Transfers the leadership of a shard to its voter on `to`. A guest first leaves its carrier, so that the other
-    /// guests keep their leader.
-    pub async fn transfer_leader(&self, shard: ShardId, to: NodeId) -> Result<()> {
-        let descriptor = self.descriptor(shard)?;
-        if self.node.directory().node(to).is_none() {
-            return Err(Error::new(
-                Reason::UnknownNode,
-                format!("there is no node {}; `trivet node list` shows them", to.0),
-            ));
-        }
-        let transfer = async || {
-            let leader = self.leader_of(&*self.descriptor(shard)?).await?;
-            self.node.member().peers().ask(leader, &TransferAsk { shard, to }).await
-        };
-        let votes = descriptor.replica_on(to).is_some_and(|replica| replica.role == ReplicaRole::Voter);
-        let is_guest = carriers::carrier_of(&self.node.directory(), shard).is_some();
-        if !is_guest || !votes || self.leader_of(&descriptor).await? == to {
-            return transfer().await;
-        }
-        self.leave(shard).await?;
-        // The new group needs a moment to elect its leader and to reach its members.
-        let deadline = self.node.clock().now() + ASK_TIMEOUT;
-        loop {
-            match transfer().await {
-                Err(_) if self.node.clock().now() < deadline => sleep(RETRY_WAIT).await,
-                done => return done,
-            }
+    leave(node, shard).await?;
+    // The new group needs a moment to elect its leader and to reach its members.
+    let deadline = node.clock().now() + ASK_TIMEOUT;
+    loop {
+        match transfer().await {
+            Err(_) if node.clock().now() < deadline => sleep(RETRY_WAIT).await,
+            done => return done,
         }
     }
 }

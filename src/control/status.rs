@@ -5,112 +5,112 @@ use std::time::Duration;
 
 use trivet_base::runtime::timeout;
 use trivet_base::types::{NodeId, Problem, Severity, ShardDescriptor, ShardId, TableId};
-use trivet_node::{NodeReport, ReportAsk, ShardReport};
+use trivet_node::{Node, NodeReport, ReportAsk, ShardReport};
 use trivet_wire::admin::{BalanceReport, ClusterStatus, NodeDetails, ShardDetails, ShardLoad, TableDetails, Topology};
 
-use super::{Control, clocks, copies, holds, levels, problems, recovery};
+use crate::balance::balance;
+use crate::problems::{self, problems_in_catalog};
+use crate::requests::gather;
+use crate::tables::tables;
+use crate::{clocks, copies, holds, levels, recovery};
 
 /// Timeout of the request for the balance, which the leader of shard 0 reports.
 const NOTES_TIMEOUT: Duration = Duration::from_secs(1);
 
-impl Control {
-    /// Everything a client needs for routing, from this node's catalog cache.
-    pub fn topology(&self) -> Topology {
-        let directory = self.node.directory();
-        Topology {
-            cluster: self.node.member().identity().map(|identity| identity.cluster).unwrap_or_default(),
-            revision: directory.revision().0,
-            nodes: self.nodes(|node| self.node.member().hears(node)),
-            tables: self.tables(true),
+/// Everything a client needs for routing, from this node's catalog cache.
+pub fn topology(node: &Node) -> Topology {
+    let directory = node.directory();
+    Topology {
+        cluster: node.member().identity().map(|identity| identity.cluster).unwrap_or_default(),
+        revision: directory.revision().0,
+        nodes: nodes(node, |id| node.member().hears(id)),
+        tables: tables(node, true),
+    }
+}
+
+fn nodes(node: &Node, alive: impl Fn(NodeId) -> bool) -> Vec<NodeDetails> {
+    let directory = node.directory();
+    let details = directory.nodes().map(|row| NodeDetails {
+        standing: row.standing.as_str().to_owned(),
+        replicas: None,
+        leaders: None,
+        id: row.id,
+        address: row.address.clone(),
+        http_address: row.http_address.clone(),
+        zone: row.zone.clone(),
+        incarnation: row.incarnation,
+        alive: alive(row.id),
+        version: row.version.clone(),
+    });
+    details.collect()
+}
+
+/// The current status, as the nodes report it.
+pub async fn status(node: &Node) -> ClusterStatus {
+    let directory = node.directory();
+    let ids: Vec<NodeId> = directory.nodes().map(|row| row.id).collect();
+    // Without a leader of the catalog there is no balance report. The problems are reported all the same.
+    let ((reports, _), balance) = futures::join!(gather(node, &ReportAsk), timeout(NOTES_TIMEOUT, balance(node, None)));
+    let balance = balance.and_then(Result::ok);
+    let reports: BTreeMap<NodeId, NodeReport> = reports.into_iter().map(|report| (report.node, report)).collect();
+    let mut findings = problems_in_catalog(node, &directory);
+    for id in &ids {
+        match reports.get(id) {
+            Some(report) => findings.extend(problems::of_node(report)),
+            None => findings.push(problems::node_down(*id)),
         }
     }
-
-    fn nodes(&self, alive: impl Fn(NodeId) -> bool) -> Vec<NodeDetails> {
-        let directory = self.node.directory();
-        let details = directory.nodes().map(|row| NodeDetails {
-            standing: row.standing.as_str().to_owned(),
-            replicas: None,
-            leaders: None,
-            id: row.id,
-            address: row.address.clone(),
-            http_address: row.http_address.clone(),
-            zone: row.zone.clone(),
-            incarnation: row.incarnation,
-            alive: alive(row.id),
-            version: row.version.clone(),
-        });
-        details.collect()
+    let mut tables = Vec::new();
+    let mut system = None;
+    for shard in directory.shards() {
+        let details = shard_status(shard, &reports, &mut findings);
+        if shard.id == ShardId::SYSTEM {
+            system = Some(details);
+            continue;
+        }
+        let Some(entry) = directory.table(shard.table) else { continue };
+        match tables.iter_mut().find(|table: &&mut TableDetails| table.table.id == shard.table) {
+            Some(table) => table.shards.push(details),
+            None => tables.push(TableDetails { table: entry.descriptor.clone(), shards: vec![details] }),
+        }
     }
-
-    /// The current status, as the nodes report it. The cluster is healthy if every node responds, and every shard has a
-    /// leader and all the members that the catalog lists.
-    pub async fn status(&self) -> ClusterStatus {
-        let directory = self.node.directory();
-        let ids: Vec<NodeId> = directory.nodes().map(|row| row.id).collect();
-        // Without a leader of the catalog there is no balance report. The problems are reported all the same.
-        let ((reports, _), balance) =
-            futures::join!(self.gather(&ReportAsk), timeout(NOTES_TIMEOUT, self.balance(None)));
-        let balance = balance.and_then(Result::ok);
-        let reports: BTreeMap<NodeId, NodeReport> = reports.into_iter().map(|report| (report.node, report)).collect();
-        let mut findings = self.problems_in_catalog(&directory);
-        for id in &ids {
-            match reports.get(id) {
-                Some(report) => findings.extend(problems::of_node(report)),
-                None => findings.push(problems::node_down(*id)),
-            }
-        }
-        let mut tables = Vec::new();
-        let mut system = None;
-        for shard in directory.shards() {
-            let details = shard_status(shard, &reports, &mut findings);
-            if shard.id == ShardId::SYSTEM {
-                system = Some(details);
-                continue;
-            }
-            let Some(entry) = directory.table(shard.table) else { continue };
-            match tables.iter_mut().find(|table: &&mut TableDetails| table.table.id == shard.table) {
-                Some(table) => table.shards.push(details),
-                None => tables.push(TableDetails { table: entry.descriptor.clone(), shards: vec![details] }),
-            }
-        }
-        tables.retain(|table| table.table.id != TableId::SYSTEM);
-        let tables = tables.into_iter().map(|table| copies::details(&table.table, table.shards)).collect();
-        let mut nodes = self.nodes(|node| reports.contains_key(&node));
-        let used: BTreeSet<ShardId> = directory.shards().filter_map(|shard| shard.carrier).collect();
-        for node in &mut nodes {
-            let report = reports.get(&node.id);
-            let count = |led: bool| {
-                // A carrier is counted by its guests. One without guests is about to be removed, and keeps its nodes
-                // from being empty until then.
-                let counts = |shard: &&ShardReport| !used.contains(&shard.shard) && (!led || shard.part == "leader");
-                report.map(|report| report.shards.iter().filter(counts).count() as u32)
-            };
-            (node.replicas, node.leaders) = (count(false), count(true));
-        }
-        let mut notes = balance.as_ref().map(|report| notes(report, &reports)).unwrap_or_default();
-        let now_ms = self.node.clock().wall_ms();
-        notes.extend(copies::note(&directory));
-        notes.extend(recovery::notes(&directory, now_ms));
-        notes.extend(levels::note(&directory));
-        notes.extend(holds::notes(&directory, now_ms));
-        notes.extend(clocks::notes(&reports));
-        // Several nodes may report the same view.
-        let mut seen = BTreeSet::new();
-        findings.retain(|problem| seen.insert(problem.sentence.clone()));
-        findings.sort_by_key(|problem| problem.severity);
-        let errors = findings.iter().filter(|problem| problem.severity == Severity::Error);
-        let problems: Vec<String> = errors.map(|problem| problem.sentence.clone()).collect();
-        ClusterStatus {
-            findings,
-            notes,
-            cluster: self.node.member().identity().map(|identity| identity.cluster).unwrap_or_default(),
-            node: self.node.id(),
-            healthy: problems.is_empty(),
-            problems,
-            nodes,
-            tables,
-            system,
-        }
+    tables.retain(|table| table.table.id != TableId::SYSTEM);
+    let tables = tables.into_iter().map(|table| copies::details(&table.table, table.shards)).collect();
+    let mut nodes = nodes(node, |id| reports.contains_key(&id));
+    let used: BTreeSet<ShardId> = directory.shards().filter_map(|shard| shard.carrier).collect();
+    for details in &mut nodes {
+        let report = reports.get(&details.id);
+        let count = |led: bool| {
+            // A carrier is counted by its guests. One without guests is about to be removed, and keeps its nodes
+            // from being empty until then.
+            let counts = |shard: &&ShardReport| !used.contains(&shard.shard) && (!led || shard.part == "leader");
+            report.map(|report| report.shards.iter().filter(counts).count() as u32)
+        };
+        (details.replicas, details.leaders) = (count(false), count(true));
+    }
+    let mut notes = balance.as_ref().map(|report| notes(report, &reports)).unwrap_or_default();
+    let now_ms = node.clock().wall_ms();
+    notes.extend(copies::note(&directory));
+    notes.extend(recovery::notes(&directory, now_ms));
+    notes.extend(levels::note(&directory));
+    notes.extend(holds::notes(&directory, now_ms));
+    notes.extend(clocks::notes(&reports));
+    // Several nodes may report the same view.
+    let mut seen = BTreeSet::new();
+    findings.retain(|problem| seen.insert(problem.sentence.clone()));
+    findings.sort_by_key(|problem| problem.severity);
+    let errors = findings.iter().filter(|problem| problem.severity == Severity::Error);
+    let problems: Vec<String> = errors.map(|problem| problem.sentence.clone()).collect();
+    ClusterStatus {
+        findings,
+        notes,
+        cluster: node.member().identity().map(|identity| identity.cluster).unwrap_or_default(),
+        node: node.id(),
+        healthy: problems.is_empty(),
+        problems,
+        nodes,
+        tables,
+        system,
     }
 }
 

@@ -7,35 +7,34 @@ use bytes::Bytes;
 use futures::future::join_all;
 use trivet_base::catalog::change::{self, Creation, REPLICATION_DEFAULT};
 use trivet_base::catalog::{Directory, NodeState, TableEntry};
-use trivet_base::runtime::{Instant, sleep, timeout};
+use trivet_base::runtime::{Instant, sleep};
 use trivet_base::types::{
     Error, NodeId, Partitioning, Reason, Result, ShardDescriptor, ShardId, TableDescriptor, TableId, Timestamp,
     ViewDescriptor,
 };
-use trivet_node::peers::ask::{ASK_TIMEOUT, Question};
-use trivet_node::{NodeReport, ReportAsk};
+use trivet_node::Node;
+use trivet_node::peers::ask::Question;
 use trivet_wire::admin::{HISTORY_MS_DEFAULT, NewTable, ShardDetails, TableDetails};
 
-use super::{Control, VERB_TIMEOUT, copies};
+use crate::arrivals::arrivals;
+use crate::copies;
 use crate::placement::{self, Candidate};
+use crate::requests::{VERB_TIMEOUT, ask_leader, report_within};
+use crate::revisions::{hear_newest, wait_until_known};
+use crate::shards::details_of;
+use crate::writer::CatalogWriter;
 
 /// Tolerated excess of a node over its fair share of the replicas, as a fraction. It is 0 because the balancer would
 /// move replicas that are placed unevenly.
 const IMBALANCE: f64 = 0.0;
 /// How long the creation of a table waits until its shards have elected leaders.
 const LEADERS_TIMEOUT: Duration = Duration::from_secs(10);
-/// How long the drop of a table waits until the other nodes know about it.
-const KNOWN_TIMEOUT: Duration = Duration::from_secs(5);
-/// Timeout of a request to a node that was silent lately and may be down.
-const UNHEARD_TIMEOUT: Duration = Duration::from_millis(300);
-/// How long a list of tables waits for the newest catalog.
-const LIST_WAIT: Duration = Duration::from_secs(1);
 /// Interval between checks.
 const LOOK_WAIT: Duration = Duration::from_millis(50);
 
 /// A request between nodes to create a table.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
-pub(super) struct CreateAsk {
+pub struct CreateAsk {
     name: String,
     partitioning: Partitioning,
     shards: u32,
@@ -67,7 +66,7 @@ impl Question for CreateAsk {
 }
 
 impl CreateAsk {
-    pub(super) fn of(wish: NewTable) -> CreateAsk {
+    pub fn of(wish: NewTable) -> CreateAsk {
         CreateAsk {
             name: wish.name,
             partitioning: wish.partitioning,
@@ -85,16 +84,16 @@ impl CreateAsk {
         }
     }
 
-    /// Turns the request into one for an empty table that takes the place of the one with the same name. It gets as many
-    /// voters as that table should have.
-    pub(super) fn emptying(self) -> CreateAsk {
+    /// Turns the request into one for an empty table that takes the place of the one with the same name. It gets as
+    /// many voters as that table should have.
+    pub fn emptying(self) -> CreateAsk {
         CreateAsk { empties: true, ..self }
     }
 
     /// Turns the request into one for a view with this definition over these tables. With `replaces`, the new view
     /// replaces the view of the same name. It then inherits that view's replication and history, unless the request
     /// sets them.
-    pub(super) fn deriving(
+    pub fn deriving(
         self,
         definition: String,
         sources: Vec<String>,
@@ -148,7 +147,7 @@ impl CreateAsk {
 
 /// The response to [`CreateAsk`].
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
-pub(super) struct Created {
+pub struct Created {
     table: TableDescriptor,
     shards: Vec<ShardDescriptor>,
     revision: Timestamp,
@@ -156,7 +155,7 @@ pub(super) struct Created {
 
 /// A request between nodes to drop a table.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
-pub(super) struct DropAsk {
+pub struct DropAsk {
     name: String,
     dry_run: bool,
 }
@@ -166,199 +165,148 @@ impl Question for DropAsk {
     type Answer = (TableId, Timestamp);
 }
 
-impl Control {
-    /// Creates a table. Returns when every shard has a leader and every node that responds knows the table. If
-    /// elections take too long, it returns all the same and names the leaders elected so far.
-    ///
-    /// Errors: `TABLE_EXISTS`, `NOT_ENOUGH_NODES`, `INVALID_REQUEST`.
-    pub async fn create_table(&self, wish: NewTable) -> Result<TableDetails> {
-        self.create_asked(CreateAsk::of(wish)).await
-    }
+/// Creates a table.
+pub async fn create_table(node: &Node, wish: NewTable) -> Result<TableDetails> {
+    create_asked(node, CreateAsk::of(wish)).await
+}
 
-    pub(super) async fn create_asked(&self, question: CreateAsk) -> Result<TableDetails> {
-        let dry_run = question.dry_run;
-        let created = self.node.member().ask_system_leader_for(&question, VERB_TIMEOUT).await?;
-        let mut details = copies::details(&created.table, created.shards.iter().map(ShardDetails::of).collect());
-        if dry_run {
-            return Ok(details);
-        }
-        self.wait_until_served(&created.shards, created.revision, &mut details).await;
-        Ok(details)
+/// Has the leader of shard 0 create a table or view, and waits until its shards have leaders.
+pub async fn create_asked(node: &Node, question: CreateAsk) -> Result<TableDetails> {
+    let dry_run = question.dry_run;
+    let created = ask_leader(node, &question).await?;
+    let mut details = copies::details(&created.table, created.shards.iter().map(ShardDetails::of).collect());
+    if dry_run {
+        return Ok(details);
     }
+    wait_until_served(node, &created.shards, created.revision, &mut details).await;
+    Ok(details)
+}
 
-    /// Creates a table on the leader of shard 0.
-    pub(super) async fn create_here(&self, wish: CreateAsk) -> Result<Created> {
-        let copies = wish.replication.unwrap_or(REPLICATION_DEFAULT).saturating_add(wish.read_replicas);
-        let here = self.arrivals(copies as usize).await;
-        let hears = |node: NodeId| self.node.member().hears(node) || here.contains(&node);
-        let build = |directory: &Directory| -> Result<Creation> {
-            let serving = directory.nodes().filter(|row| row.standing.is_serving()).map(|row| row.id);
-            let (living, silent): (Vec<NodeId>, Vec<NodeId>) = serving.partition(|&node| hears(node));
-            let draining = directory.nodes().filter(|row| row.standing == NodeState::Draining).map(|row| row.id);
-            let draining: Vec<NodeId> = draining.filter(|&node| hears(node)).collect();
-            let serving = (living.len() + silent.len()).max(1) as u32;
-            let members = serving + draining.len() as u32;
-            let former = wish.former(directory)?;
-            let (replication, desired_replication) = wish.voters(directory, former, members);
-            let history_ms = wish.history_ms.or(former.map(|former| former.history_ms));
-            let hosts = Hosts::choose(living, draining, silent, replication, wish.read_replicas)?;
-            let new = change::NewTable {
-                name: if wish.replaces { change::name_of_next(&wish.name) } else { wish.name.clone() },
-                partitioning: wish.partitioning.clone(),
-                shards: match wish.shards {
-                    0 if self.splits_busy_tables() => 1,
-                    0 => serving,
-                    asked => asked,
-                },
-                split_points: wish.split_points.iter().map(|point| Bytes::copy_from_slice(point)).collect(),
-                replication,
-                desired_replication,
-                read_replicas: wish.read_replicas,
-                read_replica_zone: wish.read_replica_zone.clone(),
-                history_ms: history_ms.unwrap_or(HISTORY_MS_DEFAULT),
-                view: wish.view(directory, former.map(|former| former.id))?,
-                empties: wish.empties,
-            };
-            change::create_table(directory, &new, |shards| place(directory, &hosts, shards, &new))
+/// Creates a table on the leader of shard 0, which has run since `started`.
+pub async fn create_here(writer: &CatalogWriter, started: Instant, wish: CreateAsk) -> Result<Created> {
+    let node = writer.node();
+    let copies = wish.replication.unwrap_or(REPLICATION_DEFAULT).saturating_add(wish.read_replicas);
+    let here = arrivals(node, started, copies as usize).await;
+    let hears = |id: NodeId| node.member().hears(id) || here.contains(&id);
+    let build = |directory: &Directory| -> Result<Creation> {
+        let serving = directory.nodes().filter(|row| row.standing.is_serving()).map(|row| row.id);
+        let (living, silent): (Vec<NodeId>, Vec<NodeId>) = serving.partition(|&node| hears(node));
+        let draining = directory.nodes().filter(|row| row.standing == NodeState::Draining).map(|row| row.id);
+        let draining: Vec<NodeId> = draining.filter(|&node| hears(node)).collect();
+        let serving = (living.len() + silent.len()).max(1) as u32;
+        let members = serving + draining.len() as u32;
+        let former = wish.former(directory)?;
+        let (replication, desired_replication) = wish.voters(directory, former, members);
+        let history_ms = wish.history_ms.or(former.map(|former| former.history_ms));
+        let hosts = Hosts::choose(living, draining, silent, replication, wish.read_replicas)?;
+        let new = change::NewTable {
+            name: if wish.replaces { change::name_of_next(&wish.name) } else { wish.name.clone() },
+            partitioning: wish.partitioning.clone(),
+            shards: match wish.shards {
+                0 if splits_busy_tables(node) => 1,
+                0 => serving,
+                asked => asked,
+            },
+            split_points: wish.split_points.iter().map(|point| Bytes::copy_from_slice(point)).collect(),
+            replication,
+            desired_replication,
+            read_replicas: wish.read_replicas,
+            read_replica_zone: wish.read_replica_zone.clone(),
+            history_ms: history_ms.unwrap_or(HISTORY_MS_DEFAULT),
+            view: wish.view(directory, former.map(|former| former.id))?,
+            empties: wish.empties,
         };
-        if wish.dry_run {
-            let Creation { table, shards, .. } = build(&self.node.directory())?;
-            return Ok(Created { table, shards, revision: Timestamp::ZERO });
-        }
-        let created = self
-            .change(|directory| {
-                let Creation { table, shards, write } = build(directory)?;
-                Ok(Some(((table, shards), write)))
-            })
-            .await?;
-        let (table, shards) = created.ok_or_else(|| Error::internal("a new table is always a change"))?;
-        tracing::info!(table = %table.id, shards = shards.len(), "created a table");
-        Ok(Created { table, shards, revision: self.node.directory().revision() })
+        change::create_table(directory, &new, |shards| place(directory, &hosts, shards, &new))
+    };
+    if wish.dry_run {
+        let Creation { table, shards, .. } = build(&node.directory())?;
+        return Ok(Created { table, shards, revision: Timestamp::ZERO });
     }
+    let created = writer
+        .change(|directory| {
+            let Creation { table, shards, write } = build(directory)?;
+            Ok(Some(((table, shards), write)))
+        })
+        .await?;
+    let (table, shards) = created.ok_or_else(|| Error::internal("a new table is always a change"))?;
+    tracing::info!(table = %table.id, shards = shards.len(), "created a table");
+    Ok(Created { table, shards, revision: writer.revision() })
+}
 
-    /// Whether shards that keep their leaders busy are split automatically. If not, a new table needs a shard for each
-    /// node from the start.
-    fn splits_busy_tables(&self) -> bool {
-        self.node.options().sizes.split_for_work && self.node.processors().is_some()
-    }
+/// Whether shards that keep their leaders busy are split automatically. If not, a new table needs a shard for each
+/// node from the start.
+fn splits_busy_tables(node: &Node) -> bool {
+    node.options().sizes.split_for_work && node.processors().is_some()
+}
 
-    async fn wait_until_served(&self, shards: &[ShardDescriptor], revision: Timestamp, details: &mut TableDetails) {
-        let deadline: Instant = self.node.clock().now() + LEADERS_TIMEOUT;
-        self.node.member().wait_for_revision(revision).await;
-        let mut missing: BTreeSet<ShardId> = shards.iter().map(|shard| shard.id).collect();
-        loop {
-            let nodes: Vec<NodeId> = self.node.directory().nodes().map(|row| row.id).collect();
-            let reports = join_all(nodes.into_iter().map(|node| self.report_within(node))).await;
-            for report in reports.iter().flatten() {
-                for shard in report.shards.iter().filter(|shard| shard.part == "leader") {
-                    missing.remove(&shard.shard);
-                    if let Some(known) = details.shards.iter_mut().find(|known| known.id == shard.shard) {
-                        known.leader = Some(report.node);
-                    }
+async fn wait_until_served(node: &Node, shards: &[ShardDescriptor], revision: Timestamp, details: &mut TableDetails) {
+    let deadline: Instant = node.clock().now() + LEADERS_TIMEOUT;
+    node.member().wait_for_revision(revision).await;
+    let mut missing: BTreeSet<ShardId> = shards.iter().map(|shard| shard.id).collect();
+    loop {
+        let nodes: Vec<NodeId> = node.directory().nodes().map(|row| row.id).collect();
+        let reports = join_all(nodes.into_iter().map(|id| report_within(node, id))).await;
+        for report in reports.iter().flatten() {
+            for shard in report.shards.iter().filter(|shard| shard.part == "leader") {
+                missing.remove(&shard.shard);
+                if let Some(known) = details.shards.iter_mut().find(|known| known.id == shard.shard) {
+                    known.leader = Some(report.node);
                 }
             }
-            let all_know = reports.iter().flatten().all(|report| report.revision >= revision);
-            if missing.is_empty() && all_know {
-                return;
-            }
-            if self.node.clock().now() >= deadline {
-                // The table exists, so this is no error. After an error, the client would try again and get
-                // `TABLE_EXISTS`.
-                tracing::warn!(?missing, "shards of a new table have not elected leaders yet");
-                return;
-            }
-            sleep(LOOK_WAIT).await;
         }
-    }
-
-    /// Drops a table and all its data. Returns the table's id, which is never used again.
-    pub async fn drop_table(&self, name: &str, dry_run: bool) -> Result<TableId> {
-        let question = DropAsk { name: name.to_owned(), dry_run };
-        let (id, revision) = self.node.member().ask_system_leader_for(&question, VERB_TIMEOUT).await?;
-        if !dry_run {
-            self.wait_until_known(revision).await;
+        let all_know = reports.iter().flatten().all(|report| report.revision >= revision);
+        if missing.is_empty() && all_know {
+            return;
         }
-        Ok(id)
-    }
-
-    /// Waits until this node has received this revision of the catalog and, up to a timeout, until every node that responds
-    /// has. These nodes then route no more requests to a dropped table.
-    pub(super) async fn wait_until_known(&self, revision: Timestamp) {
-        self.node.member().wait_for_revision(revision).await;
-        let deadline: Instant = self.node.clock().now() + KNOWN_TIMEOUT;
-        loop {
-            let nodes: Vec<NodeId> = self.node.directory().nodes().map(|row| row.id).collect();
-            let reports = join_all(nodes.into_iter().map(|node| self.report_within(node))).await;
-            if reports.iter().flatten().all(|report| report.revision >= revision) {
-                return;
-            }
-            if self.node.clock().now() >= deadline {
-                tracing::warn!(%revision, "some nodes have not received a change of the catalog yet");
-                return;
-            }
-            sleep(LOOK_WAIT).await;
+        if node.clock().now() >= deadline {
+            // The table exists, so this is no error. After an error, the client would try again and get `TABLE_EXISTS`.
+            tracing::warn!(?missing, "shards of a new table have not elected leaders yet");
+            return;
         }
+        sleep(LOOK_WAIT).await;
     }
+}
 
-    /// The report of a node. A node that was silent lately gets less time to respond.
-    async fn report_within(&self, node: NodeId) -> Option<NodeReport> {
-        // Silent nodes are asked too, because they may lead new shards. A node also seems silent if this node has sent
-        // it no requests lately.
-        let patience = if self.node.member().hears(node) { ASK_TIMEOUT } else { UNHEARD_TIMEOUT };
-        self.node.member().peers().ask_for(node, &ReportAsk, patience).await.ok()
+/// Drops a table and all its data.
+pub async fn drop_table(node: &Node, name: &str, dry_run: bool) -> Result<TableId> {
+    let question = DropAsk { name: name.to_owned(), dry_run };
+    let (id, revision) = ask_leader(node, &question).await?;
+    if !dry_run {
+        wait_until_known(node, revision).await;
     }
+    Ok(id)
+}
 
-    /// Drops a table on the leader of shard 0. The nodes delete the table's replicas when they learn of the drop. The
-    /// table's rows in the catalog are removed later.
-    pub(super) async fn drop_here(&self, wish: DropAsk) -> Result<(TableId, Timestamp)> {
-        if wish.dry_run {
-            let (id, _) = change::drop_table(&self.node.directory(), &wish.name)?;
-            return Ok((id, Timestamp::ZERO));
-        }
-        let dropped = self.change(|directory| change::drop_table(directory, &wish.name).map(Some)).await?;
-        let id = dropped.ok_or_else(|| Error::internal("dropping a table is always a change"))?;
-        tracing::info!(table = %id, "dropping a table");
-        Ok((id, self.node.directory().revision()))
+/// Drops a table on the leader of shard 0. The nodes delete the table's replicas when they learn of the drop. The
+/// table's rows in the catalog are removed later.
+pub async fn drop_here(writer: &CatalogWriter, wish: DropAsk) -> Result<(TableId, Timestamp)> {
+    if wish.dry_run {
+        let (id, _) = change::drop_table(&writer.node().directory(), &wish.name)?;
+        return Ok((id, Timestamp::ZERO));
     }
+    let dropped = writer.change(|directory| change::drop_table(directory, &wish.name).map(Some)).await?;
+    let id = dropped.ok_or_else(|| Error::internal("dropping a table is always a change"))?;
+    tracing::info!(table = %id, "dropping a table");
+    Ok((id, writer.revision()))
+}
 
-    /// The table that currently has the name, with its shards and the leaders that this node knows. The catalog cache
-    /// is updated first, because the table that it shows may have been dropped and created again.
-    ///
-    /// Errors: `UNKNOWN_TABLE`, or the reason why the catalog could not be read.
-    pub async fn describe_table(&self, name: &str) -> Result<TableDetails> {
-        self.hear_newest().await?;
-        let entry = self.node.router().table(name, self.node.clock().now() + VERB_TIMEOUT).await?;
-        Ok(self.table_details(&entry))
-    }
+/// The table that currently has the name, with its shards and the leaders that this node knows.
+pub async fn describe_table(node: &Node, name: &str) -> Result<TableDetails> {
+    hear_newest(node).await?;
+    let entry = node.router().table(name, node.clock().now() + VERB_TIMEOUT).await?;
+    Ok(table_details(node, &entry))
+}
 
-    /// Prepares for a list of all tables or views: updates this node's catalog cache if the catalog can be read soon.
-    /// During an outage, the list may be older.
-    ///
-    /// Errors: `NOT_READY` if this node has just started and has not read the catalog yet, because its list would be
-    /// empty.
-    pub async fn prepare_list(&self) -> Result<()> {
-        match timeout(LIST_WAIT, self.hear_newest()).await {
-            Some(Ok(())) => Ok(()),
-            _ if self.node.directory().revision() > Timestamp::ZERO => Ok(()),
-            _ => Err(Error::new(Reason::NotReady, "this node has not read the catalog yet; use another node")),
-        }
-    }
+/// All tables that serve requests.
+pub fn tables(node: &Node, with_system: bool) -> Vec<TableDetails> {
+    let directory = node.directory();
+    let wanted = |entry: &&std::sync::Arc<TableEntry>| with_system || entry.descriptor.id != TableId::SYSTEM;
+    directory.tables().filter(wanted).map(|entry| table_details(node, entry)).collect()
+}
 
-    /// All tables that serve requests. Clients that route requests also need the system table.
-    pub fn tables(&self, with_system: bool) -> Vec<TableDetails> {
-        let directory = self.node.directory();
-        let wanted = |entry: &&std::sync::Arc<TableEntry>| with_system || entry.descriptor.id != TableId::SYSTEM;
-        directory.tables().filter(wanted).map(|entry| self.table_details(entry)).collect()
-    }
-
-    pub(super) fn table_details(&self, entry: &TableEntry) -> TableDetails {
-        copies::details(&entry.descriptor, entry.shards.iter().map(|shard| self.details_of(shard)).collect())
-    }
-
-    /// A node's report, if it answers.
-    pub(super) async fn report_of(&self, node: NodeId) -> Option<NodeReport> {
-        self.node.member().peers().ask(node, &ReportAsk).await.ok()
-    }
+/// A table with its shards and the leaders that this node knows.
+pub fn table_details(node: &Node, entry: &TableEntry) -> TableDetails {
+    copies::details(&entry.descriptor, entry.shards.iter().map(|shard| details_of(node, shard)).collect())
 }
 
 /// The nodes that may hold the replicas of a new table.

@@ -687,7 +687,7 @@ fn a_new_shard_starts_even_if_the_replica_that_should_bootstrap_it_is_lost() {
         change::create_table(directory, &new, placed).map(|creation| Some(((), creation.write)))
     };
     let deadline = Instant::now() + PATIENCE;
-    while ![1, 3].iter().any(|&id| house.ask(id, async |control| control.change(build).await).is_ok()) {
+    while ![1, 3].iter().any(|&id| house.ask(id, async |control| control.writer.change(build).await).is_ok()) {
         assert!(Instant::now() < deadline, "the table is not created");
         std::thread::sleep(LOOK_EVERY);
     }

@@ -1,0 +1,67 @@
+//! Passes each request of another node to the part that answers it.
+
+use bytes::Bytes;
+use serde::de::DeserializeOwned;
+use trivet_base::runtime::Instant;
+use trivet_base::types::{Error, Result};
+use trivet_node::peers::ask::{JoinAsk, Question, decode, reply};
+use trivet_node::replicas::{ExchangeNews, MergeNews, SplitNews};
+use trivet_node::views::ChangeViewAsk;
+
+use crate::access::{self, AccessAsk};
+use crate::alter::{self, AlterAsk};
+use crate::balance::{BalanceAsk, Balancer};
+use crate::guests::{self, LeaveAsk};
+use crate::holds::{self, HoldAsk};
+use crate::levels::{self, UpgradeAsk};
+use crate::merges::{self, MergeAsk};
+use crate::moves::{self, MoveAsk};
+use crate::rules::{self, RulesAsk};
+use crate::splits::{self, SplitAsk};
+use crate::standing::{self, BalancingAsk, DecommissionAsk, StandingAsk};
+use crate::tables::{self, CreateAsk, DropAsk};
+use crate::writer::CatalogWriter;
+use crate::{carriers, members, views};
+
+/// Answers one request, on a node that has run since `started`.
+pub async fn answer(
+    writer: &CatalogWriter,
+    balancer: &Balancer,
+    started: Instant,
+    kind: &str,
+    body: &[u8],
+) -> Result<Bytes> {
+    match kind {
+        JoinAsk::KIND => reply::<JoinAsk>(members::admit(writer, decode(body)?).await),
+        CreateAsk::KIND => lead(writer, body, |ask| tables::create_here(writer, started, ask)).await,
+        AlterAsk::KIND => lead(writer, body, |ask| alter::alter_here(writer, ask)).await,
+        DropAsk::KIND => lead(writer, body, |ask| tables::drop_here(writer, ask)).await,
+        UpgradeAsk::KIND => lead(writer, body, |ask| levels::upgrade_here(writer, ask)).await,
+        RulesAsk::KIND => lead(writer, body, |ask| rules::change_rules_here(writer, ask)).await,
+        AccessAsk::KIND => lead(writer, body, |ask| access::change_access_here(writer, ask)).await,
+        HoldAsk::KIND => lead(writer, body, |ask| holds::hold_here(writer, ask)).await,
+        ChangeViewAsk::KIND => lead(writer, body, |ask| views::change_view_here(writer, ask)).await,
+        SplitAsk::KIND => lead(writer, body, |ask| splits::split_here(writer, ask)).await,
+        MergeAsk::KIND => lead(writer, body, |ask| merges::merge_here(writer, ask)).await,
+        MoveAsk::KIND => lead(writer, body, |ask| moves::move_here(writer, ask)).await,
+        StandingAsk::KIND => lead(writer, body, |ask| standing::set_standing_here(writer, ask)).await,
+        DecommissionAsk::KIND => lead(writer, body, |ask| standing::decommission_here(writer, ask)).await,
+        BalanceAsk::KIND => lead(writer, body, |ask| balancer.balance_here(ask)).await,
+        BalancingAsk::KIND => lead(writer, body, |ask| standing::set_balancing_here(writer, ask)).await,
+        LeaveAsk::KIND => lead(writer, body, |ask| guests::leave_here(writer, ask)).await,
+        ExchangeNews::KIND => lead(writer, body, |ask| carriers::note_exchange(writer, ask)).await,
+        SplitNews::KIND => lead(writer, body, |ask| splits::note_split(writer, ask)).await,
+        MergeNews::KIND => lead(writer, body, |ask| merges::note_merge(writer, ask)).await,
+        _ => Err(Error::invalid(format!("this node's version does not know the internal request '{kind}'"))),
+    }
+}
+
+/// Answers a request that only the leader of shard 0 may answer.
+async fn lead<Q, F>(writer: &CatalogWriter, body: &[u8], answer: impl FnOnce(Q) -> F) -> Result<Bytes>
+where
+    Q: Question + DeserializeOwned,
+    F: Future<Output = Result<Q::Answer>>,
+{
+    writer.must_lead()?;
+    reply::<Q>(answer(decode(body)?).await)
+}

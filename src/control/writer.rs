@@ -1,0 +1,118 @@
+//! Reads and changes the catalog as the leader of shard 0. No other file of this crate writes to the system table.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use trivet_base::catalog::Directory;
+use trivet_base::keyspace::Layout;
+use trivet_base::runtime::{Instant, timeout_at};
+use trivet_base::types::{Error, Outcome, Reason, Result, Timestamp, Write};
+use trivet_node::Node;
+
+/// Maximum number of attempts to write a change that loses the race to other writers.
+const CHANGE_TRIES: usize = 8;
+/// Timeout of one attempt at a change.
+pub const STEP_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// Builds a change. It is boxed so that the loop which writes changes is compiled once, not for each caller.
+type Build<'a> = Box<dyn FnMut(&Directory) -> Result<Option<Write>> + Send + 'a>;
+
+/// Changes the catalog by compare-and-swap. Every node has one writer, which works only while the node leads shard 0.
+pub struct CatalogWriter {
+    node: Arc<Node>,
+    /// Held while this node changes the catalog, one change at a time. A race with another leader is still possible,
+    /// and safe.
+    changing: tokio::sync::Mutex<()>,
+}
+
+impl CatalogWriter {
+    /// The writer of a node.
+    pub fn new(node: Arc<Node>) -> CatalogWriter {
+        CatalogWriter { node, changing: tokio::sync::Mutex::new(()) }
+    }
+
+    /// The node on which the writer runs.
+    pub fn node(&self) -> &Node {
+        &self.node
+    }
+
+    /// The revision of this node's catalog cache. After a successful change, it contains that change.
+    pub fn revision(&self) -> Timestamp {
+        self.node.directory().revision()
+    }
+
+    /// Fails with `NOT_LEADER` unless this node leads shard 0.
+    pub fn must_lead(&self) -> Result<()> {
+        if self.node.member().leads_system() {
+            return Ok(());
+        }
+        Err(Error::new(Reason::NotLeader, "this node does not lead the system table")
+            .with_leader(self.node.member().system_leader()))
+    }
+
+    /// Returns a catalog cache that contains every write acknowledged before the call. Works only on the leader of
+    /// shard 0.
+    pub async fn fresh_directory(&self, deadline: Instant) -> Result<Arc<Directory>> {
+        let system = self.node.member().system_shard()?;
+        system.confirm(deadline).await?;
+        let newest = system.state().last_timestamp;
+        timeout_at(deadline, self.node.member().wait_for_revision(newest)).await.ok_or_else(|| {
+            Error::new(Reason::DeadlineExceeded, "the catalog could not be read in time; try again in a moment")
+        })?;
+        Ok(self.node.directory())
+    }
+
+    /// Writes to the system table. The outcome says whether the write's conditions held.
+    pub async fn write(&self, mut write: Write, deadline: Instant) -> Result<Outcome> {
+        let layout = Layout::system();
+        for condition in &mut write.conditions {
+            condition.key = layout.encode(&condition.key);
+        }
+        for operation in &mut write.operations {
+            operation.key = layout.encode(&operation.key);
+        }
+        let system = self.node.member().system_shard()?;
+        let epoch = system.state().epoch;
+        Ok(system.write(epoch, write, deadline).await?.body)
+    }
+
+    /// Builds a change from the current catalog and writes it, and repeats both until the write takes effect. `build`
+    /// returns `None` if nothing has to change, and an error if the change is impossible. Returns whether it wrote.
+    pub fn write_if_due<'a>(
+        &'a self,
+        build: impl FnMut(&Directory) -> Result<Option<Write>> + Send + 'a,
+    ) -> BoxFuture<'a, Result<bool>> {
+        Box::pin(self.write_until_applied(Box::new(build)))
+    }
+
+    /// Like [`write_if_due`](Self::write_if_due), and returns the value that was built with the applied write.
+    pub async fn change<T: Send>(
+        &self,
+        build: impl Fn(&Directory) -> Result<Option<(T, Write)>> + Sync,
+    ) -> Result<Option<T>> {
+        let mut last = None;
+        self.write_if_due(|directory| {
+            let write;
+            (last, write) = build(directory)?.unzip();
+            Ok(write)
+        })
+        .await?;
+        Ok(last)
+    }
+
+    async fn write_until_applied(&self, mut build: Build<'_>) -> Result<bool> {
+        let _one_at_a_time = self.changing.lock().await;
+        for _ in 0..CHANGE_TRIES {
+            let deadline = self.node.clock().now() + STEP_TIMEOUT;
+            let directory = self.fresh_directory(deadline).await?;
+            let Some(write) = build(&directory)? else { return Ok(false) };
+            if self.write(write, deadline).await?.applied {
+                // The caller may read this node's catalog cache next, so the cache must contain the change.
+                self.fresh_directory(deadline).await?;
+                return Ok(true);
+            }
+        }
+        Err(Error::new(Reason::Conflict, "other changes of the catalog kept interfering with this one; try again"))
+    }
+}
