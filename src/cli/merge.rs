@@ -41,9 +41,9 @@ pub async fn run(args: &Merge, client: &Client, global: &Global) -> Ended {
     let (left, right) = (ShardId(args.left), ShardId(args.right));
     let mut shard = client.admin().merge_shards(left, right, args.dry_run).await?;
     let mut done = false;
-    if let Some(patience) = args.wait {
+    if let Some(timeout) = args.wait {
         let clock = Clock::system();
-        let until = clock.now() + patience;
+        let until = clock.now() + timeout;
         loop {
             // Request the merge again in every round, because the cluster aborts a merge if a replica fails during it.
             // For a running merge, the repeated request changes nothing. `UnknownShard` means that the merge is done

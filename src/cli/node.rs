@@ -102,7 +102,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
             Ok(Exit::Ok)
         }
         Verb::Drain(args) => {
-            let Some(patience) = args.wait else {
+            let Some(timeout) = args.wait else {
                 return want(&client, args.id, "draining", args.dry_run, global).await;
             };
             if global.json() {
@@ -110,7 +110,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
             } else {
                 want(&client, args.id, "draining", false, global).await?;
             }
-            let empty = until_empty(&client, args.id, patience, global).await;
+            let empty = until_empty(&client, args.id, timeout, global).await;
             if global.json() {
                 // With JSON output, print one document only: the final state.
                 let report = render::balance_json(&client.admin().balance().await?);
@@ -154,9 +154,9 @@ async fn want(client: &Client, id: u64, standing: &str, dry_run: bool, global: &
 
 /// Waits until a draining node has no replica except that of the catalog; returns false if the timeout expires first.
 /// If the node does not report its replicas, only the catalog's list of replicas counts.
-async fn until_empty(client: &Client, id: u64, patience: Duration, global: &Global) -> bool {
+async fn until_empty(client: &Client, id: u64, timeout: Duration, global: &Global) -> bool {
     let clock = Clock::system();
-    let until = clock.now() + patience;
+    let until = clock.now() + timeout;
     loop {
         let admin = client.admin().within(global.deadline);
         if let (Ok(balance), Ok(status)) = (admin.balance().await, admin.status().await) {
@@ -179,9 +179,9 @@ fn not_empty(id: u64) -> String {
 
 async fn decommission(client: &Client, args: &Decommission, global: &Global) -> Ended {
     let node = NodeId(args.id);
-    if let Some(patience) = args.wait {
+    if let Some(timeout) = args.wait {
         client.admin().set_standing(node, "draining", false).await?;
-        if !until_empty(client, args.id, patience, global).await {
+        if !until_empty(client, args.id, timeout, global).await {
             if global.json() {
                 say!("{}", serde_json::json!({"node": args.id, "dry_run": false, "left": false}));
             } else {

@@ -208,9 +208,9 @@ async fn relocate(args: &Relocate, client: &Client, global: &Global) -> Ended {
     let (id, from, to) = (ShardId(args.id), NodeId(args.from), NodeId(args.to));
     let mut shard = client.admin().move_shard(id, from, to, args.dry_run).await?;
     let mut settled = false;
-    if let Some(patience) = args.wait {
+    if let Some(timeout) = args.wait {
         let clock = Clock::system();
-        let until = clock.now() + patience;
+        let until = clock.now() + timeout;
         loop {
             // Ignore errors: the leadership may be in transfer, and the next leader will answer.
             if let Ok(seen) = client.admin().within(global.deadline).shard(id).await {

@@ -209,14 +209,14 @@ async fn create(args: &Create, global: &Global) -> Ended {
     let definition = read_definition(&args.file)?;
     let history_ms = args.history.map(|history| u64::try_from(history.as_millis()).unwrap_or(u64::MAX));
     let client = global.connect().await?;
-    let wish = NewView {
+    let request = NewView {
         replication: args.replication,
         history_ms,
         dry_run: args.dry_run,
         replace: args.replace,
         ..NewView::of(&definition)
     };
-    build(&client, wish, args.wait, global).await
+    build(&client, request, args.wait, global).await
 }
 
 /// Builds a new view from the current definition and replaces the existing view with it.
@@ -224,16 +224,16 @@ async fn rebuild(args: &Rebuild, global: &Global) -> Ended {
     let client = global.connect().await?;
     // Settings that are not given here are copied from the existing view.
     let definition = client.admin().view(&args.name).await?.definition;
-    let wish = NewView { dry_run: args.dry_run, replace: true, ..NewView::of(&definition) };
-    build(&client, wish, args.wait, global).await
+    let request = NewView { dry_run: args.dry_run, replace: true, ..NewView::of(&definition) };
+    build(&client, request, args.wait, global).await
 }
 
 /// Requests the view, waits until it is ready if `wait` is given, and prints the result.
-async fn build(client: &Client, wish: NewView, wait: Option<Duration>, global: &Global) -> Ended {
-    let dry_run = wish.dry_run;
-    let mut view = client.admin().create_view(wish).await?;
-    if let Some(patience) = wait {
-        view = wait_until_ready(client, view, patience, global.deadline).await?;
+async fn build(client: &Client, request: NewView, wait: Option<Duration>, global: &Global) -> Ended {
+    let dry_run = request.dry_run;
+    let mut view = client.admin().create_view(request).await?;
+    if let Some(timeout) = wait {
+        view = wait_until_ready(client, view, timeout, global.deadline).await?;
     }
     if global.json() {
         say!("{}", render::view_json(&view));
@@ -268,16 +268,16 @@ fn read_definition(file: &str) -> Ended<String> {
     Ok(text)
 }
 
-/// Polls until the view is ready or the timeout `patience` expires, and returns the last state seen. `deadline` limits
+/// Polls until the view is ready or `timeout` expires, and returns the last state seen. `deadline` limits
 /// each call.
 pub async fn wait_until_ready(
     client: &Client,
     mut view: ViewDetails,
-    patience: Duration,
+    timeout: Duration,
     deadline: Duration,
 ) -> Ended<ViewDetails> {
     let clock = Clock::system();
-    let until = clock.now() + patience;
+    let until = clock.now() + timeout;
     let spinner = spinner();
     while view.state != ViewState::Ready && clock.now() < until {
         spinner.set_message(render::view_progress(&view));

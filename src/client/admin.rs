@@ -29,7 +29,7 @@ const SETTLE_MAX: Duration = Duration::from_secs(2);
 #[derive(Clone)]
 pub struct Admin {
     core: Arc<Core>,
-    patience: Duration,
+    timeout: Duration,
 }
 
 /// Whether a cluster map contains a table.
@@ -41,13 +41,13 @@ enum Presence {
 
 impl Admin {
     pub(super) fn new(core: Arc<Core>) -> Admin {
-        let patience = core.options.admin_deadline;
-        Admin { core, patience }
+        let timeout = core.options.admin_deadline;
+        Admin { core, timeout }
     }
 
     /// Returns a handle whose operations have this timeout.
-    pub fn within(&self, patience: Duration) -> Admin {
-        Admin { patience, ..self.clone() }
+    pub fn within(&self, timeout: Duration) -> Admin {
+        Admin { timeout, ..self.clone() }
     }
 
     /// Returns the topology by which clients route requests, as one of the nodes knows it.
@@ -290,7 +290,7 @@ impl Admin {
         F: Fn(Connection, Instant) -> Fut,
         Fut: Future<Output = Result<T>>,
     {
-        let deadline = self.core.clock.now() + self.patience;
+        let deadline = self.core.clock.now() + self.timeout;
         let mut pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
         let mut last: Option<Error> = None;
         loop {

@@ -19,7 +19,7 @@ use super::known_rules::Manner;
 use super::map::{Anchor, ShardState};
 use super::near::Near;
 use super::origin::Origin;
-use super::replicas::{Wish, choose};
+use super::replicas::{Requirements, choose};
 use super::retry::{Next, Trouble};
 use super::topologies::Topologies;
 use super::{Caller, Connection, Options, ReadFrom, metrics};
@@ -159,11 +159,12 @@ impl Core {
         refused.lock().earn(now);
         let mut trouble = Trouble::new(repeatable, now, deadline);
         loop {
-            let wish = Wish { level, read_from: if is_read { read_from } else { ReadFrom::Leader } };
-            let target = match self.target(table, anchor, wish, &trouble)? {
+            let requirements = Requirements { level, read_from: if is_read { read_from } else { ReadFrom::Leader } };
+            let target = match self.target(table, anchor, requirements, &trouble)? {
                 Some(target) => target,
                 None => {
-                    let target = Box::pin(self.target_of_new_table(table, anchor, wish, &trouble, deadline)).await?;
+                    let target =
+                        Box::pin(self.target_of_new_table(table, anchor, requirements, &trouble, deadline)).await?;
                     now = self.clock.now();
                     target
                 }
@@ -233,7 +234,13 @@ impl Core {
     }
 
     /// Selects the target of the next attempt from the newest cluster map. None if the map lacks the table.
-    fn target(&self, table: &str, anchor: Anchor<'_>, wish: Wish, trouble: &Trouble) -> Result<Option<Target>> {
+    fn target(
+        &self,
+        table: &str,
+        anchor: Anchor<'_>,
+        requirements: Requirements,
+        trouble: &Trouble,
+    ) -> Result<Option<Target>> {
         let seen = self.topologies.ended();
         let current = self.topologies.current();
         let map = current.as_ref().ok_or_else(|| Error::internal("the client has no topology of the cluster"))?;
@@ -242,7 +249,7 @@ impl Core {
         let zone = self.options.zone.as_deref();
         let nobody = || Error::new(Reason::NotReady, "the cluster's topology names no node: try again later");
         let (node, connection) =
-            choose(map, shard, state, wish, zone, trouble).ok_or_else(|| trouble.last_word(nobody()))?;
+            choose(map, shard, state, requirements, zone, trouble).ok_or_else(|| trouble.last_word(nobody()))?;
         let heard = state.responses.load(Ordering::Relaxed);
         Ok(Some(Target { node, connection, state: state.clone(), shard: shard.id, table: shard.table, heard, seen }))
     }
@@ -252,7 +259,7 @@ impl Core {
         &self,
         table: &str,
         anchor: Anchor<'_>,
-        wish: Wish,
+        requirements: Requirements,
         trouble: &Trouble,
         deadline: Instant,
     ) -> Result<Target> {
@@ -262,7 +269,7 @@ impl Core {
         for _ in 0..NODES {
             let seen = self.topologies.ended();
             self.topologies.newer(seen, deadline).await;
-            if let Some(target) = self.target(table, anchor, wish, trouble)? {
+            if let Some(target) = self.target(table, anchor, requirements, trouble)? {
                 return Ok(target);
             }
         }

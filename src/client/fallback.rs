@@ -59,7 +59,7 @@ impl Table {
             Some(level) if self.fallback.older.is_some() || self.fallback.value.is_some() => {
                 Box::pin(self.execute_in_steps(request, level, anchor, now)).await
             }
-            _ => self.execute_until(request, anchor, now + self.patience).await,
+            _ => self.execute_until(request, anchor, now + self.timeout).await,
         }
     }
 
@@ -70,14 +70,14 @@ impl Table {
         anchor: Anchor<'_>,
         now: Instant,
     ) -> Result<Response> {
-        let deadline = now + self.patience;
+        let deadline = now + self.timeout;
         let older = self.fallback.older.and_then(|age| request.older(age));
         let has_default = self.fallback.value.is_some() && matches!(request, Request::Read(_));
         let copy = || self.copy_for(older.as_ref()?, self.fallback.older?);
         let prefers_older = older.is_some() && self.core.manner(&self.name, request, &self.origin).fallback;
         let mut last = None;
         if !prefers_older && (self.may_try(level, anchor, now) || (older.is_none() && !has_default)) {
-            let until = if older.is_some() { now + self.patience / 2 } else { deadline };
+            let until = if older.is_some() { now + self.timeout / 2 } else { deadline };
             match self.attempt(request, level, anchor, until).await {
                 Err(error) if error.is_outage() => last = Some(error),
                 done => return done,

@@ -114,8 +114,8 @@ impl Client {
 
     /// Like [`Client::connect`], but with a clock chosen by the caller.
     pub async fn connect_with(endpoints: &[String], options: Options, clock: Clock) -> Result<Client> {
-        let patience = options.deadline;
-        Client::connect_within(endpoints, options, clock, patience).await
+        let timeout = options.deadline;
+        Client::connect_within(endpoints, options, clock, timeout).await
     }
 
     /// Like [`Client::connect_with`], but with a separate timeout for reaching the first node.
@@ -123,9 +123,9 @@ impl Client {
         endpoints: &[String],
         options: Options,
         clock: Clock,
-        patience: Duration,
+        timeout: Duration,
     ) -> Result<Client> {
-        let deadline = clock.now() + patience;
+        let deadline = clock.now() + timeout;
         let credentials = Credentials::new(options.tls.clone(), options.token.clone())?;
         let topologies = Topologies::connect(endpoints, credentials, clock.clone(), deadline).await?;
         Ok(Client { core: Arc::new(Core::new(topologies, options, clock)), origin: Origin::default() })

@@ -219,7 +219,7 @@ impl Table {
             return self.get_from_cluster(key, level).await;
         }
         let (place, begun) = ((table, key.clone()), self.core.clock.now());
-        let deadline = begun + self.patience;
+        let deadline = begun + self.timeout;
         if let Some(answer) = self.find_near(near, &place, age_max) {
             return Ok(answer);
         }

@@ -23,7 +23,7 @@ const EXPLORE_EVERY: usize = 64;
 
 /// What a call requires of the replica that answers it.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Wish {
+pub(super) struct Requirements {
     /// How fresh the response must be.
     pub(super) level: ReadLevel,
     /// The replica that should answer. For requests other than reads, this is always the leader.
@@ -35,14 +35,15 @@ pub(super) fn choose(
     map: &Map,
     shard: &ShardDescriptor,
     state: &ShardState,
-    wish: Wish,
+    requirements: Requirements,
     zone: Option<&str>,
     trouble: &Trouble,
 ) -> Option<(NodeId, Connection)> {
     let named = |node: NodeId| map.nodes.get(&node).map(|connection| (node, connection.clone()));
     let wanted = |target: &(NodeId, Connection)| trouble.avoid != Some(target.0) && target.1.is_healthy();
     // A read goes to the leader, unless its level or the client's choice of replica allows others.
-    let any_will_do = matches!(wish.level, ReadLevel::Any | ReadLevel::MaxAge(_)) || wish.read_from != ReadFrom::Leader;
+    let any_will_do = matches!(requirements.level, ReadLevel::Any | ReadLevel::MaxAge(_))
+        || requirements.read_from != ReadFrom::Leader;
     let spread = any_will_do && !trouble.leader_only;
     let leader = state.leader().and_then(named);
     if !spread && let Some(leader) = leader.clone().filter(wanted) {
@@ -53,7 +54,7 @@ pub(super) fn choose(
     let turn = if count == 0 { 0 } else { taken % count };
     let replicas = || shard.replicas.iter().cycle().skip(turn).take(count).filter_map(|replica| named(replica.node));
     // Among equally good replicas, the first one is selected. `replicas` starts with a different one each time.
-    let best = match wish.read_from {
+    let best = match requirements.read_from {
         ReadFrom::Nearest if spread => {
             let elsewhere = |node: &NodeId| zone.is_some() && map.zones.get(node).map(String::as_str) != zone;
             let explore = taken.is_multiple_of(EXPLORE_EVERY);

@@ -83,7 +83,7 @@ impl Trouble {
     /// Starts the record of a call. `repeatable` means that the request changes nothing or has a request id, so that a
     /// retry has no second effect.
     pub(super) fn new(repeatable: bool, now: Instant, deadline: Instant) -> Trouble {
-        let patience = deadline.saturating_duration_since(now);
+        let timeout = deadline.saturating_duration_since(now);
         Trouble {
             pauses: Backoff::new(PAUSE_FIRST, PAUSE_LONGEST),
             refusal_pauses: Backoff::new(REFUSED_FIRST, REFUSED_LONGEST),
@@ -94,7 +94,7 @@ impl Trouble {
             count: 0,
             attempts: Attempts::default(),
             repeatable,
-            last_call: now + patience.saturating_sub(ATTEMPT_MIN.min(patience / 10)),
+            last_call: now + timeout.saturating_sub(ATTEMPT_MIN.min(timeout / 10)),
             avoid: None,
             leader_only: false,
             last: None,

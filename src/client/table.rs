@@ -32,7 +32,7 @@ pub struct Table {
     pub(super) core: Arc<Core>,
     pub(super) name: Arc<str>,
     session: Option<Arc<Seen>>,
-    pub(super) patience: Duration,
+    pub(super) timeout: Duration,
     level: ReadLevel,
     pub(super) read_from: ReadFrom,
     pub(super) origin: Origin,
@@ -41,10 +41,10 @@ pub struct Table {
 
 impl Table {
     pub(super) fn new(core: Arc<Core>, name: Arc<str>, session: Option<Arc<Seen>>, origin: Origin) -> Table {
-        let patience = core.options.deadline;
+        let timeout = core.options.deadline;
         let read_from = core.options.read_from;
         let (level, fallback) = (ReadLevel::default(), Fallback::default());
-        Table { core, name, session, patience, level, read_from, origin, fallback }
+        Table { core, name, session, timeout, level, read_from, origin, fallback }
     }
 
     /// The table's name.
@@ -53,8 +53,8 @@ impl Table {
     }
 
     /// Returns a handle whose calls have this timeout, including all retries. Each page of a scan counts as a call.
-    pub fn within(&self, patience: Duration) -> Table {
-        Table { patience, ..self.clone() }
+    pub fn within(&self, timeout: Duration) -> Table {
+        Table { timeout, ..self.clone() }
     }
 
     /// Returns a handle whose reads have this level. In a session, the default level (`Linearizable`) only requires a

@@ -206,9 +206,9 @@ async fn a_client_waits_until_its_node_belongs_to_a_cluster() {
     let newcomer = willing(1);
     let nobody = Topology { cluster: ClusterId::default(), ..one_shard(&[&newcomer]) };
     tell(&[&newcomer], &Topology { nodes: vec![], tables: vec![], revision: 0, ..nobody });
-    let patience = Options { deadline: Duration::from_secs(20), ..Options::default() };
+    let options = Options { deadline: Duration::from_secs(20), ..Options::default() };
     let seeds = endpoints(&[&newcomer]);
-    let connecting = spawn(async move { Client::connect(&seeds, patience).await });
+    let connecting = spawn(async move { Client::connect(&seeds, options).await });
     while newcomer.topologies() == 0 {
         sleep(Duration::from_millis(5)).await;
     }
@@ -352,8 +352,8 @@ async fn calls_refused_because_of_overload_are_rarely_retried() {
     let node = FakeNode::start(|_| fail(Reason::Overloaded));
     tell(&[&node], &one_shard(&[&node]));
     let client = connect(&[&node]).await;
-    let call = |patience| {
-        let table = client.table("t").within(patience);
+    let call = |timeout| {
+        let table = client.table("t").within(timeout);
         spawn(async move { table.put("k", "v").await.expect_err("refused").reason })
     };
     // The first calls spend the retries that a new client has saved.
@@ -536,8 +536,8 @@ async fn views_are_created_paused_verified_and_dropped() {
     tell(&[&node], &topology(1, &[&node], vec![]));
     let client = connect(&[&node]).await;
     let admin = client.admin();
-    let wished = admin.create_view(NewView { dry_run: true, ..NewView::of("v") }).await.expect("told");
-    assert_eq!(wished.definition, "v");
+    let planned = admin.create_view(NewView { dry_run: true, ..NewView::of("v") }).await.expect("told");
+    assert_eq!(planned.definition, "v");
     assert_eq!(client.table("v").get("k").await.expect_err("not created").reason, Reason::UnknownTable);
     let created = admin
         .create_view(NewView { replication: Some(1), history_ms: Some(0), ..NewView::of("v") })

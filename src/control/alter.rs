@@ -27,8 +27,8 @@ impl Question for AlterAsk {
 }
 
 /// Changes a table or view.
-pub async fn alter_table(node: &Node, wish: TableChange) -> Result<TableDetails> {
-    let TableChange { table, new_name, replication, history_ms, read_replicas, read_replica_zone, dry_run } = wish;
+pub async fn alter_table(node: &Node, request: TableChange) -> Result<TableDetails> {
+    let TableChange { table, new_name, replication, history_ms, read_replicas, read_replica_zone, dry_run } = request;
     let change = Alteration { name: new_name, replication, history_ms, read_replicas, read_replica_zone };
     let question = AlterAsk { table, change, dry_run };
     let (table, revision) = ask_leader(node, &question).await?;
@@ -40,9 +40,9 @@ pub async fn alter_table(node: &Node, wish: TableChange) -> Result<TableDetails>
 }
 
 /// Changes a table on the leader of shard 0.
-pub async fn alter_here(writer: &CatalogWriter, wish: AlterAsk) -> Result<(TableDescriptor, Timestamp)> {
+pub async fn alter_here(writer: &CatalogWriter, request: AlterAsk) -> Result<(TableDescriptor, Timestamp)> {
     let node = writer.node();
-    let AlterAsk { table: name, change, dry_run } = wish;
+    let AlterAsk { table: name, change, dry_run } = request;
     if dry_run {
         let (table, _) = change::alter_table(&node.directory(), &name, &change)?;
         return Ok((table, Timestamp::ZERO));
@@ -83,7 +83,7 @@ pub async fn truncate_table(node: &Node, name: &str, dry_run: bool) -> Result<Ta
         Partitioning::Hash => entry.shards.len().min(SHARDS_MAX),
         Partitioning::Range { .. } => split_points.len() + 1,
     };
-    let wish = NewTable {
+    let request = NewTable {
         name: name.to_owned(),
         partitioning,
         shards: shards as u32,
@@ -94,5 +94,5 @@ pub async fn truncate_table(node: &Node, name: &str, dry_run: bool) -> Result<Ta
         history_ms,
         dry_run,
     };
-    create_asked(node, CreateAsk::of(wish).emptying()).await
+    create_asked(node, CreateAsk::of(request).emptying()).await
 }

@@ -35,10 +35,10 @@ pub fn carrier_of(directory: &Directory, shard: ShardId) -> Option<ShardId> {
 
 /// Has those of these shards that are guests leave their carriers, and waits until the catalog shows that.
 ///
-/// Errors: `NO_QUORUM` if that takes longer than `patience`.
-pub async fn leave_carriers(writer: &CatalogWriter, shards: &[ShardId], patience: Duration) -> Result<()> {
+/// Errors: `NO_QUORUM` if that takes longer than `timeout`.
+pub async fn leave_carriers(writer: &CatalogWriter, shards: &[ShardId], timeout: Duration) -> Result<()> {
     let node = writer.node();
-    let deadline = node.clock().now() + patience;
+    let deadline = node.clock().now() + timeout;
     let mut changes = node.member().directory_changes();
     loop {
         changes.borrow_and_update();

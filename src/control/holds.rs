@@ -42,8 +42,8 @@ pub async fn hold_history(node: &Node, hold: HistoryHold) -> Result<()> {
 }
 
 /// Writes the hold, on the leader of shard 0.
-pub async fn hold_here(writer: &CatalogWriter, wish: HoldAsk) -> Result<Timestamp> {
-    let HoldAsk { place, tables, from, lasts_ms, awaits_next } = wish;
+pub async fn hold_here(writer: &CatalogWriter, request: HoldAsk) -> Result<Timestamp> {
+    let HoldAsk { place, tables, from, lasts_ms, awaits_next } = request;
     let now_ms = writer.node().clock().wall_ms();
     let until_ms = now_ms.saturating_add(lasts_ms);
     writer

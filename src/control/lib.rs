@@ -139,8 +139,8 @@ impl Control {
     /// elections take too long, it returns all the same and names the leaders elected so far.
     ///
     /// Errors: `TABLE_EXISTS`, `NOT_ENOUGH_NODES`, `INVALID_REQUEST`.
-    pub fn create_table(&self, wish: NewTable) -> BoxFuture<'_, Result<TableDetails>> {
-        Box::pin(tables::create_table(&self.node, wish))
+    pub fn create_table(&self, request: NewTable) -> BoxFuture<'_, Result<TableDetails>> {
+        Box::pin(tables::create_table(&self.node, request))
     }
 
     /// Drops a table and all its data. Returns the table's id, which is never used again.
@@ -165,8 +165,8 @@ impl Control {
     /// voters.
     ///
     /// Errors: `UNKNOWN_TABLE`, `TABLE_EXISTS` if the new name is taken, `INVALID_REQUEST`.
-    pub fn alter_table(&self, wish: TableChange) -> BoxFuture<'_, Result<TableDetails>> {
-        Box::pin(alter::alter_table(&self.node, wish))
+    pub fn alter_table(&self, request: TableChange) -> BoxFuture<'_, Result<TableDetails>> {
+        Box::pin(alter::alter_table(&self.node, request))
     }
 
     /// Empties a table: an empty one with the same settings and shards takes its place in one write, and the former one
@@ -191,8 +191,8 @@ impl Control {
     ///
     /// Errors: `INVALID_REQUEST` for an invalid definition, `TABLE_EXISTS`, `UNKNOWN_TABLE` for a missing source or if
     /// there is no view to replace.
-    pub fn create_view(&self, wish: NewView) -> BoxFuture<'_, Result<ViewDetails>> {
-        Box::pin(views::create_view(&self.node, wish))
+    pub fn create_view(&self, request: NewView) -> BoxFuture<'_, Result<ViewDetails>> {
+        Box::pin(views::create_view(&self.node, request))
     }
 
     /// Describes a view: which of its sources it lags behind, and how many of their documents it uses or cannot use.

@@ -28,7 +28,7 @@ impl Question for MergeAsk {
 
 /// Requests that a shard absorbs its right neighbour.
 pub async fn merge_shards(node: &Node, left: ShardId, right: ShardId, dry_run: bool) -> Result<ShardDetails> {
-    let wish = MergeAsk { left, right };
+    let request = MergeAsk { left, right };
     // The shards may have been split or merged since this node's catalog cache was updated.
     hear_newest(node).await?;
     let (one, other) = (descriptor_of(node, left)?, descriptor_of(node, right)?);
@@ -36,36 +36,36 @@ pub async fn merge_shards(node: &Node, left: ShardId, right: ShardId, dry_run: b
     leader_of(node, &one).await?;
     leader_of(node, &other).await?;
     if dry_run {
-        check_merge(node, wish).await?;
+        check_merge(node, request).await?;
         let mut details = details_of(node, &one);
         details.end = other.end.clone().into();
         return Ok(details);
     }
-    let revision = ask_leader(node, &wish).await?;
+    let revision = ask_leader(node, &request).await?;
     hear_of(node, revision).await?;
     Ok(details_of(node, &*descriptor_of(node, left)?))
 }
 
 /// Writes the desired merge, on the leader of shard 0. Returns a revision of the catalog that contains it.
-pub async fn merge_here(writer: &CatalogWriter, wish: MergeAsk) -> Result<Timestamp> {
-    check_merge(writer.node(), wish).await?;
-    let begin = || writer.write_if_due(|directory| wanted(directory, wish));
-    if apart(writer, &[wish.left, wish.right], begin).await? {
-        tracing::info!(shard = %wish.left, right = %wish.right, "merging two shards");
+pub async fn merge_here(writer: &CatalogWriter, request: MergeAsk) -> Result<Timestamp> {
+    check_merge(writer.node(), request).await?;
+    let begin = || writer.write_if_due(|directory| wanted(directory, request));
+    if apart(writer, &[request.left, request.right], begin).await? {
+        tracing::info!(shard = %request.left, right = %request.right, "merging two shards");
     }
     Ok(writer.revision())
 }
 
 /// Checks that two shards can be merged: each node that would get a replica of the right shard must be able to take it.
-async fn check_merge(node: &Node, wish: MergeAsk) -> Result<()> {
+async fn check_merge(node: &Node, request: MergeAsk) -> Result<()> {
     let directory = node.directory();
-    let begins = match wanted(&directory, wish) {
-        Err(error) if is_due_to_carrier(node, &[wish.left, wish.right], &error) => true,
+    let begins = match wanted(&directory, request) {
+        Err(error) if is_due_to_carrier(node, &[request.left, request.right], &error) => true,
         write => write?.is_some(),
     };
     if begins {
-        for to in newcomers(&directory, wish) {
-            is_free_for(node, wish.right, to).await?;
+        for to in newcomers(&directory, request) {
+            is_free_for(node, request.right, to).await?;
         }
     }
     Ok(())
@@ -81,11 +81,11 @@ pub async fn note_merge(writer: &CatalogWriter, news: MergeNews) -> Result<()> {
 }
 
 /// The write that requests the merge; `None` if it is requested already.
-fn wanted(directory: &Directory, wish: MergeAsk) -> Result<Option<Write>> {
+fn wanted(directory: &Directory, request: MergeAsk) -> Result<Option<Write>> {
     let known = |shard: ShardId| {
         directory.shard(shard).ok_or_else(|| Error::new(Reason::UnknownShard, format!("there is no shard {shard}")))
     };
-    let (left, right) = (known(wish.left)?, known(wish.right)?);
+    let (left, right) = (known(request.left)?, known(request.right)?);
     if left.table != right.table || left.end != right.start {
         return Err(Error::invalid(format!(
             "{} does not begin where {} ends: only adjacent shards can be merged, the left one named first; `trivet \
@@ -97,8 +97,8 @@ fn wanted(directory: &Directory, wish: MergeAsk) -> Result<Option<Write>> {
 }
 
 /// The nodes on which the right shard needs a new replica.
-fn newcomers(directory: &Directory, wish: MergeAsk) -> Vec<NodeId> {
-    let (Some(left), Some(right)) = (directory.shard(wish.left), directory.shard(wish.right)) else {
+fn newcomers(directory: &Directory, request: MergeAsk) -> Vec<NodeId> {
+    let (Some(left), Some(right)) = (directory.shard(request.left), directory.shard(request.right)) else {
         return Vec::new();
     };
     let nodes = left.replicas.iter().map(|replica| replica.node);

@@ -31,38 +31,38 @@ pub async fn move_shard(node: &Node, shard: ShardId, from: NodeId, to: NodeId, d
     // Refuses shards without a leader: such a group cannot change its members, and one that never had a leader must
     // first be bootstrapped by its initial members.
     leader_of(node, &descriptor).await?;
-    let wish = MoveAsk { shard, from, to };
+    let request = MoveAsk { shard, from, to };
     if dry_run {
-        let wanted = check_move(node, wish).await?;
+        let wanted = check_move(node, request).await?;
         let mut details = details_of(node, &descriptor);
         if wanted {
             details.replicas.iter_mut().filter(|replica| replica.node == from).for_each(|replica| replica.node = to);
         }
         return Ok(details);
     }
-    let revision = ask_leader(node, &wish).await?;
+    let revision = ask_leader(node, &request).await?;
     hear_of(node, revision).await?;
     Ok(details_of(node, &*descriptor_of(node, shard)?))
 }
 
 /// Writes the desired state, on the leader of shard 0. Returns a revision of the catalog that contains it.
-pub async fn move_here(writer: &CatalogWriter, wish: MoveAsk) -> Result<Timestamp> {
-    check_move(writer.node(), wish).await?;
-    let begin = || writer.write_if_due(|directory| wanted(directory, wish));
-    if apart(writer, &[wish.shard], begin).await? {
-        tracing::info!(shard = %wish.shard, from = %wish.from, to = %wish.to, "moving a replica");
+pub async fn move_here(writer: &CatalogWriter, request: MoveAsk) -> Result<Timestamp> {
+    check_move(writer.node(), request).await?;
+    let begin = || writer.write_if_due(|directory| wanted(directory, request));
+    if apart(writer, &[request.shard], begin).await? {
+        tracing::info!(shard = %request.shard, from = %request.from, to = %request.to, "moving a replica");
     }
     Ok(writer.revision())
 }
 
 /// Checks that a replica can move. Returns false if the catalog lists it on the target node already.
-async fn check_move(node: &Node, wish: MoveAsk) -> Result<bool> {
-    let moves = match wanted(&node.directory(), wish) {
-        Err(error) if is_due_to_carrier(node, &[wish.shard], &error) => true,
+async fn check_move(node: &Node, request: MoveAsk) -> Result<bool> {
+    let moves = match wanted(&node.directory(), request) {
+        Err(error) if is_due_to_carrier(node, &[request.shard], &error) => true,
         write => write?.is_some(),
     };
     if moves {
-        is_free_for(node, wish.shard, wish.to).await?;
+        is_free_for(node, request.shard, request.to).await?;
     }
     Ok(moves)
 }
@@ -84,21 +84,21 @@ pub async fn is_free_for(node: &Node, shard: ShardId, to: NodeId) -> Result<()> 
 }
 
 /// The write that moves the replica; `None` if the catalog lists it on the target node already.
-fn wanted(directory: &Directory, wish: MoveAsk) -> Result<Option<Write>> {
+fn wanted(directory: &Directory, request: MoveAsk) -> Result<Option<Write>> {
     let shard = directory
-        .shard(wish.shard)
-        .ok_or_else(|| Error::new(Reason::UnknownShard, format!("there is no shard {}", wish.shard)))?;
-    let Some(replica) = shard.replica_on(wish.from) else {
-        if shard.replica_on(wish.to).is_some() {
+        .shard(request.shard)
+        .ok_or_else(|| Error::new(Reason::UnknownShard, format!("there is no shard {}", request.shard)))?;
+    let Some(replica) = shard.replica_on(request.from) else {
+        if shard.replica_on(request.to).is_some() {
             return Ok(None);
         }
         return Err(Error::invalid(format!(
             "{} has no replica on {}; `trivet shard describe {}` shows the nodes of its replicas",
-            wish.shard, wish.from, wish.shard.0
+            request.shard, request.from, request.shard.0
         )));
     };
-    if wish.from == wish.to {
+    if request.from == request.to {
         return Ok(None);
     }
-    change::move_replica(directory, wish.shard, replica.id, wish.to).map(|(_, write)| Some(write))
+    change::move_replica(directory, request.shard, replica.id, request.to).map(|(_, write)| Some(write))
 }

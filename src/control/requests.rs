@@ -38,8 +38,8 @@ pub async fn report_of(node: &Node, id: NodeId) -> Option<NodeReport> {
 pub async fn report_within(node: &Node, id: NodeId) -> Option<NodeReport> {
     // Silent nodes are asked too, because they may lead new shards. A node also seems silent if this node has sent
     // it no requests lately.
-    let patience = if node.member().hears(id) { ASK_TIMEOUT } else { UNHEARD_TIMEOUT };
-    node.member().peers().ask_for(id, &ReportAsk, patience).await.ok()
+    let timeout = if node.member().hears(id) { ASK_TIMEOUT } else { UNHEARD_TIMEOUT };
+    node.member().peers().ask_for(id, &ReportAsk, timeout).await.ok()
 }
 
 /// The leader of a shard and its report. If several replicas claim to lead, the one with the newest term counts.

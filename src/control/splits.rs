@@ -67,8 +67,8 @@ pub async fn split_shard(node: &Node, shard: ShardId, at: SplitPoint, dry_run: b
         let right = ShardDescriptor { id, start: at.to_vec(), epoch, ..ShardDescriptor::clone(&descriptor) };
         return Ok(SplitReport { left: details_of(node, &left), right: ShardDetails::of(&right) });
     }
-    let wish = SplitAsk { shard, at: at.to_vec() };
-    let begun = ask_leader(node, &wish).await?;
+    let request = SplitAsk { shard, at: at.to_vec() };
+    let begun = ask_leader(node, &request).await?;
     let mut changes = node.member().directory_changes();
     loop {
         changes.borrow_and_update();
@@ -119,19 +119,19 @@ fn parts(node: &Node, directory: &Directory, shard: ShardId, at: &Bytes) -> Opti
 }
 
 /// Writes the desired split, on the leader of shard 0.
-pub async fn split_here(writer: &CatalogWriter, wish: SplitAsk) -> Result<Begun> {
-    let at = Bytes::from(wish.at);
-    let begun = begin_split(writer, wish.shard, &at, false).await?;
+pub async fn split_here(writer: &CatalogWriter, request: SplitAsk) -> Result<Begun> {
+    let at = Bytes::from(request.at);
+    let begun = begin_split(writer, request.shard, &at, false).await?;
     let directory = writer.node().directory();
     let intent = match begun {
         Some(intent) => {
-            tracing::info!(shard = %wish.shard, child = %intent.child, "splitting a shard");
+            tracing::info!(shard = %request.shard, child = %intent.child, "splitting a shard");
             intent
         }
         None => {
-            let wanted = directory.shard(wish.shard).and_then(|shard| shard.split.clone());
+            let wanted = directory.shard(request.shard).and_then(|shard| shard.split.clone());
             wanted.ok_or_else(|| {
-                Error::new(Reason::Conflict, format!("{} was just split; fetch the topology and retry", wish.shard))
+                Error::new(Reason::Conflict, format!("{} was just split; fetch the topology and retry", request.shard))
             })?
         }
     };

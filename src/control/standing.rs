@@ -45,14 +45,14 @@ pub async fn set_standing(node: &Node, id: NodeId, standing: NodeState, dry_run:
     if dry_run {
         return change::set_standing(&node.directory(), id, standing).map(|_| ());
     }
-    let wish = StandingAsk { node: id, standing };
-    let revision = ask_leader(node, &wish).await?;
+    let request = StandingAsk { node: id, standing };
+    let revision = ask_leader(node, &request).await?;
     hear_of(node, revision).await
 }
 
 /// Writes the new state, on the leader of shard 0.
-pub async fn set_standing_here(writer: &CatalogWriter, wish: StandingAsk) -> Result<Timestamp> {
-    let StandingAsk { node: id, standing } = wish;
+pub async fn set_standing_here(writer: &CatalogWriter, request: StandingAsk) -> Result<Timestamp> {
+    let StandingAsk { node: id, standing } = request;
     if writer.write_if_due(|directory| change::set_standing(directory, id, standing)).await? {
         tracing::info!(node = %id, standing = standing.as_str(), "changed the desired state of a node");
     }

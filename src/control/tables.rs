@@ -66,17 +66,17 @@ impl Question for CreateAsk {
 }
 
 impl CreateAsk {
-    pub fn of(wish: NewTable) -> CreateAsk {
+    pub fn of(request: NewTable) -> CreateAsk {
         CreateAsk {
-            name: wish.name,
-            partitioning: wish.partitioning,
-            shards: wish.shards,
-            split_points: wish.split_points.iter().map(|point| point.to_vec()).collect(),
-            replication: wish.replication,
-            read_replicas: wish.read_replicas,
-            read_replica_zone: wish.read_replica_zone,
-            history_ms: Some(wish.history_ms),
-            dry_run: wish.dry_run,
+            name: request.name,
+            partitioning: request.partitioning,
+            shards: request.shards,
+            split_points: request.split_points.iter().map(|point| point.to_vec()).collect(),
+            replication: request.replication,
+            read_replicas: request.read_replicas,
+            read_replica_zone: request.read_replica_zone,
+            history_ms: Some(request.history_ms),
+            dry_run: request.dry_run,
             definition: None,
             sources: Vec::new(),
             replaces: false,
@@ -166,8 +166,8 @@ impl Question for DropAsk {
 }
 
 /// Creates a table.
-pub async fn create_table(node: &Node, wish: NewTable) -> Result<TableDetails> {
-    create_asked(node, CreateAsk::of(wish)).await
+pub async fn create_table(node: &Node, request: NewTable) -> Result<TableDetails> {
+    create_asked(node, CreateAsk::of(request)).await
 }
 
 /// Has the leader of shard 0 create a table or view, and waits until its shards have leaders.
@@ -183,9 +183,9 @@ pub async fn create_asked(node: &Node, question: CreateAsk) -> Result<TableDetai
 }
 
 /// Creates a table on the leader of shard 0, which has run since `started`.
-pub async fn create_here(writer: &CatalogWriter, started: Instant, wish: CreateAsk) -> Result<Created> {
+pub async fn create_here(writer: &CatalogWriter, started: Instant, request: CreateAsk) -> Result<Created> {
     let node = writer.node();
-    let copies = wish.replication.unwrap_or(REPLICATION_DEFAULT).saturating_add(wish.read_replicas);
+    let copies = request.replication.unwrap_or(REPLICATION_DEFAULT).saturating_add(request.read_replicas);
     let here = arrivals(node, started, copies as usize).await;
     let hears = |id: NodeId| node.member().hears(id) || here.contains(&id);
     let build = |directory: &Directory| -> Result<Creation> {
@@ -195,30 +195,30 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, wish: CreateA
         let draining: Vec<NodeId> = draining.filter(|&node| hears(node)).collect();
         let serving = (living.len() + silent.len()).max(1) as u32;
         let members = serving + draining.len() as u32;
-        let former = wish.former(directory)?;
-        let (replication, desired_replication) = wish.voters(directory, former, members);
-        let history_ms = wish.history_ms.or(former.map(|former| former.history_ms));
-        let hosts = Hosts::choose(living, draining, silent, replication, wish.read_replicas)?;
+        let former = request.former(directory)?;
+        let (replication, desired_replication) = request.voters(directory, former, members);
+        let history_ms = request.history_ms.or(former.map(|former| former.history_ms));
+        let hosts = Hosts::choose(living, draining, silent, replication, request.read_replicas)?;
         let new = change::NewTable {
-            name: if wish.replaces { change::name_of_next(&wish.name) } else { wish.name.clone() },
-            partitioning: wish.partitioning.clone(),
-            shards: match wish.shards {
+            name: if request.replaces { change::name_of_next(&request.name) } else { request.name.clone() },
+            partitioning: request.partitioning.clone(),
+            shards: match request.shards {
                 0 if splits_busy_tables(node) => 1,
                 0 => serving,
                 asked => asked,
             },
-            split_points: wish.split_points.iter().map(|point| Bytes::copy_from_slice(point)).collect(),
+            split_points: request.split_points.iter().map(|point| Bytes::copy_from_slice(point)).collect(),
             replication,
             desired_replication,
-            read_replicas: wish.read_replicas,
-            read_replica_zone: wish.read_replica_zone.clone(),
+            read_replicas: request.read_replicas,
+            read_replica_zone: request.read_replica_zone.clone(),
             history_ms: history_ms.unwrap_or(HISTORY_MS_DEFAULT),
-            view: wish.view(directory, former.map(|former| former.id))?,
-            empties: wish.empties,
+            view: request.view(directory, former.map(|former| former.id))?,
+            empties: request.empties,
         };
         change::create_table(directory, &new, |shards| place(directory, &hosts, shards, &new))
     };
-    if wish.dry_run {
+    if request.dry_run {
         let Creation { table, shards, .. } = build(&node.directory())?;
         return Ok(Created { table, shards, revision: Timestamp::ZERO });
     }
@@ -279,12 +279,12 @@ pub async fn drop_table(node: &Node, name: &str, dry_run: bool) -> Result<TableI
 
 /// Drops a table on the leader of shard 0. The nodes delete the table's replicas when they learn of the drop. The
 /// table's rows in the catalog are removed later.
-pub async fn drop_here(writer: &CatalogWriter, wish: DropAsk) -> Result<(TableId, Timestamp)> {
-    if wish.dry_run {
-        let (id, _) = change::drop_table(&writer.node().directory(), &wish.name)?;
+pub async fn drop_here(writer: &CatalogWriter, request: DropAsk) -> Result<(TableId, Timestamp)> {
+    if request.dry_run {
+        let (id, _) = change::drop_table(&writer.node().directory(), &request.name)?;
         return Ok((id, Timestamp::ZERO));
     }
-    let dropped = writer.change(|directory| change::drop_table(directory, &wish.name).map(Some)).await?;
+    let dropped = writer.change(|directory| change::drop_table(directory, &request.name).map(Some)).await?;
     let id = dropped.ok_or_else(|| Error::internal("dropping a table is always a change"))?;
     tracing::info!(table = %id, "dropping a table");
     Ok((id, writer.revision()))
@@ -355,7 +355,7 @@ fn place(
     directory: &Directory,
     hosts: &Hosts,
     shards: &[ShardId],
-    wish: &change::NewTable,
+    request: &change::NewTable,
 ) -> Result<Vec<Vec<NodeId>>> {
     let loads = directory.loads();
     let candidates: Vec<Candidate> = (directory.nodes())
@@ -365,16 +365,16 @@ fn place(
             Candidate { node: row.id, zone: row.zone.clone(), capacity: 1, load: load.replicas, leaders: load.leaders }
         })
         .collect();
-    let mut placed = placement::place(&candidates, shards, wish.replication as usize, IMBALANCE)?;
+    let mut placed = placement::place(&candidates, shards, request.replication as usize, IMBALANCE)?;
     for voters in &mut placed {
         // The first node in the list bootstraps the shard. Silent nodes come last, because the others would have to
         // wait for them.
         voters.sort_by_key(|node| hosts.silent.contains(node));
     }
-    if wish.read_replicas > 0 {
+    if request.read_replicas > 0 {
         let voters: Vec<_> = shards.iter().copied().zip(placed.iter().cloned()).collect();
-        let zone = wish.read_replica_zone.as_deref();
-        let readers = placement::place_readers(&candidates, &voters, wish.read_replicas as usize, zone)?;
+        let zone = request.read_replica_zone.as_deref();
+        let readers = placement::place_readers(&candidates, &voters, request.read_replicas as usize, zone)?;
         placed.iter_mut().zip(readers).for_each(|(nodes, readers)| nodes.extend(readers));
     }
     Ok(placed)

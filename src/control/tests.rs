@@ -46,7 +46,7 @@ use super::Control;
 use crate::placement::sizing::Sizes;
 
 /// Timeout of all waits. Long enough for a busy machine.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 const LOOK_EVERY: Duration = Duration::from_millis(10);
 /// Time after which a silent node counts as lost. A crash and a restart take less.
 const REPLACE_LOST_AFTER: Duration = Duration::from_secs(15);
@@ -273,7 +273,7 @@ impl House {
 
     /// Drops a table, and repeats the request until it succeeds.
     fn drop_table(&self, name: &str) {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         while self.ask(3, async |control| control.drop_table(name, false).await).is_err() {
             assert!(Instant::now() < deadline, "the table stays");
         }
@@ -285,7 +285,7 @@ impl House {
         let Some(life) = machine.life.take() else { return };
         life.disk.cut_off();
         drop(life.started);
-        life.runtime.shutdown_timeout(PATIENCE);
+        life.runtime.shutdown_timeout(TIMEOUT);
         machine.memory.crash();
     }
 
@@ -323,7 +323,7 @@ impl House {
 
     /// Waits until node 3 reports a healthy cluster of all nodes, and restarts the `victim` whenever its disk fails.
     fn settle(&mut self, victim: u64) {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             self.mind(victim);
             let revision = self.node(3).directory().revision();
@@ -343,10 +343,10 @@ impl House {
 
     /// Creates a hash table through node 3, and restarts the victim whenever its disk fails.
     fn create(&mut self, victim: u64, name: &str, shards: u32) {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
-            let wish = NewTable::hash(name, shards);
-            match self.ask(3, async |control| control.create_table(wish).await.map(|_| ())) {
+            let request = NewTable::hash(name, shards);
+            match self.ask(3, async |control| control.create_table(request).await.map(|_| ())) {
                 Ok(()) => return,
                 Err(error) if error.reason == Reason::TableExists => return,
                 Err(error) => assert!(Instant::now() < deadline, "no table: {error}"),
@@ -412,7 +412,7 @@ impl House {
     fn ask_leader(&self, key: &'static str, request: &Request) -> Result<Response> {
         // The errors after which a client tries again: a node may not know the current leader or the current shards.
         let again = [Reason::NotLeader, Reason::NoQuorum, Reason::WrongEpoch, Reason::ShardNotHere];
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             // A split or merge may have given the key to another shard.
             let leader = self.leader_now(self.shard_of(key).id);
@@ -450,7 +450,7 @@ impl House {
     }
 
     fn leader_of(&self, shard: ShardId) -> u64 {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             if let Some(id) = self.leader_now(shard) {
                 return id;
@@ -463,7 +463,7 @@ impl House {
     /// Waits until all replicas of every shard have the same content.
     fn assert_equal(&self) {
         for shard in self.shards() {
-            let deadline = Instant::now() + PATIENCE;
+            let deadline = Instant::now() + TIMEOUT;
             loop {
                 let report = self.ask(3, async |control| control.checksum(shard.id).await);
                 if report.as_ref().is_ok_and(|report| report.equal && report.replicas.len() == 3) {
@@ -527,7 +527,7 @@ fn the_repair_of_a_wiped_node_completes_after_a_crash_at_any_step() {
         house.wipe(2);
         house.start(2, writes);
         house.settle(2);
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         while replicas_on(&house, 2).iter().any(|replica| before.contains(replica)) {
             assert!(Instant::now() < deadline, "the replicas of the lost disk are still wanted");
             house.mind(2);
@@ -554,7 +554,7 @@ fn a_split_completes_after_a_crash_at_any_step() {
         let victim = if round % 2 == 0 { leader } else { leader % 3 + 1 };
         let asked = victim % 3 + 1;
         house.limit(victim, writes);
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             let half = SplitPoint::Slot(Slot(0x8000));
             match house.ask(asked, async |control| control.split_shard(parent, half, false).await) {
@@ -686,7 +686,7 @@ fn a_new_shard_starts_even_if_the_replica_that_should_bootstrap_it_is_lost() {
         let placed = |shards: &[ShardId]| Ok(shards.iter().map(|_| nodes.clone()).collect());
         change::create_table(directory, &new, placed).map(|creation| Some(((), creation.write)))
     };
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     while ![1, 3].iter().any(|&id| house.ask(id, async |control| control.writer.change(build).await).is_ok()) {
         assert!(Instant::now() < deadline, "the table is not created");
         std::thread::sleep(LOOK_EVERY);
@@ -706,7 +706,7 @@ fn a_new_shard_starts_even_if_the_replica_that_should_bootstrap_it_is_lost() {
 fn a_returning_node_gets_its_replicas_of_tables_created_while_it_was_down() {
     let mut house = House::founded();
     house.crash(2);
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     while [1, 3].iter().any(|&id| house.node(id).member().hears(NodeId(2))) {
         assert!(Instant::now() < deadline, "it is not missed");
         std::thread::sleep(LOOK_EVERY);
@@ -730,7 +730,7 @@ fn a_node_low_on_disk_space_leads_no_shard_and_writes_fail_when_all_nodes_are_lo
     house.settle(1);
     let set_free = |house: &House, id: u64, mib: u64| house.machines[&NodeId(id)].memory.set_free_bytes(mib << 20);
     let until = |house: &House, what: &str, so: &dyn Fn(&House) -> bool| {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         while !so(house) {
             assert!(Instant::now() < deadline, "{what}");
             std::thread::sleep(LOOK_EVERY);

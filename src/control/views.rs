@@ -51,23 +51,23 @@ struct VerifyOptions {
 const BACKGROUND_REPAIR: VerifyOptions = VerifyOptions { repair: true, gently: true };
 
 /// Creates a view.
-pub async fn create_view(node: &Node, wish: NewView) -> Result<ViewDetails> {
-    let definition = Definition::parse(&wish.definition)?;
+pub async fn create_view(node: &Node, request: NewView) -> Result<ViewDetails> {
+    let definition = Definition::parse(&request.definition)?;
     check_table_name(&definition.name)?;
     let directory = node.directory();
     let view = directory.table_by_name(&definition.name).and_then(|entry| entry.descriptor.view.as_ref());
     // An existing view can always be rebuilt, even if not all nodes know the functions that it calls.
-    let is_known = wish.replace && view.is_some_and(|view| view.definition == definition.to_json());
+    let is_known = request.replace && view.is_some_and(|view| view.definition == definition.to_json());
     if !is_known {
         definition.check_functions(directory.edition())?;
     }
     let table = NewTable {
-        replication: wish.replication,
-        dry_run: wish.dry_run,
+        replication: request.replication,
+        dry_run: request.dry_run,
         ..NewTable::hash(definition.name.clone(), definition.shards)
     };
     let sources = definition.source_tables().into_iter().map(str::to_owned).collect();
-    let question = CreateAsk::of(table).deriving(definition.to_json(), sources, wish.history_ms, wish.replace);
+    let question = CreateAsk::of(table).deriving(definition.to_json(), sources, request.history_ms, request.replace);
     let table = create_asked(node, question).await?;
     Ok(view_details(node, table, ViewState::Building))
 }
@@ -113,20 +113,20 @@ pub async fn pause_view(node: &Node, name: &str, paused: bool) -> Result<ViewDet
 }
 
 /// Changes the row of a view, on the leader of shard 0.
-pub async fn change_view_here(writer: &CatalogWriter, wish: ChangeViewAsk) -> Result<Timestamp> {
+pub async fn change_view_here(writer: &CatalogWriter, request: ChangeViewAsk) -> Result<Timestamp> {
     let apply = |view: &mut ViewDescriptor| {
-        view.paused = wish.paused.unwrap_or(view.paused);
-        view.ready = wish.ready.unwrap_or(view.ready);
-        view.rebuilding = wish.rebuilding.unwrap_or(view.rebuilding);
+        view.paused = request.paused.unwrap_or(view.paused);
+        view.ready = request.ready.unwrap_or(view.ready);
+        view.rebuilding = request.rebuilding.unwrap_or(view.rebuilding);
     };
     let changed = writer
         .change(|directory| {
-            let (table, write) = change::change_view(directory, &wish.name, apply)?;
+            let (table, write) = change::change_view(directory, &request.name, apply)?;
             Ok(write.map(|write| (table, write)))
         })
         .await?;
     if let Some(table) = changed {
-        tracing::info!(view = table.name, ready = ?wish.ready, paused = ?wish.paused, "a view was changed");
+        tracing::info!(view = table.name, ready = ?request.ready, paused = ?request.paused, "a view was changed");
     }
     Ok(writer.revision())
 }

@@ -209,8 +209,8 @@ impl Group {
         match metrics.state {
             ServerState::Leader => {
                 let alone = metrics.membership_config.voter_ids().count() <= 1;
-                let patience = 2 * self.inner.options.timers.election_max;
-                alone || metrics.last_quorum_acked.is_some_and(|at| at.elapsed() <= patience)
+                let timeout = 2 * self.inner.options.timers.election_max;
+                alone || metrics.last_quorum_acked.is_some_and(|at| at.elapsed() <= timeout)
             }
             ServerState::Follower | ServerState::Learner => {
                 metrics.current_leader.is_some() && self.inner.heard.is_steady()

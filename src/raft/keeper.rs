@@ -18,7 +18,7 @@ use super::types::{Metrics, ServerMetrics};
 const TRIM_PAUSE: Duration = Duration::from_millis(250);
 /// How long a trim waits until the applied state is durable. After this timeout, the trim removes nothing, and a later
 /// trim tries again.
-const SNAPSHOT_PATIENCE: Duration = Duration::from_secs(30);
+const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Starts the task. It ends when the replica stops.
 pub fn spawn(inner: &Arc<Inner>) -> Task<()> {
@@ -109,7 +109,7 @@ pub async fn purge(inner: &Inner, upto: u64) {
     }
     // Wait for a snapshot that covers the entry at `upto`. A snapshot that was already being built may be of an older
     // state.
-    let covered = runtime::timeout(SNAPSHOT_PATIENCE, async {
+    let covered = runtime::timeout(SNAPSHOT_TIMEOUT, async {
         loop {
             if report.borrow_watched().snapshot.is_some_and(|id| id.index >= upto) {
                 return true;

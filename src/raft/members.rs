@@ -137,8 +137,8 @@ impl Group {
         let timers = self.inner.options.timers;
         // The target waits up to `election_min` for the last entries. If the target does not campaign by then, another
         // voter does within `election_max`.
-        let patience: Duration = timers.election_min + timers.election_max;
-        let taken = runtime::timeout(patience, async {
+        let timeout: Duration = timers.election_min + timers.election_max;
+        let taken = runtime::timeout(timeout, async {
             loop {
                 if metrics.changed().await.is_err() {
                     return Err(TransferError::Stopped);
@@ -221,9 +221,9 @@ impl Group {
             return Err(TransferError::Lagging { behind });
         }
         let acknowledged = heartbeat.get(&to.0).copied().flatten();
-        let patience = self.inner.options.timers.election_min;
+        let timeout = self.inner.options.timers.election_min;
         match acknowledged {
-            Some(at) if at.elapsed() <= patience => Ok(()),
+            Some(at) if at.elapsed() <= timeout => Ok(()),
             _ => Err(TransferError::Silent),
         }
     }

@@ -88,7 +88,7 @@ pub struct Network {
     from: ReplicaId,
     /// Timeout for the response to an append request: longer than any healthy sync of a log, and short enough to detect
     /// a broken link.
-    patience: Duration,
+    append_timeout: Duration,
     /// The log of this replica. It knows the index up to which all members hold the entries, and append requests send
     /// this index to the followers.
     log: LogStore,
@@ -108,7 +108,7 @@ impl Network {
         transport: Arc<dyn Transport>,
         clock: Clock,
     ) -> Network {
-        Network { group, from, patience: 2 * timers.election_max, log, behind, transport, clock }
+        Network { group, from, append_timeout: 2 * timers.election_max, log, behind, transport, clock }
     }
 }
 
@@ -152,15 +152,15 @@ impl Peer {
     }
 
     /// Sends a message and waits for the response.
-    async fn ask(&self, kind: Kind, payload: Bytes, patience: Duration) -> Result<Bytes, RpcError> {
+    async fn ask(&self, kind: Kind, payload: Bytes, timeout: Duration) -> Result<Bytes, RpcError> {
         let answer = self.send(kind, payload);
-        match runtime::timeout(patience, answer).await {
+        match runtime::timeout(timeout, answer).await {
             Some(Ok(Ok(payload))) => Ok(payload),
             Some(Ok(Err(error))) => Err(rpc_error(error)),
             Some(Err(_)) => Err(rpc_error(TransportError::Closed)),
             None => {
                 Err(self
-                    .timeout(if kind == Kind::Transfer { RPCTypes::TransferLeader } else { RPCTypes::Vote }, patience))
+                    .timeout(if kind == Kind::Transfer { RPCTypes::TransferLeader } else { RPCTypes::Vote }, timeout))
             }
         }
     }
@@ -369,7 +369,7 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Appends<S> {
 
     fn restart_clock(&mut self) {
         let network = &self.peer.network;
-        self.deadline = (!self.in_flight.is_empty()).then(|| network.clock.now() + network.patience);
+        self.deadline = (!self.in_flight.is_empty()).then(|| network.clock.now() + network.append_timeout);
     }
 
     /// Whether the response to the oldest request is overdue. If it is not, the task is woken when the deadline has
@@ -412,7 +412,9 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Stream for Appends<S> {
             if this.overdue(context) {
                 ::metrics::counter!(metrics::APPENDS_OVERDUE).increment(1);
                 this.end();
-                return Poll::Ready(Some(Err(this.peer.timeout(RPCTypes::AppendEntries, this.peer.network.patience))));
+                return Poll::Ready(Some(Err(this
+                    .peer
+                    .timeout(RPCTypes::AppendEntries, this.peer.network.append_timeout))));
             }
             return Poll::Pending;
         };

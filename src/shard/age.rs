@@ -52,7 +52,7 @@ struct Known {
     /// When the last attempt to get a proof began, whether or not it succeeded.
     attempted: Option<Instant>,
     /// Whether a new proof for later readers was requested, but the attempt to get it has not begun yet.
-    wished: bool,
+    requested: bool,
 }
 
 impl Proofs {
@@ -60,7 +60,7 @@ impl Proofs {
     pub fn begin(&self, now: Instant) {
         let mut known = self.state.lock();
         known.attempted = Some(now);
-        known.wished = false;
+        known.requested = false;
     }
 
     /// Stores a proof if it is newer than the stored one. A proof for a later epoch always counts as newer.
@@ -85,17 +85,17 @@ impl Proofs {
 
     /// Whether the caller should request a new proof for later readers. Returns `true` only if the last attempt began
     /// at least `interval` ago, and only to the first caller.
-    pub fn wish(&self, now: Instant, interval: Duration) -> bool {
+    pub fn request(&self, now: Instant, interval: Duration) -> bool {
         let mut known = self.state.lock();
         let due = known.attempted.is_none_or(|attempted| now.saturating_duration_since(attempted) >= interval);
-        let mine = due && !known.wished;
-        known.wished |= mine;
+        let mine = due && !known.requested;
+        known.requested |= mine;
         mine
     }
 
-    /// Undoes [`Proofs::wish`]. Call this if the request for the proof could not be queued.
-    pub fn unwish(&self) {
-        self.state.lock().wished = false;
+    /// Undoes [`Proofs::request`]. Call this if the request for the proof could not be queued.
+    pub fn cancel_request(&self) {
+        self.state.lock().requested = false;
     }
 }
 
@@ -131,12 +131,12 @@ mod tests {
         let begun = Clock::system().now();
         let interval = Duration::from_millis(100);
         let proofs = Proofs::default();
-        assert!(proofs.wish(begun, interval));
-        assert!(!proofs.wish(begun, interval), "a round is already requested");
+        assert!(proofs.request(begun, interval));
+        assert!(!proofs.request(begun, interval), "a round is already requested");
         proofs.begin(begun);
-        assert!(!proofs.wish(begun + interval / 2, interval));
-        assert!(proofs.wish(begun + interval, interval), "also if the last round has failed");
-        proofs.unwish();
-        assert!(proofs.wish(begun + interval, interval));
+        assert!(!proofs.request(begun + interval / 2, interval));
+        assert!(proofs.request(begun + interval, interval), "also if the last round has failed");
+        proofs.cancel_request();
+        assert!(proofs.request(begun + interval, interval));
     }
 }

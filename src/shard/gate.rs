@@ -32,7 +32,7 @@ use super::shared::Shared;
 pub const QUEUE_READS_MAX: usize = 16_384;
 /// Timeout for each of two steps: the leader's response, and applying the confirmed index. A response normally takes
 /// one or two round trips. A leader that takes longer than this timeout is about to be replaced.
-const PATIENCE: Duration = Duration::from_secs(1);
+const TIMEOUT: Duration = Duration::from_secs(1);
 /// A replica that lags by more entries than this immediately refuses reads that need a proof. Applying this many
 /// entries takes tens of milliseconds.
 const ENTRIES_BEHIND_MAX: u64 = 4_096;
@@ -179,7 +179,7 @@ impl Gate {
             payload: ConfirmQuestion { awaited }.encode_to_vec().into(),
         };
         let answered = self.transport.send(node, question);
-        let deadline = self.clock.now() + PATIENCE;
+        let deadline = self.clock.now() + TIMEOUT;
         let answer = timeout_at(deadline, async {
             tokio::select! {
                 answer = answered => Some(answer),
@@ -207,7 +207,7 @@ impl Gate {
         if index > self.group.applied().saturating_add(ENTRIES_BEHIND_MAX) {
             return Err(unproven(&"it lags far behind the leader").with_leader(leader));
         }
-        match timeout_at(self.clock.now() + PATIENCE, self.group.wait_applied(index)).await {
+        match timeout_at(self.clock.now() + TIMEOUT, self.group.wait_applied(index)).await {
             Some(Ok(())) => Ok(()),
             Some(Err(_)) => Err(Error::new(Reason::NotReady, "the replica has stopped")),
             None => Err(unproven(&"it did not catch up in time").with_leader(leader)),

@@ -275,8 +275,8 @@ impl Ledger {
         if self.state.sealed_for.is_some() {
             // A sealed shard must not change, so that all replicas of the shard that absorbs it find the same state.
             let late = || Error::new(Reason::WrongEpoch, format!("{} is sealed for a merge", self.shard));
-            let wishes = [proposal.split.is_some(), proposal.seal.is_some(), proposal.absorb.is_some()];
-            outcomes.extend(wishes.into_iter().filter(|&wish| wish).map(|_| Err(late())));
+            let requested = [proposal.split.is_some(), proposal.seal.is_some(), proposal.absorb.is_some()];
+            outcomes.extend(requested.into_iter().filter(|&is_requested| is_requested).map(|_| Err(late())));
             return Ok(());
         }
         if let Some(passed) = proposal.passed {

@@ -357,17 +357,18 @@ mod tests {
         machines.apply(&mut right, 5, &sealing(EPOCHS.1, 6, 5)).expect("sealed");
         let sealed = state(&right);
         let later = Timestamp::from_millis(NOW_MS + 1_000_000);
-        for wish in [
+        for refused in [
             Proposal { passed: Some(later), ..proposal() },
             Proposal { stamped: later, horizon: Some(later), ..proposal() },
         ] {
-            let entry = trivet_raft::Entry { index: machines.index + 1, payload: Some(wish.encode()), members_at: 5 };
+            let entry =
+                trivet_raft::Entry { index: machines.index + 1, payload: Some(refused.encode()), members_at: 5 };
             machines.index += 1;
             right.apply(vec![entry], "mark".into()).expect("storage works");
             assert_eq!(State { mark: sealed.mark.clone(), ..state(&right) }, sealed);
         }
-        for wish in [sealing(Epoch(6), 8, 5), sealing(EPOCHS.1, 6, 5), absorbing(Epoch(6), 8, "z", 5)] {
-            assert_eq!(machines.apply(&mut right, 5, &wish).expect_err("too late").reason, Reason::WrongEpoch);
+        for refused in [sealing(Epoch(6), 8, 5), sealing(EPOCHS.1, 6, 5), absorbing(Epoch(6), 8, "z", 5)] {
+            assert_eq!(machines.apply(&mut right, 5, &refused).expect_err("too late").reason, Reason::WrongEpoch);
         }
         assert_eq!(machines.put(&mut right, 6, "y", 2).expect_err("no owner").reason, Reason::WrongEpoch);
         assert!(right.cutter().may_install(&State { sealed_for: None, ..sealed }.encode()).expect("reads").is_err());
@@ -377,20 +378,20 @@ mod tests {
     fn a_merge_proposal_with_an_old_epoch_or_membership_is_refused() {
         let mut machines = Machines::new();
         let (mut left, mut right) = neighbours(&machines);
-        for (members_at, wish, reason) in [
+        for (members_at, refused, reason) in [
             (5, sealing(Epoch(4), 6, 5), Reason::WrongEpoch),
             (5, sealing(EPOCHS.1, 5, 5), Reason::WrongEpoch),
             (6, sealing(EPOCHS.1, 6, 5), Reason::Conflict),
         ] {
-            assert_eq!(machines.apply(&mut right, members_at, &wish).expect_err("refused").reason, reason);
+            assert_eq!(machines.apply(&mut right, members_at, &refused).expect_err("refused").reason, reason);
             assert_eq!(state(&right).sealed_for, None);
         }
         machines.apply(&mut right, 5, &sealing(EPOCHS.1, 6, 5)).expect("sealed");
-        for (members_at, wish, reason) in [
+        for (members_at, refused, reason) in [
             (5, absorbing(Epoch(1), 6, "z", 5), Reason::WrongEpoch),
             (6, absorbing(EPOCHS.0, 6, "z", 5), Reason::Conflict),
         ] {
-            assert_eq!(machines.apply(&mut left, members_at, &wish).expect_err("refused").reason, reason);
+            assert_eq!(machines.apply(&mut left, members_at, &refused).expect_err("refused").reason, reason);
             assert_eq!(state(&left).end, encoded("m"));
             assert!(lives(&machines, RIGHT));
         }

@@ -264,11 +264,11 @@ impl Taking {
                 PendingKind::Horizon(timestamp) => part.horizon = Some(timestamp.0),
                 PendingKind::Passed(timestamp) => part.passed = Some(timestamp.0),
                 PendingKind::Checksum(name) => part.checksum = Some(name),
-                PendingKind::Split(wish) => part.split = Some(wish),
-                PendingKind::Seal(wish) => part.seal = Some(wish),
-                PendingKind::Absorb(wish) => part.absorb = Some(wish),
-                PendingKind::Abandon(wish) => part.abandon = Some(wish),
-                PendingKind::Exchange(wish) => part.exchange = Some(wish),
+                PendingKind::Split(request) => part.split = Some(request),
+                PendingKind::Seal(request) => part.seal = Some(request),
+                PendingKind::Absorb(request) => part.absorb = Some(request),
+                PendingKind::Abandon(request) => part.abandon = Some(request),
+                PendingKind::Exchange(request) => part.exchange = Some(request),
             }
             if alone {
                 break;

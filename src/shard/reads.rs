@@ -253,8 +253,8 @@ impl Shard {
     /// Requests a proof for later readers, if the last one was requested at least `interval` ago. Does not wait for the
     /// proof.
     pub(super) fn prove_again_after(&self, interval: Duration) {
-        if self.line.proofs.wish(self.clock.now(), interval) && self.line.gate.try_send(Waiting::Later).is_err() {
-            self.line.proofs.unwish();
+        if self.line.proofs.request(self.clock.now(), interval) && self.line.gate.try_send(Waiting::Later).is_err() {
+            self.line.proofs.cancel_request();
         }
     }
 

@@ -23,6 +23,7 @@ pub mod proto;
 mod answers;
 pub mod channel;
 mod check;
+mod former_names;
 pub mod pem;
 mod pipeline;
 mod questions;
@@ -33,12 +34,14 @@ pub use answers::encode_header;
 pub use channel::Channel;
 pub use check::check;
 pub use errors::{error_of_failure, error_of_status, explain, to_failure, to_status};
+#[doc(hidden)]
+pub use former_names::*;
 /// Metadata of a unary call: its class, `critical`, `normal` or `bulk`.
 pub const CLASS_HEADER: &str = "trivet-class";
 /// Metadata of a unary call: the end user on whose behalf it is made.
 pub const USER_HEADER: &str = "trivet-user";
 
-pub use pipeline::{IncomingCall, answer, call, decode_answer, encode_call, encode_patience, waits_for_changes};
+pub use pipeline::{IncomingCall, answer, call, decode_answer, encode_call, encode_timeout, waits_for_changes};
 pub use questions::{Question, read_level};
 pub use responses::Responds;
 pub use tls::{AccessToken, Credentials, Tls};

@@ -104,7 +104,7 @@ pub fn encode_call<'a>(
     id: u64,
     table: impl Into<TableRef<'a>>,
     request: &Request,
-    patience: Duration,
+    timeout: Duration,
     forwarded: bool,
 ) -> v1::Call {
     let TableRef { name: table, id: table_id } = table.into();
@@ -134,13 +134,13 @@ pub fn encode_call<'a>(
         }),
     };
     let table_id = table_id.map_or(0, |id| id.0);
-    let deadline_ms = encode_patience(patience);
+    let deadline_ms = encode_timeout(timeout);
     v1::Call { id, call: Some(call), deadline_ms, forwarded, table_id, ..v1::Call::default() }
 }
 
 /// Encodes how long a caller waits. The time is rounded up to at least one millisecond, because 0 means no deadline.
-pub fn encode_patience(patience: Duration) -> u32 {
-    u32::try_from(patience.as_micros().div_ceil(1_000)).unwrap_or(u32::MAX).max(1)
+pub fn encode_timeout(timeout: Duration) -> u32 {
+    u32::try_from(timeout.as_micros().div_ceil(1_000)).unwrap_or(u32::MAX).max(1)
 }
 
 /// Decodes the response or the error of an answer. `write` says whether the call could have had an effect.
@@ -332,10 +332,10 @@ mod tests {
     proptest! {
         #[test]
         fn pipelined_calls_survive_encoding_and_decoding(request in request(), id: u64, millis in 1..u32::MAX, forwarded: bool) {
-            let patience = Duration::from_millis(millis.into());
-            let encoded = encode_call(id, "orders", &request, patience, forwarded).encode_to_vec();
+            let timeout = Duration::from_millis(millis.into());
+            let encoded = encode_call(id, "orders", &request, timeout, forwarded).encode_to_vec();
             let arrived = call(v1::Call::decode(&encoded[..]).unwrap(), &Limits::default());
-            prop_assert_eq!((arrived.id, arrived.patience, arrived.forwarded), (id, Some(patience), forwarded));
+            prop_assert_eq!((arrived.id, arrived.patience, arrived.forwarded), (id, Some(timeout), forwarded));
             prop_assert_eq!(arrived.question.unwrap(), ("orders".to_owned(), request));
         }
 
@@ -362,7 +362,7 @@ mod tests {
     #[test]
     fn timeouts_are_rounded_up_to_at_least_one_millisecond() {
         let request = Request::Read(Read { keys: vec!["k".into()], level: ReadLevel::Any, any_replica: false });
-        let sent = |patience| encode_call(1, "t", &request, patience, false).deadline_ms;
+        let sent = |timeout| encode_call(1, "t", &request, timeout, false).deadline_ms;
         assert_eq!(sent(Duration::ZERO), 1);
         assert_eq!(sent(Duration::from_micros(1)), 1);
         assert_eq!(sent(Duration::from_micros(1_001)), 2);

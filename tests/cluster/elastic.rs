@@ -157,8 +157,9 @@ async fn replicas_can_be_moved_while_nodes_are_killed() {
         let to = (1..=4).find(|node| !on.contains(node)).expect("one of four has none");
         let from = on[turn as usize % on.len()];
         let (id, from_text, to_text) = (shard.id.to_string(), from.to_string(), to.to_string());
-        let wish = ["shard", "move", &id, "--from", &from_text, "--to", &to_text, "--wait", "90s", "--deadline", "30s"];
-        let moving = cluster.spawn(&wish);
+        let arguments =
+            ["shard", "move", &id, "--from", &from_text, "--to", &to_text, "--wait", "90s", "--deadline", "30s"];
+        let moving = cluster.spawn(&arguments);
         // Each turn kills one node during the move: the node that loses the replica, the one that gets it, or one that
         // keeps its replica.
         let stays = on.iter().copied().find(|node| *node != from).expect("three have one");

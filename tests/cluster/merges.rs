@@ -72,10 +72,10 @@ async fn no_call_fails_when_nodes_are_killed_during_shard_merges() {
         let (left, right) = (shards[0].id.to_string(), shards[1].id.to_string());
         let victim = u64::from(turn % 3) + 1;
         // Kill a node at some moment during the merge.
-        let wish = cluster.spawn(&["shard", "merge", &left, &right, "--wait", "5s", "--deadline", "30s"]);
+        let command = cluster.spawn(&["shard", "merge", &left, &right, "--wait", "5s", "--deadline", "30s"]);
         tokio::time::sleep(Duration::from_millis(u64::from(turn) * 15)).await;
         cluster.kill(victim);
-        let said = crate::harness::wait(wish, Duration::from_secs(60));
+        let said = crate::harness::wait(command, Duration::from_secs(60));
         cluster.start(victim);
         cluster.healthy().await;
         println!("  turn {turn}: exit code {}: {}", said.code, said.said().trim());

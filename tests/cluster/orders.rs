@@ -131,7 +131,7 @@ async fn list(
     let mut all = Vec::new();
     let mut token = None;
     loop {
-        let wish = ListUserOrdersRequest {
+        let request = ListUserOrdersRequest {
             user_id: user.to_owned(),
             statuses: statuses.iter().map(|&status| status.into()).collect(),
             page_size,
@@ -139,7 +139,7 @@ async fn list(
             level: at(Level::AtLeast(version)),
         };
         let ListUserOrdersResponse { orders, page_token, unreadable, .. } =
-            client.list_user_orders(wish).await?.into_inner();
+            client.list_user_orders(request).await?.into_inner();
         assert_eq!(unreadable, 0);
         assert!(orders.len() <= page_size as usize);
         for order in orders.into_iter().filter_map(|listed| listed.order) {
@@ -196,8 +196,8 @@ async fn order_lists_and_totals_include_new_orders_at_once_for_any_user_name() {
         }
         let paid = list(&mut reader, user, &[OrderStatus::Paid], 2, version).await.expect("listed");
         assert_eq!(paid, [expected[2].clone()]);
-        let wish = UserStatsRequest { user_id: user.into(), level: at(Level::AtLeast(version)) };
-        let stats = reader.user_stats(wish).await.expect("answered").into_inner();
+        let request = UserStatsRequest { user_id: user.into(), level: at(Level::AtLeast(version)) };
+        let stats = reader.user_stats(request).await.expect("answered").into_inner();
         assert_eq!((stats.orders, stats.spent.as_str()), (4, "10.00"), "the cancelled one does not count: {user}");
         assert_eq!((stats.first_ms, stats.last_ms), (Some(1_001), Some(1_004)));
     }
@@ -230,15 +230,15 @@ async fn a_product_can_be_read_without_a_quorum_and_the_response_states_the_age_
         })
         .await;
     }
-    let wish = |level| GetProductRequest { product_id: product.into(), level };
-    let whole = orders(&cluster, 2).get_product(wish(None)).await.expect("answered").into_inner();
+    let request = |level| GetProductRequest { product_id: product.into(), level };
+    let whole = orders(&cluster, 2).get_product(request(None)).await.expect("answered").into_inner();
     assert_eq!((whole.base.as_deref(), whole.spec, whole.price.as_deref()), (Some(&*base), None, Some(&*price)));
     // Every node's replica has the product, and its response states an age.
     for id in cluster.ids() {
         eventually("the node's replica has the product", || {
-            let (mut client, wish) = (orders(&cluster, id), wish(at(Level::Any(true))));
+            let (mut client, request) = (orders(&cluster, id), request(at(Level::Any(true))));
             async move {
-                let answer = client.get_product(wish).await.map_err(|status| status.to_string())?.into_inner();
+                let answer = client.get_product(request).await.map_err(|status| status.to_string())?.into_inner();
                 let header = answer.header.unwrap_or_default();
                 // Another replica may have answered, so the call is repeated.
                 let its_own = header.node == id && header.age_us.is_some() && answer.price.is_some();
@@ -251,19 +251,19 @@ async fn a_product_can_be_read_without_a_quorum_and_the_response_states_the_age_
     cluster.kill(2);
     let mut last = orders(&cluster, 3);
     let old = eventually("the node that is left answers", || {
-        let (mut client, wish) = (last.clone(), wish(at(Level::Any(true))));
-        async move { client.get_product(wish).await }
+        let (mut client, request) = (last.clone(), request(at(Level::Any(true))));
+        async move { client.get_product(request).await }
     })
     .await
     .into_inner();
     assert_eq!((old.base.as_deref(), old.price.as_deref()), (Some(&*base), Some(&*price)));
     println!("  its age is {:?} us", old.header.as_ref().and_then(|header| header.age_us));
     assert!(old.header.and_then(|header| header.age_us).is_some(), "the answer must state its age");
-    let mut strict = tonic::Request::new(wish(None));
+    let mut strict = tonic::Request::new(request(None));
     strict.set_timeout(std::time::Duration::from_secs(3));
     let strict = last.get_product(strict).await;
     assert!(strict.is_err(), "the newest state cannot be known without a quorum: {strict:?}");
-    let mut young = tonic::Request::new(wish(at(Level::MaxAgeMs(1))));
+    let mut young = tonic::Request::new(request(at(Level::MaxAgeMs(1))));
     young.set_timeout(std::time::Duration::from_secs(3));
     let young = last.get_product(young).await;
     assert!(young.is_err(), "no replica can prove such a small age: {young:?}");

@@ -113,10 +113,10 @@ async fn no_call_fails_when_nodes_are_killed_during_shard_splits() {
         let shards = cluster.shards("t").await;
         let target = shards.iter().min_by_key(|shard| (shard.epoch, shard.id)).expect("a shard").id.to_string();
         // Kill a node at some moment during the split.
-        let wish = cluster.spawn(&["shard", "split", &target, "--deadline", "30s"]);
+        let command = cluster.spawn(&["shard", "split", &target, "--deadline", "30s"]);
         tokio::time::sleep(std::time::Duration::from_millis(u64::from(turn) * 7)).await;
         cluster.kill(victim);
-        let said = crate::harness::wait(wish, std::time::Duration::from_secs(60));
+        let said = crate::harness::wait(command, std::time::Duration::from_secs(60));
         tokio::time::sleep(std::time::Duration::from_millis(500)).await;
         cluster.start(victim);
         cluster.healthy().await;

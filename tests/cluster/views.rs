@@ -504,8 +504,9 @@ async fn a_new_definition_of_a_view_replaces_the_old_one_atomically() {
     cluster.trivet(&["view", "verify", "orders_by_user"]).ok();
     // A replacement with another definition also keeps the history window and the replication, unless the request
     // changes them.
-    let wish = trivet::wire::admin::NewView { replace: true, dry_run: true, ..trivet::wire::admin::NewView::of(&next) };
-    let would = client.admin().create_view(wish).await.expect("possible").table.table;
+    let request =
+        trivet::wire::admin::NewView { replace: true, dry_run: true, ..trivet::wire::admin::NewView::of(&next) };
+    let would = client.admin().create_view(request).await.expect("possible").table.table;
     assert_eq!((would.history_ms, would.replication), (before.history_ms, before.replication));
     let said = cluster.trivet(&["view", "rebuild", "orders"]);
     assert!(said.code != 0 && said.said().contains("is a table, not a view"), "{}", said.said());

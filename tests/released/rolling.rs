@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use serde_json::Value;
 use tokio::task::JoinHandle;
-use trivet::orders::{Amount, Move, NewOrder, Orders, Status, Submission, TransitionWish};
+use trivet::orders::{Amount, Move, NewOrder, Orders, Status, Submission, TransitionParams};
 use trivet::types::{Level, ReadLevel, Result};
 use trivet::wire::proto::v1::{ShardInfo, TransferLeaderRequest};
 
@@ -259,7 +259,7 @@ async fn submit(orders: Orders, stopping: Arc<AtomicBool>) -> Result<u64> {
             created_ms: None,
         };
         let created = orders.create(&NewOrder { request_id: name.clone(), submission }).await?.body.found;
-        let paid = TransitionWish {
+        let paid = TransitionParams {
             order_id: created.order.order_id,
             step: Move { to: Status::Paid, who: "clerk".to_owned(), note: String::new(), request_id: name + "-paid" },
             if_version: Some(created.version),

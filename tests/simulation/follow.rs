@@ -110,8 +110,8 @@ impl Follower {
         let mut followed = changes.page(self.page_size()).follow();
         for _ in 0..self.random.within(1, 12) {
             let from = self.report.micros();
-            let patience = self.random.span(Duration::from_millis(5), Duration::from_secs(2));
-            match timeout(patience, followed.next_page()).await {
+            let time_limit = self.random.span(Duration::from_millis(5), Duration::from_secs(2));
+            match timeout(time_limit, followed.next_page()).await {
                 Some(result) => self.take(from, result, following),
                 // An aborted wait loses nothing: the next call returns the same changes.
                 None => continue,
@@ -133,8 +133,8 @@ impl Follower {
             wait: self.random.span(Duration::ZERO, Duration::from_millis(300)),
             ..ChangesRequest::default()
         };
-        let patience = self.random.span(Duration::from_millis(400), Duration::from_secs(2));
-        let (from, deadline) = (self.report.micros(), Clock::system().now() + patience);
+        let timeout = self.random.span(Duration::from_millis(400), Duration::from_secs(2));
+        let (from, deadline) = (self.report.micros(), Clock::system().now() + timeout);
         let page = match door.call(TABLE, &Request::Changes(request), deadline, false).await {
             Ok(Response::Changes(page)) => Ok(page),
             Ok(other) => Err(Error::internal(format!("a request for changes got the response {other:?}"))),

@@ -364,7 +364,7 @@ impl Service<http::Request<Body>> for Shared {
             if connection.broken.is_cancelled() {
                 return Err(broke().into());
             }
-            let patience = patience(&request);
+            let time_limit = time_limit(&request);
             let (there, back) = ((connection.from, connection.to), (connection.to, connection.from));
             let (parts, body) = request.into_parts();
             let (to_server, at_server) = mpsc::unbounded_channel();
@@ -420,9 +420,9 @@ impl Service<http::Request<Body>> for Shared {
                     waited = waited => waited,
                 }
             };
-            let parts = match patience {
-                Some(patience) => {
-                    timeout(patience, waited).await.unwrap_or_else(|| Err(Status::cancelled("Timeout expired")))
+            let parts = match time_limit {
+                Some(time_limit) => {
+                    timeout(time_limit, waited).await.unwrap_or_else(|| Err(Status::cancelled("Timeout expired")))
                 }
                 None => waited.await,
             };
@@ -438,7 +438,7 @@ impl Service<http::Request<Body>> for Shared {
 }
 
 /// The timeout that a call carries in its `grpc-timeout` header.
-fn patience(request: &http::Request<Body>) -> Option<Duration> {
+fn time_limit(request: &http::Request<Body>) -> Option<Duration> {
     let text = request.headers().get("grpc-timeout")?.to_str().ok()?;
     let (number, unit) = text.split_at(text.len().checked_sub(1)?);
     let number: u64 = number.parse().ok()?;

@@ -350,8 +350,8 @@ async fn form(
         }
         // After an unknown outcome the request is repeated. If the first request has succeeded, the repeat fails with
         // `TableExists`.
-        let wish = NewTable { read_replicas, ..NewTable::hash(TABLE, shards) };
-        while let Err(error) = client.admin().create_table(wish.clone()).await {
+        let request = NewTable { read_replicas, ..NewTable::hash(TABLE, shards) };
+        while let Err(error) = client.admin().create_table(request.clone()).await {
             match error.kind() {
                 _ if error.reason == Reason::TableExists => break,
                 _ if error.reason == Reason::NotEnoughNodes => sleep(Duration::from_millis(200)).await,

@@ -132,8 +132,8 @@ impl Worker {
     /// others it may forward the request.
     async fn page_of_one_node(&mut self, request: ScanRequest) -> Result<Answer<Page>> {
         let door = self.random.pick(&self.doors).clone();
-        let patience = self.random.span(Duration::from_millis(200), Duration::from_secs(2));
-        let deadline = Clock::system().now() + patience;
+        let timeout = self.random.span(Duration::from_millis(200), Duration::from_secs(2));
+        let deadline = Clock::system().now() + timeout;
         let (alone, any_replica) = (self.random.per_mille(300), self.random.per_mille(500));
         let request = Request::Scan(ScanRequest { any_replica, ..request });
         match door.call(TABLE, &request, deadline, alone).await? {

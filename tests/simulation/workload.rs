@@ -275,8 +275,8 @@ impl Worker {
     /// Sends a write to one node, whether it leads or not, and does not retry.
     async fn write_at_one_node(&mut self, write: Write) -> trivet::types::Result<Answer<Outcome>> {
         let door = self.random.pick(&self.doors).clone();
-        let patience = self.random.span(Duration::from_secs(1), Duration::from_secs(5));
-        let deadline = Clock::system().now() + if self.plan.hasty { patience / 16 } else { patience };
+        let timeout = self.random.span(Duration::from_secs(1), Duration::from_secs(5));
+        let deadline = Clock::system().now() + if self.plan.hasty { timeout / 16 } else { timeout };
         match door.call(TABLE, &Request::Write(write), deadline, false).await? {
             Response::Written(answer) => Ok(answer),
             other => Err(Error::internal(format!("a write got the response {other:?}"))),
@@ -461,8 +461,8 @@ impl Worker {
         level: ReadLevel,
     ) -> trivet::types::Result<Answer<Option<Versioned>>> {
         let door = self.random.pick(&self.doors).clone();
-        let patience = self.random.span(Duration::from_millis(200), Duration::from_secs(3));
-        let deadline = Clock::system().now() + patience;
+        let timeout = self.random.span(Duration::from_millis(200), Duration::from_secs(3));
+        let deadline = Clock::system().now() + timeout;
         let (alone, any_replica) = (self.random.per_mille(600), self.random.per_mille(700));
         let read = Read { keys: vec![key], level, any_replica };
         match door.call(TABLE, &Request::Read(read), deadline, alone).await? {

@@ -178,7 +178,7 @@ fn drop_unnoticed(entries: &mut Vec<Entry>) {
     }
 }
 
-fn search(entries: &[Entry], patience: Duration) -> CheckResult {
+fn search(entries: &[Entry], timeout: Duration) -> CheckResult {
     let operations: Vec<porcupine_rs::Operation<Register>> = entries
         .iter()
         .map(|entry| porcupine_rs::Operation {
@@ -189,7 +189,7 @@ fn search(entries: &[Entry], patience: Duration) -> CheckResult {
             metadata: None,
         })
         .collect();
-    check_operations_timeout(&operations, patience)
+    check_operations_timeout(&operations, timeout)
 }
 
 /// Finds a small set of operations that contradict each other: the shortest prefix of the history that is not

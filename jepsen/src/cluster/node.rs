@@ -213,9 +213,9 @@ impl Node {
     pub fn pause(&mut self) -> Result<()> {
         self.signal(Signal::STOP)?;
         self.paused = true;
-        let patience = Instant::now() + Duration::from_secs(2);
+        let deadline = Instant::now() + Duration::from_secs(2);
         while self.state()? != 'T' {
-            ensure!(Instant::now() < patience, "node {} was not stopped within 2 s after SIGSTOP", self.fixed.id);
+            ensure!(Instant::now() < deadline, "node {} was not stopped within 2 s after SIGSTOP", self.fixed.id);
             std::thread::sleep(Duration::from_millis(2));
         }
         Ok(())
@@ -225,9 +225,9 @@ impl Node {
     pub fn resume(&mut self) -> Result<()> {
         self.signal(Signal::CONT)?;
         self.paused = false;
-        let patience = Instant::now() + Duration::from_secs(2);
+        let deadline = Instant::now() + Duration::from_secs(2);
         while self.state()? == 'T' {
-            ensure!(Instant::now() < patience, "node {} is still stopped 2 s after SIGCONT", self.fixed.id);
+            ensure!(Instant::now() < deadline, "node {} is still stopped 2 s after SIGCONT", self.fixed.id);
             std::thread::sleep(Duration::from_millis(2));
         }
         Ok(())
@@ -250,12 +250,12 @@ impl Node {
     /// Waits, at most `within`, until the process exits. Returns its exit code (-1 if a signal ended it), or `None` if
     /// it still runs.
     pub async fn ended(&mut self, within: Duration) -> Result<Option<i32>> {
-        let patience = Instant::now() + within;
+        let deadline = Instant::now() + within;
         loop {
             if let Some(code) = self.look()? {
                 return Ok(Some(code));
             }
-            if Instant::now() >= patience {
+            if Instant::now() >= deadline {
                 return Ok(None);
             }
             tokio::time::sleep(Duration::from_millis(20)).await;

@@ -53,8 +53,8 @@ impl Nemesis for Answers {
             let id = stage.some_node(random).await;
             let place = usize::try_from(id).expect("a small number") - 1;
             let proxy = stage.cluster.proxies.get(place).context("the node has no proxy")?;
-            let patience = Instant::now() + Duration::from_secs(10);
-            while proxy.connections() == 0 && Instant::now() < patience {
+            let deadline = Instant::now() + Duration::from_secs(10);
+            while proxy.connections() == 0 && Instant::now() < deadline {
                 tokio::time::sleep(Duration::from_millis(20)).await;
             }
             ensure!(proxy.connections() > 0, "no client is connected to n{id}");

@@ -53,8 +53,8 @@ pub(super) fn all() -> Vec<Arc<dyn Nemesis>> {
 /// because a node that has just started may not write at once. Returns whether the node exited.
 async fn last(time: Duration, node: &mut Held, met: impl Fn() -> Result<bool>) -> Result<bool> {
     let mut ended = node.ended(time).await?.is_some();
-    let patience = Instant::now() + END_WITHIN;
-    while !ended && !met()? && Instant::now() < patience {
+    let deadline = Instant::now() + END_WITHIN;
+    while !ended && !met()? && Instant::now() < deadline {
         ended = node.ended(LOOK_EVERY).await?.is_some();
     }
     Ok(ended)

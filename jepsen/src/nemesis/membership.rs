@@ -120,8 +120,8 @@ async fn relocate(stage: &Stage, random: &mut SmallRng) -> Result<Struck> {
     let mut last = anyhow::anyhow!("no shard has a replica that can move to another node");
     while Instant::now() < until {
         let topology = stage.ask(random, |node, until| async move { node.topology(until).await }).await;
-        let wish = topology.map(|topology| some_move(&topology, random));
-        match wish {
+        let chosen = topology.map(|topology| some_move(&topology, random));
+        match chosen {
             Ok(Some((shard, from, to))) => {
                 let moved = stage
                     .ask(random, |node, until| async move { node.move_shard(shard, from, to, false, until).await });

@@ -288,7 +288,7 @@ impl Stage {
 /// Waits until a restarted node is ready. Returns an error if it exits instead, or is not ready in time.
 async fn up(stage: &Stage, node: &mut Held) -> Result<()> {
     let id = node.fixed.id;
-    let patience = Instant::now() + 2 * HEALTHY_WITHIN;
+    let deadline = Instant::now() + 2 * HEALTHY_WITHIN;
     loop {
         if let Some(code) = node.look()? {
             let said = tail(&node.fixed.logged(), 1);
@@ -299,9 +299,9 @@ async fn up(stage: &Stage, node: &mut Held) -> Result<()> {
         if stage.cluster.is_ready(id).await {
             return Ok(());
         }
-        if Instant::now() >= patience {
-            let (patience, said) = (2 * HEALTHY_WITHIN, tail(&node.fixed.logged(), 1));
-            bail!(Misbehaved(format!("node {id} runs but is not ready after {patience:?}; its last log line: {said}")));
+        if Instant::now() >= deadline {
+            let (deadline, said) = (2 * HEALTHY_WITHIN, tail(&node.fixed.logged(), 1));
+            bail!(Misbehaved(format!("node {id} runs but is not ready after {deadline:?}; its last log line: {said}")));
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     }

@@ -109,10 +109,10 @@ impl Nemesis for Packets {
             for &id in &ids {
                 // The process that delays or drops the packets has to start first, which takes longer on a busy
                 // machine.
-                let patience = Instant::now() + SHOWN_WITHIN;
+                let deadline = Instant::now() + SHOWN_WITHIN;
                 loop {
                     proof = self.prove(stage, id, treatment).await;
-                    if proof.is_ok() || Instant::now() > patience {
+                    if proof.is_ok() || Instant::now() > deadline {
                         break;
                     }
                 }

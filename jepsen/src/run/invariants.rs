@@ -99,9 +99,9 @@ pub(super) fn deadlines(history: &History) -> Vec<String> {
 
 /// I3: all replicas of a shard have the same content at the same applied position.
 pub(super) async fn checksums(endpoints: &[String]) -> Vec<String> {
-    let patience = tokio::time::Instant::now() + HEALTHY_WITHIN;
+    let deadline = tokio::time::Instant::now() + HEALTHY_WITHIN;
     let mut problems = vec!["I3: no node has listed the shards".to_owned()];
-    while tokio::time::Instant::now() < patience {
+    while tokio::time::Instant::now() < deadline {
         problems = match Client::connect(endpoints, Options::default()).await {
             Ok(client) => unequal(&client).await,
             Err(error) => vec![format!("I3: {error}")],

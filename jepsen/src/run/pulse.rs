@@ -23,7 +23,7 @@ const SHARDS: u32 = 6;
 /// Pause between two writes (beats) to a shard.
 const BETWEEN: Duration = Duration::from_millis(100);
 /// Deadline of one write, with all its attempts.
-const PATIENCE: Duration = Duration::from_secs(2);
+const TIMEOUT: Duration = Duration::from_secs(2);
 /// A call is late if it ends more than this long after its deadline.
 const LATE: Duration = Duration::from_secs(1);
 /// Interval between two checks of the leaders.
@@ -74,7 +74,7 @@ pub(super) fn table() -> NewTable {
 impl Pulse {
     /// Starts the writes. The table must exist.
     pub(super) async fn start(endpoints: &[String], clock: Stopwatch) -> Result<Pulse> {
-        let options = Options { deadline: PATIENCE, ..Options::default() };
+        let options = Options { deadline: TIMEOUT, ..Options::default() };
         let client = Client::connect(endpoints, options).await.context("the pulse cannot connect")?;
         let mut keys = BTreeMap::new();
         for number in 0..KEYS_MAX {
@@ -97,8 +97,8 @@ impl Pulse {
     /// Waits, at most `within`, until every shard has answered a write that began after `after_ns`. Returns whether all
     /// have.
     pub(super) async fn all_answer(&self, after_ns: u64, within: Duration) -> bool {
-        let patience = tokio::time::Instant::now() + within;
-        while tokio::time::Instant::now() < patience {
+        let deadline = tokio::time::Instant::now() + within;
+        while tokio::time::Instant::now() < deadline {
             if self.recovered(after_ns).is_some() {
                 return true;
             }
@@ -119,7 +119,7 @@ impl Pulse {
             let _ = task.await;
         }
         let state = self.state.lock().expect("no holder panics");
-        let late = (PATIENCE + LATE).as_nanos() as u64;
+        let late = (TIMEOUT + LATE).as_nanos() as u64;
         let all = state.beats.values().flatten();
         let late_ms = all.map(|beat| beat.end - beat.start).filter(|&took| took > late).map(ms).collect();
         Measurements {

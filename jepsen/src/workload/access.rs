@@ -25,7 +25,7 @@ use super::Context;
 
 /// Deadline of one call, with all its attempts. It is longer than an election takes, so that few calls remain
 /// unanswered, and short enough that clients do not wait for the end of a long fault.
-pub const PATIENCE: Duration = Duration::from_secs(4);
+pub const TIMEOUT: Duration = Duration::from_secs(4);
 /// Timeout of one attempt of a bound client.
 const ATTEMPT: Duration = Duration::from_secs(2);
 /// Pause between two attempts of a bound client, which has no other node to ask.
@@ -86,7 +86,7 @@ impl TableAccess {
     pub async fn open(context: &Context, table: &str) -> anyhow::Result<TableAccess> {
         let clock = Clock::system();
         let deadline = clock.now() + CONNECT;
-        let options = Options { deadline: PATIENCE, near_cache_bytes: NEAR_BYTES, ..Options::default() };
+        let options = Options { deadline: TIMEOUT, near_cache_bytes: NEAR_BYTES, ..Options::default() };
         let client = loop {
             match Client::connect(&context.nodes, options.clone()).await {
                 Ok(client) => break client,
@@ -135,8 +135,8 @@ impl TableAccess {
     }
 
     /// The client for administration, with this timeout for each call.
-    pub fn admin(&self, patience: Duration) -> Admin {
-        self.client.admin().within(patience)
+    pub fn admin(&self, timeout: Duration) -> Admin {
+        self.client.admin().within(timeout)
     }
 
     /// The connection to one node.
@@ -244,7 +244,7 @@ impl Access {
 
     /// Repeats a request at one node until the node answers, refuses it for good, or the deadline has passed.
     async fn insist(&self, connection: &Connection, request: &Request) -> Result<Response, Error> {
-        let deadline = self.clock.now() + PATIENCE;
+        let deadline = self.clock.now() + TIMEOUT;
         let write = matches!(request, Request::Write(_));
         let mut unknown = false;
         loop {

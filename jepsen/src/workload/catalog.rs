@@ -44,7 +44,7 @@ const RATE_MAX: f64 = 16.0;
 /// Number of turns of each keeper per second. Between two steps, a keeper waits for some turns.
 const ACTS: f64 = 2.0;
 /// Timeout of one administrative call.
-const PATIENCE: Duration = Duration::from_secs(6);
+const TIMEOUT: Duration = Duration::from_secs(6);
 /// Timeout for requesting a table's definition from one node.
 const ASK: Duration = Duration::from_secs(2);
 /// The history window of a table is this many milliseconds plus the table's number, so that each table has its own.
@@ -219,25 +219,26 @@ impl Keeper<'_> {
     }
 
     fn admin(&self) -> Admin {
-        self.doors.admin(PATIENCE)
+        self.doors.admin(TIMEOUT)
     }
 
     /// A random definition for the next table.
-    fn wish(&mut self) -> NewTable {
+    fn new_table(&mut self) -> NewTable {
         let name = self.doors.table();
-        let wish = match self.random.random_range(0..4) {
+        let new_table = match self.random.random_range(0..4) {
             0 => NewTable::range(name, vec!["k3".into(), "k6".into()]),
             shards => NewTable::hash(name, shards),
         };
-        NewTable { history_ms: HISTORY_MS + self.life, ..wish }
+        NewTable { history_ms: HISTORY_MS + self.life, ..new_table }
     }
 
     async fn create(&mut self) -> bool {
-        let wish = self.wish();
-        let partitioning = if wish.partitioning == Partitioning::Hash { "hash" } else { "range" };
-        let told = json!({"history_ms": wish.history_ms, "partitioning": partitioning, "shards": wish.shards});
+        let new_table = self.new_table();
+        let partitioning = if new_table.partitioning == Partitioning::Hash { "hash" } else { "range" };
+        let told =
+            json!({"history_ms": new_table.history_ms, "partitioning": partitioning, "shards": new_table.shards});
         let pending = self.process.invoke("create", self.doors.table(), told);
-        match self.doors.admin(PATIENCE).create_table(wish).await {
+        match self.doors.admin(TIMEOUT).create_table(new_table).await {
             Ok(table) => {
                 pending.ok(definition(&table));
                 true
@@ -257,7 +258,7 @@ impl Keeper<'_> {
             "name = \"{view}\"\nkind = \"rekeyed\"\nshards = 1\n[[sources]]\ntable = \"{table}\"\npartition_by = \"group\""
         );
         let pending = self.process.invoke("create-view", view, Value::Null);
-        match self.doors.admin(PATIENCE).create_view(NewView::of(&definition)).await {
+        match self.doors.admin(TIMEOUT).create_view(NewView::of(&definition)).await {
             Ok(_) => {
                 pending.ok(Value::Null);
                 true

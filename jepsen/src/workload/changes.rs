@@ -72,7 +72,7 @@ pub struct Changes {
 }
 
 impl Table {
-    fn wish(&self) -> NewTable {
+    fn new_table(&self) -> NewTable {
         let usual = NewTable::hash(self.name, self.shards);
         NewTable { history_ms: self.window_ms.unwrap_or(usual.history_ms), ..usual }
     }
@@ -111,7 +111,7 @@ impl Workload for Changes {
     }
 
     fn tables(&self) -> Vec<NewTable> {
-        TABLES.iter().map(Table::wish).collect()
+        TABLES.iter().map(Table::new_table).collect()
     }
 
     fn run(&self, context: Context) -> BoxFuture<'_, anyhow::Result<()>> {
@@ -159,7 +159,7 @@ impl Workload for Changes {
     }
 
     fn check(&self, history: &History) -> Verdict {
-        let windows = TABLES.iter().map(|table| (table.letter, table.wish().history_ms)).collect();
+        let windows = TABLES.iter().map(|table| (table.letter, table.new_table().history_ms)).collect();
         Verdict::all(vec![changes::check(history, &windows), refusals::check(history, &["CURSOR_TRIMMED"])])
     }
 

@@ -182,7 +182,7 @@ async fn add(worker: &mut Worker, doors: &TableAccess, memory: &Memory, key: &st
     let write = increment(key, 1, id);
     let (one, other) = (worker.random.random_range(0..doors.nodes()), worker.random.random_range(0..doors.nodes()));
     let mode = worker.random.random_range(0..4);
-    let patience = DROP_MAX.mul_f64(worker.random.random_range(0.0..1.0));
+    let timeout = DROP_MAX.mul_f64(worker.random.random_range(0.0..1.0));
     let pending = worker.process.invoke_with("add", key, json!(1), with(Extra::new(), "id", name(id)));
     let mut told = Told::default();
     match mode {
@@ -192,7 +192,7 @@ async fn add(worker: &mut Worker, doors: &TableAccess, memory: &Memory, key: &st
             let attempt = bound.attempt();
             let sent = attempt.as_ref().map(|attempt| attempt.write(write.clone()));
             match sent {
-                Some(sent) => match tokio::time::timeout(patience, sent).await {
+                Some(sent) => match tokio::time::timeout(timeout, sent).await {
                     Ok(result) => told.note(result),
                     Err(_) => told.dropped = true,
                 },

@@ -36,7 +36,7 @@ use crate::history::{Process, Stopwatch};
 
 /// Longest wait for a page, if the follower does not disconnect earlier. A page comes every second, even if nothing has
 /// changed.
-const PATIENCE: Duration = Duration::from_secs(8);
+const TIMEOUT: Duration = Duration::from_secs(8);
 /// How long a node waits for changes before it responds.
 const WAIT: Duration = Duration::from_millis(500);
 /// Pause after a request that was not answered.
@@ -98,7 +98,7 @@ pub struct Follower {
 #[derive(Clone, Copy)]
 struct PageBehaviour {
     changes: usize,
-    patience: Duration,
+    timeout: Duration,
     commits: bool,
 }
 
@@ -135,7 +135,7 @@ impl Follower {
         let deadline = Instant::now() + END;
         // Reconnect, so that slow followers read large pages too.
         self.followed = None;
-        let whim = PageBehaviour { changes: MANY, patience: PATIENCE, commits: true };
+        let whim = PageBehaviour { changes: MANY, timeout: TIMEOUT, commits: true };
         while self.page(whim).await.flatten().is_none_or(|proven| proven <= moment) {
             let who = &self.name;
             ensure!(
@@ -154,17 +154,17 @@ impl Follower {
 
     fn whim(&mut self) -> PageBehaviour {
         let random = &mut self.random;
-        let mut whim = PageBehaviour { changes: MANY, patience: PATIENCE, commits: true };
+        let mut whim = PageBehaviour { changes: MANY, timeout: TIMEOUT, commits: true };
         match self.habit {
             Habit::KeepsUp | Habit::Bound(_) => {}
             Habit::Slow => whim.changes = FEW,
             Habit::Reconnects => {
                 whim.changes = random.random_range(1..MANY);
-                whim.patience = Duration::from_millis(random.random_range(2..1_000));
+                whim.timeout = Duration::from_millis(random.random_range(2..1_000));
             }
             Habit::Killed => match random.random_range(0..100) {
                 0..15 => whim.commits = false,
-                15..30 => whim.patience = Duration::from_millis(random.random_range(2..500)),
+                15..30 => whim.timeout = Duration::from_millis(random.random_range(2..500)),
                 _ => {}
             },
         }
@@ -217,7 +217,7 @@ impl Follower {
                         None => changes.follow(),
                     }
                 });
-                let Ok(answer) = timeout(whim.patience, followed.next_page()).await else {
+                let Ok(answer) = timeout(whim.timeout, followed.next_page()).await else {
                     pending.fail("DROPPED");
                     self.followed = None;
                     return None;

@@ -153,11 +153,11 @@ mod tests {
             let (start, ratio, burst) = (now(), 0.1, 5.0);
             let mut budget = RetryBudget::new(ratio, burst, start);
             let (mut at, mut calls, mut retries) = (start, 0u32, 0u32);
-            for (pause_ms, new_calls, wishes) in steps {
+            for (pause_ms, new_calls, attempts) in steps {
                 at += Duration::from_millis(pause_ms);
                 calls += new_calls;
                 (0..new_calls).for_each(|_| budget.earn(at));
-                retries += (0..wishes).filter(|_| budget.try_spend(at)).count() as u32;
+                retries += (0..attempts).filter(|_| budget.try_spend(at)).count() as u32;
                 let allowed = burst + ratio * f64::from(calls) + burst * (at - start).as_secs_f64();
                 prop_assert!(f64::from(retries) <= allowed + 1e-6, "{} > {}", retries, allowed);
             }

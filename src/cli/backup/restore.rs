@@ -31,9 +31,9 @@ use crate::view;
 /// slower.
 const WRITES_MAX: usize = 512;
 /// How long a write may take, retries included: long enough for several elections.
-const WRITE_PATIENCE: Duration = Duration::from_secs(60);
+const WRITE_TIMEOUT: Duration = Duration::from_secs(60);
 /// How long a restored view may take until it is ready.
-const VIEW_PATIENCE: Duration = Duration::from_secs(24 * 60 * 60);
+const VIEW_TIMEOUT: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// Restores tables and views from a backup, into this or another cluster.
 ///
@@ -81,7 +81,7 @@ pub struct Plan<'a> {
 
 struct PlannedTable<'a> {
     name: String,
-    wish: NewTable,
+    new_table: NewTable,
     /// The backups that contain the table, oldest first.
     chain: Vec<(&'a Backup, &'a Table)>,
 }
@@ -184,7 +184,7 @@ impl<'a> Plan<'a> {
                     table.name, first.manifest.time
                 )));
             }
-            tables.push(PlannedTable { wish: table.settings.new_table(&name, shards)?, name, chain });
+            tables.push(PlannedTable { new_table: table.settings.new_table(&name, shards)?, name, chain });
         }
         let named = |view: &'a View| Some((view, new_name(&view.name)?));
         let views: Vec<_> = backup.manifest.views.iter().filter_map(named).collect();
@@ -223,7 +223,7 @@ impl<'a> Plan<'a> {
         bar.enable_steady_tick(Duration::from_millis(200));
         let mut restored = BTreeMap::new();
         for table in &self.tables {
-            create(client, &table.wish).await?;
+            create(client, &table.new_table).await?;
             let written = self.write_rows(table, client, reader, &bar).await.map_err(|stop| {
                 let advice = format!("{} is incomplete: drop it, then restore again", table.name);
                 Stop { message: format!("{}\n{advice}", stop.message), ..stop }
@@ -232,20 +232,20 @@ impl<'a> Plan<'a> {
         }
         bar.finish_and_clear();
         for (view, name) in &self.views {
-            let wish = NewView {
+            let request = NewView {
                 replication: asked_voters(view.replication),
                 history_ms: Some(view.history_ms),
                 ..NewView::of(&renamed(&view.definition, name, &self.names).to_string())
             };
-            let created = match client.admin().create_view(wish.clone()).await {
+            let created = match client.admin().create_view(request.clone()).await {
                 Err(error) if error.reason == Reason::NotEnoughNodes => {
                     tell_of_few_nodes(name);
-                    client.admin().create_view(NewView { replication: None, ..wish }).await
+                    client.admin().create_view(NewView { replication: None, ..request }).await
                 }
                 created => created,
             };
             let created = created.map_err(|error| Stop::from(error).about(name))?;
-            let ready = view::wait_until_ready(client, created, VIEW_PATIENCE, deadline).await?;
+            let ready = view::wait_until_ready(client, created, VIEW_TIMEOUT, deadline).await?;
             if ready.state != ViewState::Ready {
                 let message = format!("the view {name} is still being built: `trivet view describe {name}` says why");
                 return Err(Stop { exit: Exit::Unavailable, message });
@@ -263,7 +263,7 @@ impl<'a> Plan<'a> {
     ) -> Ended<Content> {
         let moment = self.as_of.unwrap_or(self.backup.version);
         let changed = newest_changes(&table.chain, reader, moment).await?;
-        let (target, clock) = (client.table(table.name.as_str()).within(WRITE_PATIENCE), Clock::system());
+        let (target, clock) = (client.table(table.name.as_str()).within(WRITE_TIMEOUT), Clock::system());
         let mut in_flight = FuturesUnordered::new();
         let mut content = Content::default();
         for (backup, entry) in &table.chain {
@@ -304,11 +304,11 @@ impl<'a> Plan<'a> {
 
 /// Creates a table. If the cluster has too few nodes for the replicas that the table had, the table gets the default
 /// number, which grows with the cluster.
-async fn create(client: &Client, wish: &NewTable) -> Ended<()> {
-    match client.admin().create_table(wish.clone()).await {
+async fn create(client: &Client, new_table: &NewTable) -> Ended<()> {
+    match client.admin().create_table(new_table.clone()).await {
         Err(error) if error.reason == Reason::NotEnoughNodes => {
-            tell_of_few_nodes(&wish.name);
-            let fewer = NewTable { replication: None, read_replicas: 0, read_replica_zone: None, ..wish.clone() };
+            tell_of_few_nodes(&new_table.name);
+            let fewer = NewTable { replication: None, read_replicas: 0, read_replica_zone: None, ..new_table.clone() };
             client.admin().create_table(fewer).await?;
         }
         created => drop(created?),

@@ -29,7 +29,7 @@ const REST_FACTOR: u32 = 2;
 /// Rows or changes requested per page.
 const PAGE_ROWS: usize = 4_096;
 /// How long a page may take, retries included: long enough for several elections.
-const PAGE_PATIENCE: Duration = Duration::from_secs(60);
+const PAGE_TIMEOUT: Duration = Duration::from_secs(60);
 /// Interval at which pages without changes are returned.
 const CHANGES_STEP: Duration = Duration::from_millis(100);
 /// How often the progress is saved. An interrupted run repeats at most the work of this time.
@@ -358,7 +358,7 @@ impl Run<'_> {
         let cursor = cursor.unwrap_or_else(|| ScanCursor { next: start }.encode(&layout, &bounds, false));
         let level = ReadLevel::AsOf(self.version);
         let request = ScanRequest { rows_max: PAGE_ROWS, cursor: Some(cursor), level, ..ScanRequest::default() };
-        let table = self.client.table(name.as_str()).read_from(ReadFrom::LeastLoaded).within(PAGE_PATIENCE);
+        let table = self.client.table(name.as_str()).read_from(ReadFrom::LeastLoaded).within(PAGE_TIMEOUT);
         let mut scan = table.scan_with(request);
         let mut file = Writer::new().map_err(Stop::from)?;
         loop {

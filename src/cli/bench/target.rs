@@ -4,7 +4,7 @@
 
 use trivet_base::types::{Action, Error, Operation, ReadLevel, ScanBounds, Test, Write};
 use trivet_client::Table;
-use trivet_client::orders::{ListWish, Orders};
+use trivet_client::orders::{ListParams, Orders};
 
 #[cfg(feature = "peers")]
 use super::etcd::Etcd;
@@ -89,14 +89,14 @@ impl Trivet {
             }
             Op::List(user) => {
                 let (orders, level) = &self.orders;
-                let wish = ListWish {
+                let params = ListParams {
                     user_id: String::from_utf8_lossy(&user).into_owned(),
                     statuses: Vec::new(),
                     page_size: LIST_ORDERS,
                     page_token: None,
                     level: *level,
                 };
-                orders.list(&wish).await?;
+                orders.list(&params).await?;
                 Ok(Done::Effect)
             }
         }

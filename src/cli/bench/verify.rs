@@ -31,7 +31,7 @@ use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 
 /// How long to keep trying to read keys back. A cluster that has just restarted may still have to elect leaders.
-const READ_BACK_PATIENCE: Duration = Duration::from_secs(60);
+const READ_BACK_TIMEOUT: Duration = Duration::from_secs(60);
 /// Pause between two attempts to read a key back.
 const READ_BACK_PAUSE: Duration = Duration::from_millis(200);
 /// Number of keys read back concurrently.
@@ -344,7 +344,7 @@ async fn check(path: &Path, global: &Global) -> Ended<Verdict> {
         ..Verdict::default()
     };
     let clock = Clock::system();
-    let until = clock.now() + READ_BACK_PATIENCE;
+    let until = clock.now() + READ_BACK_TIMEOUT;
     let keys = oracle.puts.keys().map(|key| (key, true)).chain(oracle.counts.keys().map(|key| (key, false)));
     let reads = keys.map(|(key, is_put)| {
         let (table, clock) = (table.clone(), clock.clone());

@@ -111,8 +111,8 @@ impl Global {
     /// Connects to the cluster for work that can wait. With the default `--deadline`, each call may take 60 s, because
     /// an overloaded cluster refuses such work first.
     pub async fn connect_for_bulk(&self) -> Ended<Client> {
-        let patience = if self.deadline == DEADLINE_DEFAULT { BULK_DEADLINE } else { self.deadline };
-        let client = self.connect_with(Options { deadline: patience, ..Options::default() }).await?;
+        let timeout = if self.deadline == DEADLINE_DEFAULT { BULK_DEADLINE } else { self.deadline };
+        let client = self.connect_with(Options { deadline: timeout, ..Options::default() }).await?;
         Ok(client.class(self.class.unwrap_or(Class::Bulk)))
     }
 
@@ -128,8 +128,8 @@ impl Global {
         let options = Options { admin_deadline: options.admin_deadline.max(self.deadline), tls, token, ..options };
         let endpoints: Vec<String> = self.endpoints.iter().filter(|endpoint| !endpoint.is_empty()).cloned().collect();
         let (clock, quiet) = (Clock::system(), self.deadline.min(QUIET_MAX));
-        let connect = async |patience| {
-            let client = Client::connect_within(&endpoints, options.clone(), clock.clone(), patience).await?;
+        let connect = async |timeout| {
+            let client = Client::connect_within(&endpoints, options.clone(), clock.clone(), timeout).await?;
             let client = self.class.map_or_else(|| client.clone(), |class| client.class(class));
             Ok::<_, Error>(
                 self.on_behalf_of.as_ref().map_or_else(|| client.clone(), |user| client.on_behalf_of(&**user)),

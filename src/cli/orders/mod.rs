@@ -9,8 +9,8 @@ use clap::Subcommand;
 use trivet_base::runtime::random_u64;
 use trivet_base::types::{Kind, Timestamp};
 use trivet_client::orders::schema::{self, SetUp};
-use trivet_client::orders::{ARCHIVE_LIMIT_MAX, Amount, ArchiveWish, Archived, Item, Move, NewOrder, Orders, Status};
-use trivet_client::orders::{Submission, TransitionWish};
+use trivet_client::orders::{ARCHIVE_LIMIT_MAX, Amount, ArchiveParams, Archived, Item, Move, NewOrder, Orders, Status};
+use trivet_client::orders::{Submission, TransitionParams};
 
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
@@ -166,8 +166,8 @@ pub async fn connect(global: &Global) -> Ended<Orders> {
 }
 
 async fn setup(args: Setup, global: &Global) -> Ended {
-    let wish = SetUp { shards: args.shards.unwrap_or(0), dry_run: args.dry_run };
-    let made = schema::set_up(&global.connect().await?, &wish).await?;
+    let params = SetUp { shards: args.shards.unwrap_or(0), dry_run: args.dry_run };
+    let made = schema::set_up(&global.connect().await?, &params).await?;
     if global.json() {
         say!("{}", render::set_up_json(&made));
     } else {
@@ -218,8 +218,8 @@ async fn create(args: Create, global: &Global) -> Ended {
 async fn transition(args: Transition, global: &Global) -> Ended {
     let id = request_id(args.request);
     let step = Move { to: args.to, who: args.who, note: args.note, request_id: id.clone() };
-    let wish = TransitionWish { order_id: args.order, step, if_version: args.if_version };
-    let answer = with_request(connect(global).await?.transition(&wish).await, &id)?;
+    let params = TransitionParams { order_id: args.order, step, if_version: args.if_version };
+    let answer = with_request(connect(global).await?.transition(&params).await, &id)?;
     if global.json() {
         say!("{}", render::moved_json(&answer)?);
     } else {
@@ -232,15 +232,15 @@ async fn transition(args: Transition, global: &Global) -> Ended {
 
 async fn archive(args: Archive, global: &Global) -> Ended {
     let orders = connect(global).await?;
-    let mut wish = ArchiveWish { older_than: args.older_than, dry_run: args.dry_run, ..ArchiveWish::default() };
+    let mut params = ArchiveParams { older_than: args.older_than, dry_run: args.dry_run, ..ArchiveParams::default() };
     let mut all = Archived::default();
     loop {
         let left = args.limit.map_or(u64::MAX, |limit| limit.saturating_sub(all.order_ids.len() as u64));
         if left == 0 {
             break;
         }
-        wish.limit = u32::try_from(left).unwrap_or(ARCHIVE_LIMIT_MAX).min(ARCHIVE_LIMIT_MAX);
-        let done = orders.archive(&wish).await.map_err(|error| {
+        params.limit = u32::try_from(left).unwrap_or(ARCHIVE_LIMIT_MAX).min(ARCHIVE_LIMIT_MAX);
+        let done = orders.archive(&params).await.map_err(|error| {
             // The orders archived before the error stay archived, so the message says how many there are.
             let stop = Stop::from(error);
             if all.order_ids.is_empty() {
@@ -256,8 +256,8 @@ async fn archive(args: Archive, global: &Global) -> Ended {
         all.changed += done.changed;
         all.unreadable += done.unreadable;
         all.page_token = done.page_token;
-        wish.page_token.clone_from(&all.page_token);
-        if wish.page_token.is_none() {
+        params.page_token.clone_from(&all.page_token);
+        if params.page_token.is_none() {
             break;
         }
     }

@@ -1,7 +1,7 @@
 //! The subcommands of `trivet order` that read: get, trace, list, stats, product.
 
 use trivet_base::types::ReadLevel;
-use trivet_client::orders::{ListWish, PAGE_SIZE_MAX, Status};
+use trivet_client::orders::{ListParams, PAGE_SIZE_MAX, Status};
 
 use super::render;
 use crate::common::exit::{Ended, Exit, Stop};
@@ -116,17 +116,17 @@ pub async fn trace(args: Trace, global: &Global) -> Ended {
 /// Runs `order list`.
 pub async fn list(args: List, global: &Global) -> Ended {
     let orders = super::connect(global).await?;
-    let mut wish = ListWish {
+    let mut params = ListParams {
         user_id: args.user,
         statuses: args.status,
         page_token: args.page.as_deref().map(text::unhex).transpose().map_err(Stop::usage)?,
         level: args.freshness.level,
-        ..ListWish::default()
+        ..ListParams::default()
     };
     let (mut shown, mut unreadable) = (0, 0);
     loop {
-        wish.page_size = u32::try_from(args.limit - shown).unwrap_or(PAGE_SIZE_MAX).min(PAGE_SIZE_MAX);
-        let answer = orders.list(&wish).await?;
+        params.page_size = u32::try_from(args.limit - shown).unwrap_or(PAGE_SIZE_MAX).min(PAGE_SIZE_MAX);
+        let answer = orders.list(&params).await?;
         if global.json() {
             say_text!("{}", render::listed_json(&answer)?);
         } else {
@@ -134,8 +134,8 @@ pub async fn list(args: List, global: &Global) -> Ended {
         }
         shown += answer.body.orders.len() as u64;
         unreadable += answer.body.unreadable;
-        wish.page_token.clone_from(&answer.body.page_token);
-        let Some(token) = &wish.page_token else {
+        params.page_token.clone_from(&answer.body.page_token);
+        let Some(token) = &params.page_token else {
             if !global.json() {
                 say!("{}, {}", text::count(shown, "order"), render::age(&answer.header));
             }

@@ -15,36 +15,36 @@ use super::unary::{CallKind, plain, timed};
 impl Connection {
     /// Returns the identity that the node sees.
     pub async fn who_am_i(&self, deadline: Instant) -> Result<WhoAmIResponse> {
-        let (channel, patience) = self.channel(deadline).await?;
-        plain(AuthClient::new(channel).who_am_i(timed(v1::WhoAmIRequest {}, patience)).await, CallKind::Read)
+        let (channel, timeout) = self.channel(deadline).await?;
+        plain(AuthClient::new(channel).who_am_i(timed(v1::WhoAmIRequest {}, timeout)).await, CallKind::Read)
     }
 
     /// Returns all roles, users and tokens.
     pub async fn list_access(&self, deadline: Instant) -> Result<AccessList> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut auth = AuthClient::new(channel).max_decoding_message_size(RESPONSE_BYTES_MAX);
-        plain(auth.list(timed(v1::ListAccessRequest {}, patience)).await, CallKind::Read)
+        plain(auth.list(timed(v1::ListAccessRequest {}, timeout)).await, CallKind::Read)
     }
 
     /// Changes a role, a user, a token or a setting.
     pub async fn change_access(&self, change: AccessChange, deadline: Instant) -> Result<IssuedToken> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         plain(
-            AuthClient::new(channel).change(timed(v1::AccessChange { change: Some(change) }, patience)).await,
+            AuthClient::new(channel).change(timed(v1::AccessChange { change: Some(change) }, timeout)).await,
             CallKind::Write,
         )
     }
 
     /// Returns the callers without an identity.
     pub async fn callers(&self, deadline: Instant) -> Result<CallersResponse> {
-        let (channel, patience) = self.channel(deadline).await?;
-        plain(AuthClient::new(channel).callers(timed(v1::CallersRequest {}, patience)).await, CallKind::Read)
+        let (channel, timeout) = self.channel(deadline).await?;
+        plain(AuthClient::new(channel).callers(timed(v1::CallersRequest {}, timeout)).await, CallKind::Read)
     }
 
     /// Revokes the token of this connection if a login has issued it.
     pub async fn logout(&self, deadline: Instant) -> Result<()> {
-        let (channel, patience) = self.channel(deadline).await?;
-        plain(AuthClient::new(channel).logout(timed(v1::LogoutRequest {}, patience)).await, CallKind::Write).map(drop)
+        let (channel, timeout) = self.channel(deadline).await?;
+        plain(AuthClient::new(channel).logout(timed(v1::LogoutRequest {}, timeout)).await, CallKind::Write).map(drop)
     }
 
     /// Logs in at one node. This needs a connection without a pipelined stream, which requires an identity.

@@ -56,7 +56,7 @@ pub(crate) struct Seen {
     pub(crate) table: String,
     pub(crate) request: Request,
     pub(crate) forwarded: bool,
-    pub(crate) patience: Option<Duration>,
+    pub(crate) timeout: Option<Duration>,
     pub(crate) importance: Importance,
 }
 
@@ -218,7 +218,7 @@ impl Mind {
         let importance = Importance::Metadata(text(CLASS_HEADER), text(USER_HEADER));
         let decoded = question.into_inner().decode(&Limits::default());
         let (table, request) = decoded.map_err(|error| to_status(&error))?;
-        let result = match self.act(Seen { table, request, forwarded: false, patience: None, importance }) {
+        let result = match self.act(Seen { table, request, forwarded: false, timeout: None, importance }) {
             Act::Answer(result) => result,
             Act::Later(pause, result) => {
                 trivet_base::runtime::sleep(pause).await;
@@ -321,7 +321,7 @@ impl Kv for Mind {
                             table,
                             request,
                             forwarded: call.forwarded,
-                            patience: call.patience,
+                            timeout: call.patience,
                             importance: Importance::Rank(call.rank),
                         }),
                         Err(error) => Act::Answer(Err(error)),
@@ -501,9 +501,9 @@ fn view(name: &str) -> ViewDetails {
 #[tonic::async_trait]
 impl View for Mind {
     async fn create(&self, asked: Message<v1::CreateViewRequest>) -> Result<Reply<v1::ViewInfo>, Status> {
-        let wish = asked.into_inner();
-        let view = view(&wish.definition);
-        if !wish.dry_run {
+        let request = asked.into_inner();
+        let view = view(&request.definition);
+        if !request.dry_run {
             let mut topology = self.topology.lock();
             let topology = topology.as_mut().ok_or_else(|| Status::unavailable("no topology yet"))?;
             topology.revision += 1;
@@ -521,16 +521,16 @@ impl View for Mind {
     }
 
     async fn pause(&self, asked: Message<v1::PauseViewRequest>) -> Result<Reply<v1::ViewInfo>, Status> {
-        let wish = asked.into_inner();
-        let state = if wish.paused { ViewState::Paused } else { ViewState::Ready };
-        Ok(Reply::new(ViewDetails { state, ..view(&wish.name) }.into()))
+        let request = asked.into_inner();
+        let state = if request.paused { ViewState::Paused } else { ViewState::Ready };
+        Ok(Reply::new(ViewDetails { state, ..view(&request.name) }.into()))
     }
 
     async fn verify(&self, asked: Message<v1::VerifyViewRequest>) -> Result<Reply<v1::VerifyViewResponse>, Status> {
-        let wish = asked.into_inner();
-        let repaired = u64::from(wish.repair);
+        let request = asked.into_inner();
+        let repaired = u64::from(request.repair);
         Ok(Reply::new(
-            ViewVerification { rows: wish.shard.unwrap_or(9), other: 1, repaired, ..Default::default() }.into(),
+            ViewVerification { rows: request.shard.unwrap_or(9), other: 1, repaired, ..Default::default() }.into(),
         ))
     }
 }

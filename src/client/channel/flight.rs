@@ -20,7 +20,7 @@ use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Clock, Instant};
 use trivet_base::types::{Class, Error, Rank, Reason, Result};
 use trivet_wire::proto::v1;
-use trivet_wire::{encode_patience, waits_for_changes};
+use trivet_wire::{encode_timeout, waits_for_changes};
 
 use super::queue::{Queue, Queued};
 use crate::metrics;
@@ -474,7 +474,7 @@ impl Stream for Calls {
             }
             waiter.sent = Some(heard);
             // The node learns how much time is left now, not when the call was queued.
-            call.deadline_ms = encode_patience(waiter.deadline.saturating_duration_since(now));
+            call.deadline_ms = encode_timeout(waiter.deadline.saturating_duration_since(now));
             state.queued -= 1;
             if waits_for_changes(&call) {
                 state.polls.insert(call.id);

@@ -197,13 +197,13 @@ impl Connection {
         caller: Caller<'_>,
     ) -> Result<Response> {
         let link = self.started();
-        let patience = deadline.saturating_duration_since(link.clock.now());
-        if patience.is_zero() {
+        let timeout = deadline.saturating_duration_since(link.clock.now());
+        if timeout.is_zero() {
             return Err(late(link));
         }
         let weight = weigh(request)?;
         let write = matches!(request, Request::Write(_));
-        let mut call = wire::encode_call(0, table, request, patience, forwarded);
+        let mut call = wire::encode_call(0, table, request, timeout, forwarded);
         call.rank = caller.rank.number().into();
         call.user = caller.user.map(str::to_owned).unwrap_or_default();
         if let Some(trace) = caller.trace.copied().or_else(Stopwatch::current_trace) {

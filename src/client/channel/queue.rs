@@ -147,8 +147,8 @@ impl Queue {
 
 fn is_late(queue: &VecDeque<Queued>, now: Instant) -> bool {
     queue.front().is_some_and(|oldest| {
-        let patience = oldest.deadline.saturating_duration_since(oldest.since);
-        oldest.deadline.saturating_duration_since(now) < patience / 2
+        let timeout = oldest.deadline.saturating_duration_since(oldest.since);
+        oldest.deadline.saturating_duration_since(now) < timeout / 2
     })
 }
 

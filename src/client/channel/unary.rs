@@ -49,25 +49,25 @@ impl Connection {
         deadline: Instant,
     ) -> Result<Response> {
         weigh(request)?;
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let kind = if matches!(request, Request::Write(_)) { CallKind::Write } else { CallKind::Read };
-        let call = encode_call(0, table, request, patience, false).call;
+        let call = encode_call(0, table, request, timeout, false).call;
         let mut kv = sized(KvClient::new(channel));
         ::metrics::counter!(metrics::CALLS).increment(1);
         match call {
-            Some(Call::Get(question)) => plain(kv.get(data(question, patience, origin)?).await, kind)?.try_into(),
+            Some(Call::Get(question)) => plain(kv.get(data(question, timeout, origin)?).await, kind)?.try_into(),
             Some(Call::BatchGet(question)) => {
-                plain(kv.batch_get(data(question, patience, origin)?).await, kind)?.try_into()
+                plain(kv.batch_get(data(question, timeout, origin)?).await, kind)?.try_into()
             }
-            Some(Call::Write(question)) => plain(kv.batch(data(question, patience, origin)?).await, kind)?.try_into(),
+            Some(Call::Write(question)) => plain(kv.batch(data(question, timeout, origin)?).await, kind)?.try_into(),
             Some(Call::ScanPage(question)) => {
-                plain(kv.scan_page(data(question, patience, origin)?).await, kind)?.try_into()
+                plain(kv.scan_page(data(question, timeout, origin)?).await, kind)?.try_into()
             }
             Some(Call::History(question)) => {
-                plain(kv.history(data(question, patience, origin)?).await, kind)?.try_into()
+                plain(kv.history(data(question, timeout, origin)?).await, kind)?.try_into()
             }
             Some(Call::Changes(question)) => {
-                plain(kv.changes_page(data(question, patience, origin)?).await, kind)?.try_into()
+                plain(kv.changes_page(data(question, timeout, origin)?).await, kind)?.try_into()
             }
             None => Err(Error::internal("the request was not encoded as a call")),
         }
@@ -75,9 +75,9 @@ impl Connection {
 
     /// Returns the topology by which clients route requests, as this node knows it.
     pub async fn topology(&self, deadline: Instant) -> Result<Topology> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
-        let mut answer = plain(cluster.topology(timed(v1::TopologyRequest {}, patience)).await, CallKind::Read)?;
+        let mut answer = plain(cluster.topology(timed(v1::TopologyRequest {}, timeout)).await, CallKind::Read)?;
         if let Some(rules) = answer.rules.take() {
             self.link().rules.learn(rules.into());
         }
@@ -86,38 +86,38 @@ impl Connection {
 
     /// Returns the state of the cluster as this node sees it.
     pub async fn status(&self, deadline: Instant) -> Result<ClusterStatus> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
-        plain(cluster.status(timed(v1::StatusRequest {}, patience)).await, CallKind::Read)?.try_into()
+        plain(cluster.status(timed(v1::StatusRequest {}, timeout)).await, CallKind::Read)?.try_into()
     }
 
     /// Returns the latest slow calls of all nodes: see [`Admin::slow_calls`](crate::Admin::slow_calls).
     pub async fn slow_calls(&self, last: std::time::Duration, limit: u32, deadline: Instant) -> Result<SlowCalls> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let question = v1::SlowCallsRequest { last_ms: u64::try_from(last.as_millis()).unwrap_or(u64::MAX), limit };
-        of_newer_build(cluster(channel).slow_calls(timed(question, patience)).await).map(Into::into)
+        of_newer_build(cluster(channel).slow_calls(timed(question, timeout)).await).map(Into::into)
     }
 
     /// Returns the load of every table and view.
     pub async fn table_loads(&self, deadline: Instant) -> Result<TableLoads> {
-        let (channel, patience) = self.channel(deadline).await?;
-        of_newer_build(cluster(channel).table_loads(timed(v1::TableLoadsRequest {}, patience)).await).map(Into::into)
+        let (channel, timeout) = self.channel(deadline).await?;
+        of_newer_build(cluster(channel).table_loads(timed(v1::TableLoadsRequest {}, timeout)).await).map(Into::into)
     }
 
     /// Returns a shard as its leader sees it.
     pub async fn describe_shard(&self, shard: ShardId, deadline: Instant) -> Result<ShardDetails> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
         let question = v1::DescribeShardRequest { shard: shard.0 };
-        Ok(plain(cluster.describe_shard(timed(question, patience)).await, CallKind::Read)?.into())
+        Ok(plain(cluster.describe_shard(timed(question, timeout)).await, CallKind::Read)?.into())
     }
 
     /// Returns the checksums of a shard's replicas.
     pub async fn checksum(&self, shard: ShardId, deadline: Instant) -> Result<ChecksumReport> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
         let question = v1::ChecksumRequest { shard: shard.0 };
-        Ok(plain(cluster.checksum(timed(question, patience)).await, CallKind::Read)?.into())
+        Ok(plain(cluster.checksum(timed(question, timeout)).await, CallKind::Read)?.into())
     }
 
     /// Splits a shard.
@@ -128,10 +128,10 @@ impl Connection {
         dry_run: bool,
         deadline: Instant,
     ) -> Result<SplitReport> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
         let question = v1::SplitShardRequest { shard: shard.0, at: at.encode(), dry_run };
-        plain(cluster.split_shard(timed(question, patience)).await, CallKind::Write)?.try_into()
+        plain(cluster.split_shard(timed(question, timeout)).await, CallKind::Write)?.try_into()
     }
 
     /// Requests that shard `left` absorbs the adjacent shard `right`.
@@ -142,10 +142,10 @@ impl Connection {
         dry_run: bool,
         deadline: Instant,
     ) -> Result<ShardDetails> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
         let question = v1::MergeShardsRequest { left: left.0, right: right.0, dry_run };
-        let answer = plain(cluster.merge_shards(timed(question, patience)).await, CallKind::Write)?;
+        let answer = plain(cluster.merge_shards(timed(question, timeout)).await, CallKind::Write)?;
         answer.shard.map(Into::into).ok_or_else(|| {
             Error::internal("the response has no shard; check that client and server versions are compatible")
         })
@@ -160,10 +160,10 @@ impl Connection {
         dry_run: bool,
         deadline: Instant,
     ) -> Result<ShardDetails> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
         let question = v1::MoveShardRequest { shard: shard.0, from_node: from.0, to_node: to.0, dry_run };
-        let answer = plain(cluster.move_shard(timed(question, patience)).await, CallKind::Write)?;
+        let answer = plain(cluster.move_shard(timed(question, timeout)).await, CallKind::Write)?;
         answer.shard.map(Into::into).ok_or_else(|| {
             Error::internal("the response has no shard; check that client and server versions are compatible")
         })
@@ -171,17 +171,17 @@ impl Connection {
 
     /// Returns how evenly data and load are distributed, which shards are moving, and what the balancer will move next.
     pub async fn balance(&self, deadline: Instant) -> Result<BalanceReport> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
-        Ok(plain(cluster.balance(timed(v1::BalanceRequest {}, patience)).await, CallKind::Read)?.into())
+        Ok(plain(cluster.balance(timed(v1::BalanceRequest {}, timeout)).await, CallKind::Read)?.into())
     }
 
     /// Pauses or resumes automatic balancing.
     pub async fn set_balancing(&self, paused: bool, deadline: Instant) -> Result<()> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
-        let wish = v1::SetBalancingRequest { paused };
-        plain(cluster.set_balancing(timed(wish, patience)).await, CallKind::Write).map(|_| ())
+        let request = v1::SetBalancingRequest { paused };
+        plain(cluster.set_balancing(timed(request, timeout)).await, CallKind::Write).map(|_| ())
     }
 
     /// Sets the desired state of a node: `serving`, `spare` or `draining`.
@@ -192,130 +192,130 @@ impl Connection {
         dry_run: bool,
         deadline: Instant,
     ) -> Result<BalanceReport> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
-        let wish = v1::SetStandingRequest { node: node.0, standing: standing.to_owned(), dry_run };
-        Ok(plain(cluster.set_standing(timed(wish, patience)).await, CallKind::Write)?.into())
+        let request = v1::SetStandingRequest { node: node.0, standing: standing.to_owned(), dry_run };
+        Ok(plain(cluster.set_standing(timed(request, timeout)).await, CallKind::Write)?.into())
     }
 
     /// Removes a node from the cluster. The node must hold no replica except that of the catalog.
     pub async fn decommission(&self, node: NodeId, dry_run: bool, deadline: Instant) -> Result<()> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
-        let wish = v1::DecommissionRequest { node: node.0, dry_run };
-        plain(cluster.decommission(timed(wish, patience)).await, CallKind::Write).map(|_| ())
+        let request = v1::DecommissionRequest { node: node.0, dry_run };
+        plain(cluster.decommission(timed(request, timeout)).await, CallKind::Write).map(|_| ())
     }
 
     /// Raises the feature level of the cluster.
     pub async fn upgrade(&self, dry_run: bool, deadline: Instant) -> Result<LevelReport> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
-        Ok(plain(cluster.upgrade(timed(v1::UpgradeRequest { dry_run }, patience)).await, CallKind::Write)?.into())
+        Ok(plain(cluster.upgrade(timed(v1::UpgradeRequest { dry_run }, timeout)).await, CallKind::Write)?.into())
     }
 
     /// Keeps the history of tables for a backup.
     pub async fn hold_history(&self, hold: HistoryHold, deadline: Instant) -> Result<()> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
-        plain(cluster.hold_history(timed(hold.into(), patience)).await, CallKind::Write).map(|_| ())
+        plain(cluster.hold_history(timed(hold.into(), timeout)).await, CallKind::Write).map(|_| ())
     }
 
     /// Changes the rules, or observes what new ones would do.
     pub async fn apply_rules(&self, change: RulesChange, deadline: Instant) -> Result<RulesReport> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let kind = if change.dry_run { CallKind::Read } else { CallKind::Write };
-        Ok(plain(rules(channel).apply(timed(change.into(), patience)).await, kind)?.into())
+        Ok(plain(rules(channel).apply(timed(change.into(), timeout)).await, kind)?.into())
     }
 
     /// Returns the rules that this node follows.
     pub async fn list_rules(&self, deadline: Instant) -> Result<RuleSet> {
-        let (channel, patience) = self.channel(deadline).await?;
-        Ok(plain(rules(channel).list(timed(v1::ListRulesRequest {}, patience)).await, CallKind::Read)?.into())
+        let (channel, timeout) = self.channel(deadline).await?;
+        Ok(plain(rules(channel).list(timed(v1::ListRulesRequest {}, timeout)).await, CallKind::Read)?.into())
     }
 
     /// Transfers the leadership of a shard to its voter on node `to`.
     pub async fn transfer_leader(&self, shard: ShardId, to: NodeId, deadline: Instant) -> Result<()> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
         let question = v1::TransferLeaderRequest { shard: shard.0, to_node: to.0 };
-        plain(cluster.transfer_leader(timed(question, patience)).await, CallKind::Write).map(|_| ())
+        plain(cluster.transfer_leader(timed(question, timeout)).await, CallKind::Write).map(|_| ())
     }
 
     /// Creates a table.
     pub async fn create_table(&self, table: NewTable, deadline: Instant) -> Result<TableDetails> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut tables = tables(channel);
-        plain(tables.create(timed(table.encode(), patience)).await, CallKind::Write)?.try_into()
+        plain(tables.create(timed(table.encode(), timeout)).await, CallKind::Write)?.try_into()
     }
 
     /// Drops a table.
     pub async fn drop_table(&self, name: &str, dry_run: bool, deadline: Instant) -> Result<()> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut tables = tables(channel);
         let question = v1::DropTableRequest { name: name.to_owned(), dry_run };
-        plain(tables.drop(timed(question, patience)).await, CallKind::Write).map(|_| ())
+        plain(tables.drop(timed(question, timeout)).await, CallKind::Write).map(|_| ())
     }
 
     /// Changes a table.
     pub async fn alter_table(&self, change: TableChange, deadline: Instant) -> Result<TableDetails> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut tables = tables(channel);
-        plain(tables.alter(timed(change.into(), patience)).await, CallKind::Write)?.try_into()
+        plain(tables.alter(timed(change.into(), timeout)).await, CallKind::Write)?.try_into()
     }
 
     /// Empties a table.
     pub async fn truncate_table(&self, name: &str, dry_run: bool, deadline: Instant) -> Result<TableDetails> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut tables = tables(channel);
         let question = v1::TruncateTableRequest { name: name.to_owned(), dry_run };
-        plain(tables.truncate(timed(question, patience)).await, CallKind::Write)?.try_into()
+        plain(tables.truncate(timed(question, timeout)).await, CallKind::Write)?.try_into()
     }
 
     /// Returns a table with its shards.
     pub async fn describe_table(&self, name: &str, deadline: Instant) -> Result<TableDetails> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut tables = tables(channel);
         let question = v1::DescribeTableRequest { name: name.to_owned() };
-        plain(tables.describe(timed(question, patience)).await, CallKind::Read)?.try_into()
+        plain(tables.describe(timed(question, timeout)).await, CallKind::Read)?.try_into()
     }
 
     /// Returns all tables.
     pub async fn list_tables(&self, deadline: Instant) -> Result<Vec<TableDetails>> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut tables = tables(channel);
-        let answer = plain(tables.list(timed(v1::ListTablesRequest::default(), patience)).await, CallKind::Read)?;
+        let answer = plain(tables.list(timed(v1::ListTablesRequest::default(), timeout)).await, CallKind::Read)?;
         answer.tables.into_iter().map(TryInto::try_into).collect()
     }
 
     /// Creates a view.
     pub async fn create_view(&self, view: NewView, deadline: Instant) -> Result<ViewDetails> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut views = views(channel);
-        plain(views.create(timed(view.encode(), patience)).await, CallKind::Write)?.try_into()
+        plain(views.create(timed(view.encode(), timeout)).await, CallKind::Write)?.try_into()
     }
 
     /// Returns a view and the sources that it lags behind.
     pub async fn describe_view(&self, name: &str, deadline: Instant) -> Result<ViewDetails> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut views = views(channel);
         let question = v1::DescribeViewRequest { name: name.to_owned() };
-        plain(views.describe(timed(question, patience)).await, CallKind::Read)?.try_into()
+        plain(views.describe(timed(question, timeout)).await, CallKind::Read)?.try_into()
     }
 
     /// Returns all views.
     pub async fn list_views(&self, deadline: Instant) -> Result<Vec<ViewDetails>> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut views = views(channel);
-        let answer = plain(views.list(timed(v1::ListViewsRequest::default(), patience)).await, CallKind::Read)?;
+        let answer = plain(views.list(timed(v1::ListViewsRequest::default(), timeout)).await, CallKind::Read)?;
         answer.views.into_iter().map(TryInto::try_into).collect()
     }
 
     /// Pauses or resumes the maintenance of a view.
     pub async fn pause_view(&self, name: &str, paused: bool, deadline: Instant) -> Result<ViewDetails> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut views = views(channel);
-        let wish = v1::PauseViewRequest { name: name.to_owned(), paused };
-        plain(views.pause(timed(wish, patience)).await, CallKind::Write)?.try_into()
+        let request = v1::PauseViewRequest { name: name.to_owned(), paused };
+        plain(views.pause(timed(request, timeout)).await, CallKind::Write)?.try_into()
     }
 
     /// Compares a view, or one of its shards, with the sources, and corrects differing rows if `repair` is true.
@@ -326,19 +326,19 @@ impl Connection {
         repair: bool,
         deadline: Instant,
     ) -> Result<ViewVerification> {
-        let (channel, patience) = self.channel(deadline).await?;
+        let (channel, timeout) = self.channel(deadline).await?;
         let mut views = views(channel);
-        let wish = v1::VerifyViewRequest { name: name.to_owned(), shard: shard.map(|shard| shard.0), repair };
+        let request = v1::VerifyViewRequest { name: name.to_owned(), shard: shard.map(|shard| shard.0), repair };
         let kind = if repair { CallKind::Write } else { CallKind::Read };
-        plain(views.verify(timed(wish, patience)).await, kind)?.try_into()
+        plain(views.verify(timed(request, timeout)).await, kind)?.try_into()
     }
 
     /// Waits for the channel. Returns it with the time that remains until the deadline.
     pub(super) async fn channel(&self, deadline: Instant) -> Result<(Channel, std::time::Duration)> {
         let link = self.started();
         let channel = link.channel(deadline).await?;
-        let patience = deadline.saturating_duration_since(link.clock.now());
-        if patience.is_zero() { Err(late(link)) } else { Ok((channel, patience)) }
+        let timeout = deadline.saturating_duration_since(link.clock.now());
+        if timeout.is_zero() { Err(late(link)) } else { Ok((channel, timeout)) }
     }
 }
 
@@ -359,8 +359,8 @@ fn views(channel: Channel) -> ViewClient<Channel> {
 }
 
 /// A data call, with its timeout and the reason why it is made.
-fn data<Q>(question: Q, patience: std::time::Duration, origin: &Origin) -> Result<Message<Q>> {
-    let mut message = timed(question, patience);
+fn data<Q>(question: Q, timeout: std::time::Duration, origin: &Origin) -> Result<Message<Q>> {
+    let mut message = timed(question, timeout);
     let class = origin.class.map(Class::as_str);
     for (name, value) in [(CLASS_HEADER, class), (USER_HEADER, origin.user.as_deref())] {
         if let Some(value) = value {
@@ -375,9 +375,9 @@ fn data<Q>(question: Q, patience: std::time::Duration, origin: &Origin) -> Resul
     Ok(message)
 }
 
-pub(super) fn timed<Q>(question: Q, patience: std::time::Duration) -> Message<Q> {
+pub(super) fn timed<Q>(question: Q, timeout: std::time::Duration) -> Message<Q> {
     let mut message = Message::new(question);
-    message.set_timeout(patience);
+    message.set_timeout(timeout);
     message
 }
 

@@ -50,7 +50,7 @@ const FENCE_TTL: Duration = Duration::from_secs(3_600);
 
 /// A request to archive orders.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
-pub struct ArchiveWish {
+pub struct ArchiveParams {
     /// Archive closed orders that have not changed for this long.
     pub older_than: Duration,
     /// Return the orders that would be archived, and change nothing.
@@ -114,10 +114,10 @@ impl Orders {
     ///
     /// Errors: `INVALID_CURSOR` if the page token is invalid or belongs to a call with another `older_than` or
     /// `dry_run`.
-    pub async fn archive(&self, wish: &ArchiveWish) -> Result<Answer<Archived>> {
-        let question = format!("archive {} {}", wish.older_than.as_millis(), wish.dry_run);
-        let mut cursor = wish.page_token.as_ref().map(|token| page_token::decode(&question, token)).transpose()?;
-        let limit = match wish.limit {
+    pub async fn archive(&self, params: &ArchiveParams) -> Result<Answer<Archived>> {
+        let question = format!("archive {} {}", params.older_than.as_millis(), params.dry_run);
+        let mut cursor = params.page_token.as_ref().map(|token| page_token::decode(&question, token)).transpose()?;
+        let limit = match params.limit {
             0 => ARCHIVE_LIMIT_DEFAULT,
             limit => limit.min(ARCHIVE_LIMIT_MAX),
         } as usize;
@@ -132,7 +132,7 @@ impl Orders {
             };
             let Answer { header, body: page } = self.table(ORDERS).scan_page(request).await.map_err(hint)?;
             let orders = page.rows.into_iter().filter(|row| !keys::is_fence(&row.key));
-            let fates: Vec<Fate> = stream::iter(orders.map(|row| self.archive_one(row, wish)))
+            let fates: Vec<Fate> = stream::iter(orders.map(|row| self.archive_one(row, params)))
                 .buffered(MOVES_AT_ONCE)
                 .try_collect()
                 .await
@@ -157,7 +157,7 @@ impl Orders {
         }
     }
 
-    async fn archive_one(&self, row: Row, wish: &ArchiveWish) -> Result<Fate> {
+    async fn archive_one(&self, row: Row, params: &ArchiveParams) -> Result<Fate> {
         let Some(value) = row.value else { return Ok(Fate::Unreadable) };
         let (Ok(order), Ok(document)) = (document::decode::<Order>(ORDERS, &value), serde_json::from_slice(&value))
         else {
@@ -165,10 +165,10 @@ impl Orders {
         };
         let now_ms = self.clock.wall_ms();
         let age = Duration::from_millis(now_ms.saturating_sub(order.updated_ms));
-        if !order.status.is_closed() || age < wish.older_than {
+        if !order.status.is_closed() || age < params.older_than {
             return Ok(Fate::Young);
         }
-        if wish.dry_run {
+        if params.dry_run {
             return Ok(Fate::Moved { order_id: order.order_id, resumed: false });
         }
         let copy = Copy { order: document, version: row.timestamp.to_string(), archived_ms: now_ms };

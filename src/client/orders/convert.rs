@@ -7,12 +7,12 @@ use trivet_base::types::{Answer, Error, Result, Timestamp};
 use trivet_wire::proto::orders::v1::{self, OrderStatus};
 use trivet_wire::{Responds, encode_header, read_level};
 
-use super::archive::{ArchiveWish, Archived};
+use super::archive::{ArchiveParams, Archived};
 use super::create::Created;
 use super::document::{Item, Move, NewOrder, Order, Step, Submission};
-use super::read::{Found, ListWish, Listed, ListedOrder, Product, ReadWish, UserStats};
+use super::read::{Found, ListParams, Listed, ListedOrder, Product, ReadParams, UserStats};
 use super::state::Status;
-use super::transition::{Moved, TransitionWish};
+use super::transition::{Moved, TransitionParams};
 use super::{Amount, ITEMS_MAX};
 
 /// Maximum number of statuses in a filter: enough for all of them, even if some are listed twice.
@@ -46,24 +46,24 @@ fn item(asked: v1::Item) -> Result<Item> {
     Ok(Item { product_id: asked.product_id, quantity: asked.quantity, price })
 }
 
-impl TryFrom<v1::TransitionRequest> for TransitionWish {
+impl TryFrom<v1::TransitionRequest> for TransitionParams {
     type Error = Error;
 
-    fn try_from(asked: v1::TransitionRequest) -> Result<TransitionWish> {
+    fn try_from(asked: v1::TransitionRequest) -> Result<TransitionParams> {
         let to = status("to", asked.to)?;
         let step = Move { to, who: asked.who, note: asked.note, request_id: asked.request_id };
-        Ok(TransitionWish { order_id: asked.order_id, step, if_version: asked.if_version.map(Timestamp) })
+        Ok(TransitionParams { order_id: asked.order_id, step, if_version: asked.if_version.map(Timestamp) })
     }
 }
 
-impl TryFrom<v1::ListUserOrdersRequest> for ListWish {
+impl TryFrom<v1::ListUserOrdersRequest> for ListParams {
     type Error = Error;
 
-    fn try_from(asked: v1::ListUserOrdersRequest) -> Result<ListWish> {
+    fn try_from(asked: v1::ListUserOrdersRequest) -> Result<ListParams> {
         if asked.statuses.len() > STATUSES_MAX {
             return Err(Error::invalid("the filter has too many statuses: list each status once"));
         }
-        Ok(ListWish {
+        Ok(ListParams {
             user_id: asked.user_id,
             statuses: asked.statuses.into_iter().map(|number| status("statuses", number)).collect::<Result<_>>()?,
             page_size: asked.page_size,
@@ -73,11 +73,11 @@ impl TryFrom<v1::ListUserOrdersRequest> for ListWish {
     }
 }
 
-impl TryFrom<v1::ArchiveRequest> for ArchiveWish {
+impl TryFrom<v1::ArchiveRequest> for ArchiveParams {
     type Error = Error;
 
-    fn try_from(asked: v1::ArchiveRequest) -> Result<ArchiveWish> {
-        Ok(ArchiveWish {
+    fn try_from(asked: v1::ArchiveRequest) -> Result<ArchiveParams> {
+        Ok(ArchiveParams {
             older_than: Duration::from_millis(asked.older_than_ms),
             dry_run: asked.dry_run,
             limit: asked.limit,
@@ -86,19 +86,19 @@ impl TryFrom<v1::ArchiveRequest> for ArchiveWish {
     }
 }
 
-macro_rules! read_wish {
+macro_rules! read_params {
     ($($message:ident: $id:ident;)*) => {$(
-        impl TryFrom<v1::$message> for ReadWish {
+        impl TryFrom<v1::$message> for ReadParams {
             type Error = Error;
 
-            fn try_from(asked: v1::$message) -> Result<ReadWish> {
-                Ok(ReadWish { id: asked.$id, level: read_level(asked.level)? })
+            fn try_from(asked: v1::$message) -> Result<ReadParams> {
+                Ok(ReadParams { id: asked.$id, level: read_level(asked.level)? })
             }
         }
     )*};
 }
 
-read_wish! {
+read_params! {
     GetOrderRequest: order_id;
     UserStatsRequest: user_id;
     GetProductRequest: product_id;
@@ -333,17 +333,17 @@ mod tests {
             if_version: Some(7),
             note: String::new(),
         };
-        let wish = TransitionWish::try_from(step.clone()).expect("a valid request");
-        assert_eq!((wish.step.to, wish.if_version), (Status::Paid, Some(Timestamp(7))));
-        assert!(TransitionWish::try_from(v1::TransitionRequest { to: 99, ..step }).is_err());
+        let params = TransitionParams::try_from(step.clone()).expect("a valid request");
+        assert_eq!((params.step.to, params.if_version), (Status::Paid, Some(Timestamp(7))));
+        assert!(TransitionParams::try_from(v1::TransitionRequest { to: 99, ..step }).is_err());
 
         let level = Some(Level { level: Some(Kind::MaxAgeMs(5)), ..Default::default() });
         let list = v1::ListUserOrdersRequest { user_id: "42".into(), level, ..Default::default() };
-        let wish = ListWish::try_from(list.clone()).expect("a valid request");
-        assert_eq!((wish.level, wish.page_token), (ReadLevel::MaxAge(Duration::from_millis(5)), None));
+        let params = ListParams::try_from(list.clone()).expect("a valid request");
+        assert_eq!((params.level, params.page_token), (ReadLevel::MaxAge(Duration::from_millis(5)), None));
         let unknown = v1::ListUserOrdersRequest { statuses: vec![2, 0], ..list.clone() };
-        assert!(ListWish::try_from(unknown).is_err());
+        assert!(ListParams::try_from(unknown).is_err());
         let many = v1::ListUserOrdersRequest { statuses: vec![2; STATUSES_MAX + 1], ..list };
-        assert!(ListWish::try_from(many).is_err());
+        assert!(ListParams::try_from(many).is_err());
     }
 }

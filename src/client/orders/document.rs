@@ -91,10 +91,10 @@ impl Order {
     }
 
     /// Returns the order after one more step, or an error if the step is not allowed.
-    pub fn moved(&self, wish: &Move, now_ms: u64) -> Result<Order> {
-        state::check(self.status, self.refund_origin(), wish.to)?;
+    pub fn moved(&self, request: &Move, now_ms: u64) -> Result<Order> {
+        state::check(self.status, self.refund_origin(), request.to)?;
         let asked = self.trace.iter().filter(|step| step.to == Status::Refunding).count();
-        if wish.to == Status::Refunding && asked >= REFUNDS_MAX {
+        if request.to == Status::Refunding && asked >= REFUNDS_MAX {
             let text = format!("{REFUNDS_MAX} refunds of this order were requested and rejected: no more are allowed");
             return Err(Error::new(Reason::PreconditionFailed, text));
         }
@@ -103,13 +103,13 @@ impl Order {
         let mut next = self.clone();
         next.trace.push(Step {
             from: Some(self.status),
-            to: wish.to,
+            to: request.to,
             at_ms,
-            who: wish.who.clone(),
-            note: wish.note.clone(),
-            request_id: wish.request_id.clone(),
+            who: request.who.clone(),
+            note: request.note.clone(),
+            request_id: request.request_id.clone(),
         });
-        next.status = wish.to;
+        next.status = request.to;
         next.updated_ms = at_ms;
         Ok(next)
     }
@@ -240,7 +240,7 @@ mod tests {
         }
     }
 
-    fn wish(to: Status) -> Move {
+    fn request(to: Status) -> Move {
         Move { to, who: "shop".into(), note: String::new(), request_id: "r".into() }
     }
 
@@ -261,28 +261,28 @@ mod tests {
 
     #[test]
     fn timestamps_in_an_order_trace_never_decrease_even_if_clocks_differ() {
-        let paid = order().moved(&wish(Status::Paid), 2_000).expect("allowed");
-        let shipped = paid.moved(&wish(Status::Shipped), 500).expect("allowed");
+        let paid = order().moved(&request(Status::Paid), 2_000).expect("allowed");
+        let shipped = paid.moved(&request(Status::Shipped), 500).expect("allowed");
         assert_eq!((shipped.status, shipped.updated_ms), (Status::Shipped, 2_000));
         let times: Vec<u64> = shipped.trace.iter().map(|step| step.at_ms).collect();
         assert_eq!(times, [1_000, 2_000, 2_000]);
-        let refunding = shipped.moved(&wish(Status::Refunding), 3_000).expect("allowed");
+        let refunding = shipped.moved(&request(Status::Refunding), 3_000).expect("allowed");
         assert_eq!(refunding.refund_origin(), Some(Status::Shipped));
-        assert!(refunding.moved(&wish(Status::Paid), 3_000).is_err(), "the refund was not requested in this status");
-        assert_eq!(refunding.moved(&wish(Status::Shipped), 3_000).expect("rejected").refund_origin(), None);
+        assert!(refunding.moved(&request(Status::Paid), 3_000).is_err(), "the refund was not requested in this status");
+        assert_eq!(refunding.moved(&request(Status::Shipped), 3_000).expect("rejected").refund_origin(), None);
     }
 
     #[test]
     fn an_order_at_the_refund_limit_accepts_no_more_refund_requests_but_can_be_completed() {
-        let mut order = order().moved(&wish(Status::Paid), 1).expect("allowed");
+        let mut order = order().moved(&request(Status::Paid), 1).expect("allowed");
         for _ in 0..REFUNDS_MAX {
-            order = order.moved(&wish(Status::Refunding), 1).expect("requested");
-            order = order.moved(&wish(Status::Paid), 1).expect("rejected");
+            order = order.moved(&request(Status::Refunding), 1).expect("requested");
+            order = order.moved(&request(Status::Paid), 1).expect("rejected");
         }
-        let refused = order.moved(&wish(Status::Refunding), 1).expect_err("the limit is reached");
+        let refused = order.moved(&request(Status::Refunding), 1).expect_err("the limit is reached");
         assert_eq!(refused.reason, Reason::PreconditionFailed);
         for to in [Status::Shipped, Status::Completed] {
-            order = order.moved(&wish(to), 1).expect("forward steps stay allowed");
+            order = order.moved(&request(to), 1).expect("forward steps stay allowed");
         }
         assert_eq!(order.trace.len(), 2 + 2 * REFUNDS_MAX + 2);
     }

@@ -19,7 +19,7 @@
 //!
 //! The views `orders_by_user`, `user_stats` and `products` are derived from these tables (`schema`).
 //!
-//! How a call works: the service or the command line converts the request into a plain value, such as [`ListWish`].
+//! How a call works: the service or the command line converts the request into a plain value, such as [`ListParams`].
 //! [`Orders`] checks it and works on the tables through the routing client alone. This module has no lock and no state,
 //! so any node can serve any call. Where two calls could conflict, the conditions of their writes decide between them.
 //!
@@ -31,6 +31,7 @@ mod archive;
 mod convert;
 mod create;
 mod document;
+mod former_names;
 mod keys;
 mod page_token;
 mod read;
@@ -43,13 +44,17 @@ mod transition;
 use std::time::Duration;
 
 pub use amount::Amount;
-pub use archive::{ARCHIVE_LIMIT_DEFAULT, ARCHIVE_LIMIT_MAX, ArchiveWish, Archived};
+pub use archive::{ARCHIVE_LIMIT_DEFAULT, ARCHIVE_LIMIT_MAX, ArchiveParams, Archived};
 pub use create::Created;
 pub use document::{ITEMS_MAX, Item, Move, NewOrder, Order, QUANTITY_MAX, REFUNDS_MAX, Step, Submission};
+#[doc(hidden)]
+pub use former_names::*;
 pub use keys::{ID_BYTES_MAX, NAME_BYTES_MAX, NOTE_BYTES_MAX};
-pub use read::{Found, ListWish, Listed, ListedOrder, PAGE_SIZE_DEFAULT, PAGE_SIZE_MAX, Product, ReadWish, UserStats};
+pub use read::{
+    Found, ListParams, Listed, ListedOrder, PAGE_SIZE_DEFAULT, PAGE_SIZE_MAX, Product, ReadParams, UserStats,
+};
 pub use state::{EDGES, Status, Way, allowed};
-pub use transition::{Moved, TransitionWish};
+pub use transition::{Moved, TransitionParams};
 
 use trivet_base::runtime::Clock;
 use trivet_base::types::{Class, Error, Kind, Reason};
@@ -61,7 +66,7 @@ use crate::{Client, Table};
 pub struct Orders {
     client: Client,
     clock: Clock,
-    patience: Option<Duration>,
+    timeout: Option<Duration>,
 }
 
 impl Orders {
@@ -72,13 +77,13 @@ impl Orders {
 
     /// Like [`Orders::new`], with the given clock.
     pub fn with_clock(client: Client, clock: Clock) -> Orders {
-        Orders { client, clock, patience: None }
+        Orders { client, clock, timeout: None }
     }
 
-    /// Returns a copy of this handle with the timeout `patience` for each table operation. One call may need several
+    /// Returns a copy of this handle with this timeout for each table operation. One call may need several
     /// operations.
-    pub fn within(&self, patience: Duration) -> Orders {
-        Orders { patience: Some(patience), ..self.clone() }
+    pub fn within(&self, timeout: Duration) -> Orders {
+        Orders { timeout: Some(timeout), ..self.clone() }
     }
 
     /// Returns a copy of this handle for a caller that has this class and acts on behalf of this user, where it says so:
@@ -95,8 +100,8 @@ impl Orders {
 
     fn table(&self, name: &'static str) -> Table {
         let table = self.client.table(name);
-        match self.patience {
-            Some(patience) => table.within(patience),
+        match self.timeout {
+            Some(timeout) => table.within(timeout),
             None => table,
         }
     }

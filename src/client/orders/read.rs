@@ -53,7 +53,7 @@ pub struct Found {
 
 /// A request for one order, for one product, or for the totals of one user.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ReadWish {
+pub struct ReadParams {
     /// The id of the order, product or user.
     pub id: String,
     /// How fresh the data must be.
@@ -62,7 +62,7 @@ pub struct ReadWish {
 
 /// A request for a page of a user's orders.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
-pub struct ListWish {
+pub struct ListParams {
     /// The id of the user.
     pub user_id: String,
     /// Return only orders in one of these statuses; if empty, all orders.
@@ -179,11 +179,11 @@ impl Orders {
     ///
     /// Errors: `INVALID_REQUEST`; `INVALID_CURSOR` if the page token is invalid or belongs to another request; the
     /// errors of a view that is not as fresh as requested.
-    pub async fn list(&self, wish: &ListWish) -> Result<Answer<Listed>> {
-        keys::check_text("the user id", &wish.user_id, ID_BYTES_MAX)?;
-        let question = wish.question();
-        let mut cursor = wish.page_token.as_ref().map(|token| page_token::decode(&question, token)).transpose()?;
-        let page_size = match wish.page_size {
+    pub async fn list(&self, params: &ListParams) -> Result<Answer<Listed>> {
+        keys::check_text("the user id", &params.user_id, ID_BYTES_MAX)?;
+        let question = params.question();
+        let mut cursor = params.page_token.as_ref().map(|token| page_token::decode(&question, token)).transpose()?;
+        let page_size = match params.page_size {
             0 => PAGE_SIZE_DEFAULT,
             size => size.min(PAGE_SIZE_MAX),
         } as usize;
@@ -193,12 +193,12 @@ impl Orders {
         let mut bytes = 0;
         for _ in 0..SCANS_MAX {
             let request = ScanRequest {
-                bounds: ScanBounds::Tag(keys::view_tag(&wish.user_id)),
+                bounds: ScanBounds::Tag(keys::view_tag(&params.user_id)),
                 // Read no more rows than the page still lacks. So the page takes every matching row that is read, and
                 // the next page can continue at the cursor of this scan.
                 rows_max: page_size - listed.orders.len(),
                 cursor: cursor.take(),
-                level: wish.level,
+                level: params.level,
                 ..ScanRequest::default()
             };
             let Answer { header, body: page } = view.scan_page(request).await.map_err(hint)?;
@@ -208,7 +208,7 @@ impl Orders {
             for row in page.rows {
                 let order = row.value.as_deref().map(|value| document::decode::<Order>(ORDERS_BY_USER, value));
                 match order {
-                    Some(Ok(order)) if wish.statuses.is_empty() || wish.statuses.contains(&order.status) => {
+                    Some(Ok(order)) if params.statuses.is_empty() || params.statuses.contains(&order.status) => {
                         bytes += row.value.as_ref().map_or(0, Bytes::len);
                         listed.orders.push(ListedOrder { order, version: row.timestamp });
                     }
@@ -272,7 +272,7 @@ impl Orders {
     }
 }
 
-impl ListWish {
+impl ListParams {
     /// The parameters that must be the same for all pages.
     fn question(&self) -> String {
         let mut statuses: Vec<&str> = self.statuses.iter().map(|status| status.as_str()).collect();

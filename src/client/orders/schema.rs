@@ -122,30 +122,30 @@ impl Made {
 ///
 /// Errors: `TABLE_EXISTS` if one of the names belongs to a table of another kind, and the errors of creating a table or
 /// view.
-pub async fn set_up(client: &Client, wish: &SetUp) -> Result<Vec<(&'static str, Made)>> {
+pub async fn set_up(client: &Client, options: &SetUp) -> Result<Vec<(&'static str, Made)>> {
     let mut made = Vec::new();
     for name in TABLES {
-        made.push((name, table(client, name, wish).await?));
+        made.push((name, table(client, name, options).await?));
     }
     for (name, definition) in VIEWS {
-        made.push((name, view(client, name, definition, wish).await?));
+        made.push((name, view(client, name, definition, options).await?));
     }
     Ok(made)
 }
 
-async fn table(client: &Client, name: &'static str, wish: &SetUp) -> Result<Made> {
+async fn table(client: &Client, name: &'static str, options: &SetUp) -> Result<Made> {
     let admin = client.admin();
     let fits = |table: &TableDescriptor| table.partitioning == Partitioning::Hash && table.view.is_none();
-    if let Some(made) = there(&admin, name, "hash table", fits, wish).await? {
+    if let Some(made) = there(&admin, name, "hash table", fits, options).await? {
         return Ok(made);
     }
-    made(admin.create_table(NewTable::hash(name, wish.shards)).await)
+    made(admin.create_table(NewTable::hash(name, options.shards)).await)
 }
 
 /// Creates one view from its definition, if the view is missing.
-async fn view(client: &Client, name: &'static str, definition: &str, wish: &SetUp) -> Result<Made> {
+async fn view(client: &Client, name: &'static str, definition: &str, options: &SetUp) -> Result<Made> {
     let admin = client.admin();
-    if let Some(made) = there(&admin, name, "view", |table| table.view.is_some(), wish).await? {
+    if let Some(made) = there(&admin, name, "view", |table| table.view.is_some(), options).await? {
         return Ok(made);
     }
     made(admin.create_view(NewView::of(definition)).await)
@@ -158,7 +158,7 @@ async fn there(
     name: &str,
     wanted: &str,
     fits: impl FnOnce(&TableDescriptor) -> bool,
-    wish: &SetUp,
+    options: &SetUp,
 ) -> Result<Option<Made>> {
     match admin.table(name).await {
         Ok(details) if fits(&details.table) => Ok(Some(Made::Present)),
@@ -166,7 +166,7 @@ async fn there(
             let text = format!("{name} exists but is not the {wanted} that orders need under this name: drop it first");
             Err(Error::new(Reason::TableExists, text))
         }
-        Err(error) if error.reason == Reason::UnknownTable => Ok(wish.dry_run.then_some(Made::Missing)),
+        Err(error) if error.reason == Reason::UnknownTable => Ok(options.dry_run.then_some(Made::Missing)),
         Err(error) => Err(error),
     }
 }

@@ -18,7 +18,7 @@ const ATTEMPTS_MAX: usize = 16;
 
 /// A request to change the status of an order.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct TransitionWish {
+pub struct TransitionParams {
     /// The id of the order.
     pub order_id: String,
     /// The requested step.
@@ -44,12 +44,12 @@ impl Orders {
     /// Errors: `INVALID_REQUEST`; `UNKNOWN_DOCUMENT`; `PRECONDITION_FAILED` if the current status does not allow the
     /// step, the order's version differs from `if_version`, or the order is archived; `REQUEST_MISMATCH` if the request
     /// id was used for a different step of the order; `CONFLICT` if other writes kept changing the order.
-    pub async fn transition(&self, wish: &TransitionWish) -> Result<Answer<Moved>> {
-        wish.step.check()?;
-        keys::check_order_id(&wish.order_id)?;
-        let orders = self.critical(&wish.order_id);
+    pub async fn transition(&self, params: &TransitionParams) -> Result<Answer<Moved>> {
+        params.step.check()?;
+        keys::check_order_id(&params.order_id)?;
+        let orders = self.critical(&params.order_id);
         for _ in 0..ATTEMPTS_MAX {
-            if let Some(answer) = orders.attempt(wish).await.map_err(hint)? {
+            if let Some(answer) = orders.attempt(params).await.map_err(hint)? {
                 return Ok(answer);
             }
         }
@@ -59,13 +59,13 @@ impl Orders {
     }
 
     /// Makes one attempt. Returns `None` if another write came in between.
-    async fn attempt(&self, wish: &TransitionWish) -> Result<Option<Answer<Moved>>> {
-        let Some(answer) = self.find(&wish.order_id, ReadLevel::Linearizable).await? else {
+    async fn attempt(&self, params: &TransitionParams) -> Result<Option<Answer<Moved>>> {
+        let Some(answer) = self.find(&params.order_id, ReadLevel::Linearizable).await? else {
             return Err(unknown_order());
         };
         let Found { order, version, archived } = &answer.body;
-        if let Some(step) = order.trace.iter().find(|step| step.request_id == wish.step.request_id) {
-            if !wish.step.made(step) {
+        if let Some(step) = order.trace.iter().find(|step| step.request_id == params.step.request_id) {
+            if !params.step.made(step) {
                 let text = "this request id was used for another step of this order: use a new request id";
                 return Err(Error::new(Reason::RequestMismatch, text));
             }
@@ -76,15 +76,15 @@ impl Orders {
             let text = format!("the order is archived as {}: archived orders cannot change", order.status);
             return Err(Error::new(Reason::PreconditionFailed, text));
         }
-        if wish.if_version.is_some_and(|wanted| wanted != *version) {
+        if params.if_version.is_some_and(|wanted| wanted != *version) {
             let text = format!(
                 "`if_version` does not match: the order has version {version} and is {}; read it, then decide again",
                 order.status
             );
             return Err(Error::new(Reason::PreconditionFailed, text));
         }
-        let next = order.moved(&wish.step, self.clock.wall_ms())?;
-        let key = keys::order(&wish.order_id);
+        let next = order.moved(&params.step, self.clock.wall_ms())?;
+        let key = keys::order(&params.order_id);
         let value = document::encode(&next)?;
         let written = self.table(ORDERS).compare_and_swap(key, Test::Version(*version), Some(value)).await?;
         if !written.body.applied {

@@ -52,8 +52,8 @@ pub fn queue_of_table(table: &str) -> Option<&str> {
 
 impl Queue {
     /// Returns a handle with this timeout for each table operation. One call may need several operations.
-    pub fn within(&self, patience: Duration) -> Queue {
-        Queue { rows: self.rows.within(patience), ..self.clone() }
+    pub fn within(&self, timeout: Duration) -> Queue {
+        Queue { rows: self.rows.within(timeout), ..self.clone() }
     }
 
     /// Returns a handle whose calls have this class and this end user, where given.

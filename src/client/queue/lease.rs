@@ -70,8 +70,8 @@ impl Client {
 
 impl Leases {
     /// Returns a handle with this timeout for each table operation.
-    pub fn within(&self, patience: Duration) -> Leases {
-        Leases { rows: self.rows.within(patience) }
+    pub fn within(&self, timeout: Duration) -> Leases {
+        Leases { rows: self.rows.within(timeout) }
     }
 
     /// Acquires a lease for the time `lasts`. If another caller holds it, waits up to `wait`, at most a day. After an

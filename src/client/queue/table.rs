@@ -21,20 +21,20 @@ const CREATED_STEP: Duration = Duration::from_millis(50);
 pub(super) struct OwnTable {
     client: Client,
     pub(super) table: Table,
-    patience: Duration,
+    timeout: Duration,
 }
 
 impl OwnTable {
     pub(super) fn new(client: &Client, name: &str) -> OwnTable {
-        OwnTable { client: client.clone(), table: client.table(name), patience: client.deadline() }
+        OwnTable { client: client.clone(), table: client.table(name), timeout: client.deadline() }
     }
 
-    pub(super) fn within(&self, patience: Duration) -> OwnTable {
-        OwnTable { client: self.client.clone(), table: self.table.within(patience), patience }
+    pub(super) fn within(&self, timeout: Duration) -> OwnTable {
+        OwnTable { client: self.client.clone(), table: self.table.within(timeout), timeout }
     }
 
     pub(super) fn called_by(&self, class: Option<Class>, user: Option<&str>) -> OwnTable {
-        OwnTable::new(&self.client.called_by(class, user), self.table.name()).within(self.patience)
+        OwnTable::new(&self.client.called_by(class, user), self.table.name()).within(self.timeout)
     }
 
     pub(super) fn clock(&self) -> &trivet_base::runtime::Clock {
@@ -59,7 +59,7 @@ impl OwnTable {
 
     /// Makes a call. If the table does not exist, creates it and repeats the call.
     pub(super) async fn creating<'a, T>(&self, call: impl Fn() -> BoxFuture<'a, Result<T>>) -> Result<T> {
-        let deadline = self.clock().now() + self.patience;
+        let deadline = self.clock().now() + self.timeout;
         loop {
             match call().await {
                 Err(error) if error.reason == Reason::UnknownTable => {}
@@ -75,8 +75,8 @@ impl OwnTable {
     }
 
     /// Tries once to create the table. Returns an error only if another try cannot help.
-    async fn create(&self, patience: Duration) -> Result<()> {
-        match self.client.admin().within(patience).create_table(NewTable::hash(self.table.name(), 0)).await {
+    async fn create(&self, timeout: Duration) -> Result<()> {
+        match self.client.admin().within(timeout).create_table(NewTable::hash(self.table.name(), 0)).await {
             Ok(_) => {}
             Err(error) if error.kind() == Kind::Invalid && !is_passing(error.reason) => return Err(error),
             Err(_) => sleep(CREATED_STEP).await,

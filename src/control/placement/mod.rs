@@ -237,9 +237,9 @@ mod tests {
     proptest! {
         #[test]
         fn replicas_are_on_distinct_nodes_and_spread_over_zones(
-            nodes in candidates(), count in 0u64..40, wish in 1usize..6,
+            nodes in candidates(), count in 0u64..40, desired in 1usize..6,
         ) {
-            let replication = wish.min(nodes.len());
+            let replication = desired.min(nodes.len());
             let placed = place(&nodes, &shards(count), replication, EPSILON)?;
             prop_assert_eq!(placed.len() as u64, count);
             let zone = |node: NodeId| nodes.iter().find(|known| known.node == node).map(|known| known.zone.as_str());
@@ -262,10 +262,10 @@ mod tests {
         }
 
         #[test]
-        fn no_node_exceeds_its_fair_share_of_new_replicas_by_more_than_the_tolerance(size in 1usize..9, apart: bool, count in 1u64..60, wish in 1usize..6, epsilon in 0.0f64..0.5) {
+        fn no_node_exceeds_its_fair_share_of_new_replicas_by_more_than_the_tolerance(size in 1usize..9, apart: bool, count in 1u64..60, desired in 1usize..6, epsilon in 0.0f64..0.5) {
             let names: Vec<String> = (0..size).map(|at| if apart { at.to_string() } else { "z".to_owned() }).collect();
             let nodes = nodes(&names.iter().map(String::as_str).collect::<Vec<_>>());
-            let replication = wish.min(size);
+            let replication = desired.min(size);
             let placed = place(&nodes, &shards(count), replication, epsilon)?;
             let fair = (count as usize * replication).div_ceil(size);
             let bound = (fair as f64 * (1.0 + epsilon)).floor() as usize;
@@ -275,9 +275,9 @@ mod tests {
         }
 
         #[test]
-        fn leaders_are_spread_evenly(size in 1usize..9, count in 1u64..60, wish in 2usize..6) {
+        fn leaders_are_spread_evenly(size in 1usize..9, count in 1u64..60, desired in 2usize..6) {
             let nodes = nodes(&vec!["z"; size]);
-            let placed = place(&nodes, &shards(count), wish.min(size), EPSILON)?;
+            let placed = place(&nodes, &shards(count), desired.min(size), EPSILON)?;
             let counts: Vec<usize> = nodes.iter().map(|node| led(&placed, node.node)).collect();
             let (least, most) = (counts.iter().min().copied(), counts.iter().max().copied());
             prop_assert!(most <= least.map(|least| least + 1), "{:?}", counts);

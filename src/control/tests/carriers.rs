@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use trivet_base::types::{NodeId, ShardId};
 use trivet_shard::{Departure, unowned};
 
-use super::{House, LOOK_EVERY, NO_END, PATIENCE};
+use super::{House, LOOK_EVERY, NO_END, TIMEOUT};
 
 const KEYS: [&str; 8] = ["a", "b", "c", "d", "e", "f", "g", "h"];
 
@@ -29,7 +29,7 @@ fn all_are_guests(house: &House) -> bool {
 
 /// Waits for a condition, and restarts the victim whenever its disk fails.
 fn until(house: &mut House, victim: u64, what: &str, holds: impl Fn(&House) -> bool) {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     while !holds(house) {
         assert!(Instant::now() < deadline, "not in time: {what}");
         house.mind(victim);

@@ -9,7 +9,7 @@ use trivet_shard::FollowRequest;
 use trivet_storage::changes::{ChangedVersion, PageLimits};
 use trivet_storage::mvcc;
 
-use super::{House, LOOK_EVERY, PATIENCE};
+use super::{House, LOOK_EVERY, TIMEOUT};
 
 const PAGE: PageLimits = PageLimits { changes_max: 7, bytes_max: 1 << 20 };
 
@@ -142,7 +142,7 @@ fn a_change_consumer_can_be_notified_of_commands_that_changed_nothing() {
         until: None,
         with_progress: true,
     };
-    let deadline = node.clock().now() + PATIENCE;
+    let deadline = node.clock().now() + TIMEOUT;
     let life = house.life(leader).expect("it runs");
     let page = life.runtime.block_on(shard.changes(state.epoch, request, deadline)).expect("answered").body;
     assert!(node.clock().now() < deadline, "the answer must not wait for a change");
@@ -184,7 +184,7 @@ fn a_change_cursor_older_than_the_history_is_refused() {
     assert_eq!(ask(&beyond).expect("it is all there").body.changes.len(), 1);
     // Wait until the shard's regular maintenance has set the beginning of the history. It does so even if it has
     // trimmed nothing yet.
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     while shard.state().horizon == Timestamp::ZERO {
         assert!(Instant::now() < deadline, "the history has no beginning");
         std::thread::sleep(LOOK_EVERY);
@@ -202,7 +202,7 @@ fn a_change_cursor_older_than_the_history_is_refused() {
         assert!(Instant::now() < deadline, "the history is not trimmed");
         std::thread::sleep(LOOK_EVERY);
         shard.set_history_ms(0);
-        life.runtime.block_on(shard.maintain(None, house.node(leader).clock().now() + PATIENCE));
+        life.runtime.block_on(shard.maintain(None, house.node(leader).clock().now() + TIMEOUT));
     }
     assert_eq!(
         ask(&position(first)).expect_err("changes after this position may have been trimmed").reason,

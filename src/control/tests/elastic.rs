@@ -7,12 +7,12 @@ use trivet_base::catalog::NodeState;
 use trivet_base::types::{NodeId, Reason, ShardDescriptor, ShardId};
 use trivet_wire::admin::{NewTable, SplitPoint};
 
-use super::{House, LOOK_EVERY, Machine, NO_END, PATIENCE};
+use super::{House, LOOK_EVERY, Machine, NO_END, TIMEOUT};
 use crate::Control;
 
 /// Requests a move through the node `asked` until it is accepted, and restarts the victim whenever its disk fails.
 fn want_move(house: &mut House, victim: u64, asked: u64, shard: ShardId, from: u64, to: u64) {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     while let Err(error) =
         house.ask(asked, async |control| control.move_shard(shard, NodeId(from), NodeId(to), false).await)
     {
@@ -23,7 +23,7 @@ fn want_move(house: &mut House, victim: u64, asked: u64, shard: ShardId, from: u
 
 /// Waits until exactly these nodes store a replica of the shard.
 fn until_on(house: &mut House, victim: u64, shard: ShardId, nodes: &[u64]) {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     loop {
         house.mind(victim);
         let on = |id: &NodeId| {
@@ -72,8 +72,8 @@ fn a_replica_move_completes_after_a_crash_at_any_step() {
 #[test]
 fn when_the_only_replica_of_a_shard_moves_its_leadership_moves_too() {
     let mut house = House::founded();
-    let wish = NewTable { replication: Some(1), ..NewTable::hash("t", 1) };
-    house.ask(3, async |control| control.create_table(wish).await.map(|_| ())).expect("a table");
+    let request = NewTable { replication: Some(1), ..NewTable::hash("t", 1) };
+    house.ask(3, async |control| control.create_table(request).await.map(|_| ())).expect("a table");
     house.settle(1);
     let shard = house.shards()[0].id;
     for _ in 0..3 {
@@ -91,8 +91,8 @@ fn when_the_only_replica_of_a_shard_moves_its_leadership_moves_too() {
 #[test]
 fn create_table_returns_the_leader_of_every_shard() {
     let house = House::of(5);
-    let wish = NewTable { replication: Some(1), ..NewTable::hash("t", 5) };
-    let made = house.ask(4, async |control| control.create_table(wish).await).expect("a table");
+    let request = NewTable { replication: Some(1), ..NewTable::hash("t", 5) };
+    let made = house.ask(4, async |control| control.create_table(request).await).expect("a table");
     let led: Vec<_> = made.shards.iter().filter_map(|shard| shard.leader).collect();
     assert_eq!(led.len(), 5, "each of its shards has a leader, and on five nodes: {led:?}");
 }
@@ -153,7 +153,7 @@ fn an_invalid_replica_move_is_refused_and_changes_nothing() {
 
 /// Waits until `so` returns true for the `Control` of node 3.
 pub fn until(house: &House, what: &str, so: impl AsyncFn(&Control) -> bool) {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     while !house.ask(3, async |control| so(control).await) {
         assert!(Instant::now() < deadline, "{what}");
         std::thread::sleep(LOOK_EVERY);
@@ -188,7 +188,7 @@ fn a_drained_node_leaves_and_its_data_directory_cannot_rejoin() {
         let report = control.balance(None).await;
         report.is_ok_and(|report| report.nodes.iter().any(|share| share.node == drained && share.replicas == 0))
     });
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     while house.node(1).replicas().all().len() > 1 {
         assert!(Instant::now() < deadline, "it removes what has moved");
         std::thread::sleep(LOOK_EVERY);
@@ -203,7 +203,7 @@ fn a_drained_node_leaves_and_its_data_directory_cannot_rejoin() {
 
     house.ask(3, async |control| control.decommission(drained, false).await).expect("it may go");
     let fatal = house.node(1).fatal();
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     while fatal.borrow().is_none() {
         assert!(Instant::now() < deadline, "it ends by itself");
         std::thread::sleep(LOOK_EVERY);
@@ -214,7 +214,7 @@ fn a_drained_node_leaves_and_its_data_directory_cannot_rejoin() {
     // The drained node's data directory cannot join again …
     house.start(1, NO_END);
     let fatal = house.node(1).fatal();
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     while fatal.borrow().is_none() {
         assert!(Instant::now() < deadline, "it is refused");
         std::thread::sleep(LOOK_EVERY);

@@ -5,13 +5,13 @@ use std::time::Instant;
 use trivet_base::types::{NodeId, Reason, ShardId, Slot};
 use trivet_wire::admin::{SplitPoint, SplitReport};
 
-use super::{House, LOOK_EVERY, NO_END, PATIENCE};
+use super::{House, LOOK_EVERY, NO_END, TIMEOUT};
 
 const KEYS: [&str; 8] = ["a", "b", "c", "d", "e", "f", "g", "h"];
 
 /// Requests a merge through the node `asked` until it is accepted, and restarts the victim whenever its disk fails.
 fn want_merge(house: &mut House, victim: u64, asked: u64, left: ShardId, right: ShardId) {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     while let Err(error) = house.ask(asked, async |control| control.merge_shards(left, right, false).await) {
         // The first attempt may have completed the merge already.
         if error.reason == Reason::UnknownShard {
@@ -25,7 +25,7 @@ fn want_merge(house: &mut House, victim: u64, asked: u64, left: ShardId, right: 
 /// Waits until the catalog lists this many shards of the table and no replica of `right` is stored anywhere. If the
 /// merge was aborted because a member crashed while the right shard was sealed, it is requested again.
 fn until_merged(house: &mut House, victim: u64, left: ShardId, right: ShardId, shards: usize) {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     loop {
         house.mind(victim);
         let lives = |id: &NodeId| {
@@ -74,7 +74,7 @@ fn standing(house: &House, shards: &[ShardId]) -> String {
 
 fn split(house: &mut House, victim: u64, asked: u64, shard: ShardId) -> SplitReport {
     let half = SplitPoint::Slot(Slot(0x8000));
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     loop {
         match house.ask(asked, async |control| control.split_shard(shard, half.clone(), false).await) {
             Ok(report) => return report,

@@ -8,7 +8,7 @@ use trivet_base::types::{
 };
 use trivet_wire::admin::SplitPoint;
 
-use super::{House, LOOK_EVERY, PATIENCE};
+use super::{House, LOOK_EVERY, TIMEOUT};
 
 const ROUNDS: u64 = 10;
 
@@ -119,7 +119,7 @@ fn after_a_split_a_replica_must_prove_again_how_recent_its_data_is() {
     let half = SplitPoint::Slot(Slot(0x8000));
     house.ask(3, async |control| control.split_shard(parent, half, false).await).expect("split");
     // The loop must not read the key, because a read would make the replica request a proof of how recent its data is.
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     let part = loop {
         let node = house.node(follower);
         let directory = node.directory();

@@ -10,7 +10,7 @@ use trivet_node::peers::ask::JoinAsk;
 use trivet_shard::{Record, Survivor};
 use trivet_storage::{Batch, Engine, Family};
 
-use super::{House, LOOK_EVERY, Machine, NO_END, PATIENCE};
+use super::{House, LOOK_EVERY, Machine, NO_END, TIMEOUT};
 
 const KEYS: [&str; 8] = ["a", "b", "c", "d", "e", "f", "g", "h"];
 /// The surviving node.
@@ -39,7 +39,7 @@ fn merging() -> (House, ShardId, ShardId) {
     let (left, right) = (house.shards()[0].id, house.shards()[1].id);
     // With a member down, the merge is requested but does not begin.
     house.crash(1);
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     while let Err(error) = house.ask(LEFT_OVER, async |control| control.merge_shards(left, right, false).await) {
         assert!(Instant::now() < deadline, "not wanted: {error}");
         std::thread::sleep(LOOK_EVERY);
@@ -99,7 +99,7 @@ fn recover(house: &House, left: ShardId, right: ShardId, found: Found) {
 }
 
 fn until(what: &str, house: &House, holds: impl Fn(&House) -> bool) {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     while !holds(house) {
         if Instant::now() >= deadline {
             let node = house.node(LEFT_OVER);

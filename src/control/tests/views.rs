@@ -38,13 +38,13 @@ fn rows(house: &House, leader: u64, shard: &Shard) -> Result<usize> {
         bytes_max: 1 << 20,
         level: ReadLevel::Any,
     };
-    let deadline = house.node(leader).clock().now() + PATIENCE;
+    let deadline = house.node(leader).clock().now() + TIMEOUT;
     let runtime = &house.life(leader).expect("it runs").runtime;
     Ok(runtime.block_on(shard.scan(state.epoch, page, deadline))?.body.rows.len())
 }
 
 fn eventually<T>(what: &str, mut attempt: impl FnMut() -> Option<T>) -> T {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     loop {
         if let Some(value) = attempt() {
             return value;
@@ -90,7 +90,7 @@ fn clear(shard: &Shard) -> ViewCommand {
 
 /// Applies a command to a shard of a view. For a reset, returns whether it is complete.
 fn keep_up(house: &House, leader: u64, shard: &Shard, command: &ViewCommand) -> bool {
-    let deadline = house.node(leader).clock().now() + PATIENCE;
+    let deadline = house.node(leader).clock().now() + TIMEOUT;
     let runtime = &house.life(leader).expect("it runs").runtime;
     let kept_up = runtime.block_on(shard.apply_to_view(shard.state().epoch, command.clone(), deadline));
     kept_up.expect("it is done").applied
@@ -187,7 +187,7 @@ fn view_maintenance_is_notified_of_reads_that_wait_for_the_view() {
     let (house, ..) = house_with_a_view();
     let read = |id: u64, level| {
         let node = house.node(id);
-        let context = Context { forwarded: true, ..Context::new(node.clock().now() + PATIENCE, Rank::TOP) };
+        let context = Context { forwarded: true, ..Context::new(node.clock().now() + TIMEOUT, Rank::TOP) };
         let read = Read { keys: vec!["{u1}k1".into()], level, any_replica: true };
         let runtime = &house.life(id).expect("it runs").runtime;
         runtime.block_on(node.router().execute("v", Request::Read(read), context)).ok()

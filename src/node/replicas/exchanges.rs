@@ -27,7 +27,7 @@ use trivet_shard::{Abandon, ChildReplica, Exchange, Leaver, Shard};
 
 use super::busy::Step;
 use super::hosting::Host;
-use super::merges::{self, MEMBER_PATIENCE, PROPOSAL_TIMEOUT, SealedAsk, Stage};
+use super::merges::{self, MEMBER_TIMEOUT, PROPOSAL_TIMEOUT, SealedAsk, Stage};
 use crate::peers::ask::Question;
 
 /// Notifies the leader of shard 0 that a change of guests is complete, or that it was aborted.
@@ -169,7 +169,7 @@ async fn seal_all(
         };
         let questions: Option<Vec<SealedAsk>> = shards.iter().zip(indexes).map(one).collect();
         let questions = questions.ok_or_else(|| conflict("a joining shard is not on all nodes of the carrier"))?;
-        host.member.peers().ask_for(node, &AllSealedAsk(questions), MEMBER_PATIENCE).await
+        host.member.peers().ask_for(node, &AllSealedAsk(questions), MEMBER_TIMEOUT).await
     };
     let nodes: Vec<NodeId> = carrier.replicas.iter().map(|replica| replica.node).collect();
     // Seal nothing unless all nodes have just responded.

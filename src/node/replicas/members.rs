@@ -40,7 +40,7 @@ use crate::peers::ask::Question;
 /// log of a busy shard grows during every round trip.
 const CAUGHT_UP_WITHIN: u64 = 256;
 /// Timeout of one step. After it, the reconciler determines the next step again.
-const STEP_PATIENCE: Duration = Duration::from_secs(10);
+const STEP_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Asks the leader of a shard whether a replica is still a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -79,7 +79,7 @@ pub fn align(host: &Arc<Host>, shard: &Arc<Shard>, descriptor: &Arc<ShardDescrip
     let (host, shard) = (host.clone(), shard.clone());
     spawn(async move {
         tracing::info!(shard = %shard.id(), step = ?next, "changing members");
-        let deadline = host.member.clock().now() + STEP_PATIENCE;
+        let deadline = host.member.clock().now() + STEP_TIMEOUT;
         let done = timeout_at(deadline, take(&shard, &next)).await;
         drop(begun);
         match done {

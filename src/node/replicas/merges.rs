@@ -49,7 +49,7 @@ use crate::peers::ask::Question;
 pub(super) const PROPOSAL_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Timeout for each member to confirm that it is sealed. It is short because no shard serves the range meanwhile.
-pub(super) const MEMBER_PATIENCE: Duration = Duration::from_secs(1);
+pub(super) const MEMBER_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Errors that prove that the receiver of [`SealAsk`] has not proposed a seal.
 const NOTHING_DONE: [Reason; 4] = [Reason::Conflict, Reason::NotLeader, Reason::NoQuorum, Reason::ShardNotHere];
@@ -245,7 +245,7 @@ async fn merge(
     let are_sealed = async |index: Option<u64>| {
         let beside = right.replicas.iter().map(|replica| {
             let question = SealedAsk { shard: right.id, replica: replica.id, into: shard.id(), index };
-            async move { host.member.peers().ask_for(replica.node, &question, MEMBER_PATIENCE).await }
+            async move { host.member.peers().ask_for(replica.node, &question, MEMBER_TIMEOUT).await }
         });
         try_join_all(beside).await
     };

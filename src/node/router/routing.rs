@@ -220,9 +220,9 @@ impl Routing {
                     assert!(node != self.member.id(), "{node} forwards a request for {} to itself", descriptor.id);
                     ::metrics::counter!(metrics::FORWARDED).increment(1);
                     let now = self.member.clock().now();
-                    let patience =
+                    let timeout =
                         if policy.repeatable { ATTEMPT_TIMEOUT } else { context.deadline.duration_since(now) };
-                    let deadline = context.deadline.min(now + patience);
+                    let deadline = context.deadline.min(now + timeout);
                     let asked = match self.connection(node) {
                         Ok(connection) => {
                             // The rules were applied by this node, so the other one need not know the user.
@@ -311,9 +311,9 @@ impl Routing {
         hosted: &Shard,
         believed: Option<(ReplicaId, NodeId)>,
         begins: bool,
-        patience: Duration,
+        timeout: Duration,
     ) {
-        let until = self.member.clock().now() + patience;
+        let until = self.member.clock().now() + timeout;
         timeout_at(until, async {
             tokio::select! {
                 () = another_leads(hosted.group().watch(), believed) => {}
@@ -330,10 +330,10 @@ impl Routing {
         entry: &TableEntry,
         anchor: &[u8],
         known: &ShardDescriptor,
-        patience: Duration,
+        timeout: Duration,
     ) {
         let mut changes = self.member.directory_changes();
-        let deadline = self.member.clock().now() + patience;
+        let deadline = self.member.clock().now() + timeout;
         loop {
             changes.borrow_and_update();
             let directory = self.member.directory();
@@ -431,10 +431,10 @@ mod tests {
         let at = |node: u64| Status { leader: Some((ReplicaId(node), NodeId(node))), ..real(1, &[1, 2, 3], &[], &[]) };
         let unled = Status { leader: None, ..at(1) };
         let (sender, status) = watch::channel(at(1));
-        let patience = Duration::from_secs(1);
+        let time_limit = Duration::from_secs(1);
         let waits = |believed: Option<u64>| {
             let believed = believed.map(|node| (ReplicaId(node), NodeId(node)));
-            timeout(patience, another_leads(status.clone(), believed))
+            timeout(time_limit, another_leads(status.clone(), believed))
         };
         assert_eq!(waits(Some(2)).await, Some(()), "another replica leads than before");
         assert_eq!(waits(None).await, Some(()), "a new shard had no leader before");

@@ -20,7 +20,7 @@ pub struct Call<'a> {
     /// What rules know about it.
     pub facts: Facts<'a>,
     /// How long its caller still waits.
-    pub patience: Duration,
+    pub timeout: Duration,
     /// The current time.
     pub now: Instant,
 }
@@ -96,7 +96,7 @@ impl Active {
         };
         let quota = Quota { key, allowed: limit.calls.into(), period: limit.period.length() };
         let wait_max = Duration::from_millis(self.rule.wait_ms.into());
-        let wait_max = Some(wait_max).filter(|wait| !wait.is_zero()).map(|wait| wait.min(call.patience));
+        let wait_max = Some(wait_max).filter(|wait| !wait.is_zero()).map(|wait| wait.min(call.timeout));
         quotas.take(&Wanted { quota, wait_max }, call.now).map_err(|wait| {
             let text = format!("the rule '{}' limits these calls to {limit}: slow down", self.name);
             Error::new(Reason::RateLimited, text).with_retry_after(wait)
@@ -187,7 +187,7 @@ mod tests {
         ]);
         let judge = |table, verb, user| {
             let facts = Facts { table, verb, user: Some(user), class: Class::Normal, address: None };
-            let call = Call { facts, patience: Duration::from_secs(1), now };
+            let call = Call { facts, timeout: Duration::from_secs(1), now };
             active.judge(&call, &quotas).map_err(|error| error.reason)
         };
         assert_eq!(judge("products", Verb::Read, "bot"), Err(Reason::RefusedByRule));
@@ -212,7 +212,7 @@ mod tests {
         ]);
         let answered = |user| {
             let facts = Facts { table: "t", verb: Verb::Read, user: Some(user), class: Class::Normal, address: None };
-            let call = Call { facts, patience: Duration::ZERO, now };
+            let call = Call { facts, timeout: Duration::ZERO, now };
             (0..100).filter(|_| active.judge(&call, &quotas).is_ok()).count()
         };
         assert_eq!([answered("bot"), answered("crawler"), answered("customer")], [0, 2, 8]);
@@ -224,7 +224,7 @@ mod tests {
         let trial = Arc::new(Active::trial("t", &rule, 7));
         let active = ActiveRules::new(Arc::default(), std::iter::once(trial.clone()));
         let facts = Facts { table: "t", verb: Verb::Read, user: None, class: Class::Normal, address: None };
-        let call = Call { facts, patience: Duration::ZERO, now: Clock::system().now() };
+        let call = Call { facts, timeout: Duration::ZERO, now: Clock::system().now() };
         let quotas = Quotas::default();
         assert!((0..5).all(|_| active.judge(&call, &quotas) == Ok(Verdict::default())));
         assert_eq!(trial.counts(), (5, 4));
@@ -236,7 +236,7 @@ mod tests {
         let now = Clock::system().now();
         let read = |table| {
             let facts = Facts { table, verb: Verb::Read, user: None, class: Class::Normal, address: None };
-            active.judge(&Call { facts, patience: Duration::ZERO, now }, &Quotas::default()).is_ok()
+            active.judge(&Call { facts, timeout: Duration::ZERO, now }, &Quotas::default()).is_ok()
         };
         assert!(read(SYSTEM_TABLE) && !read("orders"));
     }

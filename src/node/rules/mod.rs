@@ -92,8 +92,8 @@ impl Rules {
             return Ok(Verdict::default());
         }
         let now = self.member.clock().now();
-        let patience = deadline.saturating_duration_since(now);
-        active.judge(&Call { facts: *facts, patience, now }, &self.quotas)
+        let timeout = deadline.saturating_duration_since(now);
+        active.judge(&Call { facts: *facts, timeout, now }, &self.quotas)
     }
 
     /// All rules that this node knows.

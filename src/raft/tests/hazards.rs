@@ -13,7 +13,7 @@ use trivet_storage::{Batch, Engine, Family, log_keys};
 use trivet_wire::proto::internal as proto;
 
 use super::super::codec;
-use super::{Base, Cluster, On, PATIENCE, SHARD, index, stored_mark, until};
+use super::{Base, Cluster, On, SHARD, TIMEOUT, index, stored_mark, until};
 use crate::{GroupRole, Kind, LogBounds, ProposeError, ReadError};
 
 async fn three_replicas_apply_the_same(on: On) {
@@ -171,7 +171,7 @@ async fn a_proposal_discarded_by_a_leader_change_is_reported_as_undetermined() {
     assert!(matches!(refused, Err(ProposeError::NotLeader { .. })), "{refused:?}");
     cluster.net.heal();
     let proposed =
-        runtime::timeout(PATIENCE, proposed).await.expect("a response after the links are restored").expect("no panic");
+        runtime::timeout(TIMEOUT, proposed).await.expect("a response after the links are restored").expect("no panic");
     assert_eq!(proposed, Err(ProposeError::Undetermined));
     let applied = cluster.agree_all(index(&outcomes)).await;
     assert!(applied.values().all(|payload| payload != "discarded" && payload != "late"));

@@ -74,7 +74,7 @@ async fn leader_changes_under_load_lose_and_duplicate_nothing(on: On, disturbanc
     let mut all = Seen::default();
     for client in clients {
         let seen =
-            runtime::timeout(super::PATIENCE, client).await.expect("every proposal gets a response").expect("no panic");
+            runtime::timeout(super::TIMEOUT, client).await.expect("every proposal gets a response").expect("no panic");
         all.acknowledged.extend(seen.acknowledged);
         all.refused.extend(seen.refused);
         all.open.extend(seen.open);

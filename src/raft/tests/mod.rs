@@ -36,7 +36,7 @@ use super::{
 
 const SHARD: ShardId = ShardId(5);
 /// Timeout of a wait. It is long enough for a computer that runs many tests at the same time.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 fn timers() -> Timers {
     Timers {
@@ -51,7 +51,7 @@ async fn until(what: &str, mut so: impl FnMut() -> bool) {
     let mut waited = Duration::ZERO;
     const STEP: Duration = Duration::from_millis(5);
     while !so() {
-        assert!(waited < PATIENCE, "timeout while waiting until {what}");
+        assert!(waited < TIMEOUT, "timeout while waiting until {what}");
         runtime::sleep(STEP).await;
         waited += STEP;
     }
@@ -643,7 +643,7 @@ impl Cluster {
     async fn agree(&self, hosts: &[usize], index: u64) -> BTreeMap<u64, Bytes> {
         for &at in hosts {
             let waiting = self.hosts[at].group.wait_applied(index);
-            let waited = runtime::timeout(PATIENCE, waiting).await;
+            let waited = runtime::timeout(TIMEOUT, waiting).await;
             waited
                 .unwrap_or_else(|| panic!("replica {at} does not reach {index}: {:?}", self.hosts[at].status()))
                 .unwrap_or_else(|error| panic!("replica {at} stopped: {error}: {:?}", self.hosts[at].status()));

@@ -101,7 +101,7 @@ impl Edge {
     /// Like [`Edge::administer`], but with this timeout instead of the one that the caller requested.
     async fn administer_for<T, A>(
         &self,
-        patience: Duration,
+        timeout: Duration,
         effect: Effect,
         work: impl AsyncFnOnce(&Control) -> Result<A>,
     ) -> Result<Response<T>, Status>
@@ -109,7 +109,7 @@ impl Edge {
         T: From<A>,
     {
         let started = self.clock().now();
-        let by = started + patience;
+        let by = started + timeout;
         let result = async {
             let _place = self.admit()?;
             let Some((_, control)) = self.door().node() else {
@@ -129,34 +129,34 @@ impl Edge {
 #[tonic::async_trait]
 impl table_server::Table for Table {
     async fn create(&self, request: Request<v1::CreateTableRequest>) -> Result<Response<v1::TableInfo>, Status> {
-        let (metadata, _, wish) = request.into_parts();
+        let (metadata, _, message) = request.into_parts();
         let edge = &self.edge;
         edge.administer(&metadata, Effect::Change, async |control| {
-            control.create_table(NewTable::decode(wish, edge.limits())?).await
+            control.create_table(NewTable::decode(message, edge.limits())?).await
         })
         .await
     }
 
     async fn drop(&self, request: Request<v1::DropTableRequest>) -> Result<Response<v1::DropTableResponse>, Status> {
-        let (metadata, _, wish) = request.into_parts();
+        let (metadata, _, message) = request.into_parts();
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
-                let id = control.drop_table(&wish.name, wish.dry_run).await?;
+                let id = control.drop_table(&message.name, message.dry_run).await?;
                 Ok(v1::DropTableResponse { id: id.0 })
             })
             .await
     }
 
     async fn alter(&self, request: Request<v1::AlterTableRequest>) -> Result<Response<v1::TableInfo>, Status> {
-        let (metadata, _, wish) = request.into_parts();
-        self.edge.administer(&metadata, Effect::Change, async |control| control.alter_table(wish.into()).await).await
+        let (metadata, _, message) = request.into_parts();
+        self.edge.administer(&metadata, Effect::Change, async |control| control.alter_table(message.into()).await).await
     }
 
     async fn truncate(&self, request: Request<v1::TruncateTableRequest>) -> Result<Response<v1::TableInfo>, Status> {
-        let (metadata, _, wish) = request.into_parts();
+        let (metadata, _, message) = request.into_parts();
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
-                control.truncate_table(&wish.name, wish.dry_run).await
+                control.truncate_table(&message.name, message.dry_run).await
             })
             .await
     }
@@ -169,12 +169,12 @@ impl table_server::Table for Table {
     }
 
     async fn list(&self, request: Request<v1::ListTablesRequest>) -> Result<Response<v1::ListTablesResponse>, Status> {
-        let (metadata, extensions, wish) = request.into_parts();
-        let (room, visible) = (Room::of(&extensions, wish.partial, self.edge.limits()), Visible::to(&extensions));
+        let (metadata, extensions, message) = request.into_parts();
+        let (room, visible) = (Room::of(&extensions, message.partial, self.edge.limits()), Visible::to(&extensions));
         self.edge
             .administer(&metadata, Effect::None, async |control| {
                 control.prepare_list().await?;
-                let tables = control.tables(false).into_iter().filter(|table| table.table.id.0 > wish.after);
+                let tables = control.tables(false).into_iter().filter(|table| table.table.id.0 > message.after);
                 let tables = tables.filter(|table| visible.table(&table.table.name));
                 let (tables, more) = first_items(tables.map(Into::into).collect(), room, LIST_IN_PARTS)?;
                 Ok(v1::ListTablesResponse { tables, more })
@@ -186,9 +186,9 @@ impl table_server::Table for Table {
 #[tonic::async_trait]
 impl view_server::View for View {
     async fn create(&self, request: Request<v1::CreateViewRequest>) -> Result<Response<v1::ViewInfo>, Status> {
-        let (metadata, _, wish) = request.into_parts();
+        let (metadata, _, message) = request.into_parts();
         self.edge
-            .administer(&metadata, Effect::Change, async |control| control.create_view(NewView::decode(wish)?).await)
+            .administer(&metadata, Effect::Change, async |control| control.create_view(NewView::decode(message)?).await)
             .await
     }
 
@@ -203,12 +203,12 @@ impl view_server::View for View {
     }
 
     async fn list(&self, request: Request<v1::ListViewsRequest>) -> Result<Response<v1::ListViewsResponse>, Status> {
-        let (metadata, extensions, wish) = request.into_parts();
-        let (room, visible) = (Room::of(&extensions, wish.partial, self.edge.limits()), Visible::to(&extensions));
+        let (metadata, extensions, message) = request.into_parts();
+        let (room, visible) = (Room::of(&extensions, message.partial, self.edge.limits()), Visible::to(&extensions));
         self.edge
             .administer(&metadata, Effect::None, async |control| {
                 control.prepare_list().await?;
-                let views = control.views().await.into_iter().filter(|view| view.table.table.id.0 > wish.after);
+                let views = control.views().await.into_iter().filter(|view| view.table.table.id.0 > message.after);
                 let views = views.filter(|view| visible.table(&view.table.table.name)).map(|view| visible.view(view));
                 let (views, more) = first_items(views.collect(), room, LIST_IN_PARTS)?;
                 Ok(v1::ListViewsResponse { views, more })
@@ -217,9 +217,11 @@ impl view_server::View for View {
     }
 
     async fn pause(&self, request: Request<v1::PauseViewRequest>) -> Result<Response<v1::ViewInfo>, Status> {
-        let (metadata, _, wish) = request.into_parts();
+        let (metadata, _, message) = request.into_parts();
         self.edge
-            .administer(&metadata, Effect::Change, async |control| control.pause_view(&wish.name, wish.paused).await)
+            .administer(&metadata, Effect::Change, async |control| {
+                control.pause_view(&message.name, message.paused).await
+            })
             .await
     }
 
@@ -227,13 +229,13 @@ impl view_server::View for View {
         &self,
         request: Request<v1::VerifyViewRequest>,
     ) -> Result<Response<v1::VerifyViewResponse>, Status> {
-        let (metadata, _, wish) = request.into_parts();
+        let (metadata, _, message) = request.into_parts();
         let asked = deadline::asked(&metadata).unwrap_or(VERIFY_DEADLINE_MAX);
-        let patience = deadline::granted_within(asked, VERIFY_DEADLINE_MAX);
-        let effect = if wish.repair { Effect::Change } else { Effect::None };
+        let timeout = deadline::granted_within(asked, VERIFY_DEADLINE_MAX);
+        let effect = if message.repair { Effect::Change } else { Effect::None };
         self.edge
-            .administer_for(patience, effect, async |control| {
-                control.verify_view(&wish.name, wish.shard.map(ShardId), wish.repair).await
+            .administer_for(timeout, effect, async |control| {
+                control.verify_view(&message.name, message.shard.map(ShardId), message.repair).await
             })
             .await
     }
@@ -304,8 +306,8 @@ impl cluster_server::Cluster for Cluster {
         &self,
         request: Request<v1::TransferLeaderRequest>,
     ) -> Result<Response<v1::TransferLeaderResponse>, Status> {
-        let (metadata, _, wish) = request.into_parts();
-        let (shard, to) = (ShardId(wish.shard), NodeId(wish.to_node));
+        let (metadata, _, message) = request.into_parts();
+        let (shard, to) = (ShardId(message.shard), NodeId(message.to_node));
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
                 control.transfer_leader(shard, to).await.map(|()| v1::TransferLeaderResponse {})
@@ -317,10 +319,10 @@ impl cluster_server::Cluster for Cluster {
         &self,
         request: Request<v1::SplitShardRequest>,
     ) -> Result<Response<v1::SplitShardResponse>, Status> {
-        let (metadata, _, wish) = request.into_parts();
+        let (metadata, _, message) = request.into_parts();
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
-                control.split_shard(ShardId(wish.shard), SplitPoint::decode(wish.at)?, wish.dry_run).await
+                control.split_shard(ShardId(message.shard), SplitPoint::decode(message.at)?, message.dry_run).await
             })
             .await
     }
@@ -329,10 +331,11 @@ impl cluster_server::Cluster for Cluster {
         &self,
         request: Request<v1::MergeShardsRequest>,
     ) -> Result<Response<v1::MergeShardsResponse>, Status> {
-        let (metadata, _, wish) = request.into_parts();
+        let (metadata, _, message) = request.into_parts();
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
-                let shard = control.merge_shards(ShardId(wish.left), ShardId(wish.right), wish.dry_run).await?;
+                let shard =
+                    control.merge_shards(ShardId(message.left), ShardId(message.right), message.dry_run).await?;
                 Ok(v1::MergeShardsResponse { shard: Some(shard.into()) })
             })
             .await
@@ -351,10 +354,10 @@ impl cluster_server::Cluster for Cluster {
         &self,
         request: Request<v1::SetBalancingRequest>,
     ) -> Result<Response<v1::SetBalancingResponse>, Status> {
-        let (metadata, _, wish) = request.into_parts();
+        let (metadata, _, message) = request.into_parts();
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
-                control.set_balancing(wish.paused).await.map(|()| v1::SetBalancingResponse {})
+                control.set_balancing(message.paused).await.map(|()| v1::SetBalancingResponse {})
             })
             .await
     }
@@ -363,12 +366,12 @@ impl cluster_server::Cluster for Cluster {
         &self,
         request: Request<v1::SetStandingRequest>,
     ) -> Result<Response<v1::BalanceResponse>, Status> {
-        let (metadata, extensions, wish) = request.into_parts();
-        let node = NodeId(wish.node);
+        let (metadata, extensions, message) = request.into_parts();
+        let node = NodeId(message.node);
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
-                let standing = NodeState::named(&wish.standing)?;
-                control.set_standing(node, standing, wish.dry_run).await?;
+                let standing = NodeState::named(&message.standing)?;
+                control.set_standing(node, standing, message.dry_run).await?;
                 Ok(Visible::to(&extensions).balance(control.balance(Some((node, standing))).await?))
             })
             .await
@@ -378,27 +381,27 @@ impl cluster_server::Cluster for Cluster {
         &self,
         request: Request<v1::DecommissionRequest>,
     ) -> Result<Response<v1::DecommissionResponse>, Status> {
-        let (metadata, _, wish) = request.into_parts();
+        let (metadata, _, message) = request.into_parts();
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
-                control.decommission(NodeId(wish.node), wish.dry_run).await.map(|()| v1::DecommissionResponse {})
+                control.decommission(NodeId(message.node), message.dry_run).await.map(|()| v1::DecommissionResponse {})
             })
             .await
     }
 
     async fn upgrade(&self, request: Request<v1::UpgradeRequest>) -> Result<Response<v1::UpgradeResponse>, Status> {
-        let (metadata, _, wish) = request.into_parts();
-        self.edge.administer(&metadata, Effect::Change, async |control| control.upgrade(wish.dry_run).await).await
+        let (metadata, _, message) = request.into_parts();
+        self.edge.administer(&metadata, Effect::Change, async |control| control.upgrade(message.dry_run).await).await
     }
 
     async fn hold_history(
         &self,
         request: Request<v1::HoldHistoryRequest>,
     ) -> Result<Response<v1::HoldHistoryResponse>, Status> {
-        let (metadata, _, wish) = request.into_parts();
+        let (metadata, _, message) = request.into_parts();
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
-                control.hold_history(wish.into()).await.map(|()| v1::HoldHistoryResponse {})
+                control.hold_history(message.into()).await.map(|()| v1::HoldHistoryResponse {})
             })
             .await
     }
@@ -407,11 +410,11 @@ impl cluster_server::Cluster for Cluster {
         &self,
         request: Request<v1::MoveShardRequest>,
     ) -> Result<Response<v1::MoveShardResponse>, Status> {
-        let (metadata, _, wish) = request.into_parts();
-        let (shard, from, to) = (ShardId(wish.shard), NodeId(wish.from_node), NodeId(wish.to_node));
+        let (metadata, _, message) = request.into_parts();
+        let (shard, from, to) = (ShardId(message.shard), NodeId(message.from_node), NodeId(message.to_node));
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
-                let shard = control.move_shard(shard, from, to, wish.dry_run).await?;
+                let shard = control.move_shard(shard, from, to, message.dry_run).await?;
                 Ok(v1::MoveShardResponse { shard: Some(shard.into()) })
             })
             .await

@@ -168,11 +168,11 @@ impl Edge {
         method: Method,
         table: &str,
         request: Request,
-        patience: Duration,
+        timeout: Duration,
         rank: Rank,
     ) -> Result<Response> {
         let started = self.shared.clock.now();
-        let context = Context::new(started + patience, rank);
+        let context = Context::new(started + timeout, rank);
         let result = self.answer(table, request, context).await;
         self.answered(method, started);
         result

@@ -136,8 +136,8 @@ impl kv_server::Kv for Kv {
         request: Request<v1::IncrementAtLeastRequest>,
     ) -> Result<Response<v1::WriteResponse>, Status> {
         let v1::IncrementAtLeastRequest { table, key, delta, min, .. } = request.get_ref().clone();
-        let patience = deadline::granted(deadline::asked(request.metadata()));
-        let deadline = self.edge.clock().now() + patience;
+        let timeout = deadline::granted(deadline::asked(request.metadata()));
+        let deadline = self.edge.clock().now() + timeout;
         let refusal = match self.unary::<_, v1::WriteResponse>(Method::Increment, request).await {
             Ok(mut answer) => {
                 // Only the first integer is the sum. The operations that check the lower bound return integers too, but
@@ -203,7 +203,7 @@ impl kv_server::Kv for Kv {
         let first = match pages.next().await {
             Ok(first) => first,
             Err(error) => {
-                self.edge.hold_back(&error, pages.rank, self.edge.clock().now() + pages.patience()).await;
+                self.edge.hold_back(&error, pages.rank, self.edge.clock().now() + pages.timeout()).await;
                 return Err(to_status(&error));
             }
         };
@@ -319,7 +319,7 @@ impl Pages {
         // Only the first page can be refused. Otherwise the work for the earlier pages would be wasted.
         let is_first = !std::mem::replace(&mut self.begun, true);
         let _admitted = if is_first { Some(self.edge.processor().admit(rank)?) } else { None };
-        let work = Box::pin(self.edge.call(Method::Scan, &self.table, request, self.patience(), rank));
+        let work = Box::pin(self.edge.call(Method::Scan, &self.table, request, self.timeout(), rank));
         let response =
             self.edge.measure(Method::Scan, self.edge.clock().now(), SentBy::Client, self.trace, work).await?;
         let page = v1::ScanResponse::try_from(response)?;
@@ -333,8 +333,8 @@ impl Pages {
     async fn steer(&self) -> types::Result<Rank> {
         loop {
             let asker = Asker { user: self.user.as_deref(), address: self.address };
-            let (now, patience) = (self.edge.clock().now(), self.patience());
-            let wait = match self.edge.steer_and_wait(&self.table, Verb::Scan, asker, self.rank, now + patience).await {
+            let (now, timeout) = (self.edge.clock().now(), self.timeout());
+            let wait = match self.edge.steer_and_wait(&self.table, Verb::Scan, asker, self.rank, now + timeout).await {
                 Ok(steered) => return Ok(steered.rank),
                 Err(Error { reason: Reason::RateLimited, retry_after: Some(wait), .. }) if self.begun => wait,
                 Err(error) => return Err(error),
@@ -349,7 +349,7 @@ impl Pages {
         }
     }
 
-    fn patience(&self) -> Duration {
+    fn timeout(&self) -> Duration {
         let left = self.deadline.map(|deadline| deadline.saturating_duration_since(self.edge.clock().now()));
         left.unwrap_or(deadline::DEFAULT).min(deadline::DEFAULT)
     }

@@ -52,7 +52,7 @@ pub struct Call {
     library: Library,
     importance: Importance,
     /// The timeout of the call.
-    pub patience: Duration,
+    pub timeout: Duration,
 }
 
 impl Library {
@@ -103,7 +103,7 @@ impl Library {
         work: impl FnOnce(Call) -> F,
     ) -> Result<Response<A>, Status> {
         let started = self.edge.clock().now();
-        let patience = deadline::granted(deadline::asked(&metadata));
+        let timeout = deadline::granted(deadline::asked(&metadata));
         let default = match method {
             Method::CreateOrder | Method::Transition => Class::Critical,
             _ => Class::Normal,
@@ -114,14 +114,14 @@ impl Library {
             rank = importance.rank(&self.edge, default);
             let _place = self.edge.admit()?;
             let _admitted = self.edge.processor().admit(rank)?;
-            let work = std::pin::pin!(work(Call { library: self.clone(), importance, patience }));
+            let work = std::pin::pin!(work(Call { library: self.clone(), importance, timeout }));
             let work =
                 self.edge.measure(method, started, SentBy::Client, trace_of(&metadata), waiting(Wait::Forward, work));
-            timeout_at(started + patience, work).await.unwrap_or_else(|| Err(effect.too_late(UNANSWERED, UNCONFIRMED)))
+            timeout_at(started + timeout, work).await.unwrap_or_else(|| Err(effect.too_late(UNANSWERED, UNCONFIRMED)))
         }
         .await;
         if let Err(error) = &result {
-            self.edge.hold_back(error, rank, started + patience).await;
+            self.edge.hold_back(error, rank, started + timeout).await;
         }
         self.edge.answered(method, started);
         result.map(Response::new).map_err(|error| {
@@ -134,18 +134,18 @@ impl Library {
 impl Call {
     /// The orders.
     pub async fn orders(&self) -> Result<Orders> {
-        Ok(Orders::with_clock(self.client().await?, self.library.edge.clock().clone()).within(self.patience))
+        Ok(Orders::with_clock(self.client().await?, self.library.edge.clock().clone()).within(self.timeout))
     }
 
     /// The leases.
     pub async fn leases(&self) -> Result<Leases> {
-        Ok(self.client().await?.leases().within(self.patience))
+        Ok(self.client().await?.leases().within(self.timeout))
     }
 
     /// A queue.
     pub async fn queue(&self, name: &str) -> Result<Queue> {
         let Importance { class, user } = &self.importance;
-        Ok(self.library.queue(name).await?.called_by(*class, user.as_deref()).within(self.patience))
+        Ok(self.library.queue(name).await?.called_by(*class, user.as_deref()).within(self.timeout))
     }
 
     async fn client(&self) -> Result<Client> {

@@ -4,7 +4,7 @@
 
 use tonic::{Request, Response, Status};
 use trivet_base::types::{Answer, Error, Result};
-use trivet_client::orders::{self, ArchiveWish, ListWish, NewOrder, ReadWish, TransitionWish};
+use trivet_client::orders::{self, ArchiveParams, ListParams, NewOrder, ReadParams, TransitionParams};
 use trivet_wire::proto::orders::v1::{self, orders_server};
 
 use super::deadline::Effect;
@@ -27,10 +27,10 @@ impl Orders {
         F: Future<Output = Result<Answer<B>>>,
         A: From<Answer<B>>,
     {
-        let (metadata, _, wish) = request.into_parts();
+        let (metadata, _, params) = request.into_parts();
         let answer = |call: Call| async move {
-            let wish = W::try_from(wish)?;
-            work(call.orders().await?, wish).await.map(A::from)
+            let params = W::try_from(params)?;
+            work(call.orders().await?, params).await.map(A::from)
         };
         self.0.call(method, effect, metadata, answer).await
     }
@@ -50,12 +50,12 @@ impl orders_server::Orders for Orders {
         &self,
         request: Request<v1::TransitionRequest>,
     ) -> Result<Response<v1::TransitionResponse>, Status> {
-        let work = async |orders: orders::Orders, wish: TransitionWish| orders.transition(&wish).await;
+        let work = async |orders: orders::Orders, params: TransitionParams| orders.transition(&params).await;
         self.call(Method::Transition, Effect::Change, request, work).await
     }
 
     async fn get_order(&self, request: Request<v1::GetOrderRequest>) -> Result<Response<v1::GetOrderResponse>, Status> {
-        let work = async |orders: orders::Orders, wish: ReadWish| orders.get(&wish.id, wish.level).await;
+        let work = async |orders: orders::Orders, params: ReadParams| orders.get(&params.id, params.level).await;
         self.call(Method::GetOrder, Effect::None, request, work).await
     }
 
@@ -63,7 +63,7 @@ impl orders_server::Orders for Orders {
         &self,
         request: Request<v1::ListUserOrdersRequest>,
     ) -> Result<Response<v1::ListUserOrdersResponse>, Status> {
-        let work = async |orders: orders::Orders, wish: ListWish| orders.list(&wish).await;
+        let work = async |orders: orders::Orders, params: ListParams| orders.list(&params).await;
         self.call(Method::ListUserOrders, Effect::None, request, work).await
     }
 
@@ -71,12 +71,12 @@ impl orders_server::Orders for Orders {
         &self,
         request: Request<v1::UserStatsRequest>,
     ) -> Result<Response<v1::UserStatsResponse>, Status> {
-        let work = async |orders: orders::Orders, wish: ReadWish| orders.user_stats(&wish.id, wish.level).await;
+        let work = async |orders: orders::Orders, params: ReadParams| orders.user_stats(&params.id, params.level).await;
         self.call(Method::UserStats, Effect::None, request, work).await
     }
 
     async fn archive(&self, request: Request<v1::ArchiveRequest>) -> Result<Response<v1::ArchiveResponse>, Status> {
-        let work = async |orders: orders::Orders, wish: ArchiveWish| orders.archive(&wish).await;
+        let work = async |orders: orders::Orders, params: ArchiveParams| orders.archive(&params).await;
         self.call(Method::Archive, Effect::Change, request, work).await
     }
 
@@ -84,7 +84,7 @@ impl orders_server::Orders for Orders {
         &self,
         request: Request<v1::GetProductRequest>,
     ) -> Result<Response<v1::GetProductResponse>, Status> {
-        let work = async |orders: orders::Orders, wish: ReadWish| orders.product(&wish.id, wish.level).await;
+        let work = async |orders: orders::Orders, params: ReadParams| orders.product(&params.id, params.level).await;
         self.call(Method::GetProduct, Effect::None, request, work).await
     }
 }

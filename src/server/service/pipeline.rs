@@ -156,12 +156,23 @@ async fn serve_call(started: Started) -> Finished {
         }
     };
     // Taken apart, because the future would otherwise keep the whole call.
-    let IncomingCall { id, question, single, partial, patience, forwarded, table: table_id, rank, user, older, trace } =
-        wire::call(*call, edge.limits());
+    let IncomingCall {
+        id,
+        question,
+        single,
+        partial,
+        patience: timeout,
+        forwarded,
+        table: table_id,
+        rank,
+        user,
+        older,
+        trace,
+    } = wire::call(*call, edge.limits());
     let (method, result) = match question {
         Ok((table, request)) => {
             let method = Method::of(&request);
-            let deadline = at + deadline::granted(patience);
+            let deadline = at + deadline::granted(timeout);
             let rank = rank.unwrap_or_else(|| edge.processor().any_rank(Class::of(&request)));
             // The future does not keep the values of this block while the call runs.
             let steered = {

@@ -164,5 +164,5 @@ fn lease(lease_ms: u64) -> Duration {
 
 /// How long a call may wait. The other half of its time remains for the work after the wait.
 fn wait(call: &Call, wait_ms: u64) -> Duration {
-    Duration::from_millis(wait_ms).min(call.patience / 2)
+    Duration::from_millis(wait_ms).min(call.timeout / 2)
 }

@@ -1,6 +1,6 @@
-//! Plain forms of administrative data: tables to create (`wishes`), tables and shards (`tables`), nodes, topology and
-//! cluster status (`cluster`), checksums (`checksums`), splits (`splits`), balance (`balance`), feature levels and
-//! history holds (`levels`), rules (`rules`), slow calls and table loads (`monitoring`), and
+//! Plain forms of administrative data: tables to create (`table_requests`), tables and shards (`tables`), nodes,
+//! topology and cluster status (`cluster`), checksums (`checksums`), splits (`splits`), balance (`balance`), feature
+//! levels and history holds (`levels`), rules (`rules`), slow calls and table loads (`monitoring`), and
 //! views (`views`, `documents`).
 //!
 //! Servers fill these types from the catalog and from their replicas. Clients use them for routing and for reports. On
@@ -16,9 +16,9 @@ mod levels;
 mod monitoring;
 mod rules;
 mod splits;
+mod table_requests;
 mod tables;
 mod views;
-mod wishes;
 
 pub use balance::{BalanceReport, NodeShare};
 pub use checksums::{ChecksumReport, Content, ReplicaChecksum};
@@ -28,10 +28,10 @@ pub use levels::{HistoryHold, LevelReport};
 pub use monitoring::{SlowCall, SlowCalls, TableLoad, TableLoads};
 pub use rules::{RuleForecast, RuleSwitch, RulesChange, RulesReport};
 pub use splits::{SplitPoint, SplitReport};
+pub use table_requests::{GROUP_DELIMITER_BYTES_MAX, HISTORY_MS_DEFAULT, NewTable, TableChange};
 pub use tables::{ReplicaDetails, ShardDetails, ShardLoad, TableDetails};
 pub use views::{
     DEFINITION_BYTES_MAX, NewView, RowDifference, UnfitDocument, ViewDetails, ViewLag, ViewState, ViewVerification,
 };
-pub use wishes::{GROUP_DELIMITER_BYTES_MAX, HISTORY_MS_DEFAULT, NewTable, TableChange};
 
 pub use trivet_base::types::SHARDS_MAX;

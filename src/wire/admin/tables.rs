@@ -6,7 +6,7 @@ use trivet_base::types::{
     ShardDescriptor, ShardId, TableDescriptor, TableId, TableState, ViewDescriptor,
 };
 
-use super::wishes::GROUP_DELIMITER_BYTES_MAX;
+use super::table_requests::GROUP_DELIMITER_BYTES_MAX;
 use crate::proto::v1;
 
 /// A replica as described to clients.

@@ -391,12 +391,12 @@ mod tests {
             dry_run: false,
             replace: false,
         };
-        for wish in [
+        for request in [
             plain.clone(),
             NewView { replication: Some(1), history_ms: Some(0), dry_run: true, replace: true, ..plain.clone() },
             NewView { definition: "x".repeat(DEFINITION_BYTES_MAX), ..plain.clone() },
         ] {
-            assert_eq!(NewView::decode(wish.clone().encode()), Ok(wish));
+            assert_eq!(NewView::decode(request.clone().encode()), Ok(request));
         }
         for definition in [String::new(), " \n".to_owned(), "x".repeat(DEFINITION_BYTES_MAX + 1)] {
             let refused = NewView::decode(NewView { definition, ..plain.clone() }.encode()).expect_err("refused");

@@ -187,7 +187,7 @@ fn call(bytes: &[u8], limits: &Limits) {
     let single = matches!(&message.call, Some(v1::call::Call::Get(_)));
     let arrived = wire::call(message, limits);
     assert_eq!((arrived.id, arrived.single, arrived.forwarded), (id, single, forwarded));
-    assert_eq!(arrived.patience.map_or(0, |patience| patience.as_millis()), u128::from(deadline_ms));
+    assert_eq!(arrived.patience.map_or(0, |timeout| timeout.as_millis()), u128::from(deadline_ms));
     match arrived.question {
         Ok((table, request)) => taken(&table, request, limits),
         Err(error) => error_survives(&error, true),

@@ -223,8 +223,8 @@ impl Clerk {
 
     fn one_node(&mut self) -> (Connection, trivet::runtime::Instant, bool) {
         let door = self.random.pick(&self.doors).clone();
-        let patience = self.random.span(Duration::from_millis(200), Duration::from_secs(3));
-        (door, Clock::system().now() + patience, self.random.per_mille(400))
+        let timeout = self.random.span(Duration::from_millis(200), Duration::from_secs(3));
+        (door, Clock::system().now() + timeout, self.random.per_mille(400))
     }
 
     async fn page_of_one_node(&mut self, request: ScanRequest) -> Result<Answer<Page>> {

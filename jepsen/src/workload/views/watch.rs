@@ -15,7 +15,7 @@ use crate::history::{Extra, Process};
 
 const VIEWS: [&str; 3] = [BY_USER, SUMS, MERGED];
 /// Timeout of one request.
-const PATIENCE: Duration = Duration::from_secs(6);
+const TIMEOUT: Duration = Duration::from_secs(6);
 /// Interval between two turns.
 const LOOK: Duration = Duration::from_millis(700);
 /// Every [`COMPARE_EVERY`] turns the watcher compares a view with its sources. Every [`REST_EVERY`] turns it pauses the
@@ -25,7 +25,7 @@ const REST_EVERY: usize = 20;
 
 /// Runs the watcher until the stop signal.
 pub(super) async fn run(context: &Context, doors: &TableAccess) -> anyhow::Result<()> {
-    let (admin, mut process, mut stop) = (doors.admin(PATIENCE), context.history.process(), context.stop.clone());
+    let (admin, mut process, mut stop) = (doors.admin(TIMEOUT), context.history.process(), context.stop.clone());
     let mut rests = false;
     for turn in 0_usize.. {
         if tokio::time::timeout(LOOK, stop.wait_for(|stop| *stop)).await.is_ok() {
@@ -47,14 +47,14 @@ pub(super) async fn run(context: &Context, doors: &TableAccess) -> anyhow::Resul
 
 /// Resumes the view of sums, if it is paused.
 pub(super) async fn resume(context: &Context, doors: &TableAccess) -> anyhow::Result<()> {
-    let (admin, process) = (doors.admin(PATIENCE), tokio::sync::Mutex::new(context.history.process()));
+    let (admin, process) = (doors.admin(TIMEOUT), tokio::sync::Mutex::new(context.history.process()));
     until_read("the result of resuming a view", || async { pause(&mut *process.lock().await, &admin, false).await })
         .await
 }
 
 /// Compares every view with its sources, when there are no writes.
 pub(super) async fn verify_all(context: &Context, doors: &TableAccess) -> anyhow::Result<()> {
-    let (admin, process) = (doors.admin(PATIENCE), tokio::sync::Mutex::new(context.history.process()));
+    let (admin, process) = (doors.admin(TIMEOUT), tokio::sync::Mutex::new(context.history.process()));
     for view in VIEWS {
         until_read("a comparison", || async {
             verify(&mut *process.lock().await, &admin, view, with(Extra::new(), "quiet", 1)).await

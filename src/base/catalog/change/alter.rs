@@ -26,14 +26,18 @@ pub struct Alteration {
 ///
 /// Errors: `UNKNOWN_TABLE`; `TABLE_EXISTS` if the new name is taken; `INVALID_REQUEST`; `READ_ONLY_TABLE` for the system
 /// table; `TABLE_IN_USE` for a new name while the view is being replaced.
-pub fn alter_table(directory: &Directory, name: &str, wish: &Alteration) -> Result<(TableDescriptor, Option<Write>)> {
+pub fn alter_table(
+    directory: &Directory,
+    name: &str,
+    request: &Alteration,
+) -> Result<(TableDescriptor, Option<Write>)> {
     let entry = directory.table_by_name(name).ok_or_else(|| unknown_table(name))?;
     let mut table = entry.descriptor.clone();
     if table.id == TableId::SYSTEM {
         let text = "the system table holds the state of the cluster and cannot be altered";
         return Err(Error::new(Reason::ReadOnlyTable, text));
     }
-    if let Some(voters) = wish.replication {
+    if let Some(voters) = request.replication {
         if voters == 0 || voters > REPLICATION_MAX {
             return Err(Error::invalid(format!("a shard has 1 to {REPLICATION_MAX} voters, not {voters}")));
         }
@@ -41,7 +45,7 @@ pub fn alter_table(directory: &Directory, name: &str, wish: &Alteration) -> Resu
         // The balancer removes no voter below this number.
         table.replication = table.replication.min(voters);
     }
-    if let Some(readers) = wish.read_replicas {
+    if let Some(readers) = request.read_replicas {
         if readers > READ_REPLICAS_MAX {
             return Err(Error::invalid(format!(
                 "a shard has at most {READ_REPLICAS_MAX} read replicas, not {readers}"
@@ -59,12 +63,12 @@ pub fn alter_table(directory: &Directory, name: &str, wish: &Alteration) -> Resu
         }
         table.read_replicas = readers;
     }
-    if let Some(zone) = &wish.read_replica_zone {
+    if let Some(zone) = &request.read_replica_zone {
         table.read_replica_zone = Some(zone.clone()).filter(|zone| !zone.is_empty());
     }
-    table.history_ms = wish.history_ms.unwrap_or(table.history_ms);
+    table.history_ms = request.history_ms.unwrap_or(table.history_ms);
     let mut draft = Draft::new(directory);
-    if let Some(new) = wish.name.as_deref().filter(|new| *new != name) {
+    if let Some(new) = request.name.as_deref().filter(|new| *new != name) {
         rename(&mut draft, &mut table, new)?;
     }
     if table == entry.descriptor {

@@ -73,50 +73,50 @@ pub struct Creation {
 /// directory that was lost in the meantime.
 pub fn create_table(
     directory: &Directory,
-    wish: &NewTable,
+    request: &NewTable,
     place: impl FnOnce(&[ShardId]) -> Result<Vec<Vec<NodeId>>>,
 ) -> Result<Creation> {
-    check_table_name(&wish.name)?;
-    let former = if wish.empties { Some(droppable(directory, &wish.name)?) } else { None };
-    if former.is_none() && directory.name_is_taken(&wish.name) {
-        if let Some(former) = wish.view.as_ref().and_then(|view| directory.descriptor(view.replaces?)) {
-            let (former, name) = (&former.name, &wish.name);
+    check_table_name(&request.name)?;
+    let former = if request.empties { Some(droppable(directory, &request.name)?) } else { None };
+    if former.is_none() && directory.name_is_taken(&request.name) {
+        if let Some(former) = request.view.as_ref().and_then(|view| directory.descriptor(view.replaces?)) {
+            let (former, name) = (&former.name, &request.name);
             let text =
                 format!("{former} is being replaced already: wait until {name} has taken its place, or drop {name}");
             return Err(Error::new(Reason::TableExists, text));
         }
-        return Err(Error::new(Reason::TableExists, format!("there is a table {} already", wish.name)));
+        return Err(Error::new(Reason::TableExists, format!("there is a table {} already", request.name)));
     }
-    if wish.replication == 0 || wish.replication > REPLICATION_MAX {
-        return Err(Error::invalid(format!("a shard has 1 to {REPLICATION_MAX} voters, not {}", wish.replication)));
+    if request.replication == 0 || request.replication > REPLICATION_MAX {
+        return Err(Error::invalid(format!("a shard has 1 to {REPLICATION_MAX} voters, not {}", request.replication)));
     }
-    if wish.read_replicas > READ_REPLICAS_MAX {
+    if request.read_replicas > READ_REPLICAS_MAX {
         return Err(Error::invalid(format!("a shard has at most {READ_REPLICAS_MAX} read replicas")));
     }
-    if wish.partitioning == (Partitioning::Range { group_delimiter: Some(String::new()) }) {
+    if request.partitioning == (Partitioning::Range { group_delimiter: Some(String::new()) }) {
         return Err(Error::invalid("the group delimiter is empty: leave it out for a table without groups"));
     }
-    if wish.shards as usize > SHARDS_MAX || wish.split_points.len() >= SHARDS_MAX {
+    if request.shards as usize > SHARDS_MAX || request.split_points.len() >= SHARDS_MAX {
         return Err(Error::invalid(format!("a table is created with at most {SHARDS_MAX} shards")));
     }
     let mut draft = Draft::new(directory);
-    if let Some(view) = &wish.view {
+    if let Some(view) = &request.view {
         rely_on_sources(&mut draft, view)?;
     }
     let id = u32::try_from(draft.take(Counter::Table)).ok().filter(|&id| id < TableId::RESERVED);
     let table = TableDescriptor {
         id: TableId(id.ok_or_else(|| Error::internal("all table ids are used up"))?),
-        name: wish.name.clone(),
-        partitioning: wish.partitioning.clone(),
-        replication: wish.replication,
-        desired_replication: Some(wish.desired_replication),
-        read_replicas: wish.read_replicas,
-        read_replica_zone: wish.read_replica_zone.clone(),
-        history_ms: wish.history_ms,
+        name: request.name.clone(),
+        partitioning: request.partitioning.clone(),
+        replication: request.replication,
+        desired_replication: Some(request.desired_replication),
+        read_replicas: request.read_replicas,
+        read_replica_zone: request.read_replica_zone.clone(),
+        history_ms: request.history_ms,
         state: TableState::Ready,
-        view: wish.view.clone(),
+        view: request.view.clone(),
     };
-    let ranges = Layout::of(&table).initial_ranges(wish.shards, &wish.split_points)?;
+    let ranges = Layout::of(&table).initial_ranges(request.shards, &request.split_points)?;
     let ids: Vec<ShardId> = ranges.iter().map(|_| ShardId(draft.take(Counter::Shard))).collect();
     let placed = place(&ids)?;
     if placed.len() != ids.len() {
@@ -129,7 +129,7 @@ pub fn create_table(
     draft.put(&RowKey::TableName(table.name.clone()), &table.id);
     let mut shards = Vec::with_capacity(ids.len());
     for ((id, (start, end)), nodes) in ids.into_iter().zip(ranges).zip(placed) {
-        let replicas = found_replicas(&mut draft, &nodes, wish)?;
+        let replicas = found_replicas(&mut draft, &nodes, request)?;
         let voters = replicas.iter().filter(|replica| replica.role == ReplicaRole::Voter);
         let founders = voters.map(|replica| replica.id).collect();
         let range = (start.to_vec(), end.to_vec());
@@ -250,8 +250,8 @@ pub fn change_view(
 
 /// Creates the replicas of a new shard on these nodes, voters first. The list keeps this order, because a replacement
 /// takes the position of the replica that it replaces.
-fn found_replicas(draft: &mut Draft<'_>, nodes: &[NodeId], wish: &NewTable) -> Result<Vec<ReplicaDescriptor>> {
-    let (voters, learners) = (wish.replication as usize, wish.read_replicas as usize);
+fn found_replicas(draft: &mut Draft<'_>, nodes: &[NodeId], request: &NewTable) -> Result<Vec<ReplicaDescriptor>> {
+    let (voters, learners) = (request.replication as usize, request.read_replicas as usize);
     if nodes.len() != voters + learners {
         let text = format!("placement chose {} nodes for {voters} voters and {learners} learners", nodes.len());
         return Err(Error::internal(text));

@@ -206,37 +206,38 @@ impl goldenscript::Runner for Script {
             "mend" => replace_stale_replicas(&directory, NodeId(next()?.parse()?)),
             "system" => add_system_replica(&directory, NodeId(next()?.parse()?)),
             "create" => {
-                let mut wish = table(next()?, 0, 0);
-                wish.shards = args.take_key("shards").unwrap_or("0").parse()?;
-                wish.replication = args.take_key("replication").unwrap_or("1").parse()?;
-                wish.desired_replication = args.take_key("desired").map_or(Ok(wish.replication), str::parse)?;
+                let mut request = table(next()?, 0, 0);
+                request.shards = args.take_key("shards").unwrap_or("0").parse()?;
+                request.replication = args.take_key("replication").unwrap_or("1").parse()?;
+                request.desired_replication = args.take_key("desired").map_or(Ok(request.replication), str::parse)?;
                 let split = args.take_key("split").map(|keys| keys.split(','));
-                wish.split_points =
+                request.split_points =
                     split.into_iter().flatten().map(|key| Bytes::copy_from_slice(key.as_bytes())).collect();
                 let group_delimiter = args.take_key("delimiter").map(str::to_owned);
                 if args.next_pos() == Some("range") {
-                    wish.partitioning = Partitioning::Range { group_delimiter };
+                    request.partitioning = Partitioning::Range { group_delimiter };
                 }
-                wish.read_replicas = args.take_key("read_replicas").unwrap_or("0").parse()?;
-                let place = around(&directory, (wish.replication + wish.read_replicas) as usize);
-                create_table(&directory, &wish, place).map(|creation| Some(creation.write))
+                request.read_replicas = args.take_key("read_replicas").unwrap_or("0").parse()?;
+                let place = around(&directory, (request.replication + request.read_replicas) as usize);
+                create_table(&directory, &request, place).map(|creation| Some(creation.write))
             }
             "empty" => {
-                let wish = NewTable { empties: true, replication: 1, desired_replication: 1, ..table(next()?, 1, 0) };
-                let place = around(&directory, wish.replication as usize);
-                create_table(&directory, &wish, place).map(|creation| Some(creation.write))
+                let request =
+                    NewTable { empties: true, replication: 1, desired_replication: 1, ..table(next()?, 1, 0) };
+                let place = around(&directory, request.replication as usize);
+                create_table(&directory, &request, place).map(|creation| Some(creation.write))
             }
             "alter" => {
                 let name = next()?;
                 let number = |text: Option<&str>| text.map(str::parse).transpose();
-                let wish = Alteration {
+                let request = Alteration {
                     name: args.take_key("name").map(str::to_owned),
                     replication: number(args.take_key("replication"))?.map(|voters: u64| voters as u32),
                     history_ms: number(args.take_key("history"))?,
                     read_replicas: number(args.take_key("read_replicas"))?.map(|readers: u64| readers as u32),
                     read_replica_zone: args.take_key("zone").map(str::to_owned),
                 };
-                alter_table(&directory, name, &wish).map(|(_, write)| write)
+                alter_table(&directory, name, &request).map(|(_, write)| write)
             }
             "drop" => drop_table(&directory, next()?).map(|(_, write)| Some(write)),
             "finish" => finish_drop(&directory, TableId(next()?.parse()?)).map(Some),
@@ -359,7 +360,8 @@ fn a_node_id_passes_to_a_new_data_directory_only_after_a_check_of_the_old_one() 
 #[test]
 fn impossible_catalog_changes_are_refused() {
     let directory = founded(3).directory();
-    let create = |wish: &NewTable| create_table(&directory, wish, around(&directory, wish.replication as usize));
+    let create =
+        |request: &NewTable| create_table(&directory, request, around(&directory, request.replication as usize));
     assert_eq!(reason(create(&table("a/b", 1, 1))), Reason::InvalidRequest);
     assert_eq!(reason(create(&table(SYSTEM_TABLE, 1, 1))), Reason::TableExists);
     assert_eq!(reason(create(&table("t", 1, 0))), Reason::InvalidRequest);
@@ -392,8 +394,8 @@ fn a_new_version_of_a_view_replaces_the_old_one() {
     let mut model = founded(3);
     let create = |model: &mut Model, name: &str, view: Option<ViewDescriptor>| {
         let directory = model.directory();
-        let wish = NewTable { view, ..table(name, 2, 3) };
-        let creation = create_table(&directory, &wish, around(&directory, 3)).expect("created");
+        let request = NewTable { view, ..table(name, 2, 3) };
+        let creation = create_table(&directory, &request, around(&directory, 3)).expect("created");
         model.write(&creation.write).expect("written");
         creation.table.id
     };
@@ -444,8 +446,8 @@ fn a_new_version_of_a_view_replaces_the_old_one() {
 fn a_view_becomes_ready_only_if_unchanged_since_the_comparison_with_its_sources() {
     let mut model = founded(1);
     let create = |model: &mut Model, name: &str, view| {
-        let wish = NewTable { view, ..table(name, 1, 1) };
-        let new = create_table(&model.directory(), &wish, |_| Ok(vec![vec![NodeId(1)]])).expect("it can");
+        let request = NewTable { view, ..table(name, 1, 1) };
+        let new = create_table(&model.directory(), &request, |_| Ok(vec![vec![NodeId(1)]])).expect("it can");
         model.write(&new.write).expect("written");
         new.table.id
     };
@@ -528,9 +530,9 @@ fn all_initial_nodes_compute_the_same_descriptor_for_shard_0() {
 #[test]
 fn the_largest_table_is_created_by_one_write_and_dropped_in_bounded_steps() {
     let mut model = founded(100);
-    let wish = table("wide", SHARDS_MAX as u32, 3);
+    let request = table("wide", SHARDS_MAX as u32, 3);
     let directory = model.directory();
-    let creation = create_table(&directory, &wish, around(&directory, 3)).expect("a table");
+    let creation = create_table(&directory, &request, around(&directory, 3)).expect("a table");
     let bytes: usize = rows_of(&creation.write).map(|(key, value)| key.len() + value.len()).sum();
     assert!(bytes < crate::types::Limits::default().batch_bytes_max, "{bytes}");
     model.write(&creation.write).expect("written");
@@ -556,8 +558,8 @@ fn replicas_of_a_wiped_node_are_replaced_in_bounded_steps() {
     let mut model = founded(1);
     for name in ["one", "two"] {
         let directory = model.directory();
-        let wish = table(name, SHARDS_MAX as u32, 1);
-        let creation = create_table(&directory, &wish, around(&directory, 1)).expect("a table");
+        let request = table(name, SHARDS_MAX as u32, 1);
+        let creation = create_table(&directory, &request, around(&directory, 1)).expect("a table");
         model.write(&creation.write).expect("written");
     }
     let before = model.directory();
@@ -582,7 +584,7 @@ fn replicas_of_a_wiped_node_are_replaced_in_bounded_steps() {
 
 /// A change that a controller may request.
 #[derive(Clone, Debug)]
-enum Wish {
+enum ChangeRequest {
     Join(u64, u64),
     Wipe(u64, u64),
     Mend(u64),
@@ -592,34 +594,34 @@ enum Wish {
     Replace(u64, u64, u64),
 }
 
-impl Wish {
+impl ChangeRequest {
     fn build(&self, directory: &Directory) -> Result<Option<Write>> {
         match *self {
-            Wish::Join(id, incarnation) => join_node(directory, &node(id, incarnation)),
-            Wish::Wipe(id, incarnation) => replace_incarnation(directory, &node(id, incarnation)).map(Some),
-            Wish::Mend(id) => replace_stale_replicas(directory, NodeId(id)),
-            Wish::Create(name, shards) => {
-                let wish = table(&format!("t{name}"), shards, 1);
-                create_table(directory, &wish, around(directory, 1)).map(|creation| Some(creation.write))
+            ChangeRequest::Join(id, incarnation) => join_node(directory, &node(id, incarnation)),
+            ChangeRequest::Wipe(id, incarnation) => replace_incarnation(directory, &node(id, incarnation)).map(Some),
+            ChangeRequest::Mend(id) => replace_stale_replicas(directory, NodeId(id)),
+            ChangeRequest::Create(name, shards) => {
+                let request = table(&format!("t{name}"), shards, 1);
+                create_table(directory, &request, around(directory, 1)).map(|creation| Some(creation.write))
             }
-            Wish::Drop(name) => drop_table(directory, &format!("t{name}")).map(|(_, write)| Some(write)),
-            Wish::Finish(id) => finish_drop(directory, TableId(id)).map(Some),
-            Wish::Replace(shard, replica, to) => {
+            ChangeRequest::Drop(name) => drop_table(directory, &format!("t{name}")).map(|(_, write)| Some(write)),
+            ChangeRequest::Finish(id) => finish_drop(directory, TableId(id)).map(Some),
+            ChangeRequest::Replace(shard, replica, to) => {
                 move_replica(directory, ShardId(shard), ReplicaId(replica), NodeId(to)).map(|(_, write)| Some(write))
             }
         }
     }
 }
 
-fn wishes() -> impl Strategy<Value = Wish> {
+fn change_requests() -> impl Strategy<Value = ChangeRequest> {
     prop_oneof![
-        (1u64..8, 1u64..4).prop_map(|(id, incarnation)| Wish::Join(id, incarnation)),
-        (1u64..8, 1u64..4).prop_map(|(id, incarnation)| Wish::Wipe(id, incarnation)),
-        (1u64..8).prop_map(Wish::Mend),
-        (0u8..3, 1u32..4).prop_map(|(name, shards)| Wish::Create(name, shards)),
-        (0u8..3).prop_map(Wish::Drop),
-        (1u32..4).prop_map(Wish::Finish),
-        (0u64..6, 1u64..12, 1u64..8).prop_map(|(shard, replica, to)| Wish::Replace(shard, replica, to)),
+        (1u64..8, 1u64..4).prop_map(|(id, incarnation)| ChangeRequest::Join(id, incarnation)),
+        (1u64..8, 1u64..4).prop_map(|(id, incarnation)| ChangeRequest::Wipe(id, incarnation)),
+        (1u64..8).prop_map(ChangeRequest::Mend),
+        (0u8..3, 1u32..4).prop_map(|(name, shards)| ChangeRequest::Create(name, shards)),
+        (0u8..3).prop_map(ChangeRequest::Drop),
+        (1u32..4).prop_map(ChangeRequest::Finish),
+        (0u64..6, 1u64..12, 1u64..8).prop_map(|(shard, replica, to)| ChangeRequest::Replace(shard, replica, to)),
     ]
 }
 
@@ -639,12 +641,12 @@ fn check(directory: &Directory, ever: &mut BTreeMap<ReplicaId, (ShardId, NodeId,
 
 proptest! {
     #[test]
-    fn catalog_ids_are_never_reused_and_the_catalog_cache_matches_the_catalog(list in vec(wishes(), 1..40)) {
+    fn catalog_ids_are_never_reused_and_the_catalog_cache_matches_the_catalog(list in vec(change_requests(), 1..40)) {
         let mut model = founded(3);
         let mut followed = model.directory();
         let mut ever = BTreeMap::new();
-        for wish in list {
-            let Ok(Some(write)) = wish.build(&followed) else { continue };
+        for request in list {
+            let Ok(Some(write)) = request.build(&followed) else { continue };
             // There is no other writer, so a change computed from the newest directory takes effect.
             let changes = model.write(&write).expect("the conditions hold");
             followed = followed.apply(changes)?;
@@ -655,11 +657,11 @@ proptest! {
 
     #[test]
     fn only_one_of_two_concurrent_changes_to_a_catalog_row_takes_effect(
-        before in vec(wishes(), 0..12), one in wishes(), two in wishes(),
+        before in vec(change_requests(), 0..12), one in change_requests(), two in change_requests(),
     ) {
         let mut model = founded(3);
-        for wish in before {
-            if let Ok(Some(write)) = wish.build(&model.directory()) {
+        for request in before {
+            if let Ok(Some(write)) = request.build(&model.directory()) {
                 model.write(&write).expect("the conditions hold");
             }
         }

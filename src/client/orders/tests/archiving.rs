@@ -5,16 +5,16 @@ use std::time::Duration;
 use trivet_base::types::{ReadLevel, Reason};
 
 use super::*;
-use crate::orders::{ArchiveWish, Archived, keys};
+use crate::orders::{ArchiveParams, Archived, keys};
 
 const DAY_MS: u64 = 86_400_000;
 
-fn older_than_a_day() -> ArchiveWish {
-    ArchiveWish { older_than: Duration::from_millis(DAY_MS), ..ArchiveWish::default() }
+fn older_than_a_day() -> ArchiveParams {
+    ArchiveParams { older_than: Duration::from_millis(DAY_MS), ..ArchiveParams::default() }
 }
 
-async fn archive(store: &Store, wish: &ArchiveWish) -> Archived {
-    store.orders.archive(wish).await.expect("archived").body
+async fn archive(store: &Store, params: &ArchiveParams) -> Archived {
+    store.orders.archive(params).await.expect("archived").body
 }
 
 #[tokio::test]
@@ -26,7 +26,7 @@ async fn old_closed_orders_are_archived_and_stay_readable() {
     let young = store.order_moved_through("young", &[Status::Cancelled]).await;
     let before = store.orders.get(&old, ReadLevel::Linearizable).await.expect("found").body;
 
-    let planned = archive(&store, &ArchiveWish { dry_run: true, ..older_than_a_day() }).await;
+    let planned = archive(&store, &ArchiveParams { dry_run: true, ..older_than_a_day() }).await;
     assert_eq!((planned.order_ids.as_slice(), planned.examined), (&[old.clone()][..], 3));
     assert!(store.direct(|tables| tables.order(&old)).is_some(), "a dry run moves nothing");
 
@@ -161,8 +161,8 @@ async fn overlapping_archive_runs_move_each_order_once() {
         ids.push(store.order_moved_through(&format!("cart-{number}"), &[Status::Cancelled]).await);
     }
     store.pass_ms(DAY_MS);
-    let wish = older_than_a_day();
-    let (one, other) = futures::join!(archive(&store, &wish), archive(&store, &wish));
+    let params = older_than_a_day();
+    let (one, other) = futures::join!(archive(&store, &params), archive(&store, &params));
     let mut moved = [one.order_ids, other.order_ids].concat();
     moved.sort_unstable();
     ids.sort_unstable();
@@ -180,16 +180,16 @@ async fn an_archive_run_continues_at_the_page_token_of_the_previous_one() {
     store.direct(|tables| tables.put("orders", "o-zzz", "no order at all"));
     store.pass_ms(DAY_MS);
     for dry_run in [true, false] {
-        let mut wish = ArchiveWish { limit: 2, dry_run, ..older_than_a_day() };
+        let mut params = ArchiveParams { limit: 2, dry_run, ..older_than_a_day() };
         let (mut moved, mut examined, mut unreadable) = (Vec::new(), 0, 0);
         loop {
-            let done = archive(&store, &wish).await;
+            let done = archive(&store, &params).await;
             assert!(done.order_ids.len() <= 2);
             moved.extend(done.order_ids);
             examined += done.examined;
             unreadable += done.unreadable;
-            wish.page_token = done.page_token;
-            if wish.page_token.is_none() {
+            params.page_token = done.page_token;
+            if params.page_token.is_none() {
                 break;
             }
         }
@@ -199,8 +199,8 @@ async fn an_archive_run_continues_at_the_page_token_of_the_previous_one() {
     }
     assert!(store.direct(|tables| tables.get("orders", b"o-zzz")).is_some(), "the invalid row is kept");
 
-    let wish = ArchiveWish { limit: 2, ..older_than_a_day() };
+    let params = ArchiveParams { limit: 2, ..older_than_a_day() };
     store.order_moved_through("more", &[Status::Cancelled]).await;
     let foreign = Some(keys::view_tag("foreign"));
-    refused(store.orders.archive(&ArchiveWish { page_token: foreign, ..wish }).await, Reason::InvalidCursor);
+    refused(store.orders.archive(&ArchiveParams { page_token: foreign, ..params }).await, Reason::InvalidCursor);
 }

@@ -8,7 +8,7 @@ mod store;
 
 use store::{Fault, NOW_MS, Store, refused};
 
-use super::{Amount, Created, Item, Move, Moved, NewOrder, Status, Submission, TransitionWish};
+use super::{Amount, Created, Item, Move, Moved, NewOrder, Status, Submission, TransitionParams};
 use trivet_base::types::Result;
 
 /// A submission with this request id and business key.
@@ -32,9 +32,9 @@ fn other_content(request_id: &str, business_key: &str) -> NewOrder {
     new
 }
 
-fn step(order_id: &str, to: Status, request_id: &str) -> TransitionWish {
+fn step(order_id: &str, to: Status, request_id: &str) -> TransitionParams {
     let step = Move { to, who: "shop".into(), note: "a test".into(), request_id: request_id.to_owned() };
-    TransitionWish { order_id: order_id.to_owned(), step, if_version: None }
+    TransitionParams { order_id: order_id.to_owned(), step, if_version: None }
 }
 
 impl Store {
@@ -42,8 +42,8 @@ impl Store {
         self.orders.create(new).await.map(|answer| answer.body)
     }
 
-    async fn transition(&self, wish: &TransitionWish) -> Result<Moved> {
-        self.orders.transition(wish).await.map(|answer| answer.body)
+    async fn transition(&self, params: &TransitionParams) -> Result<Moved> {
+        self.orders.transition(params).await.map(|answer| answer.body)
     }
 
     /// Creates an order and moves it through these statuses. Returns its id.
@@ -51,8 +51,8 @@ impl Store {
         let new = new_order(&format!("create {business_key}"), business_key);
         let id = self.create(&new).await.expect("created").found.order.order_id;
         for (to, number) in way.iter().zip(1..) {
-            let wish = step(&id, *to, &format!("{business_key} {number}"));
-            self.transition(&wish).await.expect("allowed");
+            let params = step(&id, *to, &format!("{business_key} {number}"));
+            self.transition(&params).await.expect("allowed");
         }
         id
     }

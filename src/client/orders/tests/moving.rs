@@ -77,11 +77,11 @@ async fn an_order_transition_can_require_a_version_of_the_order() {
     let store = Store::start().await;
     let created = store.create(&new_order("r-1", "cart-1")).await.expect("created");
     let id = created.found.order.order_id;
-    let wish = |version| TransitionWish { if_version: Some(version), ..step(&id, Status::Paid, "pay") };
-    let message = refused(store.transition(&wish(Timestamp(1))).await, Reason::PreconditionFailed);
+    let params = |version| TransitionParams { if_version: Some(version), ..step(&id, Status::Paid, "pay") };
+    let message = refused(store.transition(&params(Timestamp(1))).await, Reason::PreconditionFailed);
     assert!(message.contains(&format!("version {}", created.found.version)), "{message}");
-    store.transition(&wish(created.found.version)).await.expect("the version it has");
-    store.transition(&wish(created.found.version)).await.expect("a repeat, though the version has changed");
+    store.transition(&params(created.found.version)).await.expect("the version it has");
+    store.transition(&params(created.found.version)).await.expect("a repeat, though the version has changed");
 }
 
 #[tokio::test]
@@ -98,7 +98,7 @@ async fn concurrent_order_transitions_do_not_overwrite_each_other() {
     assert!(moved.found.order.items.is_empty(), "the retry keeps the other client's change");
 
     let rivals = ["a", "b", "c", "d"].map(|name| step(&id, Status::Shipped, name));
-    let answers = futures::future::join_all(rivals.iter().map(|wish| store.transition(wish))).await;
+    let answers = futures::future::join_all(rivals.iter().map(|params| store.transition(params))).await;
     assert_eq!(answers.iter().filter(|answer| answer.is_ok()).count(), 1);
     for answer in answers.into_iter().filter(|answer| answer.is_err()) {
         refused(answer, Reason::PreconditionFailed);

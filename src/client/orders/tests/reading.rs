@@ -7,7 +7,7 @@ use bytes::Bytes;
 use trivet_base::types::{ReadLevel, Reason, Request, Timestamp, Token};
 
 use super::*;
-use crate::orders::{ListWish, Listed, keys};
+use crate::orders::{ListParams, Listed, keys};
 
 /// Adds rows to the view `orders_by_user`, without traces. Their keys are `{USER}:TIME/ID`, where TIME puts the newest
 /// order first.
@@ -25,8 +25,8 @@ fn fill_view(store: &Store, user: &str, statuses: &[Status]) {
     });
 }
 
-fn wish(user: &str, page_size: u32) -> ListWish {
-    ListWish { user_id: user.to_owned(), page_size, ..ListWish::default() }
+fn params(user: &str, page_size: u32) -> ListParams {
+    ListParams { user_id: user.to_owned(), page_size, ..ListParams::default() }
 }
 
 fn ids(listed: &Listed) -> Vec<&str> {
@@ -34,15 +34,15 @@ fn ids(listed: &Listed) -> Vec<&str> {
 }
 
 /// Reads all pages of a list. Returns the order ids and the number of pages.
-async fn all(store: &Store, mut wish: ListWish) -> (Vec<String>, usize) {
+async fn all(store: &Store, mut params: ListParams) -> (Vec<String>, usize) {
     let (mut found, mut pages) = (Vec::new(), 0);
     loop {
-        let page = store.orders.list(&wish).await.expect("a page").body;
-        assert!(page.orders.len() <= wish.page_size as usize);
+        let page = store.orders.list(&params).await.expect("a page").body;
+        assert!(page.orders.len() <= params.page_size as usize);
         found.extend(ids(&page).into_iter().map(str::to_owned));
         pages += 1;
-        wish.page_token = page.page_token;
-        if wish.page_token.is_none() {
+        params.page_token = page.page_token;
+        if params.page_token.is_none() {
             return (found, pages);
         }
     }
@@ -61,7 +61,7 @@ async fn a_page_of_large_orders_stays_within_the_message_size_limit() {
             tables.put("orders_by_user", format!("{{42}}:{number:02}"), order.to_string());
         }
     });
-    let (found, pages) = all(&store, wish("42", 100)).await;
+    let (found, pages) = all(&store, params("42", 100)).await;
     assert_eq!((found.len(), pages), (ORDERS, 4), "three orders reach a mebibyte");
 }
 
@@ -70,11 +70,11 @@ async fn a_users_orders_are_listed_newest_first_page_by_page() {
     let store = Store::start().await;
     fill_view(&store, "4{2}/ü", &[Status::Paid; 7]);
     fill_view(&store, "43", &[Status::Paid; 2]);
-    let (found, pages) = all(&store, wish("4{2}/ü", 3)).await;
+    let (found, pages) = all(&store, params("4{2}/ü", 3)).await;
     assert_eq!(found, ["o-6", "o-5", "o-4", "o-3", "o-2", "o-1", "o-0"]);
     assert_eq!(pages, 3);
-    assert_eq!(all(&store, wish("43", 2)).await, (vec!["o-1".into(), "o-0".into()], 1));
-    assert_eq!(all(&store, wish("nobody", 2)).await, (vec![], 1));
+    assert_eq!(all(&store, params("43", 2)).await, (vec!["o-1".into(), "o-0".into()], 1));
+    assert_eq!(all(&store, params("nobody", 2)).await, (vec![], 1));
 }
 
 #[tokio::test]
@@ -85,7 +85,7 @@ async fn a_status_filter_returns_all_matching_orders() {
     fill_view(&store, "42", &statuses);
     let expected: Vec<String> = (0..10).rev().map(|at| format!("o-{}", at * 10)).collect();
     for page_size in [1, 2, 3, 10, 50] {
-        let filtered = ListWish { statuses: vec![Status::Refunding, Status::Refunded], ..wish("42", page_size) };
+        let filtered = ListParams { statuses: vec![Status::Refunding, Status::Refunded], ..params("42", page_size) };
         assert_eq!(all(&store, filtered).await.0, expected, "pages of {page_size}");
     }
 }
@@ -94,7 +94,7 @@ async fn a_status_filter_returns_all_matching_orders() {
 async fn a_page_of_filtered_orders_can_be_empty_before_the_end_of_the_list() {
     let store = Store::start().await;
     fill_view(&store, "42", &[Status::Paid; 100]);
-    let filtered = ListWish { statuses: vec![Status::Cancelled], ..wish("42", 1) };
+    let filtered = ListParams { statuses: vec![Status::Cancelled], ..params("42", 1) };
     let page = store.orders.list(&filtered).await.expect("a page").body;
     assert!(page.orders.is_empty() && page.page_token.is_some(), "an empty page is not the last one");
     assert_eq!(all(&store, filtered).await, (vec![], 100_usize.div_ceil(32)));
@@ -105,17 +105,17 @@ async fn a_page_token_of_another_request_is_rejected() {
     let store = Store::start().await;
     fill_view(&store, "42", &[Status::Paid; 5]);
     fill_view(&store, "43", &[Status::Paid; 5]);
-    let token = store.orders.list(&wish("42", 2)).await.expect("a page").body.page_token.expect("there is more");
-    let with = |wish: ListWish| ListWish { page_token: Some(token.clone()), ..wish };
-    let next = store.orders.list(&with(wish("42", 3))).await.expect("the next page, of another size").body;
+    let token = store.orders.list(&params("42", 2)).await.expect("a page").body.page_token.expect("there is more");
+    let with = |params: ListParams| ListParams { page_token: Some(token.clone()), ..params };
+    let next = store.orders.list(&with(params("42", 3))).await.expect("the next page, of another size").body;
     assert_eq!(ids(&next), ["o-2", "o-1", "o-0"]);
-    let filtered = ListWish { statuses: vec![Status::Paid], ..wish("42", 2) };
-    for other in [wish("43", 2), filtered] {
+    let filtered = ListParams { statuses: vec![Status::Paid], ..params("42", 2) };
+    for other in [params("43", 2), filtered] {
         refused(store.orders.list(&with(other)).await, Reason::InvalidCursor);
     }
     for altered in [token.slice(1..), Bytes::from_static(b"x"), [&token[..], b"x"].concat().into()] {
-        let wish = ListWish { page_token: Some(altered), ..wish("42", 2) };
-        refused(store.orders.list(&wish).await, Reason::InvalidCursor);
+        let params = ListParams { page_token: Some(altered), ..params("42", 2) };
+        refused(store.orders.list(&params).await, Reason::InvalidCursor);
     }
 }
 
@@ -124,9 +124,9 @@ async fn listing_orders_skips_and_counts_invalid_rows() {
     let store = Store::start().await;
     fill_view(&store, "42", &[Status::Paid; 2]);
     store.direct(|tables| tables.put("orders_by_user", "{42}:0/broken", "{\"order_id\":"));
-    let page = store.orders.list(&wish("42", 10)).await.expect("a page").body;
+    let page = store.orders.list(&params("42", 10)).await.expect("a page").body;
     assert_eq!((ids(&page), page.unreadable), (vec!["o-1", "o-0"], 1));
-    refused(store.orders.list(&wish("", 1)).await, Reason::InvalidRequest);
+    refused(store.orders.list(&params("", 1)).await, Reason::InvalidRequest);
 }
 
 #[tokio::test]
@@ -139,7 +139,7 @@ async fn order_lists_and_user_totals_are_read_at_the_requested_read_level() {
         ReadLevel::Any,
     ];
     for level in levels {
-        store.orders.list(&ListWish { level, ..wish("42", 1) }).await.expect("a page");
+        store.orders.list(&ListParams { level, ..params("42", 1) }).await.expect("a page");
         store.orders.user_stats("42", level).await.expect("totals");
     }
     let seen = store.node.seen().into_iter().map(|seen| match seen.request {
