@@ -106,7 +106,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
                 return want(&client, args.id, "draining", args.dry_run, global).await;
             };
             if global.json() {
-                client.admin().set_standing(NodeId(args.id), "draining", false).await?;
+                client.admin().set_node_state(NodeId(args.id), "draining", false).await?;
             } else {
                 want(&client, args.id, "draining", false, global).await?;
             }
@@ -134,15 +134,15 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
 }
 
 /// Requests a state for a node, such as `draining`, and prints what the cluster will do next.
-async fn want(client: &Client, id: u64, standing: &str, dry_run: bool, global: &Global) -> Ended {
-    let report = client.admin().set_standing(NodeId(id), standing, dry_run).await?;
+async fn want(client: &Client, id: u64, state: &str, dry_run: bool, global: &Global) -> Ended {
+    let report = client.admin().set_node_state(NodeId(id), state, dry_run).await?;
     if global.json() {
         let report = render::balance_json(&report);
-        say!("{}", serde_json::json!({"node": id, "standing": standing, "dry_run": dry_run, "balance": report}));
+        say!("{}", serde_json::json!({"node": id, "standing": state, "dry_run": dry_run, "balance": report}));
         return Ok(Exit::Ok);
     }
     let would = if dry_run { "would be" } else { "is" };
-    say!("node {id} {would} {standing}");
+    say!("node {id} {would} {state}");
     for step in &report.steps {
         say!("  next: {step}");
     }
@@ -180,7 +180,7 @@ fn not_empty(id: u64) -> String {
 async fn decommission(client: &Client, args: &Decommission, global: &Global) -> Ended {
     let node = NodeId(args.id);
     if let Some(timeout) = args.wait {
-        client.admin().set_standing(node, "draining", false).await?;
+        client.admin().set_node_state(node, "draining", false).await?;
         if !until_empty(client, args.id, timeout, global).await {
             if global.json() {
                 say!("{}", serde_json::json!({"node": args.id, "dry_run": false, "left": false}));

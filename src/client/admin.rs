@@ -234,8 +234,8 @@ impl Admin {
     }
 
     /// Sets the desired state of a node: `serving`, `spare` or `draining`. Returns the resulting balance report.
-    pub async fn set_standing(&self, node: NodeId, standing: &str, dry_run: bool) -> Result<BalanceReport> {
-        self.ask(None, |asked, until| async move { asked.set_standing(node, standing, dry_run, until).await }).await
+    pub async fn set_node_state(&self, node: NodeId, state: &str, dry_run: bool) -> Result<BalanceReport> {
+        self.ask(None, |asked, until| async move { asked.set_node_state(node, state, dry_run, until).await }).await
     }
 
     /// Removes a node from the cluster. The node must hold no replica except that of the catalog.

@@ -53,6 +53,7 @@ mod core;
 mod fallback;
 #[doc(hidden)]
 pub mod following;
+mod former_names;
 mod hot;
 mod known_rules;
 mod map;

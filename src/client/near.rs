@@ -364,9 +364,9 @@ mod tests {
         drop(reading);
         assert!(ended.is_cancelled(), "also if the first caller gives up");
         assert!(matches!(near.start(&key()), Start::First(_)));
-        for unfit in [found(1, None, None), found(1, Some(0), Some(5))] {
+        for uncacheable in [found(1, None, None), found(1, Some(0), Some(5))] {
             let near = Near::new(1 << 20, Clock::system());
-            near.store(&key(), &unfit, near.clock.now());
+            near.store(&key(), &uncacheable, near.clock.now());
             assert!(version(&near).is_none() && matches!(near.start(&key()), Start::Alone));
         }
     }

@@ -126,7 +126,7 @@ impl Table {
     pub(super) async fn get_from_cluster(&self, key: Bytes, level: ReadLevel) -> Result<Answer<Option<Versioned>>> {
         let request = Request::Read(Read { keys: vec![key.clone()], level, any_replica: self.any_replica() });
         match self.values(&request, &key).await {
-            Ok(mut values) => values.pop().ok_or_else(|| unfit("no value")),
+            Ok(mut values) => values.pop().ok_or_else(|| bad_response("no value")),
             Err(error) => self.default_for(&key, level, &error).ok_or(error),
         }
     }
@@ -164,13 +164,13 @@ impl Table {
         let mut answers: Vec<Option<Answer<Option<Versioned>>>> = vec![None; keys.len()];
         for ((_, group), values) in groups.iter().zip(answered) {
             if values.len() != group.len() {
-                return Err(unfit("more values than keys"));
+                return Err(bad_response("more values than keys"));
             }
             for (&at, value) in group.iter().zip(values) {
                 answers[at] = Some(value);
             }
         }
-        answers.into_iter().map(|answer| answer.ok_or_else(|| unfit("too few values"))).collect()
+        answers.into_iter().map(|answer| answer.ok_or_else(|| bad_response("too few values"))).collect()
     }
 
     /// Sets one key.
@@ -200,7 +200,7 @@ impl Table {
         let answer = self.single(key.into(), Action::Increment { delta }).await?;
         match answer.body.integers.first() {
             Some(&Some(sum)) => Ok(Answer { header: answer.header, body: sum }),
-            _ => Err(unfit("no sum")),
+            _ => Err(bad_response("no sum")),
         }
     }
 
@@ -278,7 +278,7 @@ impl Table {
                 self.note(&answer.header);
                 Ok(answer)
             }
-            _ => Err(unfit("not a write response")),
+            _ => Err(bad_response("not a write response")),
         }
     }
 
@@ -299,7 +299,7 @@ impl Table {
         let bounds =
             if self.core.is_view(&self.name) { bounds_of_view(&request.bounds) } else { request.bounds.clone() };
         let request = Request::Scan(ScanRequest { any_replica, bounds, ..request });
-        let Request::Scan(asked) = &request else { return Err(unfit("the request is not a scan")) };
+        let Request::Scan(asked) = &request else { return Err(bad_response("the request is not a scan")) };
         self.page(&request, Anchor::Page(asked)).await
     }
 
@@ -368,7 +368,7 @@ impl Table {
                 self.note(&answer.header);
                 Ok(answer)
             }
-            _ => Err(unfit("not a page")),
+            _ => Err(bad_response("not a page")),
         }
     }
 
@@ -389,7 +389,7 @@ impl Table {
                 values.iter().for_each(|value| self.note(&value.header));
                 Ok(values)
             }
-            _ => Err(unfit("not the values of the keys")),
+            _ => Err(bad_response("not the values of the keys")),
         }
     }
 
@@ -423,6 +423,6 @@ fn put_for(value: Bytes, ttl: Duration) -> Action {
 }
 
 /// The error for a response that does not match the request, because of a bug in the server or in this program.
-fn unfit(what: &str) -> Error {
+fn bad_response(what: &str) -> Error {
     Error::internal(format!("unexpected response: {what}"))
 }

@@ -16,9 +16,9 @@ use crate::holds::{self, HoldAsk};
 use crate::levels::{self, UpgradeAsk};
 use crate::merges::{self, MergeAsk};
 use crate::moves::{self, MoveAsk};
+use crate::node_states::{self, BalancingAsk, DecommissionAsk, NodeStateAsk};
 use crate::rules::{self, RulesAsk};
 use crate::splits::{self, SplitAsk};
-use crate::standing::{self, BalancingAsk, DecommissionAsk, StandingAsk};
 use crate::tables::{self, CreateAsk, DropAsk};
 use crate::writer::CatalogWriter;
 use crate::{carriers, members, views};
@@ -44,10 +44,10 @@ pub async fn answer(
         SplitAsk::KIND => lead(writer, body, |ask| splits::split_here(writer, ask)).await,
         MergeAsk::KIND => lead(writer, body, |ask| merges::merge_here(writer, ask)).await,
         MoveAsk::KIND => lead(writer, body, |ask| moves::move_here(writer, ask)).await,
-        StandingAsk::KIND => lead(writer, body, |ask| standing::set_standing_here(writer, ask)).await,
-        DecommissionAsk::KIND => lead(writer, body, |ask| standing::decommission_here(writer, ask)).await,
+        NodeStateAsk::KIND => lead(writer, body, |ask| node_states::set_node_state_here(writer, ask)).await,
+        DecommissionAsk::KIND => lead(writer, body, |ask| node_states::decommission_here(writer, ask)).await,
         BalanceAsk::KIND => lead(writer, body, |ask| balancer.balance_here(ask)).await,
-        BalancingAsk::KIND => lead(writer, body, |ask| standing::set_balancing_here(writer, ask)).await,
+        BalancingAsk::KIND => lead(writer, body, |ask| node_states::set_balancing_here(writer, ask)).await,
         LeaveAsk::KIND => lead(writer, body, |ask| guests::leave_here(writer, ask)).await,
         ExchangeNews::KIND => lead(writer, body, |ask| carriers::note_exchange(writer, ask)).await,
         SplitNews::KIND => lead(writer, body, |ask| splits::note_split(writer, ask)).await,

@@ -159,8 +159,8 @@ impl Balancer {
     pub async fn balance_here(&self, BalanceAsk(what_if): BalanceAsk) -> Result<BalanceReport> {
         let node = self.writer.node();
         let directory = node.directory();
-        if let Some((id, standing)) = what_if {
-            change::set_standing(&directory, id, standing)?;
+        if let Some((id, state)) = what_if {
+            change::set_node_state(&directory, id, state)?;
         }
         let (picture, ..) = self.picture(&directory, what_if).await;
         let plan = balance::plan(&picture, &Bounds::default());
@@ -212,19 +212,19 @@ impl Balancer {
         };
         let lost: BTreeSet<NodeId> = directory.nodes().filter(is_lost).map(|row| row.id).collect();
         let nodes = directory.nodes().map(|row| {
-            let standing = what_if.filter(|&(node, _)| node == row.id).map_or(row.standing, |(_, standing)| standing);
+            let state = what_if.filter(|&(node, _)| node == row.id).map_or(row.standing, |(_, state)| state);
             NodeEntry {
                 node: row.id,
                 zone: row.zone.clone(),
                 capacity: 1,
-                standing: match standing {
+                standing: match state {
                     _ if lost.contains(&row.id) => balance::NodeState::Lost,
                     catalog::NodeState::Draining => balance::NodeState::Draining,
                     catalog::NodeState::Serving | catalog::NodeState::Spare => balance::NodeState::Serving,
                 },
                 reachable: reports.contains_key(&row.id),
-                leaves: standing == catalog::NodeState::Draining,
-                spare: standing == catalog::NodeState::Spare,
+                leaves: state == catalog::NodeState::Draining,
+                spare: state == catalog::NodeState::Spare,
                 processors: reports.get(&row.id).and_then(|report| memory.processors(report)),
             }
         });

@@ -10,7 +10,7 @@ use trivet_base::types::TableId;
 use trivet_node::Node;
 use trivet_node::views::SourceCensus;
 use trivet_projection::{Census, Definition};
-use trivet_wire::admin::{LackingField, UnfitDocuments, ViewDocuments};
+use trivet_wire::admin::{BadDocumentGroup, LackingField, ViewDocuments};
 
 /// Counts the documents in the sources of these views. Stops after about `time`, even if some documents are not
 /// examined yet.
@@ -36,7 +36,7 @@ fn documents_told(entry: &TableEntry, found: &[SourceCensus]) -> Option<ViewDocu
         told.belonging += census.belonging;
         told.complete &= complete;
         told.unfit_until_rebuilt += census.outdated;
-        told.unfit.extend(census.unfit.iter().map(|(why, (documents, key))| UnfitDocuments {
+        told.unfit.extend(census.unfit.iter().map(|(why, (documents, key))| BadDocumentGroup {
             table: name(source),
             why: why.clone(),
             documents: *documents,
@@ -46,7 +46,7 @@ fn documents_told(entry: &TableEntry, found: &[SourceCensus]) -> Option<ViewDocu
             told.left_out.push(name(source));
         }
     }
-    told.unfit.sort_by_key(|unfit| std::cmp::Reverse(unfit.documents));
+    told.unfit.sort_by_key(|bad| std::cmp::Reverse(bad.documents));
     let lacking = definition.lacking(&censuses).unwrap_or_default().into_iter();
     told.lacking =
         lacking.map(|(source, field, nearest)| LackingField { table: name(source), field, nearest }).collect();

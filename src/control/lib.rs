@@ -13,8 +13,9 @@
 //!   that are still starting; `shards`: leaders, checksums and descriptions of shards; `age`: ages as text.
 //! - `tables`: creates and drops tables; `alter`: renames, changes and empties them; `documents`: reports documents
 //!   that a view cannot use; `views`: creates, describes and compares views; `moves`, `splits` and `merges` of shards.
-//! - `members`: nodes that join or return; `standing`: node states that operators request; `levels`: raises the feature
-//!   level; `holds`: keeps history for backups; `rules`: changes rules; `access`: roles, users, tokens and logins.
+//! - `members`: nodes that join or return; `node_states`: node states that operators request; `levels`: raises the
+//!   feature level; `holds`: keeps history for backups; `rules`: changes rules; `access`: roles, users, tokens and
+//!   logins.
 //! - Automatic work. `sizes`: splits and merges shards; `carriers`: lets shards share logs; `balance`: runs these two,
 //!   and moves replicas and leaderships; `recovery`: completes a recovery from a lost quorum; `duties`: bootstraps the
 //!   catalog, replaces wiped replicas, finishes drops; `editions`: has views repaired after their rules have changed.
@@ -39,12 +40,14 @@ mod copies;
 mod documents;
 mod duties;
 mod editions;
+mod former_names;
 mod guests;
 mod holds;
 mod levels;
 mod members;
 mod merges;
 mod moves;
+mod node_states;
 mod problems;
 mod recovery;
 mod requests;
@@ -53,7 +56,6 @@ mod rules;
 mod shards;
 mod sizes;
 mod splits;
-mod standing;
 mod status;
 mod tables;
 #[cfg(test)]
@@ -285,8 +287,8 @@ impl Control {
     /// replica or leadership has moved because of it.
     ///
     /// Errors: `UNKNOWN_NODE`.
-    pub fn set_standing(&self, node: NodeId, standing: NodeState, dry_run: bool) -> BoxFuture<'_, Result<()>> {
-        Box::pin(standing::set_standing(&self.node, node, standing, dry_run))
+    pub fn set_node_state(&self, node: NodeId, state: NodeState, dry_run: bool) -> BoxFuture<'_, Result<()>> {
+        Box::pin(node_states::set_node_state(&self.node, node, state, dry_run))
     }
 
     /// Removes a node that holds nothing but its replica of the catalog. Its data directory can never join again.
@@ -294,12 +296,12 @@ impl Control {
     /// Errors: `UNKNOWN_NODE`; `INVALID_REQUEST` while replicas are still placed on the node, and for the last node;
     /// `CONFLICT` while the node is still deleting replicas that have moved.
     pub fn decommission(&self, node: NodeId, dry_run: bool) -> BoxFuture<'_, Result<()>> {
-        Box::pin(standing::decommission(&self.node, node, dry_run))
+        Box::pin(node_states::decommission(&self.node, node, dry_run))
     }
 
     /// Pauses or resumes automatic balancing.
     pub fn set_balancing(&self, paused: bool) -> BoxFuture<'_, Result<()>> {
-        Box::pin(standing::set_balancing(&self.node, paused))
+        Box::pin(node_states::set_balancing(&self.node, paused))
     }
 
     /// Reports the balance of the cluster and the next steps, as the leader of shard 0 sees them. `what_if` asks for

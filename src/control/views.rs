@@ -24,7 +24,8 @@ use trivet_node::views::{
 };
 use trivet_projection::Definition;
 use trivet_wire::admin::{
-    NewTable, NewView, RowDifference, TableDetails, UnfitDocument, ViewDetails, ViewLag, ViewState, ViewVerification,
+    BadDocumentDetails, NewTable, NewView, RowDifference, TableDetails, ViewDetails, ViewLag, ViewState,
+    ViewVerification,
 };
 
 use crate::documents::documents_of;
@@ -81,7 +82,7 @@ pub async fn describe_view(node: &Node, name: &str) -> Result<ViewDetails> {
     for lag in node.freshness().view_is_behind(&entry, &sections).await? {
         let Some(table) = name_of(node, lag.table) else { continue };
         let stops = node.views().stops.of_source(&entry, lag.table).await?;
-        let stopped_at = stops.into_iter().filter_map(|unfit| unfit_document(node, unfit)).collect();
+        let stopped_at = stops.into_iter().filter_map(|bad| bad_document_details(node, bad)).collect();
         lags.push(ViewLag { table, building: lag.building, stopped_at });
     }
     details.lags = Some(lags);
@@ -148,10 +149,10 @@ pub async fn verify_view(node: &Node, name: &str, shard: Option<ShardId>, repair
         };
         (Bytes::from(key), difference)
     });
-    let unfit_samples = all.unfit_samples.into_iter().filter_map(|unfit| unfit_document(node, unfit));
+    let bad_samples = all.unfit_samples.into_iter().filter_map(|bad| bad_document_details(node, bad));
     Ok(ViewVerification {
         unfit: all.unfit,
-        unfit_samples: unfit_samples.collect(),
+        unfit_samples: bad_samples.collect(),
         rows: all.rows,
         missing: all.missing,
         invented: all.invented,
@@ -314,9 +315,9 @@ fn name_of(node: &Node, table: TableId) -> Option<String> {
 }
 
 /// Describes a bad document with the name of its source; `None` if the source was dropped meanwhile.
-fn unfit_document(node: &Node, unfit: BadDocument) -> Option<UnfitDocument> {
-    let BadDocument { source, key, why } = unfit;
-    Some(UnfitDocument { table: name_of(node, source)?, key: key.into(), why })
+fn bad_document_details(node: &Node, bad: BadDocument) -> Option<BadDocumentDetails> {
+    let BadDocument { source, key, why } = bad;
+    Some(BadDocumentDetails { table: name_of(node, source)?, key: key.into(), why })
 }
 
 fn view_details(node: &Node, table: TableDetails, state: ViewState) -> ViewDetails {

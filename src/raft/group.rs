@@ -132,7 +132,7 @@ impl Group {
 
     /// Campaigns at once, without a pre-vote. Meant for a group without a leader, such as one that a split has just
     /// created. If there is a leader, this call may depose it, but does no other harm.
-    pub async fn stand(&self) -> Result<(), GroupError> {
+    pub async fn campaign(&self) -> Result<(), GroupError> {
         self.inner.raft.trigger().elect(false).await.map_err(|_| GroupError::Stopped)
     }
 

@@ -52,6 +52,7 @@ mod cache;
 mod codec;
 mod error;
 mod first_entry;
+mod former_names;
 #[doc(hidden)]
 pub mod fuzz;
 mod group;

@@ -195,8 +195,8 @@ impl Group {
 
     /// Sets whether this replica campaigns automatically. It votes in any case, and accepts a leadership that is
     /// transferred to it.
-    pub fn set_automatic_campaigns(&self, stand: bool) {
-        self.inner.raft.runtime_config().elect(stand);
+    pub fn set_automatic_campaigns(&self, enabled: bool) {
+        self.inner.raft.runtime_config().elect(enabled);
     }
 
     /// Checks whether `to` could become leader at once, according to openraft's report.

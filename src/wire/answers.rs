@@ -11,7 +11,7 @@ use super::proto::v1;
 
 /// The error for a response that is incomplete or does not match the request, because of a bug in the program that sent
 /// it.
-fn unfit(what: &str) -> Error {
+fn bad_response(what: &str) -> Error {
     Error::internal(format!("unexpected response: {what}"))
 }
 
@@ -40,12 +40,12 @@ fn micros_at_least(age: Duration) -> u64 {
 }
 
 fn decode_header(header: Option<v1::Header>) -> Result<Header> {
-    let header = header.ok_or_else(|| unfit("it has no header"))?;
+    let header = header.ok_or_else(|| bad_response("it has no header"))?;
     let role = match header.role() {
         v1::Role::Leader => Role::Leader,
         v1::Role::Follower => Role::Follower,
         v1::Role::Learner => Role::Learner,
-        v1::Role::Unspecified => return Err(unfit("its header names no role")),
+        v1::Role::Unspecified => return Err(bad_response("its header names no role")),
     };
     Ok(Header {
         cluster: ClusterId(header.cluster),
@@ -82,9 +82,9 @@ impl TryFrom<Response> for v1::GetResponse {
     fn try_from(response: Response) -> Result<v1::GetResponse> {
         match response {
             Response::Values(values) if values.len() == 1 => {
-                values.into_iter().next().map(encode_value).ok_or_else(|| unfit("no value"))
+                values.into_iter().next().map(encode_value).ok_or_else(|| bad_response("no value"))
             }
-            _ => Err(unfit("not one value")),
+            _ => Err(bad_response("not one value")),
         }
     }
 }
@@ -97,7 +97,7 @@ impl TryFrom<Response> for v1::BatchGetResponse {
             Response::Values(values) => {
                 Ok(v1::BatchGetResponse { answers: values.into_iter().map(encode_value).collect() })
             }
-            _ => Err(unfit("not values")),
+            _ => Err(bad_response("not values")),
         }
     }
 }
@@ -106,7 +106,9 @@ impl TryFrom<Response> for v1::WriteResponse {
     type Error = Error;
 
     fn try_from(response: Response) -> Result<v1::WriteResponse> {
-        let Response::Written(Answer { header, body }) = response else { return Err(unfit("not a write response")) };
+        let Response::Written(Answer { header, body }) = response else {
+            return Err(bad_response("not a write response"));
+        };
         Ok(v1::WriteResponse {
             header: Some(encode_header(header)),
             applied: body.applied,
@@ -124,7 +126,7 @@ impl TryFrom<Response> for v1::ScanResponse {
     type Error = Error;
 
     fn try_from(response: Response) -> Result<v1::ScanResponse> {
-        let Response::Page(Answer { header, body }) = response else { return Err(unfit("not a page")) };
+        let Response::Page(Answer { header, body }) = response else { return Err(bad_response("not a page")) };
         let rows = body.rows.into_iter().map(|row| v1::Row {
             key: row.key,
             version: row.timestamp.0,
@@ -144,7 +146,7 @@ impl TryFrom<Response> for v1::ChangesResponse {
     type Error = Error;
 
     fn try_from(response: Response) -> Result<v1::ChangesResponse> {
-        let Response::Changes(Answer { header, body }) = response else { return Err(unfit("not changes")) };
+        let Response::Changes(Answer { header, body }) = response else { return Err(bad_response("not changes")) };
         let changes = body.changes.into_iter().map(|change| v1::Change {
             key: change.key,
             version: change.timestamp.0,

@@ -516,12 +516,12 @@ impl Nemesis {
 
     /// Asks any running node to change the state of the node `id` to serving or draining. Does not wait for the result,
     /// so the change may happen late.
-    fn want(&mut self, cluster: &Cluster, id: u64, standing: NodeState) {
+    fn want(&mut self, cluster: &Cluster, id: u64, state: NodeState) {
         let running = cluster.members.iter().filter_map(|member| Some((member.control()?, member.scope())));
         let Some((control, scope)) = running.into_iter().next() else { return };
-        self.report.event(format_args!("node {id} is asked to be {}", standing.as_str()));
+        self.report.event(format_args!("node {id} is asked to be {}", state.as_str()));
         scope.spawn(async move {
-            let _ = control.set_standing(NodeId(id), standing, false).await;
+            let _ = control.set_node_state(NodeId(id), state, false).await;
         });
     }
 

@@ -268,7 +268,7 @@ async fn phases(seed: u64, plan: Plan, report: &Report) -> Result<(), String> {
             timeout(Duration::from_secs(30), flood).await.ok_or("a call of the flood outlives its deadline")?;
         flood::judge(flooded.map_err(|error| error.to_string())?, &clients[0].1).await?;
     }
-    serve(&clients, &history, report).await.map_err(|error| error + &standing(&cluster, |_| true))?;
+    serve(&clients, &history, report).await.map_err(|error| error + &replica_states(&cluster, |_| true))?;
     converge(&mut cluster, &mut watch, &mut nemesis, &clients, report).await?;
 
     if let (Some(views), Some(book)) = (&plan.views, book) {
@@ -419,7 +419,7 @@ async fn recover(
             return Ok(());
         }
         if now() >= until {
-            let replicas = standing(cluster, |_| true);
+            let replicas = replica_states(cluster, |_| true);
             return Err(format!(
                 "{RECOVERED_WITHIN:?} after all faults were repaired: {}{replicas}",
                 problems.join("; ")
@@ -458,7 +458,7 @@ async fn serve(clients: &Clients, history: &workload::Shared, report: &Report) -
 }
 
 /// The state of the replicas of some shards, one line each.
-pub fn standing(cluster: &Cluster, of: impl Fn(ShardId) -> bool) -> String {
+pub fn replica_states(cluster: &Cluster, of: impl Fn(ShardId) -> bool) -> String {
     let mut text = String::new();
     for node in cluster.members.iter().filter_map(|member| member.node()) {
         for shard in node.replicas().all().into_iter().filter(|shard| of(shard.id())) {
@@ -499,7 +499,7 @@ async fn converge(
             break;
         }
         if now() >= until {
-            let said = standing(cluster, |shard| unequal.iter().any(|(id, _)| **id == shard));
+            let said = replica_states(cluster, |shard| unequal.iter().any(|(id, _)| **id == shard));
             return Err(format!("{CONVERGED_WITHIN:?} after the last write replicas differ: {unequal:?}{said}"));
         }
         nemesis.pass(cluster, watch, Duration::from_millis(100)).await;

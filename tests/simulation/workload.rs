@@ -430,7 +430,7 @@ impl Worker {
         // A token of this shard alone is enough only if the worker has seen the shard, and no shards are split or
         // merged in this run. Otherwise the shard may have got its data from another shard, so the token covers
         // everything that the worker has seen in all shards.
-        let token = shard.and_then(|shard| self.seen.get(&shard).copied()).filter(|_| self.shards_stand()).or(all);
+        let token = shard.and_then(|shard| self.seen.get(&shard).copied()).filter(|_| self.shards_are_fixed()).or(all);
         match (self.random.below(20), token) {
             (0..3, _) => ReadLevel::Any,
             (3..7, Some(timestamp)) => ReadLevel::AtLeast(Token { timestamp }),
@@ -444,7 +444,7 @@ impl Worker {
     }
 
     /// Whether no shard is split or merged in this run. If so, one token per shard is enough.
-    fn shards_stand(&self) -> bool {
+    fn shards_are_fixed(&self) -> bool {
         !self.plan.faults.iter().any(|fault| matches!(fault, Fault::Split | Fault::Merge))
     }
 

@@ -155,22 +155,22 @@ async fn load(stage: &Stage, random: &mut SmallRng, id: u64) -> Result<u64> {
 }
 
 /// Sets the desired state of a node. Repeats the request at all nodes until one accepts it.
-async fn want(stage: &Stage, random: &mut SmallRng, id: u64, standing: &'static str) -> Result<()> {
+async fn want(stage: &Stage, random: &mut SmallRng, id: u64, state: &'static str) -> Result<()> {
     let until = Instant::now() + DONE_WITHIN;
     loop {
         let asked = |node: trivet::client::Connection, until| async move {
-            node.set_standing(NodeId(id), standing, false, until).await
+            node.set_node_state(NodeId(id), state, false, until).await
         };
         match stage.ask(random, asked).await {
             Ok(report) => {
                 let said = report.nodes.iter().find(|share| share.node.0 == id).map(|share| share.standing.clone());
-                ensure!(said.as_deref() == Some(standing), "n{id} should be {standing}, but is {said:?}");
+                ensure!(said.as_deref() == Some(state), "n{id} should be {state}, but is {said:?}");
                 return Ok(());
             }
             Err(error) if Instant::now() >= until => {
                 let error = anyhow::Error::from(error);
                 return Err(error.context(Misbehaved(format!(
-                    "for {DONE_WITHIN:?} no node accepted that n{id} should be {standing}"
+                    "for {DONE_WITHIN:?} no node accepted that n{id} should be {state}"
                 ))));
             }
             Err(_) => tokio::time::sleep(LOOK).await,

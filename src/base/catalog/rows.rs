@@ -179,7 +179,7 @@ impl NodeState {
     pub fn named(name: &str) -> Result<NodeState> {
         let all = [NodeState::Serving, NodeState::Spare, NodeState::Draining];
         all.into_iter()
-            .find(|standing| standing.as_str() == name)
+            .find(|state| state.as_str() == name)
             .ok_or_else(|| Error::invalid(format!("'{name}' is not a state of a node: use serving, spare or draining")))
     }
 

@@ -36,6 +36,7 @@ mod changes_cursor;
 mod cursor;
 mod cut;
 mod escape;
+mod former_names;
 mod layout;
 mod scan;
 mod shard_map;

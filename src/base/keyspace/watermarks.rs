@@ -132,7 +132,7 @@ impl Watermarks {
 
     /// Whether the whole view range `[view.0, view.1)` has reached exactly this position in the whole source range
     /// `[source.0, source.1)`.
-    pub fn stands(&self, view: (&Bytes, &Bytes), source: (&Bytes, &Bytes), at: &Position) -> bool {
+    pub fn is_at(&self, view: (&Bytes, &Bytes), source: (&Bytes, &Bytes), at: &Position) -> bool {
         let within = |section: &Watermark| section.within(source.0, source.1);
         self.sections(view.0, view.1).iter().flat_map(within).all(|part| part.position.as_ref() == Some(at))
     }
@@ -146,7 +146,7 @@ impl Watermarks {
         from: &Position,
         to: &Position,
     ) -> bool {
-        if !self.stands(view, source, from) {
+        if !self.is_at(view, source, from) {
             return false;
         }
         let mut moved = self.sections(view.0, view.1);

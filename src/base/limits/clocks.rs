@@ -187,8 +187,8 @@ mod tests {
 
     #[test]
     fn a_node_that_was_paused_adopts_the_majority_time_at_once() {
-        let stood_still = judge(true, (0, -HOURS), &[running(0, 0), running(0, 0)], 3);
-        assert_eq!((stood_still.kept, stood_still.agreed), (0, Some(0)));
+        let paused = judge(true, (0, -HOURS), &[running(0, 0), running(0, 0)], 3);
+        assert_eq!((paused.kept, paused.agreed), (0, Some(0)));
     }
 
     #[test]

@@ -289,7 +289,7 @@ pub fn nodes(list: &[NodeDetails]) -> String {
             match (node.alive, node.standing.as_str()) {
                 (false, _) => "DOWN".to_owned(),
                 (true, "serving" | "") => "alive".to_owned(),
-                (true, standing) => standing.to_owned(),
+                (true, state) => state.to_owned(),
             },
             or_dash(node.replicas),
             or_dash(node.leaders),
@@ -312,10 +312,10 @@ pub fn balance(report: &BalanceReport) -> String {
     };
     let mut table = Table::new(&["node", "state", "replicas", "share", "leads", "share", "requests/s", "share"]);
     for node in &report.nodes {
-        let standing = if node.lost { "LOST" } else { &node.standing };
+        let state = if node.lost { "LOST" } else { &node.standing };
         table.row(vec![
             node.node.0.to_string(),
-            standing.to_owned(),
+            state.to_owned(),
             node.replicas.to_string(),
             format!("{:.1}", node.replicas_fair),
             node.leaders.to_string(),

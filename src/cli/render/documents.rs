@@ -2,7 +2,7 @@
 //! and fields of the definition that no document has.
 
 use serde_json::{Map, Value, json};
-use trivet_wire::admin::{UnfitDocuments, ViewDetails, ViewDocuments};
+use trivet_wire::admin::{BadDocumentGroup, ViewDetails, ViewDocuments};
 
 use crate::common::text;
 
@@ -17,7 +17,7 @@ pub fn lines(view: &ViewDetails) -> String {
     let mut said = String::new();
     if !found.unfit.is_empty() {
         said.push_str(&format!("  {}\n", count(found)));
-        for UnfitDocuments { table, why, documents, key } in found.unfit.iter().take(REASONS_SHOWN) {
+        for BadDocumentGroup { table, why, documents, key } in found.unfit.iter().take(REASONS_SHOWN) {
             said.push_str(&format!("    {documents} of {table}: {why} (for example {})\n", text::show(key)));
         }
         if found.unfit.len() > REASONS_SHOWN {
@@ -42,7 +42,7 @@ pub fn line(view: &ViewDetails) -> Option<String> {
     let mut said = Vec::new();
     if !found.unfit.is_empty() {
         let reasons = found.unfit.iter().take(REASONS_SHOWN);
-        let reasons: Vec<String> = reasons.map(|unfit| format!("{} ({})", unfit.why, unfit.documents)).collect();
+        let reasons: Vec<String> = reasons.map(|bad| format!("{} ({})", bad.why, bad.documents)).collect();
         said.push(format!("{}: {}", count(found), reasons.join(", ")));
     }
     said.extend(warnings(found).into_iter().map(|warning| format!("WARNING: {warning}")));
@@ -51,10 +51,10 @@ pub fn line(view: &ViewDetails) -> Option<String> {
 
 /// States how many documents are bad.
 fn count(found: &ViewDocuments) -> String {
-    let unfit = found.unfit_documents();
-    let (all, are) = (text::count(found.documents, "document"), if unfit == 1 { "is" } else { "are" });
+    let bad = found.bad_documents();
+    let (all, are) = (text::count(found.documents, "document"), if bad == 1 { "is" } else { "are" });
     let of = if found.complete { all } else { format!("the first {all}") };
-    format!("{unfit} of {of} {are} bad")
+    format!("{bad} of {of} {are} bad")
 }
 
 fn warnings(found: &ViewDocuments) -> Vec<String> {
@@ -68,12 +68,12 @@ fn warnings(found: &ViewDocuments) -> Vec<String> {
 
 /// The report on the source documents as JSON.
 pub fn json(found: &ViewDocuments) -> Value {
-    let unfit = found.unfit.iter().map(|unfit| {
+    let bad = found.unfit.iter().map(|bad| {
         let mut said = Map::new();
-        said.insert("table".to_owned(), unfit.table.clone().into());
-        said.insert("why".to_owned(), unfit.why.clone().into());
-        said.insert("documents".to_owned(), unfit.documents.into());
-        text::insert(&mut said, "key", &unfit.key);
+        said.insert("table".to_owned(), bad.table.clone().into());
+        said.insert("why".to_owned(), bad.why.clone().into());
+        said.insert("documents".to_owned(), bad.documents.into());
+        text::insert(&mut said, "key", &bad.key);
         Value::from(said)
     });
     let lacking = found
@@ -84,8 +84,8 @@ pub fn json(found: &ViewDocuments) -> Value {
         "looked_at": found.documents,
         "complete": found.complete,
         "belonging": found.belonging,
-        "unfit": found.unfit_documents(),
-        "unfit_by_reason": unfit.collect::<Vec<_>>(),
+        "unfit": found.bad_documents(),
+        "unfit_by_reason": bad.collect::<Vec<_>>(),
         "unfit_until_rebuilt": found.unfit_until_rebuilt,
         "fields_missing": lacking.collect::<Vec<_>>(),
         "left_out": found.left_out,

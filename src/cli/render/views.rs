@@ -2,7 +2,7 @@
 
 use serde_json::{Map, Value, json};
 use trivet_base::types::ShardId;
-use trivet_wire::admin::{UnfitDocument, ViewDetails, ViewLag, ViewState, ViewVerification};
+use trivet_wire::admin::{BadDocumentDetails, ViewDetails, ViewLag, ViewState, ViewVerification};
 
 use super::cluster::{missing_copies, shards, table_json};
 use super::{PauseAction, Table, documents};
@@ -94,7 +94,7 @@ fn lags(view: &ViewDetails) -> String {
             false => format!("  still to apply: the newest changes of {}\n", lag.table),
         });
         for document in &lag.stopped_at {
-            said.push_str(&format!("  STOPPED at {}\n", unfit(document)));
+            said.push_str(&format!("  STOPPED at {}\n", bad_document(document)));
         }
     }
     if lags.iter().any(|lag| !lag.stopped_at.is_empty()) {
@@ -104,7 +104,7 @@ fn lags(view: &ViewDetails) -> String {
 }
 
 /// A bad document, in one line.
-fn unfit(document: &UnfitDocument) -> String {
+fn bad_document(document: &BadDocumentDetails) -> String {
     format!("{} of {}: {}", text::show(&document.key), document.table, document.why)
 }
 
@@ -119,7 +119,7 @@ pub fn view_progress(view: &ViewDetails) -> String {
     let does = match (view.state, &view.lags, stops) {
         (ViewState::Paused, ..) => format!("maintenance is paused; `trivet view resume {name}` resumes it"),
         (_, None, _) => "starting".to_owned(),
-        (_, Some(_), Some(document)) => format!("STOPPED at {}", unfit(document)),
+        (_, Some(_), Some(document)) => format!("STOPPED at {}", bad_document(document)),
         (_, Some(lags), None) if lags.iter().any(|lag| lag.building) => format!("copying the rows of {}", named(true)),
         (_, Some(lags), None) if lags.is_empty() => "being compared with its sources".to_owned(),
         (_, Some(_), None) => format!("catching up with {}", named(false)),
@@ -130,7 +130,7 @@ pub fn view_progress(view: &ViewDetails) -> String {
 /// A view as JSON.
 pub fn view_json(view: &ViewDetails) -> Value {
     let lag = |lag: &ViewLag| {
-        let stopped_at = lag.stopped_at.iter().map(unfit_json).collect::<Vec<_>>();
+        let stopped_at = lag.stopped_at.iter().map(bad_document_json).collect::<Vec<_>>();
         json!({"table": lag.table, "building": lag.building, "stopped_at": stopped_at})
     };
     let definition = parsed(view).unwrap_or_else(|| Value::from(view.definition.clone()));
@@ -145,7 +145,7 @@ pub fn view_json(view: &ViewDetails) -> Value {
     })
 }
 
-fn unfit_json(document: &UnfitDocument) -> Value {
+fn bad_document_json(document: &BadDocumentDetails) -> Value {
     let mut said = Map::new();
     said.insert("table".to_owned(), document.table.clone().into());
     text::insert(&mut said, "key", &document.key);
@@ -208,17 +208,17 @@ pub fn verification(name: &str, findings: &[Finding], left: Option<&[Finding]>) 
             said.push_str(&format!("and {more} more\n"));
         }
     }
-    said.push_str(&unfit_documents(findings));
+    said.push_str(&bad_documents(findings));
     said
 }
 
 /// Lists the documents that are missing in a view because they are bad.
-fn unfit_documents(findings: &[Finding]) -> String {
-    let unfit = sum(findings, |check| check.unfit);
-    if unfit == 0 {
+fn bad_documents(findings: &[Finding]) -> String {
+    let bad = sum(findings, |check| check.unfit);
+    if bad == 0 {
         return String::new();
     }
-    let (documents, are) = (text::count(unfit, "document"), if unfit == 1 { "is" } else { "are" });
+    let (documents, are) = (text::count(bad, "document"), if bad == 1 { "is" } else { "are" });
     let mut table = Table::new(&["document", "source", "reason"]);
     let samples: Vec<_> =
         findings.iter().flat_map(|finding| &finding.check.unfit_samples).take(SAMPLES_SHOWN).collect();
@@ -226,7 +226,7 @@ fn unfit_documents(findings: &[Finding]) -> String {
         table.row(vec![text::show(&document.key), document.table.clone(), document.why.clone()]);
     }
     let mut said = format!("\n{documents} in its sources {are} bad and left out of the view:\n\n{}", table.render());
-    let more = unfit.saturating_sub(samples.len() as u64);
+    let more = bad.saturating_sub(samples.len() as u64);
     if more > 0 {
         said.push_str(&format!("and {more} more\n"));
     }
@@ -262,7 +262,7 @@ fn finding_json(Finding { shard, check }: &Finding) -> Value {
     json!({
         "shard": shard.0, "rows": check.rows, "missing": check.missing, "invented": check.invented,
         "other": check.other, "repaired": check.repaired, "samples": samples.collect::<Vec<_>>(),
-        "unfit": check.unfit, "unfit_samples": check.unfit_samples.iter().map(unfit_json).collect::<Vec<_>>(),
+        "unfit": check.unfit, "unfit_samples": check.unfit_samples.iter().map(bad_document_json).collect::<Vec<_>>(),
     })
 }
 
@@ -274,7 +274,7 @@ mod tests {
         Epoch, NodeId, Partitioning, ReplicaId, TableDescriptor, TableId, TableState, ViewDescriptor,
     };
     use trivet_wire::admin::{
-        LackingField, ReplicaDetails, RowDifference, ShardDetails, TableDetails, UnfitDocuments, ViewDocuments,
+        BadDocumentGroup, LackingField, ReplicaDetails, RowDifference, ShardDetails, TableDetails, ViewDocuments,
     };
 
     use super::*;
@@ -324,7 +324,7 @@ mod tests {
 
     /// A report on the table `sales`, which has some bad documents.
     fn sales() -> ViewDocuments {
-        let unfit = |documents, why: &str, key: &'static str| UnfitDocuments {
+        let bad = |documents, why: &str, key: &'static str| BadDocumentGroup {
             table: "sales".to_owned(),
             why: why.to_owned(),
             documents,
@@ -339,16 +339,16 @@ mod tests {
             documents: 1_400,
             complete: false,
             belonging: 9,
-            unfit: vec![unfit(3, "the field user is missing or empty", "s-4"), unfit(1, "it is no JSON object", "s-9")],
+            unfit: vec![bad(3, "the field user is missing or empty", "s-4"), bad(1, "it is no JSON object", "s-9")],
             unfit_until_rebuilt: 1,
             lacking: vec![lacking("usr", Some("user")), lacking("colour", None)],
             left_out: vec!["returns".to_owned()],
         }
     }
 
-    fn unfit_at(key: &str) -> UnfitDocument {
+    fn bad_document_at(key: &str) -> BadDocumentDetails {
         let why = "the field user_id is missing or empty".to_owned();
-        UnfitDocument { table: "orders".to_owned(), key: Bytes::copy_from_slice(key.as_bytes()), why }
+        BadDocumentDetails { table: "orders".to_owned(), key: Bytes::copy_from_slice(key.as_bytes()), why }
     }
 
     fn pretty(value: &Value) -> String {
@@ -358,7 +358,7 @@ mod tests {
     #[test]
     fn view_output_matches_the_golden_file() {
         let lag = |table: &str, building| ViewLag { table: table.to_owned(), building, stopped_at: vec![] };
-        let stops = [unfit_at("ord-17"), unfit_at("ord-18")];
+        let stops = [bad_document_at("ord-17"), bad_document_at("ord-18")];
         let stopped = ViewLag { stopped_at: stops.to_vec(), ..lag("orders", false) };
         let stopped = view_in(ViewState::Ready, Some(vec![stopped]));
         let building = view_in(ViewState::Building, Some(vec![lag("orders", true), lag("archive", false)]));
@@ -440,10 +440,10 @@ mod tests {
         many.check.missing += 1_000;
         let mut odd = [finding(40, 3_461, vec![], 0), finding(41, 1, vec![], 0)];
         odd[1].check.unfit = 1;
-        odd[1].check.unfit_samples = vec![unfit_at("ord-17")];
+        odd[1].check.unfit_samples = vec![bad_document_at("ord-17")];
         let mut odder = [finding(40, 3_461, samples(), 0)];
         odder[0].check.unfit = 1_200;
-        odder[0].check.unfit_samples = vec![unfit_at("ord-17"), unfit_at("ord-18")];
+        odder[0].check.unfit_samples = vec![bad_document_at("ord-17"), bad_document_at("ord-18")];
         let text = [
             verification("v", &odd, None),
             verification("v", &odder, None),

@@ -185,16 +185,16 @@ impl Connection {
     }
 
     /// Sets the desired state of a node: `serving`, `spare` or `draining`.
-    pub async fn set_standing(
+    pub async fn set_node_state(
         &self,
         node: NodeId,
-        standing: &str,
+        state: &str,
         dry_run: bool,
         deadline: Instant,
     ) -> Result<BalanceReport> {
         let (channel, timeout) = self.channel(deadline).await?;
         let mut cluster = cluster(channel);
-        let request = v1::SetStandingRequest { node: node.0, standing: standing.to_owned(), dry_run };
+        let request = v1::SetStandingRequest { node: node.0, standing: state.to_owned(), dry_run };
         Ok(plain(cluster.set_standing(timed(request, timeout)).await, CallKind::Write)?.into())
     }
 

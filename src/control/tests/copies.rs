@@ -60,7 +60,7 @@ fn voters_are_added_when_nodes_join_and_removed_when_too_few_nodes_remain() {
     // the nodes can leave.
     for (id, voters) in [(5, 2), (4, 1)] {
         house
-            .ask(3, async |control| control.set_standing(NodeId(id), NodeState::Draining, false).await)
+            .ask(3, async |control| control.set_node_state(NodeId(id), NodeState::Draining, false).await)
             .expect("wanted");
         until_copied(&house, voters);
         until(&house, "it may leave", async |control| control.decommission(NodeId(id), false).await.is_ok());

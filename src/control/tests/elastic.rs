@@ -177,13 +177,13 @@ fn a_drained_node_leaves_and_its_data_directory_cannot_rejoin() {
         control.balance(None).await.is_ok_and(|report| report.moving.is_empty())
     });
     let before = house.shards();
-    house.ask(3, async |control| control.set_standing(drained, NodeState::Draining, true).await).expect("possible");
+    house.ask(3, async |control| control.set_node_state(drained, NodeState::Draining, true).await).expect("possible");
     let report = house.ask(3, async |control| control.balance(Some((drained, NodeState::Draining))).await);
     assert!(report.expect("a plan").steps.iter().any(|step| step.contains("its node drains")));
     assert_eq!(house.shards(), before, "nothing was done");
     house.ask(3, async |control| control.set_balancing(false).await).expect("it goes on");
 
-    house.ask(3, async |control| control.set_standing(drained, NodeState::Draining, false).await).expect("wanted");
+    house.ask(3, async |control| control.set_node_state(drained, NodeState::Draining, false).await).expect("wanted");
     until(&house, "it is empty", async |control| {
         let report = control.balance(None).await;
         report.is_ok_and(|report| report.nodes.iter().any(|share| share.node == drained && share.replicas == 0))

@@ -48,14 +48,14 @@ fn until_merged(house: &mut House, victim: u64, left: ShardId, right: ShardId, s
             want_merge(house, victim, victim % 3 + 1, left, right);
         }
         if Instant::now() >= deadline {
-            panic!("{known} shards, and {right} is still on {still:?}:{}", standing(house, &[left, right]));
+            panic!("{known} shards, and {right} is still on {still:?}:{}", replica_states(house, &[left, right]));
         }
         std::thread::sleep(LOOK_EVERY);
     }
 }
 
 /// The state of the replicas of some shards, a line each, for failure messages.
-fn standing(house: &House, shards: &[ShardId]) -> String {
+fn replica_states(house: &House, shards: &[ShardId]) -> String {
     let mut text = String::new();
     for &shard in shards {
         for id in house.machines.keys().filter(|id| house.life(id.0).is_some()) {

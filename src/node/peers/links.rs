@@ -303,7 +303,7 @@ async fn run(peers: Weak<Peers>, to: NodeId, heard: Arc<Heard>, mut queue: mpsc:
             first = queue.recv().await;
         }
         let (Some(peers), true) = (peers.upgrade(), first.is_some()) else { return };
-        let stood = match peers.address(to) {
+        let outcome = match peers.address(to) {
             Some(address) => {
                 let connected = connect(&peers, to, &address).await;
                 match connected {
@@ -324,7 +324,7 @@ async fn run(peers: Weak<Peers>, to: NodeId, heard: Arc<Heard>, mut queue: mpsc:
             None => Err(format!("{to} has no known address")),
         };
         // All requests made while there is no link fail at once. Raft has its own timing for retries.
-        let why = stood.err().unwrap_or_else(|| "the connection broke".to_owned());
+        let why = outcome.err().unwrap_or_else(|| "the connection broke".to_owned());
         let refuse = |answer: oneshot::Sender<Result<Bytes, TransportError>>| {
             let _ = answer.send(Err(TransportError::Unreachable(why.clone())));
         };

@@ -70,7 +70,7 @@ impl Verdict {
 }
 
 /// Whether the disk counts as stalled at `now`. `since`: when the batch that is in flight was sent to it.
-fn stands_still(since: Option<Instant>, now: Instant) -> bool {
+fn is_stalled(since: Option<Instant>, now: Instant) -> bool {
     since.is_some_and(|since| now.saturating_duration_since(since) >= STALLED_AFTER)
 }
 
@@ -155,7 +155,7 @@ pub async fn run(fitness: Arc<Fitness>) {
         loop {
             sleep(LOOK_EVERY).await;
             let now = member.clock().now();
-            let stalled = stands_still(fitness.writer.outstanding_since(), now);
+            let stalled = is_stalled(fitness.writer.outstanding_since(), now);
             let clock_wrong_lately = clock.judge(fitness.clocks.is_wrong(), now);
             fitness.disk_stalled_lately.store(disk.judge(stalled, now), Ordering::Relaxed);
             fitness.clock_wrong_lately.store(clock_wrong_lately, Ordering::Relaxed);
@@ -198,7 +198,7 @@ mod tests {
         let at = |ms: u64| began + Duration::from_millis(ms);
         let mut verdict = Verdict::default();
         let mut judge = |since: Option<u64>, now: u64| {
-            let stalled = stands_still(since.map(at), at(now));
+            let stalled = is_stalled(since.map(at), at(now));
             (stalled, verdict.judge(stalled, at(now)))
         };
         let (well, recovering, still) = ((false, false), (false, true), (true, true));

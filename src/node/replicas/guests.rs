@@ -61,7 +61,7 @@ async fn complete(host: &Arc<Host>, departure: Departure) -> Result<()> {
         let own = host.start(&record).await?;
         // The replica beside the carrier's leader campaigns at once. If that fails, the election timeout applies.
         if host.replicas().get(departure.carrier).is_some_and(|carrier| carrier.is_leader()) {
-            let _ = own.group().stand().await;
+            let _ = own.group().campaign().await;
         }
         return Ok(());
     }

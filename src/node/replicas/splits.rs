@@ -73,7 +73,7 @@ pub async fn welcome(host: Arc<Host>, mut news: mpsc::Receiver<News>) {
         match host.start(&born.record).await {
             Ok(child) => {
                 if host.replicas().get(born.parent).is_some_and(|parent| parent.is_leader())
-                    && let Err(error) = child.group().stand().await
+                    && let Err(error) = child.group().campaign().await
                 {
                     tracing::warn!(shard = %child.id(), %error, "cannot start the first election of a new shard at once; the shard elects a leader after the election timeout");
                 }

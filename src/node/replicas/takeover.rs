@@ -55,7 +55,7 @@ const ELECTIONS_AT_ONCE_MAX: usize = 16;
 /// Shortest wait, in milliseconds, before a candidate campaigns again; a random part of up to the same length is added.
 const ELECTION_WAIT_MS: u64 = 100;
 /// Maximum number of campaigns of one candidate per shard. After that, the shard waits for the election timeout.
-const STANDS_MAX: u32 = 4;
+const CAMPAIGNS_MAX: u32 = 4;
 /// Limit on how often one node may be considered gone: this many times in a burst, then once per [`VERDICT_EVERY`]. A
 /// restart of the node counts once. Only a running node that repeatedly seems gone reaches the limit.
 const VERDICTS_AT_ONCE_MAX: u32 = 4;
@@ -201,7 +201,7 @@ impl Takeover {
             let turn = began + RANK_WAIT * u32::try_from(rank).unwrap_or(u32::MAX);
             trivet_base::runtime::sleep_until(turn).await;
             let elections = futures::stream::iter(shards);
-            elections.for_each_concurrent(ELECTIONS_AT_ONCE_MAX, |(shard, leader)| stand(shard, leader)).await;
+            elections.for_each_concurrent(ELECTIONS_AT_ONCE_MAX, |(shard, leader)| campaign(shard, leader)).await;
         });
         futures::future::join_all(turns).await;
     }
@@ -214,7 +214,7 @@ enum Undecided {
     Leave,
     /// Wait: another candidate may be about to win.
     Wait,
-    StandAgain,
+    CampaignAgain,
 }
 
 /// The state of a voter's campaign.
@@ -236,13 +236,13 @@ impl Undecided {
             // This voter has voted for another candidate, whose first message as leader may be in flight.
             Undecided::Wait
         } else {
-            Undecided::StandAgain
+            Undecided::CampaignAgain
         }
     }
 }
 
-/// Campaigns in one shard until the shard has a new leader, this voter cannot win, or [`STANDS_MAX`] is reached.
-async fn stand(shard: Arc<Shard>, leader: ReplicaId) {
+/// Campaigns in one shard until the shard has a new leader, this voter cannot win, or [`CAMPAIGNS_MAX`] is reached.
+async fn campaign(shard: Arc<Shard>, leader: ReplicaId) {
     match shard.group().take_over(leader).await {
         Ok(true) => ::metrics::counter!(metrics::TAKEN_OVER).increment(1),
         Ok(false) => return,
@@ -250,7 +250,7 @@ async fn stand(shard: Arc<Shard>, leader: ReplicaId) {
     }
     let mut status = shard.group().watch();
     let mut waited = false;
-    for _ in 1..STANDS_MAX {
+    for _ in 1..CAMPAIGNS_MAX {
         let wait = Duration::from_millis(ELECTION_WAIT_MS + random_u64() % ELECTION_WAIT_MS);
         let decided = status.wait_for(|status| status.leader.is_some_and(|(now, _)| now != leader));
         if timeout(wait, decided).await.is_some() {
@@ -261,8 +261,8 @@ async fn stand(shard: Arc<Shard>, leader: ReplicaId) {
             Undecided::Leave => return,
             Undecided::Wait => waited = true,
             // Several candidates may have split the votes of this term. The next campaign uses a higher term.
-            Undecided::StandAgain => {
-                if shard.group().stand().await.is_err() {
+            Undecided::CampaignAgain => {
+                if shard.group().campaign().await.is_err() {
                     return;
                 }
             }
@@ -308,7 +308,7 @@ mod tests {
         use Undecided::*;
         assert_eq!(
             Undecided::of(GroupRole::Candidate, Campaign { behind: false, waited: false }),
-            StandAgain,
+            CampaignAgain,
             "no other voter campaigned"
         );
         assert_eq!(Undecided::of(GroupRole::Candidate, Campaign { behind: true, waited: false }), Leave);
@@ -320,7 +320,7 @@ mod tests {
         );
         assert_eq!(
             Undecided::of(GroupRole::Follower, Campaign { behind: false, waited: true }),
-            StandAgain,
+            CampaignAgain,
             "and did not win"
         );
     }

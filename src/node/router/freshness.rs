@@ -276,7 +276,7 @@ impl Freshness {
         let sections = sections(shard);
         let mut lagging: Vec<String> = Vec::new();
         for (start, end, at) in &proof.newest {
-            if sections.iter().all(|section| stands_at(section, start, end, *at)) {
+            if sections.iter().all(|section| has_reached(section, start, end, *at)) {
                 continue;
             }
             let source = directory.tables().find(|table| {
@@ -311,7 +311,7 @@ impl Freshness {
         let directory = self.member.directory();
         let mut lags: Vec<SourceLag> = Vec::new();
         for (start, end, at) in &newest {
-            let behind: Vec<_> = sections.iter().filter(|section| !stands_at(section, start, end, *at)).collect();
+            let behind: Vec<_> = sections.iter().filter(|section| !has_reached(section, start, end, *at)).collect();
             if behind.is_empty() {
                 continue;
             }
@@ -376,7 +376,7 @@ fn sections(shard: &Shard) -> Vec<Watermark> {
     state.watermarks.sections(&state.start, &state.end)
 }
 
-fn stands_at(section: &Watermark, start: &Bytes, end: &Bytes, at: Timestamp) -> bool {
+fn has_reached(section: &Watermark, start: &Bytes, end: &Bytes, at: Timestamp) -> bool {
     let mut parts = section.within(start, end).into_iter();
     parts.all(|part| part.position.is_some_and(|position| position.covers(at)))
 }
@@ -387,7 +387,7 @@ fn has_taken(shard: &Shard, sources: &[(Bytes, Bytes)], upto: Timestamp) -> bool
         return shard.state().last_timestamp >= upto;
     }
     let sections = sections(shard);
-    sources.iter().all(|(start, end)| sections.iter().all(|section| stands_at(section, start, end, upto)))
+    sources.iter().all(|(start, end)| sections.iter().all(|section| has_reached(section, start, end, upto)))
 }
 
 impl Proof {
@@ -398,7 +398,7 @@ impl Proof {
     /// Whether these sections of a view have applied the versions of the proof, or at least everything up to `upto`.
     fn is_reached_by(&self, sections: &[Watermark], upto: Timestamp) -> bool {
         let mut newest = self.newest.iter();
-        newest.all(|(start, end, at)| sections.iter().all(|section| stands_at(section, start, end, (*at).min(upto))))
+        newest.all(|(start, end, at)| sections.iter().all(|section| has_reached(section, start, end, (*at).min(upto))))
     }
 }
 

@@ -62,18 +62,18 @@ struct Stopped(Mutex<HashMap<(TableId, ShardId), (Instant, BadDocument)>>);
 
 impl Stopped {
     /// Records that a worker has stopped at a document. Returns whether this is a new stop.
-    fn note(&self, view: TableId, shard: ShardId, now: Instant, unfit: BadDocument) -> bool {
+    fn note(&self, view: TableId, shard: ShardId, now: Instant, bad: BadDocument) -> bool {
         let mut stops = self.0.lock();
         stops.retain(|_, (found, _)| now.saturating_duration_since(*found) <= TOLD_FOR);
-        let before = stops.insert((view, shard), (now, unfit.clone()));
-        before.is_none_or(|(_, before)| before != unfit)
+        let before = stops.insert((view, shard), (now, bad.clone()));
+        before.is_none_or(|(_, before)| before != bad)
     }
 
     /// The document at which the worker of a source shard has stopped.
     fn of(&self, view: TableId, shard: ShardId, now: Instant) -> Option<BadDocument> {
         let stops = self.0.lock();
-        let (found, unfit) = stops.get(&(view, shard))?;
-        (now.saturating_duration_since(*found) <= TOLD_FOR).then(|| unfit.clone())
+        let (found, bad) = stops.get(&(view, shard))?;
+        (now.saturating_duration_since(*found) <= TOLD_FOR).then(|| bad.clone())
     }
 }
 
@@ -90,8 +90,8 @@ impl Stops {
     }
 
     /// Records that a worker has stopped at a document. Returns whether this is a new stop.
-    pub(super) fn note(&self, view: TableId, shard: ShardId, unfit: BadDocument) -> bool {
-        self.here.note(view, shard, self.member.clock().now(), unfit)
+    pub(super) fn note(&self, view: TableId, shard: ShardId, bad: BadDocument) -> bool {
+        self.here.note(view, shard, self.member.clock().now(), bad)
     }
 
     /// Whether the worker of this view and source shard has stopped.
@@ -138,19 +138,19 @@ mod tests {
     #[test]
     fn a_bad_document_that_stops_a_view_is_logged_once_and_forgotten_after_a_while() {
         let (stops, began) = (Stopped::default(), Clock::system().now());
-        let unfit = |key: &str| BadDocument { source: TableId(3), key: key.into(), why: "no field".to_owned() };
+        let bad = |key: &str| BadDocument { source: TableId(3), key: key.into(), why: "no field".to_owned() };
         let (view, shard) = (TableId(7), ShardId(40));
         assert_eq!(stops.of(view, shard, began), None);
-        assert!(stops.note(view, shard, began, unfit("a")));
-        assert!(!stops.note(view, shard, began + STOPPED_WAIT, unfit("a")), "the same document again");
-        assert!(stops.note(view, shard, began + STOPPED_WAIT, unfit("b")));
-        assert!(stops.note(view, ShardId(41), began + STOPPED_WAIT, unfit("b")), "another shard");
+        assert!(stops.note(view, shard, began, bad("a")));
+        assert!(!stops.note(view, shard, began + STOPPED_WAIT, bad("a")), "the same document again");
+        assert!(stops.note(view, shard, began + STOPPED_WAIT, bad("b")));
+        assert!(stops.note(view, ShardId(41), began + STOPPED_WAIT, bad("b")), "another shard");
         let latest = began + STOPPED_WAIT + TOLD_FOR;
-        assert_eq!(stops.of(view, shard, latest), Some(unfit("b")));
+        assert_eq!(stops.of(view, shard, latest), Some(bad("b")));
         assert_eq!(stops.of(TableId(8), shard, latest), None);
         assert_eq!(stops.of(view, shard, latest + Duration::from_millis(1)), None);
         // Stops that are over use no memory.
-        stops.note(TableId(8), shard, latest + Duration::from_millis(1), unfit("c"));
+        stops.note(TableId(8), shard, latest + Duration::from_millis(1), bad("c"));
         assert_eq!(stops.0.lock().len(), 1);
     }
 }

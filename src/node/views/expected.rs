@@ -7,7 +7,7 @@
 //!
 //! Every comparison reads all documents, even if it covers one shard or is one of many passes. So it first reads only
 //! the tag of a document. It projects the document only if it covers this tag, or if it has to count the document as
-//! bad ([`Expected::unfit`]).
+//! bad ([`Expected::bad`]).
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -46,19 +46,19 @@ pub(super) struct Expected {
     pub rows: BTreeMap<Bytes, (Bytes, Bytes)>,
     /// Number of bad documents. The tag of a bad document may be unknown, so the document's key is used as its tag. The
     /// shard that owns this tag counts the document, so each one counts exactly once in the whole view.
-    pub unfit: u64,
+    pub bad: u64,
     /// The first bad documents.
-    pub unfit_samples: Vec<BadDocument>,
+    pub bad_samples: Vec<BadDocument>,
 }
 
 /// A part of a source to read: the source's number in the definition, the range of encoded keys, and the version.
 type Reading = (usize, Bytes, Bytes, Timestamp);
 
 impl Expected {
-    fn add_unfit(&mut self, unfit: BadDocument) {
-        self.unfit += 1;
-        if self.unfit_samples.len() < SAMPLES_MAX {
-            self.unfit_samples.push(unfit);
+    fn add_bad(&mut self, bad: BadDocument) {
+        self.bad += 1;
+        if self.bad_samples.len() < SAMPLES_MAX {
+            self.bad_samples.push(bad);
         }
     }
 }
@@ -130,7 +130,7 @@ impl Comparison {
                         && let Err(why) = projector.tag_of(number, &key, value)
                     {
                         let source = sources[number].descriptor.id;
-                        all[sections[reader].moment].add_unfit(BadDocument { source, key: key.to_vec(), why });
+                        all[sections[reader].moment].add_bad(BadDocument { source, key: key.to_vec(), why });
                     }
                     if let Some(reader) = by_tag {
                         // A document that is bad or that `where` excludes adds nothing.

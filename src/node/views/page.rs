@@ -3,7 +3,7 @@
 //! A page contains either rows of the source's initial state, or changes since a position. Each entry has the old and
 //! the new version of one row. The effects are computed only once, for all ranges of the view that are at the same
 //! position. A bad document is one that the definition of the view cannot use. It counts as absent, or the view stops
-//! at it (`unfit`).
+//! at it (`bad`).
 
 use std::time::Duration;
 
@@ -27,7 +27,7 @@ pub(super) struct Page {
     /// The effects on each range of the view.
     pub effects: Vec<Vec<Bytes>>,
     /// Bad documents at which the view may have to stop, with their encoded keys and versions.
-    pub unfit: Vec<(Bytes, Timestamp, BadDocument)>,
+    pub bad: Vec<(Bytes, Timestamp, BadDocument)>,
 }
 
 /// A row of the source before and after a change.
@@ -115,24 +115,24 @@ impl Worker {
     /// Makes the view stop at the first of these documents that is still the newest version of its key in the source.
     ///
     /// Errors: `VIEW_BEHIND` if there is such a document.
-    pub(super) async fn stop_at(&self, unfit: Vec<(Bytes, Timestamp, BadDocument)>) -> Result<()> {
-        if unfit.is_empty() {
+    pub(super) async fn stop_at(&self, bad: Vec<(Bytes, Timestamp, BadDocument)>) -> Result<()> {
+        if bad.is_empty() {
             return Ok(());
         }
         assert!(self.stops, "{} skips bad documents, but is about to stop at one", self.entry.descriptor.name);
-        let keys: Vec<Bytes> = unfit.iter().map(|(key, ..)| key.clone()).collect();
+        let keys: Vec<Bytes> = bad.iter().map(|(key, ..)| key.clone()).collect();
         let deadline = self.maintenance.member.clock().now() + ASK_TIMEOUT;
         let newest = self.shard.read(self.shard.state().epoch, &keys, ReadLevel::Any, deadline).await?.body;
         assert!(newest.len() == keys.len(), "{} versions were read for {} bad documents", newest.len(), keys.len());
-        let still = unfit.into_iter().zip(newest).find_map(|((_, version, unfit), newest)| {
+        let still = bad.into_iter().zip(newest).find_map(|((_, version, bad), newest)| {
             let is_newest = newest.is_some_and(|newest| newest.timestamp == version);
-            (is_newest || planted::is(Bug::StopAtReplaced)).then_some(unfit)
+            (is_newest || planted::is(Bug::StopAtReplaced)).then_some(bad)
         });
-        let Some(unfit) = still else { return Ok(()) };
+        let Some(bad) = still else { return Ok(()) };
         let (view, shard) = (&self.entry.descriptor, self.shard.id());
-        let (name, why) = (&view.name, unfit.why.clone());
+        let (name, why) = (&view.name, bad.why.clone());
         let text = format!("{name} has stopped at a bad document; `trivet view describe {name}` shows which one");
-        if self.maintenance.stops.note(view.id, shard, unfit) {
+        if self.maintenance.stops.note(view.id, shard, bad) {
             // Logs must not contain keys.
             tracing::error!(view = name, %shard, why, "{text}");
         }
@@ -141,7 +141,7 @@ impl Worker {
 
     /// Computes the effects of changes on each of these ranges of the view.
     pub(super) async fn project(&self, changes: Vec<Changed>, views: Vec<(Bytes, Bytes)>) -> Result<Page> {
-        let mut page = Page { effects: vec![Vec::new(); views.len()], unfit: Vec::new() };
+        let mut page = Page { effects: vec![Vec::new(); views.len()], bad: Vec::new() };
         if changes.is_empty() {
             return Ok(page);
         }
@@ -162,8 +162,8 @@ impl Worker {
                 if let (Some(why), Some(version)) = (projected.bad, change.after) {
                     tracing::debug!(view = name, why, "a document is bad for a view");
                     if stops {
-                        let unfit = BadDocument { source: table, key: key.to_vec(), why };
-                        page.unfit.push((change.key, version.timestamp, unfit));
+                        let bad = BadDocument { source: table, key: key.to_vec(), why };
+                        page.bad.push((change.key, version.timestamp, bad));
                     } else {
                         ::metrics::counter!(metrics::VIEW_BAD_DOCUMENTS, "view" => name.clone()).increment(1);
                     }

@@ -262,8 +262,8 @@ impl Comparison {
         );
         for (moment, expected) in moments.iter().zip(&expected) {
             let (mut check, wrong) = self.differences(entry, moment, &expected.rows, pass, share).await?;
-            check.unfit = expected.unfit;
-            check.unfit_samples.clone_from(&expected.unfit_samples);
+            check.unfit = expected.bad;
+            check.unfit_samples.clone_from(&expected.bad_samples);
             if on_difference == OnDifference::Repair {
                 check.repaired = self.mend(entry, moment, wrong).await?;
             }

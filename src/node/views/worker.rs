@@ -386,8 +386,8 @@ impl Worker {
             event.ready.extend(rest);
             return Ok(event);
         }
-        let Page { effects, unfit } = self.project(changes, feed.views.clone()).await?;
-        self.stop_at(unfit).await?;
+        let Page { effects, bad } = self.project(changes, feed.views.clone()).await?;
+        self.stop_at(bad).await?;
         let sent = feed.views.iter().zip(effects).map(|(view, effects)| {
             let mut update = ViewUpdate {
                 view: view.clone(),

@@ -44,7 +44,7 @@ async fn born(on: On) {
     }
     let status = cluster.hosts[0].status();
     assert_eq!((status.voters.len(), status.applied, status.purged), (3, 0, Some(0)), "{status:?}");
-    cluster.hosts[1].group.stand().await.expect("it runs");
+    cluster.hosts[1].group.campaign().await.expect("it runs");
     let leader = cluster.leader().await;
     let index = cluster.write("first").await;
     let content = cluster.agree_all(index).await;
@@ -85,7 +85,7 @@ async fn a_member_without_the_initial_state_gets_a_snapshot() {
     // This happens if the third node has missed the split: it has installed a snapshot of the parent shard from after
     // the split. So its replica of the new shard starts empty.
     add(&mut cluster, On::Memory, 3, None).await;
-    cluster.hosts[0].group.stand().await.expect("it runs");
+    cluster.hosts[0].group.campaign().await.expect("it runs");
     let index = cluster.write("first").await;
     cluster.agree_all(index).await;
     until("the third replica is a voter", || cluster.hosts[2].status().voters.len() == 3).await;

@@ -370,9 +370,9 @@ impl cluster_server::Cluster for Cluster {
         let node = NodeId(message.node);
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
-                let standing = NodeState::named(&message.standing)?;
-                control.set_standing(node, standing, message.dry_run).await?;
-                Ok(Visible::to(&extensions).balance(control.balance(Some((node, standing))).await?))
+                let state = NodeState::named(&message.standing)?;
+                control.set_node_state(node, state, message.dry_run).await?;
+                Ok(Visible::to(&extensions).balance(control.balance(Some((node, state))).await?))
             })
             .await
     }

@@ -160,8 +160,8 @@ impl Repair {
 impl Reset {
     fn decide(&self, timestamp: Timestamp, state: &mut State, scratch: &mut Scratch<'_>) -> Decision {
         let Reset { view: (start, end), source, expected } = self;
-        let stands = |at| state.watermarks.stands((start, end), (&source.0, &source.1), at);
-        if source.0 >= source.1 || !(stands(expected) || stands(&Position::removing(source.1.clone()))) {
+        let is_at = |at| state.watermarks.is_at((start, end), (&source.0, &source.1), at);
+        if source.0 >= source.1 || !(is_at(expected) || is_at(&Position::removing(source.1.clone()))) {
             return Ok((outcome(true, timestamp), Vec::new()));
         }
         let keys = scratch.first_keys(start, end, RESET_ROWS)?;

@@ -115,10 +115,10 @@ fn each_view_update_is_applied_once_and_in_order() {
         pair("{2}", r#"{"u":"2","n":1,"sum":4.5,"least":4.5,"most":4.5}"#),
     ];
     assert_eq!(view.shown(), expected);
-    let stands =
+    let is_at =
         view.state().watermarks.sections(&layout(TableId(7)).table_range().0, &layout(TableId(7)).table_range().1);
-    assert_eq!(stands.len(), 1);
-    assert_eq!(stands[0].within(&key(1), &key(9)).remove(0).position, Some(at(8)));
+    assert_eq!(is_at.len(), 1);
+    assert_eq!(is_at[0].within(&key(1), &key(9)).remove(0).position, Some(at(8)));
     // The state survives encoding and decoding.
     assert_eq!(State::decode(view.state().encode()).expect("it reads back"), *view.state());
     // One update removes the only source row behind the view's row {1} and adds another. So the new minimum has to come

@@ -14,7 +14,7 @@ pub struct ViewDocuments {
     /// Number of documents that contribute to the view.
     pub belonging: u64,
     /// The bad documents, grouped by source and reason, largest group first.
-    pub unfit: Vec<UnfitDocuments>,
+    pub unfit: Vec<BadDocumentGroup>,
     /// Number of bad documents that the view would accept after a rebuild. The view rejects them because it still
     /// follows the rules of an older release.
     pub unfit_until_rebuilt: u64,
@@ -26,14 +26,14 @@ pub struct ViewDocuments {
 
 impl ViewDocuments {
     /// Total number of bad documents.
-    pub fn unfit_documents(&self) -> u64 {
-        self.unfit.iter().map(|unfit| unfit.documents).sum()
+    pub fn bad_documents(&self) -> u64 {
+        self.unfit.iter().map(|bad| bad.documents).sum()
     }
 }
 
 /// Bad documents of one source with the same reason.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct UnfitDocuments {
+pub struct BadDocumentGroup {
     /// The source table.
     pub table: String,
     /// Why the documents are bad. The text names fields but contains no values.
@@ -57,7 +57,7 @@ pub struct LackingField {
 
 impl From<ViewDocuments> for v1::ViewDocuments {
     fn from(found: ViewDocuments) -> v1::ViewDocuments {
-        let unfit = |of: UnfitDocuments| v1::UnfitDocuments {
+        let bad = |of: BadDocumentGroup| v1::UnfitDocuments {
             table: of.table,
             why: of.why,
             documents: of.documents,
@@ -72,7 +72,7 @@ impl From<ViewDocuments> for v1::ViewDocuments {
             documents: found.documents,
             complete: found.complete,
             belonging: found.belonging,
-            unfit: found.unfit.into_iter().map(unfit).collect(),
+            unfit: found.unfit.into_iter().map(bad).collect(),
             unfit_until_rebuilt: found.unfit_until_rebuilt,
             lacking: found.lacking.into_iter().map(lacking).collect(),
             left_out: found.left_out,
@@ -82,7 +82,7 @@ impl From<ViewDocuments> for v1::ViewDocuments {
 
 impl From<v1::ViewDocuments> for ViewDocuments {
     fn from(found: v1::ViewDocuments) -> ViewDocuments {
-        let unfit = |of: v1::UnfitDocuments| UnfitDocuments {
+        let bad = |of: v1::UnfitDocuments| BadDocumentGroup {
             table: of.table,
             why: of.why,
             documents: of.documents,
@@ -97,7 +97,7 @@ impl From<v1::ViewDocuments> for ViewDocuments {
             documents: found.documents,
             complete: found.complete,
             belonging: found.belonging,
-            unfit: found.unfit.into_iter().map(unfit).collect(),
+            unfit: found.unfit.into_iter().map(bad).collect(),
             unfit_until_rebuilt: found.unfit_until_rebuilt,
             lacking: found.lacking.into_iter().map(lacking).collect(),
             left_out: found.left_out,
@@ -121,12 +121,12 @@ mod tests {
             documents: 9,
             complete: true,
             belonging: 4,
-            unfit: vec![UnfitDocuments { table, why: "no user".to_owned(), documents: 5, key }],
+            unfit: vec![BadDocumentGroup { table, why: "no user".to_owned(), documents: 5, key }],
             unfit_until_rebuilt: 1,
             lacking: vec![lacking("usr", Some("user")), lacking("x", None)],
             left_out: vec!["returns".to_owned()],
         };
-        assert_eq!(found.unfit_documents(), 5);
+        assert_eq!(found.bad_documents(), 5);
         assert_eq!(ViewDocuments::from(v1::ViewDocuments::from(found.clone())), found);
     }
 }

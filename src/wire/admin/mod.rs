@@ -12,6 +12,7 @@ mod balance;
 mod checksums;
 mod cluster;
 mod documents;
+mod former_names;
 mod levels;
 mod monitoring;
 mod rules;
@@ -23,7 +24,9 @@ mod views;
 pub use balance::{BalanceReport, NodeShare};
 pub use checksums::{ChecksumReport, Content, ReplicaChecksum};
 pub use cluster::{ClusterStatus, NodeDetails, Topology};
-pub use documents::{LackingField, UnfitDocuments, ViewDocuments};
+pub use documents::{BadDocumentGroup, LackingField, ViewDocuments};
+#[doc(hidden)]
+pub use former_names::*;
 pub use levels::{HistoryHold, LevelReport};
 pub use monitoring::{SlowCall, SlowCalls, TableLoad, TableLoads};
 pub use rules::{RuleForecast, RuleSwitch, RulesChange, RulesReport};
@@ -31,7 +34,7 @@ pub use splits::{SplitPoint, SplitReport};
 pub use table_requests::{GROUP_DELIMITER_BYTES_MAX, HISTORY_MS_DEFAULT, NewTable, TableChange};
 pub use tables::{ReplicaDetails, ShardDetails, ShardLoad, TableDetails};
 pub use views::{
-    DEFINITION_BYTES_MAX, NewView, RowDifference, UnfitDocument, ViewDetails, ViewLag, ViewState, ViewVerification,
+    BadDocumentDetails, DEFINITION_BYTES_MAX, NewView, RowDifference, ViewDetails, ViewLag, ViewState, ViewVerification,
 };
 
 pub use trivet_base::types::SHARDS_MAX;

@@ -138,12 +138,12 @@ pub struct ViewLag {
     /// Whether the view still applies the content that the source had when the view was created.
     pub building: bool,
     /// Some of the documents that the view cannot use and at which its maintenance has stopped.
-    pub stopped_at: Vec<UnfitDocument>,
+    pub stopped_at: Vec<BadDocumentDetails>,
 }
 
 /// A bad document: a document of a source that a view cannot use.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct UnfitDocument {
+pub struct BadDocumentDetails {
     /// The source table.
     pub table: String,
     /// The document's key in the source table.
@@ -212,7 +212,7 @@ pub struct ViewVerification {
     /// as differences.
     pub unfit: u64,
     /// Some of the bad documents.
-    pub unfit_samples: Vec<UnfitDocument>,
+    pub unfit_samples: Vec<BadDocumentDetails>,
 }
 
 impl ViewVerification {
@@ -236,15 +236,15 @@ impl From<v1::ViewLag> for ViewLag {
     }
 }
 
-impl From<UnfitDocument> for v1::UnfitDocument {
-    fn from(document: UnfitDocument) -> v1::UnfitDocument {
+impl From<BadDocumentDetails> for v1::UnfitDocument {
+    fn from(document: BadDocumentDetails) -> v1::UnfitDocument {
         v1::UnfitDocument { table: document.table, key: document.key, why: document.why }
     }
 }
 
-impl From<v1::UnfitDocument> for UnfitDocument {
-    fn from(document: v1::UnfitDocument) -> UnfitDocument {
-        UnfitDocument { table: document.table, key: document.key, why: document.why }
+impl From<v1::UnfitDocument> for BadDocumentDetails {
+    fn from(document: v1::UnfitDocument) -> BadDocumentDetails {
+        BadDocumentDetails { table: document.table, key: document.key, why: document.why }
     }
 }
 
@@ -346,15 +346,18 @@ mod tests {
         }
     }
 
-    fn unfit(key: &'static str) -> UnfitDocument {
-        UnfitDocument { table: "orders".to_owned(), key: key.into(), why: format!("{key} has no field") }
+    fn bad_document(key: &'static str) -> BadDocumentDetails {
+        BadDocumentDetails { table: "orders".to_owned(), key: key.into(), why: format!("{key} has no field") }
     }
 
     #[test]
     fn view_details_survive_encoding_and_decoding() {
         let lag = |building, stopped_at| ViewLag { table: "orders".to_owned(), building, stopped_at };
         for view in [
-            view(ViewState::Building, Some(vec![lag(true, vec![]), lag(false, vec![unfit("o-1"), unfit("o-2")])])),
+            view(
+                ViewState::Building,
+                Some(vec![lag(true, vec![]), lag(false, vec![bad_document("o-1"), bad_document("o-2")])]),
+            ),
             view(ViewState::Ready, Some(vec![])),
             ViewDetails { documents: Some(ViewDocuments::default()), ..view(ViewState::Ready, None) },
             view(ViewState::Rebuilding, None),
@@ -419,7 +422,7 @@ mod tests {
                 sample(b"{b}", RowDifference::Other),
             ],
             unfit: 7,
-            unfit_samples: vec![unfit("o-3"), unfit("o-4")],
+            unfit_samples: vec![bad_document("o-3"), bad_document("o-4")],
         };
         assert_eq!(found.differing(), 6);
         assert_eq!(ViewVerification::try_from(v1::VerifyViewResponse::from(found.clone())), Ok(found));

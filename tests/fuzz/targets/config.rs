@@ -48,7 +48,7 @@ fn check(data: &[u8]) {
     let variables: Vec<(&str, &str)> =
         text.lines().filter_map(|line| line.strip_prefix("#env ")?.split_once('=')).collect();
     match load_text(data, set, &variables) {
-        Ok(config) => stands(&config),
+        Ok(config) => assert_valid(&config),
         Err(error) => {
             assert!(!error.problems.is_empty());
             for problem in &error.problems {
@@ -59,7 +59,7 @@ fn check(data: &[u8]) {
     }
 }
 
-fn stands(config: &Config) {
+fn assert_valid(config: &Config) {
     assert!(config.id.0 > 0 && !config.data.as_os_str().is_empty() && !config.advertise.is_empty());
     assert!([1, 2, 64].into_iter().all(|cores| config.workers(cores) > 0));
     let founders = config.founders();

@@ -20,7 +20,7 @@ use super::{
 use crate::cluster::Cluster;
 use crate::entropy::Random;
 use crate::invariants;
-use crate::run::{Clients, Report, standing};
+use crate::run::{Clients, Report, replica_states};
 
 /// Pause between two attempts to create something.
 const AGAIN: Duration = Duration::from_millis(200);
@@ -137,7 +137,7 @@ pub async fn create_views(client: Client, plan: ViewPlan, report: Report) -> Res
 async fn serve_again(client: &Client) {
     let Ok(status) = client.admin().status().await else { return };
     for node in status.nodes {
-        let _ = client.admin().set_standing(node.id, "serving", false).await;
+        let _ = client.admin().set_node_state(node.id, "serving", false).await;
     }
 }
 
@@ -162,12 +162,12 @@ fn now(versions: &Versions) -> BTreeMap<&Bytes, &Bytes> {
 async fn versions_in_the_end(client: &Client, plan: &ViewPlan, report: &Report) -> Result<Versions, String> {
     loop {
         let versions = all_versions(client, plan).await?;
-        let unfit = now(&versions).into_iter().filter(|(_, document)| naive::is_bad(document));
-        let unfit: Vec<Bytes> = unfit.map(|(key, _)| key.clone()).collect();
-        if !plan.stops || unfit.is_empty() {
+        let bad = now(&versions).into_iter().filter(|(_, document)| naive::is_bad(document));
+        let bad: Vec<Bytes> = bad.map(|(key, _)| key.clone()).collect();
+        if !plan.stops || bad.is_empty() {
             return Ok(versions);
         }
-        for key in unfit {
+        for key in bad {
             let deleted = client.table(table_of(&key)).delete(key.clone()).await;
             deleted.map_err(|error| format!("the bad document {key:?} cannot be deleted: {error}"))?;
             report.count("bad documents deleted because views had stopped");
@@ -179,16 +179,16 @@ async fn versions_in_the_end(client: &Client, plan: &ViewPlan, report: &Report) 
 struct Wanted {
     rows: naive::Rows,
     /// Number of bad documents that the view leaves out.
-    unfit: usize,
+    bad: usize,
 }
 
 fn wanted(versions: &Versions) -> BTreeMap<&'static str, Wanted> {
     let now = now(versions);
-    let unfit = |tables: &[&str]| {
+    let bad = |tables: &[&str]| {
         let of_them = now.iter().filter(|(key, document)| tables.contains(&table_of(key)) && naive::is_bad(document));
         of_them.count()
     };
-    let wanted = |rows, tables| Wanted { rows, unfit: unfit(tables) };
+    let wanted = |rows, tables| Wanted { rows, bad: bad(tables) };
     [
         (BY_USER, wanted(naive::by_user(&now), &[ORDERS])),
         (STATS, wanted(naive::stats(&now), &[ORDERS])),
@@ -239,7 +239,7 @@ async fn agree(
     wanted: &BTreeMap<&str, Wanted>,
     report: &Report,
 ) -> Result<(), String> {
-    for (name, Wanted { rows, unfit }) in wanted {
+    for (name, Wanted { rows, bad }) in wanted {
         let mut seen = naive::Rows::new();
         for user in naive::users(plan) {
             let scan = client.table(*name).scan(ScanBounds::Tag(user.into()));
@@ -258,10 +258,10 @@ async fn agree(
             return Err(format!("{name} has {} rows, but its comparison gives {check:?}", rows.len()));
         }
         let samples: BTreeSet<&Bytes> = check.unfit_samples.iter().map(|document| &document.key).collect();
-        if check.unfit != *unfit as u64 || samples.len() != *unfit {
-            return Err(format!("{unfit} documents are bad for {name}, but its comparison gives {check:?}"));
+        if check.unfit != *bad as u64 || samples.len() != *bad {
+            return Err(format!("{bad} documents are bad for {name}, but its comparison gives {check:?}"));
         }
-        (0..*unfit).for_each(|_| report.count("bad documents counted by views"));
+        (0..*bad).for_each(|_| report.count("bad documents counted by views"));
     }
     Ok(())
 }
@@ -283,7 +283,10 @@ pub async fn settle(
     let until = report.micros() + u64::try_from(SETTLED_WITHIN.as_micros()).expect("small");
     while let Some(unsettled) = unsettled(cluster, &wanted, report) {
         if report.micros() >= until {
-            return Err(format!("{SETTLED_WITHIN:?} after the last write: {unsettled}{}", standing(cluster, |_| true)));
+            return Err(format!(
+                "{SETTLED_WITHIN:?} after the last write: {unsettled}{}",
+                replica_states(cluster, |_| true)
+            ));
         }
         pass(cluster).await;
         if !report.goes_on() {

@@ -4,7 +4,7 @@
 //! The checker collects the versions of every key from all answers ([`truth`]): the acknowledged writes, the lists of
 //! versions that the workload reads at the end, and the pages of changes that followers received. A follower starts
 //! when it receives its first page. If its cursor is rejected as too old (`CURSOR_TRIMMED`), it starts again. These
-//! rules hold for all versions that are written after a start ([`stand`]):
+//! rules hold for all versions that are written after a start ([`position`]):
 //!
 //! 1. The follower receives each key's versions in ascending order, and none is skipped. A version is skipped if the
 //!    follower did not receive it, but received a later version of the same key, or a page whose age is so small that
@@ -22,14 +22,14 @@
 //!
 //! The first letter of a follower's name or of a key identifies the table.
 
-mod stand;
+mod position;
 mod truth;
 
 use std::collections::BTreeMap;
 
 use serde_json::Value;
 
-use self::stand::Stands;
+use self::position::Positions;
 use self::truth::Truth;
 use super::{Finding, Verdict};
 use crate::history::{History, Operation};
@@ -158,10 +158,10 @@ fn follow(history: &History, truth: &Truth<'_>, places: &[usize], found: Found<'
     let pages = places.iter().map(|&place| (place, &history.operations[place]));
     let pages = || pages.clone().filter(|(_, operation)| is_page(operation) && operation.is_ok());
     let (_, first) = pages().next()?;
-    let mut stands = Stands::begin(truth, letter(first), first.end);
+    let mut positions = Positions::begin(truth, letter(first), first.end);
     let mut end = None;
     for (place, page) in pages() {
-        let mut next = stands.clone();
+        let mut next = positions.clone();
         for (row, previous) in rows(page).zip(previous(page)) {
             next.take(row, previous, place, found);
         }
@@ -169,7 +169,7 @@ fn follow(history: &History, truth: &Truth<'_>, places: &[usize], found: Found<'
             next.late(moment, place, found);
         }
         if is_committed(page) {
-            (stands, end) = (next, proven(page));
+            (positions, end) = (next, proven(page));
         }
     }
     end

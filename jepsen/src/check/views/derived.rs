@@ -77,9 +77,9 @@ pub fn check(history: &History, truth: &Truth<'_>, found: Found<'_>) -> usize {
         found(what, &read.key, vec![place]);
     }
     // The merged view accepts orders without a user or a status, so it has no bad documents.
-    let unfit = last.values().filter(|document| document.is_bad()).count() as u64;
+    let bad = last.values().filter(|document| document.is_bad()).count() as u64;
     for (place, compared) in history.oks("verify").filter(|(_, compared)| compared.number("quiet").is_some()) {
-        let expected = if compared.key == MERGED { 0 } else { unfit };
+        let expected = if compared.key == MERGED { 0 } else { bad };
         let told = compared.output["unfit"].as_u64();
         if told != Some(expected) {
             let what = format!("a comparison counted {told:?} bad documents instead of {expected}");

@@ -103,9 +103,9 @@ pub fn check(history: &History) -> Verdict {
         }
     }
     let versions = truth.rows.values().flat_map(|row| &row.versions);
-    let unfit = versions.filter(|made| made.document.is_some_and(|document| document.is_bad())).count();
+    let bad = versions.filter(|made| made.document.is_some_and(|document| document.is_bad())).count();
     let finals = derived::check(history, &truth, &mut found);
-    standing(history, &mut found);
+    check_states(history, &mut found);
     if !findings.is_empty() {
         return Verdict::Invalid { findings };
     }
@@ -113,7 +113,7 @@ pub fn check(history: &History) -> Verdict {
         (seen.own, "no session read a view with its token"),
         (seen.ages_us.len(), "no answer stated its age"),
         (seen.copies, "no follower answered"),
-        (unfit, "there was no bad document"),
+        (bad, "there was no bad document"),
         (finals, "no row was read after the load"),
     ];
     if let Some((_, why)) = lacks.iter().find(|(count, _)| *count == 0) {
@@ -124,7 +124,7 @@ pub fn check(history: &History) -> Verdict {
     let (half, most) = (ages[ages.len() / 2] / 1_000, ages[ages.len() * 99 / 100] / 1_000);
     let summary = format!(
         "{} rows seen in views, {} reads with a session's token, {} ages (median {half} ms, p99 {most} ms), {} answers \
-         from followers, {unfit} bad documents, {finals} final rows equal to the sources",
+         from followers, {bad} bad documents, {finals} final rows equal to the sources",
         seen.rows,
         seen.own,
         ages.len(),
@@ -328,7 +328,7 @@ fn is_note(key: &str) -> bool {
 
 /// Checks that comparisons of views with their sources find no difference, that a view which was ready stays ready, and
 /// that views catch up soon after the load.
-fn standing(history: &History, found: Found<'_>) {
+fn check_states(history: &History, found: Found<'_>) {
     for (place, verified) in history.oks("verify") {
         let differing: u64 =
             ["missing", "invented", "other"].iter().filter_map(|what| verified.output.get(what)?.as_u64()).sum();

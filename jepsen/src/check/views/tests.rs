@@ -42,8 +42,8 @@ fn list(user: &str, orders: &[Value], level: &str, start_ms: u64) -> Line {
 }
 
 /// A comparison after the load that finds no difference.
-fn compared(view: &str, unfit: u64) -> Line {
-    let told = json!({"rows": 3, "missing": 0, "invented": 0, "other": 0, "unfit": unfit});
+fn compared(view: &str, bad: u64) -> Line {
+    let told = json!({"rows": 3, "missing": 0, "invented": 0, "other": 0, "unfit": bad});
     Line::new("verify", view, Value::Null).ok(told).extra("quiet", 1).at(952 * MS, 953 * MS)
 }
 
@@ -52,7 +52,7 @@ fn last(table: &str, rows: Value) -> Line {
 }
 
 /// An order without the field `without`.
-fn unfit(key: &str, without: &str, amount: u64) -> Value {
+fn bad_order(key: &str, without: &str, amount: u64) -> Value {
     let mut order = order(key, "u", "open", amount);
     order.as_object_mut().expect("a document").remove(without);
     order
@@ -69,8 +69,8 @@ fn written() -> Vec<Line> {
         Line::new("put", "{g}3", json!([["{g}3", order("{g}3", "u", "open", 30)]])).info("gone").at(40 * MS, 45 * MS),
         write("put", &[("{g}1/b", note("{g}1", 40))], 105, 50),
         write("put", &[("{g}4", order("{g}4", "w", "open", 50))], 106, 52),
-        write("put", &[("{g}4", unfit("{g}4", "user", 51))], 107, 54),
-        write("put", &[("{g}5", unfit("{g}5", "status", 52))], 108, 56),
+        write("put", &[("{g}4", bad_order("{g}4", "user", 51))], 107, 54),
+        write("put", &[("{g}5", bad_order("{g}5", "status", 52))], 108, 56),
         versions("{g}1", &[(100, Some(10)), (102, Some(11))]),
         versions("{g}2", &[(101, Some(20)), (103, Some(21))]),
         versions("{g}3", &[(104, Some(30))]),
@@ -84,7 +84,7 @@ fn written() -> Vec<Line> {
 fn rest() -> Vec<Line> {
     let (a, c) = (order("{g}1", "v", "paid", 11), order("{g}3", "u", "open", 30));
     let cancelled = order("{g}2", "u", CANCELLED, 21);
-    let (lost, stateless) = (unfit("{g}4", "user", 51), unfit("{g}5", "status", 52));
+    let (lost, stateless) = (bad_order("{g}4", "user", 51), bad_order("{g}5", "status", 52));
     let sums = json!([
         ["{u}", {"user": "u", "orders": 1, "amount": 30, "newest": 30}],
         ["{v}", {"user": "v", "orders": 1, "amount": 11, "newest": 11}],
@@ -224,8 +224,12 @@ fn the_checker_reports_each_violation_with_the_operations_that_prove_it() {
         ("a bad document that is not counted", vec![compared("vuser_sums", 1)], vec![n]),
         ("bad documents that are counted twice", vec![compared("vorders_by_user", 4)], vec![n]),
         ("bad documents in a view that accepts all", vec![compared("vorders_noted", 2)], vec![n]),
-        ("an order without a user in a list", vec![list("w", &[unfit("{g}4", "user", 51)], "any", 60)], vec![n]),
-        ("an order without a status in a list", vec![list("u", &[unfit("{g}5", "status", 52)], "any", 60)], vec![n]),
+        ("an order without a user in a list", vec![list("w", &[bad_order("{g}4", "user", 51)], "any", 60)], vec![n]),
+        (
+            "an order without a status in a list",
+            vec![list("u", &[bad_order("{g}5", "status", 52)], "any", 60)],
+            vec![n],
+        ),
         (
             "an order that lost its user still in the list",
             vec![list("w", &[order("{g}4", "w", "open", 50)], "linearizable", 56)],

@@ -109,13 +109,13 @@ impl<'a> Truth<'a> {
             let known = versions.entry(key).or_default();
             for (version, made) in known.iter() {
                 // Deleting an absent row creates no version, so the list may lack it.
-                let stands = match (&made.document, listed.get(version)) {
+                let is_consistent = match (&made.document, listed.get(version)) {
                     (Some(document), Some(serial)) => *serial == Some(document.serial),
                     (None, Some(serial)) => serial.is_none(),
                     (Some(_), None) => false,
                     (None, None) => true,
                 };
-                if !stands {
+                if !is_consistent {
                     let what = format!(
                         "version {version} was acknowledged, but the list of versions lacks it or has another value"
                     );

@@ -15,6 +15,7 @@ mod access;
 mod alter;
 mod carriers;
 mod copies;
+mod former_names;
 mod holds;
 mod levels;
 mod merges;
@@ -35,12 +36,14 @@ pub use access::{change_access, enforce_from_the_start};
 pub use alter::{Alteration, alter_table};
 pub use carriers::{JOINING_MAX, begin_joining, begin_leaving, create_carrier, finish_exchange, remove_carrier};
 pub use copies::{REPLICATION_DEFAULT, add_replica, note_desired, remove_replica};
+#[doc(hidden)]
+pub use former_names::*;
 pub use holds::hold_history;
 pub use levels::{check_level, set_level};
 pub use merges::{abandon_merge, begin_merge, finish_merge};
 pub use nodes::{
     SYSTEM_HISTORY_MS, SYSTEM_TABLE, SYSTEM_VOTERS_MAX, admit_node, bootstrap_cluster, join_node, remove_node,
-    replace_incarnation, set_balancing, set_standing, system_shard,
+    replace_incarnation, set_balancing, set_node_state, system_shard,
 };
 pub use recovery::{adopt_survivor, note_recovery};
 pub use replicas::{REPLACEMENTS_MAX, add_system_replica, move_replica, relieve_lost, replace_stale_replicas};

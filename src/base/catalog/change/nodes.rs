@@ -169,8 +169,8 @@ pub fn replace_incarnation(directory: &Directory, row: &NodeRow) -> Result<Write
         Some(_) => {}
     }
     // The node keeps the state that the operator requested.
-    let standing = directory.node(row.id).map_or_else(NodeState::default, |known| known.standing);
-    let row = &NodeRow { standing, ..row.clone() };
+    let state = directory.node(row.id).map_or_else(NodeState::default, |known| known.standing);
+    let row = &NodeRow { standing: state, ..row.clone() };
     let mut draft = Draft::new(directory);
     draft.rely_on(&RowKey::Level);
     draft.put(&RowKey::Node(row.id), row);
@@ -180,13 +180,13 @@ pub fn replace_incarnation(directory: &Directory, row: &NodeRow) -> Result<Write
 }
 
 /// Changes the desired state of a node. `None` if it has that state already.
-pub fn set_standing(directory: &Directory, node: NodeId, standing: NodeState) -> Result<Option<Write>> {
+pub fn set_node_state(directory: &Directory, node: NodeId, state: NodeState) -> Result<Option<Write>> {
     let known = known(directory, node)?;
-    if known.standing == standing {
+    if known.standing == state {
         return Ok(None);
     }
     let mut draft = Draft::new(directory);
-    draft.put(&RowKey::Node(node), &NodeRow { standing, ..known.clone() });
+    draft.put(&RowKey::Node(node), &NodeRow { standing: state, ..known.clone() });
     draft.finish().map(Some)
 }
 

@@ -115,7 +115,7 @@ fn reason<T: std::fmt::Debug>(result: Result<T>) -> Reason {
 
 /// Runs the test scripts. Their commands:
 /// - nodes: `found N…` (bootstrap) · `join N[.I] [address=A]` · `wipe N.I` (return with an empty data directory) ·
-///   `mend N` (replace stale replicas) · `system N` (add a replica of shard 0) · `stand N serving|spare|draining` (set
+///   `mend N` (replace stale replicas) · `system N` (add a replica of shard 0) · `state N serving|spare|draining` (set
 ///   the node state) · `leave N` (remove) · `lost N` (give its vote to a learner) · `pause on|off` (balancing)
 /// - tables: `create NAME shards=N replication=N [desired=N] [read_replicas=N] [range] [delimiter=D] [split=K,…]` ·
 ///   `alter NAME [name=N] [replication=N] [history=MS]` · `empty NAME` · `drop NAME` · `finish TABLE` (delete its rows) · `note-desired` · `forget-desired TABLE`
@@ -193,9 +193,9 @@ impl goldenscript::Runner for Script {
                 join_node(&directory, &row)
             }
             "wipe" => replace_incarnation(&directory, &named(next()?)?).map(Some),
-            "stand" => {
+            "state" => {
                 let id = NodeId(next()?.parse()?);
-                NodeState::named(next()?).and_then(|standing| set_standing(&directory, id, standing))
+                NodeState::named(next()?).and_then(|state| set_node_state(&directory, id, state))
             }
             "leave" => remove_node(&directory, NodeId(next()?.parse()?), 77, |_| true),
             "lost" => {
@@ -327,7 +327,8 @@ impl goldenscript::Runner for Script {
 #[test]
 fn catalog_changes_match_the_golden_files() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/catalog/testscripts");
-    for script in ["alter", "copies", "levels", "merges", "nodes", "readers", "rivals", "splits", "standing", "tables"]
+    for script in
+        ["alter", "copies", "levels", "merges", "nodes", "readers", "rivals", "splits", "node_states", "tables"]
     {
         goldenscript::run(&mut Script::default(), format!("{folder}/{script}")).expect(script);
     }

@@ -18,7 +18,7 @@ pub struct Node {
     pub id: NodeId,
     pub zone: usize,
     pub capacity: u64,
-    pub standing: NodeState,
+    pub state: NodeState,
     pub reachable: bool,
     /// The operator has requested that the node's replicas move away.
     pub leaves: bool,
@@ -53,7 +53,7 @@ impl Node {
 
     /// Whether replicas on this node may stay.
     pub fn stays(&self) -> bool {
-        self.standing == NodeState::Serving
+        self.state == NodeState::Serving
     }
 
     /// Whether the node may lead shards.
@@ -195,7 +195,7 @@ impl<'a> Model<'a> {
                 id,
                 zone: node.map_or(0, |node| zones[node.zone.as_str()]),
                 capacity: node.map_or(0, |node| u64::from(node.capacity.min(CAPACITY_MAX))),
-                standing: match node {
+                state: match node {
                     None => NodeState::Lost,
                     Some(node) if node.capacity == 0 && node.standing == NodeState::Serving => NodeState::Draining,
                     Some(node) => node.standing,
@@ -400,7 +400,7 @@ impl<'a> Model<'a> {
     /// Whether the limits per node allow one more move between two nodes. There is no limit for a lost node.
     pub fn has_room(&self, from: usize, to: usize) -> bool {
         let room = |node: usize| self.moving_at[node] < self.bounds.moves_per_node_max;
-        (self.nodes[from].standing == NodeState::Lost || room(from)) && room(to)
+        (self.nodes[from].state == NodeState::Lost || room(from)) && room(to)
     }
 
     /// Whether any shard is moving, or will move by a planned step.

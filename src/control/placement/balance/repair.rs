@@ -26,7 +26,7 @@ fn hand_leaders_away(model: &mut Model<'_>) {
     for shard in 0..model.shards.len() {
         let Some(leader) = model.shards[shard].leader else { continue };
         let node = &model.nodes[leader];
-        if node.standing != NodeState::Draining || !node.reachable || model.shards[shard].taken {
+        if node.state != NodeState::Draining || !node.reachable || model.shards[shard].taken {
             continue;
         }
         let table = &model.tables[model.shards[shard].table];
@@ -71,12 +71,12 @@ impl Trouble {
 }
 
 /// Replaces the replicas on nodes in this state. Returns whether some of them have to wait.
-fn replace(model: &mut Model<'_>, standing: NodeState, why: Why) -> bool {
+fn replace(model: &mut Model<'_>, node_state: NodeState, why: Why) -> bool {
     let mut waits = false;
     let mut displaced = Vec::new();
     let mut no_quorum: BTreeMap<Vec<NodeId>, Trouble> = BTreeMap::new();
     for (at, shard) in model.shards.iter().enumerate() {
-        let Some(replica) = shard.replicas.iter().position(|replica| model.nodes[replica.node].standing == standing)
+        let Some(replica) = shard.replicas.iter().position(|replica| model.nodes[replica.node].state == node_state)
         else {
             continue;
         };
@@ -86,11 +86,10 @@ fn replace(model: &mut Model<'_>, standing: NodeState, why: Why) -> bool {
         }
         let voters = || shard.replicas.iter().filter(|replica| replica.voter).map(|replica| &model.nodes[replica.node]);
         let majority = voters().count() / 2 + 1;
-        let mut lost: Vec<NodeId> =
-            voters().filter(|node| node.standing == NodeState::Lost).map(|node| node.id).collect();
+        let mut lost: Vec<NodeId> = voters().filter(|node| node.state == NodeState::Lost).map(|node| node.id).collect();
         lost.sort_unstable();
         if voters().count() - lost.len() < majority {
-            if standing == NodeState::Lost {
+            if node_state == NodeState::Lost {
                 Trouble::note(&mut no_quorum, lost, shard.id);
             }
             continue;
@@ -125,7 +124,7 @@ fn replace(model: &mut Model<'_>, standing: NodeState, why: Why) -> bool {
         ));
     }
     for (node, trouble) in nowhere {
-        let state = if standing == NodeState::Lost { "is lost" } else { "drains" };
+        let state = if node_state == NodeState::Lost { "is lost" } else { "drains" };
         let what = if trouble.count == 1 { "a replica" } else { "replicas" };
         model.stuck.push(format!(
             "{} {what} on {node}, which {state}, and no node can take {}: add a node",

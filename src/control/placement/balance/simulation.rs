@@ -117,13 +117,13 @@ impl Run {
 
 impl Cluster {
     pub fn add_node(&mut self, id: u64, zone: &str, capacity: u32, spare: bool) {
-        let standing = NodeState::Serving;
+        let state = NodeState::Serving;
         let node = NodeId(id);
         self.picture.nodes.push(NodeEntry {
             node,
             zone: zone.to_owned(),
             capacity,
-            standing,
+            standing: state,
             reachable: true,
             leaves: false,
             spare,
@@ -179,12 +179,12 @@ impl Cluster {
         self.picture.shards.iter_mut().find(|shard| shard.shard == id).expect("a shard of the cluster")
     }
 
-    /// Makes a node silent: for a while if `standing` is `Serving`, for good if it is `Lost`. The node's shards elect
+    /// Makes a node silent: for a while if `state` is `Serving`, for good if it is `Lost`. The node's shards elect
     /// leaders among the remaining voters.
-    pub fn silence(&mut self, id: u64, standing: NodeState) {
+    pub fn silence(&mut self, id: u64, state: NodeState) {
         let node = self.node(id);
         node.reachable = false;
-        node.standing = standing;
+        node.standing = state;
         let living: BTreeSet<NodeId> =
             self.picture.nodes.iter().filter(|node| node.reachable).map(|node| node.node).collect();
         for (at, shard) in self.picture.shards.iter_mut().enumerate() {

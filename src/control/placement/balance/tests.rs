@@ -314,15 +314,15 @@ proptest! {
             .filter(|node| node.standing == NodeState::Serving && node.capacity > 0)
             .map(|node| node.node)
             .collect();
-        let standing = |id: NodeId| {
+        let state = |id: NodeId| {
             let node = cluster.picture.nodes.iter().find(|node| node.node == id).expect("a known node");
             if node.capacity == 0 && node.standing == NodeState::Serving { NodeState::Draining } else { node.standing }
         };
         for shard in &cluster.picture.shards {
             let voters: Vec<NodeId> =
                 shard.replicas.iter().filter(|replica| replica.voter).map(|replica| replica.node).collect();
-            let alive = voters.iter().filter(|&&node| standing(node) != NodeState::Lost).count();
-            let goes = shard.replicas.iter().any(|replica| standing(replica.node) != NodeState::Serving);
+            let alive = voters.iter().filter(|&&node| state(node) != NodeState::Lost).count();
+            let goes = shard.replicas.iter().any(|replica| state(replica.node) != NodeState::Serving);
             let room = takers.iter().any(|&node| shard.replicas.iter().all(|replica| replica.node != node));
             if goes {
                 prop_assert!(alive <= voters.len() / 2 || !room, "{shard:?}");

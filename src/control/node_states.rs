@@ -12,12 +12,12 @@ use crate::writer::CatalogWriter;
 
 /// A request between nodes to change a node's state.
 #[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
-pub struct StandingAsk {
+pub struct NodeStateAsk {
     node: NodeId,
     standing: NodeState,
 }
 
-impl Question for StandingAsk {
+impl Question for NodeStateAsk {
     const KIND: &'static str = "standing";
     type Answer = Timestamp;
 }
@@ -41,20 +41,20 @@ impl Question for BalancingAsk {
 }
 
 /// Changes the desired state of a node.
-pub async fn set_standing(node: &Node, id: NodeId, standing: NodeState, dry_run: bool) -> Result<()> {
+pub async fn set_node_state(node: &Node, id: NodeId, state: NodeState, dry_run: bool) -> Result<()> {
     if dry_run {
-        return change::set_standing(&node.directory(), id, standing).map(|_| ());
+        return change::set_node_state(&node.directory(), id, state).map(|_| ());
     }
-    let request = StandingAsk { node: id, standing };
+    let request = NodeStateAsk { node: id, standing: state };
     let revision = ask_leader(node, &request).await?;
     hear_of(node, revision).await
 }
 
 /// Writes the new state, on the leader of shard 0.
-pub async fn set_standing_here(writer: &CatalogWriter, request: StandingAsk) -> Result<Timestamp> {
-    let StandingAsk { node: id, standing } = request;
-    if writer.write_if_due(|directory| change::set_standing(directory, id, standing)).await? {
-        tracing::info!(node = %id, standing = standing.as_str(), "changed the desired state of a node");
+pub async fn set_node_state_here(writer: &CatalogWriter, request: NodeStateAsk) -> Result<Timestamp> {
+    let NodeStateAsk { node: id, standing: state } = request;
+    if writer.write_if_due(|directory| change::set_node_state(directory, id, state)).await? {
+        tracing::info!(node = %id, standing = state.as_str(), "changed the desired state of a node");
     }
     Ok(writer.revision())
 }

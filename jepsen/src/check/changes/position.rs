@@ -9,7 +9,7 @@ use super::{Found, Row};
 
 /// A follower's position in the versions of one key.
 #[derive(Clone, Debug)]
-struct Stand<'a> {
+struct KeyPosition<'a> {
     /// Index of the next version that the follower must receive.
     next: usize,
     /// The last version that the follower received, its value, and the page that had it.
@@ -18,31 +18,31 @@ struct Stand<'a> {
 
 /// A follower's positions in the versions of all keys of a table.
 #[derive(Clone)]
-pub struct Stands<'a> {
+pub struct Positions<'a> {
     truth: &'a Truth<'a>,
-    keys: BTreeMap<&'a str, Stand<'a>>,
+    keys: BTreeMap<&'a str, KeyPosition<'a>>,
 }
 
-impl<'a> Stands<'a> {
+impl<'a> Positions<'a> {
     /// The positions of a follower that started at the time `begun`. If the time is unknown, the follower need not
     /// receive any version.
-    pub fn begin(truth: &'a Truth<'a>, letter: char, begun: Option<u64>) -> Stands<'a> {
+    pub fn begin(truth: &'a Truth<'a>, letter: char, begun: Option<u64>) -> Positions<'a> {
         let keys = truth.of_table(letter).map(|(key, Key { versions, .. })| {
             // The follower must receive all versions from the first one whose write began after the follower's start.
             let later = |start: Option<u64>| start.zip(begun).is_some_and(|(start, begun)| start > begun);
             let next = versions.iter().position(|version| later(version.start)).unwrap_or(versions.len());
-            (key, Stand { next, last: None })
+            (key, KeyPosition { next, last: None })
         });
-        Stands { truth, keys: keys.collect() }
+        Positions { truth, keys: keys.collect() }
     }
 
     /// Checks a change that the follower received, and advances the follower's position in the versions of the key.
     pub fn take(&mut self, (key, version, value): Row<'a>, previous: &Value, page: usize, found: Found<'_>) {
-        let (Some(stand), Some(known)) = (self.keys.get_mut(key), self.truth.keys.get(key)) else {
+        let (Some(position), Some(known)) = (self.keys.get_mut(key), self.truth.keys.get(key)) else {
             found(format!("it received version {version} of a key in another table"), key, vec![page]);
             return;
         };
-        if let Some((last, _, by)) = stand.last
+        if let Some((last, _, by)) = position.last
             && last >= version
         {
             found(format!("it received version {version} after version {last}"), key, vec![by, page]);
@@ -50,17 +50,17 @@ impl<'a> Stands<'a> {
         }
         let versions = &known.versions;
         let at = versions.partition_point(|known| known.version < version);
-        let passed = versions.iter().take(at).skip(stand.next);
+        let passed = versions.iter().take(at).skip(position.next);
         // If the follower last received a value of this key, the next version certainly exists, even if it is a
         // deletion.
-        let has_value = stand.last.is_some_and(|(_, value, _)| !value.is_null());
+        let has_value = position.last.is_some_and(|(_, value, _)| !value.is_null());
         if let Some(missed) =
             passed.clone().find(|version| version.certain).or(passed.clone().next().filter(|_| has_value))
         {
             let what = format!("it did not receive version {}, but the later version {version}", missed.version);
             found(what, key, vec![missed.place, page]);
         }
-        match stand.last {
+        match position.last {
             Some((last, told, by)) => {
                 let replaced = if told.is_null() { Value::Null } else { json!([last, told]) };
                 if *previous != replaced {
@@ -94,16 +94,16 @@ impl<'a> Stands<'a> {
             }
             None => {}
         }
-        *stand = Stand { next: at + 1, last: Some((version, value, page)) };
+        *position = KeyPosition { next: at + 1, last: Some((version, value, page)) };
     }
 
     /// Checks that the follower has received all versions that existed before this time.
     pub fn late(&self, moment: u64, page: usize, found: Found<'_>) {
-        for (key, stand) in &self.keys {
+        for (key, position) in &self.keys {
             let Some(known) = self.truth.keys.get(key) else { continue };
-            let has_value = stand.last.is_some_and(|(_, value, _)| !value.is_null());
-            let first = known.earliest.get(stand.next).copied().flatten();
-            let deleted = Some(stand.next).filter(|&next| has_value && next < known.versions.len());
+            let has_value = position.last.is_some_and(|(_, value, _)| !value.is_null());
+            let first = known.earliest.get(position.next).copied().flatten();
+            let deleted = Some(position.next).filter(|&next| has_value && next < known.versions.len());
             let missed = first.into_iter().chain(deleted).map(|at| &known.versions[at]);
             if let Some(missed) = missed.min_by_key(|missed| missed.seen).filter(|missed| missed.seen < moment) {
                 let (version, seen) = (missed.version, missed.seen / 1_000);
