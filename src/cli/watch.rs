@@ -21,7 +21,7 @@ use crate::common::{text, time};
 const VALUE_WIDTH: usize = 60;
 /// If the watch is further behind than this, some shard cannot be reached. On a terminal, the command prints a message
 /// then.
-const AGE_TOLD: Duration = Duration::from_secs(5);
+const AGE_REPORTED: Duration = Duration::from_secs(5);
 
 /// Shows the changes of a table as they happen, until you stop it.
 ///
@@ -102,14 +102,14 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     let format = Format { previous: args.previous, width, json: global.json() };
     let mut followed = changes.follow();
     let mut left = args.limit.unwrap_or(u64::MAX);
-    let mut told_late = false;
+    let mut reported_late = false;
     while left > 0 {
         let page = followed.next_page().await?;
         let count = page.body.changes.len().min(usize::try_from(left).unwrap_or(usize::MAX));
         left -= count as u64;
         print(&page.body.changes[..count], format)?;
-        let late = page.header.age.is_none_or(|age| age > AGE_TOLD);
-        if late != told_late && page.body.changes.is_empty() && io::stderr().is_terminal() {
+        let late = page.header.age.is_none_or(|age| age > AGE_REPORTED);
+        if late != reported_late && page.body.changes.is_empty() && io::stderr().is_terminal() {
             eprintln!(
                 "{}",
                 if late {
@@ -118,7 +118,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
                     "all shards are reachable again"
                 }
             );
-            told_late = late;
+            reported_late = late;
         }
         if count < page.body.changes.len() {
             // `--limit` has cut off this page. Do not save or print its cursor: a watch that resumed from it would skip

@@ -62,7 +62,7 @@ struct Target {
     shard: ShardId,
     table: TableId,
     /// Number of responses from the shard's leader when this target was selected.
-    heard: u64,
+    responses_seen: u64,
     /// Number of topology fetches that had ended when this target was selected. A retry can wait for a later fetch.
     seen: u64,
 }
@@ -250,8 +250,16 @@ impl Core {
         let nobody = || Error::new(Reason::NotReady, "the cluster's topology names no node: try again later");
         let (node, connection) =
             choose(map, shard, state, requirements, zone, trouble).ok_or_else(|| trouble.last_word(nobody()))?;
-        let heard = state.responses.load(Ordering::Relaxed);
-        Ok(Some(Target { node, connection, state: state.clone(), shard: shard.id, table: shard.table, heard, seen }))
+        let responses_seen = state.responses.load(Ordering::Relaxed);
+        Ok(Some(Target {
+            node,
+            connection,
+            state: state.clone(),
+            shard: shard.id,
+            table: shard.table,
+            responses_seen,
+            seen,
+        }))
     }
 
     /// Fetches newer cluster maps until one contains the table, and selects the target from it.
@@ -344,14 +352,14 @@ impl Target {
             && header.role == Role::Leader
             && header.shard == self.shard
         {
-            self.state.hear(header.node);
+            self.state.note_response(header.node);
         }
     }
 
     /// Whether this is the shard's leader and has responded to other calls since this target was selected. If a call
     /// times out nevertheless, the node is busy.
     fn is_leader_alive(&self) -> bool {
-        self.state.leader() == Some(self.node) && self.state.responses.load(Ordering::Relaxed) != self.heard
+        self.state.leader() == Some(self.node) && self.state.responses.load(Ordering::Relaxed) != self.responses_seen
     }
 
     /// Waits for the given time, or until another caller gets a response from the shard's leader.

@@ -131,8 +131,8 @@ impl<A: Ask> Following<A> {
         let until = self.clock.now() + self.request.wait;
         loop {
             // `timeout_at` polls the requests first, so an available response is returned even if the time is over.
-            let Some(told) = runtime::timeout_at(until, self.asked.next()).await else { break };
-            let Some(PieceResponse { number, asked, result }) = told else {
+            let Some(received) = runtime::timeout_at(until, self.asked.next()).await else { break };
+            let Some(PieceResponse { number, asked, result }) = received else {
                 // There is nothing to follow, because no key can lie within the bounds.
                 runtime::sleep_until(until).await;
                 break;

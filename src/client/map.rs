@@ -247,7 +247,7 @@ impl ShardState {
     }
 
     /// Stores the leader, which has just responded, and wakes the pausing callers.
-    pub(super) fn hear(&self, leader: NodeId) {
+    pub(super) fn note_response(&self, leader: NodeId) {
         self.set_leader(Some(leader));
         self.responses.fetch_add(1, Ordering::Relaxed);
         if self.pausing.load(Ordering::Relaxed) > 0 {

@@ -337,13 +337,13 @@ mod tests {
         assert!(is_pause(&case.judge(error(Reason::NoQuorum))));
         assert_eq!(case.trouble.give_up().reason, Reason::ResultUndetermined);
         for reason in [Reason::RequestExpired, Reason::ValueTooLarge, Reason::Internal, Reason::UnknownShard] {
-            let Next::Fail(told) = case.judge(error(reason)) else { panic!("{reason:?} is final") };
-            assert_eq!(told.reason, Reason::ResultUndetermined, "{reason:?}");
+            let Next::Fail(reported) = case.judge(error(reason)) else { panic!("{reason:?} is final") };
+            assert_eq!(reported.reason, Reason::ResultUndetermined, "{reason:?}");
         }
         // NOT_AN_INTEGER is the shard's own refusal. If an earlier attempt had taken effect, the shard would have
         // returned that attempt's outcome.
-        let Next::Fail(told) = case.judge(error(Reason::NotAnInteger)) else { panic!("final") };
-        assert_eq!(told.reason, Reason::NotAnInteger);
+        let Next::Fail(reported) = case.judge(error(Reason::NotAnInteger)) else { panic!("final") };
+        assert_eq!(reported.reason, Reason::NotAnInteger);
     }
 
     #[test]
@@ -351,9 +351,9 @@ mod tests {
         let mut case = Case::new(true);
         case.judge(error(Reason::NoQuorum));
         case.judge(error(Reason::NotReady));
-        let told = case.trouble.give_up();
-        assert_eq!(told.reason, Reason::NotReady);
-        assert!(told.message.contains("2 attempts"), "{told}");
+        let reported = case.trouble.give_up();
+        assert_eq!(reported.reason, Reason::NotReady);
+        assert!(reported.message.contains("2 attempts"), "{reported}");
     }
 
     #[test]
@@ -365,9 +365,9 @@ mod tests {
         assert_eq!(judge(&mut case, Reason::NotReady, 4_800), Next::Again);
         assert!(is_pause(&judge(&mut case, Reason::NoQuorum, 4_800)));
         let late = judge(&mut case, Reason::NotReady, 4_900);
-        assert!(matches!(late, Next::Fail(told) if told.reason == Reason::NotReady));
+        assert!(matches!(late, Next::Fail(reported) if reported.reason == Reason::NotReady));
         let too_late_after_the_pause = judge(&mut case, Reason::NoQuorum, 4_895);
-        assert!(matches!(too_late_after_the_pause, Next::Fail(told) if told.reason == Reason::NoQuorum));
+        assert!(matches!(too_late_after_the_pause, Next::Fail(reported) if reported.reason == Reason::NoQuorum));
         let (now, short) = (case.now, Duration::from_millis(50));
         assert!(!Trouble::new(true, now, now + short).is_late(now + Duration::from_millis(44)));
         assert!(Trouble::new(true, now, now + short).is_late(now + Duration::from_millis(46)));

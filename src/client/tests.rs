@@ -78,7 +78,7 @@ fn topology(revision: u64, nodes: &[&FakeNode], tables: Vec<TableDetails>) -> To
     Topology { cluster: ClusterId(1), revision, nodes: nodes.collect(), tables }
 }
 
-fn tell(nodes: &[&FakeNode], topology: &Topology) {
+fn set_topology(nodes: &[&FakeNode], topology: &Topology) {
     nodes.iter().for_each(|node| node.set_topology(topology.clone()));
 }
 
@@ -127,7 +127,7 @@ async fn calls_go_to_the_leader_of_the_keys_shard() {
     let all = [&nodes[0], &nodes[1], &nodes[2]];
     let shards: &[(u64, &[u64])] = &[(1, &[1, 2, 3]), (2, &[2, 3, 1]), (3, &[3, 1, 2]), (4, &[1, 3, 2])];
     let details = table(2, "t", Partitioning::Hash, shards);
-    tell(&all, &topology(1, &all, vec![details.clone()]));
+    set_topology(&all, &topology(1, &all, vec![details.clone()]));
     let client = connect(&all[..1]).await;
     let orders = client.table("t");
     let map = ShardMap::new(details.shards.iter().map(ShardDetails::descriptor), &Layout::of(&details.table)).unwrap();
@@ -159,7 +159,7 @@ async fn the_client_follows_a_redirect_at_once_and_remembers_the_leader() {
         FakeNode::start(|_| Act::Answer(Err(Error::new(Reason::NotLeader, "not me").with_leader(Some(NodeId(2))))));
     let second = willing(2);
     let all = [&first, &second];
-    tell(&all, &one_shard(&all));
+    set_topology(&all, &one_shard(&all));
     let client = connect(&all).await;
     let begun = client.core.clock.now();
     for _ in 0..10 {
@@ -180,7 +180,7 @@ async fn an_undetermined_write_is_retried_with_the_same_request_id() {
         1 => fail(Reason::ResultUndetermined),
         _ => ok(1, seen),
     });
-    tell(&[&first], &one_shard(&[&first]));
+    set_topology(&[&first], &one_shard(&[&first]));
     let client = connect(&[&first]).await;
     let answer = client.table("t").increment("k", 1).await;
     assert_eq!(answer.expect_err("the fake gives no sum").reason, Reason::Internal);
@@ -192,10 +192,10 @@ async fn an_undetermined_write_is_retried_with_the_same_request_id() {
 #[tokio::test]
 async fn an_undetermined_write_stays_undetermined_when_no_node_is_left() {
     let node = FakeNode::start(|_| fail(Reason::ResultUndetermined));
-    tell(&[&node], &one_shard(&[&node]));
+    set_topology(&[&node], &one_shard(&[&node]));
     let client = connect(&[&node]).await;
     let nobody = Topology { revision: 2, nodes: vec![], ..one_shard(&[&node]) };
-    tell(&[&node], &nobody);
+    set_topology(&[&node], &nobody);
     let error = client.table("t").put("k", "v").await.expect_err("nobody is left");
     assert_eq!(error.reason, Reason::ResultUndetermined, "{error}");
     assert!(error.message.contains("names no node"), "{error}");
@@ -205,14 +205,14 @@ async fn an_undetermined_write_stays_undetermined_when_no_node_is_left() {
 async fn a_client_waits_until_its_node_belongs_to_a_cluster() {
     let newcomer = willing(1);
     let nobody = Topology { cluster: ClusterId::default(), ..one_shard(&[&newcomer]) };
-    tell(&[&newcomer], &Topology { nodes: vec![], tables: vec![], revision: 0, ..nobody });
+    set_topology(&[&newcomer], &Topology { nodes: vec![], tables: vec![], revision: 0, ..nobody });
     let options = Options { deadline: Duration::from_secs(20), ..Options::default() };
     let seeds = endpoints(&[&newcomer]);
     let connecting = spawn(async move { Client::connect(&seeds, options).await });
     while newcomer.topologies() == 0 {
         sleep(Duration::from_millis(5)).await;
     }
-    tell(&[&newcomer], &one_shard(&[&newcomer]));
+    set_topology(&[&newcomer], &one_shard(&[&newcomer]));
     let client = connecting.await.expect("no panic").expect("connected once there is a cluster");
     assert_eq!(client.cluster(), ClusterId(1));
     client.table("t").put("k", "v").await.expect("written");
@@ -222,7 +222,7 @@ async fn a_client_waits_until_its_node_belongs_to_a_cluster() {
 async fn a_hung_leader_delays_one_call_by_a_second_and_later_calls_not_at_all() {
     let (first, second) = (willing(1), willing(2));
     let all = [&first, &second];
-    tell(&all, &one_shard(&all));
+    set_topology(&all, &one_shard(&all));
     let client = connect(&all).await;
     let orders = client.table("t");
     orders.put("k", "v").await.expect("written");
@@ -249,7 +249,7 @@ async fn a_call_that_times_out_is_sent_to_the_same_leader_again_if_others_get_an
     });
     let second = willing(2);
     let all = [&first, &second];
-    tell(&all, &one_shard(&all));
+    set_topology(&all, &one_shard(&all));
     let client = connect(&all).await;
     let orders = client.table("t");
     let topologies = first.topologies() + second.topologies();
@@ -266,7 +266,7 @@ async fn a_call_that_times_out_is_sent_to_the_same_leader_again_if_others_get_an
 #[tokio::test]
 async fn calls_move_to_another_node_quickly_when_the_leader_dies() {
     let (mut first, second) = (willing(1), willing(2));
-    tell(&[&first, &second], &one_shard(&[&first, &second]));
+    set_topology(&[&first, &second], &one_shard(&[&first, &second]));
     let client = connect(&[&first, &second]).await;
     let orders = client.table("t");
     orders.put("k", "v").await.expect("written");
@@ -288,7 +288,7 @@ async fn concurrent_writes_succeed_despite_an_election() {
             if is_elected.load(Ordering::Relaxed) { ok(2, seen) } else { fail(Reason::NoQuorum) }
         },
     );
-    tell(&[&first, &second], &one_shard(&[&first, &second]));
+    set_topology(&[&first, &second], &one_shard(&[&first, &second]));
     let client = connect(&[&first, &second]).await;
     client.table("t").put("k", "v").await.expect("written");
     let stop = Arc::new(AtomicBool::new(false));
@@ -330,7 +330,7 @@ async fn concurrent_writes_succeed_despite_an_election() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_retry_budget_of_a_client_limits_the_retries_of_many_callers() {
     let node = FakeNode::start(|_| fail(Reason::NoQuorum));
-    tell(&[&node], &one_shard(&[&node]));
+    set_topology(&[&node], &one_shard(&[&node]));
     let client = connect(&[&node]).await;
     let callers = (0..300).map(|_| {
         let orders = client.table("t").within(Duration::from_secs(2));
@@ -350,7 +350,7 @@ async fn the_retry_budget_of_a_client_limits_the_retries_of_many_callers() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn calls_refused_because_of_overload_are_rarely_retried() {
     let node = FakeNode::start(|_| fail(Reason::Overloaded));
-    tell(&[&node], &one_shard(&[&node]));
+    set_topology(&[&node], &one_shard(&[&node]));
     let client = connect(&[&node]).await;
     let call = |timeout| {
         let table = client.table("t").within(timeout);
@@ -379,7 +379,7 @@ fn refusing_once() -> FakeNode {
         }
         _ => fail(Reason::Overloaded),
     });
-    tell(&[&node], &one_shard(&[&node]));
+    set_topology(&[&node], &one_shard(&[&node]));
     node
 }
 
@@ -415,9 +415,9 @@ async fn refused_bulk_work_leaves_the_retries_of_critical_calls() {
 }
 
 #[tokio::test]
-async fn calls_tell_the_node_how_important_they_are() {
+async fn calls_send_their_importance_to_the_node() {
     let node = willing(1);
-    tell(&[&node], &one_shard(&[&node]));
+    set_topology(&[&node], &one_shard(&[&node]));
     for pipelined in [true, false] {
         let options = Options { pipelined, ..Options::default() };
         let client = Client::connect(&endpoints(&[&node]), options).await.expect("connected");
@@ -425,11 +425,11 @@ async fn calls_tell_the_node_how_important_they_are() {
         table.get("k").await.expect("read");
         table.put("k", "v").await.expect("written");
     }
-    let told: Vec<Importance> = node.seen().into_iter().map(|seen| seen.importance).collect();
-    assert!(matches!(told[0], Importance::Rank(Some(rank)) if rank.class() == Class::Critical), "{told:?}");
-    assert_eq!(told[0], told[1], "all calls of a user have the same rank");
+    let sent: Vec<Importance> = node.seen().into_iter().map(|seen| seen.importance).collect();
+    assert!(matches!(sent[0], Importance::Rank(Some(rank)) if rank.class() == Class::Critical), "{sent:?}");
+    assert_eq!(sent[0], sent[1], "all calls of a user have the same rank");
     let metadata = Importance::Metadata(Some("critical".to_owned()), Some("m%C3%BCller".to_owned()));
-    assert_eq!(told[2..], [metadata.clone(), metadata]);
+    assert_eq!(sent[2..], [metadata.clone(), metadata]);
 }
 
 #[tokio::test]
@@ -444,7 +444,7 @@ async fn calls_end_by_their_deadline_with_the_correct_error() {
     ];
     for (failure, write, expected) in cases {
         let node = FakeNode::start(move |_| failure.map_or(Act::Hang, fail));
-        tell(&[&node], &one_shard(&[&node]));
+        set_topology(&[&node], &one_shard(&[&node]));
         let client = connect(&[&node]).await;
         let orders = client.table("t").within(Duration::from_millis(400));
         let begun = client.core.clock.now();
@@ -461,7 +461,7 @@ async fn calls_end_by_their_deadline_with_the_correct_error() {
 #[tokio::test]
 async fn an_invalid_request_is_not_retried() {
     let node = FakeNode::start(|_| fail(Reason::NotAnInteger));
-    tell(&[&node], &one_shard(&[&node]));
+    set_topology(&[&node], &one_shard(&[&node]));
     let client = connect(&[&node]).await;
     let error = client.table("t").increment("k", 1).await.expect_err("refused");
     assert_eq!(error.reason, Reason::NotAnInteger);
@@ -478,9 +478,9 @@ async fn concurrent_callers_share_topology_fetches() {
     let first = FakeNode::start(|_| fail(Reason::WrongEpoch));
     let second = willing(2);
     let all = [&first, &second];
-    tell(&all, &topology(1, &all, vec![table(2, "t", Partitioning::Hash, &[(1, &[1])])]));
+    set_topology(&all, &topology(1, &all, vec![table(2, "t", Partitioning::Hash, &[(1, &[1])])]));
     let client = connect(&all).await;
-    tell(&all, &topology(2, &all, vec![table(2, "t", Partitioning::Hash, &[(9, &[2])])]));
+    set_topology(&all, &topology(2, &all, vec![table(2, "t", Partitioning::Hash, &[(9, &[2])])]));
     let before = first.topologies() + second.topologies();
     let callers = (0..50).map(|number| {
         let orders = client.table("t");
@@ -497,10 +497,10 @@ async fn concurrent_callers_share_topology_fetches() {
 #[tokio::test]
 async fn topologies_that_are_older_or_of_another_cluster_are_ignored() {
     let node = willing(1);
-    tell(&[&node], &topology(5, &[&node], vec![table(2, "t", Partitioning::Hash, &[(1, &[1])])]));
+    set_topology(&[&node], &topology(5, &[&node], vec![table(2, "t", Partitioning::Hash, &[(1, &[1])])]));
     let client = connect(&[&node]).await;
-    for told in [topology(4, &[&node], vec![]), Topology { cluster: ClusterId(9), ..topology(6, &[&node], vec![]) }] {
-        node.set_topology(told);
+    for stale in [topology(4, &[&node], vec![]), Topology { cluster: ClusterId(9), ..topology(6, &[&node], vec![]) }] {
+        node.set_topology(stale);
         let seen = client.core.topologies.ended();
         client.core.topologies.newer(seen, client.core.clock.now() + Duration::from_secs(5)).await;
         assert!(client.core.topologies.ended() > seen);
@@ -512,7 +512,7 @@ async fn topologies_that_are_older_or_of_another_cluster_are_ignored() {
 #[tokio::test]
 async fn tables_are_created_and_dropped() {
     let node = FakeNode::start(|seen| Act::Answer(Ok(plain_answer(header(1, 500), &seen.request))));
-    tell(&[&node], &topology(1, &[&node], vec![]));
+    set_topology(&[&node], &topology(1, &[&node], vec![]));
     let client = connect(&[&node]).await;
     let error = client.table("new").get("k").await.expect_err("there is none");
     assert_eq!(error.reason, Reason::UnknownTable);
@@ -533,7 +533,7 @@ async fn tables_are_created_and_dropped() {
 #[tokio::test]
 async fn views_are_created_paused_verified_and_dropped() {
     let node = FakeNode::start(|seen| Act::Answer(Ok(plain_answer(header(1, 600), &seen.request))));
-    tell(&[&node], &topology(1, &[&node], vec![]));
+    set_topology(&[&node], &topology(1, &[&node], vec![]));
     let client = connect(&[&node]).await;
     let admin = client.admin();
     let planned = admin.create_view(NewView { dry_run: true, ..NewView::of("v") }).await.expect("told");
@@ -559,7 +559,7 @@ async fn views_are_created_paused_verified_and_dropped() {
 #[tokio::test]
 async fn admin_calls_avoid_a_dead_node() {
     let (first, mut second) = (willing(1), willing(2));
-    tell(&[&first, &second], &one_shard(&[&first, &second]));
+    set_topology(&[&first, &second], &one_shard(&[&first, &second]));
     let client = connect(&[&first, &second]).await;
     second.kill();
     for _ in 0..4 {
@@ -570,7 +570,7 @@ async fn admin_calls_avoid_a_dead_node() {
 #[tokio::test]
 async fn calls_to_an_unreachable_cluster_fail_by_the_deadline_with_a_definite_error() {
     let mut node = willing(1);
-    tell(&[&node], &one_shard(&[&node]));
+    set_topology(&[&node], &one_shard(&[&node]));
     let client = connect(&[&node]).await;
     node.kill();
     sleep(Duration::from_millis(100)).await;
@@ -606,7 +606,7 @@ async fn a_batch_read_keeps_the_order_of_its_keys() {
     let nodes = [echo(1), echo(2)];
     let all = [&nodes[0], &nodes[1]];
     let shards: &[(u64, &[u64])] = &[(1, &[1, 2]), (2, &[2, 1])];
-    tell(&all, &topology(1, &all, vec![table(2, "t", Partitioning::Hash, shards)]));
+    set_topology(&all, &topology(1, &all, vec![table(2, "t", Partitioning::Hash, shards)]));
     let client = connect(&all).await;
     let keys: Vec<Bytes> = (0..300).map(|number| Bytes::from(format!("key-{number}"))).collect();
     let answers = client.table("t").batch_get(&keys).await.expect("answered");
@@ -622,7 +622,7 @@ async fn a_batch_read_keeps_the_order_of_its_keys() {
 async fn reads_that_any_replica_may_answer_are_spread_over_all_replicas() {
     let nodes = [willing(1), willing(2), willing(3)];
     let all = [&nodes[0], &nodes[1], &nodes[2]];
-    tell(&all, &one_shard(&all));
+    set_topology(&all, &one_shard(&all));
     let client = connect(&all).await;
     for _ in 0..30 {
         client.table("t").at(ReadLevel::Any).get("k").await.expect("answered");
@@ -635,7 +635,7 @@ async fn a_read_moves_to_the_leader_if_the_replica_is_too_stale() {
     let stale = || FakeNode::start(|_| fail(Reason::TooStale));
     let nodes = [willing(1), stale(), stale()];
     let all = [&nodes[0], &nodes[1], &nodes[2]];
-    tell(&all, &one_shard(&all));
+    set_topology(&all, &one_shard(&all));
     let client = connect(&all).await;
     for _ in 0..6 {
         client.table("t").at(ReadLevel::MaxAge(Duration::from_millis(5))).get("k").await.expect("answered");
@@ -649,7 +649,7 @@ async fn in_the_east(read_from: ReadFrom, nodes: &[&FakeNode]) -> Client {
     for node in &mut topology.nodes[1..] {
         node.zone = "east".to_owned();
     }
-    tell(nodes, &topology);
+    set_topology(nodes, &topology);
     let options = Options { read_from, zone: Some("east".to_owned()), ..Options::default() };
     Client::connect(&endpoints(nodes), options).await.expect("connected")
 }
@@ -684,7 +684,7 @@ async fn the_nearest_replica_is_the_fastest_one_in_the_clients_zone() {
 async fn the_least_loaded_replica_has_the_fewest_calls_in_flight() {
     let nodes = [FakeNode::start(|_| Act::Hang), willing(2), willing(3)];
     let all = [&nodes[0], &nodes[1], &nodes[2]];
-    tell(&all, &one_shard(&all));
+    set_topology(&all, &one_shard(&all));
     let client = connect(&all).await;
     let table = client.table("t");
     let hangs = spawn(async move { table.get("k").await });
@@ -705,7 +705,7 @@ async fn unary_calls_are_routed_and_retried_like_pipelined_ones() {
         FakeNode::start(|_| Act::Answer(Err(Error::new(Reason::NotLeader, "not me").with_leader(Some(NodeId(2))))));
     let second = willing(2);
     let all = [&first, &second];
-    tell(&all, &one_shard(&all));
+    set_topology(&all, &one_shard(&all));
     let options = Options { pipelined: false, ..Options::default() };
     let client = Client::connect(&endpoints(&all), options).await.expect("connected");
     for _ in 0..3 {
@@ -724,7 +724,7 @@ async fn reads_in_a_session_are_by_default_never_older_than_what_it_has_seen() {
         let header = trivet_base::types::Header { as_of, role: Role::Leader, ..header(1, 1) };
         Act::Answer(Ok(plain_answer(header, &seen.request)))
     });
-    tell(&[&node], &one_shard(&[&node]));
+    set_topology(&[&node], &one_shard(&[&node]));
     let client = connect(&[&node]).await;
     let session = client.session();
     let orders = session.table("t");
@@ -771,7 +771,7 @@ impl Digits {
             FakeNode::start(move |seen| Digits::page(node, &details, seen, &wrong))
         });
         let all = [&nodes[0], &nodes[1], &nodes[2]];
-        tell(&all, &topology(1, &all, vec![details]));
+        set_topology(&all, &topology(1, &all, vec![details]));
         Digits { nodes, wrong }
     }
 

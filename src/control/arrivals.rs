@@ -28,7 +28,7 @@ pub async fn arrivals(node: &Node, started: Instant, wanted: usize) -> BTreeSet<
         let directory = node.directory();
         let nodes: Vec<(NodeId, &str)> = directory.nodes().map(|row| (row.id, row.address.as_str())).collect();
         let mut here: BTreeSet<NodeId> =
-            nodes.iter().map(|&(id, _)| id).filter(|&id| node.member().hears(id)).collect();
+            nodes.iter().map(|&(id, _)| id).filter(|&id| node.member().is_alive(id)).collect();
         if here.len() < wanted.min(nodes.len()) {
             let silent: Vec<_> = nodes.iter().filter(|(id, _)| !here.contains(id)).collect();
             let asked = silent.iter().map(|(_, address)| node.member().peers().who_is_at(address, ANSWER_TIMEOUT));

@@ -140,9 +140,9 @@ impl Balancer {
         if directory.balancing_is_paused() {
             return Ok(!mind_carriers(writer, planner, self.started, &directory, &picture, &reports, &[]).await);
         }
-        let hears = |id| node.member().hears(id);
+        let is_alive = |id| node.member().is_alive(id);
         if !lost.is_empty() {
-            writer.write_if_due(|directory| change::relieve_lost(directory, &lost, hears)).await?;
+            writer.write_if_due(|directory| change::relieve_lost(directory, &lost, is_alive)).await?;
         }
         // The transfer of a guest's leadership moves that of its carrier. For any other step, the guest has to leave.
         let changed = plan.steps.iter().filter(|step| !matches!(step, Step::Transfer { .. })).map(Step::shard);
@@ -191,8 +191,8 @@ impl Balancer {
         what_if: Option<(NodeId, catalog::NodeState)>,
     ) -> (Inventory, BTreeSet<NodeId>, BTreeMap<NodeId, NodeReport>) {
         let node = self.writer.node();
-        let heard: Vec<NodeId> = directory.nodes().map(|row| row.id).filter(|&id| node.member().hears(id)).collect();
-        let reports: BTreeMap<NodeId, NodeReport> = join_all(heard.iter().map(|&id| report_of(node, id)))
+        let alive: Vec<NodeId> = directory.nodes().map(|row| row.id).filter(|&id| node.member().is_alive(id)).collect();
+        let reports: BTreeMap<NodeId, NodeReport> = join_all(alive.iter().map(|&id| report_of(node, id)))
             .await
             .into_iter()
             .flatten()

@@ -16,39 +16,39 @@ use trivet_wire::admin::{BadDocumentGroup, LackingField, ViewDocuments};
 /// examined yet.
 pub async fn documents_of(node: &Node, views: &[Arc<TableEntry>], time: Duration) -> HashMap<TableId, ViewDocuments> {
     let found = node.views().censuses.of_views(views, time).await;
-    let told = views.iter().filter_map(|view| {
+    let reported = views.iter().filter_map(|view| {
         let id = view.descriptor.id;
-        Some((id, documents_told(view, found.get(&id)?)?))
+        Some((id, documents_for_clients(view, found.get(&id)?)?))
     });
-    told.collect()
+    reported.collect()
 }
 
 /// Converts the document counts of a view for clients. `None` if this node cannot read the view's definition,
 /// because a newer release wrote it.
-fn documents_told(entry: &TableEntry, found: &[SourceCensus]) -> Option<ViewDocuments> {
+fn documents_for_clients(entry: &TableEntry, found: &[SourceCensus]) -> Option<ViewDocuments> {
     let view = entry.descriptor.view.as_ref()?;
     let definition = Definition::parse(&view.definition).ok()?;
     let censuses: Vec<&Census> = found.iter().map(|source| &source.census).collect();
     let name = |source: usize| definition.sources.get(source).map(|source| source.table.clone()).unwrap_or_default();
-    let mut told = ViewDocuments { complete: true, ..ViewDocuments::default() };
+    let mut reported = ViewDocuments { complete: true, ..ViewDocuments::default() };
     for (source, SourceCensus { census, complete }) in found.iter().enumerate() {
-        told.documents += census.documents;
-        told.belonging += census.belonging;
-        told.complete &= complete;
-        told.unfit_until_rebuilt += census.outdated;
-        told.unfit.extend(census.unfit.iter().map(|(why, (documents, key))| BadDocumentGroup {
+        reported.documents += census.documents;
+        reported.belonging += census.belonging;
+        reported.complete &= complete;
+        reported.unfit_until_rebuilt += census.outdated;
+        reported.unfit.extend(census.unfit.iter().map(|(why, (documents, key))| BadDocumentGroup {
             table: name(source),
             why: why.clone(),
             documents: *documents,
             key: key.clone().into(),
         }));
         if census.documents > 0 && census.belonging == 0 && census.unfit.is_empty() {
-            told.left_out.push(name(source));
+            reported.left_out.push(name(source));
         }
     }
-    told.unfit.sort_by_key(|bad| std::cmp::Reverse(bad.documents));
+    reported.unfit.sort_by_key(|bad| std::cmp::Reverse(bad.documents));
     let lacking = definition.lacking(&censuses).unwrap_or_default().into_iter();
-    told.lacking =
+    reported.lacking =
         lacking.map(|(source, field, nearest)| LackingField { table: name(source), field, nearest }).collect();
-    Some(told)
+    Some(reported)
 }

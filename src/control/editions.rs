@@ -25,7 +25,7 @@ use crate::views::repair_view;
 const LOOK_WAIT: Duration = Duration::from_millis(500);
 /// Delay between a change and the comparison. In this time the other nodes learn of the change and begin to follow the
 /// new edition.
-const HEARD_WAIT: Duration = Duration::from_secs(1);
+const PROPAGATION_WAIT: Duration = Duration::from_secs(1);
 
 /// Watches the editions of views until the node begins to stop.
 pub async fn run(node: Arc<Node>) {
@@ -56,7 +56,7 @@ async fn look(node: &Node, rows_of: &mut HashMap<TableId, Option<Edition>>) {
     if changed.is_empty() || !node.member().leads_system() {
         return;
     }
-    sleep(HEARD_WAIT).await;
+    sleep(PROPAGATION_WAIT).await;
     for (view, edition) in changed {
         match repair_view(node, view).await {
             Ok(()) => {

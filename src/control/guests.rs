@@ -10,7 +10,7 @@ use trivet_node::Node;
 use trivet_node::peers::ask::Question;
 
 use crate::requests::ask_leader;
-use crate::revisions::hear_of;
+use crate::revisions::wait_for_revision;
 use crate::writer::CatalogWriter;
 
 /// How long an operator's request waits until its shards have left their carriers.
@@ -69,7 +69,7 @@ pub async fn leave_here(writer: &CatalogWriter, LeaveAsk(shard): LeaveAsk) -> Re
 /// Has a guest leave its carrier, on any node. Returns when this node's catalog cache shows that.
 pub async fn leave(node: &Node, shard: ShardId) -> Result<()> {
     let revision = ask_leader(node, &LeaveAsk(shard)).await?;
-    hear_of(node, revision).await
+    wait_for_revision(node, revision).await
 }
 
 /// Runs a change that guests cannot make. If it is refused because of their carriers, the shards leave them, and

@@ -20,7 +20,7 @@ use trivet_node::peers::ask::Question;
 use trivet_wire::admin::LevelReport;
 
 use crate::requests::ask_leader;
-use crate::revisions::hear_of;
+use crate::revisions::wait_for_revision;
 use crate::writer::{CatalogWriter, STEP_TIMEOUT};
 
 /// A request between nodes to raise the feature level.
@@ -38,7 +38,7 @@ impl Question for UpgradeAsk {
 pub async fn upgrade(node: &Node, dry_run: bool) -> Result<LevelReport> {
     let question = UpgradeAsk { dry_run };
     let (report, revision) = ask_leader(node, &question).await?;
-    hear_of(node, revision).await?;
+    wait_for_revision(node, revision).await?;
     Ok(report)
 }
 

@@ -10,7 +10,7 @@ use trivet_wire::admin::ShardDetails;
 use crate::guests::{apart, is_due_to_carrier};
 use crate::moves::is_free_for;
 use crate::requests::ask_leader;
-use crate::revisions::{hear_newest, hear_of};
+use crate::revisions::{wait_for_newest, wait_for_revision};
 use crate::shards::{descriptor_of, details_of, leader_of};
 use crate::writer::CatalogWriter;
 
@@ -30,7 +30,7 @@ impl Question for MergeAsk {
 pub async fn merge_shards(node: &Node, left: ShardId, right: ShardId, dry_run: bool) -> Result<ShardDetails> {
     let request = MergeAsk { left, right };
     // The shards may have been split or merged since this node's catalog cache was updated.
-    hear_newest(node).await?;
+    wait_for_newest(node).await?;
     let (one, other) = (descriptor_of(node, left)?, descriptor_of(node, right)?);
     // Refuses shards without a leader: a group that never had one must first be bootstrapped by its initial members.
     leader_of(node, &one).await?;
@@ -42,7 +42,7 @@ pub async fn merge_shards(node: &Node, left: ShardId, right: ShardId, dry_run: b
         return Ok(details);
     }
     let revision = ask_leader(node, &request).await?;
-    hear_of(node, revision).await?;
+    wait_for_revision(node, revision).await?;
     Ok(details_of(node, &*descriptor_of(node, left)?))
 }
 

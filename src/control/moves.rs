@@ -8,7 +8,7 @@ use trivet_wire::admin::ShardDetails;
 
 use crate::guests::{apart, is_due_to_carrier};
 use crate::requests::{ask_leader, report_of};
-use crate::revisions::hear_of;
+use crate::revisions::wait_for_revision;
 use crate::shards::{descriptor_of, details_of, leader_of};
 use crate::writer::CatalogWriter;
 
@@ -41,7 +41,7 @@ pub async fn move_shard(node: &Node, shard: ShardId, from: NodeId, to: NodeId, d
         return Ok(details);
     }
     let revision = ask_leader(node, &request).await?;
-    hear_of(node, revision).await?;
+    wait_for_revision(node, revision).await?;
     Ok(details_of(node, &*descriptor_of(node, shard)?))
 }
 

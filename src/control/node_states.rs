@@ -7,7 +7,7 @@ use trivet_node::Node;
 use trivet_node::peers::ask::Question;
 
 use crate::requests::{ask_leader, report_of};
-use crate::revisions::hear_of;
+use crate::revisions::wait_for_revision;
 use crate::writer::CatalogWriter;
 
 /// A request between nodes to change a node's state.
@@ -47,7 +47,7 @@ pub async fn set_node_state(node: &Node, id: NodeId, state: NodeState, dry_run: 
     }
     let request = NodeStateAsk { node: id, standing: state };
     let revision = ask_leader(node, &request).await?;
-    hear_of(node, revision).await
+    wait_for_revision(node, revision).await
 }
 
 /// Writes the new state, on the leader of shard 0.
@@ -65,7 +65,7 @@ pub async fn decommission(node: &Node, id: NodeId, dry_run: bool) -> Result<()> 
         return check_removal(node, id).await;
     }
     let revision = ask_leader(node, &DecommissionAsk(id)).await?;
-    hear_of(node, revision).await
+    wait_for_revision(node, revision).await
 }
 
 /// Writes the removal, on the leader of shard 0.
@@ -73,8 +73,8 @@ pub async fn decommission_here(writer: &CatalogWriter, DecommissionAsk(id): Deco
     let node = writer.node();
     check_removal(node, id).await?;
     let now_ms = node.clock().wall_ms();
-    let hears = |other| node.member().hears(other);
-    if writer.write_if_due(|directory| change::remove_node(directory, id, now_ms, hears)).await? {
+    let is_alive = |other| node.member().is_alive(other);
+    if writer.write_if_due(|directory| change::remove_node(directory, id, now_ms, is_alive)).await? {
         tracing::info!(node = %id, "a node was decommissioned");
     }
     Ok(writer.revision())
@@ -82,8 +82,8 @@ pub async fn decommission_here(writer: &CatalogWriter, DecommissionAsk(id): Deco
 
 /// Checks that a node can be removed from the cluster.
 async fn check_removal(node: &Node, id: NodeId) -> Result<()> {
-    let hears = |other| node.member().hears(other);
-    if change::remove_node(&node.directory(), id, 0, hears)?.is_some() && still_holds(node, id).await {
+    let is_alive = |other| node.member().is_alive(other);
+    if change::remove_node(&node.directory(), id, 0, is_alive)?.is_some() && still_holds(node, id).await {
         return Err(Error::new(
             Reason::Conflict,
             format!("{id} is still deleting replicas that have moved to other nodes; try again in a moment"),
@@ -101,7 +101,7 @@ async fn still_holds(node: &Node, id: NodeId) -> bool {
 /// Pauses or resumes automatic balancing.
 pub async fn set_balancing(node: &Node, paused: bool) -> Result<()> {
     let revision = ask_leader(node, &BalancingAsk(paused)).await?;
-    hear_of(node, revision).await
+    wait_for_revision(node, revision).await
 }
 
 /// Writes whether balancing is paused, on the leader of shard 0.

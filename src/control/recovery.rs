@@ -79,8 +79,8 @@ async fn dismiss(writer: &CatalogWriter, directory: &Directory, row: &RecoveryRo
             continue;
         }
         let now_ms = node.clock().wall_ms();
-        let hears = |id| node.member().hears(id);
-        writer.write_if_due(|directory| change::remove_node(directory, lost.node, now_ms, hears)).await?;
+        let is_alive = |id| node.member().is_alive(id);
+        writer.write_if_due(|directory| change::remove_node(directory, lost.node, now_ms, is_alive)).await?;
         tracing::info!(node = %lost.node, "removed a lost node from the catalog");
     }
     Ok(())

@@ -13,7 +13,7 @@ pub const VERB_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long to wait for each node in [`gather`]. A client asks another node after two seconds.
 const GATHER_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// Timeout of a request to a node that was silent lately and may be down.
-const UNHEARD_TIMEOUT: Duration = Duration::from_millis(300);
+const SILENT_NODE_TIMEOUT: Duration = Duration::from_millis(300);
 
 /// Sends a request for a change to the leader of shard 0, which may be this node.
 pub fn ask_leader<Q: Question>(node: &Node, question: &Q) -> impl Future<Output = Result<Q::Answer>> {
@@ -38,7 +38,7 @@ pub async fn report_of(node: &Node, id: NodeId) -> Option<NodeReport> {
 pub async fn report_within(node: &Node, id: NodeId) -> Option<NodeReport> {
     // Silent nodes are asked too, because they may lead new shards. A node also seems silent if this node has sent
     // it no requests lately.
-    let timeout = if node.member().hears(id) { ASK_TIMEOUT } else { UNHEARD_TIMEOUT };
+    let timeout = if node.member().is_alive(id) { ASK_TIMEOUT } else { SILENT_NODE_TIMEOUT };
     node.member().peers().ask_for(id, &ReportAsk, timeout).await.ok()
 }
 

@@ -21,7 +21,7 @@ const LOOK_WAIT: Duration = Duration::from_millis(50);
 ///
 /// Errors: `NO_QUORUM` or `NOT_READY` if no node can report the newest revision; `TOO_STALE` if this node does not
 /// receive it in time.
-pub async fn hear_newest(node: &Node) -> Result<()> {
+pub async fn wait_for_newest(node: &Node) -> Result<()> {
     let newest = node.member().newest_revision().await?;
     timeout(VERB_TIMEOUT, node.member().wait_for_revision(newest)).await.ok_or_else(|| {
         let text = "this node gets no updates of the catalog; send the request to another node";
@@ -30,7 +30,7 @@ pub async fn hear_newest(node: &Node) -> Result<()> {
 }
 
 /// Waits until this node's catalog cache contains a change that has taken effect.
-pub async fn hear_of(node: &Node, revision: Timestamp) -> Result<()> {
+pub async fn wait_for_revision(node: &Node, revision: Timestamp) -> Result<()> {
     timeout(VERB_TIMEOUT, node.member().wait_for_revision(revision)).await.ok_or_else(|| {
         Error::new(
             Reason::ResultUndetermined,
@@ -60,7 +60,7 @@ pub async fn wait_until_known(node: &Node, revision: Timestamp) {
 
 /// Prepares for a list of all tables or views: updates this node's catalog cache if the catalog can be read soon.
 pub async fn prepare_list(node: &Node) -> Result<()> {
-    match timeout(LIST_WAIT, hear_newest(node)).await {
+    match timeout(LIST_WAIT, wait_for_newest(node)).await {
         Some(Ok(())) => Ok(()),
         _ if node.directory().revision() > Timestamp::ZERO => Ok(()),
         _ => Err(Error::new(Reason::NotReady, "this node has not read the catalog yet; use another node")),

@@ -72,7 +72,7 @@ async fn forecast(node: &Node, mut rules: BTreeMap<String, Rule>) -> Result<Vec<
     let member = node.member();
     let trial = TrialAsk { number: random_u64(), rules };
     let nodes: Vec<_> = node.directory().nodes().map(|row| row.id).collect();
-    let nodes = nodes.into_iter().filter(|&id| id == node.id() || member.hears(id));
+    let nodes = nodes.into_iter().filter(|&id| id == node.id() || member.is_alive(id));
     let asked = nodes.map(|id| member.peers().ask_for(id, &trial, TRIAL_TIME + TRIAL_ANSWER_MAX));
     let (answers, failures): (Vec<_>, Vec<_>) = join_all(asked).await.into_iter().partition(Result::is_ok);
     let answers: Vec<Vec<RuleForecast>> = answers.into_iter().flatten().collect();

@@ -13,7 +13,7 @@ use trivet_wire::admin::{ShardDetails, SplitPoint, SplitReport};
 
 use crate::guests::{apart, is_due_to_carrier};
 use crate::requests::{VERB_TIMEOUT, ask_leader};
-use crate::revisions::hear_newest;
+use crate::revisions::wait_for_newest;
 use crate::shards::{descriptor_of, details_of, leader_of};
 use crate::writer::CatalogWriter;
 
@@ -41,7 +41,7 @@ impl Question for SplitAsk {
 pub async fn split_shard(node: &Node, shard: ShardId, at: SplitPoint, dry_run: bool) -> Result<SplitReport> {
     let deadline = node.clock().now() + VERB_TIMEOUT;
     // Update the catalog cache first. An old one may still show a split at this place that a merge has undone since.
-    hear_newest(node).await?;
+    wait_for_newest(node).await?;
     let descriptor = descriptor_of(node, shard)?;
     if descriptor.is_carrier() {
         return Err(Error::invalid(format!("{shard} is a carrier: split one of its guests instead")));

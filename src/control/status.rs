@@ -23,7 +23,7 @@ pub fn topology(node: &Node) -> Topology {
     Topology {
         cluster: node.member().identity().map(|identity| identity.cluster).unwrap_or_default(),
         revision: directory.revision().0,
-        nodes: nodes(node, |id| node.member().hears(id)),
+        nodes: nodes(node, |id| node.member().is_alive(id)),
         tables: tables(node, true),
     }
 }

@@ -20,7 +20,7 @@ use crate::arrivals::arrivals;
 use crate::copies;
 use crate::placement::{self, Candidate};
 use crate::requests::{VERB_TIMEOUT, ask_leader, report_within};
-use crate::revisions::{hear_newest, wait_until_known};
+use crate::revisions::{wait_for_newest, wait_until_known};
 use crate::shards::details_of;
 use crate::writer::CatalogWriter;
 
@@ -187,12 +187,12 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, request: Crea
     let node = writer.node();
     let copies = request.replication.unwrap_or(REPLICATION_DEFAULT).saturating_add(request.read_replicas);
     let here = arrivals(node, started, copies as usize).await;
-    let hears = |id: NodeId| node.member().hears(id) || here.contains(&id);
+    let is_alive = |id: NodeId| node.member().is_alive(id) || here.contains(&id);
     let build = |directory: &Directory| -> Result<Creation> {
         let serving = directory.nodes().filter(|row| row.standing.is_serving()).map(|row| row.id);
-        let (living, silent): (Vec<NodeId>, Vec<NodeId>) = serving.partition(|&node| hears(node));
+        let (living, silent): (Vec<NodeId>, Vec<NodeId>) = serving.partition(|&node| is_alive(node));
         let draining = directory.nodes().filter(|row| row.standing == NodeState::Draining).map(|row| row.id);
-        let draining: Vec<NodeId> = draining.filter(|&node| hears(node)).collect();
+        let draining: Vec<NodeId> = draining.filter(|&node| is_alive(node)).collect();
         let serving = (living.len() + silent.len()).max(1) as u32;
         let members = serving + draining.len() as u32;
         let former = request.former(directory)?;
@@ -292,7 +292,7 @@ pub async fn drop_here(writer: &CatalogWriter, request: DropAsk) -> Result<(Tabl
 
 /// The table that currently has the name, with its shards and the leaders that this node knows.
 pub async fn describe_table(node: &Node, name: &str) -> Result<TableDetails> {
-    hear_newest(node).await?;
+    wait_for_newest(node).await?;
     let entry = node.router().table(name, node.clock().now() + VERB_TIMEOUT).await?;
     Ok(table_details(node, &entry))
 }

@@ -707,7 +707,7 @@ fn a_returning_node_gets_its_replicas_of_tables_created_while_it_was_down() {
     let mut house = House::founded();
     house.crash(2);
     let deadline = Instant::now() + TIMEOUT;
-    while [1, 3].iter().any(|&id| house.node(id).member().hears(NodeId(2))) {
+    while [1, 3].iter().any(|&id| house.node(id).member().is_alive(NodeId(2))) {
         assert!(Instant::now() < deadline, "it is not missed");
         std::thread::sleep(LOOK_EVERY);
     }

@@ -30,7 +30,7 @@ use trivet_wire::admin::{
 
 use crate::documents::documents_of;
 use crate::requests::{VERB_TIMEOUT, ask_leader};
-use crate::revisions::{hear_newest, hear_of};
+use crate::revisions::{wait_for_newest, wait_for_revision};
 use crate::tables::{CreateAsk, create_asked, table_details, tables};
 use crate::writer::CatalogWriter;
 
@@ -108,7 +108,7 @@ pub async fn pause_view(node: &Node, name: &str, paused: bool) -> Result<ViewDet
     view_named(node, name).await?;
     let question = ChangeViewAsk { paused: Some(paused), ..ChangeViewAsk::of(name) };
     let revision = ask_leader(node, &question).await?;
-    hear_of(node, revision).await?;
+    wait_for_revision(node, revision).await?;
     let (entry, view) = view_named(node, name).await?;
     Ok(view_details(node, table_details(node, &entry), state_of(&view)))
 }
@@ -300,7 +300,7 @@ async fn sections_of(node: &Node, entry: &TableEntry) -> Result<Vec<(WatermarksA
 }
 
 async fn view_named(node: &Node, name: &str) -> Result<(Arc<TableEntry>, ViewDescriptor)> {
-    hear_newest(node).await?;
+    wait_for_newest(node).await?;
     let entry = node.router().table(name, node.clock().now() + VERB_TIMEOUT).await.map_err(|error| {
         let text = format!("there is no view '{name}'; `trivet view list` shows them");
         if error.reason == Reason::UnknownTable { Error::new(Reason::UnknownTable, text) } else { error }

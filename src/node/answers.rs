@@ -205,7 +205,7 @@ impl Node {
         let _one_at_a_time = self.admitting.lock();
         if lineage::admit(&**self.member().engine(), question)? {
             self.handover().note_start(question.node());
-            self.member().peers().tell(Sign::StartedAgain(question.node()));
+            self.member().peers().report_sign(Sign::StartedAgain(question.node()));
         }
         Ok(())
     }

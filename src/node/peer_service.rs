@@ -187,7 +187,7 @@ impl PeerService {
                         // The end of this stream may be the only sign that the other node is gone. This node opens a
                         // link of its own only if it has requests for that node. It has none, for example, if its
                         // replicas only follow leaders there.
-                        self.node.member().peers().tell(Sign::LinkBroke(NodeId(to_node)));
+                        self.node.member().peers().report_sign(Sign::LinkBroke(NodeId(to_node)));
                     }
                 },
                 () = &mut stopped, if open => open = false,

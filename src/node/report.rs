@@ -171,7 +171,7 @@ impl Node {
         NodeReport {
             node: self.id(),
             revision: directory.revision(),
-            hears: directory.nodes().map(|node| node.id).filter(|&node| self.member().hears(node)).collect(),
+            hears: directory.nodes().map(|node| node.id).filter(|&node| self.member().is_alive(node)).collect(),
             processors: self.processors(),
             disk: self.fitness().check_disk().err().map(|error| error.message),
             clock: self.clocks().problem(),

@@ -31,7 +31,7 @@ pub fn apply(effects: &[Effect], rows: &dyn Members) -> Result<Vec<(Bytes, Optio
         match &effect.change {
             RowChange::Put { value, .. } => rows.set(effect.key(), Some(value.clone())),
             RowChange::Delete { .. } => rows.set(effect.key(), None),
-            RowChange::Group { label, told, count, sums } => {
+            RowChange::Group { label, told: values, count, sums } => {
                 let totals_key = key::under(&effect.tag, &key::totals());
                 let mut totals = rows.get(&totals_key)?.and_then(|stored| Totals::parse(&stored, sums.len()));
                 let totals =
@@ -44,7 +44,7 @@ pub fn apply(effects: &[Effect], rows: &dyn Members) -> Result<Vec<(Bytes, Optio
                     rows.set(totals_key, None);
                     rows.set(effect.key(), None);
                 } else {
-                    let row = rows.group(&effect.tag, label, told, totals)?;
+                    let row = rows.group(&effect.tag, label, values, totals)?;
                     rows.set(totals_key, Some(totals.encode()));
                     rows.set(effect.key(), Some(row));
                 }
@@ -140,25 +140,25 @@ impl Above<'_> {
         })
     }
 
-    fn group(&self, tag: &Bytes, label: &str, told: &[GroupValue], totals: &Totals) -> Result<Bytes> {
+    fn group(&self, tag: &Bytes, label: &str, values: &[GroupValue], totals: &Totals) -> Result<Bytes> {
         let mut out = String::from("{");
         push_text(&mut out, label);
         out.push(':');
         push_text(&mut out, &String::from_utf8_lossy(&plain(tag)));
         let mut sums = totals.sums.iter();
-        for (place, told) in told.iter().enumerate() {
-            let value = match told.what {
+        for (place, values) in values.iter().enumerate() {
+            let value = match values.what {
                 FunctionKind::Count => totals.count.to_string(),
                 FunctionKind::Sum => sums.next().copied().unwrap_or_default().to_string(),
                 FunctionKind::Min | FunctionKind::Max => {
                     let prefix = key::under(tag, &key::members_of(place));
-                    let end = if told.what == FunctionKind::Max { End::Last } else { End::First };
+                    let end = if values.what == FunctionKind::Max { End::Last } else { End::First };
                     let found = self.edge(&prefix, end)?;
                     found.map_or_else(|| "null".to_owned(), |raw| String::from_utf8_lossy(&raw).into_owned())
                 }
             };
             out.push(',');
-            push_text(&mut out, &told.name);
+            push_text(&mut out, &values.name);
             out.push(':');
             out.push_str(&value);
         }

@@ -250,8 +250,8 @@ sum = "sum(amount)"
             all.add(surveyor(&text, Edition::NEWEST).census());
         }
         assert_eq!(all.documents, 2);
-        let told: Vec<_> = all.lacking.iter().map(|path| (path.as_str(), all.nearest(path))).collect();
-        assert_eq!(told, [("Stat_e", Some("state")), ("ammount", Some("amount")), ("usr.id", Some("user.id"))]);
+        let reported: Vec<_> = all.lacking.iter().map(|path| (path.as_str(), all.nearest(path))).collect();
+        assert_eq!(reported, [("Stat_e", Some("state")), ("ammount", Some("amount")), ("usr.id", Some("user.id"))]);
         assert_eq!((all.nearest("at"), all.nearest("colour")), (None, None));
         // A field that some documents have is not reported.
         let mut survey = surveyor(&text, Edition::NEWEST);
@@ -278,8 +278,8 @@ sum = "sum(amount)"
         assert_eq!(definition.lacking(&[&sales, &returns]), Ok(vec![(1, "usr".to_owned(), meant.clone())]));
         // A source without examined documents has no findings.
         let nothing = Census { documents: 0, ..sales };
-        let told = definition.lacking(&[&nothing, &returns]);
-        assert_eq!(told, Ok(vec![(1, "amount".to_owned(), None), (1, "usr".to_owned(), meant)]));
+        let reported = definition.lacking(&[&nothing, &returns]);
+        assert_eq!(reported, Ok(vec![(1, "amount".to_owned(), None), (1, "usr".to_owned(), meant)]));
     }
 
     #[test]

@@ -91,14 +91,14 @@ impl Effect {
                 out.push(1);
                 put_bytes(&mut out, rest);
             }
-            RowChange::Group { label, told, count, sums } => {
+            RowChange::Group { label, told: values, count, sums } => {
                 out.push(2);
                 put_bytes(&mut out, label.as_bytes());
                 out.put_i64(*count);
-                put_count(&mut out, told.len());
-                for told in told {
-                    out.push(told.what as u8);
-                    put_bytes(&mut out, told.name.as_bytes());
+                put_count(&mut out, values.len());
+                for values in values {
+                    out.push(values.what as u8);
+                    put_bytes(&mut out, values.name.as_bytes());
                 }
                 put_count(&mut out, sums.len());
                 sums.iter().for_each(|sum| out.put_slice(&sum.to_bytes()));
@@ -141,7 +141,7 @@ fn take(from: &mut Bytes) -> Option<Effect> {
         2 => {
             let label = take_text(from)?;
             let count = from.try_get_i64().ok()?;
-            let mut told = Vec::new();
+            let mut values = Vec::new();
             for _ in 0..take_count(from).filter(|&count| count <= AGGREGATES_MAX)? {
                 let what = match from.try_get_u8().ok()? {
                     0 => FunctionKind::Count,
@@ -150,16 +150,16 @@ fn take(from: &mut Bytes) -> Option<Effect> {
                     3 => FunctionKind::Max,
                     _ => return None,
                 };
-                told.push(GroupValue { name: take_text(from)?, what });
+                values.push(GroupValue { name: take_text(from)?, what });
             }
             let mut sums = Vec::new();
-            let wanted = told.iter().filter(|told| told.what == FunctionKind::Sum).count();
+            let wanted = values.iter().filter(|values| values.what == FunctionKind::Sum).count();
             for _ in 0..take_count(from).filter(|&count| count == wanted)? {
                 let mut sum = [0; Decimal::BYTES];
                 from.try_copy_to_slice(&mut sum).ok()?;
                 sums.push(Decimal::from_bytes(sum)?);
             }
-            RowChange::Group { label, told, count, sums }
+            RowChange::Group { label, told: values, count, sums }
         }
         3 => {
             let mut parts = Vec::new();
@@ -234,8 +234,8 @@ impl Effect {
     pub fn reads_members(&self) -> bool {
         match &self.change {
             RowChange::Put { .. } | RowChange::Delete { .. } => false,
-            RowChange::Group { told, .. } => {
-                told.iter().any(|told| matches!(told.what, FunctionKind::Min | FunctionKind::Max))
+            RowChange::Group { told: values, .. } => {
+                values.iter().any(|values| matches!(values.what, FunctionKind::Min | FunctionKind::Max))
             }
             RowChange::Merge { .. } => true,
         }
@@ -245,9 +245,10 @@ impl Effect {
     /// they come from two different definitions.
     fn takes_up(&self, next: &RowChange) -> bool {
         match (&self.change, next) {
-            (RowChange::Group { label, told, .. }, RowChange::Group { label: next_label, told: next_told, .. }) => {
-                (label, told) == (next_label, next_told)
-            }
+            (
+                RowChange::Group { label, told: values, .. },
+                RowChange::Group { label: next_label, told: next_values, .. },
+            ) => (label, values) == (next_label, next_values),
             (RowChange::Group { .. }, _) | (_, RowChange::Group { .. }) => false,
             _ => true,
         }

@@ -393,16 +393,16 @@ mod tests {
     const DOCUMENT: &str = r#"{"status":"paid","amount":7,"owed":-7,"share":1.5,"large":18446744073709551615,
         "tags":["new","red"],"lines":[{"n":1},{"n":5}],"by":{"a":1,"b":"x","c":5}}"#;
 
-    fn told_in(edition: Edition, expression: &str) -> std::result::Result<bool, String> {
+    fn result_in(edition: Edition, expression: &str) -> std::result::Result<bool, String> {
         let filter = Filter::compile(expression, edition).unwrap_or_else(|error| panic!("{error}"));
         filter.passes(b"o1", DOCUMENT.as_bytes())
     }
 
     /// The result of an expression, which must be the same in all editions.
-    fn told(expression: &str) -> std::result::Result<bool, String> {
-        let told = told_in(Edition::First, expression);
-        assert_eq!(told, told_in(Edition::Second, expression), "{expression}");
-        told
+    fn result_of(expression: &str) -> std::result::Result<bool, String> {
+        let result_of = result_in(Edition::First, expression);
+        assert_eq!(result_of, result_in(Edition::Second, expression), "{expression}");
+        result_of
     }
 
     #[test]
@@ -420,11 +420,11 @@ mod tests {
             ("type(doc.amount) == int && type(doc.share) == double", true),
             ("'red' in doc.tags && size(doc.tags) == 2", true),
         ] {
-            assert_eq!(told(expression), Ok(passes), "{expression}");
+            assert_eq!(result_of(expression), Ok(passes), "{expression}");
         }
         for expression in ["doc.missing == 1", "doc.amount", "doc.status > 5", "1 / 0 == 1", "doc.status.matches('(')"]
         {
-            assert!(told(expression).is_err(), "{expression}");
+            assert!(result_of(expression).is_err(), "{expression}");
         }
         let filter = Filter::compile("true", Edition::NEWEST).expect("CEL");
         assert!(filter.passes(b"o", br#"{"n":1e400}"#).expect_err("beyond").contains("too large"));
@@ -471,7 +471,7 @@ mod tests {
         for expression in
             ["doc.amount + 1 == 8", "doc.amount * 2 - 1 == 13", "doc.owed + doc.amount == 0", "-doc.amount < 0"]
         {
-            assert_eq!(told(expression), Ok(true), "{expression}");
+            assert_eq!(result_of(expression), Ok(true), "{expression}");
         }
     }
 
@@ -493,16 +493,16 @@ mod tests {
             "timestamp(doc.amount * 86400).getDate() == 8",
             "timestamp('2026-01-01T00:30:00Z').getHours('-01:00') == 23",
         ] {
-            assert_eq!(told_in(Edition::Second, expression), Ok(true), "{expression}");
-            assert!(told_in(Edition::First, expression) != Ok(true), "{expression}");
+            assert_eq!(result_in(Edition::Second, expression), Ok(true), "{expression}");
+            assert!(result_in(Edition::First, expression) != Ok(true), "{expression}");
         }
         let compared =
             "doc.large < 1e300 && -1e300 < doc.large && 6.5 < doc.amount && doc.amount < 7.5 && doc.owed < -6.5";
-        assert_eq!(told(compared), Ok(true));
+        assert_eq!(result_of(compared), Ok(true));
         // Two whole numbers give a whole number in all editions.
-        assert_eq!(told("doc.amount / 2 == 3 && doc.owed / 2 == -3 && doc.owed % 4 == -3"), Ok(true));
+        assert_eq!(result_of("doc.amount / 2 == 3 && doc.owed / 2 == -3 && doc.owed % 4 == -3"), Ok(true));
         for expression in ["doc.share / 0 > 1", "doc.share % 0 > 1", "doc.share > 'a'", "doc.status * 2 == 4"] {
-            assert!(told_in(Edition::Second, expression).is_err(), "{expression}");
+            assert!(result_in(Edition::Second, expression).is_err(), "{expression}");
         }
     }
 
@@ -548,14 +548,14 @@ mod tests {
             ("doc.lines.exists_one(line, line.n > 1)", true),
             ("doc.lines.all(line, line.n > 0) && doc.tags.exists(line, line == doc.tags[0])", true),
         ] {
-            assert_eq!(told(expression), Ok(passes), "{expression}");
+            assert_eq!(result_of(expression), Ok(passes), "{expression}");
         }
         // An object is iterated in any order, but the result is always the same.
         for _ in 0..100 {
-            assert_eq!(told("doc.by.exists(name, doc.by[name] > 3)"), Ok(true));
-            assert!(told("doc.by.all(name, doc.by[name] > 0)").is_err());
-            assert_eq!(told("doc.by.all(name, doc.by[name] != 5)"), Ok(false));
-            assert!(told("doc.by.exists_one(name, doc.by[name] > 3)").is_err());
+            assert_eq!(result_of("doc.by.exists(name, doc.by[name] > 3)"), Ok(true));
+            assert!(result_of("doc.by.all(name, doc.by[name] > 0)").is_err());
+            assert_eq!(result_of("doc.by.all(name, doc.by[name] != 5)"), Ok(false));
+            assert!(result_of("doc.by.exists_one(name, doc.by[name] > 3)").is_err());
         }
     }
 
@@ -598,12 +598,12 @@ mod tests {
     #[test]
     fn where_expressions_with_the_maximum_nesting_depth_can_be_evaluated() {
         let chain = format!("1{} == {DEPTH_MAX} - 1", "+1".repeat(DEPTH_MAX - 2));
-        assert_eq!(told(&chain), Ok(true));
+        assert_eq!(result_of(&chain), Ok(true));
         let brackets = format!("{}true{}", "(".repeat(NESTING_MAX), ")".repeat(NESTING_MAX));
-        assert_eq!(told(&brackets), Ok(true));
+        assert_eq!(result_of(&brackets), Ok(true));
         let both = format!("{}1{} == 22", "(1+1+1+".repeat(NESTING_MAX - 1), ")".repeat(NESTING_MAX - 1));
-        assert_eq!(told(&both), Ok(true));
+        assert_eq!(result_of(&both), Ok(true));
         let wide = format!("true{}", " && doc.amount == 7".repeat(200));
-        assert_eq!(told(&wide), Ok(true));
+        assert_eq!(result_of(&wide), Ok(true));
     }
 }

@@ -243,7 +243,7 @@ fn negate<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
     }
 }
 
-fn told<'b, 'v>(holds: bool) -> CowVal<'b, 'v> {
+fn boolean<'b, 'v>(holds: bool) -> CowVal<'b, 'v> {
     CowVal::owned(CelBool::from(holds))
 }
 
@@ -255,11 +255,11 @@ fn is_equal(values: Vec<CowVal<'_, '_>>) -> bool {
 }
 
 fn equal<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
-    Ok(told(is_equal(values)))
+    Ok(boolean(is_equal(values)))
 }
 
 fn unequal<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
-    Ok(told(!is_equal(values)))
+    Ok(boolean(!is_equal(values)))
 }
 
 fn order(values: Vec<CowVal<'_, '_>>) -> Result<Ordering, ExecutionError> {
@@ -270,17 +270,17 @@ fn order(values: Vec<CowVal<'_, '_>>) -> Result<Ordering, ExecutionError> {
 }
 
 fn less<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
-    order(values).map(|order| told(order.is_lt()))
+    order(values).map(|order| boolean(order.is_lt()))
 }
 
 fn at_most<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
-    order(values).map(|order| told(order.is_le()))
+    order(values).map(|order| boolean(order.is_le()))
 }
 
 fn greater<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
-    order(values).map(|order| told(order.is_gt()))
+    order(values).map(|order| boolean(order.is_gt()))
 }
 
 fn at_least<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
-    order(values).map(|order| told(order.is_ge()))
+    order(values).map(|order| boolean(order.is_ge()))
 }

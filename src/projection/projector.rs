@@ -17,7 +17,7 @@ pub struct Projector {
     edition: Edition,
     sources: Vec<Ready>,
     functions: Vec<Function>,
-    told: Vec<GroupValue>,
+    values: Vec<GroupValue>,
     parts: Vec<String>,
     /// The name of the field that holds the tag in the rows of groups, taken from the first source.
     label: String,
@@ -54,7 +54,7 @@ impl Projector {
             sources.push(Ready { source: source.clone(), filter });
         }
         let aggregates = definition.functions()?;
-        let told = aggregates.iter().map(|aggregate| GroupValue {
+        let values = aggregates.iter().map(|aggregate| GroupValue {
             name: aggregate.name.clone(),
             what: match aggregate.function {
                 Function::Count => FunctionKind::Count,
@@ -67,7 +67,7 @@ impl Projector {
             label: definition.label().to_owned(),
             kind: definition.kind,
             edition,
-            told: told.collect(),
+            values: values.collect(),
             functions: aggregates.into_iter().map(|aggregate| aggregate.function).collect(),
             parts: definition.sources.iter().filter_map(|source| source.part.clone()).collect(),
             sources,
@@ -108,7 +108,7 @@ impl Projector {
                 let mut group = |part: &Contribution, sign: i64| {
                     let sums = part.sums.iter().map(|&sum| if sign < 0 { sum.negated() } else { sum }).collect();
                     let change =
-                        RowChange::Group { label: self.label.clone(), told: self.told.clone(), count: sign, sums };
+                        RowChange::Group { label: self.label.clone(), told: self.values.clone(), count: sign, sums };
                     effects.push(Effect { tag: part.tag.clone(), change });
                 };
                 if let Some(was) = &was {
@@ -220,7 +220,7 @@ impl Projector {
         let members = if self.kind == Kind::Rekeyed { 0 } else { rows.len() };
         assert!(hidden == members, "{hidden} rows of a document are hidden, but {members} are members");
         if self.kind == Kind::Aggregate {
-            let declared = self.told.iter().filter(|value| value.what == FunctionKind::Sum).count();
+            let declared = self.values.iter().filter(|value| value.what == FunctionKind::Sum).count();
             assert!(sums.len() == declared, "a document adds to {} sums, but its group has {declared}", sums.len());
         }
     }

@@ -447,8 +447,8 @@ fn documents_refused_by_view_rules_of_version_0_1_0_are_accepted_by_newer_rules(
             Stored(computed.rows().expect("memory")).shown()
         };
         assert_eq!(rows(Edition::First), [], "{amount}");
-        let told = format!(r#"{{"id":"7","orders":1,"spent":{sum},"first":5,"last":5,"states":"paid"}}"#);
-        assert_eq!(rows(Edition::Second), [("{7}".to_owned(), told)], "{amount}");
+        let expected = format!(r#"{{"id":"7","orders":1,"spent":{sum},"first":5,"last":5,"states":"paid"}}"#);
+        assert_eq!(rows(Edition::Second), [("{7}".to_owned(), expected)], "{amount}");
     }
 }
 

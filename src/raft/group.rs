@@ -55,7 +55,7 @@ pub(super) struct Inner {
     /// Whether a voter has refused to vote for this replica because the voter's log is longer.
     pub(super) behind: Behind,
     /// Whether this replica has recently received messages from a leader.
-    pub(super) heard: Arc<LeaderActivity>,
+    pub(super) leader_activity: Arc<LeaderActivity>,
     /// The background tasks of the replica.
     tasks: parking_lot::Mutex<Vec<Task<()>>>,
 }
@@ -99,7 +99,7 @@ impl Group {
             applied,
             transferring: tokio::sync::Mutex::new(()),
             behind,
-            heard: Arc::default(),
+            leader_activity: Arc::default(),
             tasks: parking_lot::Mutex::default(),
         });
         *inner.tasks.lock() = vec![keeper::spawn(&inner), pulse::spawn(&inner, &clock)];
@@ -213,7 +213,7 @@ impl Group {
                 alone || metrics.last_quorum_acked.is_some_and(|at| at.elapsed() <= timeout)
             }
             ServerState::Follower | ServerState::Learner => {
-                metrics.current_leader.is_some() && self.inner.heard.is_steady()
+                metrics.current_leader.is_some() && self.inner.leader_activity.is_steady()
             }
             ServerState::Candidate | ServerState::Shutdown => false,
         }

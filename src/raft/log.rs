@@ -68,7 +68,7 @@ struct State {
     cache: Cache,
     sizes: Sizes,
     /// Whether `full` was notified since the last trim.
-    told: bool,
+    notified: bool,
 }
 
 fn after(id: Option<LogId>) -> u64 {
@@ -103,7 +103,7 @@ impl LogStore {
             last,
             cache: Cache::default(),
             sizes: Sizes::new(bounds.keep_bytes.min(bounds.held_keep_bytes)),
-            told: false,
+            notified: false,
         };
         let written = writer.written(group);
         let shared = Shared {
@@ -169,7 +169,7 @@ impl LogStore {
     pub fn purgeable(&self, applied: u64, all: bool) -> Option<u64> {
         let bounds = &self.shared.bounds;
         let mut state = self.shared.state.lock();
-        state.told = false;
+        state.notified = false;
         let held = state.sizes.purgeable(bounds.held_keep_bytes, applied.min(self.held()));
         let factor = if all { 1 } else { self.shared.factor.load(Ordering::Relaxed) };
         let any = (all || state.sizes.bytes() > bounds.bytes_max.saturating_mul(factor))
@@ -413,8 +413,8 @@ impl RaftLogStorage<TypeConfig> for LogStore {
             }
             state.cache.shrink(CACHE_BYTES_MAX, self.shared.written.index());
             let LogBounds { bytes_max, held_bytes_max, .. } = self.shared.bounds;
-            if !state.told && state.sizes.bytes() > bytes_max.min(held_bytes_max) {
-                state.told = true;
+            if !state.notified && state.sizes.bytes() > bytes_max.min(held_bytes_max) {
+                state.notified = true;
                 self.shared.full.notify_one();
             }
         }

@@ -113,8 +113,9 @@ pub fn spawn(inner: &Arc<Inner>, clock: &Clock) -> Task<()> {
                 next += beat;
             }
             let (part, leader_known) = part_of(&status.borrow());
-            let run = ticking.at_beat(part, LeaderContact { known: leader_known, active: inner.heard.take() });
-            inner.heard.steadily.store(ticking.silent < SILENT_BEATS_MAX, Ordering::Relaxed);
+            let run =
+                ticking.at_beat(part, LeaderContact { known: leader_known, active: inner.leader_activity.take() });
+            inner.leader_activity.steadily.store(ticking.silent < SILENT_BEATS_MAX, Ordering::Relaxed);
             inner.raft.runtime_config().tick(run);
             // If the core's queue is full, this call waits for a place in it like every other sender.
             if part == GroupRole::Leader && inner.raft.trigger().heartbeat().await.is_err() {

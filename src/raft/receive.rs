@@ -67,11 +67,11 @@ fn handler(inner: &Inner, kind: Kind, payload: Bytes) -> Result<Handler, CodecEr
             // frames of other groups, so a few cached entries would keep all of it in memory. Hence the copy.
             let (request, held) = codec::decode_append(Bytes::copy_from_slice(&payload))?;
             inner.log.note_held(held);
-            let heard = inner.heard.clone();
+            let leader_activity = inner.leader_activity.clone();
             Box::pin(async move {
                 let response = raft.append_entries(request).await.map_err(|error| error.to_string())?;
                 if !matches!(response, AppendResponse::HigherVote(_)) {
-                    heard.note();
+                    leader_activity.note();
                 }
                 Ok(codec::encode_append_response(&response))
             })

@@ -360,12 +360,12 @@ fn check_node(live: &Checks, ready: &Checks, node: &Arc<Node>) {
 /// Keeps grpc.health.v1 equal to /readyz, adds histogram samples to their buckets, and updates the storage gauges.
 async fn watch(recorder: Recorder, ready: Checks, health: Health, storage: Weak<Rocks>) {
     let follow = async {
-        let mut told = false;
+        let mut reported = false;
         loop {
             let now = ready.pass();
-            if now != told {
+            if now != reported {
                 health.set_serving(now).await;
-                told = now;
+                reported = now;
             }
             runtime::sleep(READINESS_INTERVAL).await;
         }

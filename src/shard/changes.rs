@@ -113,9 +113,9 @@ impl Shard {
             let proof = self.proof(epoch);
             let (page, rest) = match self.look(epoch, &request)? {
                 Look::Page { page, more } if request.with_replaced => {
-                    let told = page.position.clone();
+                    let last_position = page.position.clone();
                     let page = self.with_replaced(page, &request).await?;
-                    let rest = if more || page.position != told { Rest::Here } else { Rest::None };
+                    let rest = if more || page.position != last_position { Rest::Here } else { Rest::None };
                     (page, rest)
                 }
                 Look::Page { page, more: true } => (page, Rest::Here),

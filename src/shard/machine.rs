@@ -125,7 +125,7 @@ impl Machine for ShardMachine {
             guests.publish(engine, now);
         }
         self.own.publish(engine, now);
-        self.home.tell(news);
+        self.home.notify(news);
         self.recent.trim();
         if commands > 0 {
             ::metrics::counter!(metrics::COMMANDS_APPLIED).increment(commands as u64);
@@ -178,7 +178,7 @@ impl Machine for ShardMachine {
         }
         self.own.replace(installed.state, engine, now);
         self.recent = empty_cache(&self.own, self.guests.as_deref());
-        self.home.tell(news);
+        self.home.notify(news);
         Ok(())
     }
 }

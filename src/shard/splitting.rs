@@ -102,7 +102,7 @@ impl Home {
     }
 
     /// Notifies the node of replicas that were created or absorbed. Call this after the changes are written.
-    pub(super) fn tell(&self, news: Vec<News>) {
+    pub(super) fn notify(&self, news: Vec<News>) {
         for one in news {
             // If the queue is full, the node finds the change at its next check of the replicas it should host.
             let _ = self.news.try_send(one);

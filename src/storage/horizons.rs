@@ -69,7 +69,7 @@ impl Spans {
 pub struct Horizons {
     /// The latest horizons that the shards have set, by start key. The shard states that include them may not be
     /// durable yet.
-    told: Mutex<RangeHorizons>,
+    latest: Mutex<RangeHorizons>,
     changed: AtomicBool,
     effective: ArcSwap<Spans>,
     /// The horizon lists pinned by snapshots, each with the number of its pins.
@@ -144,17 +144,17 @@ impl Horizons {
         if start >= end {
             return;
         }
-        let mut told = self.told.lock();
-        if let Some((old_end, old)) = told.ranges.get(start)
+        let mut latest = self.latest.lock();
+        if let Some((old_end, old)) = latest.ranges.get(start)
             && old_end == end
         {
             if *old == horizon {
                 return;
             }
         } else {
-            carve(&mut told.ranges, start, end);
+            carve(&mut latest.ranges, start, end);
         }
-        told.ranges.insert(Bytes::copy_from_slice(start), (Bytes::copy_from_slice(end), horizon));
+        latest.ranges.insert(Bytes::copy_from_slice(start), (Bytes::copy_from_slice(end), horizon));
         self.changed.store(true, Ordering::Release);
     }
 
@@ -164,9 +164,9 @@ impl Horizons {
         if start >= end {
             return;
         }
-        let mut told = self.told.lock();
-        carve(&mut told.ranges, start, end);
-        // Start from the list in effect, because `told` also holds horizons that must not take effect before the next
+        let mut latest = self.latest.lock();
+        carve(&mut latest.ranges, start, end);
+        // Start from the list in effect, because `latest` also holds horizons that must not take effect before the next
         // sync.
         let mut effective: Ranges =
             self.effective.load().iter().map(|span| (span.start.clone(), (span.end.clone(), span.horizon))).collect();
@@ -209,29 +209,29 @@ impl Horizons {
         if !self.changed.load(Ordering::Acquire) {
             return None;
         }
-        let mut told = self.told.lock();
+        let mut latest = self.latest.lock();
         self.changed.store(false, Ordering::Release);
-        told.taken += 1;
-        Some(Pending { number: told.taken, spans: picture(&told.ranges) })
+        latest.taken += 1;
+        Some(Pending { number: latest.taken, spans: picture(&latest.ranges) })
     }
 
     /// Called after the sync has succeeded, with the result of [`Horizons::before_sync`].
     pub(super) fn after_sync(&self, pending: Option<Pending>) {
         let Some(Pending { number, spans }) = pending else { return };
-        let mut told = self.told.lock();
+        let mut latest = self.latest.lock();
         assert!(
-            number <= told.taken && number != told.in_effect,
+            number <= latest.taken && number != latest.in_effect,
             "horizon list {number} takes effect, but list {} is in effect and the last one taken is {}",
-            told.in_effect,
-            told.taken
+            latest.in_effect,
+            latest.taken
         );
-        if number < told.in_effect {
+        if number < latest.in_effect {
             return;
         }
-        told.in_effect = number;
+        latest.in_effect = number;
         // Skip ranges that were cleared or reassigned during the sync, so that their old horizons do not return.
         let still =
-            spans.0.into_iter().filter(|span| told.ranges.get(&span.start).is_some_and(|(end, _)| *end == span.end));
+            spans.0.into_iter().filter(|span| latest.ranges.get(&span.start).is_some_and(|(end, _)| *end == span.end));
         self.effective.store(Arc::new(Spans(still.collect())));
     }
 }

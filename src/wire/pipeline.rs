@@ -355,8 +355,8 @@ mod tests {
         assert_eq!(refused.id, 9);
         assert_eq!(refused.patience, None);
         let error = refused.question.expect_err("it asks nothing");
-        let told = decode_answer(answer(9, false, Err(error.clone())), true).expect_err("refused");
-        assert_eq!(told, error);
+        let decoded = decode_answer(answer(9, false, Err(error.clone())), true).expect_err("refused");
+        assert_eq!(decoded, error);
     }
 
     #[test]

@@ -167,11 +167,11 @@ async fn full_disks_on_all_nodes_stop_writes_but_not_reads() {
             cluster.kv(id).get(get("t", "row-000000")).await.expect("linearizable reads still work").into_inner();
         assert_eq!(answer.found.expect("it is there").value, vec![b'x'; 1_024]);
     }
-    let told = cluster.trivet(&["put", "t", "row-000000", "new"]);
-    assert_eq!(told.code, 4, "{told:?}");
+    let output = cluster.trivet(&["put", "t", "row-000000", "new"]);
+    assert_eq!(output.code, 4, "{output:?}");
     assert!(
-        told.said().contains("free some disk space") || told.said().contains("have enough free disk space"),
-        "{told:?}"
+        output.said().contains("free some disk space") || output.said().contains("have enough free disk space"),
+        "{output:?}"
     );
     // Dropping a table must still work, because it frees disk space.
     cluster.trivet(&["table", "drop", "spare", "--yes"]).ok();

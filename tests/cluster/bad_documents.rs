@@ -36,11 +36,11 @@ async fn stops_at(cluster: &Cluster, name: &str, key: &str, why: &str) {
         let lags = described["lags"].as_array().cloned().unwrap_or_default();
         let stops: Vec<Value> =
             lags.iter().flat_map(|lag| lag["stopped_at"].as_array().cloned().unwrap_or_default()).collect();
-        let told = stops.len() == 1
+        let is_reported = stops.len() == 1
             && stops[0]["table"] == "orders"
             && stops[0]["key"] == key
             && stops[0]["why"].as_str().is_some_and(|said| said.contains(why));
-        if told { Ok(()) } else { Err(described["lags"].to_string()) }
+        if is_reported { Ok(()) } else { Err(described["lags"].to_string()) }
     })
     .await;
 }

@@ -29,12 +29,12 @@ async fn the_watch_command_resumes_at_its_checkpoint_and_shows_replaced_values()
     // `--after 1` returns all changes from the beginning. A later start would depend on the shards' clocks. `--prefix`
     // is allowed in a hash table too, where it only filters the keys.
     let all = ["watch", "t", "--after", "1", "--prefix", "k", "--previous", "--limit", "6", "-o", "json"];
-    let told = lines(&cluster.trivet(&all).ok());
-    let values: Vec<_> = told.iter().map(|line| line["value"].as_str().map(str::to_owned)).collect();
+    let received = lines(&cluster.trivet(&all).ok());
+    let values: Vec<_> = received.iter().map(|line| line["value"].as_str().map(str::to_owned)).collect();
     assert_eq!(values[..5], [1, 2, 3, 4, 5].map(|number: u64| Some(number.to_string())));
-    assert_eq!(told[0]["previous"], Value::Null);
-    assert_eq!(told[4]["previous"]["value"], "4");
-    assert_eq!((&told[5]["deleted"], &told[5]["previous"]["value"]), (&true.into(), &"5".into()));
+    assert_eq!(received[0]["previous"], Value::Null);
+    assert_eq!(received[4]["previous"]["value"], "4");
+    assert_eq!((&received[5]["deleted"], &received[5]["previous"]["value"]), (&true.into(), &"5".into()));
     let deletions = ["watch", "t", "--after", "1", "--only", "deletes", "--limit", "1", "-o", "json"];
     assert_eq!(lines(&cluster.trivet(&deletions).ok())[0]["key"], "k");
     table.put("{a}x", "7").await.expect("written");
@@ -46,8 +46,8 @@ async fn the_watch_command_resumes_at_its_checkpoint_and_shows_replaced_values()
     assert_eq!(lines(&cluster.trivet(&kept).ok()).len(), 6);
     table.put("k", "6").await.expect("written");
     let kept = ["watch", "t", "--prefix", "k", "--checkpoint", place, "--limit", "1", "-o", "json"];
-    let told = lines(&cluster.trivet(&kept).ok());
-    assert_eq!((told.len(), &told[0]["value"]), (1, &"6".into()));
+    let received = lines(&cluster.trivet(&kept).ok());
+    assert_eq!((received.len(), &received[0]["value"]), (1, &"6".into()));
 
     // `watch` refuses a checkpoint that belongs to other keys, an invalid cursor, and an unknown table.
     for (arguments, complaint) in [
@@ -76,7 +76,7 @@ async fn a_change_stream_includes_writes_made_after_its_start_but_before_the_fir
             .body
             .changes
             .iter()
-            .any(|told| told.timestamp == written)
+            .any(|received| received.timestamp == written)
         {
             assert!(begun.elapsed() < END_WITHIN, "the change of {key} does not arrive");
         }
@@ -111,11 +111,11 @@ async fn change_stream_resumes_from_its_cursor_at_another_node() {
     for number in 0..40 {
         table.put(format!("k-{}", number % 10), number.to_string()).await.expect("written");
     }
-    let mut told: Vec<v1::Change> = Vec::new();
+    let mut received: Vec<v1::Change> = Vec::new();
     let mut cursor = first.cursor;
-    while told.len() < 25 {
+    while received.len() < 25 {
         let page = stream.message().await.expect("the stream continues").expect("there is more");
-        told.extend(page.changes);
+        received.extend(page.changes);
         cursor = page.cursor;
     }
     // Kill the node that sends the stream, so that the stream ends. Another node must continue from the cursor.
@@ -123,21 +123,21 @@ async fn change_stream_resumes_from_its_cursor_at_another_node() {
     assert!(eventually_ends(stream).await, "the stream has ended");
     table.delete("k-0").await.expect("deleted");
     let mut stream = cluster.kv(3).changes(ChangesRequest { cursor, ..asked() }).await.expect("taken").into_inner();
-    while told.len() < 41 {
+    while received.len() < 41 {
         let page = stream.message().await.expect("the stream continues").expect("there is more");
-        told.extend(page.changes);
+        received.extend(page.changes);
         assert!(page.header.is_some() && !page.cursor.is_empty());
     }
     for key in 0..10_u64 {
         let key = format!("k-{key}");
-        let of: Vec<_> = told.iter().filter(|change| change.key == key.as_bytes()).collect();
+        let of: Vec<_> = received.iter().filter(|change| change.key == key.as_bytes()).collect();
         let values: Vec<_> = of.iter().filter_map(|change| change.value.as_ref()).map(|value| number(value)).collect();
         assert!(values.len() == 4 && values.is_sorted_by(|one, next| one + 10 == *next), "{key}: {values:?}");
         let replaced = of.iter().map(|change| change.previous.as_ref().map(|before| before.version));
         let before = std::iter::once(None).chain(of.iter().map(|change| Some(change.version)));
         assert!(replaced.eq(before.take(of.len())), "{key}: {of:?}");
     }
-    let deletions: Vec<_> = told.iter().filter(|change| change.value.is_none()).collect();
+    let deletions: Vec<_> = received.iter().filter(|change| change.value.is_none()).collect();
     assert!(matches!(&deletions[..], [only] if only.key == "k-0"), "{deletions:?}");
     let unknown = cluster.kv(3).changes(ChangesRequest { table: "nothing".to_owned(), ..asked() }).await;
     refused(unknown, "UNKNOWN_TABLE");

@@ -68,12 +68,12 @@ fn the_python_client_reports_write_errors_without_a_trivet_reason_as_undetermine
         println!("skipped: the Python client (pip cannot install grpcio here)");
         return;
     };
-    let told = finish(
+    let output = finish(
         Command::new(&python)
             .args(["-B", "-c", TABLE_OF_CODES])
             .current_dir(crate::harness::root().join("docs/python")),
     );
-    assert_eq!(told.ok().trim(), "17 codes");
+    assert_eq!(output.ok().trim(), "17 codes");
 }
 
 /// Checks the reason that the client reports for every gRPC code: for errors with details from Trivet, with details

@@ -45,15 +45,15 @@ impl Follower {
         let begun = rows.into_iter().map(|row| (row.key, row.timestamp)).collect();
         let (stop, stopped) = watch::channel(None::<Instant>);
         let task = tokio::spawn(async move {
-            let mut told = first.map_err(|error| error.to_string())?.body.changes;
+            let mut received = first.map_err(|error| error.to_string())?.body.changes;
             loop {
                 let page = followed.next_page().await.map_err(|error| error.to_string())?;
-                told.extend(page.body.changes);
+                received.extend(page.body.changes);
                 let stopped = *stopped.borrow();
                 let Some(stopped) = stopped else { continue };
                 let proven = page.header.age.and_then(|age| Instant::now().checked_sub(age));
                 if proven.is_some_and(|proven| proven > stopped) {
-                    return Ok(told);
+                    return Ok(received);
                 }
                 if stopped.elapsed() > END_WITHIN {
                     return Err(format!(
@@ -69,12 +69,12 @@ impl Follower {
     /// Reads the remaining changes, and returns which changes of these keys were missing or wrong.
     pub async fn finish(self, keys: &[String]) -> Vec<String> {
         self.stop.send_replace(Some(Instant::now()));
-        let told = match self.task.await.expect("the follower does not panic") {
-            Ok(told) => told,
+        let received = match self.task.await.expect("the follower does not panic") {
+            Ok(received) => received,
             Err(error) => return vec![format!("the follower failed: {error}")],
         };
         let mut by_key: BTreeMap<Bytes, Vec<Change>> = BTreeMap::new();
-        for change in told {
+        for change in received {
             by_key.entry(change.key.clone()).or_default().push(change);
         }
         let mut wrong = Vec::new();
@@ -82,9 +82,9 @@ impl Follower {
             let begun = self.begun.get(key.as_bytes()).copied();
             let mut stored = versions(&self.table, key).await;
             stored.retain(|(version, _)| Some(*version) > begun);
-            let mut told = by_key.remove(key.as_bytes()).unwrap_or_default();
-            told.retain(|change| Some(change.timestamp) > begun);
-            let seen: Vec<_> = told.iter().map(|change| (change.timestamp, change.value.clone())).collect();
+            let mut received = by_key.remove(key.as_bytes()).unwrap_or_default();
+            received.retain(|change| Some(change.timestamp) > begun);
+            let seen: Vec<_> = received.iter().map(|change| (change.timestamp, change.value.clone())).collect();
             if seen != stored {
                 let at = seen.iter().zip(&stored).position(|(one, other)| one != other);
                 wrong.push(format!(
@@ -94,10 +94,10 @@ impl Follower {
                     at.unwrap_or(seen.len().min(stored.len()))
                 ));
             }
-            let replaced = told.iter().map(|change| change.previous.as_ref().map(|before| before.timestamp));
-            let before =
-                std::iter::once(None).chain(told.iter().map(|change| change.value.as_ref().map(|_| change.timestamp)));
-            if !replaced.eq(before.take(told.len())) {
+            let replaced = received.iter().map(|change| change.previous.as_ref().map(|before| before.timestamp));
+            let before = std::iter::once(None)
+                .chain(received.iter().map(|change| change.value.as_ref().map(|_| change.timestamp)));
+            if !replaced.eq(before.take(received.len())) {
                 wrong.push(format!("a change of {key} names another replaced version than the change before it"));
             }
         }

@@ -159,13 +159,13 @@ async fn a_dry_run_counts_what_rules_would_refuse_and_changes_nothing() {
         calls += 1;
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
-    let told = crate::harness::wait(trial, Duration::from_secs(60)).json();
-    let number = |field: &str| told[0][field].as_u64().expect("a number");
+    let output = crate::harness::wait(trial, Duration::from_secs(60)).json();
+    let number = |field: &str| output[0][field].as_u64().expect("a number");
     let (seen, refused) = (number("calls"), number("refused"));
-    assert!(seen > 100 && seen <= calls, "{told}, {calls} calls");
+    assert!(seen > 100 && seen <= calls, "{output}, {calls} calls");
     // In ten seconds, the limit allows 100 calls, and a few more while the nodes compare their numbers.
     let allowed = seen - refused;
-    assert!((80..=160).contains(&allowed), "{told}");
+    assert!((80..=160).contains(&allowed), "{output}");
     assert_eq!(client.admin().rules().await.expect("the rules").rules.len(), 0);
 }
 

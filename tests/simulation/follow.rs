@@ -196,11 +196,11 @@ pub fn judge(
     made_at: &MadeAt,
     history: &History,
 ) -> std::result::Result<(), String> {
-    let mut told: BTreeMap<&Bytes, Vec<&Change>> = BTreeMap::new();
+    let mut received: BTreeMap<&Bytes, Vec<&Change>> = BTreeMap::new();
     for change in following.pages.iter().flat_map(|page| &page.changes) {
-        told.entry(&change.key).or_default().push(change);
+        received.entry(&change.key).or_default().push(change);
     }
-    for (key, changes) in &told {
+    for (key, changes) in &received {
         for change in changes {
             let found = versions.get(*key).and_then(|versions| versions.get(&change.timestamp));
             let shown = Found { value: change.value.clone(), expires_ms: change.expires_ms };
@@ -232,8 +232,9 @@ pub fn judge(
     };
     for (key, versions) in versions {
         for version in versions.keys() {
-            let was_told = told.get(key).is_some_and(|told| told.iter().any(|change| change.timestamp == *version));
-            if !was_told && written(key, *version).from > following.begun {
+            let was_received =
+                received.get(key).is_some_and(|received| received.iter().any(|change| change.timestamp == *version));
+            if !was_received && written(key, *version).from > following.begun {
                 return Err(format!("the follower never received version {version:?} of {key:?}"));
             }
         }

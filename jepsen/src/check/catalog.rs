@@ -233,8 +233,8 @@ mod tests {
     use crate::check::testing::{Line, history, named};
 
     fn act(f: &'static str, start: u64) -> Line {
-        let told = json!({"history_ms": start, "partitioning": "hash", "shards": 2, "whole": true});
-        let line = Line::new(f, "t", told);
+        let definition = json!({"history_ms": start, "partitioning": "hash", "shards": 2, "whole": true});
+        let line = Line::new(f, "t", definition);
         let line = if f == "drop" { line.ok(json!("dropped")) } else { line };
         line.at(start, start + 5)
     }
@@ -248,8 +248,8 @@ mod tests {
     }
 
     fn define(history_ms: u64, start: u64) -> Line {
-        let told = json!({"history_ms": history_ms, "partitioning": "hash", "shards": 3, "whole": true});
-        Line::new("define", "t", Value::Null).ok(told).at(start, start + 5)
+        let definition = json!({"history_ms": history_ms, "partitioning": "hash", "shards": 3, "whole": true});
+        Line::new("define", "t", Value::Null).ok(definition).at(start, start + 5)
     }
 
     /// Two successive tables with the same name: one from 10 to 55, and one from 100 on.

@@ -57,8 +57,8 @@ fn is_final(operation: &Operation) -> bool {
 /// All answers that the client received for the request id of an operation.
 fn answers(operation: &Operation) -> Vec<Answer> {
     let pair = |pair: &Value| Some((pair.get(0)?.as_u64()?, pair.get(1)?.as_i64()?));
-    let told = operation.extra.get("answers").and_then(Value::as_array);
-    told.map(|told| told.iter().filter_map(pair).collect()).unwrap_or_default()
+    let reported = operation.extra.get("answers").and_then(Value::as_array);
+    reported.map(|reported| reported.iter().filter_map(pair).collect()).unwrap_or_default()
 }
 
 fn repeats(history: &History, findings: &mut Vec<Finding>) {

@@ -28,7 +28,7 @@ struct Known {
     value: Option<Value>,
     place: usize,
     /// When an answer first showed the version.
-    told: u64,
+    shown_at: u64,
     /// Whether the version certainly exists. Deleting an absent key creates no version.
     row: bool,
 }
@@ -76,7 +76,7 @@ fn rows(operation: &Operation) -> Vec<(u64, Value)> {
 fn truth(history: &History, places: &[usize], found: &mut impl FnMut(String, Vec<usize>)) -> Truth {
     let mut truth = Truth::new();
     let mut contradicted: HashSet<u64> = HashSet::new();
-    let mut tell = |version: u64, known: Known| {
+    let mut record = |version: u64, known: Known| {
         let Some(before) = truth.get_mut(&version) else {
             truth.insert(version, known);
             return;
@@ -87,27 +87,27 @@ fn truth(history: &History, places: &[usize], found: &mut impl FnMut(String, Vec
                 found(format!("version {version} has two values: {one} and {other}"), vec![before.place, known.place]);
             }
             (None, Some(_)) => {
-                let told = before.told.min(known.told);
-                *before = Known { told, row: true, ..known };
+                let shown_at = before.shown_at.min(known.shown_at);
+                *before = Known { shown_at, row: true, ..known };
             }
             _ => {
-                before.told = before.told.min(known.told);
+                before.shown_at = before.shown_at.min(known.shown_at);
                 before.row |= known.row;
             }
         }
     };
     for &place in places {
         let operation = &history.operations[place];
-        let (true, Some(told)) = (operation.is_ok(), operation.end) else { continue };
-        let known = |value: Option<Value>, row: bool| Known { value, place, told, row };
+        let (true, Some(shown_at)) = (operation.is_ok(), operation.end) else { continue };
+        let known = |value: Option<Value>, row: bool| Known { value, place, shown_at, row };
         match (operation.f.as_str(), operation.version()) {
-            ("put", Some(version)) => tell(version, known(Some(operation.input.clone()), true)),
-            ("delete", Some(version)) => tell(version, known(Some(Value::Null), false)),
-            ("rollback", Some(version)) => tell(version, known(None, true)),
-            ("as-of", Some(version)) => tell(version, known(Some(operation.output.clone()), true)),
+            ("put", Some(version)) => record(version, known(Some(operation.input.clone()), true)),
+            ("delete", Some(version)) => record(version, known(Some(Value::Null), false)),
+            ("rollback", Some(version)) => record(version, known(None, true)),
+            ("as-of", Some(version)) => record(version, known(Some(operation.output.clone()), true)),
             ("versions", _) => {
                 for (version, value) in rows(operation) {
-                    tell(version, known(Some(value), true));
+                    record(version, known(Some(value), true));
                 }
             }
             _ => {}
@@ -117,13 +117,13 @@ fn truth(history: &History, places: &[usize], found: &mut impl FnMut(String, Vec
 }
 
 fn as_of(history: &History, places: &[usize], truth: &Truth, found: &mut impl FnMut(String, Vec<usize>)) -> usize {
-    let mut told: HashMap<u64, usize> = HashMap::new();
+    let mut first_reads: HashMap<u64, usize> = HashMap::new();
     let mut reads = 0;
     for &place in places {
         let operation = &history.operations[place];
         let (true, Some(at)) = (operation.f == "as-of" && operation.is_ok(), operation.number("at")) else { continue };
         reads += 1;
-        let first = *told.entry(at).or_insert(place);
+        let first = *first_reads.entry(at).or_insert(place);
         let earlier = &history.operations[first];
         if (&earlier.output, earlier.version()) != (&operation.output, operation.version()) {
             found(
@@ -209,7 +209,7 @@ fn lists(history: &History, places: &[usize], truth: &Truth, found: &mut impl Fn
         let Some(&(last, _)) = rows.last() else { continue };
         for (version, known) in truth.range(last..) {
             let listed = rows.binary_search_by(|(row, _)| version.cmp(row)).is_ok();
-            if known.row && known.told < operation.start && !listed {
+            if known.row && known.shown_at < operation.start && !listed {
                 found(format!("a later list of versions lacks version {version}"), vec![known.place, place]);
             }
         }
@@ -226,11 +226,11 @@ fn rollbacks(history: &History, places: &[usize], truth: &Truth, found: &mut imp
         else {
             continue;
         };
-        let (Some((target, told)), Some((result, shown))) = (value(to), value(made)) else { continue };
+        let (Some((target, target_place)), Some((result, shown))) = (value(to), value(made)) else { continue };
         if target != result {
             found(
                 format!("the rollback to version {to} with value {target} created version {made} with value {result}"),
-                vec![told, place, shown],
+                vec![target_place, place, shown],
             );
         }
     }

@@ -114,7 +114,7 @@ fn losses(history: &History, key: &str, adds: &HashMap<i64, usize>, scans: &[Sca
 }
 
 fn inventions(history: &History, key: &str, adds: &HashMap<i64, usize>, scans: &[Scan], findings: &mut Vec<Finding>) {
-    let mut told = HashSet::new();
+    let mut reported = HashSet::new();
     for scan in scans {
         for &element in &scan.elements {
             let (what, operations) = match adds.get(&element) {
@@ -132,7 +132,7 @@ fn inventions(history: &History, key: &str, adds: &HashMap<i64, usize>, scans: &
                     }
                 }
             };
-            if told.insert(element) {
+            if reported.insert(element) {
                 findings.push(Finding { what: format!("element {element} {what}"), key: key.to_owned(), operations });
             }
         }

@@ -42,9 +42,9 @@ pub fn check_again(directory: &Path) -> anyhow::Result<bool> {
 
 /// The run that wrote this directory, as far as its `run.json` describes it.
 fn run(directory: &Path) -> Run {
-    let told = std::fs::read_to_string(directory.join("run.json")).ok();
-    let told: serde_json::Value = told.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default();
-    let command = told["command"].as_str().unwrap_or_default().to_owned();
+    let recorded = std::fs::read_to_string(directory.join("run.json")).ok();
+    let recorded: serde_json::Value = recorded.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default();
+    let command = recorded["command"].as_str().unwrap_or_default().to_owned();
     // The command contains the seed, so `run.json` needs no field for it.
     let mut words = command.split_whitespace().skip_while(|word| *word != "--seed").skip(1);
     let seed = words.next().and_then(|word| word.parse().ok()).unwrap_or_default();

@@ -18,11 +18,11 @@ const AFTERMATH_NS: u64 = 10_000_000_000;
 pub fn page(judged: Judged<'_>, run: &Run) -> String {
     let mut text = String::new();
     // Writing to a string does not fail.
-    let _ = tell(&mut text, judged, run);
+    let _ = write_page(&mut text, judged, run);
     text
 }
 
-fn tell(text: &mut String, judged: Judged<'_>, run: &Run) -> std::fmt::Result {
+fn write_page(text: &mut String, judged: Judged<'_>, run: &Run) -> std::fmt::Result {
     let Judged { promise, history, verdict, shortfalls } = judged;
     let word = match verdict {
         Verdict::Invalid { .. } => "VIOLATED",

@@ -128,10 +128,10 @@ pub fn treat_packets(treatment: Treatment) -> Result<()> {
 async fn interrupted() {
     use tokio::signal::unix::{SignalKind, signal};
     match signal(SignalKind::terminate()) {
-        Ok(mut told) => {
+        Ok(mut signals) => {
             tokio::select! {
                 _ = tokio::signal::ctrl_c() => {}
-                _ = told.recv() => {}
+                _ = signals.recv() => {}
             }
         }
         Err(_) => std::future::pending().await,

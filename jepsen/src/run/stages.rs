@@ -418,7 +418,7 @@ fn unknown(histories: &[History]) -> usize {
 /// reports.
 fn leave(run: &Run, directory: &std::path::Path, row: &Row, strikes: &[Strike], judged: Vec<Judged<'_>>) -> Result<()> {
     let names: Vec<&str> = run.workloads.iter().map(|workload| workload.name()).collect();
-    let told = report::Run {
+    let recorded = report::Run {
         seed: run.seed,
         command: format!(
             "jepsen/run --time {} --nodes {} --seed {} --rate {} --workload {} --nemesis {}",
@@ -445,7 +445,7 @@ fn leave(run: &Run, directory: &std::path::Path, row: &Row, strikes: &[Strike], 
     }
     let summary = serde_json::json!({
         "row": row,
-        "command": told.command,
+        "command": recorded.command,
         "strikes": strikes.iter().map(|(name, struck)| serde_json::json!({
             "nemesis": name,
             "target": struck.target,
@@ -456,13 +456,13 @@ fn leave(run: &Run, directory: &std::path::Path, row: &Row, strikes: &[Strike], 
     });
     std::fs::write(directory.join("run.json"), serde_json::to_string_pretty(&summary)?)?;
     for judged in judged {
-        report::write(judged, &told)?;
+        report::write(judged, &recorded)?;
         if !judged.verdict.is_valid() {
-            println!("{}", report::page(judged, &told));
+            println!("{}", report::page(judged, &recorded));
         }
     }
     if !row.problems.is_empty() {
-        println!("FAILED: {}", told.command);
+        println!("FAILED: {}", recorded.command);
         for problem in &row.problems {
             println!("  - {problem}");
         }

@@ -211,7 +211,7 @@ async fn read_by_scan(process: &mut Process, access: &Access, tag: &str) -> bool
 
 async fn snapshot(worker: &mut Worker, shared: &Shared, tag: &str) {
     let newest = shared.newest.lock().unwrap_or_else(PoisonError::into_inner).clone();
-    let (tag, level, told) = match newest {
+    let (tag, level, level_name) = match newest {
         Some((tag, version)) if worker.random.random_range(0..2) == 0 => {
             // Read as of the version itself, or just before it.
             let at = if worker.random.random_range(0..2) == 0 { version } else { version.previous() };
@@ -225,7 +225,7 @@ async fn snapshot(worker: &mut Worker, shared: &Shared, tag: &str) {
         Ok(page) => {
             let lists: Map<String, Value> =
                 lists_of(&tag, &page).into_iter().map(|(key, list)| (self::name(&tag, key), json!(list))).collect();
-            pending.ok_with(Value::Object(lists), with(provenance(&page.header), "level", told));
+            pending.ok_with(Value::Object(lists), with(provenance(&page.header), "level", level_name));
         }
         Err(lost) => lose(pending, &lost),
     }

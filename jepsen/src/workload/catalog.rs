@@ -235,9 +235,9 @@ impl Keeper<'_> {
     async fn create(&mut self) -> bool {
         let new_table = self.new_table();
         let partitioning = if new_table.partitioning == Partitioning::Hash { "hash" } else { "range" };
-        let told =
+        let input =
             json!({"history_ms": new_table.history_ms, "partitioning": partitioning, "shards": new_table.shards});
-        let pending = self.process.invoke("create", self.doors.table(), told);
+        let pending = self.process.invoke("create", self.doors.table(), input);
         match self.doors.admin(TIMEOUT).create_table(new_table).await {
             Ok(table) => {
                 pending.ok(definition(&table));

@@ -179,7 +179,7 @@ async fn write(worker: &mut Worker, access: &Access, table: &Table, serial: &Ato
     let (tag, number) = (worker.random.random_range(0..TAGS), worker.random.random_range(0..KEYS_OF_TAG));
     let chance = worker.random.random_range(0..100);
     let mut operations = Vec::new();
-    let mut told = Vec::new();
+    let mut written = Vec::new();
     for at in 0..KEYS_OF_TAG {
         // A batch writes all keys of the tag, or all but one.
         let is_batch = chance >= 80;
@@ -196,14 +196,14 @@ async fn write(worker: &mut Worker, access: &Access, table: &Table, serial: &Ato
             (json!(fresh), Action::Put { value: value.into(), ttl_ms: None })
         };
         operations.push(Operation { key: key.clone().into(), action });
-        told.push((key, value));
+        written.push((key, value));
     }
-    let pending = match told.as_slice() {
+    let pending = match written.as_slice() {
         [(key, Value::Null)] => worker.process.invoke("delete", key, Value::Null),
         [(key, value)] => worker.process.invoke("put", key, value.clone()),
         _ => {
             let tag = format!("{}{{{tag}}}", table.letter);
-            worker.process.invoke("batch", &tag, json!(told))
+            worker.process.invoke("batch", &tag, json!(written))
         }
     };
     match access.write(Write { operations, ..Write::default() }).await {

@@ -134,14 +134,14 @@ impl Workload for Counters {
 
 /// The results of all attempts with one request id.
 #[derive(Default)]
-struct Told {
+struct Results {
     answers: Vec<Answer<Outcome>>,
     lost: Vec<Lost>,
     /// Whether an answer was dropped before it was seen.
     dropped: bool,
 }
 
-impl Told {
+impl Results {
     fn note(&mut self, result: Result<Answer<Outcome>, Lost>) {
         match result {
             Ok(answer) => self.answers.push(answer),
@@ -184,41 +184,41 @@ async fn add(worker: &mut Worker, doors: &TableAccess, memory: &Memory, key: &st
     let mode = worker.random.random_range(0..4);
     let timeout = DROP_MAX.mul_f64(worker.random.random_range(0.0..1.0));
     let pending = worker.process.invoke_with("add", key, json!(1), with(Extra::new(), "id", name(id)));
-    let mut told = Told::default();
+    let mut results = Results::default();
     match mode {
-        0 => told.note(worker.access.write(write).await),
+        0 => results.note(worker.access.write(write).await),
         1 => {
             let bound = doors.bound(one);
             let attempt = bound.attempt();
             let sent = attempt.as_ref().map(|attempt| attempt.write(write.clone()));
             match sent {
                 Some(sent) => match tokio::time::timeout(timeout, sent).await {
-                    Ok(result) => told.note(result),
-                    Err(_) => told.dropped = true,
+                    Ok(result) => results.note(result),
+                    Err(_) => results.dropped = true,
                 },
-                None => told.dropped = true,
+                None => results.dropped = true,
             }
-            told.note(worker.access.write(write).await);
+            results.note(worker.access.write(write).await);
         }
         2 => {
             let (first, second) = (doors.bound(one), doors.bound(other));
             let (left, right) = join(first.write(write.clone()), second.write(write)).await;
-            told.note(left);
-            told.note(right);
+            results.note(left);
+            results.note(right);
         }
         _ => {
-            told.note(worker.access.write(write.clone()).await);
-            told.note(doors.bound(other).write(write).await);
+            results.note(worker.access.write(write.clone()).await);
+            results.note(doors.bound(other).write(write).await);
         }
     }
-    let extra = told.extra(id);
-    if let Some(answer) = told.answers.first() {
+    let extra = results.extra(id);
+    if let Some(answer) = results.answers.first() {
         memory.keep(key, id, &mut worker.random);
         pending.ok_with(json!(sum(answer)), extra);
-    } else if told.dropped || told.lost.iter().any(|lost| lost.unknown) {
+    } else if results.dropped || results.lost.iter().any(|lost| lost.unknown) {
         pending.info("RESULT_UNDETERMINED");
     } else {
-        let why = told.lost.first().map(Lost::to_string).unwrap_or_default();
+        let why = results.lost.first().map(Lost::to_string).unwrap_or_default();
         pending.fail_with(&why, extra);
     }
 }
@@ -229,13 +229,13 @@ async fn repeat(worker: &mut Worker, doors: &TableAccess, memory: &Memory) {
     let node = worker.random.random_range(0..doors.nodes());
     let access = if worker.random.random_range(0..2) == 0 { worker.access.clone() } else { doors.bound(node) };
     let pending = worker.process.invoke_with("repeat", &key, json!(1), with(Extra::new(), "id", name(id)));
-    let mut told = Told::default();
-    told.note(access.write(increment(&key, 1, id)).await);
-    let extra = told.extra(id);
-    match told.answers.first() {
+    let mut results = Results::default();
+    results.note(access.write(increment(&key, 1, id)).await);
+    let extra = results.extra(id);
+    match results.answers.first() {
         Some(answer) => pending.ok_with(json!(sum(answer)), extra),
         // Record a failure, not an unknown outcome: the addition took effect long ago, and this repeat changes nothing.
-        None => pending.fail_with(&told.lost.first().map(Lost::to_string).unwrap_or_default(), extra),
+        None => pending.fail_with(&results.lost.first().map(Lost::to_string).unwrap_or_default(), extra),
     }
 }
 

@@ -120,8 +120,8 @@ impl Follower {
     pub async fn run(mut self, mut stop: watch::Receiver<bool>) -> Follower {
         loop {
             let whim = self.whim();
-            let told = self.page(whim).await;
-            let pause = if told.is_some() { self.pause(whim) } else { PAUSE };
+            let received = self.page(whim).await;
+            let pause = if received.is_some() { self.pause(whim) } else { PAUSE };
             // If the sender of the stop signal is gone, the follower stops too.
             if timeout(pause, stop.wait_for(|stop| *stop)).await.is_ok() {
                 return self;
@@ -253,9 +253,9 @@ impl Follower {
         let mut next = self.committed.clone();
         let begins = next.cursor.replace(answer.body.cursor).is_none();
         if self.habit == Habit::Killed {
-            let told =
+            let received =
                 changes.iter().map(|change| (text(&change.key), (change.timestamp.0, sight(change.value.as_deref()))));
-            apply_rows(&mut next.model, told);
+            apply_rows(&mut next.model, received);
             if begins {
                 let Some(rows) = self.table().await else {
                     self.followed = None;

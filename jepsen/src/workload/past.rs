@@ -199,9 +199,9 @@ async fn list(process: &mut Process, access: &Access, key: &str) -> Option<Vec<R
     match access.history(key.to_owned(), ROWS).await {
         Ok(page) => {
             let rows = page.body.rows;
-            let told: Vec<Value> =
+            let listed: Vec<Value> =
                 rows.iter().map(|row| json!([row.timestamp.0, sight(row.value.as_deref())])).collect();
-            pending.ok_with(Value::Array(told), provenance(&page.header));
+            pending.ok_with(Value::Array(listed), provenance(&page.header));
             Some(rows)
         }
         Err(lost) => {

@@ -143,8 +143,8 @@ async fn put(worker: &mut Worker, key: &str, value: u64, ttl_ms: u64) {
 }
 
 async fn read(process: &mut Process, access: &Access, key: &str, level: ReadLevel) -> bool {
-    let told = if level == ReadLevel::Any { "any" } else { "linearizable" };
-    let pending = process.invoke_with("read", key, Value::Null, with(Extra::new(), "level", told));
+    let level_name = if level == ReadLevel::Any { "any" } else { "linearizable" };
+    let pending = process.invoke_with("read", key, Value::Null, with(Extra::new(), "level", level_name));
     match access.read(key.to_owned(), level).await {
         Ok(answer) => {
             let value = answer.body.as_ref().map(|versioned| String::from_utf8_lossy(&versioned.value).into_owned());

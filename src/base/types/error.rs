@@ -255,10 +255,10 @@ mod tests {
     fn a_failed_retry_leaves_the_result_undetermined_unless_the_shard_refused_the_write() {
         let verdicts = [Reason::NotAnInteger, Reason::RequestMismatch, Reason::HistoryTrimmed];
         for &reason in Reason::ALL {
-            let told = Error::new(reason, "for a test").with_leader(Some(NodeId(2))).of_repeat();
+            let reported = Error::new(reason, "for a test").with_leader(Some(NodeId(2))).of_repeat();
             let expected = if verdicts.contains(&reason) { reason } else { Reason::ResultUndetermined };
-            assert_eq!((told.reason, told.leader), (expected, Some(NodeId(2))), "{reason:?}");
-            assert!(told.message.contains("for a test"), "{told}");
+            assert_eq!((reported.reason, reported.leader), (expected, Some(NodeId(2))), "{reason:?}");
+            assert!(reported.message.contains("for a test"), "{reported}");
         }
     }
 }

@@ -239,7 +239,7 @@ impl<'a> Plan<'a> {
             };
             let created = match client.admin().create_view(request.clone()).await {
                 Err(error) if error.reason == Reason::NotEnoughNodes => {
-                    tell_of_few_nodes(name);
+                    warn_of_few_nodes(name);
                     client.admin().create_view(NewView { replication: None, ..request }).await
                 }
                 created => created,
@@ -307,7 +307,7 @@ impl<'a> Plan<'a> {
 async fn create(client: &Client, new_table: &NewTable) -> Ended<()> {
     match client.admin().create_table(new_table.clone()).await {
         Err(error) if error.reason == Reason::NotEnoughNodes => {
-            tell_of_few_nodes(&new_table.name);
+            warn_of_few_nodes(&new_table.name);
             let fewer = NewTable { replication: None, read_replicas: 0, read_replica_zone: None, ..new_table.clone() };
             client.admin().create_table(fewer).await?;
         }
@@ -316,7 +316,7 @@ async fn create(client: &Client, new_table: &NewTable) -> Ended<()> {
     Ok(())
 }
 
-fn tell_of_few_nodes(name: &str) {
+fn warn_of_few_nodes(name: &str) {
     eprintln!("note: this cluster has too few nodes for the replicas that {name} had, so it gets the default number");
 }
 

@@ -23,7 +23,7 @@ const BULK_DEADLINE: Duration = Duration::from_secs(60);
 const QUIET_MAX: Duration = Duration::from_secs(1);
 
 /// Whether this process has already printed that it is waiting.
-static TOLD: AtomicBool = AtomicBool::new(false);
+static PRINTED: AtomicBool = AtomicBool::new(false);
 
 /// Options that every verb except `serve` uses.
 #[derive(Clone, Debug, clap::Args)]
@@ -142,7 +142,7 @@ impl Global {
         // The nodes may still be starting, so keep trying. Print a message, so that the user can abort if the endpoints
         // are wrong.
         let rest = self.deadline - quiet;
-        if !TOLD.swap(true, Ordering::Relaxed) {
+        if !PRINTED.swap(true, Ordering::Relaxed) {
             let rest_ms = u64::try_from(rest.as_millis()).unwrap_or(u64::MAX);
             eprintln!("trivet: {}. Retrying for up to {}", error.message, time::show_duration_ms(rest_ms));
         }

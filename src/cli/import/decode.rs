@@ -99,7 +99,7 @@ impl Text {
         } else {
             Box::new(raw)
         };
-        let (head, rest) = begin(plain).map_err(|error| format!("line 1: {}", told(&error)))?;
+        let (head, rest) = begin(plain).map_err(|error| format!("line 1: {}", describe_error(&error)))?;
         if let Some((_, what)) = NO_TEXT.iter().find(|(magic, _)| head.starts_with(magic)) {
             return Err(format!("the file is {what}"));
         }
@@ -180,7 +180,7 @@ impl Text {
             Ok(encoded) => encoded,
             Err(error) if error.kind() == io::ErrorKind::Interrupted => return,
             Err(error) => {
-                self.trouble = Some(told(&error));
+                self.trouble = Some(describe_error(&error));
                 self.ended = true;
                 return;
             }
@@ -222,7 +222,7 @@ fn begin<R: Read>(mut source: R) -> io::Result<(Vec<u8>, R)> {
     Ok((head, source))
 }
 
-fn told(error: &io::Error) -> String {
+fn describe_error(error: &io::Error) -> String {
     match error.kind() {
         io::ErrorKind::UnexpectedEof => "the compressed data ends early: the file is cut off".to_owned(),
         _ => error.to_string(),

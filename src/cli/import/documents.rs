@@ -133,7 +133,11 @@ impl Documents {
 fn row(document: &[u8], shape: &Shape, line: u64) -> Result<Row, String> {
     let json = std::str::from_utf8(document).map_err(|_| format!("line {line}: not UTF-8"))?.trim_ascii_end();
     let fields: Fields<'_> = serde_json::from_str(json).map_err(|error| {
-        format!("line {}: expected one JSON object: {}", line + error.line().max(1) as u64 - 1, told(json, &error))
+        format!(
+            "line {}: expected one JSON object: {}",
+            line + error.line().max(1) as u64 - 1,
+            describe_error(json, &error)
+        )
     })?;
     let row = match &shape.key {
         None => exported(&fields, line),
@@ -156,14 +160,16 @@ fn key_field<'a>(fields: &Fields<'a>, name: &str) -> Result<Cow<'a, str>, String
         return Err(format!("the field '{name}' of the key is missing; the document has {names}"));
     };
     match value.get().as_bytes().first() {
-        Some(b'"') => serde_json::from_str(value.get()).map(Cow::Owned).map_err(|error| told(value.get(), &error)),
+        Some(b'"') => {
+            serde_json::from_str(value.get()).map(Cow::Owned).map_err(|error| describe_error(value.get(), &error))
+        }
         Some(b'-' | b'0'..=b'9' | b't' | b'f') => Ok(Cow::Borrowed(value.get())),
         _ => Err(format!("the field '{name}' of the key is neither text nor a number")),
     }
 }
 
 /// Describes a JSON error without quoting the document, which may contain secrets.
-fn told(json: &str, error: &serde_json::Error) -> String {
+fn describe_error(json: &str, error: &serde_json::Error) -> String {
     let what = match error.classify() {
         serde_json::error::Category::Eof => "it ends early",
         serde_json::error::Category::Data => "found another type of value",

@@ -55,14 +55,14 @@ pub fn found_json(answer: &Answer<Found>) -> Ended<String> {
 
 /// Output of `order create` as JSON.
 pub fn created_json(answer: &Answer<Created>) -> Ended<String> {
-    let told = OrderJson::of(&answer.body.found, &answer.header);
-    json_text(&OrderJson { duplicate: Some(answer.body.duplicate), ..told })
+    let order_json = OrderJson::of(&answer.body.found, &answer.header);
+    json_text(&OrderJson { duplicate: Some(answer.body.duplicate), ..order_json })
 }
 
 /// Output of `order transition` as JSON.
 pub fn moved_json(answer: &Answer<Moved>) -> Ended<String> {
-    let told = OrderJson::of(&answer.body.found, &answer.header);
-    json_text(&OrderJson { step: Some(&answer.body.step), repeated: Some(answer.body.repeated), ..told })
+    let order_json = OrderJson::of(&answer.body.found, &answer.header);
+    json_text(&OrderJson { step: Some(&answer.body.step), repeated: Some(answer.body.repeated), ..order_json })
 }
 
 /// One page of `order list` as JSON, one order per line.
@@ -71,8 +71,8 @@ pub fn listed_json(answer: &Answer<Listed>) -> Ended<String> {
     for listed in &answer.body.orders {
         let header = header_json(&answer.header);
         let (version, (archived, duplicate, step, repeated)) = (listed.version.to_string(), (None, None, None, None));
-        let told = OrderJson { order: &listed.order, version, archived, duplicate, step, repeated, header };
-        lines.push_str(&json_text(&told)?);
+        let order_json = OrderJson { order: &listed.order, version, archived, duplicate, step, repeated, header };
+        lines.push_str(&json_text(&order_json)?);
         lines.push('\n');
     }
     Ok(lines)

@@ -529,8 +529,8 @@ mod tests {
 
     fn a_view() -> TableDetails {
         let mut details = table_details(4, "orders_by_user", Partitioning::Hash, &[]);
-        let told = ViewDescriptor::default();
-        details.table.view = Some(told);
+        let descriptor = ViewDescriptor::default();
+        details.table.view = Some(descriptor);
         details
     }
 

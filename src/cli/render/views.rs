@@ -282,7 +282,7 @@ mod tests {
     const DEFINITION: &str = r#"{"name":"orders_by_user","kind":"rekeyed","shards":2,"on_bad_document":"skip","sources":[{"table":"orders","where":"doc.status != 'test'","partition_by":"user_id","order_by":["-created_ms"],"include":["status","amount"]}]}"#;
 
     fn view_in(state: ViewState, lags: Option<Vec<ViewLag>>) -> ViewDetails {
-        let told = ViewDescriptor::default();
+        let descriptor = ViewDescriptor::default();
         let table = TableDescriptor {
             id: TableId(4),
             name: "orders_by_user".to_owned(),
@@ -293,7 +293,7 @@ mod tests {
             read_replica_zone: None,
             history_ms: 3_600_000,
             state: TableState::Ready,
-            view: Some(told),
+            view: Some(descriptor),
         };
         let ranges = Layout::of(&table).initial_ranges(2, &[]).expect("ranges");
         let shard = |(at, (start, end)): (u64, (Bytes, Bytes))| ShardDetails {

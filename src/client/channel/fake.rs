@@ -108,10 +108,10 @@ impl FakeNode {
             tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build().expect("a runtime");
         let wanted: SocketAddr = self.address.parse().expect("an address");
         let (bound, mind) = (blocking::channel(), self.mind.clone());
-        let tell = bound.0;
+        let sender = bound.0;
         trivet_base::runtime::Task::is_finished(&runtime.spawn(async move {
             let listener = TcpListener::bind(wanted).await.expect("the port is free");
-            tell.send(listener.local_addr().expect("bound")).expect("the test waits");
+            sender.send(listener.local_addr().expect("bound")).expect("the test waits");
             Server::builder()
                 .add_service(KvServer::new(mind.clone()))
                 .add_service(ClusterServer::new(mind.clone()))
@@ -136,9 +136,9 @@ impl FakeNode {
     pub(crate) fn freeze(&self) -> blocking::Sender<()> {
         let (thaw, frozen) = blocking::channel();
         if let Some(runtime) = &self.runtime {
-            let (tell, stopped) = blocking::channel();
+            let (sender, stopped) = blocking::channel();
             runtime.spawn(async move {
-                let _ = tell.send(());
+                let _ = sender.send(());
                 // Blocks the node's only worker.
                 let _ = frozen.recv();
             });

@@ -77,7 +77,7 @@ struct State {
     refusal: Option<Error>,
     /// Number of messages received from the node. If it does not change while a call waits, the node is unresponsive
     /// and not just slow.
-    heard: u64,
+    received: u64,
     /// Whether the sweeper is running.
     sweeping: bool,
     /// Whether calls were queued since the last sweep.
@@ -88,9 +88,9 @@ struct Waiter {
     answer: oneshot::Sender<Result<v1::Answer>>,
     deadline: Instant,
     write: bool,
-    /// Value of `State::heard` when the call was sent. None while the call is queued.
+    /// Value of `State::received` when the call was sent. None while the call is queued.
     sent: Option<u64>,
-    /// Value of `State::heard` when the call was queued.
+    /// Value of `State::received` when the call was queued.
     queued: u64,
     rank: Rank,
 }
@@ -130,7 +130,7 @@ impl Flight {
             let text = format!("too many calls to {} are in flight: retry when some have completed", self.address);
             return Err(Error::new(Reason::Overloaded, text));
         }
-        let waiter = Waiter { answer, deadline, write, sent: None, queued: state.heard, rank };
+        let waiter = Waiter { answer, deadline, write, sent: None, queued: state.received, rank };
         let id = state.waiters.insert(waiter).data().as_ffi();
         call.id = id;
         state.queue.push(Queued { call, weight, rank, since: now, deadline });
@@ -153,7 +153,7 @@ impl Flight {
         let v1::PipelineResponse { answers, window, .. } = message;
         let mut matched = Vec::with_capacity(answers.len());
         let mut state = self.state.lock();
-        state.heard += 1;
+        state.received += 1;
         state.queue.note_answers(window, answers.len());
         for answer in answers {
             if state.polls.is_empty() || !state.polls.remove(&answer.id) {
@@ -187,8 +187,8 @@ impl Flight {
         });
         // A node that says nothing gets no further calls, so calls that were never sent count too.
         let stuck = state.working > 0 && !state.queue.has_next(state.working);
-        let silent =
-            (overdue.iter()).any(|waiter| waiter.sent == Some(state.heard) || (stuck && waiter.queued == state.heard));
+        let silent = (overdue.iter())
+            .any(|waiter| waiter.sent == Some(state.received) || (stuck && waiter.queued == state.received));
         state.assert_counts();
         let busy = !state.waiters.is_empty() || std::mem::take(&mut state.fresh);
         state.sweeping = busy;
@@ -324,7 +324,7 @@ impl State {
             stream: 0,
             taker: None,
             refusal: None,
-            heard: 0,
+            received: 0,
             sweeping: false,
             fresh: false,
         }
@@ -459,7 +459,7 @@ impl Stream for Calls {
             && (calls.is_empty() || bytes + weight <= FLUSH_BYTES_MAX)
             && let Some(Queued { mut call, weight, rank, .. }) = state.queue.pop(state.working, now)
         {
-            let heard = state.heard;
+            let received = state.received;
             // An abandoned call is not sent.
             let Some(waiter) = state.waiters.get_mut(key(call.id)) else { continue };
             // The errors below tell the caller that the call had no effect.
@@ -472,7 +472,7 @@ impl Stream for Calls {
                 refused.extend(state.take(call.id));
                 continue;
             }
-            waiter.sent = Some(heard);
+            waiter.sent = Some(received);
             // The node learns how much time is left now, not when the call was queued.
             call.deadline_ms = encode_timeout(waiter.deadline.saturating_duration_since(now));
             state.queued -= 1;

@@ -65,8 +65,8 @@ async fn every_kind_of_call_works_both_pipelined_and_unary() {
     let seen = node.seen();
     assert_eq!(seen.len(), 2 * requests.len());
     assert!(seen[0].forwarded && !seen[1].forwarded);
-    let told = seen[0].timeout.expect("a deadline");
-    assert!(Duration::from_secs(3) < told && told <= Duration::from_secs(5), "{told:?}");
+    let sent = seen[0].timeout.expect("a deadline");
+    assert!(Duration::from_secs(3) < sent && sent <= Duration::from_secs(5), "{sent:?}");
 }
 
 #[tokio::test]

@@ -102,9 +102,9 @@ impl Orders {
         orders.claim(new).await.map_err(hint)?;
         let (reservation, fresh) = orders.reserve(new).await.map_err(hint)?;
         let duplicate = reservation.request_id != new.request_id;
-        let tell =
+        let to_answer =
             |answer: Answer<Found>| Answer { header: answer.header, body: Created { found: answer.body, duplicate } };
-        orders.finish(&reservation, fresh, request).await.map(tell).map_err(|error| unfinished(hint(error)))
+        orders.finish(&reservation, fresh, request).await.map(to_answer).map_err(|error| unfinished(hint(error)))
     }
 
     /// Writes row 1, or checks that the existing row has the same content.

@@ -258,9 +258,10 @@ impl<'a> Survey<'a> {
             let is_plain = !row.is_carrier() && row.carrier.is_none() && first.generation == row.generation;
             let alone = is_plain && !row.is_changing();
             // The epochs may differ, because the row of a recovered shard gets the replica's epoch later.
-            let told = shard.fate == Fate::Recovered && alone && first.end == row.end && first.epoch >= row.epoch;
+            let is_confirmed =
+                shard.fate == Fate::Recovered && alone && first.end == row.end && first.epoch >= row.epoch;
             let as_explained = |&(ref end, epoch): &(Vec<u8>, Epoch)| first.end == *end && first.epoch == epoch;
-            if told || (first.start == row.start && self.ranges_explained(row).iter().any(as_explained)) {
+            if is_confirmed || (first.start == row.start && self.ranges_explained(row).iter().any(as_explained)) {
                 continue;
             }
             return Err(refused(if first.epoch < row.epoch {

@@ -16,13 +16,13 @@ const PAGE: PageLimits = PageLimits { changes_max: 7, bytes_max: 1 << 20 };
 /// Reads the changes of the table's only shard from one node after the other.
 struct Follower {
     position: Position,
-    told: Vec<ChangedVersion>,
+    received: Vec<ChangedVersion>,
     with_replaced: bool,
 }
 
 impl Follower {
     fn from(after: Timestamp, with_replaced: bool) -> Follower {
-        Follower { position: Position { after, step: None }, told: Vec::new(), with_replaced }
+        Follower { position: Position { after, step: None }, received: Vec::new(), with_replaced }
     }
 
     /// Reads one page from a node. Returns whether it contained changes.
@@ -43,10 +43,10 @@ impl Follower {
         let life = house.life(id).expect("the node runs");
         let page = life.runtime.block_on(shard.changes(state.epoch, request, deadline))?.body;
         assert!(page.position.after >= self.position.after, "a position never falls back");
-        let told = !page.changes.is_empty();
+        let has_changes = !page.changes.is_empty();
         self.position = page.position;
-        self.told.extend(page.changes);
-        Ok(told)
+        self.received.extend(page.changes);
+        Ok(has_changes)
     }
 
     /// Asks one node after the other until all changes up to `newest` have been received.
@@ -67,18 +67,18 @@ impl Follower {
             let mut stored =
                 mvcc::history(&**node.member().engine(), &encoded, Timestamp::MAX, 10_000, usize::MAX).expect("reads");
             stored.reverse();
-            let told: Vec<_> = self.told.iter().filter(|change| change.key == encoded).collect();
-            let versions: Vec<_> = told.iter().map(|change| change.version.clone()).collect();
+            let received: Vec<_> = self.received.iter().filter(|change| change.key == encoded).collect();
+            let versions: Vec<_> = received.iter().map(|change| change.version.clone()).collect();
             assert_eq!(versions, stored, "{key}");
             if self.with_replaced {
                 let before = std::iter::once(None).chain(stored.iter().cloned().map(Some));
-                for (change, before) in told.iter().zip(before) {
+                for (change, before) in received.iter().zip(before) {
                     assert_eq!(change.replaced, before, "{key}");
                 }
             }
         }
         let known: Vec<Bytes> = keys.iter().map(|key| layout.encode(key.as_bytes())).collect();
-        assert!(self.told.iter().all(|change| known.contains(&change.key)), "nothing is invented");
+        assert!(self.received.iter().all(|change| known.contains(&change.key)), "nothing is invented");
     }
 }
 
@@ -113,11 +113,14 @@ fn a_change_consumer_gets_every_version_once_from_any_replica() {
     let mut late = Follower::from(begun, true);
     late.catch_up(&house, newest);
     late.assert_complete(&house, &KEYS);
-    assert_eq!(late.told.len(), close.told.len());
-    let mut middle = Follower::from(close.told[close.told.len() / 2].version.timestamp, false);
+    assert_eq!(late.received.len(), close.received.len());
+    let mut middle = Follower::from(close.received[close.received.len() / 2].version.timestamp, false);
     middle.catch_up(&house, newest);
     assert!(
-        middle.told.iter().all(|change| change.version.timestamp > close.told[close.told.len() / 2].version.timestamp)
+        middle
+            .received
+            .iter()
+            .all(|change| change.version.timestamp > close.received[close.received.len() / 2].version.timestamp)
     );
 }
 

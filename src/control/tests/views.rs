@@ -192,18 +192,18 @@ fn view_maintenance_is_notified_of_reads_that_wait_for_the_view() {
         let runtime = &house.life(id).expect("it runs").runtime;
         runtime.block_on(node.router().execute("v", Request::Read(read), context)).ok()
     };
-    let heard = |since| {
-        let heard = |source: &Arc<Shard>| {
+    let awaited_since = |since| {
+        let awaited_since = |source: &Arc<Shard>| {
             let runtime = &house.life(1).expect("it runs").runtime;
             runtime.block_on(source.awaited().since(since, since))
         };
-        sources(&house).iter().map(heard).collect::<Vec<_>>()
+        sources(&house).iter().map(awaited_since).collect::<Vec<_>>()
     };
     let now = || house.node(1).clock().now();
     for id in 1..=3 {
         let began = now();
         eventually("it answers", || read(id, ReadLevel::Linearizable));
-        assert_eq!(heard(began), [true; 4], "node {id}");
+        assert_eq!(awaited_since(began), [true; 4], "node {id}");
     }
     // A read that accepts data of any age must not count as a waiting reader.
     std::thread::sleep(LOOK_EVERY * 3);
@@ -214,7 +214,7 @@ fn view_maintenance_is_notified_of_reads_that_wait_for_the_view() {
     // Each of these reads also requests a proof of age in the background. That request must not count as a waiting
     // reader either.
     std::thread::sleep(SETTLED_AFTER / 4);
-    assert_eq!(heard(began), [false; 4]);
+    assert_eq!(awaited_since(began), [false; 4]);
 }
 
 /// A node of the first release creates no row for a document on which its older rules cannot evaluate `where`. It would

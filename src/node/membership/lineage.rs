@@ -158,13 +158,13 @@ pub async fn enter(member: &Arc<Member>) -> Result<()> {
     while member.has_hints() {
         let around = member.look_around().await;
         around.refuse_strangers(identity.cluster)?;
-        tell(member, &question, &around.members, &mut agreed).await?;
+        report_start(member, &question, &around.members, &mut agreed).await?;
         if are_enough(member.id(), &catalog, &around, &agreed) || member.clock().now() >= deadline {
             break;
         }
         sleep(ROUND_WAIT).await;
     }
-    spawn(tell_the_rest(member.clone(), question, agreed));
+    spawn(report_to_the_rest(member.clone(), question, agreed));
     Ok(())
 }
 
@@ -190,12 +190,12 @@ fn are_enough(me: NodeId, catalog: &Directory, around: &Around, agreed: &BTreeSe
 pub fn first(member: &Arc<Member>) -> Result<()> {
     let starts = begin(&**member.engine())?;
     let question = ask::encode(&StartAsk { node: member.id(), incarnation: member.incarnation(), starts });
-    spawn(tell_the_rest(member.clone(), question, BTreeSet::new()));
+    spawn(report_to_the_rest(member.clone(), question, BTreeSet::new()));
     Ok(())
 }
 
 /// Reports the start to those `members` that have not agreed yet, and adds the ones that agree now to `agreed`.
-async fn tell(
+async fn report_start(
     me: &Member,
     question: &bytes::Bytes,
     members: &BTreeMap<NodeId, String>,
@@ -219,15 +219,15 @@ async fn tell(
 }
 
 /// Reports the start to the members that have not agreed yet, until all have.
-async fn tell_the_rest(me: Arc<Member>, question: bytes::Bytes, mut agreed: BTreeSet<NodeId>) {
-    let telling = async {
+async fn report_to_the_rest(me: Arc<Member>, question: bytes::Bytes, mut agreed: BTreeSet<NodeId>) {
+    let reporting = async {
         loop {
             let catalog = me.directory();
             let member = |id: &NodeId| catalog.nodes().next().is_none() || catalog.node(*id).is_some();
             let others = me.peers().known().into_iter().filter(|id| *id != me.id() && member(id));
             let others: BTreeMap<NodeId, String> =
                 others.filter_map(|id| Some((id, me.peers().address(id)?))).collect();
-            if let Err(error) = tell(&me, &question, &others, &mut agreed).await {
+            if let Err(error) = report_start(&me, &question, &others, &mut agreed).await {
                 return me.life().fail(error);
             }
             if others.keys().all(|id| agreed.contains(id)) {
@@ -236,7 +236,7 @@ async fn tell_the_rest(me: Arc<Member>, question: bytes::Bytes, mut agreed: BTre
             sleep(REST_WAIT).await;
         }
     };
-    me.life().run_until_stopping(telling).await;
+    me.life().run_until_stopping(reporting).await;
 }
 
 #[cfg(test)]

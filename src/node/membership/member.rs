@@ -117,7 +117,7 @@ impl Member {
     }
 
     /// Whether this node has recently received a message from `node`.
-    pub fn hears(&self, node: NodeId) -> bool {
+    pub fn is_alive(&self, node: NodeId) -> bool {
         self.peers.is_alive(node)
     }
 

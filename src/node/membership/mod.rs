@@ -19,6 +19,7 @@
 
 mod catalog_cache;
 mod clocks;
+mod former_names;
 mod identity;
 mod leaders;
 pub mod level;

@@ -134,7 +134,7 @@ impl Member {
             let asked: Vec<String> = asked.into_iter().take(ADDRESSES_MAX.saturating_sub(found.len())).collect();
             let answers = join_all(asked.iter().map(|address| self.peers().who_is_at(address, ANSWER_TIMEOUT))).await;
             for (address, answer) in asked.into_iter().zip(answers) {
-                let who = self.tell_apart(answer);
+                let who = self.classify(answer);
                 if let (Who::Member(answer), Some(_)) = (&who, self.identity()) {
                     next.extend(
                         answer.others.iter().chain([&answer.address]).filter(|other| !other.is_empty()).cloned(),
@@ -151,7 +151,7 @@ impl Member {
         Around { given: given.into_iter().map(who).collect(), members }
     }
 
-    fn tell_apart(&self, answer: Result<IdentityAnswer>) -> Who {
+    fn classify(&self, answer: Result<IdentityAnswer>) -> Who {
         let mine = self.identity().map(|identity| identity.cluster);
         match answer {
             Err(error) => {
@@ -217,11 +217,11 @@ impl Member {
 /// node stops.
 pub async fn run(member: Arc<Member>, reach: Arc<Reach>) {
     let looking = async {
-        let (mut looks, mut told) = (0, None);
+        let (mut looks, mut logged) = (0, None);
         loop {
             sleep(LOOK_EVERY).await;
             let Some(since) = reach.catalog_unled_since() else {
-                (looks, told) = (0, None);
+                (looks, logged) = (0, None);
                 reach.set_missing(None);
                 continue;
             };
@@ -230,11 +230,11 @@ pub async fn run(member: Arc<Member>, reach: Arc<Reach>) {
             }
             let missing = member.name_missing(&member.look_around().await);
             looks += 1;
-            if looks >= LOOKS_IN_SILENCE && missing != told {
+            if looks >= LOOKS_IN_SILENCE && missing != logged {
                 if let Some(missing) = &missing {
                     tracing::warn!("the catalog has no leader: {missing}");
                 }
-                told.clone_from(&missing);
+                logged.clone_from(&missing);
             }
             reach.set_missing(missing);
         }

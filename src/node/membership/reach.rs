@@ -140,7 +140,7 @@ struct NodeState {
 pub async fn run(reach: Arc<Reach>) {
     let member = &reach.member;
     let watch = async {
-        let (mut told, mut led) = (NodeState::default(), NodeState::default());
+        let (mut logged, mut led) = (NodeState::default(), NodeState::default());
         loop {
             let replicas = member.replicas().of_tables();
             let groups: Vec<(ShardId, bool)> =
@@ -151,8 +151,8 @@ pub async fn run(reach: Arc<Reach>) {
                 unled: groups.iter().filter(|(_, led)| !led).count(),
             };
             // Log only when two checks in a row give the same counts. Otherwise a restart would produce many lines.
-            if now == led && now != told {
-                told = now;
+            if now == led && now != logged {
+                logged = now;
                 tracing::info!(leads = now.leads, without_leader = now.unled, of = groups.len(), "leaderships changed");
             }
             led = now;

@@ -97,14 +97,14 @@ type Pending = HashMap<u64, oneshot::Sender<Result<Bytes, TransportError>>>;
 /// The link to one peer.
 struct Link {
     queue: mpsc::Sender<Question>,
-    heard: Arc<Heard>,
+    last_received: Arc<LastReceived>,
 }
 
 /// A request frame, with the channel for its response.
 type Question = (Frame, oneshot::Sender<Result<Bytes, TransportError>>);
 
 /// When something was last received from a peer.
-type Heard = Mutex<Option<Instant>>;
+type LastReceived = Mutex<Option<Instant>>;
 
 impl Peers {
     /// The peers of the node `me`, which is reached at `address`. Each link is created when it is first used.
@@ -205,12 +205,13 @@ impl Peers {
         if node == self.me {
             return true;
         }
-        let heard = self.links.read().get(&node).and_then(|link| *link.heard.lock());
-        heard.is_some_and(|heard| self.clock.now().saturating_duration_since(heard) < ALIVE_WITHIN)
+        let last_received = self.links.read().get(&node).and_then(|link| *link.last_received.lock());
+        last_received
+            .is_some_and(|last_received| self.clock.now().saturating_duration_since(last_received) < ALIVE_WITHIN)
     }
 
     /// Reports a sign that a node may be gone. The sign is dropped if too many are waiting.
-    pub fn tell(&self, sign: Sign) {
+    pub fn report_sign(&self, sign: Sign) {
         let _ = self.signs.try_send(sign);
     }
 
@@ -218,7 +219,7 @@ impl Peers {
     /// as alive; otherwise it counts as gone until its next message.
     pub fn silence(&self, node: NodeId, at: Instant) {
         if let Some(link) = self.links.read().get(&node) {
-            link.heard.lock().take_if(|heard| *heard <= at);
+            link.last_received.lock().take_if(|last_received| *last_received <= at);
         }
     }
 
@@ -237,9 +238,9 @@ impl Peers {
             .entry(to)
             .or_insert_with(|| {
                 let (queue, queued) = mpsc::channel(QUEUE_FRAMES_MAX);
-                let heard = Arc::new(Heard::new(None));
-                spawn(run(Arc::downgrade(self), to, heard.clone(), queued));
-                Arc::new(Link { queue, heard })
+                let last_received = Arc::new(LastReceived::new(None));
+                spawn(run(Arc::downgrade(self), to, last_received.clone(), queued));
+                Arc::new(Link { queue, last_received })
             })
             .clone()
     }
@@ -295,7 +296,7 @@ impl Transport for PeerTransport {
 }
 
 /// Maintains one link: connects when there is a frame to send, and reconnects with increasing waits.
-async fn run(peers: Weak<Peers>, to: NodeId, heard: Arc<Heard>, mut queue: mpsc::Receiver<Question>) {
+async fn run(peers: Weak<Peers>, to: NodeId, last_received: Arc<LastReceived>, mut queue: mpsc::Receiver<Question>) {
     let mut wait = RECONNECT_WAIT.0;
     let mut first = None;
     loop {
@@ -310,9 +311,9 @@ async fn run(peers: Weak<Peers>, to: NodeId, heard: Arc<Heard>, mut queue: mpsc:
                     Ok(connection) => {
                         wait = RECONNECT_WAIT.0;
                         let taken = first.take();
-                        converse(&peers, to, &heard, connection, taken, &mut queue).await;
+                        converse(&peers, to, &last_received, connection, taken, &mut queue).await;
                         ::metrics::counter!(metrics::LINKS_BROKEN).increment(1);
-                        peers.tell(Sign::LinkBroke(to));
+                        peers.report_sign(Sign::LinkBroke(to));
                         Ok(())
                     }
                     Err(error) => {
@@ -381,7 +382,7 @@ async fn connect(peers: &Peers, to: NodeId, address: &str) -> Result<Connection,
 async fn converse(
     peers: &Peers,
     to: NodeId,
-    heard: &Heard,
+    last_received: &LastReceived,
     connection: Connection,
     first: Option<Question>,
     queue: &mut mpsc::Receiver<Question>,
@@ -390,7 +391,7 @@ async fn converse(
     let mut pending: Pending = HashMap::new();
     let mut next = 1u64;
     let mut taken: Vec<_> = first.into_iter().collect();
-    *heard.lock() = Some(peers.clock.now());
+    *last_received.lock() = Some(peers.clock.now());
     loop {
         if !taken.is_empty() {
             // Other groups may be about to send frames that could join this flush. So wait for one turn of the
@@ -399,7 +400,7 @@ async fn converse(
             let permit = tokio::select! {
                 permit = flushes.reserve() => permit,
                 answered = answers.message() => {
-                    if !take_answers(answered, &mut pending, heard, &peers.clock) { break }
+                    if !take_answers(answered, &mut pending, last_received, &peers.clock) { break }
                     continue;
                 }
             };
@@ -428,7 +429,7 @@ async fn converse(
         }
         tokio::select! {
             answered = answers.message() => {
-                if !take_answers(answered, &mut pending, heard, &peers.clock) { break }
+                if !take_answers(answered, &mut pending, last_received, &peers.clock) { break }
             }
             asked = queue.recv() => match asked {
                 Some(asked) => taken.push(asked),
@@ -448,11 +449,11 @@ async fn converse(
 fn take_answers(
     answered: Result<Option<FrameBatch>, tonic::Status>,
     pending: &mut Pending,
-    heard: &Heard,
+    last_received: &LastReceived,
     clock: &Clock,
 ) -> bool {
     let Ok(Some(batch)) = answered else { return false };
-    *heard.lock() = Some(clock.now());
+    *last_received.lock() = Some(clock.now());
     for frame in batch.frames {
         let Some(answer) = pending.remove(&frame.correlation) else { continue };
         let _ = answer.send(match frame.refused {
@@ -478,12 +479,12 @@ mod tests {
         let links = Peers::new(NodeId(1), "one:1", Credentials::default(), clock.clone(), signs);
         let link = links.link(NodeId(2));
         let refused = clock.now();
-        let heard = refused + Duration::from_millis(1);
-        *link.heard.lock() = Some(heard);
+        let last_received = refused + Duration::from_millis(1);
+        *link.last_received.lock() = Some(last_received);
         links.silence(NodeId(2), refused);
         assert!(links.is_alive(NodeId(2)), "it came back since");
-        links.silence(NodeId(2), heard);
+        links.silence(NodeId(2), last_received);
         assert!(!links.is_alive(NodeId(2)));
-        links.silence(NodeId(3), heard);
+        links.silence(NodeId(3), last_received);
     }
 }

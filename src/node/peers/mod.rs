@@ -21,6 +21,7 @@
 mod addresses;
 pub mod ask;
 mod calls;
+mod former_names;
 mod links;
 pub mod metrics;
 mod snapshots;

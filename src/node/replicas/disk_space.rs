@@ -11,9 +11,9 @@
 //! The catalog still accepts writes in both cases, so that the operator can drop tables to free disk space. The node
 //! returns to normal automatically when there is enough space again.
 //!
-//! A node with little space reports this every [`TELL_EVERY`] to the nodes with which it shares groups, and learns from
-//! their responses which of them have enough. So leaderships are not transferred from one full node to the next. And a
-//! leader with enough space refuses writes that no majority could store, instead of letting them time out.
+//! A node with little space reports this every [`REPORT_EVERY`] to the nodes with which it shares groups, and learns
+//! from their responses which of them have enough. So leaderships are not transferred from one full node to the next.
+//! And a leader with enough space refuses writes that no majority could store, instead of letting them time out.
 //!
 //! Out of scope: freeing disk space, which is up to the operator. `sweeper` and `reclaim` only remove deleted data.
 
@@ -39,12 +39,12 @@ use crate::peers::ask::Question;
 /// about as much as the whole reserve.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 /// Interval between reports to the other nodes while there is little space.
-const TELL_EVERY: Duration = Duration::from_secs(1);
+const REPORT_EVERY: Duration = Duration::from_secs(1);
 /// Timeout of one such report.
-const TELL_TIMEOUT: Duration = Duration::from_millis(500);
+const REPORT_TIMEOUT: Duration = Duration::from_millis(500);
 /// How long a report from another node stays valid. This is longer than several report intervals, so that a lost report
 /// does no harm.
-const TOLD_KEPT: Duration = Duration::from_secs(4);
+const REPORT_VALID_FOR: Duration = Duration::from_secs(4);
 /// The retry delay sent to clients whose writes are refused. A leadership transfer takes less time.
 const REFUSED_RETRY: Duration = Duration::from_millis(100);
 
@@ -86,7 +86,7 @@ struct Report {
 
 impl Report {
     fn is_valid(&self, now: Instant) -> bool {
-        now.saturating_duration_since(self.at) < TOLD_KEPT
+        now.saturating_duration_since(self.at) < REPORT_VALID_FOR
     }
 }
 
@@ -207,7 +207,7 @@ impl DiskSpace {
             if node == self.member.id() {
                 self.level() == Room::Enough
             } else {
-                (self.member.hears(node) || self.has_reported(node, now)) && !self.lacks(node, now)
+                (self.member.is_alive(node) || self.has_reported(node, now)) && !self.lacks(node, now)
             }
         };
         (voters.values().filter(|&&node| has_room(node)).count(), voters.len())
@@ -215,8 +215,8 @@ impl DiskSpace {
 
     /// Answers a [`RoomAsk`]: records the report of another node, and returns whether this node has enough free disk
     /// space.
-    pub fn answer(&self, told: RoomAsk) -> bool {
-        self.note(told.node, told.enough, self.member.clock().now());
+    pub fn answer(&self, report: RoomAsk) -> bool {
+        self.note(report.node, report.enough, self.member.clock().now());
         self.level() == Room::Enough
     }
 }
@@ -224,16 +224,16 @@ impl DiskSpace {
 /// Monitors the free disk space until the node stops.
 pub async fn run(space: Arc<DiskSpace>) {
     let watch = async {
-        let mut told = None;
+        let mut last_report = None;
         loop {
-            look(&space, &mut told).await;
+            look(&space, &mut last_report).await;
             sleep(LOOK_EVERY).await;
         }
     };
     space.member.life().run_until_stopping(watch).await;
 }
 
-async fn look(space: &DiskSpace, told: &mut Option<Instant>) {
+async fn look(space: &DiskSpace, last_report: &mut Option<Instant>) {
     let engine = space.member.engine().clone();
     // Run on a thread that may block, because this calls the file system.
     let Ok(Ok(free)) = spawn_blocking(move || engine.free_bytes()).await else { return };
@@ -262,28 +262,28 @@ async fn look(space: &DiskSpace, told: &mut Option<Instant>) {
     }
     let now = space.member.clock().now();
     if room == Room::Enough {
-        if told.take().is_some() {
-            tell(space, room).await;
+        if last_report.take().is_some() {
+            send_reports(space, room).await;
         }
         return;
     }
-    if told.is_none_or(|last| now.saturating_duration_since(last) >= TELL_EVERY) {
-        *told = Some(now);
-        tell(space, room).await;
+    if last_report.is_none_or(|last| now.saturating_duration_since(last) >= REPORT_EVERY) {
+        *last_report = Some(now);
+        send_reports(space, room).await;
     }
     space.handover.pass_on(|_, to| space.can_lead(to)).await;
 }
 
 /// Reports to the nodes that share groups with this one, and records their responses.
-async fn tell(space: &DiskSpace, room: Room) {
+async fn send_reports(space: &DiskSpace, room: Room) {
     let voters =
         space.member.replicas().groups().into_iter().flat_map(|shard| shard.group().status().voters.into_values());
     let others: BTreeSet<NodeId> = voters.filter(|&other| other != space.member.id()).collect();
     let question = RoomAsk { node: space.member.id(), enough: room == Room::Enough };
     let peers = space.member.peers();
-    let told = others.iter().map(|&other| peers.ask_for(other, &question, TELL_TIMEOUT));
+    let sent = others.iter().map(|&other| peers.ask_for(other, &question, REPORT_TIMEOUT));
     let now = space.member.clock().now();
-    for (&other, answer) in others.iter().zip(join_all(told).await) {
+    for (&other, answer) in others.iter().zip(join_all(sent).await) {
         // Record nothing for a node that does not respond: `voters_with_room` does not count dead nodes anyway.
         if let Ok(enough) = answer {
             space.note(other, enough, now);

@@ -40,7 +40,7 @@ const CATCH_UP_STEP: Duration = Duration::from_millis(100);
 /// A replica that lacks at most this many log entries counts as up to date. It receives them in a few milliseconds.
 const CAUGHT_UP_ENTRIES: u64 = 256;
 /// Timeout of the notification that this node stops.
-const TELL_TIMEOUT: Duration = Duration::from_millis(250);
+const NOTIFY_TIMEOUT: Duration = Duration::from_millis(250);
 /// How long after its notification a node counts as stopping, unless it starts again earlier.
 const LEAVING_MAX: Duration = Duration::from_secs(30);
 
@@ -167,7 +167,7 @@ impl Handover {
     /// Transfers all leaderships before a stop, while the node keeps serving. A shard whose leadership could not be
     /// transferred before the timeout elects a new leader after the stop.
     pub async fn hand_over(&self) {
-        self.tell_of_stop().await;
+        self.notify_of_stop().await;
         // Until then, the node does all its work, such as the maintenance of views.
         self.wait_for_majorities().await;
         self.member.life().begin_to_stop();
@@ -201,17 +201,17 @@ impl Handover {
         let deadline = self.member.clock().now() + CATCH_UP_TIMEOUT;
         let question = NeededAsk(self.member.id());
         let peers = self.member.peers();
-        let mut is_told = false;
+        let mut is_logged = false;
         while self.member.clock().now() < deadline {
             let others = peers.known().into_iter().filter(|&node| node != self.member.id() && peers.is_alive(node));
             // Nodes of older releases do not know the question.
             let asked =
-                others.map(|node| async move { peers.ask_for(node, &question, TELL_TIMEOUT).await.unwrap_or(0) });
+                others.map(|node| async move { peers.ask_for(node, &question, NOTIFY_TIMEOUT).await.unwrap_or(0) });
             let needed = self.needed(question) + join_all(asked).await.into_iter().sum::<u32>();
             if needed == 0 {
                 return;
             }
-            if !std::mem::replace(&mut is_told, true) {
+            if !std::mem::replace(&mut is_logged, true) {
                 tracing::info!(shards = needed, "waiting with the stop until other replicas have caught up");
             }
             sleep(CATCH_UP_STEP).await;
@@ -219,12 +219,12 @@ impl Handover {
     }
 
     /// Notifies the other nodes that this one stops, and learns which of them are stopping too.
-    async fn tell_of_stop(&self) {
+    async fn notify_of_stop(&self) {
         let others: Vec<NodeId> =
             self.member.peers().known().into_iter().filter(|&node| node != self.member.id()).collect();
         let question = StoppingAsk::from(self.member.id());
         let peers = self.member.peers();
-        let asked = others.iter().map(|&node| peers.ask_for(node, &question, TELL_TIMEOUT));
+        let asked = others.iter().map(|&node| peers.ask_for(node, &question, NOTIFY_TIMEOUT));
         for (&node, answer) in others.iter().zip(join_all(asked).await) {
             if answer == Ok(true) {
                 self.leaving.note(node, self.member.clock().now());

@@ -51,7 +51,7 @@ impl Host {
         writer: LogWriter,
         (timers, log): (Timers, LogBounds),
     ) -> (Arc<Host>, mpsc::Receiver<News>) {
-        let (news, told) = mpsc::channel(NEWS_MAX);
+        let (news, receiver) = mpsc::channel(NEWS_MAX);
         let host = Host {
             member,
             fitness,
@@ -67,7 +67,7 @@ impl Host {
             succession: tokio::sync::Mutex::default(),
             guests_changed: AtomicBool::new(true),
         };
-        (Arc::new(host), told)
+        (Arc::new(host), receiver)
     }
 
     /// The replicas hosted here.

@@ -65,7 +65,7 @@ pub struct MemberAnswer {
 
 /// Starts the next step towards the desired members of a shard that this node leads. Returns at once.
 pub fn align(host: &Arc<Host>, shard: &Arc<Shard>, descriptor: &Arc<ShardDescriptor>, status: &Status) {
-    let Some(next) = next_step(descriptor, status, |node_id| host.member.hears(node_id)) else { return };
+    let Some(next) = next_step(descriptor, status, |node_id| host.member.is_alive(node_id)) else { return };
     // Add no member while the log still contains entries from before a split: the new replica would receive them, but
     // could not apply them.
     if matches!(next, Next::Add(..)) && shard.has_log_of_the_past() {
@@ -121,8 +121,8 @@ async fn take(shard: &Shard, next: &Next) -> Result<()> {
 }
 
 /// The next step towards the desired members. `None` if the members are as desired, or if the leader has to wait.
-/// `hears` returns whether a node is alive.
-fn next_step(descriptor: &ShardDescriptor, status: &Status, hears: impl Fn(NodeId) -> bool) -> Option<Next> {
+/// `is_alive` returns whether a node is alive.
+fn next_step(descriptor: &ShardDescriptor, status: &Status, is_alive: impl Fn(NodeId) -> bool) -> Option<Next> {
     if status.joint {
         return Some(Next::Finish);
     }
@@ -165,7 +165,7 @@ fn next_step(descriptor: &ShardDescriptor, status: &Status, hears: impl Fn(NodeI
     if !target.contains(&status.replica) {
         // Choose as successor the replica with the longest log among those that stay and can lead.
         let stays = current.iter().filter(|&voter| target.contains(voter) && caught_up(voter));
-        let alive = stays.filter(|voter| status.node_of(**voter).is_some_and(&hears));
+        let alive = stays.filter(|voter| status.node_of(**voter).is_some_and(&is_alive));
         if let Some(&heir) = alive.max_by_key(|voter| status.matched.get(voter).copied().flatten()) {
             return Some(Next::HandOver(heir));
         }

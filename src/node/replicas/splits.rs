@@ -51,11 +51,11 @@ impl Question for SplitNews {
 /// the node stops.
 pub async fn welcome(host: Arc<Host>, mut news: mpsc::Receiver<News>) {
     loop {
-        let told = tokio::select! {
-            told = news.recv() => told,
+        let event = tokio::select! {
+            event = news.recv() => event,
             () = host.member.life().stopped() => None,
         };
-        let born = match told {
+        let born = match event {
             Some(News::Born(born)) => born,
             Some(News::Absorbed(shard)) => {
                 remove_absorbed(&host, shard).await;

@@ -133,17 +133,17 @@ impl Page<'_> {
             assert!(pieces[number].is_some(), "piece {number} of a page of changes was answered twice");
             let late = self.router.member.clock().now() >= self.until;
             match result {
-                Ok(told) => {
+                Ok(received) => {
                     pieces[number] = None;
-                    let quiet = told.changes.is_empty();
-                    bytes += told.changes.iter().map(size).sum::<usize>();
-                    changes.extend(told.changes);
-                    header = Some(told.header);
-                    for part in told.parts {
-                        if quiet && (!late || told.got_on && changes.is_empty()) && !self.context.forwarded {
-                            self.ask(&entry, part, told.proven, &mut pieces, &mut asked);
+                    let quiet = received.changes.is_empty();
+                    bytes += received.changes.iter().map(size).sum::<usize>();
+                    changes.extend(received.changes);
+                    header = Some(received.header);
+                    for part in received.parts {
+                        if quiet && (!late || received.got_on && changes.is_empty()) && !self.context.forwarded {
+                            self.ask(&entry, part, received.proven, &mut pieces, &mut asked);
                         } else {
-                            pieces.push(Some(Piece { part, proven: told.proven }));
+                            pieces.push(Some(Piece { part, proven: received.proven }));
                         }
                     }
                 }

@@ -93,7 +93,7 @@ pub fn copies_may_answer(level: ReadLevel, any_replica: bool) -> bool {
 struct Failures {
     attempts: Attempts,
     /// The last refusal by a leader whose disk was full.
-    told: Option<Error>,
+    disk_full: Option<Error>,
 }
 
 impl Failures {
@@ -101,7 +101,7 @@ impl Failures {
     fn note(&mut self, error: &Error) {
         self.attempts.note(error);
         if error.reason == Reason::DiskFull {
-            self.told = Some(error.clone());
+            self.disk_full = Some(error.clone());
         }
     }
 
@@ -109,7 +109,7 @@ impl Failures {
     fn last_word(self, error: Error) -> Error {
         // A timeout or a missing leader at the end says less than the reason that a leader gave.
         let says_little = matches!(error.reason, Reason::DeadlineExceeded | Reason::NoQuorum | Reason::NotLeader);
-        let error = self.told.filter(|_| says_little).unwrap_or(error);
+        let error = self.disk_full.filter(|_| says_little).unwrap_or(error);
         if planted::is(Bug::ForgottenAttempt) { error } else { self.attempts.last_word(error) }
     }
 }
@@ -369,7 +369,7 @@ impl Routing {
         let known = match &hosted {
             Some(shard) => shard.leader().map(|(_, node)| node),
             // This node has no current replica. Ask a node that has one: it answers or names the leader.
-            None => others.clone().find(|&node| self.member.hears(node)),
+            None => others.clone().find(|&node| self.member.is_alive(node)),
         };
         match hint.or(known).filter(elsewhere).filter(|node| Some(*node) != failed) {
             Some(node) => Target::There(node),
@@ -439,12 +439,12 @@ mod tests {
         assert_eq!(waits(Some(2)).await, Some(()), "another replica leads than before");
         assert_eq!(waits(None).await, Some(()), "a new shard had no leader before");
         assert_eq!(waits(Some(1)).await, None, "the same replica still leads");
-        let (told, ()) = tokio::join!(waits(Some(1)), async {
+        let (waited, ()) = tokio::join!(waits(Some(1)), async {
             sender.send_replace(unled.clone());
             tokio::task::yield_now().await;
             sender.send_replace(at(3));
         });
-        assert_eq!(told, Some(()));
+        assert_eq!(waited, Some(()));
         sender.send_replace(unled);
         drop(sender);
         assert_eq!(waits(Some(1)).await, None, "a stopped replica does not end the wait");

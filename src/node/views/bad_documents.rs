@@ -28,9 +28,9 @@ use crate::peers::ask::Question;
 pub(super) const STOPPED_WAIT: Duration = Duration::from_secs(1);
 /// A stop that was not reported again for this long is over. Longer than [`STOPPED_WAIT`], because finding the document
 /// again takes time.
-const TOLD_FOR: Duration = Duration::from_secs(5);
+const REPORT_VALID_FOR: Duration = Duration::from_secs(5);
 /// Maximum number of documents returned for one source.
-const TOLD_MAX: usize = 20;
+const REPORTED_MAX: usize = 20;
 
 /// A bad document.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -64,7 +64,7 @@ impl Stopped {
     /// Records that a worker has stopped at a document. Returns whether this is a new stop.
     fn note(&self, view: TableId, shard: ShardId, now: Instant, bad: BadDocument) -> bool {
         let mut stops = self.0.lock();
-        stops.retain(|_, (found, _)| now.saturating_duration_since(*found) <= TOLD_FOR);
+        stops.retain(|_, (found, _)| now.saturating_duration_since(*found) <= REPORT_VALID_FOR);
         let before = stops.insert((view, shard), (now, bad.clone()));
         before.is_none_or(|(_, before)| before != bad)
     }
@@ -73,7 +73,7 @@ impl Stopped {
     fn of(&self, view: TableId, shard: ShardId, now: Instant) -> Option<BadDocument> {
         let stops = self.0.lock();
         let (found, bad) = stops.get(&(view, shard))?;
-        (now.saturating_duration_since(*found) <= TOLD_FOR).then(|| bad.clone())
+        (now.saturating_duration_since(*found) <= REPORT_VALID_FOR).then(|| bad.clone())
     }
 }
 
@@ -124,8 +124,8 @@ impl Stops {
             self.member.ask_shard_leader(shard, &question).await
         });
         // If a leader does not answer, return what the others have reported.
-        let told = join_all(asked).await.into_iter().filter_map(|answer| answer.ok().flatten());
-        Ok(told.take(TOLD_MAX).collect())
+        let reported = join_all(asked).await.into_iter().filter_map(|answer| answer.ok().flatten());
+        Ok(reported.take(REPORTED_MAX).collect())
     }
 }
 
@@ -145,7 +145,7 @@ mod tests {
         assert!(!stops.note(view, shard, began + STOPPED_WAIT, bad("a")), "the same document again");
         assert!(stops.note(view, shard, began + STOPPED_WAIT, bad("b")));
         assert!(stops.note(view, ShardId(41), began + STOPPED_WAIT, bad("b")), "another shard");
-        let latest = began + STOPPED_WAIT + TOLD_FOR;
+        let latest = began + STOPPED_WAIT + REPORT_VALID_FOR;
         assert_eq!(stops.of(view, shard, latest), Some(bad("b")));
         assert_eq!(stops.of(TableId(8), shard, latest), None);
         assert_eq!(stops.of(view, shard, latest + Duration::from_millis(1)), None);

@@ -92,19 +92,19 @@ impl Censuses {
         let ids = views.iter().map(|view| view.descriptor.id).collect();
         let question = CensusAsk { views: ids, time_ms: u64::try_from(time.as_millis()).unwrap_or(u64::MAX) };
         let living =
-            directory.nodes().map(|row| row.id).filter(|&node| node == self.member.id() || self.member.hears(node));
+            directory.nodes().map(|row| row.id).filter(|&node| node == self.member.id() || self.member.is_alive(node));
         let asked = living.map(|node| self.member.peers().ask_for(node, &question, time + ASK_TIMEOUT));
         // Nodes of older releases do not know this request. A shard without an answer makes the result incomplete.
-        let told = join_all(asked).await.into_iter().filter_map(Result::<Vec<ShardCensus>>::ok).flatten();
-        let mut told: HashMap<(TableId, ShardId), ShardCensus> =
-            told.map(|found| ((found.view, found.shard), found)).collect();
+        let reported = join_all(asked).await.into_iter().filter_map(Result::<Vec<ShardCensus>>::ok).flatten();
+        let mut reported: HashMap<(TableId, ShardId), ShardCensus> =
+            reported.map(|found| ((found.view, found.shard), found)).collect();
         let mut all = HashMap::new();
         for entry in views {
             let sources = entry.descriptor.view.iter().flat_map(|view| &view.sources);
             let of_source = |source: &TableId| {
                 let mut sum = SourceCensus { complete: true, ..SourceCensus::default() };
                 for shard in directory.table(*source).into_iter().flat_map(|source| source.shards.iter()) {
-                    match told.remove(&(entry.descriptor.id, shard.id)) {
+                    match reported.remove(&(entry.descriptor.id, shard.id)) {
                         Some(found) => {
                             sum.complete &= found.complete;
                             sum.census.add(found.census);

@@ -73,7 +73,7 @@ impl LagMeasurements {
 #[derive(Default)]
 pub(super) struct Lags {
     behind: HashMap<(TableId, ShardId), LagMeasurements>,
-    told: HashMap<TableId, String>,
+    reported: HashMap<TableId, String>,
 }
 
 impl Lags {
@@ -99,7 +99,7 @@ impl Lags {
         }
         self.behind = behind;
         // If a view no longer has workers on this node, set its lag to 0.
-        self.told.retain(|view, name| {
+        self.reported.retain(|view, name| {
             let stays = lags.contains_key(view);
             if !stays {
                 ::metrics::gauge!(metrics::VIEW_LAG, "view" => name.clone()).set(0.0);
@@ -123,7 +123,7 @@ impl Lags {
     /// Notes the name under which a view's lag is reported. Returns the former name if it differs: a view that replaces
     /// another one is built under a temporary name.
     fn rename(&mut self, view: TableId, name: &str) -> Option<String> {
-        self.told.insert(view, name.to_owned()).filter(|former| former != name)
+        self.reported.insert(view, name.to_owned()).filter(|former| former != name)
     }
 }
 
@@ -157,7 +157,7 @@ mod tests {
         assert_eq!(lags.rename(TableId(7), "orders_by_user.next"), None);
         assert_eq!(lags.rename(TableId(7), "orders_by_user"), Some("orders_by_user.next".to_owned()));
         assert_eq!(lags.rename(TableId(7), "orders_by_user"), None);
-        assert_eq!(lags.told[&TableId(7)], "orders_by_user");
+        assert_eq!(lags.reported[&TableId(7)], "orders_by_user");
     }
 
     #[test]

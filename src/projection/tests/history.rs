@@ -103,8 +103,8 @@ fn groups(base: &Base) -> Vec<(String, String)> {
         let state = state.map_or("null".to_owned(), |state| format!("\"{state}\""));
         let plain = tag.replace("%2F", "/").replace("%7B", "{").replace("%7D", "}");
         let (largest, least) = (shown(numbers().max()), shown(numbers().min()));
-        let told = format!(r#""largest":{largest},"total":{total},"least":{least},"state":{state}"#);
-        (format!("{{{tag}}}"), format!(r#"{{"user":"{plain}",{told}}}"#))
+        let expected = format!(r#""largest":{largest},"total":{total},"least":{least},"state":{state}"#);
+        (format!("{{{tag}}}"), format!(r#"{{"user":"{plain}",{expected}}}"#))
     };
     by_tag(base, |source, order| source == 1 || !order.test).into_iter().map(row).collect()
 }
@@ -247,8 +247,8 @@ fn damaged_rows_are_skipped_when_an_aggregate_row_is_computed() {
         }
     }
     put(&mut view, b"c", 4);
-    let told = r#"{"user":"1","largest":4,"total":12,"least":3,"state":null}"#;
-    assert_eq!(view.shown(), [("{1}".to_owned(), told.to_owned())]);
+    let expected = r#"{"user":"1","largest":4,"total":12,"least":3,"state":null}"#;
+    assert_eq!(view.shown(), [("{1}".to_owned(), expected.to_owned())]);
     // Invalid totals restart at zero.
     view.0.insert(Bytes::from_static(b"{1}\x01t"), Bytes::from_static(b"many"));
     put(&mut view, b"d", 9);

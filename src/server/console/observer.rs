@@ -180,7 +180,7 @@ impl Observer {
                 // A shared answer may be older than the change.
                 self.survey.lock().await.1 = None;
                 self.survey().await;
-                sleep(PAUSE_PER_NODE * signs.heard.len() as u32).await;
+                sleep(PAUSE_PER_NODE * signs.alive.len() as u32).await;
                 surveyed = Some(signs);
             }
         }
@@ -191,7 +191,7 @@ impl Observer {
 #[derive(PartialEq, Eq)]
 struct Signs {
     revision: Timestamp,
-    heard: Vec<bool>,
+    alive: Vec<bool>,
     leaders: Vec<Option<NodeId>>,
     slow_disk: bool,
 }
@@ -201,7 +201,7 @@ impl Signs {
         let directory = node.directory();
         Signs {
             revision: directory.revision(),
-            heard: directory.nodes().map(|row| node.member().hears(row.id)).collect(),
+            alive: directory.nodes().map(|row| node.member().is_alive(row.id)).collect(),
             leaders: node.replicas().of_tables().iter().map(|shard| shard.leader().map(|(_, node)| node)).collect(),
             slow_disk: node.monitor().slow_disk().is_some(),
         }

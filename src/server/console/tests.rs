@@ -36,7 +36,7 @@ impl Film {
 }
 
 #[test]
-fn a_failover_is_told_step_by_step() {
+fn a_failover_is_reported_step_by_step() {
     let mut film = Film::default();
     assert!(film.next(1, status(&[1, 2, 3], Some(1), 0)).is_empty());
     assert_eq!(

@@ -431,9 +431,9 @@ mod tests {
         let (grpc, channel) = open(testing::echo_door()).await;
         let mut stranger = TcpStream::connect(grpc.address()).await.expect("it listens");
         stranger.write_all(b"GET /metrics HTTP/1.1\r\nhost: x\r\n\r\n").await.expect("it reads");
-        let mut told = String::new();
-        stranger.read_to_string(&mut told).await.expect("text");
-        assert!(told.starts_with("HTTP/1.1 400 "), "{told}");
+        let mut received = String::new();
+        stranger.read_to_string(&mut received).await.expect("text");
+        assert!(received.starts_with("HTTP/1.1 400 "), "{received}");
         // This connection starts correctly and then sends garbage.
         let mut garbler = TcpStream::connect(grpc.address()).await.expect("it listens");
         garbler.write_all(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n").await.expect("it reads");

@@ -54,7 +54,7 @@ mod tests {
             for (name, value) in headers {
                 metadata.insert(*name, value.parse().expect("ASCII"));
             }
-            Importance::of(&metadata).map(|told| told.rank(&edge, Class::Normal))
+            Importance::of(&metadata).map(|importance| importance.rank(&edge, Class::Normal))
         };
         assert_eq!(of(&[]).expect("valid").class(), Class::Normal);
         assert_ne!(of(&[]), of(&[]), "calls without a user get different ranks");

@@ -309,8 +309,8 @@ mod tests {
     #[tokio::test]
     async fn only_http2_connections_are_accepted() {
         let (address, _connections, _closing, mut incoming) = port().await;
-        let told = say(address, b"GET / HTTP/1.1\r\nhost: x\r\n\r\n").await;
-        assert!(told.starts_with("HTTP/1.1 400 ") && told.ends_with(NOT_HTTP1), "{told}");
+        let received = say(address, b"GET / HTTP/1.1\r\nhost: x\r\n\r\n").await;
+        assert!(received.starts_with("HTTP/1.1 400 ") && received.ends_with(NOT_HTTP1), "{received}");
         assert_eq!(say(address, b"\x16\x03\x01\x02\x00").await, "");
         assert_eq!(say(address, &[0xff; 4096]).await, "");
         drop(TcpStream::connect(address).await.expect("it listens"));

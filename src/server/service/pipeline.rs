@@ -90,7 +90,7 @@ where
         active: false,
         following: false,
         has_news: true,
-        rules_told: 0,
+        rules_sent: 0,
         flushing: false,
         stopping: Stop::Awaited(stopping),
         failure: None,
@@ -261,7 +261,7 @@ struct Pipeline<S, F, Fut> {
     /// Whether the rules may be newer than those that the client knows.
     has_news: bool,
     /// The revision of the rules that the client knows.
-    rules_told: u64,
+    rules_sent: u64,
     /// Whether the next poll must let the connection send the last message.
     flushing: bool,
     /// The address of the client.
@@ -328,10 +328,10 @@ where
             permit.inspect(|_| ())?;
         }
         let revision = *rules.changes().borrow();
-        if revision == self.rules_told {
+        if revision == self.rules_sent {
             return None;
         }
-        self.rules_told = revision;
+        self.rules_sent = revision;
         Some((&*rules.known()).into())
     }
 
@@ -608,9 +608,9 @@ mod tests {
         sender.unbounded_send(message((0..calls).map(|id| get(id, "slow")).collect())).expect("open");
         let mut windows = vec![Window::FIRST as u32];
         while windows.last() < Some(&(2 * calls as u32)) {
-            let told = stream.next().await.expect("open").expect("no failure");
-            assert!(told.answers.is_empty() && Some(&told.window) > windows.last(), "{told:?}");
-            windows.push(told.window);
+            let received = stream.next().await.expect("open").expect("no failure");
+            assert!(received.answers.is_empty() && Some(&received.window) > windows.last(), "{received:?}");
+            windows.push(received.window);
         }
     }
 
@@ -629,8 +629,8 @@ mod tests {
             runtime::sleep(Duration::from_millis(100)).await;
         }
         gate.open();
-        let told = stream.next().await.expect("open").expect("no failure");
-        assert!((told.window as usize) < Window::FIRST / 4, "{told:?}");
+        let received = stream.next().await.expect("open").expect("no failure");
+        assert!((received.window as usize) < Window::FIRST / 4, "{received:?}");
     }
 
     #[tokio::test]

@@ -110,9 +110,9 @@ impl<'a, 'b> Rows<'a, 'b> {
     /// Saves a storage error for the caller, because a storage error must stop the replica, not only fail the command.
     fn found<T>(&self, found: storage::Result<T>) -> Result<T> {
         found.map_err(|error| {
-            let told = Error::internal("a row of the view cannot be read");
+            let reported = Error::internal("a row of the view cannot be read");
             *self.failed.borrow_mut() = Some(error);
-            told
+            reported
         })
     }
 

@@ -133,17 +133,17 @@ fn the_changes_of_one_key_may_be_spread_over_several_pages() {
     let limits = PageLimits { changes_max: 64, bytes_max: 2_000 };
     let (start, mut before) = (encoded(b""), encoded(b"\xff"));
     let interval = Interval { after: Timestamp(300), upto: Timestamp(900) };
-    let mut told = Vec::new();
+    let mut received = Vec::new();
     loop {
         let page = changes::page(&*memory, (&start, &before), interval, true, limits).unwrap();
         assert!(page.changes.len() <= 10, "two versions of a hundred bytes and a key each");
-        told.extend(page.changes);
+        received.extend(page.changes);
         let Some(next) = page.next else { break };
         before = next;
     }
-    let times: Vec<u64> = told.iter().map(|change| change.version.timestamp.0).collect();
+    let times: Vec<u64> = received.iter().map(|change| change.version.timestamp.0).collect();
     assert_eq!(times, (301..=900).collect::<Vec<u64>>());
-    for change in &told {
+    for change in &received {
         let replaced = change.replaced.as_ref().expect("the history has it");
         assert_eq!(replaced.timestamp, change.version.timestamp.previous());
     }

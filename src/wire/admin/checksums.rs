@@ -41,15 +41,16 @@ pub struct ChecksumReport {
 impl From<ChecksumReport> for v1::ChecksumResponse {
     fn from(report: ChecksumReport) -> v1::ChecksumResponse {
         let replicas = report.replicas.into_iter().map(|replica| {
-            let told = v1::ReplicaChecksum { replica: replica.replica.0, node: replica.node.0, ..Default::default() };
+            let message =
+                v1::ReplicaChecksum { replica: replica.replica.0, node: replica.node.0, ..Default::default() };
             match replica.content {
                 Ok(content) => v1::ReplicaChecksum {
                     applied: content.applied,
                     checksum: content.checksum,
                     versions: content.versions,
-                    ..told
+                    ..message
                 },
-                Err(error) => v1::ReplicaChecksum { failure: Some(to_failure(&error)), ..told },
+                Err(error) => v1::ReplicaChecksum { failure: Some(to_failure(&error)), ..message },
             }
         });
         v1::ChecksumResponse { shard: report.shard.0, equal: report.equal, replicas: replicas.collect() }

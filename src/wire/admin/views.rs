@@ -375,9 +375,9 @@ mod tests {
             ready: true,
             ..routing_view_descriptor()
         });
-        let told = TableDetails::try_from(v1::TableInfo::from(table.clone())).expect("decodes");
+        let decoded = TableDetails::try_from(v1::TableInfo::from(table.clone())).expect("decodes");
         assert_eq!(
-            told.table.view,
+            decoded.table.view,
             Some(routing_view_descriptor()),
             "clients that only route do not get the definition"
         );

@@ -37,15 +37,15 @@ impl Shim {
         Some(Shim { control })
     }
 
-    fn tell(&self, at: u64, value: &[u8]) {
+    fn write_at(&self, at: u64, value: &[u8]) {
         let mut file = OpenOptions::new().write(true).open(&self.control).expect("the control file is there");
         file.seek(SeekFrom::Start(at)).and_then(|_| file.write_all(value)).expect("written");
     }
 
     /// Fails the next sync of a file whose path matches this shell pattern.
     pub fn fail_sync_of(&self, pattern: &str) {
-        self.tell(Shim::FAILING_PATHS_AT, format!("{pattern}\0").as_bytes());
-        self.tell(Shim::SYNCS_TO_FAIL_AT, &1_u32.to_ne_bytes());
+        self.write_at(Shim::FAILING_PATHS_AT, format!("{pattern}\0").as_bytes());
+        self.write_at(Shim::SYNCS_TO_FAIL_AT, &1_u32.to_ne_bytes());
     }
 
     /// Whether the sync that [`Shim::fail_sync_of`] has selected has failed.
@@ -57,11 +57,11 @@ impl Shim {
     /// Delays every sync by this much.
     pub fn delay_syncs(&self, longer: Duration) {
         let ms = u32::try_from(longer.as_millis()).expect("seconds");
-        self.tell(Shim::DELAY_AT, &ms.to_ne_bytes());
+        self.write_at(Shim::DELAY_AT, &ms.to_ne_bytes());
     }
 
     /// Sets the node's wall clock this many hours ahead of the machine's.
     pub fn shift_clock(&self, hours: i64) {
-        self.tell(Shim::CLOCK_OFFSET_AT, &(hours * 3_600_000_000_000).to_ne_bytes());
+        self.write_at(Shim::CLOCK_OFFSET_AT, &(hours * 3_600_000_000_000).to_ne_bytes());
     }
 }

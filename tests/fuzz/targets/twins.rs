@@ -363,7 +363,7 @@ impl Twins {
             Step::Reopen => {
                 if self.snapshots.is_empty() {
                     self.store.open();
-                    self.tell_horizon();
+                    self.set_horizon();
                 }
             }
         }
@@ -541,12 +541,12 @@ impl Twins {
             return;
         }
         self.horizon = horizon;
-        self.tell_horizon();
+        self.set_horizon();
         let (start, end) = self.layout.table_range();
         self.each(|engine| engine.compact(&start, &end).expect("a compaction works"));
     }
 
-    fn tell_horizon(&self) {
+    fn set_horizon(&self) {
         if self.horizon > Timestamp::ZERO {
             let (start, end) = self.layout.table_range();
             self.each(|engine| engine.horizons().set(&start, &end, self.horizon, 0));

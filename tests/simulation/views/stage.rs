@@ -221,8 +221,8 @@ fn unsettled(cluster: &Cluster, wanted: &BTreeMap<&str, Wanted>, report: &Report
                 let wanted: naive::Rows = wanted.map(|(key, value)| (key.clone(), value.clone())).collect();
                 let stored = invariants::rows(&**member.engine(), &entry.layout, &state.start, &state.end);
                 if stored != wanted {
-                    let told = naive::difference(&stored, &wanted);
-                    return Some(format!("node {}, {} of {name}: {told}", member.id, shard.id()));
+                    let difference = naive::difference(&stored, &wanted);
+                    return Some(format!("node {}, {} of {name}: {difference}", member.id, shard.id()));
                 }
                 compared += wanted.len();
             }
@@ -276,8 +276,8 @@ pub async fn settle(
     book: &ClerkHistory,
     report: &Report,
 ) -> Result<(), String> {
-    let (asking, asked, told) = (client.clone(), plan.clone(), report.clone());
-    let versions = scope.spawn(async move { versions_in_the_end(&asking, &asked, &told).await });
+    let (asking, asked, task_report) = (client.clone(), plan.clone(), report.clone());
+    let versions = scope.spawn(async move { versions_in_the_end(&asking, &asked, &task_report).await });
     let versions = versions.await.map_err(|error| error.to_string())??;
     let wanted = wanted(&versions);
     let until = report.micros() + u64::try_from(SETTLED_WITHIN.as_micros()).expect("small");
@@ -293,8 +293,8 @@ pub async fn settle(
             return Ok(());
         }
     }
-    let (asking, asked, told) = (client.clone(), plan.clone(), report.clone());
-    let agreed = scope.spawn(async move { agree(&asking, &asked, &wanted, &told).await });
+    let (asking, asked, task_report) = (client.clone(), plan.clone(), report.clone());
+    let agreed = scope.spawn(async move { agree(&asking, &asked, &wanted, &task_report).await });
     agreed.await.map_err(|error| error.to_string())??;
     report.event(format_args!("judging {} reads of views by {} orders", book.looks.len(), book.writes.len()));
     judge::judge(book, &versions, report)

@@ -62,7 +62,7 @@ pub fn check(history: &History, windows: &Windows) -> Verdict {
         }
     }
     let end = history.oks("versions").filter_map(|(_, list)| list.end).max();
-    let (mut told, mut resumed, mut trimmed, mut ages, mut doubts) = (0, 0, 0, Vec::new(), Vec::new());
+    let (mut sent, mut resumed, mut trimmed, mut ages, mut doubts) = (0, 0, 0, Vec::new(), Vec::new());
     for (name, places) in &followers {
         let mut left = EACH_MAX;
         let mut found = |what: String, key: &str, operations: Vec<usize>| {
@@ -83,7 +83,7 @@ pub fn check(history: &History, windows: &Windows) -> Verdict {
         for operation in places.iter().map(|&place| &history.operations[place]) {
             trimmed += usize::from(operation.text("error") == Some("CURSOR_TRIMMED"));
             if is_page(operation) && operation.is_ok() {
-                told += rows(operation).count();
+                sent += rows(operation).count();
                 resumed += usize::from(operation.f == "resume");
                 ages.extend(operation.number("age_us"));
             }
@@ -92,7 +92,7 @@ pub fn check(history: &History, windows: &Windows) -> Verdict {
     if !findings.is_empty() {
         return Verdict::Invalid { findings };
     }
-    if told == 0 || ages.is_empty() {
+    if sent == 0 || ages.is_empty() {
         doubts.push("no follower received a change, or no page stated its age".into());
     }
     if !doubts.is_empty() {
@@ -102,7 +102,7 @@ pub fn check(history: &History, windows: &Windows) -> Verdict {
     let (half, most) = (ages[ages.len() / 2] / 1_000, ages[ages.len() * 99 / 100] / 1_000);
     let (versions, count) = (truth.count(), followers.len());
     let summary = format!(
-        "{told} changes of {versions} versions sent to {count} followers; {resumed} resumed, {trimmed} came too late; \
+        "{sent} changes of {versions} versions sent to {count} followers; {resumed} resumed, {trimmed} came too late; \
          {} pages with a known age (median {half} ms, p99 {most} ms)",
         ages.len()
     );

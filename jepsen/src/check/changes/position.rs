@@ -61,8 +61,8 @@ impl<'a> Positions<'a> {
             found(what, key, vec![missed.place, page]);
         }
         match position.last {
-            Some((last, told, by)) => {
-                let replaced = if told.is_null() { Value::Null } else { json!([last, told]) };
+            Some((last, last_value, by)) => {
+                let replaced = if last_value.is_null() { Value::Null } else { json!([last, last_value]) };
                 if *previous != replaced {
                     let what =
                         format!("version {version} replaced {replaced}, but the page says that it replaced {previous}");

@@ -37,7 +37,7 @@ fn begin(at_ms: u64) -> Line {
     page("begin", "l:a", json!([]), at_ms, 1)
 }
 
-fn told(rows: Value, at_ms: u64) -> Line {
+fn received(rows: Value, at_ms: u64) -> Line {
     // The stated age reaches back to the start of the follower, so the page may lack every later write.
     page("page", "l:a", rows, at_ms, at_ms - 6)
 }
@@ -112,7 +112,7 @@ fn the_checker_reports_each_violation_with_the_operations_that_prove_it() {
         lines
     };
     let bad: Vec<(&str, Vec<Line>, Vec<usize>)> = vec![
-        ("a gap", and(both(), vec![told(json!([["lx", 12, 2, [11, 1]]]), 20)]), vec![1, 3]),
+        ("a gap", and(both(), vec![received(json!([["lx", 12, 2, [11, 1]]]), 20)]), vec![1, 3]),
         (
             "a gap at a write of unknown outcome that only a list shows",
             vec![
@@ -121,7 +121,7 @@ fn the_checker_reports_each_violation_with_the_operations_that_prove_it() {
                 lost(put("lx", 3, 0, 14)),
                 put("lx", 2, 13, 16),
                 list("lx", json!([[13, 2], [12, 3], [11, 1]]), 18),
-                told(json!([["lx", 11, 1, null], ["lx", 13, 2, [11, 1]]]), 20),
+                received(json!([["lx", 11, 1, null], ["lx", 13, 2, [11, 1]]]), 20),
             ],
             vec![4, 5],
         ),
@@ -132,7 +132,7 @@ fn the_checker_reports_each_violation_with_the_operations_that_prove_it() {
                 one(),
                 delete("lx", 12, 12),
                 put("lx", 2, 13, 14),
-                told(json!([["lx", 11, 1, null], ["lx", 13, 2, [11, 1]]]), 20),
+                received(json!([["lx", 11, 1, null], ["lx", 13, 2, [11, 1]]]), 20),
             ],
             vec![2, 4],
         ),
@@ -143,17 +143,17 @@ fn the_checker_reports_each_violation_with_the_operations_that_prove_it() {
         ),
         (
             "a gap before the cursor was trimmed",
-            and(both(), vec![told(json!([["lx", 12, 2, [11, 1]]]), 20), too_late("l:a", 22), begin(24)]),
+            and(both(), vec![received(json!([["lx", 12, 2, [11, 1]]]), 20), too_late("l:a", 22), begin(24)]),
             vec![1, 3],
         ),
         (
             "a gap after a start of unknown age",
-            vec![unproven("begin", "l:a", json!([]), 5), one(), two(), told(json!([["lx", 12, 2, [11, 1]]]), 20)],
+            vec![unproven("begin", "l:a", json!([]), 5), one(), two(), received(json!([["lx", 12, 2, [11, 1]]]), 20)],
             vec![1, 3],
         ),
         (
             "received twice",
-            and(both(), vec![told(json!([["lx", 11, 1, null]]), 20), told(json!([["lx", 11, 1, null]]), 22)]),
+            and(both(), vec![received(json!([["lx", 11, 1, null]]), 20), received(json!([["lx", 11, 1, null]]), 22)]),
             vec![3, 4],
         ),
         (
@@ -161,8 +161,8 @@ fn the_checker_reports_each_violation_with_the_operations_that_prove_it() {
             and(
                 both(),
                 vec![
-                    told(json!([["lx", 11, 1, null], ["lx", 12, 2, [11, 1]]]), 20),
-                    told(json!([["lx", 11, 1, null]]), 22),
+                    received(json!([["lx", 11, 1, null], ["lx", 12, 2, [11, 1]]]), 20),
+                    received(json!([["lx", 11, 1, null]]), 22),
                 ],
             ),
             vec![3, 4],
@@ -182,43 +182,43 @@ fn the_checker_reports_each_violation_with_the_operations_that_prove_it() {
             ],
             vec![2, 3],
         ),
-        ("never written", vec![begin(5), told(json!([["lx", 11, 7, null]]), 20)], vec![1]),
+        ("never written", vec![begin(5), received(json!([["lx", 11, 7, null]]), 20)], vec![1]),
         (
             "never deleted",
-            vec![begin(5), one(), told(json!([["lx", 11, 1, null], ["lx", 12, null, [11, 1]]]), 20)],
+            vec![begin(5), one(), received(json!([["lx", 11, 1, null], ["lx", 12, null, [11, 1]]]), 20)],
             vec![2],
         ),
         (
             "its write had failed",
-            vec![begin(5), one().fail("NO_QUORUM"), told(json!([["lx", 11, 1, null]]), 20)],
+            vec![begin(5), one().fail("NO_QUORUM"), received(json!([["lx", 11, 1, null]]), 20)],
             vec![1, 2],
         ),
-        ("before it was written", vec![begin(5), told(json!([["lx", 11, 1, null]]), 8), lost(one())], vec![2, 1]),
-        ("as another version", vec![begin(5), one(), told(json!([["lx", 14, 1, null]]), 20)], vec![1, 2]),
+        ("before it was written", vec![begin(5), received(json!([["lx", 11, 1, null]]), 8), lost(one())], vec![2, 1]),
+        ("as another version", vec![begin(5), one(), received(json!([["lx", 14, 1, null]]), 20)], vec![1, 2]),
         (
             "one value as two versions",
-            vec![begin(5), lost(one()), told(json!([["lx", 11, 1, null], ["lx", 12, 1, [11, 1]]]), 20)],
+            vec![begin(5), lost(one()), received(json!([["lx", 11, 1, null], ["lx", 12, 1, [11, 1]]]), 20)],
             vec![2, 2],
         ),
-        ("another value", and(both(), vec![told(json!([["lx", 11, 2, null]]), 20)]), vec![1, 3]),
+        ("another value", and(both(), vec![received(json!([["lx", 11, 2, null]]), 20)]), vec![1, 3]),
         (
             "a wrong replaced version",
-            and(both(), vec![told(json!([["lx", 11, 1, null], ["lx", 12, 2, [10, 5]]]), 20)]),
+            and(both(), vec![received(json!([["lx", 11, 1, null], ["lx", 12, 2, [10, 5]]]), 20)]),
             vec![3, 3],
         ),
         (
             "no replaced version",
-            and(both(), vec![told(json!([["lx", 11, 1, null], ["lx", 12, 2, null]]), 20)]),
+            and(both(), vec![received(json!([["lx", 11, 1, null], ["lx", 12, 2, null]]), 20)]),
             vec![3, 3],
         ),
         (
             "a replaced version that is too old",
-            vec![put("lx", 8, 2, 0), put("lx", 9, 4, 2), begin(5), one(), told(json!([["lx", 11, 1, [2, 8]]]), 20)],
+            vec![put("lx", 8, 2, 0), put("lx", 9, 4, 2), begin(5), one(), received(json!([["lx", 11, 1, [2, 8]]]), 20)],
             vec![1, 4],
         ),
         (
             "a wrong replaced value",
-            vec![put("lx", 9, 4, 0), begin(5), one(), told(json!([["lx", 11, 1, [4, 8]]]), 20)],
+            vec![put("lx", 9, 4, 0), begin(5), one(), received(json!([["lx", 11, 1, [4, 8]]]), 20)],
             vec![0, 3],
         ),
         (
@@ -227,7 +227,7 @@ fn the_checker_reports_each_violation_with_the_operations_that_prove_it() {
                 begin(5),
                 one(),
                 lost(two()),
-                told(json!([["lx", 11, 1, null], ["lx", 12, 2, [11, 1]]]), 20),
+                received(json!([["lx", 11, 1, null], ["lx", 12, 2, [11, 1]]]), 20),
                 list("lx", json!([[11, 1]]), 30),
             ],
             vec![3, 4],
@@ -237,13 +237,13 @@ fn the_checker_reports_each_violation_with_the_operations_that_prove_it() {
             and(
                 both(),
                 vec![
-                    told(json!([["lx", 11, 1, null]]), 20).extra("committed", false),
+                    received(json!([["lx", 11, 1, null]]), 20).extra("committed", false),
                     page("resume", "l:a", json!([["lx", 12, 2, [11, 1]]]), 22, 16),
                 ],
             ),
             vec![1, 4],
         ),
-        ("of another table", vec![begin(5), put("sx", 1, 11, 10), told(json!([["sx", 11, 1, null]]), 20)], vec![2]),
+        ("of another table", vec![begin(5), put("sx", 1, 11, 10), received(json!([["sx", 11, 1, null]]), 20)], vec![2]),
         (
             "a trimmed cursor, although the follower had kept up",
             vec![
@@ -290,8 +290,8 @@ fn a_copy_built_from_the_change_stream_must_equal_the_table() {
             put("lx", 1, 11, 10),
             delete("ly", 12, 12),
             put("lx", 2, 13, 14),
-            told(json!([["lx", 11, 1, [4, 9]], ["ly", 12, null, [5, 8]]]), 20),
-            told(json!([["lx", 13, 2, [11, 1]]]), 22).extra("committed", false),
+            received(json!([["lx", 11, 1, [4, 9]], ["ly", 12, null, [5, 8]]]), 20),
+            received(json!([["lx", 13, 2, [11, 1]]]), 22).extra("committed", false),
             page("resume", "l:a", json!([["lx", 13, 2, [11, 1]]]), 24, 1),
             list("lx", json!([[13, 2], [11, 1]]), 30),
             list("ly", json!([[12, null], [5, 8]]), 32),
@@ -315,9 +315,9 @@ fn a_copy_built_from_the_change_stream_must_equal_the_table() {
 
 #[test]
 fn a_change_stream_that_is_empty_or_ends_early_gets_the_verdict_unknown() {
-    let told = || vec![begin(5), put("lx", 1, 11, 10), page("page", "l:a", json!([["lx", 11, 1, null]]), 20, 1)];
-    assert!(judged(&told()).is_valid());
-    let mut lines = told();
+    let received = || vec![begin(5), put("lx", 1, 11, 10), page("page", "l:a", json!([["lx", 11, 1, null]]), 20, 1)];
+    assert!(judged(&received()).is_valid());
+    let mut lines = received();
     lines.push(list("lx", json!([[11, 1]]), 30));
     assert!(matches!(judged(&lines), Verdict::Unknown { .. }));
     assert!(matches!(judged(&[begin(5), put("lx", 1, 11, 10)]), Verdict::Unknown { .. }));

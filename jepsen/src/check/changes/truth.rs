@@ -73,31 +73,33 @@ impl<'a> Truth<'a> {
     pub fn of(history: &'a History, found: Found<'_>) -> Truth<'a> {
         let mut all = BTreeMap::new();
         let mut contradicted = HashSet::new();
-        let mut tell = |key: &'a str, told: Version<'a>| {
+        let mut record = |key: &'a str, shown: Version<'a>| {
             let known =
-                all.entry(key).or_insert_with(BTreeMap::new).entry(told.version).or_insert_with(|| told.clone());
-            if known.value != told.value && contradicted.insert((key, told.version)) {
-                let what = format!("version {} has two values: {} and {}", told.version, known.value, told.value);
-                found(what, key, vec![known.place, told.place]);
+                all.entry(key).or_insert_with(BTreeMap::new).entry(shown.version).or_insert_with(|| shown.clone());
+            if known.value != shown.value && contradicted.insert((key, shown.version)) {
+                let what = format!("version {} has two values: {} and {}", shown.version, known.value, shown.value);
+                found(what, key, vec![known.place, shown.place]);
             }
-            known.seen = known.seen.min(told.seen);
-            known.certain |= told.certain;
+            known.seen = known.seen.min(shown.seen);
+            known.certain |= shown.certain;
         };
         // The writes come first, so that findings name the write of a version and not a read.
         for (place, operation) in history.operations.iter().enumerate().filter(|(_, operation)| operation.is_ok()) {
             let (Some(version), Some(seen)) = (operation.version(), operation.end) else { continue };
             for (key, value) in written(operation) {
                 let (start, certain) = (Some(operation.start), !value.is_null());
-                tell(key, Version { version, value, start, seen, place, certain });
+                record(key, Version { version, value, start, seen, place, certain });
             }
         }
         for (place, operation) in history.operations.iter().enumerate().filter(|(_, operation)| operation.is_ok()) {
             let Some(seen) = operation.end else { continue };
-            let told = |version, value| Version { version, value, start: None, seen, place, certain: true };
+            let shown = |version, value| Version { version, value, start: None, seen, place, certain: true };
             if is_page(operation) {
-                rows(operation).for_each(|(key, version, value)| tell(key, told(version, value)));
+                rows(operation).for_each(|(key, version, value)| record(key, shown(version, value)));
             } else if operation.f == "versions" {
-                listed(operation).into_iter().for_each(|(version, value)| tell(&operation.key, told(version, value)));
+                listed(operation)
+                    .into_iter()
+                    .for_each(|(version, value)| record(&operation.key, shown(version, value)));
             }
         }
         let written = Written::of(history);
@@ -192,29 +194,29 @@ impl<'a> Written<'a> {
             if version.start.is_some() {
                 continue;
             }
-            let told = format!("an answer shows version {number} with value {value}");
+            let shown = format!("an answer shows version {number} with value {value}");
             if value.is_null() {
                 let mut deletes = self.deletes.get(key).into_iter().flatten().map(|&at| &history.operations[at]);
                 if !deletes.any(|delete| delete.outcome == Kind::Info && delete.start <= version.seen) {
-                    found(format!("{told}, but no client deleted the key"), key, vec![place]);
+                    found(format!("{shown}, but no client deleted the key"), key, vec![place]);
                 }
                 continue;
             }
             let Some(&by) = self.puts.get(&(key, value)) else {
-                found(format!("{told}, but no client wrote it"), key, vec![place]);
+                found(format!("{shown}, but no client wrote it"), key, vec![place]);
                 continue;
             };
             let write = &history.operations[by];
             if write.outcome == Kind::Fail {
-                found(format!("{told}, but its write had failed definitely"), key, vec![by, place]);
+                found(format!("{shown}, but its write had failed definitely"), key, vec![by, place]);
             } else if write.is_ok() {
                 found(
-                    format!("{told}, but its write was acknowledged as version {:?}", write.version()),
+                    format!("{shown}, but its write was acknowledged as version {:?}", write.version()),
                     key,
                     vec![by, place],
                 );
             } else if write.start > version.seen {
-                found(format!("{told}, but its write began only later"), key, vec![by, place]);
+                found(format!("{shown}, but its write began only later"), key, vec![by, place]);
             } else {
                 version.start = Some(write.start);
             }

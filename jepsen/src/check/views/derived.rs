@@ -49,13 +49,13 @@ pub fn is_key_of(row: &str, user: &str, key: &str) -> bool {
 pub fn check(history: &History, truth: &Truth<'_>, found: Found<'_>) -> usize {
     let last: BTreeMap<&str, Document<'_>> =
         truth.rows.iter().filter_map(|(key, row)| Some((*key, row.versions.last()?.document?))).collect();
-    let mut as_told = 0;
+    let mut matching = 0;
     for (place, read) in history.oks("final") {
         let rows = rows_of(&read.output);
         let expected = expected(&read.key, &last);
         let shown = if read.key == BY_USER { lists(&rows) } else { plain(&rows) };
         if shown == expected && rows.len() == expected.values().map(Vec::len).sum::<usize>() {
-            as_told += rows.len();
+            matching += rows.len();
             continue;
         }
         let mut keys: Vec<&String> = expected.keys().chain(shown.keys()).collect();
@@ -80,13 +80,13 @@ pub fn check(history: &History, truth: &Truth<'_>, found: Found<'_>) -> usize {
     let bad = last.values().filter(|document| document.is_bad()).count() as u64;
     for (place, compared) in history.oks("verify").filter(|(_, compared)| compared.number("quiet").is_some()) {
         let expected = if compared.key == MERGED { 0 } else { bad };
-        let told = compared.output["unfit"].as_u64();
-        if told != Some(expected) {
-            let what = format!("a comparison counted {told:?} bad documents instead of {expected}");
+        let reported = compared.output["unfit"].as_u64();
+        if reported != Some(expected) {
+            let what = format!("a comparison counted {reported:?} bad documents instead of {expected}");
             found(what, &compared.key, vec![place]);
         }
     }
-    as_told
+    matching
 }
 
 /// The rows by key. Two rows with the same key are both in the list of that key.

@@ -188,8 +188,8 @@ impl<'a> Judge<'_, 'a> {
     /// had the document.
     fn shown(&mut self, document: &Value, found: Found<'_>) -> Option<(&'a str, u64)> {
         self.seen.rows += 1;
-        let told = Document::of(document);
-        let wanted = told.and_then(|told| Some((told.serial, self.truth.wanted.get(&told.serial)?)));
+        let parsed = Document::of(document);
+        let wanted = parsed.and_then(|parsed| Some((parsed.serial, self.truth.wanted.get(&parsed.serial)?)));
         let Some((serial, &(key, writer))) = wanted else {
             found(format!("a view shows {document}, but no client wrote it"), &self.read.key, vec![self.place]);
             return None;
@@ -234,8 +234,8 @@ impl<'a> Judge<'_, 'a> {
         let mut shown = BTreeMap::new();
         for (row_key, document) in &rows {
             let Some((key, serial)) = self.shown(document, found) else { continue };
-            let told = Document { serial, whole: document };
-            if !told.is_listed(user) {
+            let parsed = Document { serial, whole: document };
+            if !parsed.is_listed(user) {
                 found(
                     format!("the list of {user} shows {document}, which does not belong there"),
                     key,
@@ -297,7 +297,7 @@ impl<'a> Judge<'_, 'a> {
 
     fn sum(&mut self, found: Found<'_>) {
         let user = self.read.key.as_str();
-        let told = |field: &str| self.read.output.get(field).and_then(Value::as_u64).unwrap_or(0);
+        let reported = |field: &str| self.read.output.get(field).and_then(Value::as_u64).unwrap_or(0);
         let (mut counts, mut sums, mut newest) = ((0, 0), (0, 0), (0, 0));
         for (_, row) in self.truth.rows.iter().filter(|(key, _)| !is_note(key)) {
             let (mut least, mut most) = (u64::MAX, 0);
@@ -312,10 +312,11 @@ impl<'a> Judge<'_, 'a> {
         }
         self.seen.rows += 1;
         for (what, (least, most)) in [("orders", counts), ("amount", sums), ("newest", newest)] {
-            let told = told(what);
-            if told < least || told > most {
-                let text =
-                    format!("the view of sums shows `{what}` as {told}, but the sources allow only {least} to {most}");
+            let reported = reported(what);
+            if reported < least || reported > most {
+                let text = format!(
+                    "the view of sums shows `{what}` as {reported}, but the sources allow only {least} to {most}"
+                );
                 found(text, user, vec![self.place]);
             }
         }
@@ -341,30 +342,31 @@ fn check_states(history: &History, found: Found<'_>) {
         }
     }
     let mut ready: BTreeMap<&str, (u64, usize)> = BTreeMap::new();
-    let mut told: Vec<(usize, &Operation)> = history.oks("describe").collect();
-    told.sort_by_key(|(_, told)| told.start);
-    for (place, told) in told {
-        let state = told.output.get("state").and_then(Value::as_str).unwrap_or_default();
+    let mut described: Vec<(usize, &Operation)> = history.oks("describe").collect();
+    described.sort_by_key(|(_, described)| described.start);
+    for (place, described) in described {
+        let state = described.output.get("state").and_then(Value::as_str).unwrap_or_default();
         match state {
             "READY" => {
-                let first = ready.entry(&told.key).or_insert((u64::MAX, place));
-                if let Some(end) = told.end.filter(|end| *end < first.0) {
+                let first = ready.entry(&described.key).or_insert((u64::MAX, place));
+                if let Some(end) = described.end.filter(|end| *end < first.0) {
                     *first = (end, place);
                 }
             }
             "PAUSED" => {}
             // A node that was cut off may report an old state.
-            "BUILDING" if ready.get(told.key.as_str()).is_none_or(|(end, _)| told.start <= *end + CUT_OFF_NS) => {}
+            "BUILDING"
+                if ready.get(described.key.as_str()).is_none_or(|(end, _)| described.start <= *end + CUT_OFF_NS) => {}
             // A view may be rebuilt only if the history of its sources was trimmed. This never happens here, because a
             // run is shorter than their history window.
             _ => {
-                let before = ready.get(told.key.as_str()).map(|(_, place)| *place);
+                let before = ready.get(described.key.as_str()).map(|(_, place)| *place);
                 let operations = before.into_iter().chain([place]).collect();
                 found(
                     format!(
                         "a view has the state {state}, which is possible only if the history of its sources was trimmed"
                     ),
-                    &told.key,
+                    &described.key,
                     operations,
                 );
             }

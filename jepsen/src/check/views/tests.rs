@@ -43,8 +43,8 @@ fn list(user: &str, orders: &[Value], level: &str, start_ms: u64) -> Line {
 
 /// A comparison after the load that finds no difference.
 fn compared(view: &str, bad: u64) -> Line {
-    let told = json!({"rows": 3, "missing": 0, "invented": 0, "other": 0, "unfit": bad});
-    Line::new("verify", view, Value::Null).ok(told).extra("quiet", 1).at(952 * MS, 953 * MS)
+    let reported = json!({"rows": 3, "missing": 0, "invented": 0, "other": 0, "unfit": bad});
+    Line::new("verify", view, Value::Null).ok(reported).extra("quiet", 1).at(952 * MS, 953 * MS)
 }
 
 fn last(table: &str, rows: Value) -> Line {

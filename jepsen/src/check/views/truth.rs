@@ -80,11 +80,11 @@ impl<'a> Truth<'a> {
         let mut versions: BTreeMap<&'a str, BTreeMap<u64, Version<'a>>> = BTreeMap::new();
         for (place, operation) in history.operations.iter().enumerate() {
             for (key, document) in written(operation) {
-                let told = Document::of(document);
-                match told {
-                    Some(told) => {
-                        truth.wanted.insert(told.serial, (key, place));
-                        documents.insert(told.serial, document);
+                let parsed = Document::of(document);
+                match parsed {
+                    Some(parsed) => {
+                        truth.wanted.insert(parsed.serial, (key, place));
+                        documents.insert(parsed.serial, document);
                     }
                     None if operation.is_possible() => {
                         deleted.entry(key).or_insert((operation.start, place));
@@ -94,7 +94,7 @@ impl<'a> Truth<'a> {
                 let (Some(version), Some(end), true) = (operation.version(), operation.end, operation.is_ok()) else {
                     continue;
                 };
-                let made = Version { version, document: told, start: operation.start, place };
+                let made = Version { version, document: parsed, start: operation.start, place };
                 versions.entry(key).or_default().insert(version, made);
                 let row = truth.rows.entry(key).or_default();
                 let acknowledged = Acknowledged { end, version, place };

@@ -40,7 +40,7 @@ pub(super) async fn some(worker: &mut Worker, session: &Session, shared: &Shared
             let pending = worker.process.invoke_with("list", user, Value::Null, asked);
             let bounds = ScanBounds::Tag(encoded(user).into());
             match access.page(ScanRequest { bounds, level, rows_max: ROWS_MAX, ..ScanRequest::default() }).await {
-                Ok(page) => pending.ok_with(page.body.rows.iter().map(told).collect(), from(&page.header)),
+                Ok(page) => pending.ok_with(page.body.rows.iter().map(row_json).collect(), from(&page.header)),
                 Err(lost) => lose(pending, &lost),
             }
         }
@@ -92,7 +92,7 @@ fn document(value: &[u8]) -> Value {
     serde_json::from_slice(value).unwrap_or_else(|_| json!(String::from_utf8_lossy(value)))
 }
 
-fn told(row: &Row) -> Value {
+fn row_json(row: &Row) -> Value {
     json!([String::from_utf8_lossy(&row.key), row.value.as_deref().map(document)])
 }
 
@@ -108,7 +108,7 @@ pub(super) async fn whole(process: &mut Process, access: &Access, f: &'static st
                 return false;
             }
         };
-        rows.extend(page.body.rows.iter().map(told));
+        rows.extend(page.body.rows.iter().map(row_json));
         cursor = page.body.cursor;
         if cursor.is_none() {
             pending.ok(rows.into());

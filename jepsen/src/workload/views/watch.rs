@@ -71,10 +71,10 @@ fn refused(error: Error) -> Lost {
 async fn describe(process: &mut Process, admin: &Admin, view: &str) {
     let pending = process.invoke("describe", view, Value::Null);
     match admin.view(view).await {
-        Ok(told) => {
-            let lags = told.lags.into_iter().flatten();
+        Ok(reported) => {
+            let lags = reported.lags.into_iter().flatten();
             let lags: Vec<Value> = lags.map(|lag| json!({"table": lag.table, "building": lag.building})).collect();
-            pending.ok(json!({"state": told.state.as_str(), "lags": lags}));
+            pending.ok(json!({"state": reported.state.as_str(), "lags": lags}));
         }
         Err(error) => lose(pending, &refused(error)),
     }
@@ -88,11 +88,11 @@ async fn verify(process: &mut Process, admin: &Admin, view: &str, extra: Extra) 
             let samples: Vec<String> = samples
                 .map(|(key, difference)| format!("{} {}", difference.as_str(), String::from_utf8_lossy(key)))
                 .collect();
-            let told = json!({
+            let reported = json!({
                 "rows": found.rows, "missing": found.missing, "invented": found.invented, "other": found.other,
                 "unfit": found.unfit, "samples": samples,
             });
-            pending.ok(told);
+            pending.ok(reported);
             true
         }
         Err(error) => {

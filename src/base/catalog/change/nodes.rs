@@ -191,7 +191,7 @@ pub fn set_node_state(directory: &Directory, node: NodeId, state: NodeState) -> 
 }
 
 /// Removes a node that holds nothing but its replica of the catalog. If that replica was a voter, a learner of the
-/// catalog becomes a voter in its place, on a node that `hears` reports as alive. `None` if the node was removed
+/// catalog becomes a voter in its place, on a node that `is_alive` reports as alive. `None` if the node was removed
 /// already.
 ///
 /// Errors: `INVALID_REQUEST` if the node still has other replicas, or if no other voter of shard 0 is alive.
@@ -199,7 +199,7 @@ pub fn remove_node(
     directory: &Directory,
     node: NodeId,
     left_ms: u64,
-    hears: impl Fn(NodeId) -> bool,
+    is_alive: impl Fn(NodeId) -> bool,
 ) -> Result<Option<Write>> {
     if directory.node(node).is_none() && directory.left(node).is_some() {
         return Ok(None);
@@ -221,7 +221,7 @@ pub fn remove_node(
         )));
     }
     let mut draft = Draft::new(directory);
-    relieve_system_into(&mut draft, node, hears)?;
+    relieve_system_into(&mut draft, node, is_alive)?;
     draft.delete(&RowKey::Node(node));
     draft.put(&RowKey::Left(node), &LeftRow { incarnation: row.incarnation, left_ms });
     draft.finish().map(Some)

@@ -142,15 +142,19 @@ pub(super) fn system_replica_into(draft: &mut Draft<'_>, row: &NodeRow) -> Resul
 }
 
 /// Extends `draft` so that it removes a node's replica of shard 0, and promotes a learner to voter in its place.
-pub(super) fn relieve_system_into(draft: &mut Draft<'_>, node: NodeId, hears: impl Fn(NodeId) -> bool) -> Result<()> {
+pub(super) fn relieve_system_into(
+    draft: &mut Draft<'_>,
+    node: NodeId,
+    is_alive: impl Fn(NodeId) -> bool,
+) -> Result<()> {
     let Some(system) = draft.directory.shard(ShardId::SYSTEM) else {
         return Err(Error::new(Reason::NotReady, "the cluster is still being bootstrapped; try again in a moment"));
     };
     let mut wanted = ShardDescriptor::clone(system);
     wanted.founded = true;
     wanted.replicas.retain(|replica| replica.node != node);
-    give_votes(&mut wanted, &hears, 0);
-    let alive = |replica: &ReplicaDescriptor| replica.role == ReplicaRole::Voter && hears(replica.node);
+    give_votes(&mut wanted, &is_alive, 0);
+    let alive = |replica: &ReplicaDescriptor| replica.role == ReplicaRole::Voter && is_alive(replica.node);
     if !wanted.replicas.iter().any(alive) {
         return Err(Error::invalid(format!(
             "no other voter of the catalog can be reached, so {node} must stay: start another node first"
@@ -165,13 +169,13 @@ pub(super) fn relieve_system_into(draft: &mut Draft<'_>, node: NodeId, hears: im
 pub fn relieve_lost(
     directory: &Directory,
     lost: &BTreeSet<NodeId>,
-    hears: impl Fn(NodeId) -> bool,
+    is_alive: impl Fn(NodeId) -> bool,
 ) -> Result<Option<Write>> {
     let Some(system) = directory.shard(ShardId::SYSTEM) else { return Ok(None) };
     let mut wanted = ShardDescriptor::clone(system);
     let votes = |replica: &&ReplicaDescriptor| replica.role == ReplicaRole::Voter && lost.contains(&replica.node);
     let without = wanted.replicas.iter().filter(votes).count();
-    give_votes(&mut wanted, &hears, without);
+    give_votes(&mut wanted, &is_alive, without);
     if wanted == **system {
         return Ok(None);
     }
@@ -182,10 +186,11 @@ pub fn relieve_lost(
 
 /// Promotes learners of shard 0 on living nodes to voters, until there are [`SYSTEM_VOTERS_MAX`] voters. `lost` is the
 /// number of voters that are not counted, because their nodes are lost.
-fn give_votes(wanted: &mut ShardDescriptor, hears: &impl Fn(NodeId) -> bool, lost: usize) {
+fn give_votes(wanted: &mut ShardDescriptor, is_alive: &impl Fn(NodeId) -> bool, lost: usize) {
     let voters = wanted.replicas.iter().filter(|replica| replica.role == ReplicaRole::Voter).count();
     let missing = SYSTEM_VOTERS_MAX.saturating_sub(voters.saturating_sub(lost));
-    let idle = wanted.replicas.iter_mut().filter(|replica| replica.role == ReplicaRole::Learner && hears(replica.node));
+    let idle =
+        wanted.replicas.iter_mut().filter(|replica| replica.role == ReplicaRole::Learner && is_alive(replica.node));
     idle.take(missing).for_each(|replica| replica.role = ReplicaRole::Voter);
 }
 

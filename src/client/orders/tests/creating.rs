@@ -190,8 +190,8 @@ async fn all_steps_of_an_order_submission_have_the_same_critical_rank() {
     let store = Store::start().await;
     store.create(&new_order("r-1", "b-1")).await.expect("created");
     let writes = store.node.seen().into_iter().filter(|seen| matches!(seen.request, Request::Write(_)));
-    let told: Vec<Importance> = writes.map(|seen| seen.importance).collect();
-    assert!(told.len() >= 3, "{told:?}");
-    assert!(matches!(told[0], Importance::Rank(Some(rank)) if rank.class() == Class::Critical), "{told:?}");
-    assert!(told.iter().all(|one| *one == told[0]), "{told:?}");
+    let sent: Vec<Importance> = writes.map(|seen| seen.importance).collect();
+    assert!(sent.len() >= 3, "{sent:?}");
+    assert!(matches!(sent[0], Importance::Rank(Some(rank)) if rank.class() == Class::Critical), "{sent:?}");
+    assert!(sent.iter().all(|one| *one == sent[0]), "{sent:?}");
 }

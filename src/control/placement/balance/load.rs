@@ -154,7 +154,7 @@ fn move_away(model: &mut Model<'_>, node: usize) -> bool {
 /// Reports a shard that overloads its node by itself. If the node reports its processor use, nothing is reported here,
 /// because `processors` can tell better whether the load is a problem.
 fn report(model: &mut Model<'_>, node: usize) {
-    if model.nodes[node].tells_work {
+    if model.nodes[node].reports_work {
         return;
     }
     let hottest = (model.on[node].iter().copied())

@@ -24,7 +24,7 @@ pub struct Node {
     pub leaves: bool,
     pub spare: bool,
     /// The node reports the use of its processors.
-    pub tells_work: bool,
+    pub reports_work: bool,
     /// Number of replicas on the node.
     pub held: u64,
     /// Number of shards that the node leads.
@@ -204,7 +204,7 @@ impl<'a> Model<'a> {
                 leaves: node
                     .is_none_or(|node| node.leaves || node.standing == NodeState::Draining || node.capacity == 0),
                 spare: node.is_some_and(|node| node.spare),
-                tells_work: node.is_some_and(|node| node.processors.is_some()),
+                reports_work: node.is_some_and(|node| node.processors.is_some()),
                 held: 0,
                 led: 0,
                 bytes: 0,
