@@ -77,13 +77,13 @@ impl Seen {
     pub(super) fn note(&self, header: &Header) {
         let mut state = self.state.lock();
         state.newest = state.newest.max(header.as_of);
-        let room = state.shards.len() < SHARDS_MAX;
+        let has_space = state.shards.len() < SHARDS_MAX;
         match state.shards.get_mut(&header.shard) {
             Some((epoch, seen)) => {
                 *epoch = header.epoch.max(*epoch);
                 *seen = header.as_of.max(*seen);
             }
-            None if room => {
+            None if has_space => {
                 state.shards.insert(header.shard, (header.epoch, header.as_of));
             }
             None => {

@@ -5,7 +5,7 @@ use serde::de::DeserializeOwned;
 use trivet_base::runtime::Instant;
 use trivet_base::types::{Error, Result};
 use trivet_node::peers::ask::{JoinAsk, Question, decode, reply};
-use trivet_node::replicas::{ExchangeNews, MergeNews, SplitNews};
+use trivet_node::replicas::{ExchangeEvent, MergeEvent, SplitEvent};
 use trivet_node::views::ChangeViewAsk;
 
 use crate::access::{self, AccessAsk};
@@ -49,9 +49,9 @@ pub async fn answer(
         BalanceAsk::KIND => lead(writer, body, |ask| balancer.balance_here(ask)).await,
         BalancingAsk::KIND => lead(writer, body, |ask| node_states::set_balancing_here(writer, ask)).await,
         LeaveAsk::KIND => lead(writer, body, |ask| guests::leave_here(writer, ask)).await,
-        ExchangeNews::KIND => lead(writer, body, |ask| carriers::note_exchange(writer, ask)).await,
-        SplitNews::KIND => lead(writer, body, |ask| splits::note_split(writer, ask)).await,
-        MergeNews::KIND => lead(writer, body, |ask| merges::note_merge(writer, ask)).await,
+        ExchangeEvent::KIND => lead(writer, body, |ask| carriers::note_exchange(writer, ask)).await,
+        SplitEvent::KIND => lead(writer, body, |ask| splits::note_split(writer, ask)).await,
+        MergeEvent::KIND => lead(writer, body, |ask| merges::note_merge(writer, ask)).await,
         _ => Err(Error::invalid(format!("this node's version does not know the internal request '{kind}'"))),
     }
 }

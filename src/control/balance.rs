@@ -22,13 +22,13 @@ use trivet_node::replicas::TransferAsk;
 use trivet_node::{Node, NodeReport, ProcessorReport, ProcessorTime, ShardReport};
 use trivet_wire::admin::{BalanceReport, NodeShare};
 
-use crate::carriers::{any_is_abandoned, mind_carriers};
+use crate::carriers::{any_is_abandoned, plan_carriers};
 use crate::guests::{carrier_of, leave_carriers};
 use crate::moves::is_free_for;
 use crate::placement::balance::{self, Bounds, Inventory, NodeEntry, Plan, Processors, ReplicaEntry, ShardEntry, Step};
 use crate::placement::carriers::Planner;
 use crate::requests::{led_by, report_of};
-use crate::sizes::{SizeHistory, mind_sizes};
+use crate::sizes::{SizeHistory, plan_sizes};
 use crate::writer::{CatalogWriter, STEP_TIMEOUT};
 
 /// Interval between rounds while there is something to do.
@@ -138,7 +138,7 @@ impl Balancer {
         let (picture, lost, reports) = self.picture(&directory, None).await;
         let plan = balance::plan(&picture, &Bounds::default());
         if directory.balancing_is_paused() {
-            return Ok(!mind_carriers(writer, planner, self.started, &directory, &picture, &reports, &[]).await);
+            return Ok(!plan_carriers(writer, planner, self.started, &directory, &picture, &reports, &[]).await);
         }
         let is_alive = |id| node.member().is_alive(id);
         if !lost.is_empty() {
@@ -150,8 +150,8 @@ impl Balancer {
             tracing::debug!(%error, "guests cannot leave their carriers now; the next round plans again");
         }
         join_all(plan.steps.iter().map(|step| take(writer, step, &picture))).await;
-        let gathers = mind_carriers(writer, planner, self.started, &directory, &picture, &reports, &plan.steps).await;
-        let watched = mind_sizes(writer, &self.sizes, &directory, &picture).await?;
+        let gathers = plan_carriers(writer, planner, self.started, &directory, &picture, &reports, &plan.steps).await;
+        let watched = plan_sizes(writer, &self.sizes, &directory, &picture).await?;
         Ok(plan.settled && !watched && !gathers)
     }
 

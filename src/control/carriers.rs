@@ -7,7 +7,7 @@ use futures::future::join_all;
 use trivet_base::catalog::{Directory, change};
 use trivet_base::runtime::{Instant, timeout_at};
 use trivet_base::types::{Epoch, Level, NodeId, ReplicaRole, Result, ShardDescriptor, ShardId, Timestamp};
-use trivet_node::replicas::{ExchangeNews, StoredAsk, TransferAsk};
+use trivet_node::replicas::{ExchangeEvent, StoredAsk, TransferAsk};
 use trivet_node::{Node, NodeReport};
 
 use crate::guests::leave_carriers;
@@ -27,7 +27,7 @@ pub fn any_is_abandoned(directory: &Directory) -> bool {
 
 /// Plans and begins the next changes of carriers. `planned` are the steps of the balancer. While balancing is
 /// paused, this only removes unused carriers. Returns true if the next check should come soon.
-pub async fn mind_carriers(
+pub async fn plan_carriers(
     writer: &CatalogWriter,
     planner: &mut Planner,
     started: Instant,
@@ -136,7 +136,10 @@ async fn join_carrier(writer: &CatalogWriter, carrier: ShardId, shards: &[ShardI
 }
 
 /// Records in the catalog that the guests of a carrier have changed, or that the change was aborted.
-pub async fn note_exchange(writer: &CatalogWriter, ExchangeNews { carrier, epoch, done }: ExchangeNews) -> Result<()> {
+pub async fn note_exchange(
+    writer: &CatalogWriter,
+    ExchangeEvent { carrier, epoch, done }: ExchangeEvent,
+) -> Result<()> {
     if writer.write_if_due(|directory| change::finish_exchange(directory, carrier, epoch, done)).await? {
         let guests = writer.node().directory().guests_of(carrier).count();
         tracing::info!(%carrier, done, guests, "a change of guests has ended");

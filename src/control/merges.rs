@@ -4,7 +4,7 @@ use trivet_base::catalog::{Directory, change};
 use trivet_base::types::{Error, NodeId, Reason, Result, ShardId, Timestamp, Write};
 use trivet_node::Node;
 use trivet_node::peers::ask::Question;
-use trivet_node::replicas::MergeNews;
+use trivet_node::replicas::MergeEvent;
 use trivet_wire::admin::ShardDetails;
 
 use crate::guests::{apart, is_due_to_carrier};
@@ -72,10 +72,10 @@ async fn check_merge(node: &Node, request: MergeAsk) -> Result<()> {
 }
 
 /// Records in the catalog, on the leader of shard 0, that two shards were merged or that their merge was aborted.
-pub async fn note_merge(writer: &CatalogWriter, news: MergeNews) -> Result<()> {
-    let note = if news.merged { change::finish_merge } else { change::abandon_merge };
-    if writer.write_if_due(|directory| note(directory, news.shard, news.epoch)).await? {
-        tracing::info!(shard = %news.shard, merged = news.merged, "a merge has ended");
+pub async fn note_merge(writer: &CatalogWriter, event: MergeEvent) -> Result<()> {
+    let note = if event.merged { change::finish_merge } else { change::abandon_merge };
+    if writer.write_if_due(|directory| note(directory, event.shard, event.epoch)).await? {
+        tracing::info!(shard = %event.shard, merged = event.merged, "a merge has ended");
     }
     Ok(())
 }

@@ -53,15 +53,15 @@ async fn adopt(writer: &CatalogWriter, row: &RecoveryRow) -> Result<()> {
         }
     }
     for recovered in &row.shards {
-        let heir = recovered.heir;
-        let report = reports.get(&heir.node).into_iter().flat_map(|report| &report.shards);
-        let mut mine = report.filter(|report| report.shard == recovered.shard && report.replica == heir.id);
+        let survivor = recovered.heir;
+        let report = reports.get(&survivor.node).into_iter().flat_map(|report| &report.shards);
+        let mut mine = report.filter(|report| report.shard == recovered.shard && report.replica == survivor.id);
         // The replica's epoch is final only after the replica has applied its log, because the log may contain a split.
         let leads = |report: &&ShardReport| report.part == "leader" && report.members_applied;
         let Some(led) = mine.find(leads) else { continue };
         if writer.write_if_due(|directory| change::adopt_survivor(directory, recovered.shard, led.epoch)).await? {
             tracing::info!(
-                shard = %recovered.shard, replica = %heir.id, node = %heir.node,
+                shard = %recovered.shard, replica = %survivor.id, node = %survivor.node,
                 "a shard was recovered from one surviving replica"
             );
         }

@@ -42,7 +42,7 @@ impl SizeHistory {
 
 /// Checks the sizes of all shards and begins a split or a merge if one is due. Returns true while a shard has too
 /// much load, so that the next check comes soon.
-pub async fn mind_sizes(
+pub async fn plan_sizes(
     writer: &CatalogWriter,
     history: &Mutex<SizeHistory>,
     directory: &Directory,
@@ -71,19 +71,19 @@ pub async fn mind_sizes(
     };
     for shard in due {
         let (Some(leader), Some(descriptor)) = (shard.leader, directory.shard(shard.shard)) else { continue };
-        match mind_one(writer, history, directory, &shard, leader, descriptor).await {
+        match plan_split(writer, history, directory, &shard, leader, descriptor).await {
             Ok(true) => return Ok(true),
             Ok(false) => {}
             // The other shards must not wait for this one.
             Err(error) => tracing::debug!(shard = %shard.shard, %error, "a shard cannot be split now"),
         }
     }
-    mind_neighbours(writer, history, directory, picture, &work).await?;
+    plan_merge(writer, history, directory, picture, &work).await?;
     Ok(watched)
 }
 
 /// Begins to merge two adjacent shards that have long been small, if there are any.
-async fn mind_neighbours(
+async fn plan_merge(
     writer: &CatalogWriter,
     history: &Mutex<SizeHistory>,
     directory: &Directory,
@@ -134,7 +134,7 @@ async fn mind_neighbours(
 }
 
 /// Begins to split one shard if that helps. Returns whether a split has begun.
-async fn mind_one(
+async fn plan_split(
     writer: &CatalogWriter,
     history: &Mutex<SizeHistory>,
     directory: &Directory,

@@ -7,7 +7,7 @@ use trivet_base::catalog::{Directory, TableEntry, change};
 use trivet_base::runtime::timeout_at;
 use trivet_base::types::{Epoch, Error, Reason, Result, ShardDescriptor, ShardId, SplitIntent, Timestamp};
 use trivet_node::peers::ask::Question;
-use trivet_node::replicas::SplitNews;
+use trivet_node::replicas::SplitEvent;
 use trivet_node::{MiddleAsk, Node};
 use trivet_wire::admin::{ShardDetails, SplitPoint, SplitReport};
 
@@ -143,19 +143,19 @@ pub async fn begin_split(
     writer: &CatalogWriter,
     shard: ShardId,
     at: &Bytes,
-    unasked: bool,
+    automatic: bool,
 ) -> Result<Option<SplitIntent>> {
     let build = |directory: &Directory| {
-        let (intent, write) = change::begin_split(directory, shard, at, unasked)?;
+        let (intent, write) = change::begin_split(directory, shard, at, automatic)?;
         Ok(write.map(|write| (intent, write)))
     };
     apart(writer, &[shard], || writer.change(&build)).await
 }
 
 /// Records in the catalog that a shard was split, on the leader of shard 0.
-pub async fn note_split(writer: &CatalogWriter, news: SplitNews) -> Result<()> {
-    if writer.write_if_due(|directory| change::finish_split(directory, news.shard, news.epoch)).await? {
-        tracing::info!(shard = %news.shard, "a shard was split");
+pub async fn note_split(writer: &CatalogWriter, event: SplitEvent) -> Result<()> {
+    if writer.write_if_due(|directory| change::finish_split(directory, event.shard, event.epoch)).await? {
+        tracing::info!(shard = %event.shard, "a shard was split");
     }
     Ok(())
 }

@@ -296,7 +296,7 @@ impl House {
     }
 
     /// Restarts a node if its disk has failed. Returns whether it had failed.
-    fn mind(&mut self, id: u64) -> bool {
+    fn restart_if_failed(&mut self, id: u64) -> bool {
         let dead = self.life(id).is_some_and(|life| life.disk.is_dead());
         if dead {
             self.crash(id);
@@ -325,7 +325,7 @@ impl House {
     fn settle(&mut self, victim: u64) {
         let deadline = Instant::now() + TIMEOUT;
         loop {
-            self.mind(victim);
+            self.restart_if_failed(victim);
             let revision = self.node(3).directory().revision();
             let status = self.ask(3, async |control| control.status().await);
             if status.healthy && status.nodes.len() == self.machines.len() {
@@ -351,7 +351,7 @@ impl House {
                 Err(error) if error.reason == Reason::TableExists => return,
                 Err(error) => assert!(Instant::now() < deadline, "no table: {error}"),
             }
-            self.mind(victim);
+            self.restart_if_failed(victim);
         }
     }
 
@@ -530,7 +530,7 @@ fn the_repair_of_a_wiped_node_completes_after_a_crash_at_any_step() {
         let deadline = Instant::now() + TIMEOUT;
         while replicas_on(&house, 2).iter().any(|replica| before.contains(replica)) {
             assert!(Instant::now() < deadline, "the replicas of the lost disk are still wanted");
-            house.mind(2);
+            house.restart_if_failed(2);
             std::thread::sleep(LOOK_EVERY);
         }
         house.settle(2);
@@ -564,7 +564,7 @@ fn a_split_completes_after_a_crash_at_any_step() {
                 }
                 Err(error) => assert!(Instant::now() < deadline, "not split: {error}"),
             }
-            house.mind(victim);
+            house.restart_if_failed(victim);
         }
         house.limit(victim, NO_END);
         house.settle(victim);

@@ -16,7 +16,8 @@ use crate::peers::ask::{
     ASK_TIMEOUT, Answers, IdentityAnswer, Introduction, JoinAnswer, JoinAsk, Question, ShardAsk, decode, encode, reply,
 };
 use crate::replicas::{
-    AllSealedAsk, MemberAsk, NeededAsk, ReleaseAsk, RoomAsk, SealAsk, SealedAsk, StoppingAsk, StoredAsk, TransferAsk,
+    AllSealedAsk, FreeSpaceAsk, MemberAsk, NeededAsk, ReleaseAsk, SealAsk, SealedAsk, StoppingAsk, StoredAsk,
+    TransferAsk,
 };
 use crate::router::{NewestAsk, NewestOfOneAsk, answer_one, answer_several};
 use crate::rules::{DemandAsk, TrialAsk};
@@ -144,7 +145,7 @@ impl Answers for Node {
                 TransferAsk::KIND => reply::<TransferAsk>(self.handover().transfer(decode(&body)?).await),
                 NeededAsk::KIND => reply::<NeededAsk>(Ok(self.handover().needed(decode(&body)?))),
                 StoppingAsk::KIND => reply::<StoppingAsk>(Ok(self.handover().note_leaving(decode(&body)?))),
-                RoomAsk::KIND => reply::<RoomAsk>(Ok(self.fitness().space().answer(decode(&body)?))),
+                FreeSpaceAsk::KIND => reply::<FreeSpaceAsk>(Ok(self.fitness().space().answer(decode(&body)?))),
                 DemandAsk::KIND => reply::<DemandAsk>(Ok(self.rules().answer_demand(&decode(&body)?))),
                 TrialAsk::KIND => reply::<TrialAsk>(self.rules().observe(&decode(&body)?).await),
                 VIEW_COMMAND => Ok(encode(&views.shards.apply(body, deadline).await?)),

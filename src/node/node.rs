@@ -68,8 +68,8 @@ impl Node {
         let fitness = Arc::new(fitness);
         let takeover = Arc::new(Takeover::new(member.clone(), fitness.clone()));
         let monitor = Monitor::new(member.clone(), writer.clone());
-        let (host, news) = Host::new(member.clone(), fitness.clone(), writer, (options.timers, options.log));
-        replicas::start(&host, &takeover, signs_seen, news);
+        let (host, events) = Host::new(member.clone(), fitness.clone(), writer, (options.timers, options.log));
+        replicas::start(&host, &takeover, signs_seen, events);
 
         let routing = Arc::new(Routing::new(member.clone()));
         let freshness = Arc::new(Freshness::new(member.clone()));

@@ -133,8 +133,8 @@ fn take(from: &mut Bytes) -> Option<Effect> {
     if tag.is_empty() || tag.iter().any(|byte| matches!(byte, b'{' | b'}')) {
         return None;
     }
-    let room = VIEW_KEY_BYTES_MAX.checked_sub(tag.len() + 2)?;
-    let take_rest = |from: &mut Bytes| take_bytes(from).filter(|rest| rest.len() <= room);
+    let rest_max = VIEW_KEY_BYTES_MAX.checked_sub(tag.len() + 2)?;
+    let take_rest = |from: &mut Bytes| take_bytes(from).filter(|rest| rest.len() <= rest_max);
     let change = match from.try_get_u8().ok()? {
         0 => RowChange::Put { rest: take_rest(from)?, value: take_bytes(from)? },
         1 => RowChange::Delete { rest: take_rest(from)? },

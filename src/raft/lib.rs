@@ -47,7 +47,6 @@
 //! connections between nodes (`peers`).
 
 mod apply;
-mod birth;
 mod cache;
 mod codec;
 mod error;
@@ -56,6 +55,7 @@ mod former_names;
 #[doc(hidden)]
 pub mod fuzz;
 mod group;
+mod initial_state;
 mod keeper;
 mod log;
 mod machine;
@@ -77,10 +77,10 @@ mod tests;
 #[doc(hidden)]
 pub use recovery::testing;
 
-pub use birth::InitialState;
 pub use error::{ChangeError, GroupError, LeaderHint, ProposeError, ReadError, SnapshotError, TransferError};
 pub use first_entry::write_first_entry;
 pub use group::Group;
+pub use initial_state::InitialState;
 pub use machine::{Cut, Cutter, Entry, Machine};
 pub use options::{LogBounds, Options, Timers};
 pub use receive::carries_entries;

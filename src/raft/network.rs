@@ -277,7 +277,7 @@ impl NetStreamAppend<TypeConfig> for Peer {
             timer: None,
             ended: false,
             flowing: false,
-            news: None,
+            commit_notice: None,
         });
         std::future::ready(Ok(stream)).boxed()
     }
@@ -318,7 +318,7 @@ struct Appends<S> {
     flowing: bool,
     /// A request that only announces a commit index, with a timer. It is sent when the timer expires, unless a request
     /// with entries comes first.
-    news: Option<(AppendRequest, Timer)>,
+    commit_notice: Option<(AppendRequest, Timer)>,
 }
 
 impl<S: Stream<Item = AppendRequest> + Unpin> Appends<S> {
@@ -332,22 +332,22 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Appends<S> {
             match with_clock_limit(stamped_by, || input.poll_next_unpin(context)) {
                 Poll::Ready(Some(request)) if request.entries.is_empty() && self.flowing => {
                     // A later commit index replaces the earlier one, but does not restart the timer.
-                    let timer = self.news.take().map(|(_, timer)| timer);
+                    let timer = self.commit_notice.take().map(|(_, timer)| timer);
                     let timer = timer.unwrap_or_else(|| Box::pin(runtime::sleep(COMMIT_ONLY_DELAY)));
-                    self.news = Some((request, timer));
+                    self.commit_notice = Some((request, timer));
                 }
                 Poll::Ready(Some(request)) => {
                     self.flowing |= !request.entries.is_empty();
-                    self.news = None;
+                    self.commit_notice = None;
                     self.send(request);
                 }
                 Poll::Ready(None) => self.input = None,
                 Poll::Pending => break,
             }
         }
-        if let Some((_, timer)) = &mut self.news
+        if let Some((_, timer)) = &mut self.commit_notice
             && (self.input.is_none() || timer.poll_unpin(context).is_ready())
-            && let Some((request, _)) = self.news.take()
+            && let Some((request, _)) = self.commit_notice.take()
         {
             self.send(request);
         }
@@ -391,7 +391,7 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Appends<S> {
     fn end(&mut self) {
         self.ended = true;
         self.input = None;
-        self.news = None;
+        self.commit_notice = None;
         self.in_flight.clear();
     }
 }

@@ -134,10 +134,10 @@ impl StoppedReplica {
         next(self.last).saturating_sub(next(self.applied))
     }
 
-    /// Adds changes to `batch` that make this replica the only member of its group, under the new id `heir`, and append
+    /// Adds changes to `batch` that make this replica the only member of its group, under the id `new_id`, and append
     /// an entry with each of the `payloads` to its log. The replica must not be empty. In the same batch, the caller
     /// must store the new id in the replica's record (`ReplicaRecord`).
-    pub fn take_over(&self, group: ShardId, heir: ReplicaId, node: NodeId, payloads: Vec<Bytes>, batch: &mut Batch) {
+    pub fn take_over(&self, group: ShardId, new_id: ReplicaId, node: NodeId, payloads: Vec<Bytes>, batch: &mut Batch) {
         let last = self.last.expect("only a replica that holds something can continue a group");
         if self.ahead_of_log {
             let applied = self.applied.expect("a state ahead of the log has an applied position");
@@ -147,16 +147,16 @@ impl StoppedReplica {
             batch.put(Family::Raft, log_keys::purged(group), codec::encode_log_id(&LogId::new(leader, applied.index)));
         }
         let term = self.voted_in.max(last.term) + 1;
-        let leader = LeaderId { term, node_id: heir.0 };
-        let voters = BTreeSet::from([heir.0]);
+        let leader = LeaderId { term, node_id: new_id.0 };
+        let voters = BTreeSet::from([new_id.0]);
         let members =
-            Membership::new(vec![voters], BTreeMap::from([(heir.0, node)])).expect("one voter is a valid membership");
+            Membership::new(vec![voters], BTreeMap::from([(new_id.0, node)])).expect("one voter is a valid membership");
         let payloads = payloads.into_iter().map(|payload| Payload::Normal(Command(payload)));
         for (at, payload) in (last.index + 1..).zip([Payload::Membership(members)].into_iter().chain(payloads)) {
             let entry = LogEntry { id: LogId::new(leader, at), payload, encoded: None };
             batch.put(Family::Log, log_keys::entry(group, at), codec::encode_entry(&entry));
         }
-        batch.put(Family::Raft, log_keys::vote(group), codec::encode_vote(&Vote::new(term, heir.0)));
+        batch.put(Family::Raft, log_keys::vote(group), codec::encode_vote(&Vote::new(term, new_id.0)));
     }
 }
 
@@ -189,7 +189,7 @@ mod tests {
 
     #[test]
     fn a_replica_whose_snapshot_is_ahead_of_its_log_continues_from_the_snapshot() {
-        let (group, old, heir, node) = (ShardId(7), ReplicaId(3), ReplicaId(70), NodeId(1));
+        let (group, old, new_id, node) = (ShardId(7), ReplicaId(3), ReplicaId(70), NodeId(1));
         let memory = Memory::new().expect("a directory");
         let mut batch = Batch::new();
         for index in 1..=3 {
@@ -206,13 +206,13 @@ mod tests {
         assert!(before.ahead_of_log && before.last == before.applied && before.unapplied() == 0, "{before:?}");
 
         let mut batch = Batch::new();
-        before.take_over(group, heir, node, vec!["recovered".into()], &mut batch);
+        before.take_over(group, new_id, node, vec!["recovered".into()], &mut batch);
         memory.write(batch).expect("written");
         let mut seen = Vec::new();
         let after = StoppedReplica::read(&*memory, group, Some(mark.clone()), |entry| seen.push(entry))
             .expect("it can be read");
-        assert_eq!(after.last, Some(Position { term: 3, leader: heir, index: 12 }));
-        assert_eq!((after.quorums, after.ahead_of_log), (vec![BTreeSet::from([heir])], false));
+        assert_eq!(after.last, Some(Position { term: 3, leader: new_id, index: 12 }));
+        assert_eq!((after.quorums, after.ahead_of_log), (vec![BTreeSet::from([new_id])], false));
         let payloads: Vec<_> = seen.into_iter().map(|entry| (entry.index, entry.payload, entry.members_at)).collect();
         assert_eq!(payloads, [(11, None, 11), (12, Some("recovered".into()), 11)], "no entry of the older log is left");
     }

@@ -18,7 +18,7 @@ use trivet_storage::{self as storage, Engine, LogWriter, Rocks};
 use super::config::{self, Config, Split};
 use super::{ConfigError, Error, metrics};
 use crate::ops::{self, Checks, Endpoints, Http, Recorder};
-use crate::service::{Door, Grpc, Health};
+use crate::service::{EntryPoint, Grpc, Health};
 
 /// How often grpc.health.v1 is updated from /readyz.
 const READINESS_INTERVAL: Duration = Duration::from_millis(100);
@@ -156,8 +156,8 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
     let rendered = recorder.clone();
     http.mount(crate::console::start(&node, &control, move || rendered.render()));
 
-    let door = Door::Node(node.clone(), control);
-    let grpc = Grpc::serve(grpc, door, config.limits, clock.clone())
+    let entry_point = EntryPoint::Node(node.clone(), control);
+    let grpc = Grpc::serve(grpc, entry_point, config.limits, clock.clone())
         .await
         .map_err(system("the gRPC port cannot be served"))?;
     let watching = runtime::spawn(watch(recorder, ready.clone(), grpc.health(), Arc::downgrade(&engine)));

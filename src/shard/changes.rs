@@ -128,9 +128,9 @@ impl Shard {
             // Check again after reading, because versions may have been trimmed while the page was read.
             self.can_go_on(epoch, &request)?;
             request.position = page.position.clone();
-            let is_news =
+            let has_update =
                 !page.changes.is_empty() || (request.with_progress && rest != Rest::Here && request.position != began);
-            if is_news || self.clock.now() >= deadline {
+            if has_update || self.clock.now() >= deadline {
                 let as_of = self.state().last_timestamp;
                 // The proof covers everything applied, so return it only with a page after which no changes remain.
                 let proof = proof.filter(|_| rest == Rest::None);

@@ -24,7 +24,7 @@ use super::command::{Abandon, Absorb, Command, Exchange, Seal, Split};
 use super::gate::Waiting;
 use super::line::Line;
 use super::load::Load;
-use super::proposer::{Lane, Pending, PendingKind};
+use super::proposer::{Pending, PendingKind, ShardQueue};
 use super::redating::Ahead;
 use super::shared::Shared;
 use super::state::State;
@@ -43,7 +43,7 @@ pub struct Shard {
     pub(super) id: ShardId,
     pub(super) part: Part,
     pub(super) line: Arc<Line>,
-    pub(super) lane: Arc<Lane>,
+    pub(super) shard_queue: Arc<ShardQueue>,
     pub(super) shared: Arc<Shared>,
     pub(super) engine: Arc<dyn Engine>,
     pub(super) clock: Clock,
@@ -181,7 +181,7 @@ impl Shard {
 
     /// Sets the table's history window.
     pub fn set_history_ms(&self, history_ms: u64) {
-        self.lane.history_ms.store(history_ms, Ordering::Relaxed);
+        self.shard_queue.history_ms.store(history_ms, Ordering::Relaxed);
     }
 
     /// Whether this replica leads, as far as it knows.
@@ -204,7 +204,7 @@ impl Shard {
 
     /// Refuses a client's write of this rank with `OVERLOADED` if writes wait too long to be proposed.
     pub fn admit(&self, rank: Rank) -> Result<()> {
-        if self.lane.admission.admits(rank, || self.clock.now()) {
+        if self.shard_queue.admission.admits(rank, || self.clock.now()) {
             return Ok(());
         }
         ::metrics::counter!(metrics::OVERLOADED).increment(1);
@@ -278,7 +278,7 @@ impl Shard {
             Error::new(Reason::Overloaded, "too many writes wait for this shard; slow down")
                 .with_retry_after(OVERLOADED_RETRY)
         };
-        let place = self.lane.place().ok_or_else(full)?;
+        let place = self.shard_queue.place().ok_or_else(full)?;
         let (answer, outcome) = oneshot::channel();
         self.line.queue.try_send(Pending { place, kind, bytes, since, answer }).map_err(|error| match error {
             mpsc::error::TrySendError::Full(_) => full(),

@@ -17,7 +17,7 @@ use super::command::{Command, Proposal};
 use super::evaluate::{Scratch, evaluate};
 use super::outcomes::{self, OutcomeKey, Recent, RecentOutcomes, Record, Verdict};
 use super::shared::{ChecksumMark, Shared};
-use super::splitting::{self, Home, News};
+use super::splitting::{self, Home, ReplicaEvent};
 use super::state::{REQUEST_RETENTION_MS, State, of_the_future, requests_from};
 use super::tail::Applied;
 use super::{merging, metrics, views};
@@ -38,7 +38,7 @@ pub(super) struct Work<'a> {
     pub scratch: Scratch<'a>,
     pub batch: Batch,
     /// Changes to the set of replicas on this node.
-    pub news: Vec<News>,
+    pub events: Vec<ReplicaEvent>,
     /// Changes that belong in `batch`. Only planted faults use this field, to write them in a second batch.
     pub late: Batch,
     /// Number of commands.
@@ -297,8 +297,8 @@ impl Ledger {
                     // until the child passes its own.
                     self.published = None;
                     let batch = if planted::is(Bug::TornSplit) { &mut work.late } else { &mut work.batch };
-                    let born = work.home.settle(work.engine, self.shard, split, child, batch)?;
-                    work.news.extend(born.map(News::Born));
+                    let created = work.home.settle(work.engine, self.shard, split, child, batch)?;
+                    work.events.extend(created.map(ReplicaEvent::Born));
                     Ok(self.done())
                 }
                 Err(refusal) => Err(refusal),
@@ -318,7 +318,7 @@ impl Ledger {
                 if !planted::is(Bug::TailAcrossAGap) {
                     self.followed = None;
                 }
-                work.news.push(News::Absorbed(absorb.right));
+                work.events.push(ReplicaEvent::Absorbed(absorb.right));
             }
             outcomes.push(absorbed.map(|()| self.done()));
         }

@@ -50,6 +50,7 @@ mod checksum;
 mod command;
 mod evaluate;
 mod faults;
+mod former_names;
 #[doc(hidden)]
 pub mod fuzz;
 mod gate;
@@ -85,6 +86,8 @@ pub use carrier::Departure;
 pub use changes::{FollowRequest, ShardChanges};
 pub use checksum::Checksum;
 pub use command::{Abandon, Absorb, ChildReplica, Exchange, Leaver, Seal, Split};
+#[doc(hidden)]
+pub use former_names::*;
 pub use handle::{Served, Shard};
 pub use load::Load;
 pub use merging::survivors;
@@ -94,7 +97,7 @@ pub use record::Record;
 pub use registry::Registry;
 pub use sample::{KeySample, SAMPLE_MAX};
 pub use snapshot::Summary;
-pub use splitting::{Born, Home, NEWS_MAX, News};
+pub use splitting::{CreatedReplica, EVENTS_MAX, Home, ReplicaEvent};
 pub use start::ShardOptions;
 pub use state::{State, requests_from};
 pub use survivor::Survivor;

@@ -23,7 +23,7 @@ use super::ledger::{Ledger, Work};
 use super::outcomes::{RECENT_OUTCOMES_MAX, RecentOutcomes};
 use super::shared::Shared;
 use super::snapshot::{ShardCutter, Summary};
-use super::splitting::{Home, News};
+use super::splitting::{Home, ReplicaEvent};
 use super::state::State;
 use super::{merging, metrics};
 
@@ -84,7 +84,7 @@ impl Machine for ShardMachine {
             recent: &mut self.recent,
             scratch: Scratch::new(engine),
             batch: Batch::new(),
-            news: Vec::new(),
+            events: Vec::new(),
             late: Batch::new(),
             commands: 0,
         };
@@ -104,7 +104,7 @@ impl Machine for ShardMachine {
             all.push(outcomes);
         }
 
-        let Work { mut batch, news, mut late, commands, .. } = work;
+        let Work { mut batch, events, mut late, commands, .. } = work;
         self.own.state.mark = Some(mark);
         if planted::is(Bug::TornBatch) {
             engine.write(std::mem::take(&mut batch))?;
@@ -125,7 +125,7 @@ impl Machine for ShardMachine {
             guests.publish(engine, now);
         }
         self.own.publish(engine, now);
-        self.home.notify(news);
+        self.home.notify(events);
         self.recent.trim();
         if commands > 0 {
             ::metrics::counter!(metrics::COMMANDS_APPLIED).increment(commands as u64);
@@ -168,17 +168,18 @@ impl Machine for ShardMachine {
         // The data of the superseded replicas was removed with the ranges. Now replace their records with tombstones.
         // If the node crashes before that, it writes the tombstones at its next start ([`merging::survivors`]).
         for (record, _) in &ended {
-            merging::bury(engine, record)?;
+            merging::write_tombstone(engine, record)?;
         }
-        let mut news: Vec<News> = ended.into_iter().map(|(record, _)| News::Absorbed(record.shard)).collect();
+        let mut events: Vec<ReplicaEvent> =
+            ended.into_iter().map(|(record, _)| ReplicaEvent::Absorbed(record.shard)).collect();
         let now = self.clock.now();
         if let Some(guests) = &self.guests {
             guests.replace(installed.guests, engine, now);
-            news.push(News::Guests);
+            events.push(ReplicaEvent::Guests);
         }
         self.own.replace(installed.state, engine, now);
         self.recent = empty_cache(&self.own, self.guests.as_deref());
-        self.home.notify(news);
+        self.home.notify(events);
         Ok(())
     }
 }

@@ -193,7 +193,7 @@ pub fn survivors(engine: &dyn Engine) -> storage::Result<Vec<Record>> {
         over.extend(state.absorbed);
     }
     for record in survivors.iter().filter(|record| over.contains(&record.shard)) {
-        bury(engine, record)?;
+        write_tombstone(engine, record)?;
     }
     survivors.retain(|record| !over.contains(&record.shard));
     survivors.sort_by_key(|record| !sealed.contains(&record.shard));
@@ -202,7 +202,7 @@ pub fn survivors(engine: &dyn Engine) -> storage::Result<Vec<Record>> {
 
 /// Durably replaces the record of a replica with a tombstone. Its data stays, because the range belongs to another
 /// replica on this node.
-pub(super) fn bury(engine: &dyn Engine, record: &Record) -> storage::Result<()> {
+pub(super) fn write_tombstone(engine: &dyn Engine, record: &Record) -> storage::Result<()> {
     let mut batch = Batch::new();
     record.entomb(&mut batch);
     engine.write(batch)?;
@@ -219,7 +219,7 @@ mod tests {
     use super::*;
     use crate::command::Proposal;
     use crate::machine::ShardMachine;
-    use crate::splitting::News;
+    use crate::splitting::ReplicaEvent;
     use crate::splitting::tests::{Machines, NOW_MS, encoded, state};
     use crate::survivor::first_proposals;
 
@@ -288,7 +288,7 @@ mod tests {
         assert_eq!((&now.start, &now.end, now.epoch), (&encoded("a"), &encoded("z"), Epoch(7)));
         assert_eq!(now.last_timestamp, before.0.last_timestamp.max(before.1.last_timestamp));
         assert_eq!((now.divided_at, now.sealed_for), (machines.index, None));
-        assert!(matches!(machines.news.try_recv(), Ok(News::Absorbed(RIGHT))));
+        assert!(matches!(machines.events.try_recv(), Ok(ReplicaEvent::Absorbed(RIGHT))));
         assert!(lives(&machines, LEFT) && !lives(&machines, RIGHT));
         assert!(State::load(&*machines.memory, RIGHT).expect("reads").is_none());
 

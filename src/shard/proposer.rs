@@ -28,9 +28,9 @@ use super::shared::Shared;
 use super::{command, metrics};
 
 /// Maximum number of commands waiting to be proposed, per shard. Further writes are refused as overload.
-const LANE_COMMANDS_MAX: usize = 8_192;
+const QUEUE_COMMANDS_MAX: usize = 8_192;
 /// The same limit for all guests of a carrier together. A few flooded guests leave space for the others.
-pub const LINE_COMMANDS_MAX: usize = 8 * LANE_COMMANDS_MAX;
+pub const LINE_COMMANDS_MAX: usize = 8 * QUEUE_COMMANDS_MAX;
 
 /// Longest time that all writes of a shard may wait until they are proposed: much longer than a disk needs to sync.
 const QUEUE_WAIT_MAX: Duration = Duration::from_millis(100);
@@ -60,7 +60,7 @@ impl Size {
 }
 
 /// One shard as its proposer sees it.
-pub struct Lane {
+pub struct ShardQueue {
     shard: ShardId,
     /// The epoch of a guest, which never changes while it is one. `None` for the shard that owns the group.
     guest: Option<Epoch>,
@@ -73,10 +73,10 @@ pub struct Lane {
     queued: AtomicUsize,
 }
 
-impl Lane {
-    /// The lane of a guest, or of the shard that owns the group.
-    pub fn new(shard: ShardId, is_guest: bool, shared: Arc<Shared>, history_ms: u64, now: Instant) -> Lane {
-        Lane {
+impl ShardQueue {
+    /// The queue of a guest, or of the shard that owns the group.
+    pub fn new(shard: ShardId, is_guest: bool, shared: Arc<Shared>, history_ms: u64, now: Instant) -> ShardQueue {
+        ShardQueue {
             shard,
             guest: is_guest.then(|| shared.state.load().epoch),
             shared,
@@ -87,14 +87,14 @@ impl Lane {
     }
 
     /// Reserves a place in the shard's queue. `None` if the queue is full.
-    pub fn place(self: &Arc<Lane>) -> Option<Place> {
+    pub fn place(self: &Arc<ShardQueue>) -> Option<Place> {
         let place = Place(self.clone());
-        (self.queued.fetch_add(1, Ordering::Relaxed) < LANE_COMMANDS_MAX).then_some(place)
+        (self.queued.fetch_add(1, Ordering::Relaxed) < QUEUE_COMMANDS_MAX).then_some(place)
     }
 }
 
 /// A place in the queue of a shard, until this value is dropped.
-pub struct Place(Arc<Lane>);
+pub struct Place(Arc<ShardQueue>);
 
 impl Drop for Place {
     fn drop(&mut self) {
@@ -275,17 +275,17 @@ impl Taking {
             }
         }
         let (place, newest) = last?;
-        let lane = &place.0;
+        let shard_queue = &place.0;
         // If this node's clock is behind the shard's last timestamp, use that timestamp. The state machine gives
         // commands later timestamps in any case, but it also uses `stamped` to refuse requests that were issued far in
         // the future.
-        part.stamped = self.wall.max(lane.shared.state.load().last_timestamp).0;
-        part.versions_carry_outcomes = lane.history_ms.load(Ordering::Relaxed) >= CARRYING_HISTORY_MS_MIN;
-        lane.admission.complete(u32::try_from(size.commands).unwrap_or(u32::MAX));
+        part.stamped = self.wall.max(shard_queue.shared.state.load().last_timestamp).0;
+        part.versions_carry_outcomes = shard_queue.history_ms.load(Ordering::Relaxed) >= CARRYING_HISTORY_MS_MIN;
+        shard_queue.admission.complete(u32::try_from(size.commands).unwrap_or(u32::MAX));
         // If this proposal has space for all commands, they wait only for the disk and the followers. Refusing some would
         // not help the others.
         let wait = if queue.is_empty() { Duration::ZERO } else { self.now.saturating_duration_since(newest) };
-        if let Some(shortest) = lane.admission.note_wait(wait, self.now) {
+        if let Some(shortest) = shard_queue.admission.note_wait(wait, self.now) {
             ::metrics::histogram!(metrics::QUEUE_WAIT, "queue" => "log").record(shortest);
         }
         Some(part)
@@ -346,21 +346,21 @@ mod tests {
 
     type Callers = Vec<oneshot::Receiver<Result<Outcome, Error>>>;
 
-    fn lane(shard: u64, is_guest: bool) -> Arc<Lane> {
+    fn shard_queue(shard: u64, is_guest: bool) -> Arc<ShardQueue> {
         let shared = Arc::new(Shared::new(State::fresh(TableId(1), Bytes::new(), Bytes::new(), Epoch(1))));
-        Arc::new(Lane::new(ShardId(shard), is_guest, shared, 0, Clock::system().now()))
+        Arc::new(ShardQueue::new(ShardId(shard), is_guest, shared, 0, Clock::system().now()))
     }
 
     fn queue(
         waiting: &mut Waiting,
-        lane: &Arc<Lane>,
+        shard_queue: &Arc<ShardQueue>,
         kind: impl Fn() -> PendingKind,
         count: usize,
         bytes: usize,
     ) -> Callers {
         let one = |_| {
             let (answer, caller) = oneshot::channel();
-            let place = lane.place().expect("the queue has space");
+            let place = shard_queue.place().expect("the queue has space");
             waiting.push(Pending { place, kind: kind(), bytes, since: Clock::system().now(), answer });
             caller
         };
@@ -383,7 +383,7 @@ mod tests {
 
     #[test]
     fn a_guest_with_a_backlog_gets_only_its_share_while_another_guest_waits() {
-        let (mut waiting, import, steady) = (Waiting::default(), lane(1, true), lane(2, true));
+        let (mut waiting, import, steady) = (Waiting::default(), shard_queue(1, true), shard_queue(2, true));
         let _import = queue(&mut waiting, &import, write, 100, 64 << 10);
         let _steady = queue(&mut waiting, &steady, write, 1, 100);
         assert_eq!(next(&mut waiting), [(1, 4), (2, 1)]);
@@ -393,14 +393,15 @@ mod tests {
     #[test]
     fn guests_that_do_not_fit_into_a_proposal_come_first_in_the_next() {
         let mut waiting = Waiting::default();
-        let _callers: Vec<_> = (1..=6).map(|id| queue(&mut waiting, &lane(id, true), write, 2, 256 << 10)).collect();
+        let _callers: Vec<_> =
+            (1..=6).map(|id| queue(&mut waiting, &shard_queue(id, true), write, 2, 256 << 10)).collect();
         assert_eq!(next(&mut waiting), [(1, 1), (2, 1), (3, 1), (4, 1)]);
         assert_eq!(next(&mut waiting), [(5, 1), (6, 1), (1, 1), (2, 1)]);
     }
 
     #[test]
     fn writes_whose_callers_have_left_are_not_proposed() {
-        let (mut waiting, guest) = (Waiting::default(), lane(1, true));
+        let (mut waiting, guest) = (Waiting::default(), shard_queue(1, true));
         drop(queue(&mut waiting, &guest, write, 1, 10));
         let _waits = queue(&mut waiting, &guest, write, 1, 10);
         assert_eq!(next(&mut waiting), [(1, 1)]);
@@ -411,9 +412,9 @@ mod tests {
 
     #[test]
     fn a_flooded_guest_fills_only_its_own_queue() {
-        let (mut waiting, flooded) = (Waiting::default(), lane(1, true));
-        let _callers = queue(&mut waiting, &flooded, write, LANE_COMMANDS_MAX, 1);
-        assert!(flooded.place().is_none() && lane(2, true).place().is_some());
+        let (mut waiting, flooded) = (Waiting::default(), shard_queue(1, true));
+        let _callers = queue(&mut waiting, &flooded, write, QUEUE_COMMANDS_MAX, 1);
+        assert!(flooded.place().is_none() && shard_queue(2, true).place().is_some());
         next(&mut waiting);
         assert!(flooded.place().is_some());
     }
@@ -421,9 +422,10 @@ mod tests {
     #[test]
     fn a_change_of_guests_is_an_entry_of_its_own() {
         let mut waiting = Waiting::default();
-        let _first = queue(&mut waiting, &lane(1, true), write, 1, 1);
-        let _change = queue(&mut waiting, &lane(9, false), || PendingKind::Exchange(log::Exchange::default()), 1, 0);
-        let _last = queue(&mut waiting, &lane(2, true), write, 1, 1);
+        let _first = queue(&mut waiting, &shard_queue(1, true), write, 1, 1);
+        let _change =
+            queue(&mut waiting, &shard_queue(9, false), || PendingKind::Exchange(log::Exchange::default()), 1, 0);
+        let _last = queue(&mut waiting, &shard_queue(2, true), write, 1, 1);
         assert_eq!(next(&mut waiting), [(1, 1)]);
         let (proposal, answers) = waiting.gather(Timestamp::ZERO, Clock::system().now());
         assert!(proposal.exchange.is_some() && proposal.pieces.is_empty() && answers.len() == 1);

@@ -30,16 +30,16 @@ use super::command::{ChildReplica, Split};
 use super::record::Record;
 use super::state::State;
 
-/// Maximum number of queued notifications ([`News`]) per node. If the queue is full, the node finds the change at its
-/// next check of its replicas: a created replica by its record, an absorbed one by its tombstone, and changed guests
-/// at its next maintenance.
-pub const NEWS_MAX: usize = 1_024;
+/// Maximum number of queued notifications ([`ReplicaEvent`]) per node. If the queue is full, the node finds the change
+/// at its next check of its replicas: a created replica by its record, an absorbed one by its tombstone, and changed
+/// guests at its next maintenance.
+pub const EVENTS_MAX: usize = 1_024;
 
 /// A change to the set of replicas on this node, caused by a log entry or by the installation of a snapshot.
 #[derive(Clone, Debug)]
-pub enum News {
+pub enum ReplicaEvent {
     /// A split has created a replica.
-    Born(Born),
+    Born(CreatedReplica),
     /// The replica of this shard has ended, because the adjacent shard on the left has absorbed the shard.
     Absorbed(ShardId),
     /// The guests of a carrier have changed.
@@ -48,7 +48,7 @@ pub enum News {
 
 /// A replica that a split has just created. A replica of the parent is on the same node.
 #[derive(Clone, Debug)]
-pub struct Born {
+pub struct CreatedReplica {
     /// The shard that was split.
     pub parent: ShardId,
     /// The record of the new replica.
@@ -64,7 +64,7 @@ pub struct Home {
     /// The node's data directory.
     pub incarnation: Incarnation,
     /// The channel for the notifications to the node.
-    pub news: mpsc::Sender<News>,
+    pub news: mpsc::Sender<ReplicaEvent>,
 }
 
 impl Home {
@@ -77,7 +77,7 @@ impl Home {
         split: &Split,
         child: Child,
         batch: &mut Batch,
-    ) -> storage::Result<Option<Born>> {
+    ) -> storage::Result<Option<CreatedReplica>> {
         let here = |replica: &&ChildReplica| replica.node == self.node && replica.incarnation == self.incarnation;
         // If the split creates no replica here, the data of the right part stays on this node without an owner. If the
         // node gets a replica for this range later, that replica first removes the old data.
@@ -96,14 +96,14 @@ impl Home {
             tombstone: false,
         };
         record.put(batch);
-        child.birth.put(batch);
+        child.initial.put(batch);
         batch.put(Family::Data, side::applied(split.child), child.state.encode());
-        Ok(Some(Born { parent, record }))
+        Ok(Some(CreatedReplica { parent, record }))
     }
 
     /// Notifies the node of replicas that were created or absorbed. Call this after the changes are written.
-    pub(super) fn notify(&self, news: Vec<News>) {
-        for one in news {
+    pub(super) fn notify(&self, events: Vec<ReplicaEvent>) {
+        for one in events {
             // If the queue is full, the node finds the change at its next check of the replicas it should host.
             let _ = self.news.try_send(one);
         }
@@ -113,7 +113,7 @@ impl Home {
 /// The right part of a shard that is being split.
 pub(super) struct Child {
     state: State,
-    birth: InitialState,
+    initial: InitialState,
 }
 
 /// Splits the state of `shard`, or returns the reason why not. A refusal has no effect.
@@ -127,14 +127,14 @@ pub(super) fn divide(shard: ShardId, state: &mut State, split: &Split, index: u6
         let why = format!("the members of {shard} have changed since the split was planned");
         return Err(Error::new(Reason::Conflict, why));
     }
-    let birth = initial_state(split.child, &split.replicas)?;
+    let initial = initial_state(split.child, &split.replicas)?;
     let epoch = Epoch(state.epoch.0 + 1);
     let (trimmed, watermarks) = state.split_past(&split.at);
     let child = State {
         start: split.at.clone(),
         epoch,
         divided_at: 0,
-        mark: Some(birth.mark()),
+        mark: Some(initial.mark()),
         trimmed,
         watermarks,
         ..state.clone()
@@ -142,7 +142,7 @@ pub(super) fn divide(shard: ShardId, state: &mut State, split: &Split, index: u6
     state.end = split.at.clone();
     state.epoch = epoch;
     state.divided_at = index;
-    Ok(Child { state: child, birth })
+    Ok(Child { state: child, initial })
 }
 
 /// The start of a group with these members, or the reason why they are invalid.
@@ -182,17 +182,17 @@ pub(super) mod tests {
     /// The replicas of one node. Tests apply log entries to them directly.
     pub struct Machines {
         pub memory: Arc<Memory>,
-        pub news: mpsc::Receiver<News>,
+        pub events: mpsc::Receiver<ReplicaEvent>,
         pub home: Home,
         pub index: u64,
     }
 
     impl Machines {
         pub fn new() -> Machines {
-            let (sender, news) = mpsc::channel(4);
+            let (sender, events) = mpsc::channel(4);
             let home = Home { node: NodeId(1), incarnation: Incarnation(11), news: sender };
             let memory = Memory::new().expect("a directory");
-            Machines { memory, news, home, index: 0 }
+            Machines { memory, events, home, index: 0 }
         }
 
         pub fn open(&self, shard: ShardId, fresh: State) -> ShardMachine {
@@ -283,9 +283,9 @@ pub(super) mod tests {
 
         let before = state(&parent);
         assert_eq!((&before.start, &before.end, before.epoch), (&encoded("a"), &encoded("m"), Epoch(2)));
-        let Ok(News::Born(born)) = machines.news.try_recv() else { panic!("a new child") };
-        assert_eq!((born.parent, born.record.shard, born.record.replica), (PARENT, CHILD, ReplicaId(81)));
-        assert_eq!(Record::load(&*machines.memory, CHILD).expect("reads"), Some(born.record.clone()));
+        let Ok(ReplicaEvent::Born(created)) = machines.events.try_recv() else { panic!("a new child") };
+        assert_eq!((created.parent, created.record.shard, created.record.replica), (PARENT, CHILD, ReplicaId(81)));
+        assert_eq!(Record::load(&*machines.memory, CHILD).expect("reads"), Some(created.record.clone()));
         let purged = machines.memory.get(Family::Raft, &log_keys::purged(CHILD), Tier::Disk).expect("reads");
         assert!(matches!(purged, Lookup::Found(_)), "it starts with a log");
 
@@ -325,7 +325,7 @@ pub(super) mod tests {
             assert_eq!(now, before);
             assert_eq!(Record::load(&*machines.memory, CHILD).expect("reads"), None);
         }
-        assert!(machines.news.try_recv().is_err());
+        assert!(machines.events.try_recv().is_err());
         machines.apply(&mut parent, 5, &split(1, "m")).expect("divided");
         let again = machines.apply(&mut parent, 5, &split(1, "c")).expect_err("a second leader's proposal");
         assert_eq!(again.reason, Reason::WrongEpoch);
@@ -339,7 +339,7 @@ pub(super) mod tests {
         let mut parent = machines.parent();
         machines.put(&mut parent, 1, "x", 1).expect("taken");
         machines.apply(&mut parent, 5, &split(1, "m")).expect("divided");
-        assert!(machines.news.try_recv().is_err());
+        assert!(machines.events.try_recv().is_err());
         assert_eq!(Record::load(&*machines.memory, CHILD).expect("reads"), None);
         assert_eq!(state(&parent).end, encoded("m"), "the parent is split on every node");
         assert_eq!(state(&parent).divided_at, machines.index);
@@ -359,7 +359,7 @@ pub(super) mod tests {
         };
         record.store(&*machines.memory).expect("stored");
         machines.apply(&mut parent, 5, &split(1, "m")).expect("divided");
-        assert!(machines.news.try_recv().is_err());
+        assert!(machines.events.try_recv().is_err());
         assert_eq!(Record::load(&*machines.memory, CHILD).expect("reads"), Some(record));
     }
 

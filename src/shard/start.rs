@@ -11,7 +11,7 @@ use super::handle::{Part, Shard};
 use super::line::Line;
 use super::load::Load;
 use super::machine::ShardMachine;
-use super::proposer::Lane;
+use super::proposer::ShardQueue;
 use super::redating::Ahead;
 use super::shared::Shared;
 use super::splitting::Home;
@@ -90,12 +90,13 @@ impl Shard {
     ) -> Arc<Shard> {
         let ahead = Ahead::default();
         ahead.note(&shared.state.load(), clock.wall_ms(), true);
-        let lane = Arc::new(Lane::new(id, matches!(part, Part::Guest), shared.clone(), history_ms, clock.now()));
+        let shard_queue =
+            Arc::new(ShardQueue::new(id, matches!(part, Part::Guest), shared.clone(), history_ms, clock.now()));
         Arc::new(Shard {
             id,
             part,
             line,
-            lane,
+            shard_queue,
             shared,
             engine,
             clock,

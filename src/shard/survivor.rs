@@ -82,29 +82,29 @@ impl Survivor {
         self.state.as_ref().map_or(Timestamp::ZERO, |state| state.last_timestamp).max(self.newest_of_guests)
     }
 
-    /// Adds to a batch the changes that make this replica the only member of its group, with the new id `heir` on
+    /// Adds to a batch the changes that make this replica the only member of its group, with the id `new_id` on
     /// `node`.
     ///
     /// All later versions get timestamps after `now`, which must be at or after every version that the lost replicas
     /// acknowledged. If the shard is sealed, this holds only with `release`, which aborts the merge, so that the shard
     /// continues on its own. Set `release` only if the left shard of the merge has no replica left.
-    pub fn take_over(&self, heir: ReplicaId, node: NodeId, now: Timestamp, release: bool, batch: &mut Batch) {
+    pub fn take_over(&self, new_id: ReplicaId, node: NodeId, now: Timestamp, release: bool, batch: &mut Batch) {
         let abandon = (release && self.end.sealed_for.is_some())
             .then(|| Abandon { epoch: self.end.epoch, next: Epoch(self.end.epoch.0 + 1) });
         let payloads = first_proposals(now, abandon).iter().map(Proposal::encode).collect();
-        self.log.take_over(self.record.shard, heir, node, payloads, batch);
-        Record { replica: heir, ..self.record.clone() }.put(batch);
+        self.log.take_over(self.record.shard, new_id, node, payloads, batch);
+        Record { replica: new_id, ..self.record.clone() }.put(batch);
     }
 
-    /// Adds to a batch the changes that replace this replica with an empty one, with the new id `heir`. The new replica
+    /// Adds to a batch the changes that replace this replica with an empty one, with the id `new_id`. The new replica
     /// gets all data from its leader.
-    pub fn begin_anew(&self, heir: ReplicaId, batch: &mut Batch) {
+    pub fn reset(&self, new_id: ReplicaId, batch: &mut Batch) {
         let (start, end) = match &self.state {
             Some(state) => (&state.start, &state.end),
             None => (&self.record.start, &self.record.end),
         };
         self.record.erase(start, end, batch);
-        Record { replica: heir, ..self.record.clone() }.put(batch);
+        Record { replica: new_id, ..self.record.clone() }.put(batch);
     }
 }
 

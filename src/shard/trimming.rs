@@ -77,7 +77,7 @@ impl Shard {
         if let Ok(Ok(bytes)) = spawn_blocking(move || engine.bytes_in(&start, &end)).await {
             self.load.set_bytes(bytes);
         }
-        let horizon_ms = self.clock.wall_ms().saturating_sub(self.lane.history_ms.load(Ordering::Relaxed));
+        let horizon_ms = self.clock.wall_ms().saturating_sub(self.shard_queue.history_ms.load(Ordering::Relaxed));
         let horizon = Timestamp::from_millis(horizon_ms).min(state.last_timestamp);
         let horizon = self.pins.bound(horizon, held, now);
         // For an idle shard, the last step may be shorter than the minimum. Otherwise the horizon would never pass the

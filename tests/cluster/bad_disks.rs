@@ -33,9 +33,9 @@ async fn a_node_with_a_full_disk_transfers_its_leaderships_and_no_call_fails() {
         disks[0].fill_but(NEARLY_FULL_BYTES);
         let (code, text) = http(cluster.node(3).http, "/readyz").await;
         let leads = cluster.metric(3, "trivet_node_leaders").await;
-        let room = cluster.metric(3, "trivet_node_disk_room").await;
-        let so = code == 503 && text.contains("disk: ") && leads == 0.0 && room == 0.0;
-        if so { Ok(()) } else { Err(format!("{code} {text} leads {leads} room {room}")) }
+        let free_space = cluster.metric(3, "trivet_node_disk_room").await;
+        let so = code == 503 && text.contains("disk: ") && leads == 0.0 && free_space == 0.0;
+        if so { Ok(()) } else { Err(format!("{code} {text} leads {leads} room {free_space}")) }
     })
     .await;
     let seen = cluster.unhealthy().await.expect("a disk that is nearly full is a problem");
@@ -72,8 +72,8 @@ async fn a_node_with_a_full_disk_serves_all_keys_although_it_misses_changes_of_t
     eventually("the node accepts no entries and leads no shard", || async {
         disks[0].fill_but(NEARLY_FULL_BYTES);
         let leads = cluster.metric(3, "trivet_node_leaders").await;
-        let room = cluster.metric(3, "trivet_node_disk_room").await;
-        if leads == 0.0 && room == 0.0 { Ok(()) } else { Err(format!("leads {leads} room {room}")) }
+        let free_space = cluster.metric(3, "trivet_node_disk_room").await;
+        if leads == 0.0 && free_space == 0.0 { Ok(()) } else { Err(format!("leads {leads} room {free_space}")) }
     })
     .await;
     cluster.create_hash_table("later", 2).await;

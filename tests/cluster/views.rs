@@ -387,8 +387,8 @@ async fn altered_missing_and_extra_rows_of_a_view_are_found_and_repaired() {
         let found = found.json_whatever();
         let count = |what: &str| found[what].as_u64().unwrap_or_else(|| panic!("no {what} in {found}"));
         assert_eq!(count("missing") + count("invented") + count("other"), wrong, "{found}");
-        let mended = cluster.trivet(&["view", "verify", name, "--repair"]);
-        assert_eq!(mended.code, 0, "{}", mended.said());
+        let repaired = cluster.trivet(&["view", "verify", name, "--repair"]);
+        assert_eq!(repaired.code, 0, "{}", repaired.said());
         let again = cluster.trivet(&["view", "verify", name]);
         assert_eq!(again.code, 0, "{}", again.said());
     }
@@ -409,8 +409,8 @@ async fn altered_missing_and_extra_rows_of_a_view_are_found_and_repaired() {
         total
     };
     eventually("the damage is repaired automatically", || async {
-        let mended = total("trivet_view_repairs_total").await;
-        if mended >= 4.0 { Ok(()) } else { Err(format!("{mended} rows were repaired")) }
+        let repaired = total("trivet_view_repairs_total").await;
+        if repaired >= 4.0 { Ok(()) } else { Err(format!("{repaired} rows were repaired")) }
     })
     .await;
     assert_eq!(total("trivet_view_mismatches_total").await, 4.0, "each wrong row must be counted once");
@@ -447,7 +447,7 @@ async fn a_new_definition_of_a_view_replaces_the_old_one_atomically() {
     let reader = {
         let (table, done) = (client.table("orders_by_user").within(Duration::from_secs(20)), done.clone());
         tokio::spawn(async move {
-            let (mut reads, mut news) = (0, 0);
+            let (mut reads, mut new_reads) = (0, 0);
             while !done.load(Ordering::Relaxed) {
                 let rows = table.scan(ScanBounds::Tag("5".into())).collect().await.expect("the view can be read");
                 let of_next = |value: &Value| value.get("created_ms").is_none();
@@ -456,11 +456,11 @@ async fn a_new_definition_of_a_view_replaces_the_old_one_atomically() {
                     .map(|row| of_next(&serde_json::from_slice(row.value.as_ref().expect("a value")).expect("JSON")))
                     .collect();
                 assert!(!forms.is_empty() && forms.iter().all(|form| *form == forms[0]), "{forms:?}");
-                assert!(forms[0] || news == 0, "an old row after a new one");
-                news += u64::from(forms[0]);
+                assert!(forms[0] || new_reads == 0, "an old row after a new one");
+                new_reads += u64::from(forms[0]);
                 reads += 1;
             }
-            (reads, news)
+            (reads, new_reads)
         })
     };
     let next = format!("{BY_USER}include = [\"amount\", \"status\"]\n").replace("shards = 3", "shards = 2");
@@ -477,9 +477,9 @@ async fn a_new_definition_of_a_view_replaces_the_old_one_atomically() {
     .await;
     tokio::time::sleep(Duration::from_secs(1)).await;
     done.store(true, Ordering::Relaxed);
-    let (reads, news) = reader.await.expect("the reader does not panic");
-    println!("  {reads} reads, {news} of them of the new form");
-    assert!(news > 0 && reads > news, "{reads} reads, {news} of the new form");
+    let (reads, new_reads) = reader.await.expect("the reader does not panic");
+    println!("  {reads} reads, {new_reads} of them of the new form");
+    assert!(new_reads > 0 && reads > new_reads, "{reads} reads, {new_reads} of the new form");
     orders.finish(200).await;
 
     let views = client.admin().views().await.expect("listed");

@@ -12,7 +12,7 @@ use trivet::node::{Node, NodeOptions};
 use trivet::placement::sizing::Sizes;
 use trivet::runtime::simulation::Scope;
 use trivet::runtime::{Clock, sleep, timeout};
-use trivet::service::{Door, services};
+use trivet::service::{EntryPoint, services};
 use trivet::storage::{Engine, LogWriter, Memory};
 use trivet::types::{Limits, NodeId, ShardId};
 use trivet::views::ScrubOptions;
@@ -168,7 +168,7 @@ impl Cluster {
                 Err(error) => return report.violation(format!("node {id} cannot start: {error}")),
             };
             let control = Control::start(node.clone());
-            let routes = services(Door::Node(node.clone(), control.clone()), Limits::default(), clock);
+            let routes = services(EntryPoint::Node(node.clone(), control.clone()), Limits::default(), clock);
             network.serve(&address, id, scope, routes);
             let mut fatal = node.fatal();
             *slot.lock() = Some(Inside { node, control, writer });

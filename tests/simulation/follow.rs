@@ -55,7 +55,7 @@ pub struct Follower {
     /// The follower's routing client.
     pub client: Client,
     /// Direct connections to the nodes, one for each.
-    pub doors: Vec<Connection>,
+    pub connections: Vec<Connection>,
     /// The shared history, in which the follower records its pages.
     pub history: Shared,
     /// Report of the run.
@@ -125,7 +125,7 @@ impl Follower {
 
     /// Requests one page from any node.
     async fn by_one_node(&mut self, following: &mut ReceivedChanges) {
-        let door = self.random.pick(&self.doors).clone();
+        let connection = self.random.pick(&self.connections).clone();
         let request = ChangesRequest {
             cursor: self.cursor.clone(),
             with_previous: true,
@@ -135,7 +135,7 @@ impl Follower {
         };
         let timeout = self.random.span(Duration::from_millis(400), Duration::from_secs(2));
         let (from, deadline) = (self.report.micros(), Clock::system().now() + timeout);
-        let page = match door.call(TABLE, &Request::Changes(request), deadline, false).await {
+        let page = match connection.call(TABLE, &Request::Changes(request), deadline, false).await {
             Ok(Response::Changes(page)) => Ok(page),
             Ok(other) => Err(Error::internal(format!("a request for changes got the response {other:?}"))),
             Err(error) => Err(error),

@@ -387,8 +387,8 @@ impl Nemesis {
         let before: Vec<usize> = (0..cluster.members.len()).map(|at| hosted(cluster, at)).collect();
         for _ in 0..SPLIT_CHECKS {
             self.pass(cluster, watch, CHECK_INTERVAL).await;
-            let born = |at: &usize| cluster.members[*at].up && hosted(cluster, *at) > before[*at];
-            if let Some(at) = (0..cluster.members.len()).find(born) {
+            let created = |at: &usize| cluster.members[*at].up && hosted(cluster, *at) > before[*at];
+            if let Some(at) = (0..cluster.members.len()).find(created) {
                 self.report.count("crashes right after a split");
                 cluster.crash(at);
                 return self.later(Remedy::Boot(at));

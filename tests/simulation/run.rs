@@ -193,7 +193,7 @@ async fn phases(seed: u64, plan: Plan, report: &Report) -> Result<(), String> {
             id,
             client: clients[usize::try_from(id - 1).expect("small")].1.clone(),
             other: clients[usize::try_from(id % plan.clients).expect("small")].1.clone(),
-            doors: cluster.addresses().into_iter().map(|node| Connection::new(node, Clock::system())).collect(),
+            connections: cluster.addresses().into_iter().map(|node| Connection::new(node, Clock::system())).collect(),
             plan: plan.clone(),
             history: history.clone(),
             report: report.clone(),
@@ -210,7 +210,7 @@ async fn phases(seed: u64, plan: Plan, report: &Report) -> Result<(), String> {
     let followers = clients.iter().zip(1..=FOLLOWERS).map(|((scope, client), id)| {
         let follower = Follower {
             client: client.clone(),
-            doors: cluster.addresses().into_iter().map(|node| Connection::new(node, Clock::system())).collect(),
+            connections: cluster.addresses().into_iter().map(|node| Connection::new(node, Clock::system())).collect(),
             history: history.clone(),
             report: report.clone(),
             random: Random::new(seed, 200 + id),
@@ -221,8 +221,9 @@ async fn phases(seed: u64, plan: Plan, report: &Report) -> Result<(), String> {
     });
     let followers: Vec<_> = followers.collect();
     let staff = plan.views.as_ref().map(|views| {
-        let doors = || cluster.addresses().into_iter().map(|node| Connection::new(node, Clock::system())).collect();
-        Clerks::begin(seed, (views, plan.think), &clients, doors, &stop, report)
+        let connections =
+            || cluster.addresses().into_iter().map(|node| Connection::new(node, Clock::system())).collect();
+        Clerks::begin(seed, (views, plan.think), &clients, connections, &stop, report)
     });
 
     let flood = plan.flood.clone();

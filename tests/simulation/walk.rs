@@ -131,12 +131,12 @@ impl Worker {
     /// Requests a page from one node. In some requests, chosen at random, the node must answer itself or refuse; in the
     /// others it may forward the request.
     async fn page_of_one_node(&mut self, request: ScanRequest) -> Result<Answer<Page>> {
-        let door = self.random.pick(&self.doors).clone();
+        let connection = self.random.pick(&self.connections).clone();
         let timeout = self.random.span(Duration::from_millis(200), Duration::from_secs(2));
         let deadline = Clock::system().now() + timeout;
         let (alone, any_replica) = (self.random.per_mille(300), self.random.per_mille(500));
         let request = Request::Scan(ScanRequest { any_replica, ..request });
-        match door.call(TABLE, &request, deadline, alone).await? {
+        match connection.call(TABLE, &request, deadline, alone).await? {
             Response::Page(page) => Ok(page),
             other => Err(Error::internal(format!("a scan got the response {other:?}"))),
         }

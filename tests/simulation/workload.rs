@@ -141,7 +141,7 @@ pub struct Worker {
     /// The routing client of another worker, for some repeats and reads.
     pub other: Client,
     /// Direct connections to the nodes, one for each.
-    pub doors: Vec<Connection>,
+    pub connections: Vec<Connection>,
     /// The plan of the run.
     pub plan: Plan,
     /// The shared history, in which the worker records its calls.
@@ -274,10 +274,10 @@ impl Worker {
 
     /// Sends a write to one node, whether it leads or not, and does not retry.
     async fn write_at_one_node(&mut self, write: Write) -> trivet::types::Result<Answer<Outcome>> {
-        let door = self.random.pick(&self.doors).clone();
+        let connection = self.random.pick(&self.connections).clone();
         let timeout = self.random.span(Duration::from_secs(1), Duration::from_secs(5));
         let deadline = Clock::system().now() + if self.plan.hasty { timeout / 16 } else { timeout };
-        match door.call(TABLE, &Request::Write(write), deadline, false).await? {
+        match connection.call(TABLE, &Request::Write(write), deadline, false).await? {
             Response::Written(answer) => Ok(answer),
             other => Err(Error::internal(format!("a write got the response {other:?}"))),
         }
@@ -460,12 +460,12 @@ impl Worker {
         key: Bytes,
         level: ReadLevel,
     ) -> trivet::types::Result<Answer<Option<Versioned>>> {
-        let door = self.random.pick(&self.doors).clone();
+        let connection = self.random.pick(&self.connections).clone();
         let timeout = self.random.span(Duration::from_millis(200), Duration::from_secs(3));
         let deadline = Clock::system().now() + timeout;
         let (alone, any_replica) = (self.random.per_mille(600), self.random.per_mille(700));
         let read = Read { keys: vec![key], level, any_replica };
-        match door.call(TABLE, &Request::Read(read), deadline, alone).await? {
+        match connection.call(TABLE, &Request::Read(read), deadline, alone).await? {
             Response::Values(mut values) if values.len() == 1 => Ok(values.remove(0)),
             other => Err(Error::internal(format!("a read got the response {other:?}"))),
         }

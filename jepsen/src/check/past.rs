@@ -158,7 +158,7 @@ fn trimmed(history: &History, places: &[usize], window_ms: u64, found: &mut impl
     let window = window_ms.saturating_mul(1_000_000);
     let clocks_wrong_from =
         history.faults.iter().filter(|fault| fault.touches_clocks()).map(|fault| fault.from_ns).min();
-    let mut born: HashMap<u64, usize> = HashMap::new();
+    let mut writes: HashMap<u64, usize> = HashMap::new();
     // For each read that was rejected as trimmed: the time of the rejection, the version that it requested, and its
     // index in the history.
     let mut refused: Vec<(u64, u64, usize)> = Vec::new();
@@ -166,7 +166,7 @@ fn trimmed(history: &History, places: &[usize], window_ms: u64, found: &mut impl
         let operation = &history.operations[place];
         match (operation.f.as_str(), operation.end) {
             ("put" | "delete" | "rollback", Some(_)) if operation.is_ok() => {
-                born.extend(operation.version().map(|version| (version, place)));
+                writes.extend(operation.version().map(|version| (version, place)));
             }
             ("as-of", Some(end)) if operation.text("error") == Some("HISTORY_TRIMMED") => {
                 refused.extend(operation.number("at").map(|at| (end, at, place)));
@@ -176,7 +176,7 @@ fn trimmed(history: &History, places: &[usize], window_ms: u64, found: &mut impl
     }
     for &(end, at, place) in &refused {
         let clocks_right = clocks_wrong_from.is_none_or(|wrong| end < wrong);
-        if let Some(&made) = born.get(&at)
+        if let Some(&made) = writes.get(&at)
             && clocks_right
             && end.saturating_add(TOLERANCE_NS) < history.operations[made].start.saturating_add(window)
         {

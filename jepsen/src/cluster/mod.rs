@@ -224,7 +224,7 @@ impl Cluster {
 
     /// Ends all faults of processes, disks, shims, proxies and the network that are still active. Afterwards all nodes
     /// run, their clocks are right, and they reach each other and the clients.
-    pub async fn mend(&self) -> Result<()> {
+    pub async fn heal(&self) -> Result<()> {
         if let Some(net) = &self.ground.net {
             net.heal_all()?;
         }

@@ -91,7 +91,7 @@ pub(super) async fn make(run: Run, ground: &Arc<Machine>) -> Result<Row> {
     let struck = strike(&run, &cluster, clock).await;
     let mut problems = struck.problems;
 
-    cluster.mend().await?;
+    cluster.heal().await?;
     let healed_ns = clock.now_ns();
     say(clock, "all faults have ended");
     if !pulse.all_answer(healed_ns, HEALTHY_WITHIN).await {

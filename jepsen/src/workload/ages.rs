@@ -59,10 +59,10 @@ impl Workload for Ages {
 
     fn run(&self, context: Context) -> BoxFuture<'_, anyhow::Result<()>> {
         async move {
-            let doors = TableAccess::open(&context, TABLE).await?;
+            let table_access = TableAccess::open(&context, TABLE).await?;
             let next = AtomicU64::new(1);
-            drive(&context, &doors, CLIENTS, |mut worker| {
-                let (next, doors) = (&next, &doors);
+            drive(&context, &table_access, CLIENTS, |mut worker| {
+                let (next, table_access) = (&next, &table_access);
                 async move {
                     let mut session = Session { number: worker.number as u64, token: Timestamp::ZERO };
                     while worker.pace.turn().await {
@@ -72,7 +72,7 @@ impl Workload for Ages {
                             put(&mut worker, &mut session, &key, value).await;
                         } else {
                             let level = level(&mut worker, &session);
-                            let access = any_way(&mut worker, doors);
+                            let access = any_way(&mut worker, table_access);
                             read(&mut worker.process, &access, &mut session, &key, level).await;
                         }
                     }
@@ -86,10 +86,10 @@ impl Workload for Ages {
 
     fn finish(&self, context: Context) -> BoxFuture<'_, anyhow::Result<()>> {
         async move {
-            let doors = TableAccess::open(&context, TABLE).await?;
+            let table_access = TableAccess::open(&context, TABLE).await?;
             // The reads through each node form a new session. Its number is higher than those of the workers.
-            for node in 0..doors.nodes() {
-                let access = doors.bound(node).of_any_replica();
+            for node in 0..table_access.nodes() {
+                let access = table_access.bound(node).of_any_replica();
                 let session = Session { number: (CLIENTS + node) as u64, token: Timestamp::ZERO };
                 let state = tokio::sync::Mutex::new((context.history.process(), session));
                 for key in 0..KEYS {
@@ -125,13 +125,13 @@ fn level(worker: &mut Worker, session: &Session) -> ReadLevel {
 }
 
 /// Chooses a client or a node at random, so that a session does not stay with one node.
-fn any_way(worker: &mut Worker, doors: &TableAccess) -> Access {
+fn any_way(worker: &mut Worker, table_access: &TableAccess) -> Access {
     match worker.random.random_range(0..6) {
         0 => worker.access.clone(),
-        1 => doors.reading_from(ReadFrom::Nearest),
-        2 => doors.reading_from(ReadFrom::LeastLoaded),
+        1 => table_access.reading_from(ReadFrom::Nearest),
+        2 => table_access.reading_from(ReadFrom::LeastLoaded),
         choice => {
-            let bound = doors.bound(worker.random.random_range(0..doors.nodes()));
+            let bound = table_access.bound(worker.random.random_range(0..table_access.nodes()));
             if choice == 3 { bound } else { bound.of_any_replica() }
         }
     }

@@ -61,10 +61,10 @@ impl Workload for Appends {
 
     fn run(&self, context: Context) -> BoxFuture<'_, anyhow::Result<()>> {
         async move {
-            let doors = TableAccess::open(&context, TABLE).await?;
+            let table_access = TableAccess::open(&context, TABLE).await?;
             let serial = AtomicI64::new(1);
             let shared: Vec<Shared> = (0..TAGS).map(|_| Shared::default()).collect();
-            drive(&context, &doors, CLIENTS, |mut worker| {
+            drive(&context, &table_access, CLIENTS, |mut worker| {
                 let group = worker.number / 2 % TAGS;
                 let (shared, serial) = (&shared[group], &serial);
                 async move {
@@ -89,11 +89,11 @@ impl Workload for Appends {
 
     fn finish(&self, context: Context) -> BoxFuture<'_, anyhow::Result<()>> {
         async move {
-            let doors = TableAccess::open(&context, TABLE).await?;
+            let table_access = TableAccess::open(&context, TABLE).await?;
             let tags: std::collections::BTreeSet<String> =
                 context.history.history().operations.into_iter().map(|operation| operation.key).collect();
-            for node in 0..doors.nodes() {
-                let access = doors.bound(node);
+            for node in 0..table_access.nodes() {
+                let access = table_access.bound(node);
                 let process = tokio::sync::Mutex::new(context.history.process());
                 for tag in &tags {
                     until_read("a tag", || async { read_by_scan(&mut *process.lock().await, &access, tag).await })

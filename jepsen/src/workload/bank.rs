@@ -53,11 +53,11 @@ impl Workload for Bank {
 
     fn run(&self, context: Context) -> BoxFuture<'_, anyhow::Result<()>> {
         async move {
-            let doors = TableAccess::open(&context, TABLE).await?;
+            let table_access = TableAccess::open(&context, TABLE).await?;
             for number in 0..BANKS {
                 let mut process = context.history.process();
                 let bank = format!("b{number}");
-                while !open(&mut process, &doors.routing(), &bank).await {
+                while !open(&mut process, &table_access.routing(), &bank).await {
                     if *context.stop.borrow() {
                         return Ok(());
                     }
@@ -65,7 +65,7 @@ impl Workload for Bank {
                 }
             }
             let versions: Vec<Mutex<Vec<Timestamp>>> = (0..BANKS).map(|_| Mutex::default()).collect();
-            drive(&context, &doors, CLIENTS, |mut worker| {
+            drive(&context, &table_access, CLIENTS, |mut worker| {
                 let versions = &versions;
                 async move {
                     while worker.pace.turn().await {
@@ -110,9 +110,9 @@ impl Workload for Bank {
 
     fn finish(&self, context: Context) -> BoxFuture<'_, anyhow::Result<()>> {
         async move {
-            let doors = TableAccess::open(&context, TABLE).await?;
-            for node in 0..doors.nodes() {
-                let access = doors.bound(node);
+            let table_access = TableAccess::open(&context, TABLE).await?;
+            for node in 0..table_access.nodes() {
+                let access = table_access.bound(node);
                 let process = tokio::sync::Mutex::new(context.history.process());
                 for number in 0..BANKS {
                     let bank = format!("b{number}");

@@ -83,15 +83,15 @@ impl Workload for Catalog {
                 let (names, serial) = (&names, &serial);
                 async move {
                     while worker.pace.turn().await {
-                        let doors = current(&names[worker.random.random_range(0..names.len())]);
-                        let access = doors.of_worker(worker.number);
+                        let table_access = current(&names[worker.random.random_range(0..names.len())]);
+                        let access = table_access.of_worker(worker.number);
                         if worker.random.random_range(0..100) < 75 {
                             // Write through the routing client, because only it sends the table's id. With the name
                             // alone, a delayed write would go to whichever table has the name when the write arrives.
-                            let access = doors.routing();
-                            put(&mut worker.process, &access, doors.table(), serial, Extra::new()).await;
+                            let access = table_access.routing();
+                            put(&mut worker.process, &access, table_access.table(), serial, Extra::new()).await;
                         } else {
-                            scan(&mut worker.process, &access, doors.table(), Extra::new()).await;
+                            scan(&mut worker.process, &access, table_access.table(), Extra::new()).await;
                         }
                     }
                     Ok(())
@@ -101,14 +101,14 @@ impl Workload for Catalog {
                 let (context, serial) = (&context, &serial);
                 async move {
                     let part = 500 + 10 * number as u64;
-                    let doors = current(name);
+                    let table_access = current(name);
                     let keeper = Keeper {
                         context,
                         name,
                         number,
                         names_used: 0,
-                        view: TableAccess::open(context, &format!("{}{VIEW}", doors.table())).await?,
-                        doors,
+                        view: TableAccess::open(context, &format!("{}{VIEW}", table_access.table())).await?,
+                        table_access,
                         process: context.history.process(),
                         random: random(context, part),
                         pace: pace(context, part + 1, Duration::from_secs_f64(1.0 / ACTS)),
@@ -129,10 +129,10 @@ impl Workload for Catalog {
             let names: BTreeSet<&str> = history.all("create").map(|(_, create)| create.key.as_str()).collect();
             let mut process = context.history.process();
             for name in names {
-                let doors = TableAccess::open(&context, name).await?;
-                for node in 0..doors.nodes() {
+                let table_access = TableAccess::open(&context, name).await?;
+                for node in 0..table_access.nodes() {
                     // This scan may fail, because the table may have been dropped.
-                    scan(&mut process, &doors.bound(node), name, with(Extra::new(), "through", node)).await;
+                    scan(&mut process, &table_access.bound(node), name, with(Extra::new(), "through", node)).await;
                 }
             }
             Ok(())
@@ -163,7 +163,7 @@ struct Keeper<'a> {
     name: &'a RwLock<Arc<TableAccess>>,
     number: usize,
     names_used: usize,
-    doors: Arc<TableAccess>,
+    table_access: Arc<TableAccess>,
     view: TableAccess,
     process: Process,
     random: rand::rngs::StdRng,
@@ -212,19 +212,19 @@ impl Keeper<'_> {
     async fn take_another_name(&mut self) -> anyhow::Result<()> {
         self.names_used += 1;
         let name = format!("{}-{}", NAMES[self.number], self.names_used);
-        self.doors = Arc::new(TableAccess::open(self.context, &name).await?);
+        self.table_access = Arc::new(TableAccess::open(self.context, &name).await?);
         self.view = TableAccess::open(self.context, &format!("{name}{VIEW}")).await?;
-        *self.name.write().unwrap_or_else(PoisonError::into_inner) = self.doors.clone();
+        *self.name.write().unwrap_or_else(PoisonError::into_inner) = self.table_access.clone();
         Ok(())
     }
 
     fn admin(&self) -> Admin {
-        self.doors.admin(TIMEOUT)
+        self.table_access.admin(TIMEOUT)
     }
 
     /// A random definition for the next table.
     fn new_table(&mut self) -> NewTable {
-        let name = self.doors.table();
+        let name = self.table_access.table();
         let new_table = match self.random.random_range(0..4) {
             0 => NewTable::range(name, vec!["k3".into(), "k6".into()]),
             shards => NewTable::hash(name, shards),
@@ -237,8 +237,8 @@ impl Keeper<'_> {
         let partitioning = if new_table.partitioning == Partitioning::Hash { "hash" } else { "range" };
         let input =
             json!({"history_ms": new_table.history_ms, "partitioning": partitioning, "shards": new_table.shards});
-        let pending = self.process.invoke("create", self.doors.table(), input);
-        match self.doors.admin(TIMEOUT).create_table(new_table).await {
+        let pending = self.process.invoke("create", self.table_access.table(), input);
+        match self.table_access.admin(TIMEOUT).create_table(new_table).await {
             Ok(table) => {
                 pending.ok(definition(&table));
                 true
@@ -253,12 +253,12 @@ impl Keeper<'_> {
     }
 
     async fn create_view(&mut self) -> bool {
-        let (table, view) = (self.doors.table(), self.view.table());
+        let (table, view) = (self.table_access.table(), self.view.table());
         let definition = format!(
             "name = \"{view}\"\nkind = \"rekeyed\"\nshards = 1\n[[sources]]\ntable = \"{table}\"\npartition_by = \"group\""
         );
         let pending = self.process.invoke("create-view", view, Value::Null);
-        match self.doors.admin(TIMEOUT).create_view(NewView::of(&definition)).await {
+        match self.table_access.admin(TIMEOUT).create_view(NewView::of(&definition)).await {
             Ok(_) => {
                 pending.ok(Value::Null);
                 true
@@ -273,8 +273,8 @@ impl Keeper<'_> {
     /// Tries to drop the table from which the view is derived. Returns false if the outcome is unknown.
     async fn drop_used(&mut self) -> bool {
         let admin = self.admin();
-        let pending = self.process.invoke("in-use", self.doors.table(), Value::Null);
-        match admin.drop_table(self.doors.table(), false).await {
+        let pending = self.process.invoke("in-use", self.table_access.table(), Value::Null);
+        match admin.drop_table(self.table_access.table(), false).await {
             Ok(()) => pending.ok(json!("dropped")),
             Err(error) if error.reason == Reason::TableInUse => pending.ok(json!("refused")),
             Err(error) => {
@@ -288,7 +288,7 @@ impl Keeper<'_> {
     /// Drops the table or its view. Returns false if the outcome is unknown.
     async fn drop_it(&mut self, f: &'static str) -> bool {
         let admin = self.admin();
-        let name = if f == "drop" { self.doors.table() } else { self.view.table() };
+        let name = if f == "drop" { self.table_access.table() } else { self.view.table() };
         let pending = self.process.invoke(f, name, Value::Null);
         match admin.drop_table(name, false).await {
             Ok(()) => pending.ok(json!("dropped")),
@@ -304,18 +304,19 @@ impl Keeper<'_> {
 
     /// Requests the definition of the table or view from every node, and reads a page of it there, at the level `any`.
     async fn ask_every_node(&mut self, f: &'static str) {
-        let doors = if f == "define" { &*self.doors } else { &self.view };
-        for node in 0..doors.nodes() {
+        let table_access = if f == "define" { &*self.table_access } else { &self.view };
+        for node in 0..table_access.nodes() {
             let until = Instant::now() + ASK;
-            let pending = self.process.invoke_with(f, doors.table(), Value::Null, with(Extra::new(), "through", node));
-            match doors.connection(node).describe_table(doors.table(), until).await {
+            let pending =
+                self.process.invoke_with(f, table_access.table(), Value::Null, with(Extra::new(), "through", node));
+            match table_access.connection(node).describe_table(table_access.table(), until).await {
                 Ok(table) => pending.ok(definition(&table)),
                 Err(error) => lose(pending, &Lost { error, unknown: false }),
             }
             let asked = with(Extra::new(), "through", node);
-            let pending = self.process.invoke_with("look", doors.table(), Value::Null, asked);
+            let pending = self.process.invoke_with("look", table_access.table(), Value::Null, asked);
             let request = ScanRequest { level: ReadLevel::Any, rows_max: ROWS_MAX, ..ScanRequest::default() };
-            match doors.bound(node).page(request).await {
+            match table_access.bound(node).page(request).await {
                 Ok(page) => pending.ok(json!(page.body.rows.len())),
                 Err(lost) => lose(pending, &lost),
             }
@@ -323,11 +324,11 @@ impl Keeper<'_> {
     }
 
     async fn write_through_every_node(&mut self) {
-        for node in 0..self.doors.nodes() {
-            let (access, through) = (self.doors.bound(node), with(Extra::new(), "through", node));
-            put(&mut self.process, &access, self.doors.table(), self.serial, through).await;
+        for node in 0..self.table_access.nodes() {
+            let (access, through) = (self.table_access.bound(node), with(Extra::new(), "through", node));
+            put(&mut self.process, &access, self.table_access.table(), self.serial, through).await;
         }
-        scan(&mut self.process, &self.doors.routing(), self.doors.table(), Extra::new()).await;
+        scan(&mut self.process, &self.table_access.routing(), self.table_access.table(), Extra::new()).await;
     }
 
     /// Waits for a few turns, so that other clients can use the table.

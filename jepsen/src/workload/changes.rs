@@ -81,7 +81,7 @@ impl Table {
         format!("{}{{{tag}}}{number}", self.letter)
     }
 
-    fn followers(&self, context: &Context, doors: &Arc<TableAccess>, part: u64) -> Vec<Follower> {
+    fn followers(&self, context: &Context, table_access: &Arc<TableAccess>, part: u64) -> Vec<Follower> {
         let habits = [
             ("keeps-up", Habit::KeepsUp),
             ("bound", Habit::Bound(usize::from(self.window_ms.is_some()))),
@@ -93,7 +93,7 @@ impl Table {
             let name = format!("{}:{name}", self.letter);
             let random = random(context, part + number as u64);
             let mut follower =
-                Follower::new(name, habit, doors.clone(), context.clock, context.history.process(), random);
+                Follower::new(name, habit, table_access.clone(), context.clock, context.history.process(), random);
             follower.pauses_ms = self.pauses_ms.clone();
             follower
         };
@@ -119,17 +119,17 @@ impl Workload for Changes {
             let context = Context { rate: context.rate.min(RATE_MAX), ..context };
             let (mut tables, mut followers) = (Vec::new(), Vec::new());
             for (number, table) in TABLES.iter().enumerate() {
-                let doors = Arc::new(TableAccess::open(&context, table.name).await?);
-                followers.extend(table.followers(&context, &doors, 1_000 * (number as u64 + 1)));
-                tables.push((table, doors));
+                let table_access = Arc::new(TableAccess::open(&context, table.name).await?);
+                followers.extend(table.followers(&context, &table_access, 1_000 * (number as u64 + 1)));
+                tables.push((table, table_access));
             }
             let serial = AtomicI64::new(1);
             let writing = drive(&context, &tables[0].1, CLIENTS, |mut worker| {
                 let (tables, serial) = (&tables, &serial);
                 async move {
                     while worker.pace.turn().await {
-                        let (table, doors) = &tables[worker.random.random_range(0..tables.len())];
-                        let access = doors.of_worker(worker.number);
+                        let (table, table_access) = &tables[worker.random.random_range(0..tables.len())];
+                        let access = table_access.of_worker(worker.number);
                         write(&mut worker, &access, table, serial).await;
                     }
                     Ok(())
@@ -146,8 +146,8 @@ impl Workload for Changes {
     fn finish(&self, context: Context) -> BoxFuture<'_, anyhow::Result<()>> {
         async move {
             for table in &TABLES {
-                let doors = TableAccess::open(&context, table.name).await?;
-                let nodes = (0..doors.nodes()).map(|node| list_all(&context, table, doors.bound(node)));
+                let table_access = TableAccess::open(&context, table.name).await?;
+                let nodes = (0..table_access.nodes()).map(|node| list_all(&context, table, table_access.bound(node)));
                 try_join_all(nodes).await?;
             }
             let moment = context.clock.now_ns();

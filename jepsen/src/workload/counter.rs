@@ -75,19 +75,19 @@ impl Workload for Counters {
 
     fn run(&self, context: Context) -> BoxFuture<'_, anyhow::Result<()>> {
         async move {
-            let doors = TableAccess::open(&context, TABLE).await?;
+            let table_access = TableAccess::open(&context, TABLE).await?;
             let memory = Memory::default();
-            drive(&context, &doors, CLIENTS, |mut worker| {
-                let (doors, memory) = (&doors, &memory);
+            drive(&context, &table_access, CLIENTS, |mut worker| {
+                let (table_access, memory) = (&table_access, &memory);
                 async move {
                     while worker.pace.turn().await {
                         let key = format!("c{}", worker.random.random_range(0..COUNTERS));
                         match worker.random.random_range(0..100) {
-                            0..60 => add(&mut worker, doors, memory, &key).await,
+                            0..60 => add(&mut worker, table_access, memory, &key).await,
                             60..75 => {
                                 read(&mut worker.process, &worker.access, &key, Extra::new()).await;
                             }
-                            75..92 => repeat(&mut worker, doors, memory).await,
+                            75..92 => repeat(&mut worker, table_access, memory).await,
                             92..97 => other_payload(&mut worker, memory).await,
                             _ => expired(&mut worker, memory).await,
                         }
@@ -102,9 +102,9 @@ impl Workload for Counters {
 
     fn finish(&self, context: Context) -> BoxFuture<'_, anyhow::Result<()>> {
         async move {
-            let doors = TableAccess::open(&context, TABLE).await?;
-            for node in 0..doors.nodes() {
-                let access = doors.bound(node);
+            let table_access = TableAccess::open(&context, TABLE).await?;
+            for node in 0..table_access.nodes() {
+                let access = table_access.bound(node);
                 let process = tokio::sync::Mutex::new(context.history.process());
                 for counter in 0..COUNTERS {
                     let key = format!("c{counter}");
@@ -177,10 +177,11 @@ fn increment(key: &str, delta: i64, id: RequestId) -> Write {
     Write { request: Some(id), conditions: Vec::new(), operations }
 }
 
-async fn add(worker: &mut Worker, doors: &TableAccess, memory: &Memory, key: &str) {
+async fn add(worker: &mut Worker, table_access: &TableAccess, memory: &Memory, key: &str) {
     let id = worker.access.request_id();
     let write = increment(key, 1, id);
-    let (one, other) = (worker.random.random_range(0..doors.nodes()), worker.random.random_range(0..doors.nodes()));
+    let (one, other) =
+        (worker.random.random_range(0..table_access.nodes()), worker.random.random_range(0..table_access.nodes()));
     let mode = worker.random.random_range(0..4);
     let timeout = DROP_MAX.mul_f64(worker.random.random_range(0.0..1.0));
     let pending = worker.process.invoke_with("add", key, json!(1), with(Extra::new(), "id", name(id)));
@@ -188,7 +189,7 @@ async fn add(worker: &mut Worker, doors: &TableAccess, memory: &Memory, key: &st
     match mode {
         0 => results.note(worker.access.write(write).await),
         1 => {
-            let bound = doors.bound(one);
+            let bound = table_access.bound(one);
             let attempt = bound.attempt();
             let sent = attempt.as_ref().map(|attempt| attempt.write(write.clone()));
             match sent {
@@ -201,14 +202,14 @@ async fn add(worker: &mut Worker, doors: &TableAccess, memory: &Memory, key: &st
             results.note(worker.access.write(write).await);
         }
         2 => {
-            let (first, second) = (doors.bound(one), doors.bound(other));
+            let (first, second) = (table_access.bound(one), table_access.bound(other));
             let (left, right) = join(first.write(write.clone()), second.write(write)).await;
             results.note(left);
             results.note(right);
         }
         _ => {
             results.note(worker.access.write(write.clone()).await);
-            results.note(doors.bound(other).write(write).await);
+            results.note(table_access.bound(other).write(write).await);
         }
     }
     let extra = results.extra(id);
@@ -224,10 +225,10 @@ async fn add(worker: &mut Worker, doors: &TableAccess, memory: &Memory, key: &st
 }
 
 /// Repeats an addition that was acknowledged some time ago.
-async fn repeat(worker: &mut Worker, doors: &TableAccess, memory: &Memory) {
+async fn repeat(worker: &mut Worker, table_access: &TableAccess, memory: &Memory) {
     let Some((key, id)) = memory.pick(&mut worker.random) else { return };
-    let node = worker.random.random_range(0..doors.nodes());
-    let access = if worker.random.random_range(0..2) == 0 { worker.access.clone() } else { doors.bound(node) };
+    let node = worker.random.random_range(0..table_access.nodes());
+    let access = if worker.random.random_range(0..2) == 0 { worker.access.clone() } else { table_access.bound(node) };
     let pending = worker.process.invoke_with("repeat", &key, json!(1), with(Extra::new(), "id", name(id)));
     let mut results = Results::default();
     results.note(access.write(increment(&key, 1, id)).await);

@@ -81,7 +81,7 @@ pub struct Follower {
     /// How the follower behaves.
     pub habit: Habit,
     /// The follower's access to the table.
-    pub doors: Arc<TableAccess>,
+    pub table_access: Arc<TableAccess>,
     /// The clock of the history.
     pub clock: Stopwatch,
     /// Records the follower's operations in the history, under a process number.
@@ -107,13 +107,13 @@ impl Follower {
     pub fn new(
         name: String,
         habit: Habit,
-        doors: Arc<TableAccess>,
+        table_access: Arc<TableAccess>,
         clock: Stopwatch,
         process: Process,
         random: StdRng,
     ) -> Self {
         let (committed, followed) = (Committed::default(), None);
-        Follower { name, habit, doors, clock, process, random, pauses_ms: 1_000..4_000, committed, followed }
+        Follower { name, habit, table_access, clock, process, random, pauses_ms: 1_000..4_000, committed, followed }
     }
 
     /// Follows the changes until the stop signal.
@@ -205,13 +205,13 @@ impl Follower {
             Habit::Bound(node) => {
                 let (changes_max, with_previous, wait) = (whim.changes, true, WAIT);
                 let request = ChangesRequest { cursor, changes_max, with_previous, wait, ..ChangesRequest::default() };
-                let access = self.doors.bound(node);
+                let access = self.table_access.bound(node);
                 let attempt = access.attempt()?;
                 attempt.changes(request).await
             }
             _ => {
                 let followed = self.followed.get_or_insert_with(|| {
-                    let changes = self.doors.changes().with_previous().page(whim.changes);
+                    let changes = self.table_access.changes().with_previous().page(whim.changes);
                     match cursor {
                         Some(cursor) => changes.resume(cursor).follow(),
                         None => changes.follow(),
@@ -271,7 +271,7 @@ impl Follower {
     /// Reads the whole table.
     async fn table(&mut self) -> Option<Vec<(String, (u64, Value))>> {
         let pending = self.process.invoke("scan", &self.name, Value::Null);
-        let access = self.doors.routing();
+        let access = self.table_access.routing();
         let (mut rows, mut cursor) = (Vec::new(), None);
         loop {
             match access.page(ScanRequest { rows_max: ROWS, cursor, ..ScanRequest::default() }).await {

@@ -73,10 +73,10 @@ impl Workload for Past {
 
     fn run(&self, context: Context) -> BoxFuture<'_, anyhow::Result<()>> {
         async move {
-            let doors = TableAccess::open(&context, TABLE).await?;
+            let table_access = TableAccess::open(&context, TABLE).await?;
             let serial = AtomicI64::new(1);
             let known: Vec<Known> = (0..KEYS).map(|_| Known::default()).collect();
-            drive(&context, &doors, CLIENTS, |mut worker| {
+            drive(&context, &table_access, CLIENTS, |mut worker| {
                 let (known, serial) = (&known, &serial);
                 async move {
                     while worker.pace.turn().await {
@@ -93,12 +93,12 @@ impl Workload for Past {
 
     fn finish(&self, context: Context) -> BoxFuture<'_, anyhow::Result<()>> {
         async move {
-            let doors = TableAccess::open(&context, TABLE).await?;
+            let table_access = TableAccess::open(&context, TABLE).await?;
             // Each node lists the versions of every key, and answers a read as of the newest one. All nodes must show
             // the same past.
             let newest: Vec<Mutex<Option<Timestamp>>> = (0..KEYS).map(|_| Mutex::default()).collect();
-            for node in 0..doors.nodes() {
-                let access = doors.bound(node);
+            for node in 0..table_access.nodes() {
+                let access = table_access.bound(node);
                 let process = tokio::sync::Mutex::new(context.history.process());
                 for (number, newest) in newest.iter().enumerate() {
                     let key = format!("h{number}");

@@ -45,11 +45,11 @@ impl Workload for Jobs {
 
     fn run(&self, context: Context) -> BoxFuture<'_, anyhow::Result<()>> {
         async move {
-            let doors = &TableAccess::open(&context, TABLE).await?;
-            let (shared, next) = (&doors.queue(NAME)?, &AtomicU64::new(0));
-            drive(&context, doors, CLIENTS, |mut worker| async move {
+            let table_access = &TableAccess::open(&context, TABLE).await?;
+            let (shared, next) = (&table_access.queue(NAME)?, &AtomicU64::new(0));
+            drive(&context, table_access, CLIENTS, |mut worker| async move {
                 // Clones of a handle avoid each other's lanes. One worker has its own handle, so that workers compete.
-                let queue = if worker.number == 0 { doors.queue(NAME)? } else { shared.clone() };
+                let queue = if worker.number == 0 { table_access.queue(NAME)? } else { shared.clone() };
                 let mut delayed = VecDeque::new();
                 while worker.pace.turn().await {
                     if worker.number >= WORKERS {

@@ -94,10 +94,10 @@ impl Workload for Registers {
 
     fn run(&self, context: Context) -> BoxFuture<'_, anyhow::Result<()>> {
         async move {
-            let doors = TableAccess::open(&context, TABLE).await?;
+            let table_access = TableAccess::open(&context, TABLE).await?;
             let serial = AtomicI64::new(1);
             let groups: Vec<Group> = (0..GROUPS).map(|number| Group { number, state: Mutex::default() }).collect();
-            drive(&context, &doors, GROUPS * GROUP, |mut worker| {
+            drive(&context, &table_access, GROUPS * GROUP, |mut worker| {
                 // Every group has both kinds of client: of each pair of workers, one uses the routing client and one is
                 // bound to a node, and the pairs are distributed over the groups.
                 let group = &groups[worker.number / 2 % GROUPS];
@@ -117,11 +117,11 @@ impl Workload for Registers {
 
     fn finish(&self, context: Context) -> BoxFuture<'_, anyhow::Result<()>> {
         async move {
-            let doors = TableAccess::open(&context, TABLE).await?;
+            let table_access = TableAccess::open(&context, TABLE).await?;
             let keys: BTreeSet<String> =
                 context.history.history().operations.into_iter().map(|operation| operation.key).collect();
-            for node in 0..doors.nodes() {
-                let access = doors.bound(node);
+            for node in 0..table_access.nodes() {
+                let access = table_access.bound(node);
                 let process = tokio::sync::Mutex::new(context.history.process());
                 for key in &keys {
                     until_read("a register", || async { read(&mut *process.lock().await, &access, key).await.is_ok() })

@@ -72,22 +72,24 @@ impl Workload for Scans {
     fn run(&self, context: Context) -> BoxFuture<'_, anyhow::Result<()>> {
         async move {
             let tables = [TableAccess::open(&context, TABLES[0]).await?, TableAccess::open(&context, TABLES[1]).await?];
-            let loads = tables.iter().zip(TABLES).map(|(doors, table)| load(&context, doors, table));
+            let loads = tables.iter().zip(TABLES).map(|(table_access, table)| load(&context, table_access, table));
             try_join_all(loads).await?;
             drive(&context, &tables[0], CLIENTS, |mut worker| {
                 let tables = &tables;
                 async move {
                     while worker.pace.turn().await {
                         let which = worker.random.random_range(0..TABLES.len());
-                        let (doors, table) = (&tables[which], TABLES[which]);
+                        let (table_access, table) = (&tables[which], TABLES[which]);
                         // Scans are rare, because one costs as much as dozens of writes, and because scans are the
                         // first to fail under many faults.
                         if worker.random.random_range(0..100) < 91 {
-                            churn(&mut worker, doors, table).await;
+                            churn(&mut worker, table_access, table).await;
                         } else {
                             let reverse = worker.random.random_range(0..3) == 0;
-                            let ways: Vec<Access> =
-                                (0..doors.nodes()).map(|node| doors.bound(node)).chain([doors.routing()]).collect();
+                            let ways: Vec<Access> = (0..table_access.nodes())
+                                .map(|node| table_access.bound(node))
+                                .chain([table_access.routing()])
+                                .collect();
                             scan(&mut worker.process, &mut worker.random, &ways, table, reverse).await;
                         }
                     }
@@ -102,10 +104,10 @@ impl Workload for Scans {
     fn finish(&self, context: Context) -> BoxFuture<'_, anyhow::Result<()>> {
         async move {
             for (number, table) in TABLES.into_iter().enumerate() {
-                let doors = TableAccess::open(&context, table).await?;
-                for node in 0..doors.nodes() {
-                    let ways = [doors.bound(node)];
-                    let part = u64::MAX - (number * doors.nodes() + node) as u64;
+                let table_access = TableAccess::open(&context, table).await?;
+                for node in 0..table_access.nodes() {
+                    let ways = [table_access.bound(node)];
+                    let part = u64::MAX - (number * table_access.nodes() + node) as u64;
                     let state = Arc::new(tokio::sync::Mutex::new((context.history.process(), random(&context, part))));
                     until_read("a table", || {
                         let (state, ways) = (state.clone(), ways.clone());
@@ -158,13 +160,13 @@ fn put(number: usize) -> Action {
 }
 
 /// Writes every fixed key, and repeats each write until it is acknowledged.
-async fn load(context: &Context, doors: &TableAccess, table: &str) -> anyhow::Result<()> {
+async fn load(context: &Context, table_access: &TableAccess, table: &str) -> anyhow::Result<()> {
     let mut process = context.history.process();
     let pending = process.invoke("load", table, json!(FIXED));
     let left = AtomicUsize::new(FIXED);
     stream::iter(0..FIXED)
         .for_each_concurrent(LOADING, |fixed| {
-            let (access, left) = (doors.of_worker(fixed), &left);
+            let (access, left) = (table_access.of_worker(fixed), &left);
             async move {
                 while !*context.stop.borrow() {
                     if access.write(write(fixed * 2, put(fixed * 2))).await.is_ok() {
@@ -183,11 +185,11 @@ async fn load(context: &Context, doors: &TableAccess, table: &str) -> anyhow::Re
 }
 
 /// Puts or deletes one of the client's own churn keys.
-async fn churn(worker: &mut Worker, doors: &TableAccess, table: &'static str) {
+async fn churn(worker: &mut Worker, table_access: &TableAccess, table: &'static str) {
     let place = worker.number * CHURN + worker.random.random_range(0..CHURN);
     // The churn keys are spread over the fixed keys.
     let row = (place * FIXED / (CLIENTS * CHURN)) * 2 + 1;
-    let access = doors.of_worker(worker.number);
+    let access = table_access.of_worker(worker.number);
     let put_it = worker.random.random_range(0..100) < 60;
     let f = if put_it { "put" } else { "delete" };
     let pending = worker.process.invoke(f, table, json!(row));

@@ -46,9 +46,9 @@ impl Workload for Sets {
 
     fn run(&self, context: Context) -> BoxFuture<'_, anyhow::Result<()>> {
         async move {
-            let doors = TableAccess::open(&context, TABLE).await?;
+            let table_access = TableAccess::open(&context, TABLE).await?;
             let next = AtomicU64::new(0);
-            drive(&context, &doors, CLIENTS, |mut worker| {
+            drive(&context, &table_access, CLIENTS, |mut worker| {
                 let next = &next;
                 async move {
                     while worker.pace.turn().await {
@@ -70,10 +70,10 @@ impl Workload for Sets {
 
     fn finish(&self, context: Context) -> BoxFuture<'_, anyhow::Result<()>> {
         async move {
-            let doors = TableAccess::open(&context, TABLE).await?;
+            let table_access = TableAccess::open(&context, TABLE).await?;
             let sets: BTreeSet<String> = context.history.history().operations.into_iter().map(|op| op.key).collect();
-            for node in 0..doors.nodes() {
-                let access = doors.bound(node);
+            for node in 0..table_access.nodes() {
+                let access = table_access.bound(node);
                 let process = tokio::sync::Mutex::new(context.history.process());
                 for set in &sets {
                     until_read("a set", || async { read(&mut *process.lock().await, &access, set).await }).await?;

@@ -57,10 +57,10 @@ impl Workload for Lives {
 
     fn run(&self, context: Context) -> BoxFuture<'_, anyhow::Result<()>> {
         async move {
-            let doors = TableAccess::open(&context, TABLE).await?;
+            let table_access = TableAccess::open(&context, TABLE).await?;
             let next = AtomicU64::new(0);
             let lives: Mutex<VecDeque<Live>> = Mutex::default();
-            drive(&context, &doors, CLIENTS, |mut worker| {
+            drive(&context, &table_access, CLIENTS, |mut worker| {
                 let (next, lives, clock) = (&next, &lives, context.clock);
                 async move {
                     while worker.pace.turn().await {
@@ -102,12 +102,12 @@ impl Workload for Lives {
 
     fn finish(&self, context: Context) -> BoxFuture<'_, anyhow::Result<()>> {
         async move {
-            let doors = TableAccess::open(&context, TABLE).await?;
+            let table_access = TableAccess::open(&context, TABLE).await?;
             let history = context.history.history();
             let mut keys: Vec<String> = history.all("put").map(|(_, operation)| operation.key.clone()).collect();
             keys.drain(..keys.len().saturating_sub(FINAL_MAX));
-            for node in 0..doors.nodes() {
-                let access = doors.bound(node);
+            for node in 0..table_access.nodes() {
+                let access = table_access.bound(node);
                 let process = tokio::sync::Mutex::new(context.history.process());
                 for key in &keys {
                     until_read("a key", || async {

@@ -68,7 +68,7 @@ pub fn pace(context: &Context, part: u64, interval: Duration) -> Pace {
 }
 
 /// Runs `count` clients concurrently until all have ended.
-pub async fn drive<F, Fut>(context: &Context, doors: &TableAccess, count: usize, body: F) -> anyhow::Result<()>
+pub async fn drive<F, Fut>(context: &Context, table_access: &TableAccess, count: usize, body: F) -> anyhow::Result<()>
 where
     F: Fn(Worker) -> Fut,
     Fut: Future<Output = anyhow::Result<()>>,
@@ -80,7 +80,7 @@ where
         body(Worker {
             number,
             process: context.history.process(),
-            access: doors.of_worker(number),
+            access: table_access.of_worker(number),
             random: random(context, part),
             pace,
         })

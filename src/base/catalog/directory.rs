@@ -519,8 +519,8 @@ mod tests {
         let torn = directory.apply([gone]).expect("rows");
         assert_eq!(torn.table(TableId(1)).expect("still offered").shards.len(), 2);
         assert!(torn.shard(ShardId(11)).is_none());
-        let mended = torn.apply([put_shard(3, &shard(0, 1, 1))]).expect("rows");
-        assert_eq!(mended.table_by_name("orders").expect("offered").shards.len(), 1);
+        let repaired = torn.apply([put_shard(3, &shard(0, 1, 1))]).expect("rows");
+        assert_eq!(repaired.table_by_name("orders").expect("offered").shards.len(), 1);
     }
 
     #[test]

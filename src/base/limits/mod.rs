@@ -16,6 +16,7 @@
 
 mod admission;
 mod clocks;
+mod former_names;
 mod quota;
 mod reserve;
 mod retry_budget;
@@ -23,7 +24,9 @@ mod window;
 
 pub use admission::Admission;
 pub use clocks::{CLOCK_NOTED_MS, CLOCKS_AGREE_MS, ClockJudge, Clocks, Judgement, NEW_TIME_AFTER, apart, clocks_agree};
+#[doc(hidden)]
+pub use former_names::*;
 pub use quota::{Sliding, part};
-pub use reserve::{Reserve, Room};
+pub use reserve::{FreeSpace, Reserve};
 pub use retry_budget::RetryBudget;
 pub use window::Window;

@@ -3,7 +3,7 @@
 /// The operations that a node's free disk space still allows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
-pub enum Room {
+pub enum FreeSpace {
     /// Too little to accept further log entries. The node can still serve reads and clean up.
     None = 0,
     /// The free space is below the reserve. The node should accept no new writes, but may still store log entries of
@@ -13,13 +13,13 @@ pub enum Room {
     Enough = 2,
 }
 
-impl Room {
+impl FreeSpace {
     /// Converts from the number of the variant. Unknown numbers count as `Enough`.
-    pub fn from_number(number: u8) -> Room {
+    pub fn from_number(number: u8) -> FreeSpace {
         match number {
-            0 => Room::None,
-            1 => Room::Little,
-            _ => Room::Enough,
+            0 => FreeSpace::None,
+            1 => FreeSpace::Little,
+            _ => FreeSpace::Enough,
         }
     }
 }
@@ -39,15 +39,15 @@ impl Reserve {
     /// The new state with `free` bytes left. `before` is the previous state. The thresholds are the reserve and half of
     /// it. The state gets worse as soon as free space falls below a threshold. It improves only when free space is a
     /// quarter above the threshold, because compaction alone makes free space vary.
-    pub fn judge(self, before: Room, free: u64) -> Room {
+    pub fn judge(self, before: FreeSpace, free: u64) -> FreeSpace {
         let half = self.bytes / 2;
         let line = |bytes: u64, crossed: bool| if crossed { bytes.saturating_add(bytes / 4) } else { bytes };
-        if free < line(half, before == Room::None) {
-            Room::None
-        } else if free < line(self.bytes, before != Room::Enough) {
-            Room::Little
+        if free < line(half, before == FreeSpace::None) {
+            FreeSpace::None
+        } else if free < line(self.bytes, before != FreeSpace::Enough) {
+            FreeSpace::Little
         } else {
-            Room::Enough
+            FreeSpace::Enough
         }
     }
 }
@@ -59,33 +59,33 @@ mod tests {
     #[test]
     fn the_low_disk_space_state_ends_only_a_quarter_above_its_threshold() {
         let reserve = Reserve::new(800);
-        let mut room = Room::Enough;
+        let mut free_space = FreeSpace::Enough;
         let mut after = |free| {
-            room = reserve.judge(room, free);
-            room
+            free_space = reserve.judge(free_space, free);
+            free_space
         };
-        assert_eq!(after(800), Room::Enough);
-        assert_eq!(after(799), Room::Little);
-        assert_eq!([after(800), after(999)], [Room::Little; 2]);
-        assert_eq!(after(1_000), Room::Enough);
-        assert_eq!(after(400), Room::Little);
-        assert_eq!(after(399), Room::None);
-        assert_eq!([after(400), after(499)], [Room::None; 2]);
-        assert_eq!(after(500), Room::Little);
-        assert_eq!(after(0), Room::None);
-        assert_eq!(after(900), Room::Little, "above half of the reserve, but not above all of it");
-        assert_eq!(after(u64::MAX), Room::Enough);
+        assert_eq!(after(800), FreeSpace::Enough);
+        assert_eq!(after(799), FreeSpace::Little);
+        assert_eq!([after(800), after(999)], [FreeSpace::Little; 2]);
+        assert_eq!(after(1_000), FreeSpace::Enough);
+        assert_eq!(after(400), FreeSpace::Little);
+        assert_eq!(after(399), FreeSpace::None);
+        assert_eq!([after(400), after(499)], [FreeSpace::None; 2]);
+        assert_eq!(after(500), FreeSpace::Little);
+        assert_eq!(after(0), FreeSpace::None);
+        assert_eq!(after(900), FreeSpace::Little, "above half of the reserve, but not above all of it");
+        assert_eq!(after(u64::MAX), FreeSpace::Enough);
     }
 
     #[test]
     fn a_disk_reserve_of_zero_disables_the_check_of_free_space() {
-        assert_eq!(Reserve::new(0).judge(Room::Enough, 0), Room::Enough);
+        assert_eq!(Reserve::new(0).judge(FreeSpace::Enough, 0), FreeSpace::Enough);
     }
 
     #[test]
     fn disk_space_states_survive_conversion_to_numbers() {
-        for room in [Room::None, Room::Little, Room::Enough] {
-            assert_eq!(Room::from_number(room as u8), room);
+        for free_space in [FreeSpace::None, FreeSpace::Little, FreeSpace::Enough] {
+            assert_eq!(FreeSpace::from_number(free_space as u8), free_space);
         }
     }
 }

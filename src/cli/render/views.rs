@@ -433,7 +433,7 @@ mod tests {
         };
         let clean = [finding(40, 3_461, vec![], 0), finding(41, 1, vec![], 0)];
         let wrong = [finding(40, 3_461, samples(), 0), finding(41, 3_458, vec![], 0)];
-        let mended = [finding(40, 3_461, samples(), 3), finding(41, 3_458, vec![], 0)];
+        let after_repair = [finding(40, 3_461, samples(), 3), finding(41, 3_458, vec![], 0)];
         let again = [finding(40, 3_461, vec![], 0)];
         let still = [finding(40, 3_461, samples().split_off(2), 0)];
         let mut many = finding(40, 3_461, (0..12).flat_map(|_| samples()).collect(), 0);
@@ -451,10 +451,10 @@ mod tests {
             verification("v", &clean, None),
             verification("v", &clean, Some(&[])),
             verification("v", &wrong, None),
-            verification("v", &mended, Some(&again)),
-            verification("v", &mended, Some(&still)),
+            verification("v", &after_repair, Some(&again)),
+            verification("v", &after_repair, Some(&still)),
             verification("v", &[many], None),
-            pretty(&verification_json("v", &mended, Some(&again))),
+            pretty(&verification_json("v", &after_repair, Some(&again))),
             pretty(&verification_json("v", &clean, None)),
         ];
         crate::golden!("golden/view_verification.txt", &text.join("----\n"));

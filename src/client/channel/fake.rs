@@ -73,7 +73,7 @@ type Handler = Arc<dyn Fn(&Seen) -> Act + Send + Sync>;
 
 /// State that survives a restart of the node.
 #[derive(Clone)]
-struct Mind {
+struct SharedState {
     handler: Handler,
     topology: Arc<Mutex<Option<Topology>>>,
     seen: Arc<Mutex<Vec<Seen>>>,
@@ -83,20 +83,20 @@ struct Mind {
 
 pub(crate) struct FakeNode {
     pub(crate) address: String,
-    mind: Mind,
+    state: SharedState,
     runtime: Option<Runtime>,
 }
 
 impl FakeNode {
     pub(crate) fn start(handler: impl Fn(&Seen) -> Act + Send + Sync + 'static) -> FakeNode {
-        let mind = Mind {
+        let state = SharedState {
             handler: Arc::new(handler),
             topology: Arc::default(),
             seen: Arc::default(),
             messages: Arc::default(),
             topologies: Arc::default(),
         };
-        let mut node = FakeNode { address: "127.0.0.1:0".to_owned(), mind, runtime: None };
+        let mut node = FakeNode { address: "127.0.0.1:0".to_owned(), state, runtime: None };
         node.restart();
         node
     }
@@ -107,16 +107,16 @@ impl FakeNode {
         let runtime =
             tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build().expect("a runtime");
         let wanted: SocketAddr = self.address.parse().expect("an address");
-        let (bound, mind) = (blocking::channel(), self.mind.clone());
+        let (bound, state) = (blocking::channel(), self.state.clone());
         let sender = bound.0;
         trivet_base::runtime::Task::is_finished(&runtime.spawn(async move {
             let listener = TcpListener::bind(wanted).await.expect("the port is free");
             sender.send(listener.local_addr().expect("bound")).expect("the test waits");
             Server::builder()
-                .add_service(KvServer::new(mind.clone()))
-                .add_service(ClusterServer::new(mind.clone()))
-                .add_service(TableServer::new(mind.clone()))
-                .add_service(ViewServer::new(mind))
+                .add_service(KvServer::new(state.clone()))
+                .add_service(ClusterServer::new(state.clone()))
+                .add_service(TableServer::new(state.clone()))
+                .add_service(ViewServer::new(state))
                 .serve_with_incoming(TcpListenerStream::new(listener))
                 .await
                 .expect("serves");
@@ -148,21 +148,21 @@ impl FakeNode {
     }
 
     pub(crate) fn set_topology(&self, topology: Topology) {
-        *self.mind.topology.lock() = Some(topology);
+        *self.state.topology.lock() = Some(topology);
     }
 
     pub(crate) fn seen(&self) -> Vec<Seen> {
-        self.mind.seen.lock().clone()
+        self.state.seen.lock().clone()
     }
 
     /// Number of calls in each pipelined message.
     pub(crate) fn messages(&self) -> Vec<usize> {
-        self.mind.messages.lock().clone()
+        self.state.messages.lock().clone()
     }
 
     /// Number of topology requests received.
     pub(crate) fn topologies(&self) -> usize {
-        *self.mind.topologies.lock()
+        *self.state.topologies.lock()
     }
 }
 
@@ -203,7 +203,7 @@ pub(crate) fn plain_answer(header: Header, request: &Request) -> Response {
     }
 }
 
-impl Mind {
+impl SharedState {
     fn act(&self, seen: Seen) -> Act {
         let act = (self.handler)(&seen);
         self.seen.lock().push(seen);
@@ -232,7 +232,7 @@ impl Mind {
 }
 
 #[tonic::async_trait]
-impl Kv for Mind {
+impl Kv for SharedState {
     type ScanStream = UnboundedReceiverStream<Result<v1::ScanResponse, Status>>;
     type ChangesStream = UnboundedReceiverStream<Result<v1::ChangesResponse, Status>>;
     type PipelineStream = UnboundedReceiverStream<Result<v1::PipelineResponse, Status>>;
@@ -308,16 +308,16 @@ impl Kv for Mind {
         stream: Message<Streaming<v1::PipelineRequest>>,
     ) -> Result<Reply<Self::PipelineStream>, Status> {
         let (answers, outgoing) = mpsc::unbounded_channel();
-        let (mind, mut stream) = (self.clone(), stream.into_inner());
+        let (state, mut stream) = (self.clone(), stream.into_inner());
         trivet_base::runtime::spawn(async move {
             while let Some(Ok(message)) = stream.next().await {
-                mind.messages.lock().push(message.calls.len());
+                state.messages.lock().push(message.calls.len());
                 let mut ready = Vec::new();
                 for call in message.calls {
                     let call = wire::call(call, &Limits::default());
                     let (id, single) = (call.id, call.single);
                     let act = match call.question {
-                        Ok((table, request)) => mind.act(Seen {
+                        Ok((table, request)) => state.act(Seen {
                             table,
                             request,
                             forwarded: call.forwarded,
@@ -356,7 +356,7 @@ impl Kv for Mind {
 }
 
 #[tonic::async_trait]
-impl Cluster for Mind {
+impl Cluster for SharedState {
     async fn topology(&self, _: Message<v1::TopologyRequest>) -> Result<Reply<v1::TopologyResponse>, Status> {
         *self.topologies.lock() += 1;
         let topology = self.topology.lock().clone();
@@ -447,7 +447,7 @@ impl Cluster for Mind {
 }
 
 #[tonic::async_trait]
-impl Table for Mind {
+impl Table for SharedState {
     async fn create(&self, asked: Message<v1::CreateTableRequest>) -> Result<Reply<v1::TableInfo>, Status> {
         let table = NewTable::decode(asked.into_inner(), &Limits::default()).map_err(|error| to_status(&error))?;
         let mut topology = self.topology.lock();
@@ -499,7 +499,7 @@ fn view(name: &str) -> ViewDetails {
 }
 
 #[tonic::async_trait]
-impl View for Mind {
+impl View for SharedState {
     async fn create(&self, asked: Message<v1::CreateViewRequest>) -> Result<Reply<v1::ViewInfo>, Status> {
         let request = asked.into_inner();
         let view = view(&request.definition);

@@ -50,9 +50,9 @@ const UNREACHABLE: u64 = u64::MAX;
 pub(super) struct Flight {
     address: Arc<str>,
     clock: Clock,
-    born: Instant,
+    created: Instant,
     state: Mutex<State>,
-    /// The node counts as unhealthy until this many microseconds after `born`; 0 if it is healthy.
+    /// The node counts as unhealthy until this many microseconds after `created`; 0 if it is healthy.
     unhealthy_until: AtomicU64,
     /// Wakes the sweeper, the task that fails overdue calls. It sleeps while no call is in flight.
     pub(super) busy: Notify,
@@ -100,7 +100,7 @@ impl Flight {
         Flight {
             address,
             clock: clock.clone(),
-            born: clock.now(),
+            created: clock.now(),
             state: Mutex::new(State::new(clock.now())),
             unhealthy_until: AtomicU64::new(0),
             busy: Notify::new(),
@@ -194,7 +194,7 @@ impl Flight {
         state.sweeping = busy;
         drop(state);
         if silent {
-            let until = (now + SILENT_FOR).saturating_duration_since(self.born);
+            let until = (now + SILENT_FOR).saturating_duration_since(self.created);
             let until = u64::try_from(until.as_micros()).unwrap_or(UNREACHABLE - 1);
             self.unhealthy_until.fetch_max(until, Ordering::Relaxed);
         }
@@ -273,7 +273,7 @@ impl Flight {
         match self.unhealthy_until.load(Ordering::Relaxed) {
             0 => true,
             UNREACHABLE => false,
-            until => clock.now().saturating_duration_since(self.born) >= Duration::from_micros(until),
+            until => clock.now().saturating_duration_since(self.created) >= Duration::from_micros(until),
         }
     }
 

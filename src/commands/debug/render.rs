@@ -148,11 +148,11 @@ mod tests {
         let mut plan = Plan::from_json(include_str!("../../control/recover/testdata/plan.json")).expect("a plan");
         plan.merges.push((ShardId(2), ShardId(3)));
         plan.unknown.push(ShardId(12));
-        let change = |shard: u64, from: u64, to: u64, heir: bool| ReplicaChange {
+        let change = |shard: u64, from: u64, to: u64, keeps_data: bool| ReplicaChange {
             shard: ShardId(shard),
             from: ReplicaId(from),
             to: ReplicaId(to),
-            heir,
+            heir: keeps_data,
         };
         let applied = Applied::Now(vec![change(0, 2, 1_032, false), change(3, 8, 1_033, true)]);
         let text = [

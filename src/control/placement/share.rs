@@ -24,7 +24,7 @@ use super::Candidate;
 
 /// How many replicas each node and each unit may still take.
 pub struct Bounds {
-    nodes: Vec<Room>,
+    nodes: Vec<Budget>,
     /// The unit of each node.
     unit_of: Vec<usize>,
     /// For each unit, how many replicas its nodes may still take together.
@@ -37,7 +37,7 @@ pub struct Bounds {
     slack: usize,
 }
 
-struct Room {
+struct Budget {
     capacity: u64,
     held: u64,
     left: usize,
@@ -72,9 +72,9 @@ impl Bounds {
         for (at, &unit) in unit_of.iter().enumerate() {
             units[unit] += left[at];
         }
-        let room =
-            |(node, left): (&Candidate, usize)| Room { capacity: node.capacity.into(), held: node.load.into(), left };
-        let nodes = nodes.iter().zip(left).map(room).collect();
+        let budget =
+            |(node, left): (&Candidate, usize)| Budget { capacity: node.capacity.into(), held: node.load.into(), left };
+        let nodes = nodes.iter().zip(left).map(budget).collect();
         Bounds { nodes, unit_of, units, replication, to_come: shards, slack: 0 }
     }
 
@@ -97,10 +97,10 @@ impl Bounds {
         if *unit <= self.to_come {
             self.slack = self.slack.saturating_sub(1);
         }
-        let room = &mut self.nodes[node];
-        room.held += 1;
-        if room.left > 0 {
-            room.left -= 1;
+        let budget = &mut self.nodes[node];
+        budget.held += 1;
+        if budget.left > 0 {
+            budget.left -= 1;
             *unit -= 1;
         }
     }

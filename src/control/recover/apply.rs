@@ -68,13 +68,13 @@ pub fn apply(engine: &dyn Engine, plan: &Plan, now_ms: u64, dry_run: bool) -> Re
     for survivor in Survivor::load_all(engine)? {
         let shard = survivor.record.shard;
         let Some(recovered) = plan.recovery.shards.iter().find(|recovered| recovered.shard == shard) else { continue };
-        let Some((replica, heir)) = replica_here(recovered, &collected) else { continue };
-        if heir {
+        let Some((replica, keeps_data)) = replica_here(recovered, &collected) else { continue };
+        if keeps_data {
             survivor.take_over(replica.id, replica.node, now, recovered.released, &mut batch);
         } else {
-            survivor.begin_anew(replica.id, &mut batch);
+            survivor.reset(replica.id, &mut batch);
         }
-        changes.push(ReplicaChange { shard, from: survivor.record.replica, to: replica.id, heir });
+        changes.push(ReplicaChange { shard, from: survivor.record.replica, to: replica.id, heir: keeps_data });
     }
     // Keep the lost nodes of the previous recovery in the record, so that they are still refused. Its unfinished shards
     // are not kept, because the plan or the catalog contains them.

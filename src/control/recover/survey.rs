@@ -334,11 +334,11 @@ impl<'a> Survey<'a> {
         };
         let mut recovered = Vec::new();
         for shard in shards.iter().filter(|shard| shard.fate == Fate::Recovered) {
-            let heir = replica_on(shard.rests[0].node);
+            let chosen = replica_on(shard.rests[0].node);
             // Shard 0 gets a new replica on every surviving node. Otherwise the replicas of the other nodes would
             // belong to the dead group, and their catalog caches would get no more updates.
             let others = if shard.shard == ShardId::SYSTEM {
-                let others = self.survivors.iter().filter(|survivor| survivor.node != heir.node);
+                let others = self.survivors.iter().filter(|survivor| survivor.node != chosen.node);
                 others
                     .filter(|survivor| survivor.replica(ShardId::SYSTEM).is_some())
                     .map(|survivor| replica_on(survivor.node))
@@ -348,7 +348,7 @@ impl<'a> Survey<'a> {
             };
             let row = self.directory.shard(shard.shard);
             let released = row.is_some_and(|row| self.is_released(row));
-            recovered.push(RecoveredShard { shard: shard.shard, heir, others, released });
+            recovered.push(RecoveredShard { shard: shard.shard, heir: chosen, others, released });
         }
         recovered.extend(self.open_entries_of_former_recovery(shards));
         let gone = shards.iter().filter(|shard| shard.fate == Fate::Gone).map(|shard| shard.shard).collect();

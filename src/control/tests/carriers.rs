@@ -32,7 +32,7 @@ fn until(house: &mut House, victim: u64, what: &str, holds: impl Fn(&House) -> b
     let deadline = Instant::now() + TIMEOUT;
     while !holds(house) {
         assert!(Instant::now() < deadline, "not in time: {what}");
-        house.mind(victim);
+        house.restart_if_failed(victim);
         std::thread::sleep(LOOK_EVERY);
     }
 }

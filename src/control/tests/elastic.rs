@@ -17,7 +17,7 @@ fn want_move(house: &mut House, victim: u64, asked: u64, shard: ShardId, from: u
         house.ask(asked, async |control| control.move_shard(shard, NodeId(from), NodeId(to), false).await)
     {
         assert!(Instant::now() < deadline, "not wanted: {error}");
-        house.mind(victim);
+        house.restart_if_failed(victim);
     }
 }
 
@@ -25,7 +25,7 @@ fn want_move(house: &mut House, victim: u64, asked: u64, shard: ShardId, from: u
 fn until_on(house: &mut House, victim: u64, shard: ShardId, nodes: &[u64]) {
     let deadline = Instant::now() + TIMEOUT;
     loop {
-        house.mind(victim);
+        house.restart_if_failed(victim);
         let on = |id: &NodeId| {
             let memory = &house.machines[id].memory;
             let record = trivet_shard::Record::load(&**memory, shard).expect("it reads");

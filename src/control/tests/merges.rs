@@ -18,7 +18,7 @@ fn want_merge(house: &mut House, victim: u64, asked: u64, left: ShardId, right: 
             return;
         }
         assert!(Instant::now() < deadline, "not wanted: {error}");
-        house.mind(victim);
+        house.restart_if_failed(victim);
     }
 }
 
@@ -27,7 +27,7 @@ fn want_merge(house: &mut House, victim: u64, asked: u64, left: ShardId, right: 
 fn until_merged(house: &mut House, victim: u64, left: ShardId, right: ShardId, shards: usize) {
     let deadline = Instant::now() + TIMEOUT;
     loop {
-        house.mind(victim);
+        house.restart_if_failed(victim);
         let lives = |id: &NodeId| {
             let record = trivet_shard::Record::load(&*house.machines[id].memory, right).expect("it reads");
             record.is_some_and(|record| !record.tombstone)
@@ -80,7 +80,7 @@ fn split(house: &mut House, victim: u64, asked: u64, shard: ShardId) -> SplitRep
             Ok(report) => return report,
             Err(error) => assert!(Instant::now() < deadline, "not split: {error}"),
         }
-        house.mind(victim);
+        house.restart_if_failed(victim);
     }
 }
 

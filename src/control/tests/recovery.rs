@@ -89,9 +89,14 @@ fn recover(house: &House, left: ShardId, right: ShardId, found: Found) {
             continue;
         }
         let (node, incarnation) = (identity.node, identity.incarnation);
-        let heir = RecoveredReplica { id: ReplicaId(id), node, incarnation };
-        survivor.take_over(heir.id, node, Timestamp::from_millis(1), false, &mut batch);
-        row.shards.push(RecoveredShard { shard: survivor.record.shard, heir, others: Vec::new(), released: false });
+        let recovered_replica = RecoveredReplica { id: ReplicaId(id), node, incarnation };
+        survivor.take_over(recovered_replica.id, node, Timestamp::from_millis(1), false, &mut batch);
+        row.shards.push(RecoveredShard {
+            shard: survivor.record.shard,
+            heir: recovered_replica,
+            others: Vec::new(),
+            released: false,
+        });
     }
     recovery::put(&row, &mut batch);
     memory.write(batch).expect("written");

@@ -33,10 +33,10 @@ pub fn awaits_adoption(
     shard: ShardId,
     replica: ReplicaId,
 ) -> bool {
-    let is_heir = |row: &RecoveryRow| row.of(shard).is_some_and(|recovered| recovered.heir.id == replica);
-    let Some(mine) = mine.filter(|mine| is_heir(mine)) else { return false };
+    let is_survivor = |row: &RecoveryRow| row.of(shard).is_some_and(|recovered| recovered.heir.id == replica);
+    let Some(mine) = mine.filter(|mine| is_survivor(mine)) else { return false };
     match noted {
-        Some(noted) if noted.made_ms >= mine.made_ms => is_heir(noted),
+        Some(noted) if noted.made_ms >= mine.made_ms => is_survivor(noted),
         _ => true,
     }
 }
@@ -63,8 +63,8 @@ mod tests {
 
     #[test]
     fn a_recovered_shard_adds_no_replicas_until_the_catalog_lists_its_surviving_replica() {
-        let (shard, heir) = (ShardId(7), ReplicaId(70));
-        let replica = RecoveredReplica { id: heir, node: NodeId(1), incarnation: Incarnation(1) };
+        let (shard, survivor) = (ShardId(7), ReplicaId(70));
+        let replica = RecoveredReplica { id: survivor, node: NodeId(1), incarnation: Incarnation(1) };
         let recovered = RecoveredShard { shard, heir: replica, others: Vec::new(), released: false };
         let row = |made_ms: u64, shards: &[RecoveredShard]| RecoveryRow {
             id: made_ms,
@@ -75,7 +75,7 @@ mod tests {
             next_ids: NextIds::default(),
         };
         let mine = row(5, std::slice::from_ref(&recovered));
-        let waits = |noted: Option<&RecoveryRow>| awaits_adoption(Some(&mine), noted, shard, heir);
+        let waits = |noted: Option<&RecoveryRow>| awaits_adoption(Some(&mine), noted, shard, survivor);
         assert!(waits(None), "the catalog has no recovery row");
         assert!(waits(Some(&row(4, &[]))), "the catalog has only an older recovery");
         assert!(waits(Some(&mine)), "the shard's row was not updated yet");
@@ -83,6 +83,6 @@ mod tests {
         assert!(!waits(Some(&row(6, &[]))), "a later recovery does not concern this shard");
         assert!(waits(Some(&row(6, &[recovered]))), "a later recovery still lists this shard");
         assert!(!awaits_adoption(Some(&mine), None, shard, ReplicaId(71)), "only the surviving replica waits");
-        assert!(!awaits_adoption(None, Some(&mine), shard, heir));
+        assert!(!awaits_adoption(None, Some(&mine), shard, survivor));
     }
 }

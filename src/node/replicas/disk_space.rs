@@ -24,7 +24,7 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use parking_lot::Mutex;
-use trivet_base::limits::{Reserve, Room};
+use trivet_base::limits::{FreeSpace, Reserve};
 use trivet_base::runtime::{Instant, sleep, spawn_blocking};
 use trivet_base::types::{Error, NodeId, Reason, Result, ShardId};
 use trivet_shard::Shard;
@@ -51,14 +51,14 @@ const REFUSED_RETRY: Duration = Duration::from_millis(100);
 /// Reports to another node whether the sender has enough free disk space. The response says the same about the
 /// receiver.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-pub struct RoomAsk {
+pub struct FreeSpaceAsk {
     /// The node that reports.
     pub node: NodeId,
     /// Whether this node has enough free disk space.
     pub enough: bool,
 }
 
-impl Question for RoomAsk {
+impl Question for FreeSpaceAsk {
     const KIND: &'static str = "room";
     type Answer = bool;
 }
@@ -100,7 +100,7 @@ impl DiskSpace {
             handover,
             reserve: Reserve::new(reserve_bytes),
             reserve_bytes,
-            mine: AtomicU8::new(Room::Enough as u8),
+            mine: AtomicU8::new(FreeSpace::Enough as u8),
             free: AtomicU64::new(u64::MAX),
             others: Mutex::default(),
             any_other: AtomicBool::new(false),
@@ -108,8 +108,8 @@ impl DiskSpace {
     }
 
     /// The free disk space of this node, as a level.
-    pub fn level(&self) -> Room {
-        Room::from_number(self.mine.load(Ordering::Relaxed))
+    pub fn level(&self) -> FreeSpace {
+        FreeSpace::from_number(self.mine.load(Ordering::Relaxed))
     }
 
     fn note(&self, node: NodeId, enough: bool, now: Instant) {
@@ -137,7 +137,7 @@ impl DiskSpace {
     /// Whether this node and all these nodes have enough free disk space, as far as this node knows.
     pub fn is_enough_on(&self, mut nodes: impl Iterator<Item = NodeId>) -> bool {
         let now = self.member.clock().now();
-        self.level() == Room::Enough && nodes.all(|node| !self.lacks(node, now))
+        self.level() == FreeSpace::Enough && nodes.all(|node| !self.lacks(node, now))
     }
 
     /// Whether another node can take leaderships from this one: it has not reported little disk space, and its clock is
@@ -148,7 +148,7 @@ impl DiskSpace {
 
     /// Whether there is enough free disk space. The error says how much is left, and what to do.
     pub fn check(&self) -> Result<()> {
-        if self.level() == Room::Enough {
+        if self.level() == FreeSpace::Enough {
             return Ok(());
         }
         let free = self.free.load(Ordering::Relaxed) >> 20;
@@ -172,14 +172,14 @@ impl DiskSpace {
         if !self.any_other.load(Ordering::Relaxed) {
             return Ok(());
         }
-        let (with_room, voters) = self.voters_with_room(shard);
-        if with_room * 2 > voters {
+        let (with_space, voters) = self.voters_with_space(shard);
+        if with_space * 2 > voters {
             return Ok(());
         }
         refused(Error::new(
             Reason::DiskFull,
             format!(
-                "only {with_room} of the {voters} nodes with a voter of {} run and have enough free disk space: free some disk space on the others",
+                "only {with_space} of the {voters} nodes with a voter of {} run and have enough free disk space: free some disk space on the others",
                 shard.id()
             ),
         ))
@@ -190,34 +190,34 @@ impl DiskSpace {
     /// its first entry is committed. Such entries are few, because the leader then refuses all client writes
     /// (`refuse_write`).
     pub fn takes_no_more_of(&self, shard: ShardId) -> bool {
-        if shard == ShardId::SYSTEM || self.level() != Room::None {
+        if shard == ShardId::SYSTEM || self.level() != FreeSpace::None {
             return false;
         }
         let Some(hosted) = self.member.replicas().get(shard) else { return false };
-        let (with_room, voters) = self.voters_with_room(&hosted);
-        with_room * 2 > voters
+        let (with_space, voters) = self.voters_with_space(&hosted);
+        with_space * 2 > voters
     }
 
     /// The number of voters of a shard that are alive and have enough disk space, as far as this node knows, and the
     /// number of all voters.
-    fn voters_with_room(&self, shard: &Shard) -> (usize, usize) {
+    fn voters_with_space(&self, shard: &Shard) -> (usize, usize) {
         let now = self.member.clock().now();
         let voters = shard.group().status().voters;
-        let has_room = |node: NodeId| {
+        let has_space = |node: NodeId| {
             if node == self.member.id() {
-                self.level() == Room::Enough
+                self.level() == FreeSpace::Enough
             } else {
                 (self.member.is_alive(node) || self.has_reported(node, now)) && !self.lacks(node, now)
             }
         };
-        (voters.values().filter(|&&node| has_room(node)).count(), voters.len())
+        (voters.values().filter(|&&node| has_space(node)).count(), voters.len())
     }
 
-    /// Answers a [`RoomAsk`]: records the report of another node, and returns whether this node has enough free disk
-    /// space.
-    pub fn answer(&self, report: RoomAsk) -> bool {
+    /// Answers a [`FreeSpaceAsk`]: records the report of another node, and returns whether this node has enough free
+    /// disk space.
+    pub fn answer(&self, report: FreeSpaceAsk) -> bool {
         self.note(report.node, report.enough, self.member.clock().now());
-        self.level() == Room::Enough
+        self.level() == FreeSpace::Enough
     }
 }
 
@@ -238,21 +238,21 @@ async fn look(space: &DiskSpace, last_report: &mut Option<Instant>) {
     // Run on a thread that may block, because this calls the file system.
     let Ok(Ok(free)) = spawn_blocking(move || engine.free_bytes()).await else { return };
     let before = space.level();
-    let room = space.reserve.judge(before, free);
+    let free_space = space.reserve.judge(before, free);
     space.free.store(free, Ordering::Relaxed);
-    space.mine.store(room as u8, Ordering::Relaxed);
-    ::metrics::gauge!(metrics::DISK_ROOM).set(f64::from(room as u8));
-    if room != before {
+    space.mine.store(free_space as u8, Ordering::Relaxed);
+    ::metrics::gauge!(metrics::DISK_ROOM).set(f64::from(free_space as u8));
+    if free_space != before {
         let free_mib = free >> 20;
-        match room {
-            Room::Enough => tracing::info!(free_mib, "the disk has enough free space again"),
-            Room::Little => {
+        match free_space {
+            FreeSpace::Enough => tracing::info!(free_mib, "the disk has enough free space again"),
+            FreeSpace::Little => {
                 tracing::warn!(
                     free_mib,
                     "the disk is nearly full: this node leads no more writes; free some disk space"
                 )
             }
-            Room::None => {
+            FreeSpace::None => {
                 tracing::error!(
                     free_mib,
                     "the disk is full: this node accepts no more log entries; free some disk space"
@@ -261,30 +261,30 @@ async fn look(space: &DiskSpace, last_report: &mut Option<Instant>) {
         }
     }
     let now = space.member.clock().now();
-    if room == Room::Enough {
+    if free_space == FreeSpace::Enough {
         if last_report.take().is_some() {
-            send_reports(space, room).await;
+            send_reports(space, free_space).await;
         }
         return;
     }
     if last_report.is_none_or(|last| now.saturating_duration_since(last) >= REPORT_EVERY) {
         *last_report = Some(now);
-        send_reports(space, room).await;
+        send_reports(space, free_space).await;
     }
     space.handover.pass_on(|_, to| space.can_lead(to)).await;
 }
 
 /// Reports to the nodes that share groups with this one, and records their responses.
-async fn send_reports(space: &DiskSpace, room: Room) {
+async fn send_reports(space: &DiskSpace, free_space: FreeSpace) {
     let voters =
         space.member.replicas().groups().into_iter().flat_map(|shard| shard.group().status().voters.into_values());
     let others: BTreeSet<NodeId> = voters.filter(|&other| other != space.member.id()).collect();
-    let question = RoomAsk { node: space.member.id(), enough: room == Room::Enough };
+    let question = FreeSpaceAsk { node: space.member.id(), enough: free_space == FreeSpace::Enough };
     let peers = space.member.peers();
     let sent = others.iter().map(|&other| peers.ask_for(other, &question, REPORT_TIMEOUT));
     let now = space.member.clock().now();
     for (&other, answer) in others.iter().zip(join_all(sent).await) {
-        // Record nothing for a node that does not respond: `voters_with_room` does not count dead nodes anyway.
+        // Record nothing for a node that does not respond: `voters_with_space` does not count dead nodes anyway.
         if let Ok(enough) = answer {
             space.note(other, enough, now);
         }

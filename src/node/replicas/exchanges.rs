@@ -32,7 +32,7 @@ use crate::peers::ask::Question;
 
 /// Notifies the leader of shard 0 that a change of guests is complete, or that it was aborted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-pub struct ExchangeNews {
+pub struct ExchangeEvent {
     /// The carrier.
     pub carrier: ShardId,
     /// The carrier's epoch before the change.
@@ -41,7 +41,7 @@ pub struct ExchangeNews {
     pub done: bool,
 }
 
-impl Question for ExchangeNews {
+impl Question for ExchangeEvent {
     const KIND: &'static str = "exchange_news";
     type Answer = ();
 }
@@ -128,7 +128,7 @@ async fn carry_out(host: &Host, carrier: &Shard, directory: &Directory) -> Resul
             false
         }
     };
-    host.member.ask_system_leader(&ExchangeNews { carrier: row.id, epoch: row.epoch, done }).await
+    host.member.ask_system_leader(&ExchangeEvent { carrier: row.id, epoch: row.epoch, done }).await
 }
 
 /// The leaving guests, each with those of its desired members that are on the node of a member of the carrier.

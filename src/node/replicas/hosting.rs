@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use tokio::sync::{Notify, RwLock, mpsc};
 use trivet_base::types::{Error, Reason, ReplicaId, Result, ShardId, TableId};
 use trivet_raft::{GroupError, LogBounds, SnapshotError, Staged, Timers};
-use trivet_shard::{Home, NEWS_MAX, News, Record, Registry, Shard, ShardOptions, State, Summary};
+use trivet_shard::{EVENTS_MAX, Home, Record, Registry, ReplicaEvent, Shard, ShardOptions, State, Summary};
 use trivet_storage::LogWriter;
 use trivet_wire::proto::internal::{SnapshotHeader, Vote};
 
@@ -23,7 +23,7 @@ pub struct Host {
     timers: Timers,
     log: LogBounds,
     /// Channel for reports that a split has created a replica here, or that a merge has absorbed one.
-    news: mpsc::Sender<News>,
+    events: mpsc::Sender<ReplicaEvent>,
     /// The long-running steps in progress.
     pub(super) busy: Busy,
     /// Wakes the reconciler, so that it does not wait for its next regular round.
@@ -50,15 +50,15 @@ impl Host {
         fitness: Arc<Fitness>,
         writer: LogWriter,
         (timers, log): (Timers, LogBounds),
-    ) -> (Arc<Host>, mpsc::Receiver<News>) {
-        let (news, receiver) = mpsc::channel(NEWS_MAX);
+    ) -> (Arc<Host>, mpsc::Receiver<ReplicaEvent>) {
+        let (events, receiver) = mpsc::channel(EVENTS_MAX);
         let host = Host {
             member,
             fitness,
             writer,
             timers,
             log,
-            news,
+            events,
             busy: Busy::default(),
             nudge: Notify::new(),
             garbage: Notify::new(),
@@ -117,7 +117,7 @@ impl Host {
     }
 
     pub(super) fn home(&self) -> Home {
-        Home { node: self.member.id(), incarnation: self.member.incarnation(), news: self.news.clone() }
+        Home { node: self.member.id(), incarnation: self.member.incarnation(), news: self.events.clone() }
     }
 
     /// The history window of a table in milliseconds; unlimited if the catalog cache does not show the table.

@@ -166,8 +166,8 @@ fn next_step(descriptor: &ShardDescriptor, status: &Status, is_alive: impl Fn(No
         // Choose as successor the replica with the longest log among those that stay and can lead.
         let stays = current.iter().filter(|&voter| target.contains(voter) && caught_up(voter));
         let alive = stays.filter(|voter| status.node_of(**voter).is_some_and(&is_alive));
-        if let Some(&heir) = alive.max_by_key(|voter| status.matched.get(voter).copied().flatten()) {
-            return Some(Next::HandOver(heir));
+        if let Some(&successor) = alive.max_by_key(|voter| status.matched.get(voter).copied().flatten()) {
+            return Some(Next::HandOver(successor));
         }
         // No replica can take the leadership yet. So this replica keeps its vote until another voter can lead.
         target.insert(status.replica);

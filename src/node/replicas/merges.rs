@@ -56,7 +56,7 @@ const NOTHING_DONE: [Reason; 4] = [Reason::Conflict, Reason::NotLeader, Reason::
 
 /// Notifies the leader of shard 0 that a merge is complete, or that it was aborted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-pub struct MergeNews {
+pub struct MergeEvent {
     /// The left shard.
     pub shard: ShardId,
     /// The left shard's epoch before the merge.
@@ -100,7 +100,7 @@ pub struct ReleaseAsk {
     sealed: Epoch,
 }
 
-impl Question for MergeNews {
+impl Question for MergeEvent {
     const KIND: &'static str = "merge_news";
     type Answer = ();
 }
@@ -188,8 +188,8 @@ async fn carry_out(
             false
         }
     };
-    let news = MergeNews { shard: shard.id(), epoch: descriptor.epoch, merged };
-    host.member.ask_system_leader(&news).await
+    let event = MergeEvent { shard: shard.id(), epoch: descriptor.epoch, merged };
+    host.member.ask_system_leader(&event).await
 }
 
 /// Tells the leader of a shard to seal it for `into`. A replica that has applied the returned index is sealed.
@@ -210,7 +210,7 @@ pub(super) async fn release(
         return Ok(());
     }
     let question = ReleaseAsk { shard: shard.id, generation: shard.generation, sealed };
-    host.member.ask_shard_leader(&with_heir(shard, recovery), &question).await
+    host.member.ask_shard_leader(&with_survivor(shard, recovery), &question).await
 }
 
 pub(super) fn recovered() -> Error {
@@ -219,7 +219,7 @@ pub(super) fn recovered() -> Error {
 
 /// The shard's descriptor, with the surviving replica added if the shard was recovered from a lost quorum. That replica
 /// may be on a node that the catalog does not list for the shard.
-fn with_heir(shard: &ShardDescriptor, recovery: Option<&RecoveryRow>) -> ShardDescriptor {
+fn with_survivor(shard: &ShardDescriptor, recovery: Option<&RecoveryRow>) -> ShardDescriptor {
     let mut shard = shard.clone();
     if let Some(recovered) = recovery.and_then(|row| row.of(shard.id)) {
         let RecoveredReplica { id, node, incarnation } = recovered.heir;

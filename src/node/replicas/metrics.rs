@@ -1,6 +1,6 @@
 //! The metrics of the replicas of a node.
 
-use trivet_base::limits::Room;
+use trivet_base::limits::FreeSpace;
 
 /// Early elections, started because the process of the leader's node had ended.
 pub const TAKEN_OVER: &str = "trivet_node_shards_taken_over_total";
@@ -12,7 +12,7 @@ pub const LEADERS: &str = "trivet_node_leaders";
 pub const GUESTS: &str = "trivet_node_guests";
 /// Shards compacted because much of them was garbage.
 pub const SHARDS_COMPACTED: &str = "trivet_node_shards_compacted_total";
-/// Level of free disk space, as the number of a [`Room`].
+/// Level of free disk space, as the number of a [`FreeSpace`].
 pub const DISK_ROOM: &str = "trivet_node_disk_room";
 /// Whether the disk is stalled.
 pub const DISK_STALLED: &str = "trivet_node_disk_stalled";
@@ -35,5 +35,5 @@ pub fn describe() {
     );
     metrics::describe_gauge!(DISK_STALLED, "Whether the disk is stalled (1): this node then transfers its leaderships");
     metrics::describe_counter!(WRITES_REFUSED_FULL, "Writes refused because disks are nearly full");
-    metrics::gauge!(DISK_ROOM).set(f64::from(Room::Enough as u8));
+    metrics::gauge!(DISK_ROOM).set(f64::from(FreeSpace::Enough as u8));
 }

@@ -25,6 +25,7 @@ mod busy;
 mod disk_space;
 mod exchanges;
 mod fitness;
+mod former_names;
 mod guests;
 mod handover;
 mod hosting;
@@ -38,34 +39,41 @@ mod splits;
 mod sweeper;
 mod takeover;
 
-pub use disk_space::{DiskSpace, RoomAsk};
-pub use exchanges::{AllSealedAsk, ExchangeNews, StoredAsk};
+pub use disk_space::{DiskSpace, FreeSpaceAsk};
+pub use exchanges::{AllSealedAsk, ExchangeEvent, StoredAsk};
 pub use fitness::Fitness;
+#[doc(hidden)]
+pub use former_names::*;
 pub use handover::{Handover, NeededAsk, StoppingAsk, TransferAsk};
 pub use hosting::Host;
 #[cfg(test)]
 pub(crate) use members::tests::real;
 pub use members::{MemberAnswer, MemberAsk};
-pub use merges::{MergeNews, ReleaseAsk, SealAsk, SealedAsk};
+pub use merges::{MergeEvent, ReleaseAsk, SealAsk, SealedAsk};
 pub use reconcile::recover;
-pub use splits::SplitNews;
+pub use splits::SplitEvent;
 pub use takeover::{SIGNS_MAX, Takeover};
 
 use std::sync::Arc;
 
 use tokio::sync::mpsc;
 use trivet_base::runtime::spawn;
-use trivet_shard::News;
+use trivet_shard::ReplicaEvent;
 
 use crate::peers::Sign;
 
 /// Starts the background tasks that manage the replicas.
-pub fn start(host: &Arc<Host>, takeover: &Arc<Takeover>, signs: mpsc::Receiver<Sign>, news: mpsc::Receiver<News>) {
+pub fn start(
+    host: &Arc<Host>,
+    takeover: &Arc<Takeover>,
+    signs: mpsc::Receiver<Sign>,
+    events: mpsc::Receiver<ReplicaEvent>,
+) {
     spawn(fitness::run(host.fitness.clone()));
     spawn(reclaim::run(host.clone()));
     spawn(disk_space::run(host.fitness.space().clone()));
     spawn(sweeper::run(host.clone()));
-    spawn(splits::welcome(host.clone(), news));
+    spawn(splits::welcome(host.clone(), events));
     spawn(takeover::run(takeover.clone(), signs));
 }
 

@@ -13,7 +13,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use trivet_base::limits::Room;
+use trivet_base::limits::FreeSpace;
 use trivet_base::runtime::{sleep, spawn_blocking, timeout};
 use trivet_base::types::{Error, Result};
 use trivet_shard::unowned;
@@ -57,7 +57,7 @@ async fn is_done(host: &Arc<Host>) -> bool {
 }
 
 async fn reclaim(host: &Arc<Host>) -> Result<bool> {
-    let (engine, urgent) = (host.member.engine().clone(), host.fitness.space().level() != Room::Enough);
+    let (engine, urgent) = (host.member.engine().clone(), host.fitness.space().level() != FreeSpace::Enough);
     let work = move || engine.reclaim(&unowned(&*engine)?, urgent);
     Ok(spawn_blocking(work).await.map_err(|_| Error::internal("reclaiming disk space was cancelled"))??)
 }

@@ -22,7 +22,7 @@ use tokio::sync::mpsc;
 use trivet_base::runtime::spawn;
 use trivet_base::types::{Epoch, ReplicaRole, Result, ShardDescriptor, ShardId, SplitIntent};
 use trivet_raft::Status;
-use trivet_shard::{ChildReplica, News, Shard, Split, State};
+use trivet_shard::{ChildReplica, ReplicaEvent, Shard, Split, State};
 
 use super::busy::Step;
 use super::hosting::Host;
@@ -35,54 +35,54 @@ const SPLIT_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Notifies the leader of shard 0 that a shard was split.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-pub struct SplitNews {
+pub struct SplitEvent {
     /// The parent.
     pub shard: ShardId,
     /// The parent's epoch before the split.
     pub epoch: Epoch,
 }
 
-impl Question for SplitNews {
+impl Question for SplitEvent {
     const KIND: &'static str = "split_news";
     type Answer = ();
 }
 
 /// Starts the child replicas that splits create on this node, and removes the replicas that a merge has absorbed, until
 /// the node stops.
-pub async fn welcome(host: Arc<Host>, mut news: mpsc::Receiver<News>) {
+pub async fn welcome(host: Arc<Host>, mut events: mpsc::Receiver<ReplicaEvent>) {
     loop {
         let event = tokio::select! {
-            event = news.recv() => event,
+            event = events.recv() => event,
             () = host.member.life().stopped() => None,
         };
-        let born = match event {
-            Some(News::Born(born)) => born,
-            Some(News::Absorbed(shard)) => {
+        let created = match event {
+            Some(ReplicaEvent::Born(created)) => created,
+            Some(ReplicaEvent::Absorbed(shard)) => {
                 remove_absorbed(&host, shard).await;
                 host.nudge();
                 continue;
             }
-            Some(News::Guests) => {
+            Some(ReplicaEvent::Guests) => {
                 guests::settle(&host).await;
                 host.nudge();
                 continue;
             }
             None => return,
         };
-        tracing::info!(parent = %born.parent, shard = %born.record.shard, replica = %born.record.replica, "a shard was split");
-        match host.start(&born.record).await {
+        tracing::info!(parent = %created.parent, shard = %created.record.shard, replica = %created.record.replica, "a shard was split");
+        match host.start(&created.record).await {
             Ok(child) => {
-                if host.replicas().get(born.parent).is_some_and(|parent| parent.is_leader())
+                if host.replicas().get(created.parent).is_some_and(|parent| parent.is_leader())
                     && let Err(error) = child.group().campaign().await
                 {
                     tracing::warn!(shard = %child.id(), %error, "cannot start the first election of a new shard at once; the shard elects a leader after the election timeout");
                 }
             }
             Err(error) => {
-                tracing::error!(shard = %born.record.shard, %error, "cannot start a replica that a split has created; trying again")
+                tracing::error!(shard = %created.record.shard, %error, "cannot start a replica that a split has created; trying again")
             }
         }
-        if let Some(parent) = host.replicas().get(born.parent) {
+        if let Some(parent) = host.replicas().get(created.parent) {
             forget(&host, &parent);
         }
         host.nudge();
@@ -130,8 +130,8 @@ async fn carry_out(
     if !has_happened(descriptor, intent, &shard.state()) {
         return Ok(());
     }
-    let news = SplitNews { shard: shard.id(), epoch: descriptor.epoch };
-    host.member.ask_system_leader(&news).await
+    let event = SplitEvent { shard: shard.id(), epoch: descriptor.epoch };
+    host.member.ask_system_leader(&event).await
 }
 
 /// Whether the shard's state shows the intended split. A leader that was just elected may not have applied everything

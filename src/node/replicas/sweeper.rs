@@ -13,7 +13,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use trivet_base::limits::Room;
+use trivet_base::limits::FreeSpace;
 use trivet_base::runtime::{sleep, spawn_blocking};
 use trivet_base::types::{Error, Result, ShardId, Timestamp};
 use trivet_shard::Shard;
@@ -88,7 +88,7 @@ async fn look_through(host: &Arc<Host>, shard: &Shard, horizon: Timestamp) -> Re
         sleep(STEP_REST).await;
     }
     // A compaction writes new files before it removes old ones, so it needs free disk space.
-    if garbage < GARBAGE_BYTES_MIN.max(bytes / GARBAGE_PART) || host.fitness.space().level() == Room::None {
+    if garbage < GARBAGE_BYTES_MIN.max(bytes / GARBAGE_PART) || host.fitness.space().level() == FreeSpace::None {
         return Ok(());
     }
     tracing::info!(shard = %shard.id(), bytes, garbage, "compacting");

@@ -34,7 +34,7 @@ use trivet_projection as projection;
 use trivet_shard::{FollowRequest, Shard};
 use trivet_storage as storage;
 
-use super::door::{Router, mismatched};
+use super::entry_point::{Router, mismatched};
 use super::routing::{Context, RoutePolicy, Routed};
 
 /// A page is answered this long before the caller's deadline, so that the response arrives in time.

@@ -2,7 +2,7 @@
 //!
 //! A request sent to any node reaches a replica that can answer it.
 //!
-//! - `door`: the entry point, `(table, Request) -> Response`. It answers a request from a local replica, or forwards it
+//! - `entry_point`: `(table, Request) -> Response`. It answers a request from a local replica, or forwards it
 //!   to a node that can answer.
 //! - `routing`: makes the attempts for one request, and chooses the error if all of them fail.
 //! - `paging`: scans, page by page; `changes`: the changes of a table, page by page.
@@ -12,14 +12,14 @@
 //! Out of scope: the connections of clients (`service`), and the order of writes (`shard`).
 
 mod changes;
-mod door;
+mod entry_point;
 mod freshness;
 pub mod metrics;
 mod newest;
 mod paging;
 mod routing;
 
-pub use door::{Router, mismatched};
+pub use entry_point::{Router, mismatched};
 pub use freshness::{Freshness, SourceLag};
 pub use newest::{NewestAsk, NewestOfOneAsk, answer_one, answer_several, newest_of_shards};
 pub(crate) use routing::RoutePolicy;

@@ -17,7 +17,7 @@ use trivet_base::types::{Answer, Page, Reason, Request, Response, Result, Row, S
 use trivet_projection as projection;
 use trivet_shard::{PageRequest, Shard};
 
-use super::door::{Router, mismatched};
+use super::entry_point::{Router, mismatched};
 use super::routing::{Context, RoutePolicy, Routed, copies_may_answer};
 
 /// Maximum number of pages read for one response if the filter removes all their rows.

@@ -71,7 +71,7 @@ impl Worker {
                 // write.
                 let mut applied = self.shard.applied();
                 if self.shard.state().last_timestamp == Timestamp::ZERO {
-                    let _ = timeout_at(now + self.news_wait(), applied.changed()).await;
+                    let _ = timeout_at(now + self.changes_wait(), applied.changed()).await;
                     return Ok((Vec::new(), feed.position.clone()));
                 }
                 let upto = self.shard.state().last_timestamp;
@@ -101,7 +101,7 @@ impl Worker {
         let request = FollowRequest { start, end, position, with_replaced: true, limits, until, with_progress: true };
         let wait = match until {
             Some(_) => Duration::ZERO,
-            None => self.news_wait(),
+            None => self.changes_wait(),
         };
         let page = self.shard.changes(epoch, request, now + wait).await?.body;
         let changes = page.changes.into_iter().map(|change| Changed {

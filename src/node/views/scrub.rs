@@ -74,7 +74,7 @@ async fn go_round(comparison: &Comparison, options: ScrubOptions) {
                 continue;
             }
             let percent = shares.get(&entry.descriptor.id).copied().unwrap_or(options.percent);
-            let share = TimeShare::unasked(member.clock(), percent);
+            let share = TimeShare::background(member.clock(), percent);
             let compared = comparison.verify_shards(&entry, &shards, OnDifference::Repair, share).await;
             let now = member.clock().now();
             let next = now + after(&entry, &compared, options.every);

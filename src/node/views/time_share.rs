@@ -75,7 +75,7 @@ impl TimeShare {
     }
 
     /// Allows this percentage of the thread's time, without a deadline.
-    pub fn unasked(clock: &Clock, percent: u32) -> TimeShare {
+    pub fn background(clock: &Clock, percent: u32) -> TimeShare {
         TimeShare { percent: percent.clamp(1, 100), deadline: None, ..TimeShare::asked(clock) }
     }
 

@@ -52,7 +52,7 @@ pub(super) const PAGE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Maximum number of differences, and of bad documents, listed in a result.
 pub(super) const SAMPLES_MAX: usize = 20;
 /// Maximum number of rows that one command repairs.
-const MEND_ROWS: usize = 200;
+const REPAIR_ROWS: usize = 200;
 
 /// Asks a node to compare shards of a view with the sources. The node must lead these shards.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
@@ -265,7 +265,7 @@ impl Comparison {
             check.unfit = expected.bad;
             check.unfit_samples.clone_from(&expected.bad_samples);
             if on_difference == OnDifference::Repair {
-                check.repaired = self.mend(entry, moment, wrong).await?;
+                check.repaired = self.repair_rows(entry, moment, wrong).await?;
             }
             note(entry, moment, &check);
             all.add(check);
@@ -332,9 +332,14 @@ impl Comparison {
 
     /// Repairs rows in groups, with one command for each group. Returns the number of rows in the groups that were
     /// repaired completely.
-    async fn mend(&self, entry: &TableEntry, moment: &Moment, wrong: Vec<(Bytes, Option<Bytes>)>) -> Result<u64> {
+    async fn repair_rows(
+        &self,
+        entry: &TableEntry,
+        moment: &Moment,
+        wrong: Vec<(Bytes, Option<Bytes>)>,
+    ) -> Result<u64> {
         let mut repaired = 0;
-        for rows in wrong.chunks(MEND_ROWS) {
+        for rows in wrong.chunks(REPAIR_ROWS) {
             let command = ViewCommand::Repair(Repair { seen: moment.at, rows: rows.to_vec() });
             // Rows that have changed meanwhile stay as they are. The next comparison checks them.
             if self.shards.send(entry, &rows[0].0, &command).await? {

@@ -242,7 +242,7 @@ impl Worker {
     }
 
     /// How long a step waits for changes.
-    pub(super) fn news_wait(&self) -> Duration {
+    pub(super) fn changes_wait(&self) -> Duration {
         if self.is_building() { BUILDING_WAIT } else { CHANGES_WAIT }
     }
 
@@ -263,8 +263,8 @@ impl Worker {
     /// Marks the view as rebuilding, then resets the ranges that need trimmed changes.
     async fn reset_trimmed_ranges(&self) -> Result<()> {
         let name = &self.entry.descriptor.name;
-        let news = ChangeViewAsk { ready: Some(false), rebuilding: Some(true), ..ChangeViewAsk::of(name) };
-        self.maintenance.member.ask_system_leader(&news).await?;
+        let request = ChangeViewAsk { ready: Some(false), rebuilding: Some(true), ..ChangeViewAsk::of(name) };
+        self.maintenance.member.ask_system_leader(&request).await?;
         for shard in self.entry.shards.iter() {
             let view = (Bytes::copy_from_slice(&shard.start), Bytes::copy_from_slice(&shard.end));
             let answer = self.maintenance.shards.watermarks(&self.entry, &view.0).await?;

@@ -1,8 +1,8 @@
 //! Setup for tests of groups in one process: a state machine that stores what it applies, an engine whose disk can
 //! stall or die, and a network whose links can fail.
 
-mod birth;
 mod hazards;
+mod initial_state;
 mod load;
 mod log;
 mod members;

@@ -41,18 +41,18 @@ async fn recovered(on: On) {
     let own = cluster.hosts[left].replica;
     assert!(!last.has_quorum(|id| id == own) && last.has_quorum(|id| id != own));
 
-    let heir = ReplicaId(70);
+    let new_id = ReplicaId(70);
     let mut batch = Batch::new();
-    last.take_over(SHARD, heir, cluster.hosts[left].node, vec!["recovered".into()], &mut batch);
+    last.take_over(SHARD, new_id, cluster.hosts[left].node, vec!["recovered".into()], &mut batch);
     let engine = cluster.hosts[left].base.engine();
     engine.write(batch).expect("written");
     engine.sync().expect("synced");
     let after = remains(&cluster, left);
-    assert_eq!(after.quorums, [BTreeSet::from([heir])]);
-    assert!(after.last > last.last && after.last.is_some_and(|end| end.leader == heir), "{after:?}");
+    assert_eq!(after.quorums, [BTreeSet::from([new_id])]);
+    assert!(after.last > last.last && after.last.is_some_and(|end| end.leader == new_id), "{after:?}");
 
     // The replica elects itself and accepts writes. Entries that it lacked are lost.
-    cluster.hosts[left].replica = heir;
+    cluster.hosts[left].replica = new_id;
     cluster.restart(left).await;
     assert_eq!(cluster.leader().await, left);
     let index = cluster.write("third").await;
@@ -84,7 +84,7 @@ async fn recovered(on: On) {
     .await;
     cluster.hosts[left]
         .group
-        .change_voters([heir, ReplicaId(40)].into())
+        .change_voters([new_id, ReplicaId(40)].into())
         .await
         .expect("the new member becomes a voter");
     cluster.agree(&[left, 3], index).await;

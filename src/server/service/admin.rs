@@ -23,7 +23,7 @@ use super::deadline::{self, Effect};
 use super::edge::Edge;
 use super::guard::visible::Visible;
 use super::metrics::Method;
-use super::parts::{Room, first_items};
+use super::parts::{SizeLimit, first_items};
 
 /// Timeout of calls without a deadline. It is longer than for data calls, because creating a table takes until all its
 /// shards have leaders.
@@ -79,8 +79,8 @@ const LIST_IN_PARTS: &str =
 const LIST_TABLES: &str = "trivet.v1.Table/List returns the same tables in parts";
 
 /// Returns the response, or an error if it is longer than the caller accepts.
-fn whole<A: Message>(answer: A, room: Room) -> Result<A> {
-    room.check(answer.encoded_len(), LIST_TABLES).map(|()| answer)
+fn whole<A: Message>(answer: A, size_limit: SizeLimit) -> Result<A> {
+    size_limit.check(answer.encoded_len(), LIST_TABLES).map(|()| answer)
 }
 
 impl Edge {
@@ -112,7 +112,7 @@ impl Edge {
         let by = started + timeout;
         let result = async {
             let _place = self.admit()?;
-            let Some((_, control)) = self.door().node() else {
+            let Some((_, control)) = self.entry_point().node() else {
                 return Err(Error::new(Reason::NotReady, "there is no node behind this port"));
             };
             timeout_at(by, work(control)).await.unwrap_or_else(|| Err(effect.too_late(UNANSWERED, UNCONFIRMED)))
@@ -170,13 +170,14 @@ impl table_server::Table for Table {
 
     async fn list(&self, request: Request<v1::ListTablesRequest>) -> Result<Response<v1::ListTablesResponse>, Status> {
         let (metadata, extensions, message) = request.into_parts();
-        let (room, visible) = (Room::of(&extensions, message.partial, self.edge.limits()), Visible::to(&extensions));
+        let (size_limit, visible) =
+            (SizeLimit::of(&extensions, message.partial, self.edge.limits()), Visible::to(&extensions));
         self.edge
             .administer(&metadata, Effect::None, async |control| {
                 control.prepare_list().await?;
                 let tables = control.tables(false).into_iter().filter(|table| table.table.id.0 > message.after);
                 let tables = tables.filter(|table| visible.table(&table.table.name));
-                let (tables, more) = first_items(tables.map(Into::into).collect(), room, LIST_IN_PARTS)?;
+                let (tables, more) = first_items(tables.map(Into::into).collect(), size_limit, LIST_IN_PARTS)?;
                 Ok(v1::ListTablesResponse { tables, more })
             })
             .await
@@ -204,13 +205,14 @@ impl view_server::View for View {
 
     async fn list(&self, request: Request<v1::ListViewsRequest>) -> Result<Response<v1::ListViewsResponse>, Status> {
         let (metadata, extensions, message) = request.into_parts();
-        let (room, visible) = (Room::of(&extensions, message.partial, self.edge.limits()), Visible::to(&extensions));
+        let (size_limit, visible) =
+            (SizeLimit::of(&extensions, message.partial, self.edge.limits()), Visible::to(&extensions));
         self.edge
             .administer(&metadata, Effect::None, async |control| {
                 control.prepare_list().await?;
                 let views = control.views().await.into_iter().filter(|view| view.table.table.id.0 > message.after);
                 let views = views.filter(|view| visible.table(&view.table.table.name)).map(|view| visible.view(view));
-                let (views, more) = first_items(views.collect(), room, LIST_IN_PARTS)?;
+                let (views, more) = first_items(views.collect(), size_limit, LIST_IN_PARTS)?;
                 Ok(v1::ListViewsResponse { views, more })
             })
             .await
@@ -244,23 +246,23 @@ impl view_server::View for View {
 #[tonic::async_trait]
 impl cluster_server::Cluster for Cluster {
     async fn topology(&self, request: Request<v1::TopologyRequest>) -> Result<Response<v1::TopologyResponse>, Status> {
-        let room = Room::of(request.extensions(), false, self.edge.limits());
+        let size_limit = SizeLimit::of(request.extensions(), false, self.edge.limits());
         let answer = async |control: &Control| {
             let rules = Some((&control.rules()).into());
             let mut topology = v1::TopologyResponse { rules, ..control.topology().into() };
             let visible = Visible::to(request.extensions());
             topology.tables.retain(|table| visible.table(&table.name));
-            whole(topology, room)
+            whole(topology, size_limit)
         };
         self.edge.administer(request.metadata(), Effect::None, answer).await
     }
 
     async fn status(&self, request: Request<v1::StatusRequest>) -> Result<Response<v1::StatusResponse>, Status> {
-        let room = Room::of(request.extensions(), false, self.edge.limits());
+        let size_limit = SizeLimit::of(request.extensions(), false, self.edge.limits());
         let answer = async |control: &Control| {
             let mut status = control.status().await;
             Visible::to(request.extensions()).notes(&mut status.notes);
-            whole(v1::StatusResponse::from(status), room)
+            whole(v1::StatusResponse::from(status), size_limit)
         };
         self.edge.administer(request.metadata(), Effect::None, answer).await
     }

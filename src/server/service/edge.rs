@@ -11,7 +11,7 @@ use trivet_base::types::{Class, Error, Limits, Rank, Reason, Request, RequestId,
 use trivet_node::router::Context;
 use trivet_node::rules::Rules;
 
-use super::door::Door;
+use super::entry_point::EntryPoint;
 use super::metrics::{Meters, Method};
 use super::processor::Processor;
 
@@ -28,7 +28,7 @@ pub struct Edge {
 }
 
 struct Shared {
-    door: Door,
+    entry_point: EntryPoint,
     limits: Limits,
     clock: Clock,
     stopping: CancellationToken,
@@ -55,10 +55,10 @@ impl Drop for CallSlot<'_> {
 }
 
 impl Edge {
-    /// Creates the shared state. `door` gives access to the node.
-    pub fn new(door: Door, limits: Limits, clock: Clock) -> Edge {
+    /// Creates the shared state. `entry_point` gives access to the node.
+    pub fn new(entry_point: EntryPoint, limits: Limits, clock: Clock) -> Edge {
         let shared = Shared {
-            door,
+            entry_point,
             limits,
             processor: Processor::new(clock.clone()),
             clock,
@@ -91,13 +91,13 @@ impl Edge {
     }
 
     /// Access to the node.
-    pub fn door(&self) -> &Door {
-        &self.shared.door
+    pub fn entry_point(&self) -> &EntryPoint {
+        &self.shared.entry_point
     }
 
     /// The rules for calls. `None` in tests without a node.
     pub fn rules(&self) -> Option<&Arc<Rules>> {
-        self.shared.door.node().map(|(node, _)| node.rules())
+        self.shared.entry_point.node().map(|(node, _)| node.rules())
     }
 
     /// The rank of a call of this class that arrives now.
@@ -139,7 +139,7 @@ impl Edge {
             }
             Ok(_place) => {
                 let id = request_id(&request);
-                let result = self.shared.door.execute(table, request, context).await;
+                let result = self.shared.entry_point.execute(table, request, context).await;
                 if let (Err(error), Some(id)) = (&result, id) {
                     log_write_failure(error, id);
                 }
@@ -231,9 +231,9 @@ mod tests {
 
     #[tokio::test]
     async fn draining_refuses_new_calls_and_waits_for_those_in_flight() {
-        let (door, gate) = testing::gated_door();
+        let (entry_point, gate) = testing::gated_node();
         let clock = Clock::system();
-        let edge = Edge::new(door, Limits::default(), clock.clone());
+        let edge = Edge::new(entry_point, Limits::default(), clock.clone());
         let old = runtime::spawn({
             let edge = edge.clone();
             async move { edge.call(Method::Get, "t", read("k"), Duration::from_secs(5), Rank::TOP).await }
@@ -256,7 +256,7 @@ mod tests {
 
     #[tokio::test]
     async fn calls_beyond_the_concurrency_limit_are_refused_until_running_calls_end() {
-        let edge = Edge::new(testing::echo_door(), Limits::default(), Clock::system());
+        let edge = Edge::new(testing::echo_node(), Limits::default(), Clock::system());
         let places: Vec<_> = (0..CALLS_MAX).map(|_| edge.admit().expect("a place")).collect();
         let refused = edge.admit().err().expect("no place left");
         assert_eq!(refused.reason, Reason::Overloaded);

@@ -113,13 +113,13 @@ impl Ask for Behind {
     }
 
     fn is_view(&self) -> bool {
-        let node = self.edge.door().node();
+        let node = self.edge.entry_point().node();
         let entry = node.and_then(|(node, _)| node.directory().table_by_name(&self.table).cloned());
         entry.is_some_and(|entry| entry.descriptor.view.is_some())
     }
 
     fn layout(&self) -> Result<Layout> {
-        let node = self.edge.door().node();
+        let node = self.edge.entry_point().node();
         let entry = node.and_then(|(node, _)| node.directory().table_by_name(&self.table).cloned());
         let gone = || {
             Error::new(

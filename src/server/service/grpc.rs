@@ -23,8 +23,8 @@ use trivet_wire::proto::{DESCRIPTORS, v1};
 use super::addressed::Addressed;
 use super::admin::{Cluster, Table, View};
 use super::auth::Auth;
-use super::door::Door;
 use super::edge::Edge;
+use super::entry_point::EntryPoint;
 use super::explain::{self, Explained};
 use super::guard::guarded;
 use super::kv::Kv;
@@ -82,20 +82,27 @@ pub struct Grpc {
 }
 
 impl Grpc {
-    /// Starts to serve clients and other nodes on this listener. `door` gives access to this node. The health service
-    /// reports the node as not serving until [`Grpc::set_serving`] changes that.
-    pub async fn serve(listener: TcpListener, door: Door, limits: Limits, clock: Clock) -> io::Result<Grpc> {
+    /// Starts to serve clients and other nodes on this listener. `entry_point` gives access to this node. The health
+    /// service reports the node as not serving until [`Grpc::set_serving`] changes that.
+    pub async fn serve(
+        listener: TcpListener,
+        entry_point: EntryPoint,
+        limits: Limits,
+        clock: Clock,
+    ) -> io::Result<Grpc> {
         let address = listener.local_addr()?;
-        let edge = Edge::new(door, limits, clock.clone());
+        let edge = Edge::new(entry_point, limits, clock.clone());
         let health = HealthReporter::new();
-        let keeper = edge.door().node().and_then(|(node, _)| node.gatekeeper().cloned());
+        let keeper = edge.entry_point().node().and_then(|(node, _)| node.gatekeeper().cloned());
         let (connections, closing) = (Connections::new(keeper), CancellationToken::new());
         let incoming = listen::accept(listener, connections.clone(), closing.clone(), clock);
 
         runtime::spawn({
             let edge = edge.clone();
             async move {
-                edge.stopping().run_until_cancelled(edge.processor().watch(|wait| edge.door().note_wait(wait))).await
+                edge.stopping()
+                    .run_until_cancelled(edge.processor().watch(|wait| edge.entry_point().note_wait(wait)))
+                    .await
             }
         });
         let library = Library::of(address, edge.clone());
@@ -190,8 +197,8 @@ fn request_bytes_max(limits: &Limits) -> usize {
 }
 
 /// The services that a simulation serves on its own network: all except logins, orders, queues, health and reflection.
-pub fn services(door: Door, limits: Limits, clock: Clock) -> Routes {
-    core_services(&Edge::new(door, limits, clock)).routes()
+pub fn services(entry_point: EntryPoint, limits: Limits, clock: Clock) -> Routes {
+    core_services(&Edge::new(entry_point, limits, clock)).routes()
 }
 
 /// Wraps a service: limits the size of its messages, adds reasons to its errors, and refuses calls for other clusters.
@@ -203,7 +210,7 @@ macro_rules! bounded {
                     .max_decoding_message_size(request_bytes_max($edge.limits()))
                     .max_encoding_message_size(wire::RESPONSE_BYTES_MAX),
             ),
-            node: $edge.door().node().map(|(node, _)| node.clone()),
+            node: $edge.entry_point().node().map(|(node, _)| node.clone()),
         }
     };
 }
@@ -216,7 +223,7 @@ fn core_services(edge: &Edge) -> RoutesBuilder {
         .add_service(bounded!(edge, v1::view_server::ViewServer::new(View::new(edge.clone()))))
         .add_service(bounded!(edge, v1::cluster_server::ClusterServer::new(Cluster::new(edge.clone()))))
         .add_service(bounded!(edge, v1::rule_server::RuleServer::new(Rule::new(edge.clone()))));
-    if let Some((node, _)) = edge.door().node() {
+    if let Some((node, _)) = edge.entry_point().node() {
         routes.add_service(PeerService::server(node.clone()));
     }
     routes
@@ -238,7 +245,7 @@ fn routes(edge: &Edge, library: &Library, health: &HealthReporter) -> io::Result
         .add_service(reflection().build_v1().map_err(io::Error::other)?)
         .add_service(reflection().build_v1alpha().map_err(io::Error::other)?);
     let routes = routes.routes().into_axum_router().fallback(explain::unknown_service);
-    Ok(Routes::from(match edge.door().node() {
+    Ok(Routes::from(match edge.entry_point().node() {
         Some((node, _)) => guarded(routes, node),
         None => routes,
     }))
@@ -263,17 +270,17 @@ mod tests {
     use super::*;
     use crate::service::testing::{self, Gate, ROWS};
 
-    async fn open(door: Door) -> (Grpc, Channel) {
+    async fn open(entry_point: EntryPoint) -> (Grpc, Channel) {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
-        let grpc = Grpc::serve(listener, door, Limits::default(), Clock::system()).await.expect("it serves");
+        let grpc = Grpc::serve(listener, entry_point, Limits::default(), Clock::system()).await.expect("it serves");
         let channel = Channel::from_shared(format!("http://{}", grpc.address())).expect("an address");
         let channel = channel.connect().await.expect("it accepts");
         (grpc, channel)
     }
 
     async fn gated() -> (Grpc, KvClient<Channel>, Arc<Gate>) {
-        let (door, gate) = testing::gated_door();
-        let (grpc, channel) = open(door).await;
+        let (entry_point, gate) = testing::gated_node();
+        let (grpc, channel) = open(entry_point).await;
         (grpc, KvClient::new(channel), gate)
     }
 
@@ -287,7 +294,7 @@ mod tests {
 
     #[tokio::test]
     async fn unary_calls_are_answered_or_refused_with_a_reason() {
-        let (grpc, channel) = open(testing::echo_door()).await;
+        let (grpc, channel) = open(testing::echo_node()).await;
         let mut kv = KvClient::new(channel).max_encoding_message_size(64 << 20);
         let answer = kv.get(get("k")).await.expect("an answer").into_inner();
         assert_eq!(answer.found.expect("a value").value, "k");
@@ -311,7 +318,7 @@ mod tests {
 
     #[tokio::test]
     async fn messages_refused_by_the_grpc_library_get_an_error_with_a_trivet_reason() {
-        let (grpc, channel) = open(testing::echo_door()).await;
+        let (grpc, channel) = open(testing::echo_node()).await;
         // Sends a message of the wrong type to a method.
         let send = async |path: &'static str| {
             let mut client = tonic::client::Grpc::new(channel.clone());
@@ -348,7 +355,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_scan_stream_returns_all_rows_up_to_the_row_limit() {
-        let (grpc, channel) = open(testing::echo_door()).await;
+        let (grpc, channel) = open(testing::echo_node()).await;
         let mut kv = KvClient::new(channel);
         let mut rows = async |limit: u64| {
             let question = v1::ScanRequest { table: "t".into(), limit, ..Default::default() };
@@ -385,7 +392,7 @@ mod tests {
 
     #[tokio::test]
     async fn the_grpc_port_serves_health_checks_and_reflection() {
-        let (grpc, channel) = open(testing::echo_door()).await;
+        let (grpc, channel) = open(testing::echo_node()).await;
         let mut health = HealthClient::new(channel.clone());
         for (serving, expected) in [(None, 2), (Some(true), 1), (Some(false), 2)] {
             if let Some(serving) = serving {
@@ -428,7 +435,7 @@ mod tests {
 
     #[tokio::test]
     async fn invalid_connections_do_not_affect_other_clients() {
-        let (grpc, channel) = open(testing::echo_door()).await;
+        let (grpc, channel) = open(testing::echo_node()).await;
         let mut stranger = TcpStream::connect(grpc.address()).await.expect("it listens");
         stranger.write_all(b"GET /metrics HTTP/1.1\r\nhost: x\r\n\r\n").await.expect("it reads");
         let mut received = String::new();
@@ -446,7 +453,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_client_that_sends_an_authority_with_several_addresses_is_served() {
-        let (grpc, _) = open(testing::echo_door()).await;
+        let (grpc, _) = open(testing::echo_node()).await;
         let mut client = TcpStream::connect(grpc.address()).await.expect("it listens");
         // The preface, an empty SETTINGS frame, and a HEADERS frame with a call to the path `/`, which also ends the
         // stream.

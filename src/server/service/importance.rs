@@ -48,7 +48,7 @@ mod tests {
 
     #[tokio::test]
     async fn the_class_and_the_user_of_a_unary_call_determine_its_rank() {
-        let edge = Edge::new(testing::echo_door(), Limits::default(), Clock::system());
+        let edge = Edge::new(testing::echo_node(), Limits::default(), Clock::system());
         let of = |headers: &[(&'static str, &'static str)]| {
             let mut metadata = MetadataMap::new();
             for (name, value) in headers {

@@ -24,7 +24,7 @@ use super::follow::Follower;
 use super::importance::Importance;
 use super::measure::{SentBy, trace_of};
 use super::metrics::Method;
-use super::parts::{ASK_FOR_LESS, Caller, Room};
+use super::parts::{ASK_FOR_LESS, Caller, SizeLimit};
 use super::pipeline::pipeline;
 use super::steering::{Asker, Steered};
 use super::{deadline, snapshot};
@@ -50,11 +50,16 @@ impl Kv {
         Q: Question,
         A: TryFrom<types::Response, Error = Error> + Message,
     {
-        self.within(Room::on_stream(false), method, request)
+        self.within(SizeLimit::on_stream(false), method, request)
     }
 
-    /// Like `unary`, but `room` limits the length of the response.
-    async fn within<Q, A>(&self, room: Room, method: Method, request: Request<Q>) -> Result<Response<A>, Status>
+    /// Like `unary`, but `size_limit` limits the length of the response.
+    async fn within<Q, A>(
+        &self,
+        size_limit: SizeLimit,
+        method: Method,
+        request: Request<Q>,
+    ) -> Result<Response<A>, Status>
     where
         Q: Question,
         A: TryFrom<types::Response, Error = Error> + Message,
@@ -80,11 +85,11 @@ impl Kv {
             Ok(_admitted) => match older {
                 // Boxed, because the future of every call would otherwise have space for this rare one.
                 Some(age) => {
-                    let work = Box::pin(room.ask_or_older(&self.edge, &table, question, context, age, fallback));
+                    let work = Box::pin(size_limit.ask_or_older(&self.edge, &table, question, context, age, fallback));
                     self.edge.measure(method, started, SentBy::Client, trace_of(&metadata), work).await
                 }
                 None => {
-                    let work = pin!(room.ask(&self.edge, &table, question, context));
+                    let work = pin!(size_limit.ask(&self.edge, &table, question, context));
                     self.edge.measure(method, started, SentBy::Client, trace_of(&metadata), work).await
                 }
             },
@@ -98,7 +103,7 @@ impl Kv {
         }
         self.edge.answered(method, started);
         let answer = A::try_from(answered.map_err(|error| to_status(&error))?).map_err(|error| self.refused(&error))?;
-        room.check(answer.encoded_len(), ASK_FOR_LESS).map_err(|error| self.refused(&error))?;
+        size_limit.check(answer.encoded_len(), ASK_FOR_LESS).map_err(|error| self.refused(&error))?;
         Ok(Response::new(answer))
     }
 
@@ -115,8 +120,8 @@ impl kv_server::Kv for Kv {
     }
 
     async fn batch_get(&self, request: Request<v1::BatchGetRequest>) -> Result<Response<v1::BatchGetResponse>, Status> {
-        let room = Room::of(request.extensions(), request.get_ref().partial, self.edge.limits());
-        self.within(room, Method::BatchGet, request).await
+        let size_limit = SizeLimit::of(request.extensions(), request.get_ref().partial, self.edge.limits());
+        self.within(size_limit, Method::BatchGet, request).await
     }
 
     async fn put(&self, request: Request<v1::PutRequest>) -> Result<Response<v1::WriteResponse>, Status> {
@@ -178,8 +183,8 @@ impl kv_server::Kv for Kv {
     }
 
     async fn history(&self, request: Request<v1::HistoryRequest>) -> Result<Response<v1::ScanResponse>, Status> {
-        let room = Room::of(request.extensions(), request.get_ref().partial, self.edge.limits());
-        self.within(room, Method::History, request).await
+        let size_limit = SizeLimit::of(request.extensions(), request.get_ref().partial, self.edge.limits());
+        self.within(size_limit, Method::History, request).await
     }
 
     async fn rollback(&self, request: Request<v1::RollbackRequest>) -> Result<Response<v1::WriteResponse>, Status> {

@@ -77,7 +77,7 @@ impl Library {
         if let Some(connected) = &*connected {
             return Ok(connected.clone());
         }
-        let keeper = self.edge.door().node().and_then(|(node, _)| node.gatekeeper());
+        let keeper = self.edge.entry_point().node().and_then(|(node, _)| node.gatekeeper());
         let tls = keeper.map(|keeper| keeper.certificates().outgoing().clone());
         let (endpoints, options) =
             ([self.endpoint.to_string()], Options { deadline: CONNECT_MAX, tls, ..Options::default() });

@@ -41,7 +41,7 @@ impl Edge {
             _ => Usage::Write,
         };
         let forwarded = sent_by == SentBy::Node;
-        let monitor = self.door().node().map(|(node, _)| node.monitor());
+        let monitor = self.entry_point().node().map(|(node, _)| node.monitor());
         Measured::new(monitor, Arrival { at, method: method.label(), usage, forwarded, parent }, work)
     }
 }

@@ -10,8 +10,8 @@
 //! - `kv` and `pipeline` convert each message to a plain request, which `wire` checks. `deadline` determines its
 //!   deadline.
 //! - `steering` applies the rules of operators.
-//! - `edge` admits the request, up to a limit, and passes it through `door` to the node. The node answers it from one
-//!   of its own replicas, or forwards it to a node that has one.
+//! - `edge` admits the request, up to a limit, and passes it through `entry_point` to the node. The node answers it
+//!   from one of its own replicas, or forwards it to a node that has one.
 //! - `measure` has the call measured, for the slow log, traces and metrics by table.
 //! - `snapshot` chooses a version at which several tables can be read together.
 //! - `parts` shortens or refuses responses that are longer than the client accepts. `explain` adds a reason to the
@@ -33,10 +33,11 @@ mod auth;
 mod authority;
 mod coalescing;
 mod deadline;
-mod door;
 mod edge;
+mod entry_point;
 mod explain;
 mod follow;
+mod former_names;
 mod grpc;
 mod guard;
 mod importance;
@@ -59,5 +60,7 @@ mod steering;
 mod testing;
 
 pub use deadline::{DEFAULT as DEADLINE_DEFAULT, MAX as DEADLINE_MAX};
-pub use door::Door;
+pub use entry_point::EntryPoint;
+#[doc(hidden)]
+pub use former_names::*;
 pub use grpc::{Grpc, Health, services};

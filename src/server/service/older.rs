@@ -6,9 +6,9 @@ use trivet_base::types::{Error, Request, Response, Result};
 use trivet_node::router::Context;
 
 use super::edge::Edge;
-use super::parts::Room;
+use super::parts::SizeLimit;
 
-impl Room {
+impl SizeLimit {
     /// Executes a read. If that fails within half of its time, or if `at_once` is set, accepts a state of this age from
     /// any replica.
     pub async fn ask_or_older(

@@ -70,28 +70,28 @@ impl Caller {
 
 /// The limit on the size of a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Room {
+pub struct SizeLimit {
     /// The largest size of the whole message, in bytes.
     pub bytes_max: usize,
     /// Whether the caller accepts a partial response if the whole one is too long.
     pub partial: bool,
 }
 
-impl Room {
+impl SizeLimit {
     /// The limit for a unary call. `extensions` are those of the call's request. The limit always allows one value of
     /// the maximum size. If an operator raises that maximum above 4 MiB, the clients must be configured to accept such
     /// messages.
-    pub fn of(extensions: &Extensions, partial: bool, limits: &Limits) -> Room {
+    pub fn of(extensions: &Extensions, partial: bool, limits: &Limits) -> SizeLimit {
         // Only calls on a connection have a `Caller`. A simulation has no connections, and all its clients are Rust
         // clients.
         let ours = extensions.get::<Caller>().is_none_or(|caller| caller.pipelines.load(Ordering::Relaxed));
         let one = limits.key_bytes_max + limits.value_bytes_max + AROUND_VALUE_BYTES;
-        Room { bytes_max: if ours { ANSWER_BYTES_MAX } else { CLIENT_BYTES_MAX.max(one) }, partial }
+        SizeLimit { bytes_max: if ours { ANSWER_BYTES_MAX } else { CLIENT_BYTES_MAX.max(one) }, partial }
     }
 
     /// The limit for a response on a pipelined stream.
-    pub fn on_stream(partial: bool) -> Room {
-        Room { bytes_max: ANSWER_BYTES_MAX, partial }
+    pub fn on_stream(partial: bool) -> SizeLimit {
+        SizeLimit { bytes_max: ANSWER_BYTES_MAX, partial }
     }
 
     /// Refuses a response that is too long, with advice.
@@ -174,18 +174,18 @@ fn size(answer: &Answer<Option<Versioned>>) -> usize {
 
 /// Returns the first items, as many as fit, and whether more follow. Fails if not all items fit and the caller does not
 /// accept a partial response.
-pub fn first_items<T: Message>(mut items: Vec<T>, room: Room, remedy: &str) -> Result<(Vec<T>, bool)> {
+pub fn first_items<T: Message>(mut items: Vec<T>, size_limit: SizeLimit, remedy: &str) -> Result<(Vec<T>, bool)> {
     /// Upper limit of what an item needs besides its content, in bytes: a tag and a length.
     const AROUND: usize = 6;
     let mut bytes = 0;
     let fitting = items.iter().position(|item| {
         bytes += item.encoded_len() + AROUND;
-        bytes > room.bytes_max
+        bytes > size_limit.bytes_max
     });
     let Some(fitting) = fitting else { return Ok((items, false)) };
-    if !room.partial {
+    if !size_limit.partial {
         let all: usize = items.iter().map(|item| item.encoded_len() + AROUND).sum();
-        room.check(all, remedy)?;
+        size_limit.check(all, remedy)?;
     }
     let kept = fitting.max(1);
     let more = kept < items.len();
@@ -203,24 +203,24 @@ mod tests {
     fn a_list_too_long_for_one_response_is_returned_in_parts_or_refused() {
         let table = |id: u32| TableInfo { id, name: "t".repeat(1 << 10), ..Default::default() };
         let all: Vec<TableInfo> = (1..=9_000).map(table).collect();
-        let room = |partial| {
+        let size_limit = |partial| {
             let mut extensions = Extensions::new();
             extensions.insert(Caller::of(Peer::plaintext([127, 0, 0, 1].into())));
-            Room::of(&extensions, partial, &Limits::default())
+            SizeLimit::of(&extensions, partial, &Limits::default())
         };
-        let refusal = first_items(all.clone(), room(false), "go on").expect_err("nine mebibytes");
+        let refusal = first_items(all.clone(), size_limit(false), "go on").expect_err("nine mebibytes");
         assert!(refusal.message.ends_with("go on"), "{refusal}");
         let (mut seen, mut more) = (Vec::new(), true);
         while more {
             let rest = all.iter().filter(|table| Some(table.id) > seen.last().copied()).cloned().collect();
-            let (tables, more_now) = first_items(rest, room(true), "").expect("a part");
+            let (tables, more_now) = first_items(rest, size_limit(true), "").expect("a part");
             seen.extend(tables.iter().map(|table| table.id));
             more = more_now;
             assert!(ListTablesResponse { tables, more }.encoded_len() <= CLIENT_BYTES_MAX);
         }
         assert!(seen.into_iter().eq(1..=9_000));
         let (alone, more) =
-            first_items(vec![GetRequest { key: vec![0; 5 << 20].into(), ..Default::default() }], room(true), "")
+            first_items(vec![GetRequest { key: vec![0; 5 << 20].into(), ..Default::default() }], size_limit(true), "")
                 .expect("one always goes out");
         assert_eq!((alone.len(), more), (1, false));
     }
@@ -229,10 +229,10 @@ mod tests {
     fn only_clients_with_a_pipelined_stream_get_long_responses() {
         let mut extensions = Extensions::new();
         let limits = Limits::default();
-        assert_eq!(Room::of(&extensions, false, &limits), Room::on_stream(false), "in a simulation");
+        assert_eq!(SizeLimit::of(&extensions, false, &limits), SizeLimit::on_stream(false), "in a simulation");
         extensions.insert(Caller::of(Peer::plaintext([127, 0, 0, 1].into())));
-        assert_eq!(Room::of(&extensions, false, &limits).bytes_max, CLIENT_BYTES_MAX);
+        assert_eq!(SizeLimit::of(&extensions, false, &limits).bytes_max, CLIENT_BYTES_MAX);
         Caller::opens_stream(&extensions);
-        assert_eq!(Room::of(&extensions, false, &limits), Room::on_stream(false));
+        assert_eq!(SizeLimit::of(&extensions, false, &limits), SizeLimit::on_stream(false));
     }
 }

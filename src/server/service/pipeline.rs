@@ -47,7 +47,7 @@ use super::deadline;
 use super::edge::{Edge, stopping_error};
 use super::measure::SentBy;
 use super::metrics::Method;
-use super::parts::{ASK_FOR_LESS, Caller, Room};
+use super::parts::{ASK_FOR_LESS, Caller, SizeLimit};
 use super::steering::{Asker, Steered};
 
 /// Maximum number of calls in progress on one stream. This is enough for hundreds of concurrent callers. A higher limit
@@ -89,7 +89,7 @@ where
         probing: false,
         active: false,
         following: false,
-        has_news: true,
+        may_have_new_rules: true,
         rules_sent: 0,
         flushing: false,
         stopping: Stop::Awaited(stopping),
@@ -199,11 +199,11 @@ async fn serve_call(started: Started) -> Finished {
             let result = match steered {
                 Ok(Steered { rank, fallback, wait }) => {
                     let context = router::Context { deadline, forwarded, table: table_id, rank };
-                    let room = Room::on_stream(partial);
+                    let size_limit = SizeLimit::on_stream(partial);
                     let sent_by = if forwarded { SentBy::Node } else { SentBy::Client };
                     match older {
                         None if wait.is_zero() => {
-                            let work = pin!(room.ask(&edge, &table, request, context));
+                            let work = pin!(size_limit.ask(&edge, &table, request, context));
                             edge.measure(method, at, sent_by, trace, work).await
                         }
                         // Few calls get here, so they do not enlarge the future of every call.
@@ -214,8 +214,10 @@ async fn serve_call(started: Started) -> Finished {
                                     waiting(Wait::Queue, pin!(runtime::sleep(wait))).await;
                                 }
                                 match older {
-                                    Some(age) => room.ask_or_older(edge, table, request, context, age, fallback).await,
-                                    None => room.ask(edge, table, request, context).await,
+                                    Some(age) => {
+                                        size_limit.ask_or_older(edge, table, request, context, age, fallback).await
+                                    }
+                                    None => size_limit.ask(edge, table, request, context).await,
                                 }
                             });
                             edge.measure(method, at, sent_by, trace, work).await
@@ -259,7 +261,7 @@ struct Pipeline<S, F, Fut> {
     /// Whether an entry waits until the rules change.
     following: bool,
     /// Whether the rules may be newer than those that the client knows.
-    has_news: bool,
+    may_have_new_rules: bool,
     /// The revision of the rules that the client knows.
     rules_sent: u64,
     /// Whether the next poll must let the connection send the last message.
@@ -321,7 +323,7 @@ where
     }
 
     /// The rules, if the client does not know the newest ones.
-    fn news(&mut self) -> Option<v1::RuleSet> {
+    fn new_rules(&mut self) -> Option<v1::RuleSet> {
         let rules = self.edge.rules()?;
         if let Some(permit) = &self.permit {
             // The client may have lost its identity since it opened the stream.
@@ -344,7 +346,7 @@ where
         self.window.note_calls(self.calls());
         if let Some(shortest) = self.window.note_wait(now.saturating_duration_since(due), now) {
             self.edge.meters().turn_wait.record(shortest);
-            self.edge.door().note_wait(shortest);
+            self.edge.entry_point().note_wait(shortest);
         }
         if self.active || self.window.is_tight(self.calls()) {
             self.probe();
@@ -396,7 +398,7 @@ where
                 Done::Rules => {
                     self.following = false;
                     self.follow_rules();
-                    self.has_news = true;
+                    self.may_have_new_rules = true;
                     continue;
                 }
             };
@@ -406,7 +408,7 @@ where
                 let now = *now.get_or_insert_with(|| self.edge.clock().now());
                 self.edge.meters().answered(method, now - finished.at);
             }
-            if let Err(error) = Room::on_stream(false).check(answer.encoded_len(), ASK_FOR_LESS) {
+            if let Err(error) = SizeLimit::on_stream(false).check(answer.encoded_len(), ASK_FOR_LESS) {
                 answer.answer = Some(trivet_wire::proto::v1::answer::Answer::Failure(to_failure(&error)));
             }
             bytes += answer.encoded_len();
@@ -457,7 +459,7 @@ where
             let window = this.window.size();
             // If all calls wait for something else, no answer would tell the client that it may send more.
             let wider = window > this.announced;
-            let rules = if std::mem::take(&mut this.has_news) { this.news() } else { None };
+            let rules = if std::mem::take(&mut this.may_have_new_rules) { this.new_rules() } else { None };
             if !answers.is_empty() || wider || rules.is_some() {
                 this.announced = window;
                 if !answers.is_empty() {
@@ -526,7 +528,7 @@ mod tests {
     /// node's processor time.
     #[test]
     fn the_async_future_of_a_pipelined_call_takes_at_most_4_kib_of_memory() {
-        let edge = Edge::new(testing::echo_door(), Limits::default(), Clock::system());
+        let edge = Edge::new(testing::echo_node(), Limits::default(), Clock::system());
         let at = edge.clock().now();
         let size = size_of_val(&serve_call(Started {
             edge,
@@ -539,7 +541,7 @@ mod tests {
 
     #[tokio::test]
     async fn answers_that_are_ready_are_sent_in_one_message() {
-        let edge = Edge::new(testing::echo_door(), Limits::default(), Clock::system());
+        let edge = Edge::new(testing::echo_node(), Limits::default(), Clock::system());
         let (sender, receiver) = mpsc::unbounded();
         let mut stream = Box::pin(pipeline(edge, None, receiver));
         sender.unbounded_send(message(vec![get(1, "a"), get(2, "b")])).expect("open");
@@ -553,8 +555,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_slow_call_delays_no_other_call_and_is_answered_after_the_client_stops_sending() {
-        let (door, gate) = testing::gated_door();
-        let edge = Edge::new(door, Limits::default(), Clock::system());
+        let (entry_point, gate) = testing::gated_node();
+        let edge = Edge::new(entry_point, Limits::default(), Clock::system());
         let (sender, receiver) = mpsc::unbounded();
         let mut stream = Box::pin(pipeline(edge, None, receiver));
         sender.unbounded_send(message(vec![get(1, "slow"), get(2, "quick"), get(3, "")])).expect("open");
@@ -567,7 +569,7 @@ mod tests {
 
     #[tokio::test]
     async fn an_invalid_call_does_not_affect_others() {
-        let edge = Edge::new(testing::echo_door(), Limits::default(), Clock::system());
+        let edge = Edge::new(testing::echo_node(), Limits::default(), Clock::system());
         let mut nothing = get(2, "k");
         nothing.call = None;
         let calls = vec![get(1, "k"), nothing];
@@ -580,8 +582,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_stream_queues_calls_beyond_its_concurrency_limit() {
-        let (door, gate) = testing::gated_door();
-        let edge = Edge::new(door, Limits::default(), Clock::system());
+        let (entry_point, gate) = testing::gated_node();
+        let edge = Edge::new(entry_point, Limits::default(), Clock::system());
         let (sender, receiver) = mpsc::unbounded();
         let mut stream = Box::pin(pipeline(edge, None, receiver));
         let many = (0..CALLS_MAX as u64 + 5).map(|id| get(id, "slow")).collect();
@@ -600,8 +602,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn the_client_learns_that_it_may_send_more_although_all_calls_wait() {
-        let (door, _gate) = testing::gated_door();
-        let edge = Edge::new(door, Limits::default(), Clock::system());
+        let (entry_point, _gate) = testing::gated_node();
+        let edge = Edge::new(entry_point, Limits::default(), Clock::system());
         let (sender, receiver) = mpsc::unbounded();
         let mut stream = Box::pin(pipeline(edge, None, receiver));
         let calls = Window::FIRST as u64;
@@ -616,8 +618,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn the_client_learns_to_send_less_if_calls_wait_long_for_their_turn() {
-        let (door, gate) = testing::gated_door();
-        let edge = Edge::new(door, Limits::default(), Clock::system());
+        let (entry_point, gate) = testing::gated_node();
+        let edge = Edge::new(entry_point, Limits::default(), Clock::system());
         let (sender, receiver) = mpsc::unbounded();
         let mut stream = Box::pin(pipeline(edge, None, receiver));
         sender.unbounded_send(message(vec![get(1, "slow")])).expect("open");
@@ -635,7 +637,7 @@ mod tests {
 
     #[tokio::test]
     async fn the_first_of_many_gets_leave_before_the_others_are_executed() {
-        let edge = Edge::new(testing::echo_door(), Limits::default(), Clock::system());
+        let edge = Edge::new(testing::echo_node(), Limits::default(), Clock::system());
         let calls = (0..FLUSH_GETS as u64 + 5).map(|id| get(id, "k")).collect();
         let mut stream = Box::pin(pipeline(edge, None, futures::stream::iter([message(calls)])));
         assert_eq!(ids(stream.next().await).len(), FLUSH_GETS);
@@ -646,7 +648,7 @@ mod tests {
     #[tokio::test]
     async fn many_large_answers_are_spread_over_several_messages() {
         let value = bytes::Bytes::from(vec![0; FLUSH_BYTES / 2]);
-        let edge = Edge::new(testing::constant_door(value), Limits::default(), Clock::system());
+        let edge = Edge::new(testing::constant_node(value), Limits::default(), Clock::system());
         let calls = (0..5).map(|id| get(id, "k")).collect();
         let mut stream = Box::pin(pipeline(edge, None, futures::stream::iter([message(calls)])));
         let mut sizes = Vec::new();
@@ -658,7 +660,7 @@ mod tests {
 
     #[tokio::test]
     async fn an_unreadable_message_ends_the_stream_after_all_pending_answers() {
-        let edge = Edge::new(testing::echo_door(), Limits::default(), Clock::system());
+        let edge = Edge::new(testing::echo_node(), Limits::default(), Clock::system());
         let broken = Err(Status::internal("failed to decode"));
         let mut stream = Box::pin(pipeline(edge, None, futures::stream::iter([message(vec![get(1, "k")]), broken])));
         assert_eq!(ids(stream.next().await), [1]);
@@ -671,7 +673,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_stopping_node_refuses_new_calls_and_then_ends_the_stream() {
         let clock = Clock::system();
-        let edge = Edge::new(testing::echo_door(), Limits::default(), clock.clone());
+        let edge = Edge::new(testing::echo_node(), Limits::default(), clock.clone());
         let (sender, receiver) = mpsc::unbounded();
         let mut stream = Box::pin(pipeline(edge.clone(), None, receiver));
         assert!(futures::poll!(stream.next()).is_pending());

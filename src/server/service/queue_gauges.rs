@@ -24,7 +24,7 @@ const PAUSE_MAX: Duration = Duration::from_secs(60);
 
 /// Counts the queues again and again.
 pub async fn report(library: &Library) {
-    let Some((node, _)) = library.edge().door().node() else { return };
+    let Some((node, _)) = library.edge().entry_point().node() else { return };
     let (mut reported, mut pause) = (BTreeSet::new(), EVERY);
     loop {
         sleep(pause).await;

@@ -27,7 +27,7 @@ struct Reads<'a> {
 
 impl SnapshotReads for Reads<'_> {
     fn tables(&self) -> Vec<SnapshotTable> {
-        let Some((node, _)) = self.edge.door().node() else { return Vec::new() };
+        let Some((node, _)) = self.edge.entry_point().node() else { return Vec::new() };
         let table = |entry: &std::sync::Arc<trivet_base::catalog::TableEntry>| SnapshotTable {
             name: entry.descriptor.name.clone(),
             layout: entry.layout.clone(),
@@ -52,7 +52,7 @@ impl SnapshotReads for Reads<'_> {
     }
 
     fn renewed(&self, until: Instant) -> BoxFuture<'_, ()> {
-        let Some((node, _)) = self.edge.door().node() else { return async {}.boxed() };
+        let Some((node, _)) = self.edge.entry_point().node() else { return async {}.boxed() };
         let mut changes = node.member().directory_changes();
         async move {
             changes.borrow_and_update();

@@ -1,4 +1,4 @@
-//! Fake nodes for tests of the gRPC service. Each is a [`Door`] that answers requests from memory.
+//! Fake nodes for tests of the gRPC service. Each is an [`EntryPoint`] that answers requests from memory.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -10,7 +10,7 @@ use trivet_base::types::{
     Row, ShardId, Timestamp, Versioned,
 };
 
-use super::door::Door;
+use super::entry_point::EntryPoint;
 
 /// A read of one key.
 pub fn read(key: &str) -> Request {
@@ -30,7 +30,7 @@ fn header() -> Header {
     }
 }
 
-/// Number of rows in every table of [`echo_door`].
+/// Number of rows in every table of [`echo_node`].
 pub const ROWS: u64 = 10;
 
 fn echo(request: Request, value: Option<&Bytes>) -> Response {
@@ -65,13 +65,13 @@ fn echo(request: Request, value: Option<&Bytes>) -> Response {
 }
 
 /// A fake node where every value equals its key, every write is applied, and every table has [`ROWS`] rows.
-pub fn echo_door() -> Door {
-    Door::Fake(Arc::new(|request, _| Box::pin(async move { Ok(echo(request, None)) })))
+pub fn echo_node() -> EntryPoint {
+    EntryPoint::Fake(Arc::new(|request, _| Box::pin(async move { Ok(echo(request, None)) })))
 }
 
-/// Like [`echo_door`], but every value is `value`.
-pub fn constant_door(value: Bytes) -> Door {
-    Door::Fake(Arc::new(move |request, _| {
+/// Like [`echo_node`], but every value is `value`.
+pub fn constant_node(value: Bytes) -> EntryPoint {
+    EntryPoint::Fake(Arc::new(move |request, _| {
         let response = echo(request, Some(&value));
         Box::pin(async move { Ok(response) })
     }))
@@ -101,12 +101,12 @@ impl Gate {
     }
 }
 
-/// Like [`echo_door`], but all requests wait at the gate until it opens, or until their deadline. Only a linearizable
+/// Like [`echo_node`], but all requests wait at the gate until it opens, or until their deadline. Only a linearizable
 /// read of the key `quick` does not wait.
-pub fn gated_door() -> (Door, Arc<Gate>) {
+pub fn gated_node() -> (EntryPoint, Arc<Gate>) {
     let gate = Arc::new(Gate { open: Semaphore::new(0), entered: Semaphore::new(0), inside: AtomicUsize::new(0) });
     let held = gate.clone();
-    let door = Door::Fake(Arc::new(move |request, context| {
+    let entry_point = EntryPoint::Fake(Arc::new(move |request, context| {
         let gate = held.clone();
         Box::pin(async move {
             if request != read_linearizable("quick") {
@@ -118,7 +118,7 @@ pub fn gated_door() -> (Door, Arc<Gate>) {
             Ok(echo(request, None))
         })
     }));
-    (door, gate)
+    (entry_point, gate)
 }
 
 fn deadline_exceeded() -> trivet_base::types::Error {

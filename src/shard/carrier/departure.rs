@@ -62,8 +62,8 @@ impl Departure {
                 return Ok(None);
             }
         }
-        let birth = initial_state(self.shard, replicas)?;
-        let state = State { epoch: Epoch(self.state.epoch.0 + 1), mark: Some(birth.mark()), ..self.state.clone() };
+        let initial = initial_state(self.shard, replicas)?;
+        let state = State { epoch: Epoch(self.state.epoch.0 + 1), mark: Some(initial.mark()), ..self.state.clone() };
         let record = Record {
             shard: self.shard,
             replica: mine.replica,
@@ -77,7 +77,7 @@ impl Departure {
         let mut batch = Batch::new();
         record.delete_log(&mut batch);
         record.put(&mut batch);
-        birth.put(&mut batch);
+        initial.put(&mut batch);
         batch.put(Family::Data, side::applied(self.shard), state.encode());
         batch.delete(Family::Data, side::departure(self.shard));
         engine.write(batch)?;

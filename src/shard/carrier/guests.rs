@@ -14,7 +14,7 @@ use super::departure::Departure;
 use crate::command::{Exchange, Piece, Proposal};
 use crate::ledger::{Ledger, Work};
 use crate::shared::Shared;
-use crate::splitting::{News, initial_state};
+use crate::splitting::{ReplicaEvent, initial_state};
 use crate::state::State;
 use crate::{merging, owners};
 
@@ -197,7 +197,7 @@ impl Applying<'_> {
                 ledger.shared.end();
             }
         }
-        work.news.push(News::Guests);
+        work.events.push(ReplicaEvent::Guests);
         Ok(())
     }
 

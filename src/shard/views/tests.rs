@@ -141,14 +141,15 @@ fn a_view_repair_skips_rows_that_changed_after_the_comparison() {
     assert_eq!(applied(view.apply(vec![first])), [true]);
     let seen = view.state().last_timestamp;
     let row = |tag: &str| layout(TableId(7)).encode(format!("{{{tag}}}").as_bytes());
-    let mend = |seen, tag: &str, value: Option<&str>| {
+    let repair = |seen, tag: &str, value: Option<&str>| {
         let value = value.map(|value| Bytes::copy_from_slice(value.as_bytes()));
         ViewCommand::Repair(Repair { seen, rows: vec![(row(tag), value)] })
     };
     let second = view.update((5, 6), &[("a", Some(r#"{"u":1,"a":2}"#), None)]);
     assert_eq!(applied(view.apply(vec![second])), [true]);
     // The second update deleted the row {1} after the comparison, so the repair does not restore it.
-    let outcomes = view.apply(vec![mend(seen, "1", Some("old")), mend(seen, "2", Some("new")), mend(seen, "3", None)]);
+    let outcomes =
+        view.apply(vec![repair(seen, "1", Some("old")), repair(seen, "2", Some("new")), repair(seen, "3", None)]);
     assert_eq!(applied(outcomes), [false, true, true]);
     assert_eq!(view.shown(), [("{2}".to_owned(), "new".to_owned())]);
 }
@@ -218,15 +219,15 @@ fn the_encoding_of_view_commands_is_stable() {
         to: at(9),
         effects: vec!["e".into()],
     });
-    let mend = ViewCommand::Repair(Repair {
+    let repair = ViewCommand::Repair(Repair {
         seen: Timestamp(7),
         rows: vec![("k".into(), Some("v".into())), ("l".into(), None)],
     });
     let hex = |bytes: Bytes| bytes.iter().map(|byte| format!("{byte:02x}")).collect::<String>();
     let clear = ViewCommand::Reset(Reset { view: (key(1), key(2)), source: (key(3), key(5)), expected: at(9) });
-    let all = [&update, &mend, &clear].map(|command| hex(command.encode())).join("\n");
+    let all = [&update, &repair, &clear].map(|command| hex(command.encode())).join("\n");
     assert_eq!(all, include_str!("../testdata/view_commands.hex").trim());
-    for command in [update, mend, clear] {
+    for command in [update, repair, clear] {
         assert_eq!(ViewCommand::decode(command.encode()), Ok(command));
     }
     assert!(

@@ -191,8 +191,8 @@ impl Rocks {
     /// new files. If the disk lacks that much space, the function adds up the live entries in `tier`, which gives a
     /// closer limit.
     fn fits(&self, family: Family, tier: ReadTier, most: u64) -> Result<bool> {
-        let room = self.free_bytes()?.saturating_sub(MARGIN_BYTES);
-        if most <= room {
+        let free_space = self.free_bytes()?.saturating_sub(MARGIN_BYTES);
+        if most <= free_space {
             return Ok(true);
         }
         if self.snapshots() > 0 {
@@ -205,14 +205,14 @@ impl Rocks {
         entries.seek_to_first();
         let mut alive = 0;
         // The loop ends when the entries exceed the free space. On a full disk this happens soon.
-        while alive <= room
+        while alive <= free_space
             && let Some((key, value)) = entries.item()
         {
             alive += (key.len() + value.len()) as u64;
             entries.next();
         }
         entries.status()?;
-        Ok(alive <= room)
+        Ok(alive <= free_space)
     }
 }
 

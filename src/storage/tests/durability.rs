@@ -230,7 +230,7 @@ fn a_crash_during_a_snapshot_install_leaves_either_the_old_or_the_new_data() {
     let shorter = fs::metadata(manifest(before.path())).unwrap().len();
     let longer = fs::metadata(manifest(after.path())).unwrap().len();
     assert!(longer > shorter);
-    let (mut olds, mut news) = (0, 0);
+    let (mut old_count, mut new_count) = (0, 0);
     for length in (shorter..longer).step_by(7).chain([longer]) {
         let cut = copy_of(after.path());
         // Restore the old mark: only a finished sync raises the mark, and this crash comes before the install's own
@@ -239,13 +239,13 @@ fn a_crash_during_a_snapshot_install_leaves_either_the_old_or_the_new_data() {
         fs::File::options().write(true).open(manifest(cut.path())).unwrap().set_len(length).unwrap();
         let found = dump_all(&*open(cut.path()).unwrap(), Family::Data);
         if found == old {
-            olds += 1
+            old_count += 1
         } else {
-            news += 1
+            new_count += 1
         }
         assert!(found == old || found == new, "cut at {length}");
     }
-    assert!(olds > 0 && news > 0, "{olds} old, {news} new");
+    assert!(old_count > 0 && new_count > 0, "{old_count} old, {new_count} new");
     assert_eq!(dump_all(&*open(after.path()).unwrap(), Family::Data), new);
 }
 

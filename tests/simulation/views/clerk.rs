@@ -27,7 +27,7 @@ pub struct Clerk {
     /// The routing client, for most calls.
     pub client: Client,
     /// Direct connections to the nodes, one for each.
-    pub doors: Vec<Connection>,
+    pub connections: Vec<Connection>,
     /// The plan for views.
     pub plan: ViewPlan,
     /// Maximum pause between two calls.
@@ -222,15 +222,15 @@ impl Clerk {
     }
 
     fn one_node(&mut self) -> (Connection, trivet::runtime::Instant, bool) {
-        let door = self.random.pick(&self.doors).clone();
+        let connection = self.random.pick(&self.connections).clone();
         let timeout = self.random.span(Duration::from_millis(200), Duration::from_secs(3));
-        (door, Clock::system().now() + timeout, self.random.per_mille(400))
+        (connection, Clock::system().now() + timeout, self.random.per_mille(400))
     }
 
     async fn page_of_one_node(&mut self, request: ScanRequest) -> Result<Answer<Page>> {
-        let (door, deadline, alone) = self.one_node();
+        let (connection, deadline, alone) = self.one_node();
         let request = Request::Scan(ScanRequest { any_replica: true, ..request });
-        match door.call(BY_USER, &request, deadline, alone).await? {
+        match connection.call(BY_USER, &request, deadline, alone).await? {
             Response::Page(page) => Ok(page),
             other => Err(Error::internal(format!("a scan got the response {other:?}"))),
         }
@@ -242,9 +242,9 @@ impl Clerk {
         key: Bytes,
         level: ReadLevel,
     ) -> Result<Answer<Option<Versioned>>> {
-        let (door, deadline, alone) = self.one_node();
+        let (connection, deadline, alone) = self.one_node();
         let read = Read { keys: vec![key], level, any_replica: true };
-        match door.call(view, &Request::Read(read), deadline, alone).await? {
+        match connection.call(view, &Request::Read(read), deadline, alone).await? {
             Response::Values(mut values) if values.len() == 1 => Ok(values.remove(0)),
             other => Err(Error::internal(format!("a read got the response {other:?}"))),
         }

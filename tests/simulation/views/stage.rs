@@ -48,7 +48,7 @@ impl Clerks {
         seed: u64,
         (plan, think): (&ViewPlan, Duration),
         clients: &Clients,
-        doors: impl Fn() -> Vec<Connection>,
+        connections: impl Fn() -> Vec<Connection>,
         stop: &Arc<AtomicBool>,
         report: &Report,
     ) -> Clerks {
@@ -64,7 +64,7 @@ impl Clerks {
         let clerks = clients.iter().rev().zip(1..=plan.clerks).map(|((scope, client), id)| {
             let clerk = Clerk {
                 client: client.clone(),
-                doors: doors(),
+                connections: connections(),
                 plan: plan.clone(),
                 think,
                 book: book.clone(),

@@ -45,9 +45,9 @@ pub(super) async fn some(worker: &mut Worker, session: &Session, shared: &Shared
             }
         }
         choice => {
-            let (f, key, doors) =
+            let (f, key, table_access) =
                 if choice < 8 { ("sum", user, &shared.sums) } else { ("merged", of.as_str(), &shared.merged) };
-            let access = shared.any_way(doors, worker);
+            let access = shared.any_way(table_access, worker);
             let pending = worker.process.invoke_with(f, key, Value::Null, asked);
             match access.read(format!("{{{}}}", encoded(key)), level).await {
                 Ok(answer) => {

@@ -172,22 +172,22 @@ impl Workload for Views {
         async move {
             let shared = Shared::open(&context).await?;
             watch::resume(&context, &shared.orders).await?;
-            for doors in [&shared.by_user, &shared.sums, &shared.merged] {
+            for table_access in [&shared.by_user, &shared.sums, &shared.merged] {
                 let process = tokio::sync::Mutex::new(context.history.process());
                 until_read("a view", || async {
                     let process = &mut *process.lock().await;
-                    ask::whole(process, &doors.routing(), "settle", doors.table(), Extra::new()).await
+                    ask::whole(process, &table_access.routing(), "settle", table_access.table(), Extra::new()).await
                 })
                 .await?;
             }
-            for doors in [&shared.orders, &shared.notes, &shared.by_user, &shared.sums, &shared.merged] {
-                for node in 0..doors.nodes() {
-                    for access in [doors.bound(node), doors.bound(node).of_any_replica()] {
+            for table_access in [&shared.orders, &shared.notes, &shared.by_user, &shared.sums, &shared.merged] {
+                for node in 0..table_access.nodes() {
+                    for access in [table_access.bound(node), table_access.bound(node).of_any_replica()] {
                         let process = tokio::sync::Mutex::new(context.history.process());
                         until_read("a table", || async {
                             let process = &mut *process.lock().await;
                             let through = with(Extra::new(), "through", node);
-                            ask::whole(process, &access, "final", doors.table(), through).await
+                            ask::whole(process, &access, "final", table_access.table(), through).await
                         })
                         .await?;
                     }
@@ -241,13 +241,13 @@ impl Shared {
     }
 
     /// Chooses a client or a node at random, so that a session does not stay with one node.
-    fn any_way(&self, doors: &TableAccess, worker: &mut Worker) -> Access {
+    fn any_way(&self, table_access: &TableAccess, worker: &mut Worker) -> Access {
         match worker.random.random_range(0..6) {
-            0 => doors.routing(),
-            1 => doors.reading_from(ReadFrom::Nearest),
-            2 => doors.reading_from(ReadFrom::LeastLoaded),
+            0 => table_access.routing(),
+            1 => table_access.reading_from(ReadFrom::Nearest),
+            2 => table_access.reading_from(ReadFrom::LeastLoaded),
             choice => {
-                let bound = doors.bound(worker.random.random_range(0..doors.nodes()));
+                let bound = table_access.bound(worker.random.random_range(0..table_access.nodes()));
                 if choice == 3 { bound } else { bound.of_any_replica() }
             }
         }
@@ -319,7 +319,7 @@ async fn write_note(worker: &mut Worker, session: &mut Session, shared: &Shared)
 async fn write(
     worker: &mut Worker,
     session: &mut Session,
-    doors: &TableAccess,
+    table_access: &TableAccess,
     key: &str,
     is_batch: bool,
     rows: Vec<(String, Value)>,
@@ -337,7 +337,7 @@ async fn write(
         rows.iter().map(|(key, document)| Operation { key: key.clone().into(), action: action(document) }).collect();
     let asked = with(Extra::new(), "session", session.number);
     let pending = worker.process.invoke_with(f, key, json!(rows), asked);
-    match doors.of_worker(worker.number).write(Write { operations, ..Write::default() }).await {
+    match table_access.of_worker(worker.number).write(Write { operations, ..Write::default() }).await {
         Ok(answer) => {
             session.token = session.token.max(answer.body.timestamp);
             pending.ok_with(Value::Null, made(&answer));
@@ -350,8 +350,8 @@ async fn write(
 async fn list_versions(context: &Context, shared: &Shared) -> anyhow::Result<()> {
     let keys = views::keys(&context.history.history());
     let listed = stream::iter(keys.into_iter().enumerate()).map(|(number, key)| async move {
-        let doors = if key.contains('/') { &shared.notes } else { &shared.orders };
-        let access = doors.bound(number % doors.nodes());
+        let table_access = if key.contains('/') { &shared.notes } else { &shared.orders };
+        let access = table_access.bound(number % table_access.nodes());
         let process = tokio::sync::Mutex::new(context.history.process());
         until_read("a list of versions", || async {
             ask::versions(&mut *process.lock().await, &access, &key, VERSIONS).await

@@ -24,8 +24,8 @@ const COMPARE_EVERY: usize = 8;
 const REST_EVERY: usize = 20;
 
 /// Runs the watcher until the stop signal.
-pub(super) async fn run(context: &Context, doors: &TableAccess) -> anyhow::Result<()> {
-    let (admin, mut process, mut stop) = (doors.admin(TIMEOUT), context.history.process(), context.stop.clone());
+pub(super) async fn run(context: &Context, table_access: &TableAccess) -> anyhow::Result<()> {
+    let (admin, mut process, mut stop) = (table_access.admin(TIMEOUT), context.history.process(), context.stop.clone());
     let mut rests = false;
     for turn in 0_usize.. {
         if tokio::time::timeout(LOOK, stop.wait_for(|stop| *stop)).await.is_ok() {
@@ -46,15 +46,15 @@ pub(super) async fn run(context: &Context, doors: &TableAccess) -> anyhow::Resul
 }
 
 /// Resumes the view of sums, if it is paused.
-pub(super) async fn resume(context: &Context, doors: &TableAccess) -> anyhow::Result<()> {
-    let (admin, process) = (doors.admin(TIMEOUT), tokio::sync::Mutex::new(context.history.process()));
+pub(super) async fn resume(context: &Context, table_access: &TableAccess) -> anyhow::Result<()> {
+    let (admin, process) = (table_access.admin(TIMEOUT), tokio::sync::Mutex::new(context.history.process()));
     until_read("the result of resuming a view", || async { pause(&mut *process.lock().await, &admin, false).await })
         .await
 }
 
 /// Compares every view with its sources, when there are no writes.
-pub(super) async fn verify_all(context: &Context, doors: &TableAccess) -> anyhow::Result<()> {
-    let (admin, process) = (doors.admin(TIMEOUT), tokio::sync::Mutex::new(context.history.process()));
+pub(super) async fn verify_all(context: &Context, table_access: &TableAccess) -> anyhow::Result<()> {
+    let (admin, process) = (table_access.admin(TIMEOUT), tokio::sync::Mutex::new(context.history.process()));
     for view in VIEWS {
         until_read("a comparison", || async {
             verify(&mut *process.lock().await, &admin, view, with(Extra::new(), "quiet", 1)).await

@@ -1,6 +1,6 @@
 //! Bootstraps a cluster; adds, changes and removes nodes.
 
-use super::replicas::{known, mend_into, relieve_system_into, system_replica_into};
+use super::replicas::{known, relieve_system_into, replace_stale_into, system_replica_into};
 use super::{Draft, Write};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::{BalancingRow, ClusterRow, Counter, LeftRow, LevelRow, NodeRow, NodeState, RowKey};
@@ -174,7 +174,7 @@ pub fn replace_incarnation(directory: &Directory, row: &NodeRow) -> Result<Write
     let mut draft = Draft::new(directory);
     draft.rely_on(&RowKey::Level);
     draft.put(&RowKey::Node(row.id), row);
-    mend_into(&mut draft, row);
+    replace_stale_into(&mut draft, row);
     system_replica_into(&mut draft, row)?;
     draft.finish()
 }

@@ -80,7 +80,7 @@ pub fn adopt_survivor(directory: &Directory, shard: ShardId, epoch: Epoch) -> Re
         if shard == ShardId::SYSTEM {
             wanted.replicas = system_replicas(recovered);
         } else {
-            around_heir(&mut draft, &mut wanted.replicas, recovered.heir);
+            around_survivor(&mut draft, &mut wanted.replicas, recovered.heir);
         }
         draft.put(&RowKey::Shard(wanted.table, wanted.id), &wanted);
     } else if !directory.was_dropped(shard) {
@@ -108,14 +108,14 @@ fn system_replicas(recovered: &RecoveredShard) -> Vec<ReplicaDescriptor> {
 /// Updates the list of replicas in the row of a recovered shard. The surviving replica becomes a voter, at the position
 /// of the replica that the row lists on its node. Every other replica is replaced by a new one on the same node with
 /// the same role.
-fn around_heir(draft: &mut Draft<'_>, replicas: &mut Vec<ReplicaDescriptor>, heir: RecoveredReplica) {
+fn around_survivor(draft: &mut Draft<'_>, replicas: &mut Vec<ReplicaDescriptor>, survivor: RecoveredReplica) {
     let directory = draft.directory;
     let lost = |replica: &ReplicaDescriptor| {
         directory.recovery().is_some_and(|row| row.has_lost(replica.node, replica.incarnation))
     };
     // The row may list no replica on that node, because the surviving replica was being moved away. In that case the
     // surviving replica takes the place of a lost voter.
-    let place = (replicas.iter().position(|replica| replica.node == heir.node))
+    let place = (replicas.iter().position(|replica| replica.node == survivor.node))
         .or_else(|| replicas.iter().position(|replica| lost(replica) && replica.role == ReplicaRole::Voter));
     let former = place.map(|at| replicas[at].role);
     for (at, replica) in replicas.iter_mut().enumerate() {
@@ -124,17 +124,21 @@ fn around_heir(draft: &mut Draft<'_>, replicas: &mut Vec<ReplicaDescriptor>, hei
             replica.incarnation = directory.node(replica.node).map_or(replica.incarnation, |row| row.incarnation);
         }
     }
-    let heir =
-        ReplicaDescriptor { id: heir.id, node: heir.node, incarnation: heir.incarnation, role: ReplicaRole::Voter };
+    let survivor = ReplicaDescriptor {
+        id: survivor.id,
+        node: survivor.node,
+        incarnation: survivor.incarnation,
+        role: ReplicaRole::Voter,
+    };
     match place {
-        Some(at) => replicas[at] = heir,
-        None => replicas.push(heir),
+        Some(at) => replicas[at] = survivor,
+        None => replicas.push(survivor),
     }
     // If the surviving replica was a learner, a voter becomes a learner instead, so that the numbers of voters and
     // learners stay the same.
     if former == Some(ReplicaRole::Learner)
         && let Some(voter) =
-            replicas.iter_mut().find(|replica| replica.id != heir.id && replica.role == ReplicaRole::Voter)
+            replicas.iter_mut().find(|replica| replica.id != survivor.id && replica.role == ReplicaRole::Voter)
     {
         voter.role = ReplicaRole::Learner;
     }

@@ -34,7 +34,7 @@ pub fn add_system_replica(directory: &Directory, node: NodeId) -> Result<Option<
 pub fn replace_stale_replicas(directory: &Directory, node: NodeId) -> Result<Option<Write>> {
     let row = known(directory, node)?;
     let mut draft = Draft::new(directory);
-    mend_into(&mut draft, row);
+    replace_stale_into(&mut draft, row);
     if draft.is_empty() {
         return Ok(None);
     }
@@ -106,7 +106,7 @@ pub fn move_replica(
 
 /// Extends `draft` so that it replaces a node's stale replicas, which are placed on a former data directory, by new
 /// ones. It covers at most [`REPLACEMENTS_MAX`] shards. `row` is the node's row as it will be after the write.
-pub(super) fn mend_into(draft: &mut Draft<'_>, row: &NodeRow) {
+pub(super) fn replace_stale_into(draft: &mut Draft<'_>, row: &NodeRow) {
     let directory = draft.directory;
     let is_stale = |replica: &ReplicaDescriptor| replica.node == row.id && replica.incarnation != row.incarnation;
     let going = |shard: &ShardDescriptor| {

@@ -16,7 +16,7 @@ use crate::types::{
     TableState,
 };
 
-/// Requests that a shard is split at an encoded key. `unasked` marks an automatic split. Returns the intent, and the
+/// Requests that a shard is split at an encoded key. `automatic` marks an automatic split. Returns the intent, and the
 /// write unless the same split is requested already.
 ///
 /// Errors: `UNKNOWN_SHARD`; `UNKNOWN_TABLE` if the table is being dropped; `INVALID_REQUEST` if the shard cannot be
@@ -25,7 +25,7 @@ pub fn begin_split(
     directory: &Directory,
     shard: ShardId,
     at: &Bytes,
-    unasked: bool,
+    automatic: bool,
 ) -> Result<(SplitIntent, Option<Write>)> {
     let parent = splittable(directory, shard, at)?;
     if parent.merge.is_some() || parent.merging_into.is_some() {
@@ -41,7 +41,7 @@ pub fn begin_split(
     let child = ShardId(draft.take(Counter::Shard));
     let beside = |replica: &ReplicaDescriptor, id: u64| ReplicaDescriptor { id: ReplicaId(id), ..*replica };
     let replicas = parent.replicas.iter().map(|replica| beside(replica, draft.take(Counter::Replica))).collect();
-    let intent = SplitIntent { at: at.to_vec(), child, replicas, unasked };
+    let intent = SplitIntent { at: at.to_vec(), child, replicas, unasked: automatic };
     let wanted = ShardDescriptor { split: Some(intent.clone()), ..ShardDescriptor::clone(parent) };
     draft.put(&RowKey::Shard(wanted.table, wanted.id), &wanted);
     Ok((intent, Some(draft.finish()?)))

@@ -115,8 +115,8 @@ fn reason<T: std::fmt::Debug>(result: Result<T>) -> Reason {
 
 /// Runs the test scripts. Their commands:
 /// - nodes: `found N…` (bootstrap) · `join N[.I] [address=A]` · `wipe N.I` (return with an empty data directory) ·
-///   `mend N` (replace stale replicas) · `system N` (add a replica of shard 0) · `state N serving|spare|draining` (set
-///   the node state) · `leave N` (remove) · `lost N` (give its vote to a learner) · `pause on|off` (balancing)
+///   `repair N` (replace stale replicas) · `system N` (add a replica of shard 0) · `state N serving|spare|draining`
+///   (set the node state) · `leave N` (remove) · `lost N` (give its vote to a learner) · `pause on|off` (balancing)
 /// - tables: `create NAME shards=N replication=N [desired=N] [read_replicas=N] [range] [delimiter=D] [split=K,…]` ·
 ///   `alter NAME [name=N] [replication=N] [history=MS]` · `empty NAME` · `drop NAME` · `finish TABLE` (delete its rows) · `note-desired` · `forget-desired TABLE`
 /// - replicas: `replace SHARD REPLICA to=N` · `add-voter SHARD to=N` · `remove-voter SHARD REPLICA`
@@ -203,7 +203,7 @@ impl goldenscript::Runner for Script {
                 relieve_lost(&directory, &lost, |node| !lost.contains(&node))
             }
             "pause" => set_balancing(&directory, next()? == "on"),
-            "mend" => replace_stale_replicas(&directory, NodeId(next()?.parse()?)),
+            "repair" => replace_stale_replicas(&directory, NodeId(next()?.parse()?)),
             "system" => add_system_replica(&directory, NodeId(next()?.parse()?)),
             "create" => {
                 let mut request = table(next()?, 0, 0);
@@ -588,7 +588,7 @@ fn replicas_of_a_wiped_node_are_replaced_in_bounded_steps() {
 enum ChangeRequest {
     Join(u64, u64),
     Wipe(u64, u64),
-    Mend(u64),
+    ReplaceStale(u64),
     Create(u8, u32),
     Drop(u8),
     Finish(u32),
@@ -600,7 +600,7 @@ impl ChangeRequest {
         match *self {
             ChangeRequest::Join(id, incarnation) => join_node(directory, &node(id, incarnation)),
             ChangeRequest::Wipe(id, incarnation) => replace_incarnation(directory, &node(id, incarnation)).map(Some),
-            ChangeRequest::Mend(id) => replace_stale_replicas(directory, NodeId(id)),
+            ChangeRequest::ReplaceStale(id) => replace_stale_replicas(directory, NodeId(id)),
             ChangeRequest::Create(name, shards) => {
                 let request = table(&format!("t{name}"), shards, 1);
                 create_table(directory, &request, around(directory, 1)).map(|creation| Some(creation.write))
@@ -618,7 +618,7 @@ fn change_requests() -> impl Strategy<Value = ChangeRequest> {
     prop_oneof![
         (1u64..8, 1u64..4).prop_map(|(id, incarnation)| ChangeRequest::Join(id, incarnation)),
         (1u64..8, 1u64..4).prop_map(|(id, incarnation)| ChangeRequest::Wipe(id, incarnation)),
-        (1u64..8).prop_map(ChangeRequest::Mend),
+        (1u64..8).prop_map(ChangeRequest::ReplaceStale),
         (0u8..3, 1u32..4).prop_map(|(name, shards)| ChangeRequest::Create(name, shards)),
         (0u8..3).prop_map(ChangeRequest::Drop),
         (1u32..4).prop_map(ChangeRequest::Finish),

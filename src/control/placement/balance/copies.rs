@@ -72,7 +72,7 @@ fn add(model: &mut Model<'_>, lacking: impl Iterator<Item = usize>, voter: bool,
         let crowd = |node: usize| crowd(model, shard, node, voter);
         let Some(least) = candidates.iter().map(|&node| crowd(node)).min() else { continue };
         let best = (candidates.into_iter())
-            .filter(|&node| crowd(node) == least && model.has_room(leader, node))
+            .filter(|&node| crowd(node) == least && model.allows_move(leader, node))
             .min_by(|&one, &two| emptier(model, shard, one, two));
         match best {
             Some(to) if !model.is_full() => model.add(shard, to, voter, why),

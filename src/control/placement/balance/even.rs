@@ -81,7 +81,7 @@ fn next(model: &Model<'_>, table: Option<usize>) -> Next {
                 if model.is_full() {
                     return Next::Later;
                 }
-                if model.has_room(from, to) {
+                if model.allows_move(from, to) {
                     return Next::Move { shard, replica, to };
                 }
                 waits = true;

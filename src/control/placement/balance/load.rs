@@ -108,17 +108,19 @@ fn warm(model: &Model<'_>, node: usize, part: u64) -> Vec<usize> {
 fn hand_over(model: &mut Model<'_>, node: usize) -> bool {
     for shard in warm(model, node, LEADING - FOLLOWING) {
         let load = model.shards[shard].load;
-        let heir = (model.shards[shard].replicas.iter())
+        let successor = (model.shards[shard].replicas.iter())
             .filter(|replica| replica.voter && replica.node != node && model.nodes[replica.node].can_lead())
             .map(|replica| replica.node)
-            .filter(|&heir| model.bears_leader(heir, load))
-            .min_by_key(|&heir| (model.nodes[heir].load * 1_000 / model.nodes[heir].capacity, heir));
-        let Some(heir) = heir else { continue };
+            .filter(|&successor| model.bears_leader(successor, load))
+            .min_by_key(|&successor| {
+                (model.nodes[successor].load * 1_000 / model.nodes[successor].capacity, successor)
+            });
+        let Some(successor) = successor else { continue };
         if model.transfers_left() == 0 {
             model.held_back = true;
             return false;
         }
-        model.transfer(shard, heir, Why::LoadUneven);
+        model.transfer(shard, successor, Why::LoadUneven);
         return true;
     }
     false
@@ -141,7 +143,7 @@ fn move_away(model: &mut Model<'_>, node: usize) -> bool {
                 (above, model.nodes[to].load * 1_000 / model.nodes[to].capacity, to)
             });
         let Some(to) = to else { continue };
-        if model.is_full() || !model.has_room(node, to) {
+        if model.is_full() || !model.allows_move(node, to) {
             model.held_back = true;
             return true;
         }

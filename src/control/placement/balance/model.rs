@@ -398,9 +398,9 @@ impl<'a> Model<'a> {
     }
 
     /// Whether the limits per node allow one more move between two nodes. There is no limit for a lost node.
-    pub fn has_room(&self, from: usize, to: usize) -> bool {
-        let room = |node: usize| self.moving_at[node] < self.bounds.moves_per_node_max;
-        (self.nodes[from].state == NodeState::Lost || room(from)) && room(to)
+    pub fn allows_move(&self, from: usize, to: usize) -> bool {
+        let is_below_limit = |node: usize| self.moving_at[node] < self.bounds.moves_per_node_max;
+        (self.nodes[from].state == NodeState::Lost || is_below_limit(from)) && is_below_limit(to)
     }
 
     /// Whether any shard is moving, or will move by a planned step.

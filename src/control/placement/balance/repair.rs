@@ -31,7 +31,7 @@ fn hand_leaders_away(model: &mut Model<'_>) {
         }
         let table = &model.tables[model.shards[shard].table];
         let weight = |count: u64, node: usize| (count + 1) as f64 / model.nodes[node].capacity as f64;
-        let heir = (model.shards[shard].replicas.iter())
+        let successor = (model.shards[shard].replicas.iter())
             .filter(|replica| replica.voter && model.nodes[replica.node].can_lead())
             .map(|replica| replica.node)
             .min_by(|&one, &two| {
@@ -40,12 +40,12 @@ fn hand_leaders_away(model: &mut Model<'_>) {
                 in_table.then_with(in_all).then(one.cmp(&two))
             });
         // Without a successor, the leadership moves together with the replica.
-        let Some(heir) = heir else { continue };
+        let Some(successor) = successor else { continue };
         if model.transfers_left() == 0 {
             model.held_back = true;
             return;
         }
-        model.transfer(shard, heir, Why::NodeDrains);
+        model.transfer(shard, successor, Why::NodeDrains);
     }
 }
 
@@ -172,7 +172,7 @@ fn refuge(model: &Model<'_>, shard: usize, replica: usize) -> Refuge {
     };
     // In a worse zone, the replica would have to move again later. So it waits for a node in the best zone.
     let best = (candidates.into_iter())
-        .filter(|&node| crowd(node) == least && model.has_room(from, node))
+        .filter(|&node| crowd(node) == least && model.allows_move(from, node))
         .min_by(|&one, &two| emptier(model, shard, one, two));
     best.map_or(Refuge::Later, Refuge::Node)
 }
@@ -202,7 +202,7 @@ pub fn spread_over_zones(model: &mut Model<'_>) -> bool {
         }
         let Some((replica, to)) = zone_move(model, shard, &targets, &open) else { continue };
         let from = model.shards[shard].replicas[replica].node;
-        if model.is_full() || !model.has_room(from, to) {
+        if model.is_full() || !model.allows_move(from, to) {
             model.held_back = true;
             waits = true;
             continue;

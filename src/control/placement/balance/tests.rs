@@ -323,9 +323,9 @@ proptest! {
                 shard.replicas.iter().filter(|replica| replica.voter).map(|replica| replica.node).collect();
             let alive = voters.iter().filter(|&&node| state(node) != NodeState::Lost).count();
             let goes = shard.replicas.iter().any(|replica| state(replica.node) != NodeState::Serving);
-            let room = takers.iter().any(|&node| shard.replicas.iter().all(|replica| replica.node != node));
+            let has_taker = takers.iter().any(|&node| shard.replicas.iter().all(|replica| replica.node != node));
             if goes {
-                prop_assert!(alive <= voters.len() / 2 || !room, "{shard:?}");
+                prop_assert!(alive <= voters.len() / 2 || !has_taker, "{shard:?}");
                 prop_assert!(!run.stuck.is_empty(), "no problem reported for {shard:?}");
             }
         }

@@ -114,13 +114,13 @@ impl Store {
         let members: BTreeMap<ReplicaId, NodeId> =
             shard.replicas.iter().map(|replica| (replica.id, replica.node)).collect();
         let voters = members.keys().copied().collect();
-        let birth = InitialState::new(shard.id, &voters, &members).expect("a group");
+        let initial = InitialState::new(shard.id, &voters, &members).expect("a group");
         let mut state = State::fresh(record.table, record.start.clone(), record.end.clone(), record.epoch);
-        state.mark = Some(birth.mark());
+        state.mark = Some(initial.mark());
         state.last_timestamp = Timestamp::from_millis(WRITTEN_MS);
         let mut batch = Batch::new();
         record.put(&mut batch);
-        birth.put(&mut batch);
+        initial.put(&mut batch);
         batch.put(Family::Data, side::applied(shard.id), state.encode());
         for (index, &term) in (1..).zip(terms) {
             let at = Position { term, leader: shard.replicas[0].id, index };
@@ -342,13 +342,13 @@ fn a_recovery_plan_is_applied_atomically_and_only_once() {
     assert_eq!(two.collected(), before, "a dry run changes nothing");
 
     let ids = |shard: u64| plan.recovery.shards.iter().find(|known| known.shard.0 == shard).expect("recovered");
-    let heir = |shard: u64, from: u64| ReplicaChange {
+    let survivor = |shard: u64, from: u64| ReplicaChange {
         shard: ShardId(shard),
         from: ReplicaId(from),
         to: ids(shard).heir.id,
         heir: true,
     };
-    let expected = Applied::Now(vec![heir(0, 2), heir(3, 32)]);
+    let expected = Applied::Now(vec![survivor(0, 2), survivor(3, 32)]);
     assert_eq!(would, expected);
 
     // If a crash loses the whole batch, the store is unchanged and the plan can be applied again.
@@ -379,7 +379,7 @@ fn a_recovery_plan_is_applied_atomically_and_only_once() {
     // On the other node, the replica of the catalog is emptied, and the replicas of healthy shards are unchanged.
     let began = Applied::Now(vec![
         ReplicaChange { shard: ShardId(0), from: ReplicaId(1), to: ids(0).others[0].id, heir: false },
-        heir(2, 21),
+        survivor(2, 21),
     ]);
     assert_eq!(apply(&*one.memory, &plan, PLANNED_MS, false).expect("applied"), began);
     let collected = one.collected();
@@ -437,8 +437,8 @@ fn the_catalog_records_a_recovery_and_its_surviving_replicas() {
         change::adopt_survivor(&noted, ShardId(2), Epoch(2)).expect("it can be recorded").expect("a new change");
     let adopted = after(&noted, &write);
     let row = adopted.shard(ShardId(2)).expect("there");
-    let heir = plan.recovery.shards.iter().find(|known| known.shard.0 == 2).expect("recovered").heir;
-    assert_eq!((row.epoch, row.founded, row.replicas[0].id), (Epoch(2), true, heir.id));
+    let survivor = plan.recovery.shards.iter().find(|known| known.shard.0 == 2).expect("recovered").heir;
+    assert_eq!((row.epoch, row.founded, row.replicas[0].id), (Epoch(2), true, survivor.id));
     let nodes: Vec<u64> = row.replicas.iter().map(|replica| replica.node.0).collect();
     assert_eq!(nodes, [1, 3, 4]);
     assert!(row.replicas[1..].iter().all(|replica| replica.id.0 >= plan.recovery.next_ids.replica), "all new: {row:?}");

@@ -264,8 +264,8 @@ fn a_second_recovery_keeps_the_replicas_that_an_unfinished_first_recovery_chose(
     right.log.quorums = vec![[ReplicaId(1), ReplicaId(2)].into()];
     let lost = lost(&[2, 3, 4, 5]);
     let second = Plan::make(std::slice::from_ref(&collected), &lost, PLANNED_MS + 1, 7).expect("a plan");
-    let heir = |plan: &Plan, shard: ShardId| plan.recovery.of(shard).expect("recovered").heir.id;
-    assert_eq!(heir(&second, LEFT), heir(&first, LEFT));
-    assert_eq!(heir(&second, ShardId::SYSTEM), heir(&first, ShardId::SYSTEM));
-    assert!(heir(&second, RIGHT) > heir(&first, RIGHT));
+    let survivor = |plan: &Plan, shard: ShardId| plan.recovery.of(shard).expect("recovered").heir.id;
+    assert_eq!(survivor(&second, LEFT), survivor(&first, LEFT));
+    assert_eq!(survivor(&second, ShardId::SYSTEM), survivor(&first, ShardId::SYSTEM));
+    assert!(survivor(&second, RIGHT) > survivor(&first, RIGHT));
 }

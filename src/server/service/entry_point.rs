@@ -16,7 +16,7 @@ type Fake = dyn Fn(Request, Context) -> futures::future::BoxFuture<'static, Resu
 
 /// The component that executes the requests of the gRPC service.
 #[derive(Clone)]
-pub enum Door {
+pub enum EntryPoint {
     /// A node, and the control module of its cluster.
     Node(Arc<Node>, Arc<Control>),
     /// A function that answers the requests in tests.
@@ -24,7 +24,7 @@ pub enum Door {
     Fake(Arc<Fake>),
 }
 
-impl Door {
+impl EntryPoint {
     /// Notes the shortest time that calls have waited for the processor lately. A busy node defers work of its storage.
     pub(super) fn note_wait(&self, shortest: Duration) {
         if let Some((node, _)) = self.node().filter(|_| Window::is_busy(shortest)) {
@@ -35,19 +35,21 @@ impl Door {
     /// The node and its control module. `None` in tests without a node.
     pub fn node(&self) -> Option<(&Arc<Node>, &Arc<Control>)> {
         match self {
-            Door::Node(node, control) => Some((node, control)),
+            EntryPoint::Node(node, control) => Some((node, control)),
             #[cfg(test)]
-            Door::Fake(_) => None,
+            EntryPoint::Fake(_) => None,
         }
     }
 
     /// Executes a request for the data of a table, on this node or another one. The deadline is in `context`.
     pub async fn execute(&self, table: &str, request: Request, context: Context) -> Result<Response> {
         match self {
-            Door::Node(node, _) if table == SYSTEM_TABLE => Box::pin(without_secrets(node, request, context)).await,
-            Door::Node(node, _) => node.router().execute(table, request, context).await,
+            EntryPoint::Node(node, _) if table == SYSTEM_TABLE => {
+                Box::pin(without_secrets(node, request, context)).await
+            }
+            EntryPoint::Node(node, _) => node.router().execute(table, request, context).await,
             #[cfg(test)]
-            Door::Fake(answer) => answer(request, context).await,
+            EntryPoint::Fake(answer) => answer(request, context).await,
         }
     }
 }

@@ -13,34 +13,34 @@ use super::{Base, Cluster, Host, On, SHARD, TestMachine, prefix, until};
 use crate::types::Vote;
 use crate::{InitialState, LogBounds, codec, write_first_entry};
 
-/// Adds replica 10n on node n. With `birth`, the replica starts with one inherited payload. Otherwise it needs a
+/// Adds replica 10n on node n. With `initial`, the replica starts with one inherited payload. Otherwise it needs a
 /// snapshot first.
-async fn add(cluster: &mut Cluster, on: On, node: u64, birth: Option<&InitialState>) {
+async fn add(cluster: &mut Cluster, on: On, node: u64, initial: Option<&InitialState>) {
     let base = Base::new(on);
-    if let Some(birth) = birth {
+    if let Some(initial) = initial {
         let mut batch = Batch::new();
-        birth.put(&mut batch);
+        initial.put(&mut batch);
         batch.put(Family::Data, version::key(&prefix(SHARD), Timestamp(1)), "inherited");
-        batch.put(Family::Data, side::applied(SHARD), birth.mark());
+        batch.put(Family::Data, side::applied(SHARD), initial.mark());
         base.engine().write(batch).expect("written");
     }
     let (node, replica) = (NodeId(node), ReplicaId(10 * node));
-    let late = birth.is_none();
+    let late = initial.is_none();
     let (stall, writer, group) = cluster.start_with(node, replica, &base, late).await;
     cluster.hosts.push(Host { node, replica, base, stall, writer, group });
 }
 
-fn birth(nodes: u64) -> InitialState {
+fn initial(nodes: u64) -> InitialState {
     let members: BTreeMap<ReplicaId, NodeId> = (1..=nodes).map(|node| (ReplicaId(10 * node), NodeId(node))).collect();
     let voters: BTreeSet<ReplicaId> = members.keys().copied().collect();
     InitialState::new(SHARD, &voters, &members).expect("the members are valid")
 }
 
-async fn born(on: On) {
-    let birth = birth(3);
+async fn starts_with_initial_state(on: On) {
+    let initial = initial(3);
     let mut cluster = Cluster { net: Default::default(), bounds: LogBounds::default(), hosts: Vec::new() };
     for node in 1..=3 {
-        add(&mut cluster, on, node, Some(&birth)).await;
+        add(&mut cluster, on, node, Some(&initial)).await;
     }
     let status = cluster.hosts[0].status();
     assert_eq!((status.voters.len(), status.applied, status.purged), (3, 0, Some(0)), "{status:?}");
@@ -68,20 +68,20 @@ async fn born(on: On) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_group_with_initial_state_can_elect_a_leader_and_add_members() {
-    born(On::Memory).await;
+    starts_with_initial_state(On::Memory).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_group_with_initial_state_can_elect_a_leader_and_add_members_on_rocksdb() {
-    born(On::Rocks).await;
+    starts_with_initial_state(On::Rocks).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_member_without_the_initial_state_gets_a_snapshot() {
-    let birth = birth(3);
+    let initial = initial(3);
     let mut cluster = Cluster { net: Default::default(), bounds: LogBounds::default(), hosts: Vec::new() };
-    add(&mut cluster, On::Memory, 1, Some(&birth)).await;
-    add(&mut cluster, On::Memory, 2, Some(&birth)).await;
+    add(&mut cluster, On::Memory, 1, Some(&initial)).await;
+    add(&mut cluster, On::Memory, 2, Some(&initial)).await;
     // This happens if the third node has missed the split: it has installed a snapshot of the parent shard from after
     // the split. So its replica of the new shard starts empty.
     add(&mut cluster, On::Memory, 3, None).await;
@@ -132,10 +132,10 @@ async fn invalid_initial_members_are_refused() {
     // The state machine can read the initial mark.
     let base = Base::new(On::Memory);
     let mut batch = Batch::new();
-    birth(1).put(&mut batch);
-    batch.put(Family::Data, side::applied(SHARD), birth(1).mark());
+    initial(1).put(&mut batch);
+    batch.put(Family::Data, side::applied(SHARD), initial(1).mark());
     base.engine().write(batch).expect("written");
-    assert_eq!(TestMachine::open(SHARD, base.engine()).mark, Some(birth(1).mark()));
+    assert_eq!(TestMachine::open(SHARD, base.engine()).mark, Some(initial(1).mark()));
 }
 
 #[tokio::test]
