@@ -10,3 +10,4 @@ mod files;
 mod layers;
 mod licences;
 mod source;
+mod words;
