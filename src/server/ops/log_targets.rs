@@ -25,6 +25,14 @@ const CRATES: &[(&str, &[&str])] = &[
     ("server", &["console", "ops", "service", "testing"]),
 ];
 
+/// Modules that had another name in a release, with today's name. A filter may use either.
+const RENAMED: &[(&str, &str)] = &[
+    ("control::standing", "control::node_states"),
+    ("raft::birth", "raft::initial_state"),
+    ("router::door", "router::entry_point"),
+    ("service::door", "service::entry_point"),
+];
+
 /// Formats events like `F`, but with the public paths of their modules.
 pub struct PublicPaths<F>(pub F);
 
@@ -55,6 +63,7 @@ fn public_path(target: &str) -> Option<String> {
 /// Returns the filter with further directives, which give the events of each module the level that the filter names for
 /// the module's public path.
 pub fn translate(filter: &str) -> String {
+    let filter = RENAMED.iter().fold(filter.to_owned(), |filter, (former, name)| filter.replace(former, name));
     let directives: Vec<(&str, &str)> = filter.split(',').map(target_and_rest).collect();
     let mut added = Vec::new();
     for (name, modules) in CRATES {
@@ -72,7 +81,7 @@ pub fn translate(filter: &str) -> String {
         }
     }
     // Of two directives for one target, the later one counts. So the filter itself comes last.
-    added.push(filter.to_owned());
+    added.push(filter);
     added.join(",")
 }
 

@@ -125,7 +125,7 @@ mod tests {
             let sink = Sink::default();
             let filter = filter(level).expect("a filter");
             tracing::subscriber::with_default(subscriber(filter, Format::Text, sink.clone()), || {
-                tracing::info!(target: "trivet_raft::group", "<raft>");
+                tracing::info!(target: "trivet_raft::initial_state", "<raft>");
                 tracing::info!(target: "trivet_node::formation", "<node>");
                 tracing::info!(target: "trivet_node::views::worker", "<worker>");
                 tracing::info!(target: "trivet_node::views::scrub", "<scrub>");
@@ -144,6 +144,7 @@ mod tests {
             ("info,trivet::node=off", "raft worker scrub"),
             ("error,trivet=info,trivet::node=warn,trivet::views::scrub=warn", "raft worker"),
             ("warn,trivet::r=info", "raft"),
+            ("warn,trivet::raft::birth=info", "raft"),
             ("warn,trivet_node::views::scrub=info", "scrub"),
         ] {
             assert_eq!(shown(level), expected, "{level}");
