@@ -1,7 +1,7 @@
 //! Follows the changes of a table, with one request in flight per shard.
 //!
 //! The first request returns at once. Its response fixes the start position and divides the followed keys into ranges,
-//! one per shard. The code calls such a range a [`Piece`]. A consumer that only wants changes made from now on can send
+//! one per shard. The code calls such a range a `Piece`. A consumer that only wants changes made from now on can send
 //! this request early ([`Following::begin_ahead`]).
 //!
 //! After that, each range has its own repeated request, which waits at the shard until there are changes. So a change
@@ -10,7 +10,7 @@
 //!
 //! Promise: the cursor of a page covers exactly what was returned up to and including that page. Dropping the future of
 //! [`Following::next`] loses nothing. Temporary errors are retried, while the age of the pages grows. Errors that
-//! prevent any progress ([`is_final`]) are returned to the caller, which may call again.
+//! prevent any progress (`is_final`) are returned to the caller, which may call again.
 //!
 //! Bounds: for each range, at most one response is buffered, even if the caller reads slowly. The next request is sent
 //! only while the caller waits for a page.

@@ -12,7 +12,7 @@ pub struct Sizes {
     pub split_load: u64,
     /// Whether a shard is also split if it needs more processor time than its leader's node has.
     pub split_for_work: bool,
-    /// A shard is split for its load after this many observations with too much load. [`HotFor`] counts them.
+    /// A shard is split for its load after this many observations with too much load. `placement` counts them.
     pub split_observations: u32,
     /// How long two adjacent shards must have been small and had little load before they are merged.
     pub merge_after: Duration,

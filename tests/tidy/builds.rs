@@ -16,16 +16,25 @@ fn libraries(selection: &[&str]) -> BTreeSet<String> {
 
 #[test]
 fn the_binary_and_the_tests_of_each_crate_use_libraries_with_the_same_features() {
-    let shared = libraries(&["--workspace"]);
+    let shared = libraries(&["-p", "trivet-one-build", "--no-dedupe"]);
+    let name = |library: &str| library.split('[').next().map(str::to_owned);
+    let is_shared = |library: &&String| shared.iter().any(|other| name(other) == name(library));
     let mut problems = Vec::new();
     let mut compare = |what: &str, selection: &[&str]| {
-        problems.extend(libraries(selection).difference(&shared).map(|library| format!("{what}: {library}")));
+        problems.extend(
+            libraries(selection).difference(&shared).filter(is_shared).map(|library| format!("{what}: {library}")),
+        );
     };
     compare("the binary (feature `one-build` in Cargo.toml)", &["-p", "trivet", "--edges", "no-dev"]);
+    compare("the workspace (tests/one-build)", &["--workspace"]);
+    // `cargo tree` confuses the two builds of a library if both a build script and the package itself need it.
     for name in CRATES.iter().map(|known| known.name).chain(["tests", "tidy"]) {
-        compare(&format!("{name} (tests/one-build)"), &["-p", &format!("trivet-{name}")]);
+        compare(&format!("{name} (tests/one-build)"), &["-p", &format!("trivet-{name}"), "--edges", "no-build"]);
     }
-    report("These builds lack features that others turn on, so cargo compiles the libraries twice:", &problems);
+    report(
+        "These builds use libraries with other features than tests/one-build, so cargo compiles them twice:",
+        &problems,
+    );
 }
 
 #[test]

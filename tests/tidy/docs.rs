@@ -22,7 +22,8 @@ fn links_in_the_documentation_are_valid() {
             }
         }
     }
-    for file in &all {
+    // The tests of the manual's runner invent pages.
+    for file in all.iter().filter(|file| file.path != "tests/manual/test_manual.py") {
         for (number, line) in file.text.lines().enumerate() {
             for (at, _) in line.match_indices("docs/") {
                 let inside_longer =

@@ -178,7 +178,9 @@ fn modules_use_only_modules_of_lower_layers() {
         if depth > 0 {
             // In the tests at the end of a file, `super` is the file itself.
             let before_tests = code.split("#[cfg(test)]").next().unwrap_or_default();
-            named.extend(named_at_root(before_tests, &"super::".repeat(depth)));
+            // The same holds in other inline modules, so only the names of the crate's modules count.
+            let climbed = named_at_root(before_tests, &"super::".repeat(depth));
+            named.extend(climbed.into_iter().filter(|(_, name)| owner.place(name).0 == name));
         }
         // An exported macro has its path at the root, wherever it is defined.
         for (line, name) in named.into_iter().filter(|(_, name)| name != "golden") {
