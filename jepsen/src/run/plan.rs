@@ -9,9 +9,9 @@ pub(super) struct Planned {
     pub seconds: u64,
 }
 
-/// Duration of the faults in a short run, in seconds. This is enough for two strikes of most nemeses, and for one of
-/// those that copy data. Each run also takes time before and after the faults.
-const SHORT_SECONDS: u64 = 30;
+/// Duration of the faults in a short run, in seconds. CI has eleven minutes for all eight runs, and each of them
+/// also takes time before and after the faults.
+const SHORT_SECONDS: u64 = 50;
 /// Duration of the faults in a long run, in seconds. This is enough for twenty strikes of each nemesis.
 const LONG_SECONDS: u64 = 300;
 
