@@ -5,7 +5,7 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 DATA_DEFAULT=$ROOT/cluster/data
 GRPC_BASE=${CLUSTER_GRPC_BASE:-7400} # node n speaks gRPC on 127.0.0.1:7400+n
 HTTP_BASE=${CLUSTER_HTTP_BASE:-7500} # and serves metrics and health on 127.0.0.1:7500+n
-RUST_MINIMUM=88  # the minor version: Cargo.toml has rust-version 1.88
+RUST_MINIMUM=89  # the minor version: Cargo.toml has rust-version 1.89
 
 if [ -t 2 ]; then BOLD=$'\e[1m' DIM=$'\e[2m' PLAIN=$'\e[0m'; else BOLD='' DIM='' PLAIN=''; fi
 
@@ -41,15 +41,15 @@ prerequisites() {
   [ "${minor:-0}" -ge "$RUST_MINIMUM" ] || fail "Rust 1.$RUST_MINIMUM or newer is needed, this is $(rustc --version)"
 }
 
-# Installs the programs that the cluster tests use: Python clients, a browser for the console, promtool.
+# Installs the programs that the cluster tests use: Python clients, a browser for the console, promtool, proxies, an emulator.
 test_prerequisites() {
   local missing=() pair
   python3 -c 'import ensurepip, venv' 2>/dev/null || missing+=(python3 python3-venv)
-  for pair in chromium:chromium chromedriver:chromium-driver curl:curl openssl:openssl shellcheck:shellcheck dpkg-shlibdeps:dpkg-dev gcc:gcc; do
+  for pair in chromium:chromium chromedriver:chromium-driver curl:curl openssl:openssl shellcheck:shellcheck dpkg-shlibdeps:dpkg-dev gcc:gcc qemu-x86_64:qemu-user; do
     command -v "${pair%:*}" >/dev/null || missing+=("${pair#*:}")
   done
   local tools=${XDG_CACHE_HOME:-$HOME/.cache}/trivet/tools
-  export PATH=$PATH:$tools/usr/bin
+  export PATH=$PATH:$tools/usr/bin:$tools/usr/sbin
   command -v apt-get >/dev/null || return 0
   if [ ${#missing[@]} -gt 0 ] && [ "$(id -u)" = 0 ]; then
     step "installing ${missing[*]} (for the cluster tests)"
@@ -61,6 +61,15 @@ test_prerequisites() {
     mkdir -p "$tools" && cd "$tools" && { apt-get download -q promtool || apt-get download -q prometheus; } &&
       dpkg-deb --extract ./*.deb . && rm ./*.deb
   ) >/dev/null 2>&1 || say "note: promtool is missing; it comes with Prometheus"
+  # The proxies are only unpacked too. Their libraries start nothing, so root installs these.
+  local proxy libraries
+  for proxy in haproxy nginx; do
+    command -v $proxy >/dev/null || (
+      mkdir -p "$tools" && cd "$tools" && apt-get download -q $proxy && dpkg-deb --extract ./${proxy}_*.deb . &&
+        libraries=$(dpkg-deb --field ./${proxy}_*.deb Depends | tr ',' '\n' | awk '$1 ~ /^lib/ { print $1 }') &&
+        rm ./${proxy}_*.deb && { usr/sbin/$proxy -v || install_packages $libraries; } || { rm -f usr/sbin/$proxy; false; }
+    ) >/dev/null 2>&1 || say "note: $proxy is missing"
+  done
 }
 
 # All builds, tests and checks share one target directory, one profile and one RocksDB.

@@ -14,6 +14,9 @@ use clap::Parser;
 static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
 fn main() -> ExitCode {
+    if let Some(code) = trivet_cli::common::supervisor::run_if_requested() {
+        return code;
+    }
     #[cfg(feature = "planted")]
     trivet::runtime::planted::plant_from_environment();
     commands::Cli::parse().run().into()

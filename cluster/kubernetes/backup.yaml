@@ -27,8 +27,9 @@ spec:
           containers:
             - name: backup
               image: trivet
-              # The history is kept until the next run, so that it only has to store the changes.
-              args: [backup, /var/backups/trivet/nightly, --hold, 25h, --token-file, /etc/trivet/backup/token]
+              # The history is kept until the next run, so that it only has to store the changes. Backups are removed
+              # after 30 days, as soon as no newer one needs them.
+              args: [backup, /var/backups/trivet/nightly, --hold, 25h, --keep, 30d, --token-file, /etc/trivet/backup/token]
               env:
                 - { name: TRIVET_ENDPOINTS, value: "trivet:7401" }
                 - { name: TRIVET_CA, value: /etc/trivet/tls/ca.crt }
@@ -61,4 +62,5 @@ metadata:
 spec:
   accessModes: [ReadWriteOnce]
   resources:
+    # With --keep, up to four backups of all rows, and the changes of 45 days.
     requests: { storage: 50Gi }

@@ -33,7 +33,8 @@ metadata:
 spec:
   commonName: node.trivet
   # The first name proves membership. The others serve browsers and general gRPC clients.
-  dnsNames: [node.trivet, trivet, localhost]
+  # In another namespace than `trivet`, replace the second part of the names of the Services.
+  dnsNames: [node.trivet, localhost, trivet, trivet.trivet, trivet.trivet.svc, trivet.trivet.svc.cluster.local, trivet-nodes.trivet.svc]
   usages: [digital signature, server auth, client auth]
   secretName: trivet-node
   duration: 2160h

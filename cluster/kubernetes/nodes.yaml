@@ -7,16 +7,17 @@ spec:
   replicas: 3
   # The pod trivet-N runs node N.
   ordinals: { start: 1 }
-  # No node is ready alone, so all must start together. Updates still replace one pod at a time.
+  # No node is ready alone, so all must start together.
   podManagementPolicy: Parallel
-  minReadySeconds: 15
+  # With Parallel, a rolling update stops a pod even while another one is down, which loses the quorum.
+  updateStrategy: { type: OnDelete }
   selector:
     matchLabels: { app.kubernetes.io/name: trivet }
   template:
     metadata:
       labels: { app.kubernetes.io/name: trivet }
     spec:
-      # On SIGTERM a node transfers its leaderships and completes the calls in flight.
+      # On SIGTERM a node serves until it has left the Service, transfers its leaderships and completes the calls in flight.
       terminationGracePeriodSeconds: 60
       automountServiceAccountToken: false
       # The variables of the services would begin with TRIVET_, like settings.
@@ -51,7 +52,7 @@ spec:
                 set -- --join trivet:7401
               fi
               exec trivet serve "$@" --tls /etc/trivet/tls --data /var/lib/trivet/data \
-                --listen 0.0.0.0:7401 --http 0.0.0.0:7501 --advertise "trivet-$(TRIVET_ID).$(DOMAIN):7401"
+                --listen "[::]:7401" --http "[::]:7501" --advertise "trivet-$(TRIVET_ID).$(DOMAIN):7401"
           env:
             - name: TRIVET_ID
               valueFrom:

@@ -1,4 +1,4 @@
-# Gives each node its name.
+# Gives each node its name. It also leads to the survivors of an outage, which answer reads at the level `any`.
 apiVersion: v1
 kind: Service
 metadata:

@@ -157,6 +157,15 @@ groups:
           summary: "A view fell behind the history of its sources and is being rebuilt."
           remedy: "Wait for the rebuild. To prevent the next one, give the sources more history with `trivet table alter --history`."
 
+      - alert: TrivetTransactionStuck
+        expr: max by (job, code) (trivet_problems{code="TRANSACTION_STUCK"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A transaction has held its locks for more than 5 s."
+          remedy: "Repair the shard that the problem names: start its nodes, or recover it. The transaction then ends by itself."
+
       - alert: TrivetCertificateExpires
         expr: trivet_problems{code="CERTIFICATE_EXPIRES"} > 0
         for: 1m

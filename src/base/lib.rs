@@ -1,12 +1,13 @@
 //! What the client and the server share, without network or disk: plain values ([`types`]), roles ([`access`]), encoded
-//! keys and shard maps ([`keyspace`]), limits as arithmetic ([`limits`]), time, randomness and tasks ([`runtime`]), and
-//! the rows that describe the cluster ([`catalog`]).
+//! keys and shard maps ([`keyspace`]), limits as arithmetic ([`limits`]), patches of JSON ([`document`]), time,
+//! randomness and tasks ([`runtime`]), and the rows that describe the cluster ([`catalog`]).
 //!
 //! Every other crate depends on this one, so a change here compiles everything again. Code that only the server needs
 //! belongs in a higher crate.
 
 pub mod access;
 pub mod catalog;
+pub mod document;
 pub mod keyspace;
 pub mod limits;
 pub mod runtime;

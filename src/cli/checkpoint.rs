@@ -5,11 +5,14 @@
 //! contains a fingerprint that identifies the job. A different job cannot load the checkpoint.
 
 use std::fs;
-use std::io;
+use std::io::{self, Read};
 use std::path::PathBuf;
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+
+/// A longer file is not a checkpoint.
+const FILE_BYTES_MAX: u64 = 64 << 20;
 
 /// A checkpoint file.
 #[derive(Clone, Debug)]
@@ -34,7 +37,7 @@ impl Checkpoint {
     /// belongs to another job.
     pub fn load<P: DeserializeOwned>(&self) -> Result<Option<P>, String> {
         let advice = || format!("remove {} to start from the beginning", self.path.display());
-        let text = match fs::read(&self.path) {
+        let text = match self.read() {
             Ok(text) => text,
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
             Err(error) => return Err(format!("cannot read the checkpoint {}: {error}", self.path.display())),
@@ -52,6 +55,11 @@ impl Checkpoint {
             ));
         }
         Ok(Some(stored.position))
+    }
+
+    fn read(&self) -> io::Result<Vec<u8>> {
+        let mut text = Vec::new();
+        fs::File::open(&self.path)?.take(FILE_BYTES_MAX).read_to_end(&mut text).map(|_| text)
     }
 
     /// Replaces the checkpoint.

@@ -73,7 +73,7 @@ pub struct Upgrade {
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:\n  trivet cluster status\n  trivet cluster status --wait 60s")]
 pub struct Status {
-    /// Wait up to this long until the cluster is healthy
+    /// Wait up to this long until the cluster is healthy and all new replicas are complete
     #[arg(long, value_name = "DURATION", value_parser = time::parse_duration)]
     wait: Option<Duration>,
 }
@@ -153,11 +153,11 @@ async fn status(args: &Status, global: &Global) -> Ended {
     let until = clock.now() + args.wait.unwrap_or_default();
     let seen = loop {
         let seen = look(global).await;
-        let healthy = seen.as_ref().is_ok_and(|status| status.healthy);
+        let is_complete = seen.as_ref().is_ok_and(ClusterStatus::is_complete);
         // With --wait, keep polling while no node answers, but stop at errors that waiting cannot fix, such as a wrong
         // command line.
         let hopeless = seen.as_ref().is_err_and(|stop| !matches!(stop.exit, Exit::Unavailable));
-        if healthy || hopeless || clock.now() >= until {
+        if is_complete || hopeless || clock.now() >= until {
             break seen?;
         }
         sleep(WAIT_STEP).await;

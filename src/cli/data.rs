@@ -1,20 +1,26 @@
 //! The commands on a single key: get, put, del, cas, incr.
 
-use std::io::{self, Read, Write};
-use std::path::PathBuf;
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
 use trivet_base::types::{
-    Action, Answer, Condition, Operation, Outcome, ReadLevel, ScanBounds, Test, Timestamp, Token, Write as Batch,
+    Action, Answer, Condition, Header, Operation, Outcome, ReadLevel, ScanBounds, Test, Timestamp, Token, Versioned,
+    Write as Batch,
 };
-use trivet_client::{ReadFrom, Table};
+use trivet_client::{Counter, ReadFrom, Refreshed, Table};
 
 use super::render;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::{text, time};
+use crate::common::{files, output, text, time};
+
+/// Longest value that `put` reads from a file. No configuration of a node accepts a longer one.
+const VALUE_BYTES_MAX: usize = 32 << 20;
+/// Maximum characters of a value in a message.
+pub const VALUE_WIDTH: usize = 100;
 
 /// Parses a read level: `linearizable`, `any`, `max-age=2s` or `at-least=VERSION`.
 pub fn parse_level(text: &str) -> Result<ReadLevel, String> {
@@ -102,7 +108,7 @@ impl Reading {
 /// Reads the value of a key.
 ///
 /// Prints only the value. With -o json it also prints the version, the time and the replica that answered. Exits with 3
-/// if the key does not exist.
+/// if the key does not exist, or still has the version of --unless-version.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
     after_help = "Examples:\n  trivet get orders o-1\n  trivet get orders o-1 --as-of 2026-01-31T12:00:00Z\n  trivet get orders o-1 --level max-age=2s --read-from nearest -o json"
@@ -111,9 +117,13 @@ pub struct Get {
     /// Name of the table
     table: String,
     /// The key
+    #[arg(allow_negative_numbers = true)]
     key: String,
     #[command(flatten)]
     reading: Reading,
+    /// Transfer and print no value if the key still has this version
+    #[arg(long, value_name = "VERSION", value_parser = time::parse_version, conflicts_with = "or_older")]
+    unless_version: Option<Timestamp>,
     /// The key is given as hex digits
     #[arg(long)]
     hex: bool,
@@ -126,25 +136,52 @@ pub struct Get {
 pub async fn get(args: Get, global: &Global) -> Ended {
     let key = text::argument(&args.key, args.hex).map_err(Stop::usage)?;
     let table = global.connect().await?.table(&*args.table);
-    let answer = args.reading.of(&table).get(key.clone()).await?;
+    let answer = match args.unless_version {
+        None => args.reading.of(&table).get(key.clone()).await?,
+        Some(known) => match args.reading.of(&table).get_unless(key.clone(), known).await? {
+            Answer { header, body: Refreshed::Changed(found) } => Answer { header, body: Some(found) },
+            Answer { header, body: Refreshed::Absent } => Answer { header, body: None },
+            Answer { header, body: Refreshed::Unchanged } => return unchanged(&key, known, header, global),
+        },
+    };
     if global.json() {
         say!("{}", render::get_json(&key, &answer));
     } else if answer.header.degraded {
         eprintln!("{OLDER}");
     }
     let Some(found) = &answer.body else {
-        let message = if global.json() { String::new() } else { format!("no value for key {}", text::show(&key)) };
+        let message = if global.json() { String::new() } else { missing(&table, &key).await };
         return Err(Stop { exit: Exit::NotFound, message });
     };
     if args.raw {
         io::stdout().write_all(&found.value)?;
     } else if !global.json() {
-        // Text is printed unchanged, so that scripts get the stored value (and a newline). Bytes that are not text
-        // could confuse a terminal, so they are shown as hex.
+        // Scripts get text unchanged, with a newline. Bytes that are not text are shown as hex.
         let shown = std::str::from_utf8(&found.value).map_or_else(|_| text::show(&found.value), str::to_owned);
-        writeln!(io::stdout(), "{shown}")?;
+        output::stream_stored(&(shown + "\n"))?;
     }
     Ok(Exit::Ok)
+}
+
+/// Reports that a key still has the caller's version. The exit code is not 0, because an empty output is not the value.
+fn unchanged(key: &[u8], known: Timestamp, header: Header, global: &Global) -> Ended {
+    if !global.json() {
+        return Err(Stop { exit: Exit::NotFound, message: format!("unchanged: the key still has version {known}") });
+    }
+    let mut json = render::get_json(key, &Answer { header, body: None });
+    json["found"] = true.into();
+    json["version"] = known.to_string().into();
+    json["unchanged"] = true.into();
+    say!("{json}");
+    Ok(Exit::NotFound)
+}
+
+/// The message for a key without a value. The keys of a view begin with a tag, whose braces are easy to forget.
+async fn missing(table: &Table, key: &[u8]) -> String {
+    let tagged = Bytes::from([&b"{"[..], key, &b"}"[..]].concat());
+    let is_meant = table.is_view() && table.get(tagged.clone()).await.is_ok_and(|answer| answer.body.is_some());
+    let hint = if is_meant { format!("; did you mean '{}'?", text::show(&tagged)) } else { String::new() };
+    format!("no value for key {}{hint}", text::show(key))
 }
 
 /// Sets the value of a key.
@@ -158,9 +195,10 @@ pub struct Put {
     /// Name of the table
     table: String,
     /// The key
+    #[arg(allow_negative_numbers = true)]
     key: String,
     /// The value; '-' reads it from the standard input
-    #[arg(required_unless_present = "file", conflicts_with = "file")]
+    #[arg(required_unless_present = "file", conflicts_with = "file", allow_negative_numbers = true)]
     value: Option<String>,
     /// Read the value from this file
     #[arg(long, value_name = "FILE")]
@@ -177,19 +215,13 @@ pub struct Put {
 pub async fn put(args: Put, global: &Global) -> Ended {
     let key = text::argument(&args.key, args.hex).map_err(Stop::usage)?;
     let value = match (&args.value, &args.file) {
-        (_, Some(file)) => std::fs::read(file)
-            .map(Bytes::from)
-            .map_err(|error| Stop::error(format!("cannot read {}: {error}", file.display())))?,
-        (Some(value), None) if value == "-" => {
-            let mut input = Vec::new();
-            io::stdin().lock().read_to_end(&mut input)?;
-            input.into()
-        }
+        (_, Some(file)) => Bytes::from(files::read_bytes(file, VALUE_BYTES_MAX)?),
+        (Some(value), None) if value == "-" => files::read_bytes(Path::new("-"), VALUE_BYTES_MAX)?.into(),
         (Some(value), None) => text::argument(value, args.hex).map_err(Stop::usage)?,
         (None, None) => return Err(Stop::usage("a value is missing")),
     };
     let ttl_ms = args.ttl.map(|ttl| ttl.as_millis() as u64);
-    write(&args.table, vec![], Operation { key, action: Action::Put { value, ttl_ms } }, "version", global).await
+    write(&args.table, Operation { key, action: Action::Put { value, ttl_ms } }, "version", global).await
 }
 
 /// Deletes a key, or all keys with a prefix.
@@ -202,6 +234,7 @@ pub struct Del {
     /// Name of the table
     table: String,
     /// The key
+    #[arg(allow_negative_numbers = true)]
     key: String,
     /// Delete all keys that start with KEY; with an empty KEY, delete all keys
     #[arg(long)]
@@ -237,7 +270,7 @@ pub async fn del(args: Del, global: &Global) -> Ended {
     if args.prefix {
         return del_all(&global.connect().await?.table(&*args.table), key, global).await;
     }
-    write(&args.table, vec![], Operation { key, action: Action::Delete }, "version", global).await
+    write(&args.table, Operation { key, action: Action::Delete }, "version", global).await
 }
 
 /// Sets or deletes a key only if it has the expected value or version (compare-and-swap).
@@ -252,12 +285,13 @@ pub struct Cas {
     /// Name of the table
     table: String,
     /// The key
+    #[arg(allow_negative_numbers = true)]
     key: String,
     /// The new value
-    #[arg(required_unless_present = "delete", conflicts_with = "delete")]
+    #[arg(required_unless_present = "delete", conflicts_with = "delete", allow_negative_numbers = true)]
     value: Option<String>,
     /// Only if the key has this value
-    #[arg(long, value_name = "VALUE", group = "expected")]
+    #[arg(long, value_name = "VALUE", group = "expected", allow_negative_numbers = true)]
     expect: Option<String>,
     /// Only if the key is at this version
     #[arg(long, value_name = "VERSION", group = "expected", value_parser = time::parse_version)]
@@ -289,21 +323,42 @@ pub async fn cas(args: Cas, global: &Global) -> Ended {
         Some(value) => Action::Put { value: text::argument(value, args.hex).map_err(Stop::usage)?, ttl_ms },
         None => Action::Delete,
     };
-    let condition = Condition { key: key.clone(), test };
-    write(&args.table, vec![condition], Operation { key, action }, "swapped, version", global).await
+    let condition = Condition { key: key.clone(), test: test.clone() };
+    let write = Batch { request: None, conditions: vec![condition], operations: vec![Operation { key, action }] };
+    let answer = global.connect().await?.table(&*args.table).batch(write).await?;
+    match &answer.body.observed {
+        Some(observed) if !global.json() => {
+            say!("not swapped: {}", difference(&test, observed.current.as_ref()));
+            Ok(Exit::NotFound)
+        }
+        _ => show(&answer, "swapped, version", global),
+    }
+}
+
+/// Says how a key differs from what `cas` has expected.
+fn difference(test: &Test, current: Option<&Versioned>) -> String {
+    let Some(current) = current else { return "the key does not exist".to_owned() };
+    let shown = |value: &[u8]| text::show_within(value, Some(VALUE_WIDTH));
+    let (value, version) = (shown(&current.value), current.timestamp);
+    match test {
+        Test::Value(expected) => format!("the value is {value}, not {}", shown(expected)),
+        Test::Version(expected) => format!("the version is {version}, not {expected}; the value is {value}"),
+        _ => format!("the key exists, with the value {value}"),
+    }
 }
 
 /// Adds a number to a decimal integer and prints the sum; a missing key counts as 0.
 ///
-/// With --min, the command changes nothing and exits with 3 if the sum would be below the minimum.
+/// With --min or --max, the command changes nothing and exits with 3 if the sum would be out of these bounds.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
-    after_help = "Examples:\n  trivet incr counters visits\n  trivet incr counters credit -3\n  trivet incr counters stock -1 --min 0"
+    after_help = "Examples:\n  trivet incr counters visits\n  trivet incr counters credit -3\n  trivet incr counters stock -1 --min 0\n  trivet incr counters logins:u-7 --max 5 --ttl 1m"
 )]
 pub struct Incr {
     /// Name of the table
     table: String,
     /// The key
+    #[arg(allow_negative_numbers = true)]
     key: String,
     /// Number to add; may be negative
     #[arg(default_value_t = 1, allow_negative_numbers = true)]
@@ -311,6 +366,12 @@ pub struct Incr {
     /// Lowest allowed sum; for example, `-1 --min 0` takes one from a stock only if it is not empty
     #[arg(long, value_name = "N", allow_negative_numbers = true)]
     min: Option<i64>,
+    /// Highest allowed sum
+    #[arg(long, value_name = "N", allow_negative_numbers = true)]
+    max: Option<i64>,
+    /// Time to live, if this command creates the key; an existing key keeps its expiry
+    #[arg(long, value_name = "DURATION", value_parser = time::parse_duration)]
+    ttl: Option<Duration>,
     /// The key is given as hex digits
     #[arg(long)]
     hex: bool,
@@ -319,33 +380,33 @@ pub struct Incr {
 /// Runs `incr`.
 pub async fn incr(args: Incr, global: &Global) -> Ended {
     let key = text::argument(&args.key, args.hex).map_err(Stop::usage)?;
-    let Some(min) = args.min else {
-        let operation = Operation { key, action: Action::Increment { delta: args.by } };
-        return write(&args.table, vec![], operation, "", global).await;
-    };
-    let answer = global.connect().await?.table(&*args.table).increment_at_least(key, args.by, min).await?;
+    let counter = Counter { min: args.min, max: args.max, ttl: args.ttl };
+    let answer = global.connect().await?.table(&*args.table).increment_with(key, args.by, counter).await?;
     if answer.body.applied || global.json() {
         return show(&answer, "", global);
     }
     let current = answer.body.observed.as_ref().and_then(|observed| observed.current.as_ref());
     let held = current.map_or("absent".to_owned(), |current| text::show(&current.value));
-    say!("not applied: the sum would be below {min}; the value is {held}");
+    let beyond = match (args.min, args.max) {
+        (Some(min), Some(max)) => format!("outside {min} to {max}"),
+        (Some(min), None) => format!("below {min}"),
+        (None, max) => format!("above {}", max.unwrap_or(i64::MAX)),
+    };
+    say!("not applied: the sum would be {beyond}; the value is {held}");
     Ok(Exit::NotFound)
 }
 
 /// Sends one operation and prints its outcome.
-async fn write(table: &str, conditions: Vec<Condition>, operation: Operation, said: &str, global: &Global) -> Ended {
-    let write = Batch { request: None, conditions, operations: vec![operation] };
+async fn write(table: &str, operation: Operation, said: &str, global: &Global) -> Ended {
+    let write = Batch { request: None, conditions: Vec::new(), operations: vec![operation] };
     show(&global.connect().await?.table(table).batch(write).await?, said, global)
 }
 
 /// Prints the outcome of a write: after an increment the sum, otherwise the text `said` and the version.
-fn show(answer: &Answer<Outcome>, said: &str, global: &Global) -> Ended {
+pub fn show(answer: &Answer<Outcome>, said: &str, global: &Global) -> Ended {
     let outcome = &answer.body;
     if global.json() {
         say!("{}", render::outcome_json(answer));
-    } else if !outcome.applied {
-        say!("{}", render::not_applied(outcome));
     } else if let Some(Some(integer)) = outcome.integers.first() {
         say!("{integer}");
     } else {

@@ -33,7 +33,7 @@ use super::checkpoint::Checkpoint;
 use super::render;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::{text, time};
+use crate::common::{output, text, time};
 
 /// Rows requested per page.
 const PAGE_ROWS: usize = 2_048;
@@ -277,7 +277,7 @@ struct Sink {
 }
 
 enum Out {
-    Standard(BufWriter<io::Stdout>),
+    Standard,
     Plain(BufWriter<File>),
     Gzip(GzEncoder<BufWriter<File>>),
 }
@@ -285,13 +285,7 @@ enum Out {
 impl Sink {
     fn open(args: &Args, layout: &Layout) -> Ended<Sink> {
         let Some(path) = &args.file else {
-            return Ok(Sink {
-                out: Out::Standard(BufWriter::new(io::stdout())),
-                checkpoint: None,
-                rows: 0,
-                cursor: None,
-                expires: false,
-            });
+            return Ok(Sink { out: Out::Standard, checkpoint: None, rows: 0, cursor: None, expires: false });
         };
         let mut name = path.file_name().unwrap_or_default().to_owned();
         name.push(format!(".{}.export", args.table));
@@ -326,7 +320,7 @@ impl Sink {
 
     fn write(&mut self, text: &[u8]) -> Ended<()> {
         match &mut self.out {
-            Out::Standard(out) => out.write_all(text)?,
+            Out::Standard => output::stream_stored(&String::from_utf8_lossy(text))?,
             Out::Plain(out) => out.write_all(text)?,
             Out::Gzip(out) => out.write_all(text)?,
         }
@@ -336,7 +330,7 @@ impl Sink {
     /// Flushes the written rows to disk and saves the position.
     fn save(&mut self, cursor: &[u8]) -> Ended<()> {
         let file = match &mut self.out {
-            Out::Standard(out) => return Ok(out.flush()?),
+            Out::Standard => return Ok(()),
             Out::Plain(out) => {
                 out.flush()?;
                 out.get_mut()
@@ -365,7 +359,7 @@ impl Sink {
 
     fn finish(self) -> Ended<()> {
         match self.out {
-            Out::Standard(mut out) => out.flush()?,
+            Out::Standard => {}
             Out::Plain(mut out) => {
                 out.flush()?;
                 out.get_ref().sync_data()?;

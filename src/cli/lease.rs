@@ -5,13 +5,18 @@ use std::process::Stdio;
 use std::time::Duration;
 
 use clap::Subcommand;
-use trivet_client::queue::{Acquired, Lease};
+use trivet_base::runtime::{Clock, Instant, sleep};
+use trivet_client::queue::{Acquired, Expiry, LEASE_MAX, Lease};
 
-use crate::common::child;
-use crate::common::child::{Group, Signals};
+use crate::common::child::{Event, Supervised};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
+use crate::common::signals::Signals;
+use crate::common::supervisor::End;
 use crate::common::{text, time};
+
+/// Pause before `--wait` tries again during an outage.
+const RETRY_AFTER: Duration = Duration::from_millis(250);
 
 /// Run a command on one machine at a time.
 #[derive(Clone, Debug, Subcommand)]
@@ -25,6 +30,8 @@ pub enum Verb {
 /// The command gets the fencing token in TRIVET_LEASE_TOKEN, and cannot read from a terminal. `trivet` exits with the
 /// command's exit code, or with 3 if the lease is busy. If no renewal succeeds in time, `trivet` kills the command and
 /// exits with 3.
+///
+/// `trivet` passes signals on to the command, and holds the lease until all processes of the command have ended.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet lease run nightly-report --wait 1m -- ./report.sh")]
 pub struct Run {
@@ -33,7 +40,7 @@ pub struct Run {
     /// If this process ends without releasing the lease, the lease is free after at most this time
     #[arg(long, value_name = "DURATION", default_value = "30s", value_parser = time::parse_duration)]
     lease: Duration,
-    /// Wait this long if the lease is busy
+    /// Wait this long if the lease is busy or the cluster is unavailable
     #[arg(long, value_name = "DURATION", default_value = "0s", value_parser = time::parse_duration)]
     wait: Duration,
     /// Name of the holder that others see [default: HOST:PID]
@@ -75,33 +82,60 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
 }
 
 async fn hold(args: Run, global: &Global) -> Ended {
+    let clock = Clock::system();
+    let until = clock.now() + args.wait.min(LEASE_MAX);
+    let end = loop {
+        match try_to_hold(&args, until, global).await {
+            Err(stop) if stop.exit == Exit::Unavailable && clock.now() < until => sleep(RETRY_AFTER).await,
+            end => break end?,
+        }
+    };
+    match end {
+        End::Exited(0) => Ok(Exit::Ok),
+        End::Exited(code) => std::process::exit(code),
+        End::NotStarted(why) => Err(Stop::error(why)),
+        End::Expired | End::Killed => {
+            let message = "the command was killed, because its lease was not renewed in time".to_owned();
+            Err(Stop { exit: Exit::NotFound, message })
+        }
+    }
+}
+
+/// Acquires the lease and runs the command. An error with [`Exit::Unavailable`] means that the command has not run:
+/// while it runs, an outage can only end the lease.
+async fn try_to_hold(args: &Run, until: Instant, global: &Global) -> Ended<End> {
     let leases = global.connect().await?.leases();
-    let holder = args.holder.unwrap_or_else(|| {
+    let holder = args.holder.clone().unwrap_or_else(|| {
         let host = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
         format!("{}:{}", host.trim(), std::process::id())
     });
-    let lease = match leases.acquire(&args.name, &holder, args.lease, args.wait).await? {
+    let wait = until.saturating_duration_since(Clock::system().now());
+    let lease = match leases.acquire(&args.name, &holder, args.lease, wait).await? {
         Acquired::Granted(lease) => lease,
         Acquired::Busy(lease) => {
             return Err(Stop { exit: Exit::NotFound, message: format!("{}; --wait waits for it", describe(&lease)) });
         }
     };
-    let work = async {
-        let mut signals = Signals::catch()?;
-        // A terminal stops a process of another group that reads from it.
-        let input = if std::io::stdin().is_terminal() { Stdio::null() } else { Stdio::inherit() };
-        let token = lease.token.to_string();
-        let mut group = Group::start(&args.command, |command| command.env("TRIVET_LEASE_TOKEN", token).stdin(input))?;
-        loop {
-            tokio::select! {
-                status = group.0.wait() => return status.map_err(Stop::from),
-                signal = signals.next() => group.signal(signal),
-            }
+    leases.hold_with_expiry(&lease, args.lease, |expiry| execute(&args.command, lease.token, expiry)).await?
+}
+
+/// Runs a command until all its processes have ended, and passes signals on to it.
+async fn execute(line: &[String], token: u64, expiry: Expiry) -> Ended<End> {
+    let mut signals = Signals::catch_also(&Signals::OTHERS)?;
+    // A terminal stops a process of another group that reads from it.
+    let input = if std::io::stdin().is_terminal() { Stdio::null() } else { Stdio::inherit() };
+    let started =
+        Supervised::start(line, expiry, |command| command.env("TRIVET_LEASE_TOKEN", token.to_string()).stdin(input));
+    let mut command = started.await.map_err(Stop::error)?;
+    loop {
+        let event = tokio::select! {
+            event = command.next() => event,
+            signal = signals.next() => Event::Signal(signal),
+        };
+        match event {
+            Event::Signal(signal) => command.signal(signal).await,
+            Event::Ended(end) => return Ok(end),
         }
-    };
-    match leases.hold(&lease, args.lease, work).await?? {
-        status if status.success() => Ok(Exit::Ok),
-        status => std::process::exit(child::code(status)),
     }
 }
 

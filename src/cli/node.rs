@@ -58,9 +58,10 @@ pub struct Serve {
     dry_run: bool,
 }
 
-/// Keeps a node as a hot spare: it only gets replicas that replace those of lost or draining nodes.
+/// Keeps a node as a hot spare: it gets no replicas until it has to replace those of a lost or draining node.
 ///
-/// Replicas that the node already has stay on it. To get an empty spare, use a new node or drain the node first.
+/// From then on it serves like any other node. Replicas that the node already has stay on it. To get an empty spare,
+/// start a new node with `serve --spare`, or drain the node first.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet node spare 5")]
 pub struct Spare {
@@ -123,7 +124,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
             } else if empty {
                 say!("node {} is empty now", args.id);
             } else {
-                say!("{}", not_empty(args.id));
+                say!("{}", not_empty(args.id, &obstacles(&client).await));
             }
             Ok(if empty { Exit::Ok } else { Exit::Unavailable })
         }
@@ -173,19 +174,35 @@ async fn until_empty(client: &Client, id: u64, timeout: Duration, global: &Globa
     }
 }
 
-fn not_empty(id: u64) -> String {
-    format!("node {id} is not empty yet; `trivet cluster status` shows the progress")
+/// What keeps replicas from moving, each with its remedy. Empty if the cluster does not say.
+async fn obstacles(client: &Client) -> Vec<String> {
+    let Ok(mut report) = client.admin().balance().await else { return Vec::new() };
+    if report.paused {
+        report.stuck.push("balancing is paused; `trivet cluster resume` resumes it".to_owned());
+    }
+    report.stuck
+}
+
+fn not_empty(id: u64, obstacles: &[String]) -> String {
+    match obstacles {
+        [] => format!("node {id} is not empty yet; `trivet cluster status` shows the progress"),
+        _ => format!("node {id} is not empty yet\n  stuck: {}", obstacles.join("\n  stuck: ")),
+    }
 }
 
 async fn decommission(client: &Client, args: &Decommission, global: &Global) -> Ended {
     let node = NodeId(args.id);
     if let Some(timeout) = args.wait {
-        client.admin().set_node_state(node, "draining", false).await?;
+        // The operator can remove an obstacle while the command waits.
+        for obstacle in client.admin().set_node_state(node, "draining", false).await?.stuck {
+            eprintln!("trivet: stuck: {obstacle}");
+        }
         if !until_empty(client, args.id, timeout, global).await {
+            let stuck = obstacles(client).await;
             if global.json() {
-                say!("{}", serde_json::json!({"node": args.id, "dry_run": false, "left": false}));
+                say!("{}", serde_json::json!({"node": args.id, "dry_run": false, "left": false, "stuck": stuck}));
             } else {
-                say!("{}", not_empty(args.id));
+                say!("{}", not_empty(args.id, &stuck));
             }
             return Ok(Exit::Unavailable);
         }

@@ -1,17 +1,20 @@
 //! The subcommands of `trivet rule`: apply, list, on, off, drop.
 
-use std::io::Read as _;
 use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::Subcommand;
 use trivet_base::runtime::Clock;
+use trivet_base::types::RuleSet;
 use trivet_wire::admin::{RuleSwitch, RulesChange};
 
 use super::render;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::time;
+use crate::common::{files, time};
+
+/// Maximum size of a file with rules. The nodes accept less, and name their limit.
+const FILE_BYTES_MAX: usize = 1 << 20;
 
 /// Change what happens to some of the calls, and turn features of applications on and off.
 #[derive(Clone, Debug, Subcommand)]
@@ -46,17 +49,21 @@ pub struct List {}
 
 /// Turns rules on, for all users or a part of them. One that does not exist is created as a switch, which applications
 /// read by its name.
+///
+/// A rule keeps its share and its end unless an option changes them. A rule that has ended begins again, without an end.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:\n  trivet rule on recommendations\n  trivet rule on new-cart --share 10%")]
 pub struct On {
     #[command(flatten)]
     switched: Switched,
-    /// Turn the rules on for this part of the users only
+    /// Turn the rules on for this part of the users; 100% for all [default: as before]
     #[arg(long, value_name = "PERCENT", value_parser = parse_share)]
     share: Option<u16>,
 }
 
 /// Turns rules off. One that does not exist is created as a switch, which applications read by its name.
+///
+/// A rule keeps its share and its end.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet rule off recommendations --for 2h")]
 pub struct Off {
@@ -72,6 +79,12 @@ struct Switched {
     /// Only for this time: then rules that are off are on again, and those that are on end
     #[arg(long = "for", value_name = "DURATION", value_parser = time::parse_duration)]
     lasts: Option<Duration>,
+    /// Remove the end that the rules have
+    #[arg(long, conflicts_with = "lasts")]
+    forever: bool,
+    /// Create a new switch even if its name looks like a mistyped name of an existing rule
+    #[arg(long)]
+    create: bool,
 }
 
 /// Removes rules.
@@ -92,9 +105,11 @@ fn parse_share(text: &str) -> Result<u16, String> {
 /// Runs a `rule` subcommand.
 pub async fn run(verb: Verb, global: &Global) -> Ended {
     let switches = |switched: &Switched, on: bool, share_per_mille: Option<u16>| {
-        let switch = |name: &String| RuleSwitch { name: name.clone(), on, share_per_mille, lasts: switched.lasts };
+        let lasts = if switched.forever { Some(Duration::MAX) } else { switched.lasts };
+        let switch = |name: &String| RuleSwitch { name: name.clone(), on, share_per_mille, lasts };
         RulesChange { switches: switched.names.iter().map(switch).collect(), ..RulesChange::default() }
     };
+    let create = matches!(&verb, Verb::On(On { switched, .. }) | Verb::Off(Off { switched }) if switched.create);
     let change = match verb {
         Verb::List(List {}) => {
             let rules = global.connect().await?.admin().rules().await?;
@@ -106,7 +121,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
             return Ok(Exit::Ok);
         }
         Verb::Apply(Apply { file, dry_run }) => {
-            RulesChange { definitions: read(&file)?, dry_run, ..RulesChange::default() }
+            RulesChange { definitions: files::read_text(&file, FILE_BYTES_MAX)?, dry_run, ..RulesChange::default() }
         }
         Verb::On(On { switched, share }) => switches(&switched, true, share),
         Verb::Off(Off { switched }) => switches(&switched, false, None),
@@ -114,15 +129,16 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
     };
     let dry_run = change.dry_run;
     let client = global.connect().await?;
-    let known = if change.switches.is_empty() { None } else { Some(client.admin().rules().await?.rules) };
-    let names = change.switches.iter().map(|switch| switch.name.clone());
-    let new: Vec<String> = names.filter(|name| known.as_ref().is_some_and(|known| !known.contains_key(name))).collect();
+    let notes = match change.switches.is_empty() {
+        true => Vec::new(),
+        false => notes(&change.switches, &client.admin().rules().await?, create, Clock::system().wall_ms())?,
+    };
     if dry_run && !global.json() {
         eprintln!("watching the calls of the next ten seconds");
     }
     let report = client.admin().apply_rules(change).await?;
-    for name in new {
-        eprintln!("{name} is a new switch");
+    for note in notes {
+        eprintln!("{note}");
     }
     match (global.json(), dry_run) {
         (true, true) => global.say_rows(report.forecasts.iter().map(render::forecast_json).collect())?,
@@ -133,12 +149,63 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
     Ok(Exit::Ok)
 }
 
-fn read(file: &PathBuf) -> Ended<String> {
-    let read = if file.as_os_str() == "-" {
-        let mut text = String::new();
-        std::io::stdin().lock().read_to_string(&mut text).map(|_| text)
-    } else {
-        std::fs::read_to_string(file)
+/// Describes what switches do beyond turning a rule on or off. Refuses a name that seems mistyped, unless `create`.
+fn notes(switches: &[RuleSwitch], known: &RuleSet, create: bool, now_ms: u64) -> Ended<Vec<String>> {
+    let mut notes = Vec::new();
+    for switch in switches {
+        let name = &switch.name;
+        let Some(rule) = known.rules.get(name) else {
+            if let Some(similar) = known.rules.keys().find(|known| !create && is_mistyped(name, known)) {
+                let message = format!("there is no rule {name}: did you mean {similar}? --create makes a new switch");
+                return Err(Stop { exit: Exit::NotFound, message });
+            }
+            notes.push(format!("{name} is a new switch"));
+            continue;
+        };
+        if rule.has_ended(now_ms) && switch.applied_to(rule.clone(), now_ms).until_ms.is_none() {
+            notes.push(format!("{name} had ended, and now has no end"));
+        }
+    }
+    Ok(notes)
+}
+
+/// Whether a name is probably a mistake for another one. Names that differ only in their numbers form a series.
+fn is_mistyped(typed: &str, known: &str) -> bool {
+    let letters = |name: &str| -> Vec<u8> { name.bytes().filter(|byte| !byte.is_ascii_digit()).collect() };
+    let edits = match typed.len().max(known.len()) {
+        0..3 => 0,
+        3..8 => 1,
+        _ => 2,
     };
-    read.map_err(|error| Stop::error(format!("cannot read {}: {error}", file.display())))
+    let (one, other) = (typed.to_ascii_lowercase(), known.to_ascii_lowercase());
+    letters(typed) != letters(known) && is_within(one.as_bytes(), other.as_bytes(), edits)
+}
+
+/// Whether this many edits turn one text into the other. An edit adds, removes or replaces a byte, or swaps two.
+fn is_within(one: &[u8], other: &[u8], edits: usize) -> bool {
+    let same = one.iter().zip(other).take_while(|(one, other)| one == other).count();
+    let (one, other) = (&one[same..], &other[same..]);
+    if one.is_empty() || other.is_empty() || edits == 0 {
+        return one.len().max(other.len()) <= edits;
+    }
+    let is_swap = matches!((one, other), ([a, b, ..], [c, d, ..]) if (a, b) == (d, c));
+    let mut skips = [(1, 0), (0, 1), (1, 1)].into_iter().chain(is_swap.then_some((2, 2)));
+    skips.any(|(here, there)| is_within(&one[here..], &other[there..], edits - 1))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_name_counts_as_mistyped_if_few_edits_make_it_that_of_a_rule() {
+        for (typed, known) in
+            [("blok", "block"), ("bolck", "block"), ("BLOCK", "block"), ("new_carts", "new-cart"), ("adds", "ads")]
+        {
+            assert!(is_mistyped(typed, known) && is_mistyped(known, typed), "{typed}");
+        }
+        for (typed, known) in [("a", "b"), ("cart-2", "cart-1"), ("search", "search-box"), ("black", "blink")] {
+            assert!(!is_mistyped(typed, known) && !is_mistyped(known, typed), "{typed}");
+        }
+    }
 }

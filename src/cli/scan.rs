@@ -1,9 +1,9 @@
-//! The commands on several keys or versions: scan, history, rollback. Each page is printed as soon as it arrives.
+//! The commands on several keys or versions: scan, history. Each page is printed as soon as it arrives.
 
-use std::io::{self, IsTerminal, Write};
+use std::io::{self, IsTerminal};
 
 use bytes::Bytes;
-use trivet_base::types::{ReadLevel, Row, ScanBounds, ScanRequest, Timestamp};
+use trivet_base::types::{Row, ScanBounds, ScanRequest, Timestamp};
 
 use super::data::{OLDER, Reading};
 use super::render;
@@ -104,7 +104,7 @@ impl Printer {
             (self.page)(rows, self.first, self.width)
         };
         self.first = false;
-        io::stdout().lock().write_all(text.as_bytes())
+        crate::common::output::stream(&text)
     }
 }
 
@@ -194,58 +194,4 @@ pub async fn history(args: History, global: &Global) -> Ended {
         exit: Exit::NotFound,
         message: format!("key {} has no versions within the table's history", text::show(&key)),
     })
-}
-
-/// Restores an earlier state of a key by writing it as a new version.
-#[derive(Clone, Debug, clap::Args)]
-#[command(
-    after_help = "Example:\n  trivet history orders o-1\n  trivet rollback orders o-1 --to 115928374655 --dry-run"
-)]
-pub struct Rollback {
-    /// Name of the table
-    table: String,
-    /// The key
-    key: String,
-    /// The version or time to restore
-    #[arg(long, value_name = "VERSION|TIME", value_parser = time::parse_version_or_time)]
-    to: Timestamp,
-    /// Show the current and the restored state; change nothing
-    #[arg(long)]
-    dry_run: bool,
-    /// The key is given as hex digits
-    #[arg(long)]
-    hex: bool,
-}
-
-/// Runs `rollback`.
-pub async fn rollback(args: Rollback, global: &Global) -> Ended {
-    let key = text::argument(&args.key, args.hex).map_err(Stop::usage)?;
-    let table = global.connect().await?.table(&*args.table);
-    if args.dry_run {
-        let now = table.get(key.clone()).await?;
-        let then = table.at(ReadLevel::AsOf(args.to)).get(key.clone()).await?;
-        if global.json() {
-            let both =
-                serde_json::json!({"now": render::get_json(&key, &now), "would_become": render::get_json(&key, &then)});
-            say!("{both}");
-        } else {
-            let shown = |found: &Option<trivet_base::types::Versioned>| match found {
-                Some(found) => format!("{} (version {})", text::show(&found.value), found.timestamp),
-                None => "absent".to_owned(),
-            };
-            say!(
-                "now:          {}\nwould become: {}\nnothing changed (--dry-run)",
-                shown(&now.body),
-                shown(&then.body)
-            );
-        }
-        return Ok(Exit::Ok);
-    }
-    let answer = table.rollback(key, args.to).await?;
-    if global.json() {
-        say!("{}", render::outcome_json(&answer));
-    } else {
-        say!("rolled back, version {}", answer.body.timestamp);
-    }
-    Ok(Exit::Ok)
 }

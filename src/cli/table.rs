@@ -4,8 +4,10 @@ use std::time::Duration;
 
 use clap::Subcommand;
 use trivet_base::types::Partitioning;
+use trivet_client::Client;
 use trivet_wire::admin::{HISTORY_MS_DEFAULT, NewTable, TableChange};
 
+use super::edit::{Ttl, parse_ttl};
 use super::loads::{self, SortBy};
 use super::render;
 use crate::common::exit::{Ended, Exit, Stop};
@@ -64,6 +66,9 @@ pub struct Create {
     /// How long replaced versions stay readable [default: 1h]
     #[arg(long, value_name = "DURATION", value_parser = time::parse_duration)]
     history: Option<Duration>,
+    /// Default time to live of the puts and new counters that name none [default: never]
+    #[arg(long, value_name = "DURATION|never", value_parser = parse_ttl)]
+    ttl: Option<Ttl>,
     /// The --split keys are given as hex digits
     #[arg(long)]
     hex: bool,
@@ -109,6 +114,9 @@ pub struct Alter {
     /// How long replaced versions stay readable
     #[arg(long, value_name = "DURATION", group = "setting", value_parser = time::parse_duration)]
     history: Option<Duration>,
+    /// Default time to live of later puts and new counters that name none; stored rows keep their expiry
+    #[arg(long, value_name = "DURATION|never", group = "setting", value_parser = parse_ttl)]
+    ttl: Option<Ttl>,
     /// Read replicas per shard
     #[arg(long, value_name = "N", group = "setting")]
     read_replicas: Option<u32>,
@@ -122,7 +130,8 @@ pub struct Alter {
 
 /// Renames a table or view. Programs that use the old name get an error at once.
 ///
-/// Views that are derived from a renamed table follow it under its new name.
+/// Views that are derived from a renamed table follow it under its new name; the command lists them. To put a restored
+/// table and its views in the place of others, use `trivet restore --replace`.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet table rename orders_new orders")]
 pub struct Rename {
@@ -191,7 +200,8 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
     match verb {
         Verb::Create(args) => {
             let new = args.table().map_err(Stop::usage)?;
-            let details = global.connect().await?.admin().create_table(new).await?;
+            let details =
+                global.connect().await?.admin().create_table_with_ttl(new, args.ttl.and_then(|ttl| ttl.0)).await?;
             if global.json() {
                 say!("{}", render::table_json(&details));
             } else {
@@ -227,11 +237,11 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
                 read_replica_zone: args.read_replica_zone,
                 dry_run: args.dry_run,
             };
-            alter(change, global).await?;
+            alter(&global.connect().await?, change, args.ttl, global).await?;
         }
         Verb::Rename(Rename { name: table, new_name, dry_run }) => {
             let new_name = Some(new_name);
-            alter(TableChange { table, new_name, dry_run, ..TableChange::default() }, global).await?;
+            rename(TableChange { table, new_name, dry_run, ..TableChange::default() }, global).await?;
         }
         Verb::Truncate(args) => {
             if !args.yes && !args.dry_run {
@@ -272,9 +282,28 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
     Ok(Exit::Ok)
 }
 
-async fn alter(change: TableChange, global: &Global) -> Ended<()> {
+/// Renames a table, and names the views that stay with it.
+async fn rename(change: TableChange, global: &Global) -> Ended<()> {
+    let (client, old) = (global.connect().await?, change.table.clone());
+    let views = client.admin().views().await?;
+    let derived = views.iter().filter(|view| view.sources.contains(&old));
+    let derived: Vec<&str> = derived.map(|view| view.table.table.name.as_str()).collect();
+    alter(&client, change, None, global).await?;
+    if !derived.is_empty() {
+        eprintln!(
+            "note: these views stay with the renamed table, and ignore any new table {old}: {}",
+            derived.join(", ")
+        );
+    }
+    Ok(())
+}
+
+async fn alter(client: &Client, change: TableChange, ttl: Option<Ttl>, global: &Global) -> Ended<()> {
     let dry_run = change.dry_run;
-    let details = global.connect().await?.admin().alter_table(change).await?;
+    let details = match ttl {
+        Some(Ttl(ttl)) => client.admin().alter_table_with_ttl(change, ttl).await?,
+        None => client.admin().alter_table(change).await?,
+    };
     if global.json() {
         say!("{}", render::table_json(&details));
     } else {

@@ -8,8 +8,8 @@ use crate::backup::StartCluster;
 use crate::common::exit::Ended;
 use crate::common::global::Global;
 use crate::{
-    backup, batch, bench, cluster, data, export, import, lease, node, orders, queue, rule, scan, security, shard, slow,
-    snapshot, table, view, watch,
+    backup, batch, bench, cluster, data, edit, export, import, lease, lookup, node, orders, queue, rollback, rule,
+    scan, security, shard, slow, snapshot, table, view, watch,
 };
 
 #[allow(missing_docs, reason = "clap prints the comments of the arguments' types, which a comment here would replace")]
@@ -20,10 +20,14 @@ pub enum Verb {
     Del(data::Del),
     Cas(data::Cas),
     Incr(data::Incr),
+    Patch(edit::Patch),
+    Expire(edit::Expire),
     Batch(batch::Args),
+    Transact(batch::transact::Args),
     Scan(scan::Scan),
+    Lookup(lookup::Args),
     History(scan::History),
-    Rollback(scan::Rollback),
+    Rollback(rollback::Args),
     Snapshot(snapshot::Args),
     Watch(watch::Args),
     Import(import::Args),
@@ -90,10 +94,14 @@ async fn dispatch(verb: Verb, global: &Global, start_cluster: StartCluster) -> E
         Verb::Del(args) => data::del(args, global).await,
         Verb::Cas(args) => data::cas(args, global).await,
         Verb::Incr(args) => data::incr(args, global).await,
+        Verb::Patch(args) => edit::patch(args, global).await,
+        Verb::Expire(args) => edit::expire(args, global).await,
         Verb::Batch(args) => batch::run(args, global).await,
+        Verb::Transact(args) => batch::transact::run(args, global).await,
         Verb::Scan(args) => scan::scan(args, global).await,
+        Verb::Lookup(args) => lookup::lookup(args, global).await,
         Verb::History(args) => scan::history(args, global).await,
-        Verb::Rollback(args) => scan::rollback(args, global).await,
+        Verb::Rollback(args) => rollback::run(args, global).await,
         Verb::Snapshot(args) => snapshot::run(args, global).await,
         Verb::Watch(args) => watch::run(args, global).await,
         Verb::Import(args) => import::run(args, global).await,

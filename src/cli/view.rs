@@ -4,7 +4,10 @@
 //! split or merge during the comparison gives a shard a new range and epoch. So `verify` continues until it has
 //! compared every shard at its current epoch.
 
-use std::io::{IsTerminal, Read};
+mod preview;
+
+use std::io::IsTerminal;
+use std::path::Path;
 use std::time::Duration;
 
 use clap::Subcommand;
@@ -14,11 +17,12 @@ use trivet_base::types::{Epoch, Error, Kind, Reason, ShardId};
 use trivet_client::Client;
 use trivet_wire::admin::{DEFINITION_BYTES_MAX, NewView, TableDetails, ViewDetails, ViewState};
 
+use self::preview::Sample;
 use super::render;
 use super::render::{Finding, PauseAction};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::time;
+use crate::common::{files, time};
 
 /// Poll interval while waiting for a view. It is long because each poll queries all shards of the view and of its
 /// sources.
@@ -77,9 +81,13 @@ pub struct Create {
     /// Replace the existing view of this name: the new one is built as NAME.next and takes over when it is READY
     #[arg(long)]
     replace: bool,
-    /// Check the definition and show what would be created and where; create nothing
+    /// Check the definition, and show the view's first rows and bad documents in a sample; create nothing
     #[arg(long)]
     dry_run: bool,
+    /// With --dry-run: how many rows of each source to read
+    #[arg(long, value_name = "N", default_value_t = 1_000, requires = "dry_run",
+          value_parser = clap::value_parser!(u64).range(1..))]
+    sample: u64,
 }
 
 /// Lists the views with their states and sources.
@@ -120,7 +128,8 @@ pub struct Verify {
 ///
 /// Reads get the old rows until the new ones are complete and verified; then the view switches over at once. You do not
 /// need a rebuild to fix rows that differ: the cluster repairs them automatically, and so does `view verify --repair`.
-/// To abort the rebuild, drop NAME.next.
+/// A view that an older release has created follows the current rules after a rebuild. To abort the rebuild, drop
+/// NAME.next.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
     after_help = "Examples:\n  trivet view rebuild orders_by_user --wait\n  trivet view rebuild orders_by_user --dry-run"
@@ -206,7 +215,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
 }
 
 async fn create(args: &Create, global: &Global) -> Ended {
-    let definition = read_definition(&args.file)?;
+    let definition = files::read_text(Path::new(&args.file), DEFINITION_BYTES_MAX)?;
     let history_ms = args.history.map(|history| u64::try_from(history.as_millis()).unwrap_or(u64::MAX));
     let client = global.connect().await?;
     let request = NewView {
@@ -216,7 +225,37 @@ async fn create(args: &Create, global: &Global) -> Ended {
         replace: args.replace,
         ..NewView::of(&definition)
     };
+    if args.dry_run {
+        return dry_run(&client, request, args.sample, global).await;
+    }
     build(&client, request, args.wait, global).await
+}
+
+/// Shows what would be created and where, and what the view would make of a sample of documents. A caller who may read
+/// the sources but not create the view gets only the sample.
+async fn dry_run(client: &Client, request: NewView, rows_max: u64, global: &Global) -> Ended {
+    let definition = request.definition.clone();
+    let planned = match client.admin().create_view(request).await {
+        Err(error) if error.reason != Reason::PermissionDenied => return Err(error.into()),
+        planned => planned,
+    };
+    let sample = Sample::read(client, &definition, rows_max).await;
+    match (&planned, &sample) {
+        (Ok(_), Ok(_)) => {}
+        (Ok(_), Err(error)) => eprintln!("warning: the definition is valid, but there is no preview: {error}"),
+        (Err(error), Ok(_)) => eprintln!("warning: you can preview this view, but not create it: {error}"),
+        (Err(_), Err(error)) => return Err(error.clone().into()),
+    }
+    if global.json() {
+        let mut said = planned.as_ref().map_or_else(|_| serde_json::json!({}), render::view_json);
+        said["preview"] = sample.as_ref().map_or(serde_json::Value::Null, Sample::json);
+        say!("{said}");
+        return Ok(Exit::Ok);
+    }
+    let plan = planned.map(|view| format!("would create (--dry-run; nothing done) {}", render::view(&view)));
+    let texts: Vec<String> = plan.into_iter().chain(sample.map(|sample| sample.text())).collect();
+    say_text!("{}", texts.join("\n"));
+    Ok(Exit::Ok)
 }
 
 /// Builds a new view from the current definition and replaces the existing view with it.
@@ -247,25 +286,6 @@ async fn build(client: &Client, request: NewView, wait: Option<Duration>, global
     }
     let waited_in_vain = wait.is_some() && view.state != ViewState::Ready;
     Ok(if waited_in_vain { Exit::Unavailable } else { Exit::Ok })
-}
-
-/// Reads the text of a definition without checking it; the cluster checks it.
-fn read_definition(file: &str) -> Ended<String> {
-    let cannot = |error: std::io::Error| Stop::error(format!("cannot read {file}: {error}"));
-    let mut text = String::new();
-    // Reading one byte more than allowed is enough to detect a file that is too long.
-    let limit = DEFINITION_BYTES_MAX as u64 + 1;
-    match file {
-        "-" => std::io::stdin().lock().take(limit).read_to_string(&mut text),
-        path => std::fs::File::open(path).map_err(cannot)?.take(limit).read_to_string(&mut text),
-    }
-    .map_err(cannot)?;
-    if text.len() > DEFINITION_BYTES_MAX {
-        return Err(Stop::error(format!(
-            "{file} is too long: a definition may have at most {DEFINITION_BYTES_MAX} bytes"
-        )));
-    }
-    Ok(text)
 }
 
 /// Polls until the view is ready or `timeout` expires, and returns the last state seen. `deadline` limits
@@ -469,21 +489,6 @@ fn bar() -> ProgressBar {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn view_definition_files_over_the_size_limit_are_rejected() {
-        let directory = tempfile::tempdir().expect("a directory");
-        let path = directory.path().join("view.toml");
-        let file = path.to_str().expect("text");
-        for (length, good) in [(10, true), (DEFINITION_BYTES_MAX, true), (DEFINITION_BYTES_MAX + 1, false)] {
-            std::fs::write(&path, "x".repeat(length)).expect("written");
-            assert_eq!(read_definition(file).is_ok(), good, "{length}");
-        }
-        std::fs::write(&path, [0xff, 0xfe]).expect("written");
-        assert!(read_definition(file).expect_err("no text").message.contains("cannot read"));
-        let missing = read_definition("/nonexistent/view.toml").expect_err("no file");
-        assert_eq!(missing.exit, Exit::Error);
-    }
 
     #[test]
     fn waiting_for_a_view_ignores_only_temporary_errors() {

@@ -6,12 +6,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use trivet_base::runtime::{self, Instant};
-use trivet_base::types::{Error, Kind, NodeId, Reason, Result, RuleSet, ShardId};
+use trivet_base::types::{Error, Kind, KnownOutage, NodeId, Reason, Result, RuleSet, ShardId};
 use trivet_wire::admin::{
     BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, RulesChange,
     RulesReport, ShardDetails, SlowCalls, SplitPoint, SplitReport, TableChange, TableDetails, TableLoads, Topology,
     ViewDetails, ViewVerification,
 };
+use trivet_wire::proto::v1;
 
 use super::backoff::Backoff;
 use super::core::Core;
@@ -37,6 +38,20 @@ pub struct Admin {
 enum Presence {
     Present,
     Absent,
+}
+
+/// A default time to live as a request states it.
+fn default_ttl_ms(ttl: Option<Duration>) -> Result<Option<u64>> {
+    match ttl.map(super::edits::millis) {
+        Some(0) => Err(Error::invalid("a default time to live is at least a millisecond: leave it out for none")),
+        ttl_ms => Ok(ttl_ms),
+    }
+}
+
+/// Checks the answer to a dry run that has set a default time to live. A node of an older release ignores that field.
+fn knows_default_ttl(trial: &TableDetails) -> Result<()> {
+    let advice = "the node's release has no default time to live: update all nodes, then run `trivet cluster upgrade`";
+    trial.table.default_ttl_ms.map(drop).ok_or_else(|| Error::invalid(advice))
 }
 
 impl Admin {
@@ -96,11 +111,20 @@ impl Admin {
     /// Errors: `TABLE_EXISTS`, `NOT_ENOUGH_NODES`, `INVALID_REQUEST`, and `RESULT_UNDETERMINED` if the node failed
     /// during the call. In that case, use [`Admin::table`] to see whether the table exists.
     pub async fn create_table(&self, table: NewTable) -> Result<TableDetails> {
-        let asked = &table;
+        self.create_table_with_ttl(table, None).await
+    }
+
+    /// Like [`Admin::create_table`], with a default time to live for the puts and new counters that name none. A
+    /// default needs feature level 3.
+    pub async fn create_table_with_ttl(&self, table: NewTable, ttl: Option<Duration>) -> Result<TableDetails> {
+        let request = &v1::CreateTableRequest { default_ttl_ms: default_ttl_ms(ttl)?, ..table.clone().encode() };
         let created = self
-            .ask(None, |node, until| {
-                let table = asked.clone();
-                async move { node.create_table(table, until).await }
+            .ask(None, |node, until| async move {
+                if request.default_ttl_ms.is_some() {
+                    let trial = v1::CreateTableRequest { dry_run: true, ..request.clone() };
+                    knows_default_ttl(&node.send_create_table(trial, until).await?)?;
+                }
+                node.send_create_table(request.clone(), until).await
             })
             .await?;
         if !table.dry_run {
@@ -124,14 +148,27 @@ impl Admin {
     /// Errors: `UNKNOWN_TABLE`, `TABLE_EXISTS` if the new name is taken, `INVALID_REQUEST`, and `RESULT_UNDETERMINED`
     /// if the node failed during the call.
     pub async fn alter_table(&self, change: TableChange) -> Result<TableDetails> {
-        let asked = &change;
+        self.alter(&change.into()).await
+    }
+
+    /// Like [`Admin::alter_table`], and sets the table's default time to live, or with `None` removes it. Stored rows
+    /// keep their expiry. A default needs feature level 3, and a view cannot have one.
+    pub async fn alter_table_with_ttl(&self, change: TableChange, ttl: Option<Duration>) -> Result<TableDetails> {
+        let default_ttl_ms = Some(default_ttl_ms(ttl)?.unwrap_or(0));
+        self.alter(&v1::AlterTableRequest { default_ttl_ms, ..change.into() }).await
+    }
+
+    async fn alter(&self, request: &v1::AlterTableRequest) -> Result<TableDetails> {
         let altered = self
-            .ask(None, |node, until| {
-                let change = asked.clone();
-                async move { node.alter_table(change, until).await }
+            .ask(None, |node, until| async move {
+                if request.default_ttl_ms.is_some_and(|ttl_ms| ttl_ms > 0) {
+                    let trial = v1::AlterTableRequest { dry_run: true, ..request.clone() };
+                    knows_default_ttl(&node.send_alter_table(trial, until).await?)?;
+                }
+                node.send_alter_table(request.clone(), until).await
             })
             .await?;
-        if !change.dry_run {
+        if !request.dry_run {
             self.settle(&altered.table.name, Presence::Present).await;
         }
         Ok(altered)
@@ -293,6 +330,7 @@ impl Admin {
         let deadline = self.core.clock.now() + self.timeout;
         let mut pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
         let mut last: Option<Error> = None;
+        let mut outage = KnownOutage::default();
         loop {
             for node in self.core.topologies.connections() {
                 let now = self.core.clock.now();
@@ -302,10 +340,14 @@ impl Admin {
                 let until = attempt_max.map_or(deadline, |max| deadline.min(now + max));
                 match question(node, until).await {
                     Ok(answer) => return Ok(answer),
-                    Err(error) => match error.kind() {
-                        Kind::Redirect | Kind::Refresh | Kind::BackOff | Kind::Unavailable => last = Some(error),
-                        _ => return Err(error),
-                    },
+                    Err(error) => {
+                        outage.note(&error);
+                        let error = outage.explain(error);
+                        match error.kind() {
+                            Kind::Redirect | Kind::Refresh | Kind::BackOff | Kind::Unavailable => last = Some(error),
+                            _ => return Err(error),
+                        }
+                    }
                 }
                 ::metrics::counter!(metrics::RETRIES).increment(1);
             }

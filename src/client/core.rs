@@ -150,6 +150,7 @@ impl Core {
             Request::Scan(scan) => (scan.level, true),
             Request::History { .. } | Request::Changes(_) => (ReadLevel::Linearizable, true),
             Request::Write(write) => (ReadLevel::Linearizable, write.request.is_some()),
+            Request::Transact(transaction) => (ReadLevel::Linearizable, transaction.request.is_some()),
         };
         let is_read = matches!(request, Request::Read(_) | Request::Scan(_) | Request::Changes(_));
         let mut now = self.clock.now();
@@ -179,7 +180,7 @@ impl Core {
                     user: origin.user.as_deref(),
                     trace: origin.trace.as_ref(),
                 };
-                target.connection.call_for(table, request, until, false, caller).await
+                target.connection.call_unless(table, request, until, false, caller, origin.unless_version).await
             } else {
                 // Boxed, so that this large future does not enlarge that of every pipelined call.
                 Box::pin(target.connection.call_unary_for(origin, table, request, until)).await
@@ -195,6 +196,7 @@ impl Core {
                     if !matches!(request, Request::Changes(_)) {
                         target.connection.note_latency(self.clock.now().saturating_duration_since(now));
                     }
+                    self.topologies.clock.observe(response.as_of());
                     target.learn(&response);
                     return Ok(response);
                 }

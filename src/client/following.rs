@@ -91,7 +91,7 @@ pub struct Following<A> {
 }
 
 /// Whether an error prevents any progress. Other errors are temporary.
-fn is_final(error: &Error) -> bool {
+pub(super) fn is_final(error: &Error) -> bool {
     let passes =
         matches!(error.kind(), Kind::Redirect | Kind::Refresh | Kind::Unavailable | Kind::Undetermined | Kind::BackOff);
     !passes || error.reason == Reason::WrongCluster

@@ -37,7 +37,11 @@
 //! Reads can accept an older state or a default value during an outage (`fallback`). Callers of a hot key share
 //! their reads (`hot`).
 //!
-//! Not supported: hedged reads, and batches across shards. A batch that spans shards is refused with `CROSS_SHARD`.
+//! A batch that spans shards is refused with `CROSS_SHARD`. A transaction may span shards and tables (`commit`).
+//! [`Client::transact`] builds one from a closure (`transact`). [`Client::follow_transactions`] returns the changes of
+//! each transaction together (`whole`).
+//!
+//! Not supported: hedged reads.
 
 pub mod orders;
 pub mod queue;
@@ -47,15 +51,19 @@ pub mod metrics;
 mod access;
 mod admin;
 mod backoff;
+mod backup;
 mod changes;
 mod channel;
+mod commit;
 mod core;
+mod edits;
 mod fallback;
 #[doc(hidden)]
 pub mod following;
 mod former_names;
 mod hot;
 mod known_rules;
+mod lookup;
 mod map;
 mod near;
 mod options;
@@ -63,6 +71,7 @@ mod origin;
 mod outage;
 mod replicas;
 mod retry;
+mod rollback;
 mod scan;
 mod session;
 #[doc(hidden)]
@@ -71,6 +80,8 @@ mod table;
 #[cfg(test)]
 mod tests;
 mod topologies;
+mod transact;
+mod whole;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -81,13 +92,17 @@ pub use changes::{Changes, Followed};
 #[cfg(test)]
 pub(crate) use channel::fake;
 pub use channel::{Caller, Connection};
+pub use edits::{Counter, Refreshed};
 pub use options::{Options, ReadFrom};
+pub use rollback::{Difference, Rollback, RollbackReport};
 pub use scan::Scan;
 pub use session::Session;
 pub use table::Table;
+pub use transact::{Committed, Tx};
+pub use whole::{ChangeGroup, FollowedTransactions, TransactionsPage};
 
 use trivet_base::runtime::Clock;
-use trivet_base::types::{Class, ClusterId, Epoch, NodeId, Result, ShardId, TraceParent};
+use trivet_base::types::{Class, ClusterId, Epoch, Level, NodeId, Result, ShardId, TraceParent};
 use trivet_wire::Credentials;
 
 use self::core::Core;
@@ -159,7 +174,7 @@ impl Client {
         let user = user.map(Arc::from).or_else(|| self.origin.user.clone());
         Client {
             core: self.core.clone(),
-            origin: Origin { class: class.or(self.origin.class), user, trace: self.origin.trace },
+            origin: Origin { class: class.or(self.origin.class), user, ..self.origin.clone() },
         }
     }
 
@@ -175,8 +190,9 @@ impl Client {
 
     /// Returns a client with this class and user, where this one has none.
     pub(crate) fn unless_said(&self, class: Class, user: &str) -> Client {
-        let Origin { class: said, user: named, trace } = self.origin.clone();
-        let origin = Origin { class: said.or(Some(class)), user: named.or_else(|| Some(user.into())), trace };
+        let Origin { class: said, user: named, trace, unless_version } = self.origin.clone();
+        let origin =
+            Origin { class: said.or(Some(class)), user: named.or_else(|| Some(user.into())), trace, unless_version };
         Client { core: self.core.clone(), origin }
     }
 
@@ -207,6 +223,12 @@ impl Client {
     /// The id of the cluster that the client is connected to.
     pub fn cluster(&self) -> ClusterId {
         self.core.topologies.current().as_ref().map(|map| map.cluster).unwrap_or_default()
+    }
+
+    /// The feature level of the cluster, according to the client's current cluster map. The real level can be higher:
+    /// the map may be older than an upgrade, and nodes of 0.3.0 and older do not report their level.
+    pub fn level(&self) -> Level {
+        self.core.topologies.current().as_ref().map(|map| map.level).unwrap_or_default()
     }
 
     /// The shard that owns a key, its epoch, and the node that leads it, according to the client's current cluster map.

@@ -9,10 +9,10 @@ use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 
 use parking_lot::Mutex;
 use tokio::sync::Notify;
-use trivet_base::keyspace::{ChangesCursor, Layout, ScanCursor, ShardMap};
+use trivet_base::keyspace::{ChangesCursor, Layout, ScanCursor, ShardMap, scanned_in_view};
 use trivet_base::runtime::Clock;
 use trivet_base::types::{
-    ChangesRequest, ClusterId, NodeId, Result, ScanBounds, ScanRequest, ShardDescriptor, ShardId, TableId,
+    ChangesRequest, ClusterId, Level, NodeId, Result, ScanBounds, ScanRequest, ShardDescriptor, ShardId, TableId,
 };
 use trivet_wire::Credentials;
 use trivet_wire::admin::{TableDetails, Topology};
@@ -32,6 +32,7 @@ pub(super) struct Map {
     pub(super) fetch: u64,
     pub(super) cluster: ClusterId,
     pub(super) revision: u64,
+    pub(super) level: Level,
     pub(super) nodes: HashMap<NodeId, Connection>,
     /// The zone of each node that has one.
     pub(super) zones: HashMap<NodeId, String>,
@@ -129,7 +130,15 @@ impl Map {
             TableEntry::new(table, known).map(|entry| (name, Arc::new(entry)))
         });
         let tables = tables.collect();
-        Map { fetch, cluster: topology.cluster, revision: topology.revision, nodes, zones, tables }
+        Map {
+            fetch,
+            cluster: topology.cluster,
+            revision: topology.revision,
+            level: topology.level,
+            nodes,
+            zones,
+            tables,
+        }
     }
 
     pub(super) fn table(&self, name: &str) -> Option<&Arc<TableEntry>> {
@@ -194,6 +203,11 @@ impl TableEntry {
     fn first_of(&self, scan: &ScanRequest) -> Result<&Arc<ShardDescriptor>> {
         let (start, end) = self.layout.table_range();
         let ScanRequest { bounds, reverse, cursor, .. } = scan;
+        if let ScanBounds::Lookup(_) = bounds {
+            // All rows of a partition lie in one shard.
+            let plan = self.layout.scan_range(&scanned_in_view(bounds))?;
+            return Ok(self.shards.locate(plan.ranges.first().map_or(&start, |range| &range.0)));
+        }
         let position = match cursor {
             Some(cursor) => Some(ScanCursor::decode(cursor, &self.layout, bounds, *reverse)?.next),
             None if *bounds == ScanBounds::All => None,

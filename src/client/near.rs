@@ -192,7 +192,7 @@ impl Near {
 
     /// Removes the copy of a key that this client writes, and prevents that a read which does not see the write brings
     /// it back.
-    fn forget(&self, key: &Key) {
+    pub(super) fn forget(&self, key: &Key) {
         if self.cache.contains_key(key) || self.reading.lock().contains_key(key) {
             self.cache.insert(key.clone(), Entry::PassedBy(self.clock.now() + WRITTEN));
         }

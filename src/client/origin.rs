@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 
-use trivet_base::types::{Class, Rank, Request, TraceParent};
+use trivet_base::types::{Class, Rank, Request, Timestamp, TraceParent};
 
 /// The class and the end user of all calls of a handle. An overloaded node uses it to decide which calls to refuse.
 #[derive(Clone, Debug, Default)]
@@ -14,6 +14,8 @@ pub(super) struct Origin {
     pub(super) user: Option<Arc<str>>,
     /// The span within which the calls are made.
     pub(super) trace: Option<TraceParent>,
+    /// The version whose value the caller has. A read of one key that finds this version may get an empty value.
+    pub(super) unless_version: Option<Timestamp>,
 }
 
 impl Origin {

@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use trivet_base::runtime::Instant;
-use trivet_base::types::{Attempts, Error, Kind, NodeId, Reason};
+use trivet_base::types::{Attempts, Error, Kind, KnownOutage, NodeId, Reason};
 
 use super::backoff::{Backoff, jitter};
 
@@ -68,6 +68,7 @@ pub(super) struct Trouble {
     refusals: u32,
     count: u32,
     attempts: Attempts,
+    outage: KnownOutage,
     /// Whether the call can be retried even if an attempt took effect: it changes nothing, or has a request id.
     repeatable: bool,
     /// No further attempt starts after this time.
@@ -93,6 +94,7 @@ impl Trouble {
             refusals: 0,
             count: 0,
             attempts: Attempts::default(),
+            outage: KnownOutage::default(),
             repeatable,
             last_call: now + timeout.saturating_sub(ATTEMPT_MIN.min(timeout / 10)),
             avoid: None,
@@ -110,6 +112,7 @@ impl Trouble {
     /// Records the failure of an attempt at `node` and returns the next step.
     pub(super) fn judge(&mut self, error: Error, node: NodeId, now: Instant) -> Next {
         self.count += 1;
+        self.outage.note(&error);
         self.avoid = None;
         let next = match error.kind() {
             Kind::Invalid | Kind::Internal => Next::Fail(self.last_word(error.clone())),
@@ -210,9 +213,12 @@ impl Trouble {
         let Some(last) = &self.last else {
             return Error::new(Reason::DeadlineExceeded, "the deadline passed before the first attempt");
         };
-        let text = format!("gave up after {} attempts; last error: {}", self.count, last.message);
         let reason = if self.attempts.may_have_taken_effect() { Reason::ResultUndetermined } else { last.reason };
-        Error { reason, message: text, ..last.clone() }
+        let mut error = self.outage.explain(Error { reason, ..last.clone() });
+        if self.count > 1 {
+            error.message += &format!(" (gave up after {} attempts)", self.count);
+        }
+        error
     }
 
     /// Returns `then`, or a pause if the call has already made [`HOPS_MAX`] retries without one.
@@ -354,6 +360,16 @@ mod tests {
         let reported = case.trouble.give_up();
         assert_eq!(reported.reason, Reason::NotReady);
         assert!(reported.message.contains("2 attempts"), "{reported}");
+    }
+
+    #[test]
+    fn a_lost_majority_is_reported_even_if_the_last_attempt_went_to_a_node_that_is_down() {
+        let outage = trivet_base::types::lost_majority("table t", 2, &[NodeId(2)]).expect("one of two");
+        let mut case = Case::new(true);
+        case.judge(Error::new(Reason::NoQuorum, &outage));
+        case.judge(error(Reason::NotReady));
+        let expected = Error::new(Reason::NotReady, format!("{outage} (gave up after 2 attempts)"));
+        assert_eq!(case.trouble.give_up(), expected);
     }
 
     #[test]

@@ -8,11 +8,11 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use trivet_base::types::{Epoch, Header, ShardId, Timestamp, Token};
+use trivet_base::types::{Answer, Epoch, Header, Outcome, Result, ShardId, Timestamp, Token, Transaction};
 
-use super::Table;
 use super::core::Core;
 use super::origin::Origin;
+use super::{Client, Table};
 
 /// Maximum number of shards with a token of their own. All further shards share one token, the newest of all. This is
 /// correct but slower: the shared token may be newer than anything in a shard. A replica of that shard must then prove
@@ -37,6 +37,15 @@ impl Session {
     /// Returns a handle to a table. Its calls belong to this session.
     pub fn table(&self, name: impl Into<Arc<str>>) -> Table {
         Table::new(self.core.clone(), name.into(), Some(self.seen.clone()), self.origin.clone())
+    }
+
+    /// Like [`Client::commit`]. Later reads of this session see the transaction in all its tables.
+    pub async fn commit(&self, transaction: Transaction) -> Result<Answer<Outcome>> {
+        let answer = Client { core: self.core.clone(), origin: self.origin.clone() }.commit(transaction).await?;
+        self.seen.note(&answer.header);
+        // The header names only one of the shards.
+        self.catch_up(Token { timestamp: answer.body.timestamp });
+        Ok(answer)
     }
 
     /// Returns a token for another process. An `at_least` read with this token sees everything that this session has

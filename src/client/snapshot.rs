@@ -1,11 +1,13 @@
 //! Chooses a version at which several tables can be read as one consistent state.
 //!
-//! 1. A linearizable read in every shard returns the newest version of the shard. The greatest of these versions is the
-//!    snapshot. It includes every write that was acknowledged before the snapshot was requested.
+//! 1. A linearizable read in every shard returns the newest version of the shard. The snapshot is the present, or the
+//!    greatest of these versions if that is later. So it includes every write that was acknowledged before the snapshot
+//!    was requested. It is the last version of its millisecond, so a time that names this millisecond names the snapshot.
 //! 2. A read at this version in every shard makes sure that no later write gets a version at or before it. If the clock
 //!    of a leader has not reached the version yet, the read is repeated until it has.
 //!
-//! Writers are not blocked. The client and the service share this code, and differ in how they read ([`SnapshotReads`]).
+//! Writers are not blocked. A node takes these steps for the client, whose clock may be wrong. Nodes of version 0.1.0
+//! cannot, so the client then takes them itself, with other reads ([`SnapshotReads`]).
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -25,6 +27,8 @@ use super::{Client, Table};
 const READS_MAX: usize = 64;
 /// Pause before a version is read again that was ahead of the leader's clock.
 const CLOCK_PAUSE: Duration = Duration::from_millis(10);
+/// Pause before the shards pass the snapshot. Its millisecond is over then, so no shard stamps it any more.
+const MILLISECOND: Duration = Duration::from_millis(1);
 
 /// A table as the choice of a snapshot sees it.
 pub struct SnapshotTable {
@@ -38,6 +42,8 @@ pub struct SnapshotTable {
 pub trait SnapshotReads: Sync {
     /// The known tables, views included.
     fn tables(&self) -> Vec<SnapshotTable>;
+    /// The present by the time of the cluster; zero if it is not known.
+    fn present(&self) -> Timestamp;
     /// Reads a key and returns the header of the response.
     fn read(&self, table: &str, key: Bytes, level: ReadLevel, until: Instant) -> BoxFuture<'_, Result<Header>>;
     /// Waits until the tables and shards may have changed, but only for a short time.
@@ -52,18 +58,23 @@ struct Probe {
 }
 
 impl Client {
-    /// Returns a version at which these tables can be read together, with [`ReadLevel::AsOf`]. If `tables` is empty, the
-    /// snapshot includes all tables.
+    /// Returns the present as a version at which these tables can be read together, with [`ReadLevel::AsOf`]. If
+    /// `tables` is empty, the snapshot includes all tables.
     ///
-    /// At this version, the tables contain every write that was acknowledged before the call. Of two writes made one
-    /// after the other to different shards *during* the call, the snapshot can contain only the later one. The version
-    /// stays readable for the history window of each table.
+    /// At this version, the tables contain every write that was acknowledged before the call. With each write, they
+    /// contain all that its client had written or read before. The version stays readable for the history window of each
+    /// table.
     ///
     /// Errors: `UNKNOWN_TABLE`, and `INVALID_REQUEST` for a view, because views lag behind their sources.
     pub async fn snapshot(&self, tables: &[&str]) -> Result<Timestamp> {
         let names: Vec<String> = tables.iter().map(|&name| name.to_owned()).collect();
         let clock = self.core.clock.clone();
         let until = clock.now() + self.core.options.admin_deadline;
+        let asked = &names;
+        let chosen = self.admin().ask(None, |node, until| async move { node.snapshot(asked, until).await }).await?;
+        if let Some(version) = chosen {
+            return Ok(version);
+        }
         choose(&Reads { core: self.core.clone(), origin: self.origin.clone() }, &names, &clock, until).await
     }
 }
@@ -89,7 +100,7 @@ pub async fn choose(reads: &impl SnapshotReads, names: &[String], clock: &Clock,
         });
         let newest: Vec<Option<Timestamp>> = asked.buffer_unordered(READS_MAX).try_collect().await?;
         match newest.into_iter().collect::<Option<Vec<Timestamp>>>() {
-            Some(newest) => break newest.into_iter().max().unwrap_or_default(),
+            Some(newest) => break newest.into_iter().fold(reads.present(), Timestamp::max).end_of_millisecond(),
             None if clock.now() >= until => {
                 return Err(Error::new(
                     Reason::DeadlineExceeded,
@@ -99,6 +110,7 @@ pub async fn choose(reads: &impl SnapshotReads, names: &[String], clock: &Clock,
             None => reads.renewed(until).await,
         }
     };
+    runtime::sleep(MILLISECOND).await;
     let passed = stream::iter(probes(reads.tables(), names)?).map(|probe: Probe| async move {
         loop {
             let read = reads.read(&probe.table, probe.key.clone(), ReadLevel::AsOf(at), until).await;
@@ -153,6 +165,10 @@ struct Reads {
 }
 
 impl SnapshotReads for Reads {
+    fn present(&self) -> Timestamp {
+        Timestamp::ZERO
+    }
+
     fn tables(&self) -> Vec<SnapshotTable> {
         self.core.topologies.current().as_ref().map(|map| map.snapshot_tables().collect()).unwrap_or_default()
     }
@@ -200,6 +216,10 @@ mod tests {
     }
 
     impl SnapshotReads for Script {
+        fn present(&self) -> Timestamp {
+            Timestamp::from_millis(3)
+        }
+
         /// A table of two shards, a view and the system table. The epoch of the shards grows with each renewal.
         fn tables(&self) -> Vec<SnapshotTable> {
             let table = |id: u32, name: &str, is_view| {
@@ -226,7 +246,7 @@ mod tests {
                 shard,
                 epoch: Epoch(epoch),
                 role: trivet_base::types::Role::Leader,
-                as_of: Timestamp(as_of),
+                as_of: Timestamp::from_millis(as_of),
                 age: None,
                 degraded: false,
             });
@@ -240,12 +260,21 @@ mod tests {
     }
 
     const NEWEST: ReadLevel = ReadLevel::Linearizable;
-    const AT_9: ReadLevel = ReadLevel::AsOf(Timestamp(9));
+    const END_OF_9: Timestamp = Timestamp(9 << 16 | 0xFFFF);
+    const AT_9: ReadLevel = ReadLevel::AsOf(END_OF_9);
+
+    #[tokio::test]
+    async fn a_snapshot_of_quiet_shards_is_the_present() {
+        let present = Timestamp::from_millis(4).previous();
+        let passed = || (ReadLevel::AsOf(present), Ok((1, 3)));
+        let script = Script::new([(NEWEST, Ok((1, 0))), (NEWEST, Ok((1, 1))), passed(), passed()]);
+        assert_eq!(script.choose(&[]).await, Ok(present));
+    }
 
     #[tokio::test]
     async fn a_snapshot_is_the_newest_version_of_all_shards_and_every_shard_passes_it() {
         let script = Script::new([(NEWEST, Ok((1, 5))), (NEWEST, Ok((1, 9))), (AT_9, Ok((1, 9))), (AT_9, Ok((1, 9)))]);
-        assert_eq!(script.choose(&[]).await, Ok(Timestamp(9)));
+        assert_eq!(script.choose(&[]).await, Ok(END_OF_9));
         assert!(script.answers.lock().is_empty());
     }
 
@@ -259,7 +288,7 @@ mod tests {
             (AT_9, Ok((2, 9))),
             (AT_9, Ok((2, 9))),
         ]);
-        assert_eq!(script.choose(&["t"]).await, Ok(Timestamp(9)));
+        assert_eq!(script.choose(&["t"]).await, Ok(END_OF_9));
         assert_eq!(*script.renewals.lock(), 1);
     }
 
@@ -273,7 +302,7 @@ mod tests {
             (AT_9, Ok((1, 9))),
             (AT_9, Ok((1, 9))),
         ]);
-        assert_eq!(script.choose(&["t"]).await, Ok(Timestamp(9)));
+        assert_eq!(script.choose(&["t"]).await, Ok(END_OF_9));
     }
 
     #[tokio::test]

@@ -92,6 +92,16 @@ impl Table {
         Table { fallback, ..self.clone() }
     }
 
+    /// Returns a handle whose reads are linearizable, whatever this one accepts.
+    pub(super) fn strict(&self) -> Table {
+        Table { session: None, level: ReadLevel::Linearizable, ..self.exactly() }
+    }
+
+    /// Whether the table is a view, according to the client's map of the cluster.
+    pub fn is_view(&self) -> bool {
+        self.core.is_view(&self.name)
+    }
+
     /// Whether replicas other than the leader may answer all reads of this handle.
     pub(super) fn any_replica(&self) -> bool {
         self.read_from != ReadFrom::Leader
@@ -129,6 +139,17 @@ impl Table {
             Ok(mut values) => values.pop().ok_or_else(|| bad_response("no value")),
             Err(error) => self.default_for(&key, level, &error).ok_or(error),
         }
+    }
+
+    /// Reads one key, whose value may be left out if it has the version `known`. So the answer must reach neither the
+    /// near cache nor another caller.
+    pub(super) async fn get_omitting(&self, key: Bytes, known: Timestamp) -> Result<Answer<Option<Versioned>>> {
+        let key = self.stored(key);
+        let read = Read { keys: vec![key.clone()], level: self.level_for(&key), any_replica: self.any_replica() };
+        let table = Table { origin: Origin { unless_version: Some(known), ..self.origin.clone() }, ..self.clone() };
+        let response = table.read_alone(&Request::Read(read), &key, self.core.clock.now() + self.timeout).await?;
+        let Response::Values(mut values) = response else { return Err(bad_response("not the value of the key")) };
+        values.pop().inspect(|value| self.note(&value.header)).ok_or_else(|| bad_response("no value"))
     }
 
     /// Reads many keys, which may lie in different shards. The answers come in the order of the keys, each with its own
@@ -377,7 +398,7 @@ impl Table {
         self.batch(Write { request: None, conditions, operations: vec![Operation { key, action }] }).await
     }
 
-    async fn single(&self, key: Bytes, action: Action) -> Result<Answer<Outcome>> {
+    pub(super) async fn single(&self, key: Bytes, action: Action) -> Result<Answer<Outcome>> {
         let operations = vec![Operation { key, action }];
         self.batch(Write { request: None, conditions: Vec::new(), operations }).await
     }
@@ -419,7 +440,7 @@ impl Table {
 }
 
 fn put_for(value: Bytes, ttl: Duration) -> Action {
-    Action::Put { value, ttl_ms: Some(u64::try_from(ttl.as_millis()).unwrap_or(u64::MAX)) }
+    Action::Put { value, ttl_ms: Some(super::edits::millis(ttl)) }
 }
 
 /// The error for a response that does not match the request, because of a bug in the server or in this program.

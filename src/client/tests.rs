@@ -32,6 +32,7 @@ pub(super) fn table(id: u32, name: &str, partitioning: Partitioning, shards: &[(
         read_replicas: 0,
         read_replica_zone: None,
         history_ms: 0,
+        default_ttl_ms: None,
         state: TableState::Ready,
         view: None,
     };
@@ -75,7 +76,7 @@ fn topology(revision: u64, nodes: &[&FakeNode], tables: Vec<TableDetails>) -> To
         leaders: None,
         version: String::new(),
     });
-    Topology { cluster: ClusterId(1), revision, nodes: nodes.collect(), tables }
+    Topology { cluster: ClusterId(1), revision, nodes: nodes.collect(), tables, level: Default::default() }
 }
 
 fn set_topology(nodes: &[&FakeNode], topology: &Topology) {
@@ -810,7 +811,7 @@ impl Digits {
         let count = keys.len() as u64;
         let rows = if scan.count_only { vec![] } else { keys.into_iter().map(row).collect() };
         let header = header(node, shard.id.0);
-        Act::Answer(Ok(Response::Page(Answer { header, body: Page { rows, count, cursor } })))
+        Act::Answer(Ok(Response::Page(Answer { header, body: Page { rows, count, cursor, view_keys: None } })))
     }
 
     async fn client(&self) -> Client {

@@ -40,7 +40,8 @@ const PAUSE_LONGEST: Duration = Duration::from_millis(500);
 /// Holds the newest cluster map. A background task refreshes it.
 pub(super) struct Topologies {
     seeds: Vec<String>,
-    clock: Clock,
+    /// The clock of all connections. It knows the newest version that the client has seen.
+    pub(super) clock: Clock,
     pool: Pool,
     current: ArcSwapOption<Map>,
     /// Number of fetches that have ended, successful or not.
@@ -68,6 +69,7 @@ impl Topologies {
             let text = format!("the endpoint '{}' has no port: name a node as host:port", seeds[0]);
             return Err(Error::invalid(text));
         }
+        let clock = clock.with_seen_versions();
         let topologies = Arc::new(Topologies {
             seeds: seeds.to_vec(),
             pool: Pool::new(clock.clone(), credentials),
@@ -158,7 +160,7 @@ impl Topologies {
             // client to a cluster that does not exist.
             return Err(Error::new(
                 Reason::NotReady,
-                "the node is not a member of a cluster yet: try again in a moment, or use another node",
+                "the node is not a member of a cluster yet; its log says which nodes it waits for",
             ));
         }
         let before = self.current.load_full();

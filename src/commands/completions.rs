@@ -24,7 +24,7 @@ pub struct Completions {
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet man /usr/share/man/man1")]
 pub struct Man {
-    /// Directory for the pages; it must exist
+    /// Directory for the pages; it is created if it is missing
     directory: PathBuf,
 }
 
@@ -38,7 +38,8 @@ pub fn print(args: &Completions, mut command: Command) -> Ended {
 
 /// Runs `man`.
 pub fn write_manual(args: &Man, command: Command) -> Ended {
-    clap_mangen::generate_to(command, &args.directory)
+    std::fs::create_dir_all(&args.directory)
+        .and_then(|()| clap_mangen::generate_to(command, &args.directory))
         .map_err(|error| Stop::error(format!("cannot write to {}: {error}", args.directory.display())))?;
     Ok(Exit::Ok)
 }

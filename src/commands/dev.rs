@@ -7,6 +7,7 @@ use futures::future::LocalBoxFuture;
 use rustix::process::{Pid, Signal, kill_process};
 use tokio::process::Command;
 use trivet::testing::Cluster;
+use trivet::types::Limits;
 use trivet_cli::TemporaryCluster;
 use trivet_cli::common::child::{Signals, code};
 use trivet_cli::common::exit::{Ended, Exit, Stop};
@@ -90,9 +91,9 @@ pub async fn run(args: Args, global: &Global) -> Ended {
 }
 
 /// Starts the cluster into which `backup verify --restore` restores.
-pub fn temporary_cluster() -> LocalBoxFuture<'static, Ended<TemporaryCluster>> {
-    Box::pin(async {
-        let cluster = Cluster::start().await.map_err(|error| Stop::error(error.to_string()))?;
+pub fn temporary_cluster(limits: Limits) -> LocalBoxFuture<'static, Ended<TemporaryCluster>> {
+    Box::pin(async move {
+        let cluster = Cluster::start_with_limits(limits).await.map_err(|error| Stop::error(error.to_string()))?;
         Ok(TemporaryCluster { endpoint: cluster.endpoint(), stop: cluster.stop().boxed_local() })
     })
 }

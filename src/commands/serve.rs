@@ -1,5 +1,6 @@
 //! `trivet serve`: runs a node.
 
+use trivet::replicas::DECOMMISSIONED;
 use trivet_cli::common::exit::{Ended, Exit, Stop};
 
 /// Runs a node until it receives a signal to stop.
@@ -13,7 +14,11 @@ pub fn run(flags: &trivet::server::Flags) -> Ended {
     }));
     trivet::server::serve(flags).map_err(|error| {
         let exit = if error.exit_code() == Exit::Usage as u8 { Exit::Usage } else { Exit::Error };
-        Stop { exit, message: error.to_string() }
+        match error {
+            // The operator has asked for this end, so an error code would only confuse.
+            trivet::server::Error::Node(end) if end.message == DECOMMISSIONED => Stop { exit, message: end.message },
+            error => Stop { exit, message: error.to_string() },
+        }
     })?;
     Ok(Exit::Ok)
 }

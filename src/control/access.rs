@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use serde_json::json;
-use trivet_base::access::{Grant, PolicyChange, Token, User};
+use trivet_base::access::{Grant, Policy, PolicyChange, Token, User};
 use trivet_base::catalog::change;
 use trivet_base::types::{Error, Reason, Result, Timestamp};
 use trivet_node::Node;
@@ -16,13 +16,21 @@ use trivet_wire::access::{
     AccessChange, AccessList, AnonymousCaller, CallersResponse, GrantInfo, IssuedToken, LoginRequest, NewToken,
     UserChange,
 };
+use trivet_wire::admin::AccessEntry;
 
 use crate::requests::ask_leader;
-use crate::revisions::{prepare_list, wait_until_known};
+use crate::revisions::{prepare_list, wait_for_newest, wait_until_known};
 use crate::writer::CatalogWriter;
 
 /// How long the token of a login lasts.
 pub const LOGIN_LASTS: Duration = Duration::from_secs(12 * 3_600);
+/// How every hash of a password begins: the algorithm and its costs. A hash with higher costs would let one login take
+/// all memory of a node.
+const PASSWORD_HASH_START: &str = "$argon2id$v=19$m=19456,t=2,p=1$";
+/// Maximum length of the hash of a password.
+const PASSWORD_HASH_BYTES_MAX: usize = 256;
+/// Length of the hash of a token: SHA-256 in hex.
+const TOKEN_HASH_BYTES: usize = 64;
 
 /// A request between nodes to change the policy.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
@@ -72,6 +80,34 @@ pub async fn change_access(node: &Node, caller: &Permit, change: AccessChange) -
     change_policy(node, change).await.map(|()| issued)
 }
 
+/// All roles, users and tokens, with their hashes. Reads the newest catalog, so that no revoked token is among them.
+pub async fn export_access(node: &Node) -> Result<Policy> {
+    wait_for_newest(node).await?;
+    Ok(node.directory().policy().clone())
+}
+
+/// Creates a user or token from an export.
+pub async fn import_access(node: &Node, entry: AccessEntry) -> Result<()> {
+    change_policy(node, creation_of(entry)?).await
+}
+
+fn creation_of(entry: AccessEntry) -> Result<PolicyChange> {
+    let (is_valid, change) = match entry {
+        AccessEntry::User(user) => {
+            let (name, user): (String, User) = user.into();
+            let hash = user.password_hash.as_deref().unwrap_or(PASSWORD_HASH_START);
+            let is_valid = hash.starts_with(PASSWORD_HASH_START) && hash.len() <= PASSWORD_HASH_BYTES_MAX;
+            (is_valid, PolicyChange::CreateUser(name, user))
+        }
+        AccessEntry::Token(token) => {
+            let (name, token): (String, Token) = token.into();
+            let is_valid = token.hash.len() == TOKEN_HASH_BYTES && token.hash.bytes().all(|c| c.is_ascii_hexdigit());
+            (is_valid, PolicyChange::CreateToken(name, token))
+        }
+    };
+    if is_valid { Ok(change) } else { Err(Error::invalid("Trivet has not made this hash: import an export unchanged")) }
+}
+
 /// Checks a password and issues a token.
 pub async fn login(node: &Node, caller: &Permit, request: LoginRequest) -> Result<IssuedToken> {
     let LoginRequest { user, password, new_password } = request;
@@ -83,7 +119,7 @@ pub async fn login(node: &Node, caller: &Permit, request: LoginRequest) -> Resul
     // An unknown name is not recorded, because it may be a password that was typed into the wrong field.
     let details = json!({ "user": known.as_ref().map(|_| &user) });
     let (passwords, stored) = (caller.keeper().passwords(), known.and_then(|user| user.password_hash));
-    let checked = passwords.verify(password, stored, caller.peer().address, node.clock().now()).await;
+    let checked = passwords.verify(&user, password, stored, caller.peer().address, node.clock().now()).await;
     let checked = checked.inspect_err(|error| caller.deny(error, details))?;
     let (name, new_password_hash) = (login_name(&user), passwords.hash(new_password).await?);
     caller.record("login", json!({ "user": user, "token": name, "new_password": new_password_hash.is_some() })).await?;
@@ -159,4 +195,23 @@ fn issue(node: &Node, name: &str, lasts_ms: Option<u64>) -> (IssuedToken, Token)
     let (NewSecret { text, hash }, created_ms) = (NewSecret::named(name), node.clock().wall_ms());
     let expires_ms = lasts_ms.map(|lasts_ms| created_ms.saturating_add(lasts_ms));
     (IssuedToken { token: text, expires_ms }, Token { hash, roles: Vec::new(), user: None, created_ms, expires_ms })
+}
+
+#[cfg(test)]
+mod tests {
+    use trivet_wire::proto::v1::{StoredToken, StoredUser};
+
+    use super::*;
+
+    #[test]
+    fn only_hashes_in_the_form_that_nodes_make_can_be_imported() {
+        let user = |hash: Option<String>| {
+            creation_of(AccessEntry::User(StoredUser { password_hash: hash, ..StoredUser::default() })).is_ok()
+        };
+        assert!(user(None) && user(Some(format!("{PASSWORD_HASH_START}c2FsdHNhbHQ$aGFzaA"))));
+        assert!(!user(Some("$argon2id$v=19$m=4194304,t=2,p=1$c2FsdHNhbHQ$aGFzaA".into())), "it would take 4 GiB");
+        assert!(!user(Some(format!("{PASSWORD_HASH_START}{}", "a".repeat(300)))));
+        let token = |hash| creation_of(AccessEntry::Token(StoredToken { hash, ..StoredToken::default() })).is_ok();
+        assert!(token("0f".repeat(32)) && !token("0f".repeat(31)) && !token("zz".repeat(32)));
+    }
 }

@@ -1,6 +1,6 @@
-//! Changes the name and the settings of a table, and empties a table.
+//! Changes the names and the settings of tables, and empties a table.
 
-use trivet_base::catalog::change::{self, Alteration, SHARDS_MAX};
+use trivet_base::catalog::change::{self, Alteration, Renaming, SHARDS_MAX};
 use trivet_base::types::{Error, Partitioning, Result, TableDescriptor, Timestamp};
 use trivet_node::Node;
 use trivet_node::peers::ask::Question;
@@ -10,7 +10,7 @@ use crate::copies;
 use crate::requests::ask_leader;
 use crate::revisions::wait_until_known;
 use crate::shards::details_of;
-use crate::tables::{CreateAsk, create_asked, describe_table};
+use crate::tables::{CreateAsk, check_default_ttl, create_asked, describe_table};
 use crate::writer::CatalogWriter;
 
 /// A request between nodes to change a table.
@@ -26,10 +26,36 @@ impl Question for AlterAsk {
     type Answer = (TableDescriptor, Timestamp);
 }
 
+/// A request between nodes to rename several tables at once.
+#[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
+pub struct RenameAsk(Vec<Renaming>);
+
+impl Question for RenameAsk {
+    const KIND: &'static str = "rename_tables";
+    type Answer = Timestamp;
+}
+
+/// Renames tables and views, all together or not at all.
+pub async fn rename_tables(node: &Node, tables: Vec<Renaming>) -> Result<()> {
+    let revision = ask_leader(node, &RenameAsk(tables)).await?;
+    wait_until_known(node, revision).await;
+    Ok(())
+}
+
+/// Renames tables and views on the leader of shard 0.
+pub async fn rename_here(writer: &CatalogWriter, RenameAsk(tables): RenameAsk) -> Result<Timestamp> {
+    if writer.write_if_due(|directory| change::rename_tables(directory, &tables)).await? {
+        tracing::info!(?tables, "renamed tables");
+    }
+    Ok(writer.revision())
+}
+
 /// Changes a table or view.
-pub async fn alter_table(node: &Node, request: TableChange) -> Result<TableDetails> {
+pub async fn alter_table(node: &Node, request: TableChange, default_ttl_ms: Option<u64>) -> Result<TableDetails> {
+    check_default_ttl(node, default_ttl_ms)?;
     let TableChange { table, new_name, replication, history_ms, read_replicas, read_replica_zone, dry_run } = request;
-    let change = Alteration { name: new_name, replication, history_ms, read_replicas, read_replica_zone };
+    let change =
+        Alteration { name: new_name, replication, history_ms, default_ttl_ms, read_replicas, read_replica_zone };
     let question = AlterAsk { table, change, dry_run };
     let (table, revision) = ask_leader(node, &question).await?;
     if !dry_run {

@@ -9,7 +9,7 @@ use trivet_node::replicas::{ExchangeEvent, MergeEvent, SplitEvent};
 use trivet_node::views::ChangeViewAsk;
 
 use crate::access::{self, AccessAsk};
-use crate::alter::{self, AlterAsk};
+use crate::alter::{self, AlterAsk, RenameAsk};
 use crate::balance::{BalanceAsk, Balancer};
 use crate::guests::{self, LeaveAsk};
 use crate::holds::{self, HoldAsk};
@@ -20,6 +20,7 @@ use crate::node_states::{self, BalancingAsk, DecommissionAsk, NodeStateAsk};
 use crate::rules::{self, RulesAsk};
 use crate::splits::{self, SplitAsk};
 use crate::tables::{self, CreateAsk, DropAsk};
+use crate::turns::InTurnAsk;
 use crate::writer::CatalogWriter;
 use crate::{carriers, members, views};
 
@@ -31,10 +32,27 @@ pub async fn answer(
     kind: &str,
     body: &[u8],
 ) -> Result<Bytes> {
+    if kind != InTurnAsk::KIND {
+        return answer_at_once(writer, balancer, started, kind, body).await;
+    }
+    writer.must_lead()?;
+    let InTurnAsk { turn, kind, body } = decode(body)?;
+    let answer = Box::pin(answer_at_once(writer, balancer, started, &kind, body.as_bytes()));
+    reply::<InTurnAsk>(writer.turns().take(writer.node(), turn, answer).await)
+}
+
+async fn answer_at_once(
+    writer: &CatalogWriter,
+    balancer: &Balancer,
+    started: Instant,
+    kind: &str,
+    body: &[u8],
+) -> Result<Bytes> {
     match kind {
         JoinAsk::KIND => reply::<JoinAsk>(members::admit(writer, decode(body)?).await),
         CreateAsk::KIND => lead(writer, body, |ask| tables::create_here(writer, started, ask)).await,
         AlterAsk::KIND => lead(writer, body, |ask| alter::alter_here(writer, ask)).await,
+        RenameAsk::KIND => lead(writer, body, |ask| alter::rename_here(writer, ask)).await,
         DropAsk::KIND => lead(writer, body, |ask| tables::drop_here(writer, ask)).await,
         UpgradeAsk::KIND => lead(writer, body, |ask| levels::upgrade_here(writer, ask)).await,
         RulesAsk::KIND => lead(writer, body, |ask| rules::change_rules_here(writer, ask)).await,

@@ -22,10 +22,13 @@ use trivet_node::replicas::TransferAsk;
 use trivet_node::{Node, NodeReport, ProcessorReport, ProcessorTime, ShardReport};
 use trivet_wire::admin::{BalanceReport, NodeShare};
 
-use crate::carriers::{any_is_abandoned, plan_carriers};
+use crate::carriers::{Planned, any_is_abandoned, plan_carriers};
 use crate::guests::{carrier_of, leave_carriers};
 use crate::moves::is_free_for;
-use crate::placement::balance::{self, Bounds, Inventory, NodeEntry, Plan, Processors, ReplicaEntry, ShardEntry, Step};
+use crate::node_states::put_spare_into_service;
+use crate::placement::balance::{
+    self, Bounds, Faults, Inventory, NodeEntry, Plan, Processors, ReplicaEntry, ShardEntry, Step,
+};
 use crate::placement::carriers::Planner;
 use crate::requests::{led_by, report_of};
 use crate::sizes::{SizeHistory, plan_sizes};
@@ -70,6 +73,11 @@ struct Rate {
     requests: u64,
     at: Instant,
     per_second: f64,
+    /// How much of the moving average has been measured, from 0 to 1. So the rate of a new shard is right from its first
+    /// measurement on.
+    measured: f64,
+    /// The end of the shard's range. It changes in splits and merges, which make older measurements useless.
+    end: Vec<u8>,
 }
 
 /// Processor use of a node: `used` in cores, `idle` as a fraction of the machine.
@@ -136,9 +144,18 @@ impl Balancer {
             return Ok(true);
         }
         let (picture, lost, reports) = self.picture(&directory, None).await;
-        let plan = balance::plan(&picture, &Bounds::default());
+        let faults = faults(node, &reports);
+        let plan = balance::plan_around(&faults, &picture, &Bounds::default());
+        let spreading = self.sizes.lock().spreading();
         if directory.balancing_is_paused() {
-            return Ok(!plan_carriers(writer, planner, self.started, &directory, &picture, &reports, &[]).await);
+            let planned = Planned { steps: &[], spreading: &spreading };
+            return Ok(!plan_carriers(writer, planner, self.started, &directory, &picture, &reports, planned).await);
+        }
+        if let Some(successor) = successor(node.id(), &directory, &reports, &faults) {
+            match writer.hand_over(successor).await {
+                Ok(()) => return Ok(false),
+                Err(error) => tracing::debug!(%error, "this node drains, but has to lead the catalog for now"),
+            }
         }
         let is_alive = |id| node.member().is_alive(id);
         if !lost.is_empty() {
@@ -150,7 +167,8 @@ impl Balancer {
             tracing::debug!(%error, "guests cannot leave their carriers now; the next round plans again");
         }
         join_all(plan.steps.iter().map(|step| take(writer, step, &picture))).await;
-        let gathers = plan_carriers(writer, planner, self.started, &directory, &picture, &reports, &plan.steps).await;
+        let planned = Planned { steps: &plan.steps, spreading: &spreading };
+        let gathers = plan_carriers(writer, planner, self.started, &directory, &picture, &reports, planned).await;
         let watched = plan_sizes(writer, &self.sizes, &directory, &picture).await?;
         Ok(plan.settled && !watched && !gathers)
     }
@@ -162,8 +180,8 @@ impl Balancer {
         if let Some((id, state)) = what_if {
             change::set_node_state(&directory, id, state)?;
         }
-        let (picture, ..) = self.picture(&directory, what_if).await;
-        let plan = balance::plan(&picture, &Bounds::default());
+        let (picture, _, reports) = self.picture(&directory, what_if).await;
+        let plan = balance::plan_around(&faults(node, &reports), &picture, &Bounds::default());
         let now = node.clock().now();
         let delay = node.options().replace_lost_after;
         let (memory, sizes) = (self.state.lock(), self.sizes.lock());
@@ -178,7 +196,7 @@ impl Balancer {
             // A draining node is empty only when the carriers that its shards have left are gone too.
             settled: plan.settled && !any_is_abandoned(&directory),
             moving: picture.shards.iter().filter(|shard| shard.is_busy()).map(|shard| shard.shard).collect(),
-            steps: plan.steps.iter().map(ToString::to_string).collect(),
+            steps: plan.steps.iter().map(|step| describe(step, &directory)).collect(),
             nodes: nodes.collect(),
             stuck: plan.stuck.into_iter().chain(sizes.notes().cloned()).collect(),
         })
@@ -243,7 +261,7 @@ impl Balancer {
             .map(|shard| {
                 let led = led_by(shard.id, &reports);
                 let table = directory.descriptor(shard.table);
-                let load = led.map_or(0.0, |(leader, report)| memory.rate(leader, report, now));
+                let load = led.map_or(0.0, |(leader, report)| memory.rate(shard, leader, report, now));
                 let waits_for_lost = shard.replicas.iter().any(|replica| lost.contains(&replica.node));
                 // The catalog may list a voter that the group has not accepted yet. If the voter's node is lost, the
                 // voter does not count towards the quorum.
@@ -284,6 +302,51 @@ impl Balancer {
     }
 }
 
+/// The nodes that would refuse or return what they are given.
+fn faults(node: &Node, reports: &BTreeMap<NodeId, NodeReport>) -> Faults {
+    let must_not_lead = |report: &&NodeReport| report.disk.is_some() || node.clocks().is_wrong_on(report.node);
+    Faults {
+        full: reports.values().filter(|report| report.disk_is_full()).map(|report| report.node).collect(),
+        not_leading: reports.values().filter(must_not_lead).map(|report| report.node).collect(),
+    }
+}
+
+/// The node that should lead the catalog instead of this one, if this one drains.
+fn successor(
+    own: NodeId,
+    directory: &Directory,
+    reports: &BTreeMap<NodeId, NodeReport>,
+    faults: &Faults,
+) -> Option<NodeId> {
+    let stays = |node: NodeId| directory.node(node).is_some_and(|row| row.standing != catalog::NodeState::Draining);
+    if stays(own) {
+        return None;
+    }
+    let voters = directory.shard(ShardId::SYSTEM)?.replicas.iter().filter(|one| one.role == ReplicaRole::Voter);
+    let mut nodes = voters.map(|voter| voter.node);
+    nodes.find(|node| stays(*node) && reports.contains_key(node) && !faults.not_leading.contains(node))
+}
+
+/// A step in the operator's terms.
+fn describe(step: &Step, directory: &Directory) -> String {
+    let row = directory.shard(step.shard());
+    let table = row.and_then(|row| directory.descriptor(row.table));
+    let node_of = |replica: ReplicaId| Some(row?.replicas.iter().find(|one| one.id == replica)?.node.0);
+    let described = table.and_then(|table| {
+        let shard = format!("shard {} of {}", step.shard().0, table.name);
+        Some(match *step {
+            Step::Move { replica, to, why, .. } => {
+                format!("move {shard} from node {} to node {}: {why}", node_of(replica)?, to.0)
+            }
+            Step::Add { to, voter: true, why, .. } => format!("copy {shard} to node {}: {why}", to.0),
+            Step::Add { to, why, .. } => format!("add a read replica of {shard} on node {}: {why}", to.0),
+            Step::Remove { replica, why, .. } => format!("remove {shard} from node {}: {why}", node_of(replica)?),
+            Step::Transfer { to, why, .. } => format!("let node {} lead {shard}: {why}", to.0),
+        })
+    });
+    described.unwrap_or_else(|| step.to_string())
+}
+
 /// Begins one step of a plan. If it cannot be done now, the next round plans again.
 async fn take(writer: &CatalogWriter, step: &Step, picture: &Inventory) {
     let node = writer.node();
@@ -292,6 +355,13 @@ async fn take(writer: &CatalogWriter, step: &Step, picture: &Inventory) {
         && let Err(error) = is_free_for(node, shard, to).await
     {
         tracing::debug!(%step, %error, "the target node cannot take the replica now; the next round plans again");
+        return;
+    }
+    // The state changes first, so that a spare never holds a replica without serving, even after a crash.
+    if let Step::Move { to, .. } = *step
+        && let Err(error) = put_spare_into_service(writer, to).await
+    {
+        tracing::debug!(%step, %error, "a spare cannot be put into service now; the next round plans again");
         return;
     }
     // A shard that has just left its carrier has new replicas on the same nodes.
@@ -343,7 +413,8 @@ impl BalancerState {
         let fresh = Busy { read: time, used: f64::NAN, idle: f64::NAN };
         let busy = self.processors.entry(report.node).or_insert(fresh);
         let since = |now: u64, before: u64| now.checked_sub(before).map(|ms| ms as f64 / 1_000.0);
-        let all = since(time.all_ms, busy.read.all_ms);
+        // The number of cores changes when the node's quota does.
+        let all = since(time.all_ms, busy.read.all_ms).filter(|_| time.cores == busy.read.cores);
         let passed = all.map(|all| all / f64::from(time.cores.max(1)));
         match (passed, since(time.used_ms, busy.read.used_ms), since(time.idle_ms, busy.read.idle_ms)) {
             (Some(passed), Some(used), Some(idle)) if passed >= RATE_AFTER => {
@@ -356,7 +427,7 @@ impl BalancerState {
                 *busy = Busy { read: time, used: smooth(busy.used, used / passed), idle: smooth(busy.idle, idle) };
             }
             (Some(_), Some(_), Some(_)) => {}
-            // The process was restarted, so its counters began at 0 again.
+            // The counters cannot be compared, for example because the process was restarted.
             _ => busy.read = time,
         }
         let thousandths = |number: f64| (number * 1_000.0) as u64;
@@ -368,18 +439,23 @@ impl BalancerState {
     }
 
     /// Requests per second to a shard's leader, smoothed. Stores the leader's counter for the next call.
-    fn rate(&mut self, leader: NodeId, report: &ShardReport, now: Instant) -> f64 {
-        let fresh = |per_second| Rate { leader, requests: report.requests, at: now, per_second };
-        let rate = self.rates.entry(report.shard).or_insert_with(|| fresh(0.0));
+    fn rate(&mut self, shard: &ShardDescriptor, leader: NodeId, report: &ShardReport, now: Instant) -> f64 {
+        let (requests, end) = (report.requests, &shard.end);
+        let fresh = || Rate { leader, requests, at: now, per_second: 0.0, measured: 0.0, end: end.clone() };
+        let rate = self.rates.entry(shard.id).or_insert_with(fresh);
         let passed = now.saturating_duration_since(rate.at).as_secs_f64();
-        if rate.leader != leader || report.requests < rate.requests {
+        if rate.end != *end {
+            *rate = Rate { per_second: rate.per_second, ..fresh() };
+        } else if rate.leader != leader || requests < rate.requests {
             // Another replica leads, with a counter of its own, or the leader restarted. The known rate of the shard
             // stays valid for now.
-            *rate = fresh(rate.per_second);
+            (rate.leader, rate.requests, rate.at) = (leader, requests, now);
         } else if passed >= RATE_AFTER {
-            let seen = (report.requests - rate.requests) as f64 / passed;
+            let seen = (requests - rate.requests) as f64 / passed;
             let kept = RATE_KEPT.powf(passed);
-            *rate = fresh(kept * rate.per_second + (1.0 - kept) * seen);
+            let (old, new) = (kept * rate.measured, 1.0 - kept);
+            rate.per_second = (old * rate.per_second + new * seen) / (old + new);
+            (rate.requests, rate.at, rate.measured) = (requests, now, old + new);
         }
         rate.per_second
     }

@@ -1,7 +1,7 @@
 //! Changes of carriers, on the leader of shard 0. `placement::carriers` decides which shards share a log, and this
 //! module writes its steps to the catalog.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use futures::future::join_all;
 use trivet_base::catalog::{Directory, change};
@@ -25,8 +25,17 @@ pub fn any_is_abandoned(directory: &Directory) -> bool {
     carriers.any(|carrier| directory.guests_of(carrier.id).next().is_none())
 }
 
-/// Plans and begins the next changes of carriers. `planned` are the steps of the balancer. While balancing is
-/// paused, this only removes unused carriers. Returns true if the next check should come soon.
+/// What the balancer is doing with shards.
+#[derive(Clone, Copy)]
+pub struct Planned<'a> {
+    /// The steps of this round.
+    pub steps: &'a [balance::Step],
+    /// The parts of busy shards that are being spread over the nodes. They count as hot.
+    pub spreading: &'a BTreeSet<ShardId>,
+}
+
+/// Plans and begins the next changes of carriers. While balancing is paused, this only removes unused carriers. Returns
+/// true if the next check should come soon.
 pub async fn plan_carriers(
     writer: &CatalogWriter,
     planner: &mut Planner,
@@ -34,7 +43,7 @@ pub async fn plan_carriers(
     directory: &Directory,
     picture: &Inventory,
     reports: &Reports,
-    planned: &[balance::Step],
+    planned: Planned<'_>,
 ) -> bool {
     let node = writer.node();
     if directory.level().level < Level::CARRIERS {
@@ -61,7 +70,7 @@ fn groups(
     directory: &Directory,
     picture: &Inventory,
     reports: &Reports,
-    planned: &[balance::Step],
+    planned: Planned<'_>,
 ) -> (Vec<Shard>, Vec<Carrier>) {
     let sizes = node.options().sizes;
     let folded = folded(picture);
@@ -75,11 +84,11 @@ fn groups(
     let group = |row: &ShardDescriptor| {
         let led = led_by(row.id, reports);
         let keeps_up = led.is_some_and(|(_, report)| report.is_settled(row) && report.needing_snapshots.is_empty());
-        let is_left_alone = planned.iter().all(|step| step.shard() != row.id);
+        let is_left_alone = planned.steps.iter().all(|step| step.shard() != row.id);
         let mut members: Members = row.replicas.iter().map(|one| (one.node, one.role == ReplicaRole::Voter)).collect();
         members.sort_unstable();
         let is_hot = match sizes.split_for_work {
-            true => work.get(&row.id).is_some_and(|work| work.is_too_much),
+            true => planned.spreading.contains(&row.id) || work.get(&row.id).is_some_and(|work| work.is_too_much),
             false => loads.get(&row.id).is_some_and(|&load| load > sizes.split_load),
         };
         let is_steady = keeps_up && is_left_alone && members.iter().all(|&(node, _)| serves(node));

@@ -1,17 +1,63 @@
 //! How many voters the shards of a table have, and how many are desired.
 //!
 //! A table that is created while there are fewer nodes than desired voters begins with one voter per node.
-//! `placement::balance` adds the others when nodes join. This module reports which voters are missing.
+//! `placement::balance` adds the others when nodes join. This module reports which voters are missing, and which
+//! can be replaced.
 
-use trivet_base::catalog::Directory;
 use trivet_base::catalog::change::{self, REPLICATION_DEFAULT};
-use trivet_base::types::{ReplicaRole, Result, ShardDescriptor, ShardId, TableDescriptor, TableId};
+use trivet_base::catalog::{Directory, NodeState};
+use trivet_base::types::{NodeId, ReplicaRole, Result, ShardDescriptor, ShardId, TableDescriptor, TableId};
 use trivet_wire::admin::{ShardDetails, TableDetails};
 
+use crate::recovery::is_given_up;
 use crate::writer::CatalogWriter;
 
 /// Maximum number of tables that a note names. The note only counts the others.
 const NAMED_MAX: usize = 3;
+
+/// The remedy if no node can take a replica.
+pub const ADD_A_NODE: &str = "add a node with `trivet serve --join`";
+
+/// Whether most of a shard's voters are on nodes that respond.
+pub fn has_majority(shard: &ShardDescriptor, responds: impl Fn(NodeId) -> bool) -> bool {
+    let voters = shard.replicas.iter().filter(|replica| replica.role == ReplicaRole::Voter);
+    2 * voters.filter(|voter| responds(voter.node)).count() > voters_of(shard) as usize
+}
+
+/// What can become of a node's replicas if it leaves. The catalog is not counted.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Prospects {
+    /// Replicas that another node can take now.
+    pub replaceable: usize,
+    /// Replicas whose shards have no majority.
+    pub without_majority: usize,
+    /// Replicas that no other node can take.
+    pub without_target: usize,
+    /// Those of the latter that a drain removes, because their tables were created with fewer voters.
+    pub dispensable: usize,
+}
+
+impl Prospects {
+    /// The prospects of the replicas on `node`.
+    pub fn of(directory: &Directory, node: NodeId, responds: impl Fn(NodeId) -> bool) -> Prospects {
+        let staying = directory.nodes().filter(|row| row.standing != NodeState::Draining && responds(row.id));
+        let targets: Vec<NodeId> = staying.map(|row| row.id).collect();
+        let mut prospects = Prospects::default();
+        for shard in directory.shards().filter(|shard| shard.id != ShardId::SYSTEM) {
+            let Some(replica) = shard.replica_on(node) else { continue };
+            if !has_majority(shard, &responds) {
+                prospects.without_majority += 1;
+            } else if targets.iter().any(|&target| shard.replica_on(target).is_none()) {
+                prospects.replaceable += 1;
+            } else {
+                let least = directory.descriptor(shard.table).map_or(0, |table| table.replication);
+                prospects.without_target += 1;
+                prospects.dispensable += usize::from(replica.role == ReplicaRole::Voter && voters_of(shard) > least);
+            }
+        }
+        prospects
+    }
+}
 
 /// Adds the desired number of voters to the rows of tables that older builds wrote without it.
 pub async fn note_desired(writer: &CatalogWriter) -> Result<()> {
@@ -56,7 +102,8 @@ pub fn note(directory: &Directory) -> Option<String> {
     if lacking.len() > NAMED_MAX {
         named.push(format!("{} other tables lack replicas", lacking.len() - NAMED_MAX));
     }
-    let serving = directory.nodes().filter(|node| node.standing.is_serving()).count();
+    let serving =
+        directory.nodes().filter(|node| node.standing.is_serving() && !is_given_up(directory, node.id)).count();
     let remedy = match needed.saturating_sub(serving) {
         0 => "they are being added".to_owned(),
         1 => "add a node".to_owned(),

@@ -8,26 +8,29 @@ use std::time::Duration;
 use trivet_base::catalog::TableEntry;
 use trivet_base::types::TableId;
 use trivet_node::Node;
-use trivet_node::views::SourceCensus;
+use trivet_node::views::{SourceCensus, on_view_thread};
 use trivet_projection::{Census, Definition};
 use trivet_wire::admin::{BadDocumentGroup, LackingField, ViewDocuments};
 
 /// Counts the documents in the sources of these views. Stops after about `time`, even if some documents are not
 /// examined yet.
 pub async fn documents_of(node: &Node, views: &[Arc<TableEntry>], time: Duration) -> HashMap<TableId, ViewDocuments> {
-    let found = node.views().censuses.of_views(views, time).await;
-    let reported = views.iter().filter_map(|view| {
-        let id = view.descriptor.id;
-        Some((id, documents_for_clients(view, found.get(&id)?)?))
+    let (found, views) = (node.views().censuses.of_views(views, time).await, views.to_vec());
+    let reported = on_view_thread(move || {
+        let of_view = |view: &Arc<TableEntry>| {
+            let id = view.descriptor.id;
+            Some((id, documents_for_clients(view, found.get(&id)?)?))
+        };
+        Ok(views.iter().filter_map(of_view).collect::<HashMap<_, _>>())
     });
-    reported.collect()
+    reported.await.unwrap_or_default()
 }
 
 /// Converts the document counts of a view for clients. `None` if this node cannot read the view's definition,
 /// because a newer release wrote it.
 fn documents_for_clients(entry: &TableEntry, found: &[SourceCensus]) -> Option<ViewDocuments> {
     let view = entry.descriptor.view.as_ref()?;
-    let definition = Definition::parse(&view.definition).ok()?;
+    let definition = Definition::parse_without_expressions(&view.definition).ok()?;
     let censuses: Vec<&Census> = found.iter().map(|source| &source.census).collect();
     let name = |source: usize| definition.sources.get(source).map(|source| source.table.clone()).unwrap_or_default();
     let mut reported = ViewDocuments { complete: true, ..ViewDocuments::default() };
@@ -36,13 +39,14 @@ fn documents_for_clients(entry: &TableEntry, found: &[SourceCensus]) -> Option<V
         reported.belonging += census.belonging;
         reported.complete &= complete;
         reported.unfit_until_rebuilt += census.outdated;
+        reported.changed_by_rebuild += census.changed;
         reported.unfit.extend(census.unfit.iter().map(|(why, (documents, key))| BadDocumentGroup {
             table: name(source),
             why: why.clone(),
             documents: *documents,
             key: key.clone().into(),
         }));
-        if census.documents > 0 && census.belonging == 0 && census.unfit.is_empty() {
+        if definition.sources.get(source).is_some_and(|declared| census.is_all_excluded_by(declared)) {
             reported.left_out.push(name(source));
         }
     }

@@ -60,6 +60,7 @@ mod status;
 mod tables;
 #[cfg(test)]
 mod tests;
+mod turns;
 mod views;
 mod writer;
 
@@ -68,17 +69,18 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
+use trivet_base::access::Policy;
 use trivet_base::catalog::NodeState;
 use trivet_base::runtime::{Instant, Task, spawn};
-use trivet_base::types::{NodeId, Problem, Result, RuleSet, ShardDescriptor, ShardId, TableId};
+use trivet_base::types::{Error, NodeId, Problem, Result, RuleSet, ShardDescriptor, ShardId, TableId};
 use trivet_node::Node;
 use trivet_node::peers::ask::Answers;
 use trivet_node::security::Permit;
 use trivet_wire::access::{AccessChange, AccessList, CallersResponse, IssuedToken, LoginRequest};
 use trivet_wire::admin::{
-    BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, RulesChange,
-    RulesReport, ShardDetails, SlowCalls, SplitPoint, SplitReport, TableChange, TableDetails, TableLoads, Topology,
-    ViewDetails, ViewVerification,
+    AccessEntry, BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, Renaming,
+    RulesChange, RulesReport, ShardDetails, SlowCalls, SplitPoint, SplitReport, TableChange, TableDetails, TableLoads,
+    Topology, ViewDetails, ViewVerification,
 };
 
 pub use access::LOGIN_LASTS;
@@ -127,6 +129,11 @@ impl Control {
         self.duties.lock().push(spawn(problems::run(self.node.clone())));
     }
 
+    /// Names the nodes that are down in the error of a call that ran out of time, if the catalog has no majority.
+    pub fn explain_timeout(&self, error: Error) -> Error {
+        self.node.member().explain_catalog_outage(error)
+    }
+
     /// Waits until the background tasks have ended. They end when the node begins to stop.
     pub fn stop(&self) -> BoxFuture<'_, ()> {
         Box::pin(async {
@@ -142,7 +149,12 @@ impl Control {
     ///
     /// Errors: `TABLE_EXISTS`, `NOT_ENOUGH_NODES`, `INVALID_REQUEST`.
     pub fn create_table(&self, request: NewTable) -> BoxFuture<'_, Result<TableDetails>> {
-        Box::pin(tables::create_table(&self.node, request))
+        self.create_table_with_ttl(request, None)
+    }
+
+    /// Like [`Control::create_table`], with a default time to live in milliseconds.
+    pub fn create_table_with_ttl(&self, request: NewTable, ttl_ms: Option<u64>) -> BoxFuture<'_, Result<TableDetails>> {
+        Box::pin(tables::create_table(&self.node, request, ttl_ms))
     }
 
     /// Drops a table and all its data. Returns the table's id, which is never used again.
@@ -168,7 +180,23 @@ impl Control {
     ///
     /// Errors: `UNKNOWN_TABLE`, `TABLE_EXISTS` if the new name is taken, `INVALID_REQUEST`.
     pub fn alter_table(&self, request: TableChange) -> BoxFuture<'_, Result<TableDetails>> {
-        Box::pin(alter::alter_table(&self.node, request))
+        self.alter_table_with_ttl(request, None)
+    }
+
+    /// Like [`Control::alter_table`], and changes the default time to live. `None` keeps it, and 0 removes it.
+    pub fn alter_table_with_ttl(
+        &self,
+        request: TableChange,
+        ttl_ms: Option<u64>,
+    ) -> BoxFuture<'_, Result<TableDetails>> {
+        Box::pin(alter::alter_table(&self.node, request, ttl_ms))
+    }
+
+    /// Renames tables and views, all together or not at all. Returns when the nodes that respond know the change.
+    ///
+    /// Errors: `UNKNOWN_TABLE`, `TABLE_EXISTS`, `TABLE_IN_USE`, `INVALID_REQUEST`.
+    pub fn rename_tables(&self, tables: Vec<Renaming>) -> BoxFuture<'_, Result<()>> {
+        Box::pin(alter::rename_tables(&self.node, tables))
     }
 
     /// Empties a table: an empty one with the same settings and shards takes its place in one write, and the former one
@@ -347,6 +375,16 @@ impl Control {
     /// Changes a role, a user, a token or a setting, and waits until all nodes that respond know the change.
     pub fn change_access<'a>(&'a self, caller: &'a Permit, change: AccessChange) -> BoxFuture<'a, Result<IssuedToken>> {
         Box::pin(access::change_access(&self.node, caller, change))
+    }
+
+    /// All roles, users and tokens, with the hashes of their secrets.
+    pub fn export_access(&self) -> BoxFuture<'_, Result<Policy>> {
+        Box::pin(access::export_access(&self.node))
+    }
+
+    /// Creates a user or token whose secret is hashed already.
+    pub fn import_access(&self, entry: AccessEntry) -> BoxFuture<'_, Result<()>> {
+        Box::pin(access::import_access(&self.node, entry))
     }
 
     /// Checks a password and issues a token.

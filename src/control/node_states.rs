@@ -1,12 +1,13 @@
 //! Node states that operators request (serving, spare, draining), decommissioning, and the switch for automatic
 //! balancing.
 
-use trivet_base::catalog::{NodeState, change};
+use trivet_base::catalog::{Directory, NodeState, change};
 use trivet_base::types::{Error, NodeId, Reason, Result, ShardId, Timestamp};
-use trivet_node::Node;
 use trivet_node::peers::ask::Question;
+use trivet_node::{Node, ReportAsk};
 
-use crate::requests::{ask_leader, report_of};
+use crate::copies::{ADD_A_NODE, Prospects};
+use crate::requests::{ask_leader, gather, report_of};
 use crate::revisions::wait_for_revision;
 use crate::writer::CatalogWriter;
 
@@ -59,6 +60,19 @@ pub async fn set_node_state_here(writer: &CatalogWriter, request: NodeStateAsk) 
     Ok(writer.revision())
 }
 
+/// Makes a spare an ordinary node, because it is about to get a replica. Does nothing to other nodes.
+pub async fn put_spare_into_service(writer: &CatalogWriter, id: NodeId) -> Result<()> {
+    let is_spare = |directory: &Directory| directory.node(id).is_some_and(|row| row.standing == NodeState::Spare);
+    let serve = |directory: &Directory| match is_spare(directory) {
+        true => change::set_node_state(directory, id, NodeState::Serving),
+        false => Ok(None),
+    };
+    if is_spare(&writer.node().directory()) && writer.write_if_due(serve).await? {
+        tracing::info!(node = %id, "a spare is needed, and serves from now on");
+    }
+    Ok(())
+}
+
 /// Removes a node that holds nothing but its replica of the catalog.
 pub async fn decommission(node: &Node, id: NodeId, dry_run: bool) -> Result<()> {
     if dry_run {
@@ -83,13 +97,42 @@ pub async fn decommission_here(writer: &CatalogWriter, DecommissionAsk(id): Deco
 /// Checks that a node can be removed from the cluster.
 async fn check_removal(node: &Node, id: NodeId) -> Result<()> {
     let is_alive = |other| node.member().is_alive(other);
-    if change::remove_node(&node.directory(), id, 0, is_alive)?.is_some() && still_holds(node, id).await {
+    let is_member = match change::remove_node(&node.directory(), id, 0, is_alive) {
+        Err(error) if error.reason == Reason::InvalidRequest => {
+            return Err(why_it_cannot_drain(node, id).await.map_or(error, Error::invalid));
+        }
+        removal => removal?.is_some(),
+    };
+    if is_member && still_holds(node, id).await {
         return Err(Error::new(
             Reason::Conflict,
             format!("{id} is still deleting replicas that have moved to other nodes; try again in a moment"),
         ));
     }
     Ok(())
+}
+
+/// Why a drain would not empty a node, and the remedy. `None` if it would.
+async fn why_it_cannot_drain(node: &Node, id: NodeId) -> Option<String> {
+    if crate::recovery::is_given_up(&node.directory(), id) {
+        return Some(format!(
+            "node {} was given up in a recovery, and is removed automatically once its replicas are replaced: \
+             {ADD_A_NODE}",
+            id.0
+        ));
+    }
+    let (_, silent) = gather(node, &ReportAsk).await;
+    let prospects = Prospects::of(&node.directory(), id, |other| !silent.contains(&other));
+    let state = format!("node {} {}", id.0, if silent.contains(&id) { "is down" } else { "is not empty" });
+    if prospects.without_majority > 0 {
+        Some(format!(
+            "{state}, and its shards have no majority: start the nodes that are down, or, if their data is lost for \
+             good, use `trivet debug recover`"
+        ))
+    } else {
+        (prospects.without_target > prospects.dispensable)
+            .then(|| format!("{state}, and no other node can take its replicas: {ADD_A_NODE}"))
+    }
 }
 
 /// Whether a node responds and still stores replicas of shards other than shard 0.

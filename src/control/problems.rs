@@ -63,7 +63,8 @@ pub fn problems_seen_here(node: &Node) -> Vec<Problem> {
 pub fn problems_in_catalog(node: &Node, directory: &Directory) -> Vec<Problem> {
     let mut problems = Vec::new();
     if directory.cluster().is_none() {
-        let sentence = "the cluster is not bootstrapped yet: start a majority of its initial members";
+        let step = node.reach().missing().unwrap_or_else(|| "start a majority of its initial members".to_owned());
+        let sentence = format!("the cluster is not bootstrapped yet: {step}");
         problems.push(Problem::new(ProblemCode::NotBootstrapped, sentence));
     }
     if let Bootstrap::Found { peers } = &node.options().bootstrap {
@@ -88,9 +89,7 @@ pub fn problems_in_catalog(node: &Node, directory: &Directory) -> Vec<Problem> {
 
 /// The problems that a node reports about itself.
 pub fn of_node(report: &NodeReport) -> impl Iterator<Item = Problem> {
-    // Released nodes describe their disk only by a sentence.
-    let full = report.disk.as_ref().is_some_and(|sentence| sentence.contains("full"));
-    let disk = if full { ProblemCode::DiskFull } else { ProblemCode::DiskStalled };
+    let disk = if report.disk_is_full() { ProblemCode::DiskFull } else { ProblemCode::DiskStalled };
     [(disk, &report.disk), (ProblemCode::ClockWrong, &report.clock)]
         .into_iter()
         .filter_map(|(code, sentence)| Some(Problem::of_node(code, report.node, sentence.as_ref()?)))
@@ -103,8 +102,16 @@ pub fn node_down(node: NodeId) -> Problem {
     Problem::new(ProblemCode::NodeDown, sentence).on(node)
 }
 
+/// The problem of a node that a recovery has given up.
+pub fn node_given_up(node: NodeId) -> Problem {
+    const REMEDY: &str = "Add new nodes with `trivet serve --join`. They get the missing copies, and the lost nodes \
+                          are then removed automatically.";
+    let sentence = format!("node {} was given up in a recovery, and its replicas are not replaced yet", node.0);
+    Problem { remedy: REMEDY.to_owned(), ..Problem::new(ProblemCode::NodeDown, sentence).on(node) }
+}
+
 /// The problem of a shard without a leader.
-pub fn no_leader(shard: ShardId) -> Problem {
+fn no_leader(shard: ShardId) -> Problem {
     Problem::new(
         ProblemCode::NoLeader,
         format!("shard {} has no leader: start the nodes that hold its replicas", shard.0),
@@ -118,14 +125,19 @@ pub fn failed(node: NodeId, replica: &ShardReport) -> Option<Problem> {
     Some(Problem::new(ProblemCode::ReplicaFailed, sentence).on(node))
 }
 
-/// A problem for each replica that does not have its desired role yet.
-pub fn joining(shard: &ShardDescriptor, leader: &ShardReport) -> impl Iterator<Item = Problem> {
+/// The nodes whose replicas of a shard do not have their desired roles yet.
+pub fn joining_nodes(shard: &ShardDescriptor, leader: &ShardReport) -> impl Iterator<Item = NodeId> {
     let lacking = shard.replicas.iter().filter(|wanted| match wanted.role {
         ReplicaRole::Voter => !leader.voters.contains(&wanted.id),
         ReplicaRole::Learner => !leader.learners.contains(&wanted.id),
     });
-    lacking.map(|wanted| {
-        let sentence = format!("shard {}: the replica on node {} is not a full member yet", shard.id.0, wanted.node.0);
-        Problem::new(ProblemCode::ReplicaJoining, sentence).on(wanted.node)
+    lacking.map(|wanted| wanted.node)
+}
+
+/// A problem for each replica that does not have its desired role yet.
+fn joining(shard: &ShardDescriptor, leader: &ShardReport) -> impl Iterator<Item = Problem> {
+    joining_nodes(shard, leader).map(|node| {
+        let sentence = format!("shard {}: the replica on node {} is not a full member yet", shard.id.0, node.0);
+        Problem::new(ProblemCode::ReplicaJoining, sentence).on(node)
     })
 }

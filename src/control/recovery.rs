@@ -86,6 +86,14 @@ async fn dismiss(writer: &CatalogWriter, directory: &Directory, row: &RecoveryRo
     Ok(())
 }
 
+/// Whether a recovery has given up a node. It can never return, but stays listed until other nodes have its replicas.
+pub fn is_given_up(directory: &Directory, node: NodeId) -> bool {
+    directory
+        .recovery()
+        .zip(directory.node(node))
+        .is_some_and(|(recovery, row)| recovery.has_lost(node, row.incarnation))
+}
+
 /// Notes about the last recovery for the cluster's status.
 pub fn notes(directory: &Directory, now_ms: u64) -> Vec<String> {
     let recent = |row: &&RecoveryRow| now_ms.saturating_sub(row.made_ms) < MENTIONED_MS;

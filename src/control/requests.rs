@@ -5,8 +5,10 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use trivet_base::types::{NodeId, Result, ShardId};
-use trivet_node::peers::ask::{ASK_TIMEOUT, Question};
+use trivet_node::peers::ask::{ASK_TIMEOUT, Question, decode, encode};
 use trivet_node::{Node, NodeReport, ReportAsk, ShardReport};
+
+use crate::turns;
 
 /// Timeout of a request for a change, on the node that received it from the client. It allows for elections.
 pub const VERB_TIMEOUT: Duration = Duration::from_secs(20);
@@ -16,8 +18,11 @@ const GATHER_TIMEOUT: Duration = Duration::from_millis(1_500);
 const SILENT_NODE_TIMEOUT: Duration = Duration::from_millis(300);
 
 /// Sends a request for a change to the leader of shard 0, which may be this node.
-pub fn ask_leader<Q: Question>(node: &Node, question: &Q) -> impl Future<Output = Result<Q::Answer>> {
-    node.member().ask_system_leader_for(question, VERB_TIMEOUT)
+pub async fn ask_leader<Q: Question>(node: &Node, question: &Q) -> Result<Q::Answer> {
+    match turns::send(node, Q::KIND, &encode(question), VERB_TIMEOUT).await? {
+        Some(answer) => decode(answer.as_bytes()),
+        None => node.member().ask_system_leader_for(question, VERB_TIMEOUT).await,
+    }
 }
 
 /// Sends a request to all nodes. Returns the responses, and the nodes that gave none.

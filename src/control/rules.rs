@@ -72,8 +72,7 @@ async fn forecast(node: &Node, mut rules: BTreeMap<String, Rule>) -> Result<Vec<
     let member = node.member();
     let trial = TrialAsk { number: random_u64(), rules };
     let nodes: Vec<_> = node.directory().nodes().map(|row| row.id).collect();
-    let nodes = nodes.into_iter().filter(|&id| id == node.id() || member.is_alive(id));
-    let asked = nodes.map(|id| member.peers().ask_for(id, &trial, TRIAL_TIME + TRIAL_ANSWER_MAX));
+    let asked = nodes.into_iter().map(|id| member.peers().ask_for(id, &trial, TRIAL_TIME + TRIAL_ANSWER_MAX));
     let (answers, failures): (Vec<_>, Vec<_>) = join_all(asked).await.into_iter().partition(Result::is_ok);
     let answers: Vec<Vec<RuleForecast>> = answers.into_iter().flatten().collect();
     if answers.is_empty()
@@ -93,18 +92,10 @@ fn changed(directory: &Directory, question: &RulesAsk, now_ms: u64) -> Result<Op
     let RulesAsk { put, switches, drop } = question;
     let mut rules: BTreeMap<String, Option<Rule>> = drop.iter().map(|name| (name.clone(), None)).collect();
     rules.extend(put.iter().map(|(name, rule)| (name.clone(), Some(rule.clone()))));
-    for RuleSwitch { name, on, share_per_mille, lasts } in switches {
-        let known = directory.rules().find(|(known, _)| known == name).map(|(_, rule)| rule.clone());
-        let mut rule = rules.remove(name).flatten().or(known).unwrap_or_default();
-        let end = lasts.map(|lasts| now_ms.saturating_add(u64::try_from(lasts.as_millis()).unwrap_or(u64::MAX)));
-        rule.share_per_mille = share_per_mille.unwrap_or(Rule::default().share_per_mille);
-        (rule.on, rule.off_until_ms, rule.until_ms) = match (*on, end) {
-            (true, end) => (true, None, end),
-            (false, None) => (false, None, None),
-            // Afterwards, the rule is as before.
-            (false, end) => (true, end, rule.until_ms),
-        };
-        rules.insert(name.clone(), Some(rule));
+    for switch in switches {
+        let known = directory.rules().find(|(known, _)| *known == switch.name).map(|(_, rule)| rule.clone());
+        let rule = rules.remove(&switch.name).flatten().or(known).unwrap_or_default();
+        rules.insert(switch.name.clone(), Some(switch.applied_to(rule, now_ms)));
     }
     change::set_rules(directory, &rules)
 }

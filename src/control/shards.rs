@@ -42,9 +42,8 @@ pub async fn leader_of(node: &Node, shard: &ShardDescriptor) -> Result<NodeId> {
     let leader = reports.iter().flatten().find_map(|report| {
         report.shards.iter().find(|reported| reported.shard == shard.id).and_then(|reported| reported.leader)
     });
-    leader.ok_or_else(|| {
-        Error::new(Reason::NoQuorum, format!("{} has no leader right now; try again in a moment", shard.id))
-    })
+    let asked: Vec<NodeId> = shard.replicas.iter().map(|replica| replica.node).collect();
+    leader.ok_or_else(|| node.member().explain_outage(node.member().no_leader(shard), shard, &asked))
 }
 
 /// Describes a shard, with the log positions that its leader reports.

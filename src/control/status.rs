@@ -1,18 +1,25 @@
 //! The cluster's status: the reports of all nodes, combined, and the problems found in them.
 
+mod notes;
+mod shards;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use trivet_base::runtime::timeout;
-use trivet_base::types::{NodeId, Problem, Severity, ShardDescriptor, ShardId, TableId};
+use trivet_base::types::{NodeId, Problem, ProblemCode, Severity, ShardId, TableId};
 use trivet_node::{Node, NodeReport, ReportAsk, ShardReport};
-use trivet_wire::admin::{BalanceReport, ClusterStatus, NodeDetails, ShardDetails, ShardLoad, TableDetails, Topology};
+use trivet_wire::admin::{ClusterStatus, NodeDetails, TableDetails, Topology};
 
 use crate::balance::balance;
 use crate::problems::{self, problems_in_catalog};
 use crate::requests::gather;
 use crate::tables::tables;
 use crate::{clocks, copies, holds, levels, recovery};
+use shards::ShardProblems;
+
+/// The reports of the nodes that respond.
+type Reports = BTreeMap<NodeId, NodeReport>;
 
 /// Timeout of the request for the balance, which the leader of shard 0 reports.
 const NOTES_TIMEOUT: Duration = Duration::from_secs(1);
@@ -25,6 +32,7 @@ pub fn topology(node: &Node) -> Topology {
         revision: directory.revision().0,
         nodes: nodes(node, |id| node.member().is_alive(id)),
         tables: tables(node, true),
+        level: directory.level().level,
     }
 }
 
@@ -52,18 +60,20 @@ pub async fn status(node: &Node) -> ClusterStatus {
     // Without a leader of the catalog there is no balance report. The problems are reported all the same.
     let ((reports, _), balance) = futures::join!(gather(node, &ReportAsk), timeout(NOTES_TIMEOUT, balance(node, None)));
     let balance = balance.and_then(Result::ok);
-    let reports: BTreeMap<NodeId, NodeReport> = reports.into_iter().map(|report| (report.node, report)).collect();
+    let reports: Reports = reports.into_iter().map(|report| (report.node, report)).collect();
     let mut findings = problems_in_catalog(node, &directory);
     for id in &ids {
         match reports.get(id) {
             Some(report) => findings.extend(problems::of_node(report)),
+            None if recovery::is_given_up(&directory, *id) => findings.push(problems::node_given_up(*id)),
             None => findings.push(problems::node_down(*id)),
         }
     }
     let mut tables = Vec::new();
     let mut system = None;
+    let mut of_shards = ShardProblems::default();
     for shard in directory.shards() {
-        let details = shard_status(shard, &reports, &mut findings);
+        let details = of_shards.describe(shard, &reports);
         if shard.id == ShardId::SYSTEM {
             system = Some(details);
             continue;
@@ -74,6 +84,16 @@ pub async fn status(node: &Node) -> ClusterStatus {
             None => tables.push(TableDetails { table: entry.descriptor.clone(), shards: vec![details] }),
         }
     }
+    // A node that a majority needs cannot be decommissioned, which the usual remedy suggests.
+    let can_return = |node: NodeId| !recovery::is_given_up(&directory, node);
+    let is_down =
+        |problem: &Problem| problem.code == ProblemCode::NodeDown.as_str() && problem.node.is_some_and(can_return);
+    if of_shards.lack_a_majority() {
+        for problem in findings.iter_mut().filter(|problem| is_down(problem)) {
+            problem.remedy = "Start the node or repair its network.".to_owned();
+        }
+    }
+    findings.extend(of_shards.into_problems(&directory));
     tables.retain(|table| table.table.id != TableId::SYSTEM);
     let tables = tables.into_iter().map(|table| copies::details(&table.table, table.shards)).collect();
     let mut nodes = nodes(node, |id| reports.contains_key(&id));
@@ -88,9 +108,10 @@ pub async fn status(node: &Node) -> ClusterStatus {
         };
         (details.replicas, details.leaders) = (count(false), count(true));
     }
-    let mut notes = balance.as_ref().map(|report| notes(report, &reports)).unwrap_or_default();
+    let mut notes = balance.as_ref().map(|report| notes::of_balance(&directory, report, &reports)).unwrap_or_default();
     let now_ms = node.clock().wall_ms();
     notes.extend(copies::note(&directory));
+    notes.extend(notes::of_views(&directory));
     notes.extend(recovery::notes(&directory, now_ms));
     notes.extend(levels::note(&directory));
     notes.extend(holds::notes(&directory, now_ms));
@@ -114,81 +135,7 @@ pub async fn status(node: &Node) -> ClusterStatus {
     }
 }
 
-/// The operations in progress in the cluster, one sentence each.
-fn notes(balance: &BalanceReport, reports: &BTreeMap<NodeId, NodeReport>) -> Vec<String> {
-    let mut notes = Vec::new();
-    let seconds = |duration: Option<Duration>| duration.unwrap_or_default().as_secs();
-    for share in &balance.nodes {
-        let node = share.node.0;
-        // Use the number of replicas that the node reports. The node may still be deleting some that the catalog no
-        // longer lists.
-        let held = reports.get(&share.node).map_or(0, |report| report.shards.len().saturating_sub(1));
-        if share.lost && share.replicas == 0 {
-            notes.push(format!(
-                "node {node} is lost, and all its replicas were replaced on other nodes: if it will not come back, \
-                 `trivet node decommission {node}`"
-            ));
-        } else if share.lost {
-            notes.push(format!(
-                "node {node} is lost: its {} replicas are being replaced on other nodes",
-                share.replicas
-            ));
-        } else if share.silent.is_some() && share.replicas > 0 {
-            notes.push(format!(
-                "node {node} has been silent for {} s; if it stays silent, its {} replicas will be replaced on \
-                 other nodes in {} s",
-                seconds(share.silent),
-                share.replicas,
-                seconds(share.replaced_in)
-            ));
-        } else if share.standing == "draining" && share.replicas as usize + held == 0 {
-            notes.push(format!("node {node} has drained and can be stopped, or decommissioned"));
-        } else if share.standing == "draining" {
-            notes.push(format!("node {node} drains: {} replicas are still to move", held.max(share.replicas as usize)));
-        } else if share.standing == "spare" && share.replicas == 0 {
-            notes.push(format!("node {node} is a spare without replicas"));
-        }
-    }
-    if !balance.moving.is_empty() {
-        notes.push(format!("the members of {} shards are changing", balance.moving.len()));
-    }
-    if balance.paused {
-        notes.push("balancing is paused; `trivet cluster resume` resumes it".to_owned());
-    }
-    notes.extend(balance.stuck.iter().cloned());
-    notes
-}
-
-/// Describes a shard as its leader reports it, and adds a problem to `findings` for each difference from the desired
-/// state.
-fn shard_status(
-    shard: &ShardDescriptor,
-    reports: &BTreeMap<NodeId, NodeReport>,
-    findings: &mut Vec<Problem>,
-) -> ShardDetails {
-    let mut details = ShardDetails::of(shard);
-    let of_shard = |report: &NodeReport| report.shards.iter().find(|reported| reported.shard == shard.id).cloned();
-    // If several replicas claim to lead, the newest term wins: an older leader may not know yet that it was replaced.
-    let leader = (reports.values())
-        .filter_map(|report| Some((report.node, of_shard(report)?)))
-        .filter(|(_, reported)| reported.part == "leader")
-        .max_by_key(|(_, reported)| reported.term);
-    for report in reports.values() {
-        findings.extend(of_shard(report).and_then(|reported| problems::failed(report.node, &reported)));
-    }
-    let Some((node, reported)) = leader else {
-        findings.push(problems::no_leader(shard.id));
-        return details;
-    };
-    details.leader = Some(node);
-    details.term = Some(reported.term);
-    details.last_log = Some(reported.last_log);
-    details.applied = Some(reported.applied);
-    details.settled = Some(reported.is_settled(shard));
-    let replicas = reports.values().filter_map(of_shard);
-    let (requests, written) =
-        replicas.fold((0, 0), |(requests, written), one| (requests + one.requests, written + one.written));
-    details.load = Some(ShardLoad { bytes: reported.bytes, requests, written });
-    findings.extend(problems::joining(shard, &reported));
-    details
+/// A number with its noun: `1 shard`, `2 shards`.
+fn count(number: usize, noun: &str) -> String {
+    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }

@@ -18,7 +18,9 @@ use trivet_wire::admin::{HISTORY_MS_DEFAULT, NewTable, ShardDetails, TableDetail
 
 use crate::arrivals::arrivals;
 use crate::copies;
+use crate::copies::ADD_A_NODE;
 use crate::placement::{self, Candidate};
+use crate::recovery::is_given_up;
 use crate::requests::{VERB_TIMEOUT, ask_leader, report_within};
 use crate::revisions::{wait_for_newest, wait_until_known};
 use crate::shards::details_of;
@@ -45,6 +47,8 @@ pub struct CreateAsk {
     #[serde(default)]
     read_replica_zone: Option<String>,
     history_ms: Option<u64>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    default_ttl_ms: Option<u64>,
     dry_run: bool,
     /// For a view: its definition in canonical form.
     #[serde(default)]
@@ -76,6 +80,7 @@ impl CreateAsk {
             read_replicas: request.read_replicas,
             read_replica_zone: request.read_replica_zone,
             history_ms: Some(request.history_ms),
+            default_ttl_ms: None,
             dry_run: request.dry_run,
             definition: None,
             sources: Vec::new(),
@@ -166,8 +171,18 @@ impl Question for DropAsk {
 }
 
 /// Creates a table.
-pub async fn create_table(node: &Node, request: NewTable) -> Result<TableDetails> {
-    create_asked(node, CreateAsk::of(request)).await
+pub async fn create_table(node: &Node, request: NewTable, default_ttl_ms: Option<u64>) -> Result<TableDetails> {
+    check_default_ttl(node, default_ttl_ms)?;
+    create_asked(node, CreateAsk { default_ttl_ms, ..CreateAsk::of(request) }).await
+}
+
+/// Checks the feature level before a request goes to the leader of shard 0, which may run a build that ignores a default
+/// time to live.
+pub fn check_default_ttl(node: &Node, default_ttl_ms: Option<u64>) -> Result<()> {
+    match default_ttl_ms {
+        None | Some(0) => Ok(()),
+        Some(_) => change::require_default_ttl(&node.directory()),
+    }
 }
 
 /// Has the leader of shard 0 create a table or view, and waits until its shards have leaders.
@@ -190,6 +205,7 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, request: Crea
     let is_alive = |id: NodeId| node.member().is_alive(id) || here.contains(&id);
     let build = |directory: &Directory| -> Result<Creation> {
         let serving = directory.nodes().filter(|row| row.standing.is_serving()).map(|row| row.id);
+        let serving = serving.filter(|&node| !is_given_up(directory, node));
         let (living, silent): (Vec<NodeId>, Vec<NodeId>) = serving.partition(|&node| is_alive(node));
         let draining = directory.nodes().filter(|row| row.standing == NodeState::Draining).map(|row| row.id);
         let draining: Vec<NodeId> = draining.filter(|&node| is_alive(node)).collect();
@@ -213,6 +229,7 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, request: Crea
             read_replicas: request.read_replicas,
             read_replica_zone: request.read_replica_zone.clone(),
             history_ms: history_ms.unwrap_or(HISTORY_MS_DEFAULT),
+            default_ttl_ms: request.default_ttl_ms.or(former.and_then(|former| former.default_ttl_ms)),
             view: request.view(directory, former.map(|former| former.id))?,
             empties: request.empties,
         };
@@ -224,7 +241,7 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, request: Crea
     }
     let created = writer
         .change(|directory| {
-            let Creation { table, shards, write } = build(directory)?;
+            let Creation { table, shards, write } = build(directory)?.dated(node.member().clock().stamp());
             Ok(Some(((table, shards), write)))
         })
         .await?;
@@ -337,7 +354,7 @@ impl Hosts {
         if silent.len() > (replication.saturating_sub(1) / 2) as usize {
             let text = format!(
                 "each shard needs {wanted} nodes, and only {} can be reached now: start those that do not \
-                 answer ({absent}), or request fewer replicas",
+                 answer ({absent}), or {ADD_A_NODE}",
                 living.len()
             );
             return Err(Error::new(Reason::NotEnoughNodes, text));

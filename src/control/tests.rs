@@ -5,6 +5,7 @@
 //! node a new runtime, so that the node can end as suddenly as a process. Its [`Disk`] can stop accepting writes.
 #![allow(clippy::disallowed_methods, reason = "each node gets a runtime that can be torn down under it")]
 
+mod busy;
 mod carriers;
 mod changes;
 mod copies;
@@ -12,6 +13,8 @@ mod elastic;
 mod merges;
 mod reads;
 mod recovery;
+mod status;
+mod turns;
 mod views;
 
 use std::collections::BTreeMap;
@@ -24,7 +27,7 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use parking_lot::RwLock;
 use tokio::runtime::{Builder, Runtime};
-use trivet_base::catalog::{Directory, change};
+use trivet_base::catalog::{Directory, NodeState, change};
 use trivet_base::runtime::{Clock, spawn};
 use trivet_base::types::{
     Action, Level, Limits, NodeId, Operation, Partitioning, Rank, Read, ReadLevel, Reason, ReplicaId, Request,
@@ -34,7 +37,7 @@ use trivet_node::membership::Bootstrap;
 use trivet_node::peers::ask::{self, Answers, JoinAnswer, JoinAsk, Question};
 use trivet_node::router::Context;
 use trivet_node::views::ScrubOptions;
-use trivet_node::{Node, NodeOptions, testing};
+use trivet_node::{Node, NodeOptions, Processors, testing};
 use trivet_raft::{LogBounds, Timers};
 use trivet_storage::{
     self as storage, Batch, Cursor, Engine, Family, Horizons, LogWriter, Lookup, Memory, Ranges, Reader, TableWriter,
@@ -179,6 +182,10 @@ struct House {
     outdated: Option<u64>,
     /// The setting `Sizes::gather_after` of the nodes that start.
     gather_after: Option<Duration>,
+    /// The processors of the nodes that report their use. These nodes react to load at once.
+    processors: BTreeMap<u64, Processors>,
+    /// The node that joins as a spare.
+    spare: Option<u64>,
 }
 
 /// The initial members.
@@ -190,6 +197,8 @@ impl House {
             machines: FOUNDERS.map(|id| (NodeId(id), Machine::new())).collect(),
             outdated: None,
             gather_after: None,
+            processors: BTreeMap::new(),
+            spare: None,
         }
     }
 
@@ -227,6 +236,9 @@ impl House {
         let memory = machine.memory.clone();
         let disk = Arc::new(Disk { memory, left: RwLock::new(writes.into()) });
         let runtime = Builder::new_multi_thread().worker_threads(1).enable_all().build().expect("a runtime");
+        let processors = self.processors.get(&id).copied();
+        let split_observations = if processors.is_some() { 1 } else { Sizes::default().split_observations };
+        let join_as = if self.spare == Some(id) { NodeState::Spare } else { NodeState::Serving };
         let options = NodeOptions {
             id: NodeId(id),
             address: machine.address.to_string(),
@@ -241,10 +253,10 @@ impl House {
             log: LogBounds::default(),
             limits: Limits::default(),
             replace_lost_after: REPLACE_LOST_AFTER,
-            sizes: Sizes { gather_after: self.gather_after, ..Sizes::default() },
+            sizes: Sizes { gather_after: self.gather_after, split_observations, ..Sizes::default() },
             scrub: ScrubOptions::default(),
             security: None,
-            processors: None,
+            processors,
             version: if self.outdated == Some(id) { "0.1.0" } else { "test" }.to_owned(),
             clock: Clock::system(),
         };
@@ -253,7 +265,7 @@ impl House {
         let address = machine.address;
         let started = runtime.block_on(async {
             let listener = tokio::net::TcpListener::bind(address).await.expect("the port is free again");
-            let node = Node::start(options, engine, writer).await.ok()?;
+            let node = Node::start_as(join_as, options, engine, writer).await.ok()?;
             let control = Control::start(node.clone());
             spawn(testing::serve(listener, node.clone()));
             Some((node, control))
@@ -328,7 +340,7 @@ impl House {
             self.restart_if_failed(victim);
             let revision = self.node(3).directory().revision();
             let status = self.ask(3, async |control| control.status().await);
-            if status.healthy && status.nodes.len() == self.machines.len() {
+            if status.is_complete() && status.nodes.len() == self.machines.len() {
                 // Node 3's catalog cache may have been older than that of other nodes. Only a report from the newest
                 // revision counts.
                 let newest = self.ask(3, async |control| control.node.member().newest_revision().await);
@@ -678,6 +690,7 @@ fn a_new_shard_starts_even_if_the_replica_that_should_bootstrap_it_is_lost() {
         read_replicas: 0,
         read_replica_zone: None,
         history_ms: 0,
+        default_ttl_ms: None,
         view: None,
         empties: false,
     };
@@ -743,6 +756,8 @@ fn a_node_low_on_disk_space_leads_no_shard_and_writes_fail_when_all_nodes_are_lo
     until(&house, "node 1 yields", &|house| leads(house, 1) == 0 && leads(house, 2) + leads(house, 3) == 4);
     assert_eq!(house.node(1).fitness().space().check().expect_err("too little").reason, Reason::DiskFull);
     house.write_and_read("k").expect("the others serve");
+    let steps = house.ask(3, async |control| control.balance(None).await).expect("a report").steps;
+    assert!(steps.iter().all(|step| !step.contains("node 1")), "{steps:?}");
 
     for id in [2, 3] {
         set_free(&house, id, 100);

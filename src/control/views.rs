@@ -15,12 +15,10 @@ use bytes::Bytes;
 use trivet_base::catalog::TableEntry;
 use trivet_base::catalog::change;
 use trivet_base::keyspace::Watermark;
-use trivet_base::types::{
-    Error, NodeId, Reason, Result, ShardDescriptor, ShardId, TableId, Timestamp, ViewDescriptor, check_table_name,
-};
+use trivet_base::types::{Error, NodeId, Reason, Result, ShardDescriptor, ShardId, TableId, Timestamp, ViewDescriptor};
 use trivet_node::Node;
 use trivet_node::views::{
-    BadDocument, ChangeViewAsk, Difference, VERIFY_TIMEOUT, VerifyAsk, ViewCheck, WatermarksAnswer,
+    BadDocument, ChangeViewAsk, Difference, VERIFY_TIMEOUT, VerifyAsk, ViewCheck, WatermarksAnswer, on_view_thread,
 };
 use trivet_projection::Definition;
 use trivet_wire::admin::{
@@ -53,15 +51,21 @@ const BACKGROUND_REPAIR: VerifyOptions = VerifyOptions { repair: true, gently: t
 
 /// Creates a view.
 pub async fn create_view(node: &Node, request: NewView) -> Result<ViewDetails> {
-    let definition = Definition::parse(&request.definition)?;
-    check_table_name(&definition.name)?;
+    let definition = Definition::parse_without_expressions(&request.definition)?;
     let directory = node.directory();
+    definition.check_level(directory.level().level)?;
     let view = directory.table_by_name(&definition.name).and_then(|entry| entry.descriptor.view.as_ref());
-    // An existing view can always be rebuilt, even if not all nodes know the functions that it calls.
+    // An existing view can be rebuilt even if not all nodes know the functions that it calls.
     let is_known = request.replace && view.is_some_and(|view| view.definition == definition.to_json());
-    if !is_known {
-        definition.check_functions(directory.edition())?;
-    }
+    let edition = directory.edition();
+    let checked = on_view_thread(move || {
+        if !is_known {
+            definition.check_functions(edition)?;
+        }
+        definition.check_literals(edition).map(|()| definition)
+    });
+    let definition = checked.await?;
+    let name = definition.name.clone();
     let table = NewTable {
         replication: request.replication,
         dry_run: request.dry_run,
@@ -69,7 +73,13 @@ pub async fn create_view(node: &Node, request: NewView) -> Result<ViewDetails> {
     };
     let sources = definition.source_tables().into_iter().map(str::to_owned).collect();
     let question = CreateAsk::of(table).deriving(definition.to_json(), sources, request.history_ms, request.replace);
-    let table = create_asked(node, question).await?;
+    let table = create_asked(node, question).await.map_err(|error| {
+        let is_view = node.directory().table_by_name(&name).is_some_and(|entry| entry.descriptor.view.is_some());
+        if error.reason != Reason::TableExists || request.replace || !is_view {
+            return error;
+        }
+        Error::new(Reason::TableExists, format!("the view {name} exists; `trivet view create --replace` changes it"))
+    })?;
     Ok(view_details(node, table, ViewState::Building))
 }
 
@@ -208,7 +218,7 @@ async fn verify_shard(
     let mut left: Vec<NodeId> = shard.replicas.iter().map(|replica| replica.node).collect();
     let known = node.member().current_replica(shard).and_then(|replica| replica.leader());
     let mut next = known.map(|(_, node)| node).or_else(|| left.pop());
-    let mut last = Error::new(Reason::NoQuorum, format!("{} has no leader right now; try again in a moment", shard.id));
+    let mut last = node.member().no_leader(shard);
     while let Some(id) = next {
         left.retain(|&other| other != id);
         match node.member().peers().ask_for(id, &question, VERIFY_TIMEOUT).await {

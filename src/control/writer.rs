@@ -7,8 +7,11 @@ use futures::future::BoxFuture;
 use trivet_base::catalog::Directory;
 use trivet_base::keyspace::Layout;
 use trivet_base::runtime::{Instant, timeout_at};
-use trivet_base::types::{Error, Outcome, Reason, Result, Timestamp, Write};
+use trivet_base::types::{Error, NodeId, Outcome, Reason, Result, ShardId, Timestamp, Write};
 use trivet_node::Node;
+use trivet_node::replicas::TransferAsk;
+
+use crate::turns::Turns;
 
 /// Maximum number of attempts to write a change that loses the race to other writers.
 const CHANGE_TRIES: usize = 8;
@@ -24,17 +27,23 @@ pub struct CatalogWriter {
     /// Held while this node changes the catalog, one change at a time. A race with another leader is still possible,
     /// and safe.
     changing: tokio::sync::Mutex<()>,
+    turns: Turns,
 }
 
 impl CatalogWriter {
     /// The writer of a node.
     pub fn new(node: Arc<Node>) -> CatalogWriter {
-        CatalogWriter { node, changing: tokio::sync::Mutex::new(()) }
+        CatalogWriter { node, changing: tokio::sync::Mutex::new(()), turns: Turns::default() }
     }
 
     /// The node on which the writer runs.
     pub fn node(&self) -> &Node {
         &self.node
+    }
+
+    /// The turns in which this node carries out requests for changes.
+    pub fn turns(&self) -> &Turns {
+        &self.turns
     }
 
     /// The revision of this node's catalog cache. After a successful change, it contains that change.
@@ -49,6 +58,12 @@ impl CatalogWriter {
         }
         Err(Error::new(Reason::NotLeader, "this node does not lead the system table")
             .with_leader(self.node.member().system_leader()))
+    }
+
+    /// Transfers the leadership of shard 0 to another node, between two changes.
+    pub async fn hand_over(&self, to: NodeId) -> Result<()> {
+        let _one_at_a_time = self.changing.lock().await;
+        self.node.handover().transfer(TransferAsk { shard: ShardId::SYSTEM, to }).await
     }
 
     /// Returns a catalog cache that contains every write acknowledged before the call. Works only on the leader of

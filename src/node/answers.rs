@@ -16,12 +16,13 @@ use crate::peers::ask::{
     ASK_TIMEOUT, Answers, IdentityAnswer, Introduction, JoinAnswer, JoinAsk, Question, ShardAsk, decode, encode, reply,
 };
 use crate::replicas::{
-    AllSealedAsk, FreeSpaceAsk, MemberAsk, NeededAsk, ReleaseAsk, SealAsk, SealedAsk, StoppingAsk, StoredAsk,
-    TransferAsk,
+    AllSealedAsk, FreeSpaceAsk, MemberAsk, NeededAsk, ReleaseAsk, RemovableAsk, SealAsk, SealedAsk, StoppingAsk,
+    StoredAsk, TransferAsk,
 };
 use crate::router::{NewestAsk, NewestOfOneAsk, answer_one, answer_several};
-use crate::rules::{DemandAsk, TrialAsk};
+use crate::rules::{CountAsk, DemandAsk, TrialAsk};
 use crate::security::CallersAsk;
+use crate::transactions::HostsKeyAsk;
 use crate::views::{CensusAsk, StopsAsk, VIEW_COMMAND, VerifyAsk, WatermarksAsk};
 
 /// Tells the leader of a shard to mark a log position, so that every replica can compute its checksum at this position.
@@ -147,6 +148,7 @@ impl Answers for Node {
                 StoppingAsk::KIND => reply::<StoppingAsk>(Ok(self.handover().note_leaving(decode(&body)?))),
                 FreeSpaceAsk::KIND => reply::<FreeSpaceAsk>(Ok(self.fitness().space().answer(decode(&body)?))),
                 DemandAsk::KIND => reply::<DemandAsk>(Ok(self.rules().answer_demand(&decode(&body)?))),
+                CountAsk::KIND => reply::<CountAsk>(Ok(self.rules().answer_count(decode(&body)?))),
                 TrialAsk::KIND => reply::<TrialAsk>(self.rules().observe(&decode(&body)?).await),
                 VIEW_COMMAND => Ok(encode(&views.shards.apply(body, deadline).await?)),
                 WatermarksAsk::KIND => {
@@ -157,6 +159,8 @@ impl Answers for Node {
                 VerifyAsk::KIND => reply::<VerifyAsk>(views.comparison.verify(decode(&body)?).await),
                 NewestAsk::KIND => reply::<NewestAsk>(Ok(answer_several(member, decode(&body)?, deadline).await)),
                 NewestOfOneAsk::KIND => reply::<NewestOfOneAsk>(answer_one(member, decode(&body)?, deadline).await),
+                HostsKeyAsk::KIND => reply::<HostsKeyAsk>(self.router().transactions().hosts_key(decode(&body)?)),
+                RemovableAsk::KIND => reply::<RemovableAsk>(host.removable(decode(&body)?)),
                 JoinAsk::KIND if member.identity().is_none() => {
                     reply::<JoinAsk>(Ok(JoinAnswer::Empty { node: self.id() }))
                 }

@@ -5,6 +5,8 @@
 //! the lowest id waits until a majority of the list, itself included, responds and has empty data directories. Then it
 //! bootstraps the cluster: it generates the cluster's id and starts shard 0 with itself as the only voter. All others
 //! join it. So an initial member whose disk was wiped never bootstraps a second cluster while the first one is running.
+//! No other node may take the place of the lowest one: nodes that cannot reach each other could then both count the
+//! same third node towards their majorities. A node that waits says in its log and in `/readyz` what it waits for.
 //!
 //! *Joining.* The new node sends a join request to any member. `control`, on the leader of shard 0, writes the node's
 //! row and gives the node a replica of shard 0. The response contains the cluster's id and the description of shard 0.
@@ -20,19 +22,26 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use trivet_base::catalog::{NodeRow, NodeState};
 use trivet_base::keyspace::Layout;
 use trivet_base::runtime::{random_u64, sleep, spawn};
-use trivet_base::types::{ClusterId, Epoch, Error, Level, NodeId, Reason, ReplicaId, Result, ShardId, TableId};
+use trivet_base::types::{
+    ClusterId, Epoch, Error, Level, NodeId, Reason, ReplicaId, Result, ShardId, TableId, in_words,
+};
 use trivet_shard::Record;
 use trivet_storage::Batch;
 
-use crate::membership::{self, Bootstrap, Identity, Member, MemberClocks, Reach, Who, lineage};
+use crate::membership::{self, Around, Bootstrap, Identity, Member, MemberClocks, Reach, Who, lineage};
 use crate::peers::To;
 use crate::peers::ask::{self, JoinAnswer, JoinAsk, Question};
 use crate::replicas::{self, Host};
 
 /// Interval between attempts.
 const ROUND_WAIT: Duration = Duration::from_millis(200);
+/// A node that is not a member yet logs what it waits for after this time, and then at the interval
+/// [`WAITING_LOGGED_EVERY`]. Nodes that start together need less time.
+const WAITING_LOGGED_AFTER: Duration = Duration::from_secs(3);
+const WAITING_LOGGED_EVERY: Duration = Duration::from_secs(30);
 /// Timeout of a join request. Longer than for other requests, because a join writes to the catalog and may have to
 /// search for the previous node with the same id.
 const JOIN_TIMEOUT: Duration = Duration::from_secs(10);
@@ -54,17 +63,25 @@ struct Newcomer {
     clocks: Arc<MemberClocks>,
     reach: Arc<Reach>,
     host: Arc<Host>,
+    /// The state that the node gets if it is new to the cluster.
+    join_as: NodeState,
 }
 
 /// Starts the background task that makes the node a member of its cluster.
-pub fn start(member: &Arc<Member>, clocks: &Arc<MemberClocks>, reach: &Arc<Reach>, host: &Arc<Host>) {
+pub fn start(
+    member: &Arc<Member>,
+    clocks: &Arc<MemberClocks>,
+    reach: &Arc<Reach>,
+    host: &Arc<Host>,
+    join_as: NodeState,
+) {
     let (member, clocks, reach, host) = (member.clone(), clocks.clone(), reach.clone(), host.clone());
-    spawn(run(Newcomer { member, clocks, reach, host }));
+    spawn(run(Newcomer { member, clocks, reach, host, join_as }));
 }
 
 /// Runs until the node is a member and the catalog lists its addresses.
 async fn run(node: Newcomer) {
-    let Newcomer { member, clocks, reach, host } = &node;
+    let Newcomer { member, clocks, reach, host, .. } = &node;
     let formed = async {
         if member.identity().is_some() {
             // Check the data directory before any replica takes part in its group. An old copy of the directory lacks
@@ -82,13 +99,19 @@ async fn run(node: Newcomer) {
         // Start the reconciler only when all stored replicas run. Before it creates a replica, it checks that no
         // running replica on this node has an overlapping range.
         replicas::keep_reconciling(host);
+        let mut log_at = member.clock().now() + WAITING_LOGGED_AFTER;
         while member.identity().is_none() {
+            if let Some(missing) = reach.missing().filter(|_| member.clock().now() >= log_at) {
+                tracing::warn!("this node is not a member of a cluster yet: {missing}");
+                log_at = member.clock().now() + WAITING_LOGGED_EVERY;
+            }
             match become_member(&node).await {
                 Ok(Round::Done) => break,
                 Ok(Round::Again) => sleep(ROUND_WAIT).await,
                 Err(error) => return member.life().fail(error),
             }
         }
+        reach.set_missing(None);
         found_system(member).await;
         membership::keep_looking_for_others(member, reach);
         announce(member).await;
@@ -115,13 +138,49 @@ async fn become_member(node: &Newcomer) -> Result<Round> {
             return Ok(Round::Done);
         }
     }
+    node.reach.set_missing(Some(awaited(node.member.id(), &node.member.options().bootstrap, &around)));
     Ok(Round::Again)
+}
+
+/// What a node that could not become a member waits for, and what the operator can do.
+fn awaited(me: NodeId, bootstrap: &Bootstrap, around: &Around) -> String {
+    if let Some((given, _)) = around.given.iter().find(|(_, who)| matches!(who, Who::Member(_))) {
+        return format!(
+            "the node at {} is a member, but cannot admit this node yet: check with `trivet cluster status` that a \
+             majority of its cluster runs",
+            given.address
+        );
+    }
+    let peers = match bootstrap {
+        Bootstrap::Found { peers } => peers,
+        Bootstrap::Join { addresses } => {
+            return format!("no member answers at {}: start the cluster, or correct --join", in_words(addresses));
+        }
+    };
+    let answers = |node: NodeId| {
+        node == me || around.given.iter().any(|(given, who)| given.node == Some(node) && matches!(who, Who::Newcomer))
+    };
+    let silent = peers.iter().filter(|(node, _)| !answers(**node));
+    let silent: Vec<String> = silent.map(|(node, address)| format!("node {} at {address}", node.0)).collect();
+    let (lowest, address) = peers.first_key_value().map_or((me, ""), |(node, address)| (*node, address.as_str()));
+    if !answers(lowest) {
+        format!(
+            "node {0} has the lowest id in --found and must create the cluster, but does not answer at {address}: \
+             start it, or restart the other nodes with a --found list without node {0} and add it later with --join",
+            lowest.0
+        )
+    } else if 2 * silent.len() >= peers.len() {
+        format!("a new cluster needs a majority of the nodes in --found: start {}", in_words(&silent))
+    } else {
+        format!("node {} has not created the cluster yet: check that all nodes have the same --found list", lowest.0)
+    }
 }
 
 /// Asks a member to admit this node. An error is a permanent refusal.
 async fn try_join(node: &Newcomer, address: &str) -> Result<Round> {
     let member = &node.member;
-    let question = ask::encode(&JoinAsk { cluster: None, row: member.row(), passed_on: false, level: Level::NEWEST });
+    let row = NodeRow { standing: node.join_as, ..member.row() };
+    let question = ask::encode(&JoinAsk { cluster: None, row, passed_on: false, level: Level::NEWEST });
     let answered = member.peers().ask_at(address, To::Member, JoinAsk::KIND, question, JOIN_TIMEOUT).await;
     match answered.and_then(|body| ask::decode::<JoinAnswer>(&body)) {
         Err(error) if is_final(&error) => Err(error),
@@ -210,5 +269,35 @@ async fn announce(member: &Member) {
             Err(error) => tracing::debug!(%error, "cannot update this node's row in the catalog yet"),
         }
         sleep(ROUND_WAIT).await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::membership::Given;
+
+    /// What node `me` of five initial members waits for if only these other nodes run.
+    fn awaited_by(me: u64, running: &[u64]) -> String {
+        let peers: BTreeMap<NodeId, String> = (1..=5).map(|node| (NodeId(node), format!("host{node}:1"))).collect();
+        let given = peers.iter().filter(|(node, _)| node.0 != me).map(|(&node, address)| {
+            let who = if running.contains(&node.0) { Who::Newcomer } else { Who::Nobody };
+            (Given { address: address.clone(), node: Some(node) }, who)
+        });
+        let around = Around { given: given.collect(), ..Around::default() };
+        awaited(NodeId(me), &Bootstrap::Found { peers }, &around)
+    }
+
+    #[test]
+    fn a_node_that_cannot_become_a_member_names_the_nodes_that_it_waits_for() {
+        let lowest = awaited_by(2, &[3, 4, 5]);
+        assert!(lowest.contains("does not answer at host1:1") && lowest.contains("list without node 1"), "{lowest}");
+        for (me, other) in [(1, 2), (2, 1)] {
+            let few = awaited_by(me, &[other]);
+            assert!(few.ends_with("start node 3 at host3:1, node 4 at host4:1 and node 5 at host5:1"), "{few}");
+        }
+        assert!(awaited_by(2, &[1, 3]).contains("the same --found list"));
+        let joining = Bootstrap::Join { addresses: vec!["host1:1".to_owned()] };
+        assert!(awaited(NodeId(6), &joining, &Around::default()).starts_with("no member answers at host1:1"));
     }
 }

@@ -17,6 +17,7 @@ pub mod replicas;
 pub mod router;
 pub mod rules;
 pub mod security;
+pub mod transactions;
 pub mod views;
 
 mod answers;

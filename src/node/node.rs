@@ -5,8 +5,8 @@ use std::sync::Arc;
 use futures::future::join_all;
 use parking_lot::{Mutex, RwLock};
 use tokio::sync::{mpsc, watch};
-use trivet_base::catalog::Directory;
-use trivet_base::runtime::Clock;
+use trivet_base::catalog::{Directory, NodeState};
+use trivet_base::runtime::{Clock, spawn};
 use trivet_base::types::{Error, NodeId, Reason, Result};
 use trivet_shard::Registry;
 use trivet_storage::{Engine, LogWriter};
@@ -55,6 +55,16 @@ impl Node {
     ///
     /// Errors: the data directory belongs to another node, or to a cluster that requires TLS.
     pub async fn start(options: NodeOptions, engine: Arc<dyn Engine>, writer: LogWriter) -> Result<Arc<Node>> {
+        Node::start_as(NodeState::Serving, options, engine, writer).await
+    }
+
+    /// Like [`Node::start`]. If the node is new to its cluster, it joins in the state `join_as`.
+    pub async fn start_as(
+        join_as: NodeState,
+        options: NodeOptions,
+        engine: Arc<dyn Engine>,
+        writer: LogWriter,
+    ) -> Result<Arc<Node>> {
         let (signs, signs_seen) = mpsc::channel(SIGNS_MAX);
         let member = Member::load(member_options(&options), engine, signs)?;
         let gatekeeper = Gatekeeper::start(&member, options.security.clone())?;
@@ -74,10 +84,18 @@ impl Node {
         let routing = Arc::new(Routing::new(member.clone()));
         let freshness = Arc::new(Freshness::new(member.clone()));
         let router = Router::new(member.clone(), routing.clone(), freshness.clone(), fitness.clone(), options.limits);
+        let (swept, transactions) = (member.clone(), router.transactions().clone());
+        spawn(async move {
+            tokio::select! {
+                biased;
+                () = swept.life().stopped() => {}
+                () = transactions.sweep() => {}
+            }
+        });
         let views = Views::start(&member, &fitness, &routing, options.scrub);
 
         let rules = Rules::start(member.clone());
-        formation::start(&member, &clocks, &reach, &host);
+        formation::start(&member, &clocks, &reach, &host, join_as);
         let node = Arc::new(Node {
             options,
             member,
@@ -212,7 +230,12 @@ impl Node {
     pub fn is_ready(&self) -> Result<()> {
         let why = match &self.member {
             member if member.identity().is_none() => {
-                "this node is not a member of a cluster yet; it is looking for the nodes that --found or --join names"
+                let looking = || "it is looking for the nodes that --found or --join names".to_owned();
+                let why = format!(
+                    "this node is not a member of a cluster yet; {}",
+                    self.reach.missing().unwrap_or_else(looking)
+                );
+                return Err(Error::new(Reason::NotReady, why));
             }
             member if member.directory().node(self.id()).is_none() => "the catalog does not name this node yet",
             member if member.system_leader().is_none() => {

@@ -10,7 +10,7 @@ use tokio::sync::{mpsc, oneshot};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status, Streaming};
 use trivet_base::runtime::{spawn, timeout, yield_now};
-use trivet_base::types::{Error, NodeId, Reason, ReplicaId, ShardId};
+use trivet_base::types::{Error, NodeId, Reason, ReplicaId, ShardId, Timestamp};
 use trivet_raft::{self as raft, Kind, SnapshotError};
 use trivet_shard::Summary;
 use trivet_wire as wire;
@@ -21,7 +21,7 @@ use trivet_wire::proto::internal::{
 
 use super::node::Node;
 use crate::peers::ask::{Answers, open_to_strangers};
-use crate::peers::{MESSAGE_BYTES_MAX, Sign, metrics, receive_header, stage};
+use crate::peers::{MESSAGE_BYTES_MAX, STEP_FRAME, Sign, metrics, receive_header, stage};
 
 /// How long to hold a frame whose replica does not exist on this node. The replica may be about to be created.
 const UNKNOWN_REPLICA_HELD: Duration = Duration::from_millis(500);
@@ -149,7 +149,7 @@ impl PeerService {
         let mut ready: Vec<Frame> = Vec::new();
         let from_node = hello.to_node;
         let to_node = hello.from_node;
-        let cluster = hello.cluster;
+        let (cluster, clock) = (hello.cluster, self.node.member().clock());
         // A node that has stopped closes its side of the link. Otherwise its port would stay open until the other side
         // closes.
         let stopped = self.node.member().life().stopped();
@@ -165,7 +165,8 @@ impl PeerService {
                     let Some(frame) = poll_ready(&mut in_hand).await else { break };
                     ready.push(frame);
                 }
-                permit.send(Ok(FrameBatch { cluster, from_node, to_node, frames: std::mem::take(&mut ready) }));
+                let (frames, seen) = (std::mem::take(&mut ready), clock.newest_seen().0);
+                permit.send(Ok(FrameBatch { cluster, from_node, to_node, frames, seen }));
             }
             if !open && in_hand.is_empty() {
                 return;
@@ -178,6 +179,7 @@ impl PeerService {
                         if self.check(batch.cluster, Some(NodeId(batch.to_node))).is_err() {
                             return;
                         }
+                        clock.observe(Timestamp(batch.seen));
                         for frame in batch.frames {
                             in_hand.push(self.dispatch(frame));
                         }
@@ -200,7 +202,7 @@ impl PeerService {
         let (answer, answered) = oneshot::channel();
         let to = ReplicaId(frame.to_replica);
         let shard = ShardId(frame.group);
-        let mut held = None;
+        let (mut held, mut step) = (None, None);
         // A guest may be about to leave its carrier, so a frame for its new group is held too.
         let hosted = self.node.replicas().get(shard).filter(|hosted| hosted.carrier().is_none());
         match (hosted, Kind::from_number(frame.kind)) {
@@ -214,6 +216,10 @@ impl PeerService {
                 hosted.receive(ReplicaId(frame.from_replica), to, kind, frame.payload, answer);
             }
             (None, Some(kind)) => held = Some((self.node.clone(), kind, frame.payload, answer)),
+            (_, None) if frame.kind == STEP_FRAME => {
+                let (transactions, payload) = (self.node.router().transactions().clone(), frame.payload);
+                step = Some(Box::pin(async move { answer.send(Ok(transactions.answer(shard, payload).await)) }));
+            }
             (_, None) => {
                 let _ = answer.send(Err(
                     "this version does not know the kind of the frame; check that all nodes run compatible versions"
@@ -223,6 +229,9 @@ impl PeerService {
         }
         let (group, from, kind, correlation) = (frame.group, frame.from_replica, frame.kind, frame.correlation);
         async move {
+            if let Some(step) = step {
+                let _ = step.await;
+            }
             if let Some((node, kind, payload, answer)) = held {
                 let appeared = timeout(UNKNOWN_REPLICA_HELD, node.replicas().wait_for(shard)).await;
                 match appeared {

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use trivet_base::types::{Epoch, NodeId, Problem, ReplicaId, ReplicaRole, ShardDescriptor, ShardId, Timestamp};
+use trivet_base::types::{
+    Epoch, NodeId, Problem, ProblemCode, ReplicaId, ReplicaRole, ShardDescriptor, ShardId, Timestamp,
+};
 
 use super::node::Node;
 use crate::peers::ask::Question;
@@ -106,6 +108,13 @@ pub struct NodeReport {
     pub shards: Vec<ShardReport>,
 }
 
+impl NodeReport {
+    /// Whether the problem of the node's disk is that it is nearly full. Released nodes describe it only by a sentence.
+    pub fn disk_is_full(&self) -> bool {
+        self.disk.as_ref().is_some_and(|sentence| sentence.contains("full"))
+    }
+}
+
 /// The load of a node's processors.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct ProcessorReport {
@@ -117,7 +126,7 @@ pub struct ProcessorReport {
 }
 
 /// Processor time in milliseconds since the machine or the process was started. The difference of two readings gives
-/// the load in between.
+/// the load in between. A node with a processor quota reports the quota as its machine.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct ProcessorTime {
     /// Cores of the machine.
@@ -165,6 +174,7 @@ impl Node {
                 failure: status.failure,
             }
         });
+        self.notices().set(ProblemCode::TransactionStuck, self.router().transactions().stuck());
         let mut problems = self.notices().problems(self.id());
         problems.extend(self.monitor().slow_disk());
         problems.extend(self.views().problems());

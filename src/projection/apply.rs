@@ -9,6 +9,7 @@ use bytes::Bytes;
 use serde_json::value::RawValue;
 use trivet_base::types::Result;
 
+use super::average::average;
 use super::decimal::Decimal;
 use super::document::push_text;
 use super::effect::{Effect, FunctionKind, GroupValue, RowChange};
@@ -61,7 +62,8 @@ pub fn apply(effects: &[Effect], rows: &dyn Members) -> Result<Vec<(Bytes, Optio
     Ok(rows.changed.into_iter().collect())
 }
 
-/// The totals of a group, kept in a hidden row as `COUNT SUM SUM …`, each number written as in the visible row.
+/// The totals of a group, kept in a hidden row as `COUNT SUM SUM …`, each number written as in the visible row. An
+/// average has two sums: of its field, and of the number of values.
 struct Totals {
     count: i64,
     sums: Vec<Decimal>,
@@ -141,15 +143,25 @@ impl Above<'_> {
     }
 
     fn group(&self, tag: &Bytes, label: &str, values: &[GroupValue], totals: &Totals) -> Result<Bytes> {
-        let mut out = String::from("{");
-        push_text(&mut out, label);
-        out.push(':');
-        push_text(&mut out, &String::from_utf8_lossy(&plain(tag)));
-        let mut sums = totals.sums.iter();
+        let further = values.iter().filter(|value| value.what == FunctionKind::Label).map(|value| value.name.as_str());
+        let labels: Vec<&str> = std::iter::once(label).chain(further).collect();
+        let mut out = String::new();
+        for (label, value) in labels.iter().zip(key::values_of_tag(tag, labels.len())) {
+            out.push(if out.is_empty() { '{' } else { ',' });
+            push_text(&mut out, label);
+            out.push(':');
+            push_text(&mut out, &value);
+        }
+        let mut sums = totals.sums.iter().copied();
+        let mut next_sum = || sums.next().unwrap_or_default();
         for (place, values) in values.iter().enumerate() {
             let value = match values.what {
+                FunctionKind::Label => continue,
                 FunctionKind::Count => totals.count.to_string(),
-                FunctionKind::Sum => sums.next().copied().unwrap_or_default().to_string(),
+                FunctionKind::Sum => next_sum().to_string(),
+                FunctionKind::Avg => {
+                    average(next_sum(), next_sum()).map_or_else(|| "null".to_owned(), |mean| mean.to_string())
+                }
                 FunctionKind::Min | FunctionKind::Max => {
                     let prefix = key::under(tag, &key::members_of(place));
                     let end = if values.what == FunctionKind::Max { End::Last } else { End::First };
@@ -189,26 +201,4 @@ impl Above<'_> {
 
 fn is_json(value: &Bytes) -> bool {
     serde_json::from_slice::<&RawValue>(value).is_ok()
-}
-
-/// Percent-decodes a tag.
-fn plain(tag: &[u8]) -> Vec<u8> {
-    let mut out = Vec::with_capacity(tag.len());
-    let mut rest = tag;
-    while let Some((&byte, after)) = rest.split_first() {
-        let code = (byte == b'%').then(|| after.get(..2)).flatten();
-        let code = code.filter(|code| code.iter().all(u8::is_ascii_hexdigit));
-        let code = code.and_then(|code| u8::from_str_radix(std::str::from_utf8(code).ok()?, 16).ok());
-        match code {
-            Some(byte) => {
-                out.push(byte);
-                rest = &after[2..];
-            }
-            None => {
-                out.push(byte);
-                rest = after;
-            }
-        }
-    }
-    out
 }

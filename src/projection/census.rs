@@ -6,10 +6,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::Value;
 use trivet_base::types::{Edition, Result};
 
-use super::definition::{Definition, Function};
-use super::document::Document;
+use super::definition::{Definition, PATH_BYTES_MAX};
+use super::elements::{Fields, counter_document, counter_of};
 use super::filter::Filter;
 use super::projector::Projector;
+use super::source::{PartitionValue, Source};
 
 /// Number of documents whose field names are remembered, to suggest the right name for a misspelt field.
 const REMEMBERED: u64 = 100;
@@ -29,6 +30,9 @@ pub struct Census {
     pub unfit: BTreeMap<String, (u64, Vec<u8>)>,
     /// Bad documents that the newest edition of the rules for views would accept.
     pub outdated: u64,
+    /// Documents that are not bad, and that the newest edition would treat differently.
+    #[serde(default)]
+    pub changed: u64,
     /// Fields that the definition names and no document has.
     pub lacking: BTreeSet<String>,
     /// Names of fields that documents have.
@@ -41,6 +45,10 @@ pub struct Surveyor {
     projector: Projector,
     /// The definition compiled for the newest edition of the rules for views, if the view follows another edition.
     newest: Option<Projector>,
+    /// Whether the source has a `where`. Without one, all editions agree on the documents that are not bad.
+    has_filter: bool,
+    is_counter: bool,
+    for_each: Option<String>,
     census: Census,
 }
 
@@ -49,7 +57,11 @@ impl Surveyor {
     pub fn new(definition: &Definition, source: usize, projector: Projector, edition: Edition) -> Result<Surveyor> {
         let newest = (edition != Edition::NEWEST).then(|| Projector::new(definition, Edition::NEWEST)).transpose()?;
         let census = Census { lacking: definition.fields_of(source)?, ..Census::default() };
-        Ok(Surveyor { source, projector, newest, census })
+        let declared = definition.sources.get(source);
+        let has_filter = declared.is_some_and(|source| source.filter.is_some());
+        let is_counter = declared.is_some_and(|source| source.counter);
+        let for_each = declared.and_then(|source| source.for_each.clone());
+        Ok(Surveyor { source, projector, newest, has_filter, is_counter, for_each, census })
     }
 
     /// Examines a document.
@@ -57,23 +69,36 @@ impl Surveyor {
         let census = &mut self.census;
         census.documents += 1;
         match self.projector.tag_of(self.source, key, value) {
-            Ok(tag) => census.belonging += u64::from(tag.is_some()),
+            Ok(tag) => {
+                census.belonging += u64::from(tag.is_some());
+                let differs = |newest: &Projector| newest.tag_of(self.source, key, value) != Ok(tag);
+                census.changed += u64::from(self.has_filter && self.newest.as_ref().is_some_and(differs));
+            }
             Err(why) => {
                 census.unfit.entry(why).or_insert_with(|| (0, key.to_vec())).0 += 1;
                 let fits = |newest: &Projector| newest.tag_of(self.source, key, value).is_ok();
                 census.outdated += u64::from(self.newest.as_ref().is_some_and(fits));
             }
         }
+        let counter = if self.is_counter { counter_of(value).map(counter_document) } else { None };
+        let (value, list) = (counter.as_ref().map_or(value, |counter| counter.as_bytes()), self.for_each.as_deref());
         if !census.lacking.is_empty()
-            && let Ok(document) = Document::parse(value)
+            && let Ok(fields) = Fields::parse(value, list)
         {
-            census.lacking.retain(|path| document.raw(path).is_none());
+            let elements = fields.elements().unwrap_or_default();
+            census.lacking.retain(|path| !fields.has(path, &elements));
         }
         if census.documents <= REMEMBERED
             && let Ok(Value::Object(fields)) = serde_json::from_slice(value)
         {
-            remember(&mut census.names, "", &fields, DEPTH_MAX);
+            remember(&mut census.names, "", &fields, list, DEPTH_MAX);
         }
+    }
+
+    /// Examines a document that the view's edition leaves out because it has a time to live.
+    pub fn add_left_out(&mut self, key: &[u8], value: &[u8]) {
+        let belongs = |newest: &Projector| matches!(newest.tag_of(self.source, key, value), Ok(Some(_)));
+        self.census.changed += u64::from(self.newest.as_ref().is_some_and(belongs));
     }
 
     /// The findings.
@@ -82,16 +107,28 @@ impl Surveyor {
     }
 }
 
-fn remember(names: &mut BTreeSet<String>, before: &str, fields: &serde_json::Map<String, Value>, depth: usize) {
+/// Remembers the paths of fields, also in the first element of the list in `for_each`.
+fn remember(
+    names: &mut BTreeSet<String>,
+    before: &str,
+    fields: &serde_json::Map<String, Value>,
+    list: Option<&str>,
+    depth: usize,
+) {
     for (name, value) in fields {
         if names.len() >= NAMES_MAX {
             return;
         }
+        // No definition can name a longer field.
+        if before.len() + name.len() > PATH_BYTES_MAX {
+            continue;
+        }
         let path = format!("{before}{name}");
+        let value = if list == Some(path.as_str()) { value.get(0).unwrap_or(value) } else { value };
         if let Value::Object(inside) = value
             && depth > 1
         {
-            remember(names, &format!("{path}."), inside, depth - 1);
+            remember(names, &format!("{path}."), inside, list, depth - 1);
         }
         names.insert(path);
     }
@@ -100,11 +137,13 @@ fn remember(names: &mut BTreeSet<String>, before: &str, fields: &serde_json::Map
 impl Census {
     /// Adds the findings about other documents of the same source.
     pub fn add(&mut self, other: Census) {
+        // Documents that an edition leaves out count only as changed.
+        self.changed += other.changed;
         if other.documents == 0 {
             return;
         }
         if self.documents == 0 {
-            *self = other;
+            *self = Census { changed: self.changed, ..other };
             return;
         }
         self.documents += other.documents;
@@ -114,7 +153,13 @@ impl Census {
             self.unfit.entry(why).or_insert((0, key)).0 += documents;
         }
         self.lacking.retain(|path| other.lacking.contains(path));
-        self.names.extend(other.names);
+        let names = other.names.into_iter().filter(|name| name.len() <= PATH_BYTES_MAX);
+        self.names.extend(names.take(NAMES_MAX.saturating_sub(self.names.len())));
+    }
+
+    /// Whether the `where` of this source has excluded every document.
+    pub fn is_all_excluded_by(&self, source: &Source) -> bool {
+        source.filter.is_some() && self.documents > 0 && self.belonging == 0 && self.unfit.is_empty()
     }
 
     /// Suggests a field for a name that no document has: the existing field that is spelt most like it.
@@ -125,7 +170,8 @@ impl Census {
         let wanted = plain(path);
         // Up to one letter in three may differ, so that `id` is not suggested for `at`.
         let far = wanted.len() / 3;
-        let distances = self.names.iter().map(|name| (distance(&wanted, &plain(name)), name));
+        let names = self.names.iter().filter(|name| name.len() <= PATH_BYTES_MAX);
+        let distances = names.map(|name| (distance(&wanted, &plain(name)), name));
         distances.filter(|(distance, _)| *distance <= far).min().map(|(_, name)| name.as_str())
     }
 }
@@ -171,10 +217,7 @@ impl Definition {
     /// The fields that the definition names for a source, except those that `where` tests with `has`.
     fn fields_of(&self, source: usize) -> Result<BTreeSet<String>> {
         let mut fields = self.own_fields_of(source)?;
-        fields.extend(self.functions()?.into_iter().filter_map(|aggregate| match aggregate.function {
-            Function::Count => None,
-            Function::Sum(path) | Function::Min(path) | Function::Max(path) => Some(path),
-        }));
+        fields.extend(self.functions()?.iter().filter_map(|aggregate| aggregate.function.path()).map(str::to_owned));
         Ok(fields)
     }
 
@@ -182,11 +225,15 @@ impl Definition {
     fn own_fields_of(&self, source: usize) -> Result<BTreeSet<String>> {
         let mut fields = BTreeSet::new();
         let Some(declared) = self.sources.get(source) else { return Ok(fields) };
-        fields.insert(declared.partition_by.clone());
+        fields.extend(declared.for_each.clone());
+        fields.extend(declared.partition().iter().filter_map(|value| match value {
+            PartitionValue::Field(path) => Some(path.clone()),
+            PartitionValue::Computed { .. } => None,
+        }));
         fields.extend(declared.order_by.iter().map(|order| order.path.clone()));
         fields.extend(declared.include.iter().flatten().cloned());
-        if let Some(filter) = &declared.filter {
-            fields.extend(Filter::fields(filter)?);
+        for (expression, _) in declared.expressions() {
+            fields.extend(Filter::fields(expression)?);
         }
         Ok(fields)
     }
@@ -236,6 +283,20 @@ sum = "sum(amount)"
         assert_eq!(census.unfit["the field user.id is missing or empty"], (2, b"b".to_vec()));
         assert_eq!(census.lacking, BTreeSet::new());
         assert!(census.names.contains("user.id") && census.names.contains("amount"), "{:?}", census.names);
+    }
+
+    #[test]
+    fn documents_that_a_rebuild_would_treat_differently_are_counted() {
+        let text = TOTALS.replace("doc.state != 'test'", "timestamp(doc.state).getFullYear() == 2025");
+        for (edition, belonging, changed) in [(Edition::Second, 1, 1), (Edition::NEWEST, 2, 0)] {
+            let mut survey = surveyor(&text, edition);
+            survey.add(b"a", order("1", "2025-12-31T23:30:00Z", "5").as_bytes());
+            survey.add(b"b", order("1", "2026-01-01T01:30:00+02:00", "5").as_bytes());
+            survey.add(b"c", format!(r#"{{"{}":1}}"#, "x".repeat(PATH_BYTES_MAX + 1)).as_bytes());
+            let census = survey.census();
+            assert_eq!((census.belonging, census.changed), (belonging, changed));
+            assert!(census.names.iter().all(|name| name.len() <= PATH_BYTES_MAX));
+        }
     }
 
     #[test]

@@ -7,9 +7,12 @@ use std::str::FromStr;
 use serde::de::{Error as _, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
-use trivet_base::types::{Edition, Error, Result, SHARDS_MAX, check_table_name};
+use trivet_base::types::{Edition, Error, Level, Result, SHARDS_MAX, check_table_name};
 
-use super::filter::Filter;
+use super::elements::path_inside;
+use super::excerpt::{clipped, place, shortened};
+use super::filter::{self, Filter, Usage};
+use super::source::{PartitionValue, Source, last_step};
 
 /// Longest definition, in bytes.
 pub const DEFINITION_BYTES_MAX: usize = 64 << 10;
@@ -53,7 +56,7 @@ pub struct Definition {
 pub enum Kind {
     /// The documents of the sources under other keys.
     Rekeyed,
-    /// One row for each group of documents, with counts, sums, minima or maxima.
+    /// One row for each group of documents, with counts, sums, averages, minima or maxima.
     Aggregate,
     /// One document for each tag, with a part from each source.
     Merged,
@@ -68,53 +71,6 @@ pub enum BadDocuments {
     Skip,
     /// Stop until the document is replaced or deleted.
     Stop,
-}
-
-/// A table that a view is derived from.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Source {
-    /// The source table's name.
-    pub table: String,
-    /// A CEL expression that is true for the documents of the view.
-    #[serde(default, rename = "where", skip_serializing_if = "Option::is_none")]
-    pub filter: Option<String>,
-    /// The field whose value is the tag of the rows. Rows with the same tag are in the same shard.
-    pub partition_by: String,
-    /// The fields that order the rows of one tag; a leading `-` means descending. Only for re-keyed views.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub order_by: Vec<OrderBy>,
-    /// The fields that rows contain; `None` means the whole document.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub include: Option<Vec<String>>,
-    /// The name of the part that this source adds to a merged document.
-    #[serde(default, rename = "as", skip_serializing_if = "Option::is_none")]
-    pub part: Option<String>,
-}
-
-/// A field that orders rows.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(into = "String", from = "String")]
-pub struct OrderBy {
-    /// The field.
-    pub path: String,
-    /// Whether the greatest value comes first.
-    pub descending: bool,
-}
-
-impl From<String> for OrderBy {
-    fn from(text: String) -> OrderBy {
-        match text.strip_prefix('-') {
-            Some(path) => OrderBy { path: path.to_owned(), descending: true },
-            None => OrderBy { path: text, descending: false },
-        }
-    }
-}
-
-impl From<OrderBy> for String {
-    fn from(order: OrderBy) -> String {
-        format!("{}{}", if order.descending { "-" } else { "" }, order.path)
-    }
 }
 
 /// A value in the row of a group.
@@ -137,6 +93,18 @@ pub enum Function {
     Min(String),
     /// The greatest value of a field.
     Max(String),
+    /// The average of a field.
+    Avg(String),
+}
+
+impl Function {
+    /// The field that the function reads.
+    pub(crate) fn path(&self) -> Option<&str> {
+        match self {
+            Function::Count => None,
+            Function::Sum(path) | Function::Min(path) | Function::Max(path) | Function::Avg(path) => Some(path),
+        }
+    }
 }
 
 impl FromStr for Function {
@@ -149,17 +117,26 @@ impl FromStr for Function {
         }
         let inside = text.strip_suffix(')').and_then(|text| text.split_once('('));
         let Some((name, path)) = inside else {
-            let text =
-                format!("'{text}' is not an aggregate function; use count, sum(FIELD), min(FIELD) or max(FIELD)");
+            let text = format!(
+                "'{}' is not an aggregate function; use count, sum(FIELD), avg(FIELD), min(FIELD) or max(FIELD)",
+                shortened(text)
+            );
             return Err(Error::invalid(text));
         };
+        if name.trim() == "count" {
+            return Err(Error::invalid("write count without brackets: it counts the documents of a group"));
+        }
         let path = path.trim().to_owned();
         check_path("an aggregate", &path)?;
         match name.trim() {
             "sum" => Ok(Function::Sum(path)),
+            "avg" => Ok(Function::Avg(path)),
             "min" => Ok(Function::Min(path)),
             "max" => Ok(Function::Max(path)),
-            other => Err(Error::invalid(format!("'{other}' is not an aggregate function; use count, sum, min or max"))),
+            other => Err(Error::invalid(format!(
+                "'{}' is not an aggregate function; use count, sum, avg, min or max",
+                shortened(other)
+            ))),
         }
     }
 }
@@ -196,32 +173,78 @@ fn shards_default() -> u32 {
 
 /// Whether the view with this definition stops at bad documents.
 pub fn stops_at_bad_documents(definition: &str) -> bool {
-    matches!(Definition::parse(definition), Ok(Definition { on_bad_document: BadDocuments::Stop, .. }))
+    Definition::parse_without_expressions(definition).is_ok_and(|read| read.on_bad_document == BadDocuments::Stop)
 }
 
 impl Definition {
     /// Parses and checks a definition, TOML or JSON. `INVALID_REQUEST` says what is wrong with it.
     pub fn parse(text: &str) -> Result<Definition> {
+        let definition = Definition::parse_without_expressions(text)?;
+        definition.expressions().try_for_each(|(text, usage)| Filter::check_syntax(text, usage))?;
+        Ok(definition)
+    }
+
+    /// Like [`Self::parse`], but leaves expressions unchecked. Parsing expressions can take long, so a thread that
+    /// serves calls may use only this function.
+    pub fn parse_without_expressions(text: &str) -> Result<Definition> {
         if text.len() > DEFINITION_BYTES_MAX {
             let text = format!("the definition has {} bytes; at most {DEFINITION_BYTES_MAX} are allowed", text.len());
             return Err(Error::invalid(text));
         }
-        let refused =
-            |error: String| Error::invalid(format!("the definition of the view cannot be read: {}", error.trim()));
+        let text = text.strip_prefix('\u{feff}').unwrap_or(text);
+        let refused = |offset: Option<usize>, cause: &str| {
+            let place = offset.map(|offset| format!("{}: ", place(text, offset))).unwrap_or_default();
+            Error::invalid(format!("the definition of the view cannot be read: {place}{}", clipped(cause)))
+        };
         let definition: Definition = if text.trim_start().starts_with('{') {
-            serde_json::from_str(text).map_err(|error| refused(error.to_string()))?
+            serde_json::from_str(text).map_err(|error| {
+                let lines = text.split_inclusive('\n').take(error.line().saturating_sub(1));
+                let offset = lines.map(str::len).sum::<usize>() + error.column().saturating_sub(1);
+                let cause = error.to_string();
+                refused(Some(offset), cause.rsplit_once(" at line ").map_or(cause.as_str(), |(cause, _)| cause))
+            })?
         } else {
-            toml::from_str(text).map_err(|error| refused(error.to_string()))?
+            toml::from_str(text).map_err(|error| refused(error.span().map(|span| span.start), error.message()))?
         };
         definition.check()?;
         Ok(definition)
     }
 
-    /// Refuses functions in `where` that do not exist in this edition: no document that needs them could belong to the
+    /// Refuses functions in expressions that do not exist in this edition: no document that needs them could belong to the
     /// view. Existing views with such functions are still maintained.
     pub fn check_functions(&self, edition: Edition) -> Result<()> {
-        let mut filters = self.sources.iter().filter_map(|source| source.filter.as_deref());
-        filters.try_for_each(|filter| Filter::check_functions(filter, edition))
+        self.expressions().try_for_each(|(text, usage)| {
+            Filter::check_syntax(text, usage)?;
+            filter::check_functions(text, usage, edition).map_err(|error| usage.locate(error))
+        })
+    }
+
+    /// Refuses invalid or oversized patterns in expressions, and other literals that fail for every document. Existing
+    /// views with such literals are still maintained.
+    pub fn check_literals(&self, edition: Edition) -> Result<()> {
+        self.expressions()
+            .try_for_each(|(text, usage)| filter::check_literals(text, edition).map_err(|error| usage.locate(error)))
+    }
+
+    fn expressions(&self) -> impl Iterator<Item = (&str, Usage)> {
+        self.sources.iter().flat_map(Source::expressions)
+    }
+
+    /// Checks that all nodes of a cluster at this feature level can maintain the view.
+    pub fn check_level(&self, level: Level) -> Result<()> {
+        let any = |has: fn(&Source) -> bool| self.sources.iter().any(has);
+        let feature = if any(|source| source.for_each.is_some()) {
+            "views with for_each"
+        } else if any(|source| source.counter) {
+            "views of counters"
+        } else if any(|source| !source.partition_values.is_empty()) {
+            "views with several values or an expression in partition_by"
+        } else if self.functions()?.iter().any(|aggregate| matches!(aggregate.function, Function::Avg(_))) {
+            "views with avg"
+        } else {
+            return Ok(());
+        };
+        level.require(Level::TRANSACTIONS, feature)
     }
 
     /// The canonical form, which the catalog stores: JSON on one line.
@@ -236,8 +259,16 @@ impl Definition {
 
     /// The name of the grouping field in the rows of groups: the last component of the first source's `partition_by`.
     pub fn label(&self) -> &str {
-        let path = self.sources.first().map_or("", |source| source.partition_by.as_str());
-        path.rsplit('.').next().unwrap_or(path)
+        self.labels().first().copied().unwrap_or_default()
+    }
+
+    /// The names of all values of the tag in the rows of groups, taken from the first source.
+    pub fn labels(&self) -> Vec<&str> {
+        match self.sources.first() {
+            Some(source) if source.partition_values.is_empty() => vec![last_step(&source.partition_by)],
+            Some(source) => source.partition_values.iter().map(PartitionValue::label).collect(),
+            None => Vec::new(),
+        }
     }
 
     /// The aggregate functions, each with the name of its value in a group's row.
@@ -245,7 +276,8 @@ impl Definition {
         let read = |(name, function): (&String, &Value)| {
             let function = function.as_str().ok_or_else(|| {
                 Error::invalid(format!(
-                    "the aggregate {name} is not text; use count, sum(FIELD), min(FIELD) or max(FIELD)"
+                    "the aggregate {} is not text; use count, sum(FIELD), avg(FIELD), min(FIELD) or max(FIELD)",
+                    shortened(name)
                 ))
             })?;
             Ok(Aggregate { name: name.clone(), function: function.parse()? })
@@ -272,11 +304,20 @@ impl Definition {
             }
             _ => {}
         }
+        let labels = self.labels();
+        let repeated = labels.iter().enumerate().find(|&(place, label)| labels[..place].contains(label));
+        if let (Kind::Aggregate, Some((_, label))) = (self.kind, repeated) {
+            return Err(Error::invalid(format!(
+                "the rows would hold two values of partition_by as {}: name one of them, as in \
+                 {{ shop = \"doc.shop.id\" }}",
+                shortened(label)
+            )));
+        }
         for Aggregate { name, .. } in &functions {
             if name.is_empty() || name.len() > PATH_BYTES_MAX {
                 return Err(Error::invalid(format!("the name of an aggregate must have 1 to {PATH_BYTES_MAX} bytes")));
             }
-            if self.label() == name {
+            if labels.contains(&name.as_str()) {
                 let text =
                     format!("the rows hold the value of partition_by as {name}: give the aggregate another name");
                 return Err(Error::invalid(text));
@@ -291,13 +332,33 @@ impl Definition {
         Ok(())
     }
 
+    fn check_partition(&self, source: &Source) -> Result<()> {
+        let values = source.partition();
+        for value in values.iter() {
+            match value {
+                PartitionValue::Field(path) => check_path("partition_by", path)?,
+                PartitionValue::Computed { name, .. } if name.is_empty() || name.len() > PATH_BYTES_MAX => {
+                    let text =
+                        format!("the name of an expression in partition_by must have 1 to {PATH_BYTES_MAX} bytes");
+                    return Err(Error::invalid(text));
+                }
+                PartitionValue::Computed { .. } => {}
+            }
+        }
+        if values.len() != self.labels().len() {
+            return Err(Error::invalid(format!(
+                "partition_by has another number of values for {} than for the first source: all sources need the same",
+                source.table
+            )));
+        }
+        Ok(())
+    }
+
     fn check_source(&self, number: usize, source: &Source) -> Result<()> {
         let of = &source.table;
         check_table_name(of)?;
-        check_path("partition_by", &source.partition_by)?;
-        if let Some(filter) = &source.filter {
-            Filter::compile(filter, Edition::NEWEST)?;
-        }
+        self.check_partition(source)?;
+        check_for_each(source)?;
         if !source.order_by.is_empty() && self.kind != Kind::Rekeyed {
             return Err(Error::invalid(
                 "order_by belongs to a view of kind = \"rekeyed\": others have one row for each tag",
@@ -319,14 +380,10 @@ impl Definition {
                 let text = format!("include names 1 to {INCLUDE_MAX} fields; leave it out for the whole document");
                 return Err(Error::invalid(text));
             }
-            for (place, path) in include.iter().enumerate() {
+            for (number, path) in include.iter().enumerate() {
                 check_path("include", path)?;
-                let twice = |other: &String| {
-                    let inside =
-                        |one: &str, other: &str| one.strip_prefix(other).is_some_and(|rest| rest.starts_with('.'));
-                    other == path || inside(other, path) || inside(path, other)
-                };
-                if include[..place].iter().any(twice) {
+                let twice = |other: &String| path_inside(other, path).or(path_inside(path, other)).is_some();
+                if include[..number].iter().any(twice) {
                     return Err(Error::invalid(format!(
                         "include names {path} twice, or together with a field that contains it or lies in it"
                     )));
@@ -353,6 +410,29 @@ impl Definition {
     }
 }
 
+fn check_for_each(source: &Source) -> Result<()> {
+    let Some(list) = &source.for_each else {
+        if source.distinct {
+            return Err(Error::invalid(
+                "distinct belongs to a source with for_each: other documents count once anyway",
+            ));
+        }
+        return Ok(());
+    };
+    check_path("for_each", list)?;
+    if source.counter {
+        return Err(Error::invalid("a counter has no list: remove for_each or counter"));
+    }
+    match source.order_by.iter().find(|order| source.distinct && path_inside(list, &order.path).is_some()) {
+        Some(order) => Err(Error::invalid(format!(
+            "with distinct, a row holds several elements, so order_by cannot name {}: use a field outside {}",
+            shortened(&order.path),
+            shortened(list)
+        ))),
+        None => Ok(()),
+    }
+}
+
 fn check_path(of: &str, path: &str) -> Result<()> {
     if path.is_empty() || path.len() > PATH_BYTES_MAX || path.split('.').any(str::is_empty) {
         let text =
@@ -360,8 +440,4 @@ fn check_path(of: &str, path: &str) -> Result<()> {
         return Err(Error::invalid(text));
     }
     Ok(())
-}
-
-fn shortened(text: &str) -> String {
-    text.chars().take(40).collect()
 }

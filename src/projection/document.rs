@@ -81,12 +81,6 @@ impl<'a> Document<'a> {
         }
         Some(found.get())
     }
-
-    /// The scalar at a path; an error if it is a list or an object.
-    pub fn scalar(&self, path: &str) -> Result<Scalar<'a>, String> {
-        let Some(raw) = self.raw(path) else { return Ok(Scalar::Nothing) };
-        scalar_of(raw).ok_or_else(|| format!("the field {path} is neither a text nor a number nor true or false"))
-    }
 }
 
 /// Parses the JSON text of a scalar; `None` for a list or an object.
@@ -101,10 +95,9 @@ pub fn scalar_of(raw: &str) -> Option<Scalar<'_>> {
     })
 }
 
-/// A JSON object with only these fields, in this order, each as written. A path such as `a.b` gives a nested object.
-pub fn including(document: &Document<'_>, paths: &[String]) -> String {
-    let split: Vec<(Vec<&str>, &str)> =
-        paths.iter().filter_map(|path| Some((path.split('.').collect(), document.raw(path)?))).collect();
+/// A JSON object with these paths and JSON texts, in this order. A path such as `a.b` gives a nested object.
+pub fn object_of<'a>(fields: impl Iterator<Item = (&'a str, &'a str)>) -> String {
+    let split: Vec<(Vec<&str>, &str)> = fields.map(|(path, raw)| (path.split('.').collect(), raw)).collect();
     let mut out = String::new();
     nest(&split, 0, &mut out);
     out
@@ -152,14 +145,13 @@ mod tests {
     fn selected_document_fields_keep_their_original_json_text() {
         let document = Document::parse(br#"{"a":1.50,"b":{"c":"x\u0041","d":[1, 2]},"n":null}"#).expect("a document");
         assert_eq!(document.raw("a"), Some("1.50"));
-        assert_eq!(document.scalar("b.c"), Ok(Scalar::Text("xA".into())));
-        assert_eq!(document.scalar("n"), Ok(Scalar::Nothing));
-        assert_eq!(document.scalar("b.x"), Ok(Scalar::Nothing));
-        assert_eq!(document.scalar("a.x"), Ok(Scalar::Nothing));
-        assert!(document.scalar("b").is_err() && document.scalar("b.d").is_err());
-        let paths = ["b.d", "a", "b.c", "z"].map(str::to_owned);
-        assert_eq!(including(&document, &paths), r#"{"b":{"d":[1, 2],"c":"x\u0041"},"a":1.50}"#);
-        assert_eq!(including(&document, &[]), "{}");
+        assert_eq!(document.raw("b.c").and_then(scalar_of), Some(Scalar::Text("xA".into())));
+        assert_eq!(document.raw("n").and_then(scalar_of), Some(Scalar::Nothing));
+        assert_eq!((document.raw("b.x"), document.raw("a.x")), (None, None));
+        assert_eq!(["b", "b.d"].map(|path| document.raw(path).map(scalar_of)), [Some(None), Some(None)]);
+        let fields = ["b.d", "a", "b.c", "z"].into_iter().filter_map(|path| Some((path, document.raw(path)?)));
+        assert_eq!(object_of(fields), r#"{"b":{"d":[1, 2],"c":"x\u0041"},"a":1.50}"#);
+        assert_eq!(object_of(std::iter::empty()), "{}");
         for bad in ["", "5", "[]", "{\"a\":", "{}x", "\u{1}"] {
             assert!(Document::parse(bad.as_bytes()).is_err(), "{bad}");
         }
@@ -176,7 +168,7 @@ mod tests {
     fn texts_without_escape_sequences_are_not_copied() {
         let document = Document::parse(br#"{"a":"x"}"#).expect("a document");
         assert!(matches!(document.fields[0].0.0, Cow::Borrowed("a")));
-        assert!(matches!(document.scalar("a"), Ok(Scalar::Text(Cow::Borrowed("x")))));
+        assert!(matches!(document.raw("a").and_then(scalar_of), Some(Scalar::Text(Cow::Borrowed("x")))));
     }
 
     #[test]

@@ -9,8 +9,13 @@ use trivet_base::types::{Error, Result};
 use super::decimal::Decimal;
 use super::definition::{AGGREGATES_MAX, PATH_BYTES_MAX, SOURCES_MAX};
 use super::key::{self, VIEW_KEY_BYTES_MAX};
+use super::source::PARTITION_VALUES_MAX;
 
 const FORMAT: u8 = 1;
+/// Maximum number of values in the row of a group, besides the first value of the tag.
+const VALUES_MAX: usize = AGGREGATES_MAX + PARTITION_VALUES_MAX - 1;
+/// Approximate memory of an effect or of one of its values, besides texts, in bytes.
+const FIXED_BYTES: usize = 64;
 
 /// A change of view rows that have the same tag.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,7 +43,7 @@ pub enum RowChange {
     },
     /// Add to the totals of a group, and rewrite its row.
     Group {
-        /// The name of the field that holds the tag in the row.
+        /// The name of the field that holds the tag, or its first value, in the row.
         label: String,
         /// The values in the row.
         told: Vec<GroupValue>,
@@ -74,9 +79,37 @@ pub enum FunctionKind {
     Min,
     /// The greatest value of a field.
     Max,
+    /// The average of a field. It has two sums: of the field, and of the number of its values.
+    Avg,
+    /// The next value of a tag that has several.
+    Label,
+}
+
+impl FunctionKind {
+    /// Number of sums that the totals hold for a value of this kind.
+    pub fn sums(self) -> usize {
+        match self {
+            FunctionKind::Sum => 1,
+            FunctionKind::Avg => 2,
+            FunctionKind::Count | FunctionKind::Min | FunctionKind::Max | FunctionKind::Label => 0,
+        }
+    }
 }
 
 impl Effect {
+    /// Approximate size in memory and in a log, in bytes.
+    pub fn bytes(&self) -> usize {
+        let change = match &self.change {
+            RowChange::Put { rest, value } => rest.len() + value.len(),
+            RowChange::Delete { rest } => rest.len(),
+            RowChange::Group { label, told: values, .. } => {
+                label.len() + values.iter().map(|value| FIXED_BYTES + value.name.len()).sum::<usize>()
+            }
+            RowChange::Merge { parts } => parts.iter().map(String::len).sum(),
+        };
+        FIXED_BYTES + self.tag.len() + change
+    }
+
     /// The stored form.
     pub fn encode(&self) -> Bytes {
         let mut out = vec![FORMAT];
@@ -142,18 +175,20 @@ fn take(from: &mut Bytes) -> Option<Effect> {
             let label = take_text(from)?;
             let count = from.try_get_i64().ok()?;
             let mut values = Vec::new();
-            for _ in 0..take_count(from).filter(|&count| count <= AGGREGATES_MAX)? {
+            for _ in 0..take_count(from).filter(|&count| count <= VALUES_MAX)? {
                 let what = match from.try_get_u8().ok()? {
                     0 => FunctionKind::Count,
                     1 => FunctionKind::Sum,
                     2 => FunctionKind::Min,
                     3 => FunctionKind::Max,
+                    4 => FunctionKind::Avg,
+                    5 => FunctionKind::Label,
                     _ => return None,
                 };
                 values.push(GroupValue { name: take_text(from)?, what });
             }
             let mut sums = Vec::new();
-            let wanted = values.iter().filter(|values| values.what == FunctionKind::Sum).count();
+            let wanted: usize = values.iter().map(|value| value.what.sums()).sum();
             for _ in 0..take_count(from).filter(|&count| count == wanted)? {
                 let mut sum = [0; Decimal::BYTES];
                 from.try_copy_to_slice(&mut sum).ok()?;

@@ -2,6 +2,7 @@
 //!
 //! ```text
 //! {TAG}:ORDER:ORDER/SOURCE/KEY           a row of a re-keyed view
+//! {TAG}:ORDER:ORDER/SOURCE/KEY/INDEX     the same for an element of a list; INDEX has three digits
 //! {TAG}                                  a row of an aggregate, or a merged document
 //! {TAG}\x01t                             the totals of a group
 //! {TAG}\x01mAGGREGATE:ORDER/SOURCE/KEY   a value of a document in a group, for a minimum or maximum
@@ -14,8 +15,10 @@
 //! source row. It is percent-encoded in visible rows only. Hidden rows must sort like the source's keys, and percent
 //! signs would change that order (`a.b` comes before `a/b`, but not before `a%2Fb`).
 
+use std::borrow::Cow;
+
 use bytes::Bytes;
-use trivet_base::types::percent_encoded;
+use trivet_base::types::{percent_decoded, percent_encoded};
 
 use super::document::Scalar;
 
@@ -41,15 +44,44 @@ pub fn tag_of_text(text: &str) -> String {
     percent_encoded(text.as_bytes())
 }
 
-/// The tag of a scalar; `None` for null, an absent field or an empty text.
-pub fn tag_of(scalar: &Scalar<'_>) -> Option<String> {
-    let tag = match scalar {
-        Scalar::Nothing => return None,
-        Scalar::Bool(value) => value.to_string(),
-        Scalar::Number(text) => tag_of_text(text),
-        Scalar::Text(text) => tag_of_text(text),
-    };
-    Some(tag).filter(|tag| !tag.is_empty())
+/// The tag of the rows whose `partition_by` has these values. Several values are joined by commas, as in
+/// `acme,2026-03-01`, and a comma or a backslash inside one of them gets a backslash before it. The result is encoded
+/// like a single text, so reads and grants treat it like any other tag.
+pub fn tag_of_values(values: &[&str]) -> String {
+    if let [value] = values {
+        return tag_of_text(value);
+    }
+    let escaped: Vec<String> = values.iter().map(|value| value.replace('\\', r"\\").replace(',', r"\,")).collect();
+    tag_of_text(&escaped.join(","))
+}
+
+/// The values in a tag of a view whose `partition_by` has `count` values: the inverse of [`tag_of_values`].
+pub fn values_of_tag(tag: &[u8], count: usize) -> Vec<String> {
+    let decoded = percent_decoded(tag);
+    let text = String::from_utf8_lossy(decoded.as_deref().unwrap_or(tag));
+    if count <= 1 {
+        return vec![text.into_owned()];
+    }
+    let (mut values, mut value, mut signs) = (Vec::with_capacity(count), String::new(), text.chars());
+    while let Some(sign) = signs.next() {
+        match sign {
+            ',' => values.push(std::mem::take(&mut value)),
+            '\\' => value.extend(signs.next()),
+            _ => value.push(sign),
+        }
+    }
+    values.push(value);
+    values
+}
+
+/// The text of a scalar in a tag; `None` for null, an absent field or an empty text.
+pub fn text_of(scalar: Scalar<'_>) -> Option<Cow<'_, str>> {
+    match scalar {
+        Scalar::Nothing => None,
+        Scalar::Bool(value) => Some(Cow::Borrowed(if value { "true" } else { "false" })),
+        Scalar::Number(text) => Some(Cow::Borrowed(text)),
+        Scalar::Text(text) => Some(text).filter(|text| !text.is_empty()),
+    }
 }
 
 /// The key that consists of this tag, in braces, and `rest`.
@@ -81,6 +113,9 @@ pub fn members_of_part(part: usize) -> Vec<u8> {
 
 #[cfg(test)]
 mod tests {
+    use proptest::prelude::*;
+    use trivet_base::keyspace::key_of_view;
+
     use super::*;
 
     #[test]
@@ -92,7 +127,24 @@ mod tests {
         {
             assert!(!hides(seen), "{seen:?}");
         }
-        assert_eq!(tag_of(&Scalar::Number("42")), tag_of(&Scalar::Text("42".into())));
-        assert_eq!(tag_of(&Scalar::Text("".into())), None);
+        assert_eq!(text_of(Scalar::Number("42")), text_of(Scalar::Text("42".into())));
+        assert_eq!(text_of(Scalar::Text("".into())), None);
+    }
+
+    #[test]
+    fn a_tag_of_several_values_is_readable() {
+        assert_eq!(tag_of_values(&["acme", "2026-03-01"]), "acme,2026-03-01");
+        assert_eq!(tag_of_values(&["a, b", r"c\d"]), r"a\,%20b,c\\d");
+        assert_eq!(tag_of_values(&["a,b"]), "a,b");
+    }
+
+    proptest! {
+        #[test]
+        fn a_tag_keeps_its_values_apart(values in prop::collection::vec(r"[a,\\%2C ä{}]{1,4}", 1..4)) {
+            let tag = tag_of_values(&values.iter().map(String::as_str).collect::<Vec<_>>());
+            prop_assert_eq!(values_of_tag(tag.as_bytes(), values.len()), values);
+            let key = under(tag.as_bytes(), b"");
+            prop_assert_eq!(key_of_view(&key), key);
+        }
     }
 }

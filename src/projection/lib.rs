@@ -5,7 +5,10 @@
 //! row determines its shard.) A [`Projector`] is a compiled definition: it turns a change of one source row into
 //! [`Effect`]s on rows of the view. [`apply`] applies effects to the stored rows. It needs nothing else, so the view's
 //! shard can replay effects from its log without the definition. [`Recompute`] computes the rows of a view from the
-//! rows of its sources alone.
+//! rows of its sources alone, and a [`Window`] computes as many of them as fit into a limit on memory. A [`Preview`]
+//! does that for a sample of documents.
+//!
+//! A document makes one [`Contribution`] to each of its tags. With `for_each`, it has a tag for each element of a list.
 //!
 //! Releases differ in how they read documents. The view's edition (`types::Edition`) says which rules apply.
 //!
@@ -21,27 +24,38 @@
 //! Not here: reading changes and sending effects (`views`), storing them (`shard::views`).
 
 mod apply;
+mod average;
 mod census;
+mod contribution;
 mod decimal;
 mod definition;
 mod document;
 mod effect;
+mod elements;
+mod excerpt;
 mod filter;
 mod key;
-mod numbers;
+mod lookup;
 mod order;
+mod preview;
 mod projector;
 mod recompute;
-mod selection;
+mod source;
 #[cfg(test)]
 mod tests;
+mod window;
 
 pub use apply::{Members, apply};
 pub use census::{Census, Surveyor};
+pub use contribution::Contribution;
 pub use definition::{
-    Aggregate, BadDocuments, DEFINITION_BYTES_MAX, Definition, Function, Kind, OrderBy, Source, stops_at_bad_documents,
+    Aggregate, BadDocuments, DEFINITION_BYTES_MAX, Definition, Function, Kind, stops_at_bad_documents,
 };
 pub use effect::{Effect, RowChange, coalesce};
-pub use key::{VIEW_KEY_BYTES_MAX, hidden_prefix, hides, tag_of_text};
+pub use key::{VIEW_KEY_BYTES_MAX, hidden_prefix, hides, tag_of_text, tag_of_values, values_of_tag};
+pub use lookup::KeyFormat;
+pub use preview::Preview;
 pub use projector::{Projected, Projector};
 pub use recompute::Recompute;
+pub use source::{OrderBy, PartitionValue, Source};
+pub use window::{RowSum, Window, is_of_group};

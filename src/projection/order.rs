@@ -14,6 +14,8 @@ const BELOW_ZERO: u8 = 1;
 const ZERO: u8 = 2;
 const ABOVE_ZERO: u8 = 3;
 const HEX_DIGITS: &[u8; 16] = b"0123456789abcdef";
+/// Maximum number of zeros between the digits of a decoded number and its point.
+const ZEROS_MAX: usize = 20;
 
 /// Encodes a scalar; `None` for a number with too many digits.
 fn encoded(scalar: &Scalar<'_>) -> Option<Vec<u8>> {
@@ -67,6 +69,70 @@ pub fn ordering(scalar: &Scalar<'_>, descending: bool) -> Option<String> {
         hex.extend([byte >> 4, byte & 0xF].map(|half| char::from(HEX_DIGITS[usize::from(half)])));
     }
     Some(hex)
+}
+
+/// Appends the value that [`ordering`] has encoded to `out`, as JSON. `None` if `hex` is no such encoding.
+pub fn write_json(hex: &[u8], descending: bool, out: &mut Vec<u8>) -> Option<()> {
+    let flip = if descending { 0xFF } else { 0 };
+    let half = |digit: u8| if digit > b'9' { (digit & 0x7) + 9 } else { digit & 0xF };
+    let mut bytes = hex.chunks_exact(2).map(|pair| ((half(pair[0]) << 4) | half(pair[1])) ^ flip);
+    match bytes.next()? {
+        NOTHING => out.extend_from_slice(b"null"),
+        FALSE => out.extend_from_slice(b"false"),
+        TRUE => out.extend_from_slice(b"true"),
+        NUMBER => match bytes.next()? {
+            ZERO => out.push(b'0'),
+            ABOVE_ZERO => write_magnitude(bytes, 0, out)?,
+            BELOW_ZERO => {
+                out.push(b'-');
+                write_magnitude(bytes, 0xFF, out)?;
+            }
+            _ => return None,
+        },
+        STRING => {
+            let mut text = Vec::with_capacity(hex.len() / 2);
+            loop {
+                let byte = bytes.next()?;
+                if byte == 0 && bytes.next()? == 0 {
+                    break;
+                }
+                text.push(byte);
+            }
+            serde_json::to_writer(out, std::str::from_utf8(&text).ok()?).ok()?;
+        }
+        _ => return None,
+    }
+    Some(())
+}
+
+/// Appends an encoded number without its sign. It gets an exponent only if it would have many zeros otherwise.
+fn write_magnitude(bytes: impl Iterator<Item = u8>, flip: u8, out: &mut Vec<u8>) -> Option<()> {
+    let mut bytes = bytes.map(|byte| byte ^ flip);
+    let point = i32::from_be_bytes([bytes.next()?, bytes.next()?, bytes.next()?, bytes.next()?]) ^ i32::MIN;
+    let (first, places) = (out.len(), point.unsigned_abs() as usize);
+    let has_leading_zeros = point <= 0 && places <= ZEROS_MAX;
+    if has_leading_zeros {
+        out.extend_from_slice(b"0.");
+        out.resize(out.len() + places, b'0');
+    }
+    for byte in bytes.take_while(|&byte| byte != 0) {
+        out.push((byte <= 10).then(|| b'0' + byte - 1)?);
+    }
+    let digits = out.len() - first;
+    if has_leading_zeros {
+        return Some(());
+    }
+    if point > 0 && places < digits {
+        out.insert(first + places, b'.');
+    } else if point > 0 && places <= digits + ZEROS_MAX {
+        out.resize(first + places, b'0');
+    } else {
+        if digits > 1 {
+            out.insert(first + 1, b'.');
+        }
+        out.extend_from_slice(format!("e{}", i64::from(point) - 1).as_bytes());
+    }
+    Some(())
 }
 
 #[cfg(test)]
@@ -124,6 +190,16 @@ mod tests {
             let code = |text: &str, descending| ordering(&Scalar::Number(text), descending).expect("few digits");
             prop_assert_eq!(code(&one, false).cmp(&code(&other, false)), compare(&one, &other));
             prop_assert_eq!(code(&one, true).cmp(&code(&other, true)), compare(&other, &one));
+        }
+
+        #[test]
+        fn a_decoded_number_is_json_with_the_value_that_was_encoded(text in number(), descending in any::<bool>()) {
+            let hex = ordering(&Scalar::Number(&text), descending).expect("few digits");
+            let mut decoded = Vec::new();
+            write_json(hex.as_bytes(), descending, &mut decoded).expect("an encoding");
+            let decoded = String::from_utf8(decoded).expect("ASCII");
+            prop_assert!(serde_json::from_str::<f64>(&decoded).is_ok(), "{}", decoded);
+            prop_assert_eq!(compare(&decoded, &text), Ordering::Equal);
         }
 
         /// Compares the order with that of 128-bit integers, which share no code with the encoding.

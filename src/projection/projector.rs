@@ -1,31 +1,26 @@
 //! Compiled definitions, which turn a change of one source row into effects on rows of the view.
 
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
 use bytes::Bytes;
-use trivet_base::types::{Edition, Result, percent_encoded};
+use trivet_base::types::{Edition, Result};
 
+use super::contribution::{Contribution, Contributor};
 use super::decimal::Decimal;
-use super::definition::{Definition, Function, Kind, Source};
-use super::document::{Document, Scalar, including};
+use super::definition::{Definition, Function, Kind};
 use super::effect::{Effect, FunctionKind, GroupValue, RowChange};
-use super::filter::Filter;
-use super::key::{self, VIEW_KEY_BYTES_MAX};
-use super::order::ordering;
+use super::key;
 
-/// A compiled definition.
+/// A compiled definition. Clones share the compiled expressions.
+#[derive(Clone)]
 pub struct Projector {
     kind: Kind,
-    edition: Edition,
-    sources: Vec<Ready>,
-    functions: Vec<Function>,
+    sources: Arc<[Contributor]>,
     values: Vec<GroupValue>,
     parts: Vec<String>,
-    /// The name of the field that holds the tag in the rows of groups, taken from the first source.
+    /// The name of the field that holds the tag, or its first value, in the rows of groups.
     label: String,
-}
-
-struct Ready {
-    source: Source,
-    filter: Option<Filter>,
 }
 
 /// The result of projecting a change of a source row.
@@ -37,22 +32,11 @@ pub struct Projected {
     pub bad: Option<String>,
 }
 
-/// The contribution of one document to the view.
-struct Contribution {
-    tag: Bytes,
-    /// The rows that depend on this document alone. Each consists of the part of its key after the tag, and its value.
-    rows: Vec<(Bytes, Bytes)>,
-    sums: Vec<Decimal>,
-}
-
 impl Projector {
     /// Compiles a definition.
     pub fn new(definition: &Definition, edition: Edition) -> Result<Projector> {
-        let mut sources = Vec::with_capacity(definition.sources.len());
-        for source in &definition.sources {
-            let filter = source.filter.as_deref().map(|filter| Filter::compile(filter, edition)).transpose()?;
-            sources.push(Ready { source: source.clone(), filter });
-        }
+        let sources = (0..definition.sources.len()).map(|number| Contributor::new(definition, number, edition));
+        let sources = sources.collect::<Result<Vec<_>>>()?;
         let aggregates = definition.functions()?;
         let values = aggregates.iter().map(|aggregate| GroupValue {
             name: aggregate.name.clone(),
@@ -61,16 +45,18 @@ impl Projector {
                 Function::Sum(_) => FunctionKind::Sum,
                 Function::Min(_) => FunctionKind::Min,
                 Function::Max(_) => FunctionKind::Max,
+                Function::Avg(_) => FunctionKind::Avg,
             },
         });
+        // The labels come last, because the keys of members contain the position of their aggregate.
+        let labels = definition.labels().into_iter().skip(1);
+        let labels = labels.map(|label| GroupValue { name: label.to_owned(), what: FunctionKind::Label });
         Ok(Projector {
             label: definition.label().to_owned(),
             kind: definition.kind,
-            edition,
-            values: values.collect(),
-            functions: aggregates.into_iter().map(|aggregate| aggregate.function).collect(),
+            values: values.chain(labels).collect(),
             parts: definition.sources.iter().filter_map(|source| source.part.clone()).collect(),
-            sources,
+            sources: sources.into(),
         })
     }
 
@@ -78,138 +64,106 @@ impl Projector {
     /// there is no row. A bad document counts as no row.
     pub fn effects(&self, source: usize, key: &[u8], before: Option<&[u8]>, after: Option<&[u8]>) -> Projected {
         let mut projected = Projected::default();
-        let was = before.and_then(|value| self.part(source, key, value).ok().flatten());
-        let is = match after.map(|value| self.part(source, key, value)) {
-            None => None,
-            Some(Ok(part)) => part,
+        let was = before.and_then(|value| self.contributions(source, key, value).ok()).unwrap_or_default();
+        let is = match after.map(|value| self.contributions(source, key, value)) {
+            None => Vec::new(),
+            Some(Ok(parts)) => parts,
             Some(Err(bad)) => {
                 projected.bad = Some(bad);
-                None
+                Vec::new()
             }
         };
         let effects = &mut projected.effects;
-        let kept = |rest: &Bytes, tag: &Bytes| {
-            is.as_ref().is_some_and(|is| is.tag == *tag && is.rows.iter().any(|(other, _)| other == rest))
-        };
-        if let Some(was) = &was {
-            for (rest, _) in was.rows.iter().filter(|(rest, _)| !kept(rest, &was.tag)) {
-                effects.push(Effect { tag: was.tag.clone(), change: RowChange::Delete { rest: rest.clone() } });
+        if !was.is_empty() {
+            let kept: BTreeSet<(&Bytes, &Bytes)> = rows_of(&is).map(|(tag, rest, _)| (tag, rest)).collect();
+            for (tag, rest, _) in rows_of(&was).filter(|&(tag, rest, _)| !kept.contains(&(tag, rest))) {
+                effects.push(Effect { tag: tag.clone(), change: RowChange::Delete { rest: rest.clone() } });
             }
         }
-        if let Some(is) = &is {
-            for (rest, value) in &is.rows {
-                let change = RowChange::Put { rest: rest.clone(), value: value.clone() };
-                effects.push(Effect { tag: is.tag.clone(), change });
-            }
+        for (tag, rest, value) in rows_of(&is) {
+            let change = RowChange::Put { rest: rest.clone(), value: value.clone() };
+            effects.push(Effect { tag: tag.clone(), change });
         }
         match self.kind {
             Kind::Rekeyed => {}
             Kind::Aggregate => {
-                let mut group = |part: &Contribution, sign: i64| {
+                for (part, sign) in was.iter().map(|part| (part, -1)).chain(is.iter().map(|part| (part, 1_i64))) {
                     let sums = part.sums.iter().map(|&sum| if sign < 0 { sum.negated() } else { sum }).collect();
-                    let change =
-                        RowChange::Group { label: self.label.clone(), told: self.values.clone(), count: sign, sums };
-                    effects.push(Effect { tag: part.tag.clone(), change });
-                };
-                if let Some(was) = &was {
-                    group(was, -1);
-                }
-                if let Some(is) = &is {
-                    group(is, 1);
+                    effects.push(Effect { tag: part.tag.clone(), change: self.group_change(sign * part.count, sums) });
                 }
             }
             Kind::Merged => {
                 let mut tags: Vec<&Bytes> = was.iter().chain(&is).map(|part| &part.tag).collect();
                 tags.dedup();
                 for tag in tags {
-                    effects.push(Effect { tag: tag.clone(), change: RowChange::Merge { parts: self.parts.clone() } });
+                    effects.push(Effect { tag: tag.clone(), change: self.group_change(0, Vec::new()) });
                 }
             }
         }
         projected
     }
 
-    /// The tag of the rows that a document contributes to; `None` if it does not belong to the view. An error says why
-    /// the document is bad, without its values.
-    pub fn tag_of(&self, source: usize, key: &[u8], value: &[u8]) -> std::result::Result<Option<Bytes>, String> {
-        Ok(self.part(source, key, value)?.map(|part| part.tag))
+    /// The kind of the view.
+    pub fn kind(&self) -> Kind {
+        self.kind
     }
 
-    /// The tag that a document has if it belongs to the view and is not bad; `None` if it can have no tag. This costs a
-    /// small part of [`Self::tag_of`], because it reads only the field `partition_by`.
-    pub fn possible_tag(&self, source: usize, value: &[u8]) -> Option<String> {
-        let path = &self.sources.get(source)?.source.partition_by;
-        key::tag_of(&Document::parse(value).ok()?.scalar(path).ok()?)
-    }
-
-    /// Computes a document's contribution: `None` if it does not belong to the view, an error if it is a bad document.
-    fn part(&self, source: usize, key: &[u8], value: &[u8]) -> std::result::Result<Option<Contribution>, String> {
-        let Some(Ready { source: declared, filter, .. }) = self.sources.get(source) else { return Ok(None) };
-        let document = Document::parse(value)?;
-        if let Some(filter) = filter
-            && !filter.passes(key, value)?
-        {
-            return Ok(None);
-        }
-        let tag = key::tag_of(&document.scalar(&declared.partition_by)?);
-        let tag = tag.ok_or_else(|| format!("the field {} is missing or empty", declared.partition_by))?;
-        let number = if self.sources.len() > 1 { format!("/{source}") } else { String::new() };
-        let mut part = Contribution { tag: tag.into(), rows: Vec::new(), sums: Vec::new() };
-        let row = || match &declared.include {
-            None => Bytes::copy_from_slice(value),
-            Some(paths) => including(&document, paths).into(),
-        };
+    /// The change that rewrites the row of an aggregate or a merged document. It adds to the totals of an aggregate.
+    pub(crate) fn group_change(&self, count: i64, sums: Vec<Decimal>) -> RowChange {
         match self.kind {
-            Kind::Rekeyed => {
-                let mut rest = String::new();
-                for order in &declared.order_by {
-                    rest.push(':');
-                    rest.push_str(&order_of(&document.scalar(&order.path)?, order.descending, &order.path)?);
-                }
-                rest.push_str(&format!("{number}/{}", percent_encoded(key)));
-                part.rows.push((rest.into(), row()));
-            }
-            Kind::Aggregate => {
-                for (place, function) in self.functions.iter().enumerate() {
-                    match function {
-                        Function::Count => {}
-                        Function::Sum(path) => part.sums.push(match document.scalar(path)? {
-                            Scalar::Nothing => Decimal::default(),
-                            Scalar::Number(text) => self.addend(text, path)?,
-                            _ => return Err(format!("the field {path} is not a number")),
-                        }),
-                        Function::Min(path) | Function::Max(path) => {
-                            let scalar = document.scalar(path)?;
-                            if scalar == Scalar::Nothing {
-                                continue;
-                            }
-                            let order = order_of(&scalar, false, path)?;
-                            let place_of = [&key::members_of(place)[..], order.as_bytes(), number.as_bytes()].concat();
-                            let rest = [&place_of[..], b"/", key].concat();
-                            let raw = document.raw(path).unwrap_or("null");
-                            part.rows.push((rest.into(), Bytes::copy_from_slice(raw.as_bytes())));
-                        }
-                    }
-                }
-            }
-            Kind::Merged => {
-                let rest = [&key::members_of_part(source)[..], key].concat();
-                part.rows.push((rest.into(), row()));
-            }
+            Kind::Merged => RowChange::Merge { parts: self.parts.clone() },
+            _ => RowChange::Group { label: self.label.clone(), told: self.values.clone(), count, sums },
         }
-        // The key of the group's hidden row of totals must not be too long either.
-        let longest = part.rows.iter().map(|(rest, _)| rest.len()).max().unwrap_or(0).max(key::totals().len());
-        if part.tag.len() + 2 + longest > VIEW_KEY_BYTES_MAX {
-            return Err(format!("the key of its row in the view would be longer than {VIEW_KEY_BYTES_MAX} bytes"));
-        }
-        self.assert_valid(&part);
-        Ok(Some(part))
+    }
+
+    /// The sets of members from which the row of a group shows one each: the prefix of their keys after the tag, and
+    /// whether the row shows the last member instead of the first.
+    pub(crate) fn member_sets(&self) -> Vec<(Vec<u8>, bool)> {
+        let extremes = self.values.iter().enumerate().filter_map(|(place, value)| match value.what {
+            FunctionKind::Min => Some((key::members_of(place), false)),
+            FunctionKind::Max => Some((key::members_of(place), true)),
+            _ => None,
+        });
+        extremes.chain((0..self.parts.len()).map(|part| (key::members_of_part(part), false))).collect()
+    }
+
+    /// The tag of the rows that a document contributes to, or the least of several; `None` if it does not belong to the
+    /// view. An error says why the document is bad, without its values.
+    pub fn tag_of(&self, source: usize, key: &[u8], value: &[u8]) -> std::result::Result<Option<Bytes>, String> {
+        Ok(self.contributions(source, key, value)?.into_iter().next().map(|part| part.tag))
+    }
+
+    /// The tag that a document has if it belongs to the view and is not bad. This costs a small part of
+    /// [`Self::tag_of`], because it reads only the field `partition_by`. `None` if the document can have no tag, or if
+    /// the tags of this source are more than one field of the document.
+    pub fn possible_tag(&self, source: usize, value: &[u8]) -> Option<String> {
+        self.sources.get(source).filter(|source| source.has_plain_tag())?.plain_tag(value)
+    }
+
+    /// A cheap test that is false only if the document has no tag for which `is_wanted` is true.
+    pub fn may_have_tag(&self, source: usize, value: &[u8], is_wanted: impl FnOnce(&[u8]) -> bool) -> bool {
+        self.sources.get(source).is_some_and(|source| !source.has_plain_tag())
+            || self.possible_tag(source, value).is_some_and(|tag| is_wanted(tag.as_bytes()))
+    }
+
+    /// The contributions of a document, one for each of its tags. Empty if it does not belong to the view. An error
+    /// says why the document is bad, without its values.
+    pub fn contributions(
+        &self,
+        source: usize,
+        key: &[u8],
+        value: &[u8],
+    ) -> std::result::Result<Vec<Contribution>, String> {
+        let Some(source) = self.sources.get(source) else { return Ok(Vec::new()) };
+        let parts = source.contributions(key, value)?;
+        parts.iter().for_each(|part| self.assert_valid(part));
+        Ok(parts)
     }
 
     /// Asserts that the view's shard can decode the effects of a contribution, and that readers see only the right
     /// rows. The messages contain no keys or values, because logs must not.
     fn assert_valid(&self, part: &Contribution) {
-        let Contribution { tag, rows, sums } = part;
+        let Contribution { tag, rows, sums, .. } = part;
         assert!(
             !tag.is_empty() && !tag.iter().any(|byte| matches!(byte, b'{' | b'}')),
             "a tag of {} bytes is empty or contains a brace",
@@ -220,24 +174,13 @@ impl Projector {
         let members = if self.kind == Kind::Rekeyed { 0 } else { rows.len() };
         assert!(hidden == members, "{hidden} rows of a document are hidden, but {members} are members");
         if self.kind == Kind::Aggregate {
-            let declared = self.values.iter().filter(|value| value.what == FunctionKind::Sum).count();
+            let declared: usize = self.values.iter().map(|value| value.what.sums()).sum();
             assert!(sums.len() == declared, "a document adds to {} sums, but its group has {declared}", sums.len());
         }
     }
 }
 
-impl Projector {
-    fn addend(&self, text: &str, path: &str) -> std::result::Result<Decimal, String> {
-        match self.edition {
-            Edition::First => Decimal::parse(text)
-                .ok_or_else(|| format!("the field {path} is too large to be added up, or has too many decimals")),
-            Edition::Second => {
-                Decimal::nearest(text).ok_or_else(|| format!("the field {path} is too large to be added up"))
-            }
-        }
-    }
-}
-
-fn order_of(scalar: &Scalar<'_>, descending: bool, path: &str) -> std::result::Result<String, String> {
-    ordering(scalar, descending).ok_or_else(|| format!("the field {path} has too many digits to order rows by it"))
+/// The rows of some contributions: the tag, the rest of the key, and the value.
+fn rows_of(parts: &[Contribution]) -> impl Iterator<Item = (&Bytes, &Bytes, &Bytes)> {
+    parts.iter().flat_map(|part| part.rows.iter().map(move |(rest, value)| (&part.tag, rest, value)))
 }

@@ -11,8 +11,7 @@ use super::definition::Definition;
 use super::effect::{Effect, coalesce};
 use super::projector::Projector;
 
-/// Number of effects that are collected before they are applied together. It is small, because the thread also serves
-/// requests and must not be blocked for long.
+/// Number of effects that are collected before they are applied together.
 const GATHERED_MAX: usize = 512;
 
 /// Computes the rows of a view in memory, from the source rows that it is given.
@@ -22,8 +21,9 @@ pub struct Recompute {
     rows: Rows,
 }
 
+/// Rows of a view in memory.
 #[derive(Default)]
-struct Rows(BTreeMap<Bytes, Bytes>);
+pub(crate) struct Rows(pub BTreeMap<Bytes, Bytes>);
 
 impl Recompute {
     /// A view without rows.

@@ -3,6 +3,7 @@
 
 mod golden;
 mod history;
+mod lists;
 
 use std::collections::BTreeMap;
 
@@ -347,7 +348,8 @@ fn errors_for_invalid_view_definitions_name_the_cause() {
         ("partition_by = \"user.id\"", "partition_by = \"user..id\"", "partition_by names a field"),
         ("doc.status != 'test'", "doc.status ==", "not a valid CEL"),
         ("doc.status != 'test'", "dog.status == 1", "'dog'"),
-        ("sum(amount)", "avg(amount)", "'avg' is not an aggregate function"),
+        ("sum(amount)", "median(amount)", "'median' is not an aggregate function"),
+        ("sum(amount)", "count(*)", "write count without brackets"),
         ("sum(amount)", "sum", "'sum' is not an aggregate function"),
         ("orders = \"count\"", "orders = 5", "is not text"),
         ("orders = \"count\"", "spent = \"count\"", "duplicate key"),
@@ -497,4 +499,25 @@ fn view_projectors_can_be_shared_between_threads() {
     fn shared<T: Send + Sync>() {}
     shared::<Projector>();
     shared::<Effect>();
+}
+
+#[test]
+fn a_syntax_error_in_a_definition_names_its_place_and_quotes_little() {
+    let long = format!("\"{}\", ", "x".repeat(20)).repeat(1_000);
+    for (text, says) in [
+        (format!("name = 'v'\ninclude = [{long}\u{1b}]"), "line 2, column 24012 (`…"),
+        (format!("{{\n\"sources\": [{{\"include\": [{long}oops]}}]}}"), "line 2, column 24026 (`…"),
+        (format!("{} = 1", "y".repeat(9_000)), "line 1, column 1 (`yyy"),
+    ] {
+        let message = Definition::parse(&text).expect_err(says).message;
+        assert!(message.contains(says) && message.len() < 500 && !message.contains(char::is_control), "{message}");
+    }
+}
+
+#[test]
+fn a_definition_may_begin_with_a_byte_order_mark() {
+    let definition = Definition::parse(AGGREGATE).expect("it is one");
+    for text in [AGGREGATE, &definition.to_json()] {
+        assert_eq!(Definition::parse(&format!("\u{feff}{text}")).as_ref(), Ok(&definition));
+    }
 }

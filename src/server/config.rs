@@ -4,13 +4,17 @@
 //! file; an unknown key is an error. `layers.rs` merges file, environment and flags. The merged values are checked
 //! here, once, so an invalid value gives the same message wherever it was set.
 
+pub(super) mod memory;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
+use trivet_base::catalog::NodeState;
 use trivet_base::types::{Limits, NodeId, split_address, split_target};
 use trivet_node::monitor::Collector;
+use trivet_node::security::TrustedProxies;
 
 use super::tls::{Audit, Tls};
 use crate::ops::logs;
@@ -32,6 +36,9 @@ pub struct Config {
     /// Further host names under which the console answers without TLS. IP addresses, `localhost`, and the hosts of
     /// `http` and `advertise` need no entry.
     pub http_hosts: Vec<String>,
+    /// IP addresses or networks, such as `10.0.0.0/24`, of proxies that name their callers in `X-Forwarded-For`. Rules,
+    /// the limit of failed logins and the audit log then use that address.
+    pub trusted_proxies: Vec<String>,
     /// The failure zone, such as a rack. Replicas of a shard are placed in different zones. May be empty.
     pub zone: String,
     /// The initial nodes of a new cluster, `id=host:port` each. A node that is already a member uses the addresses only
@@ -41,6 +48,8 @@ pub struct Config {
     /// Nodes of the cluster to join, `host:port` each. A node that is already a member uses the addresses only to find
     /// the other nodes.
     pub join: Vec<String>,
+    /// The state of a node that joins a cluster for the first time: `serving` or `spare`. Later starts ignore it.
+    pub join_as: NodeState,
     /// Memory for blocks that were read from disk, in MiB.
     pub block_cache_mb: u64,
     /// Memory for rows that were read lately, in MiB; 0 turns this cache off.
@@ -163,6 +172,9 @@ pub struct Timers {
     /// Longest time that a follower without a leader waits before it campaigns. A follower also waits this long for a
     /// silent leader before it considers the leader lost.
     pub election_max_ms: u64,
+    /// How long a stopping node keeps serving after `/readyz` fails, so that load balancers notice it. The node waits
+    /// only if two checks of its readiness have passed within the last 70 seconds.
+    pub stop_delay_ms: u64,
     /// How long calls in flight may take to finish when the node is stopping.
     pub drain_ms: u64,
     /// How long a node may be unreachable before its replicas are rebuilt on other nodes.
@@ -178,9 +190,11 @@ impl Default for Config {
             advertise: String::new(),
             http: "127.0.0.1:7501".into(),
             http_hosts: Vec::new(),
+            trusted_proxies: Vec::new(),
             zone: String::new(),
             found: Vec::new(),
             join: Vec::new(),
+            join_as: NodeState::Serving,
             block_cache_mb: 64,
             row_cache_mb: 64,
             write_buffer_mb: 128,
@@ -210,6 +224,7 @@ impl Default for Timers {
             heartbeat_ms: 400,
             election_min_ms: 600,
             election_max_ms: 1_000,
+            stop_delay_ms: 5_000,
             drain_ms: 10_000,
             replace_lost_ms: REPLACE_LOST_MS_DEFAULT,
         }
@@ -309,6 +324,13 @@ impl Config {
         if self.zone.len() > ZONE_BYTES_MAX || self.zone.chars().any(char::is_control) {
             problem("zone", format!("must be at most {ZONE_BYTES_MAX} bytes of printable text"));
         }
+        match self.join_as {
+            NodeState::Draining => problem("join_as", "must be serving or spare".into()),
+            NodeState::Spare if !self.found.is_empty() => {
+                problem("join_as", "an initial member cannot be a spare: start the node with --join".into());
+            }
+            NodeState::Serving | NodeState::Spare => {}
+        }
         for (key, why) in self.bootstrap_problems() {
             problem(key, why);
         }
@@ -333,6 +355,7 @@ impl Config {
         within("worker_threads", self.worker_threads, 0, WORKER_THREADS_MAX);
         within("timers.heartbeat_ms", timers.heartbeat_ms, 10, 10_000);
         within("timers.election_max_ms", timers.election_max_ms, timers.election_min_ms.saturating_add(50), 120_000);
+        within("timers.stop_delay_ms", timers.stop_delay_ms, 0, DRAIN_MS_MAX);
         within("timers.drain_ms", timers.drain_ms, 0, DRAIN_MS_MAX);
         within("timers.replace_lost_ms", timers.replace_lost_ms, REPLACE_LOST_MS_MIN, REPLACE_LOST_MS_MAX);
 
@@ -354,6 +377,12 @@ impl Config {
 
         if let Err(why) = Collector::parse(&self.trace.endpoint) {
             problem("trace.endpoint", why);
+        }
+        if let Err(why) = TrustedProxies::parse(&self.trusted_proxies) {
+            problem("trusted_proxies", why);
+        }
+        if self.tls.dir.as_os_str().is_empty() && !self.tls.console_dir.as_os_str().is_empty() {
+            problem("tls.console_dir", "has no effect without TLS: set tls.dir too".into());
         }
         if let Err(why) = logs::check(&self.log.level) {
             problem("log.level", why);
@@ -531,6 +560,14 @@ mod tests {
             assert!(why_not(|c| c.trace.endpoint = wrong.into())[0].starts_with("trace.endpoint: "), "{wrong}");
         }
         assert!(why_not(|c| c.zone = "z".repeat(65))[0].starts_with("zone: "));
+    }
+
+    #[test]
+    fn only_a_node_that_joins_can_begin_as_a_spare() {
+        assert_eq!(why_not(|c| c.join_as = NodeState::Spare), [""; 0]);
+        assert_eq!(why_not(|c| c.join_as = NodeState::Draining), ["join_as: must be serving or spare"]);
+        let founder = why_not(|c| (c.join_as, c.found) = (NodeState::Spare, vec![format!("1={}", c.advertise)]));
+        assert_eq!(founder, ["join_as: an initial member cannot be a spare: start the node with --join"]);
     }
 
     #[test]

@@ -46,6 +46,9 @@ pub struct Flags {
     /// Join the cluster of these nodes; a member uses them to find the others if addresses have changed
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',')]
     pub join: Option<Vec<String>>,
+    /// Join as a hot spare, which gets no replicas until it has to replace those of a lost or draining node
+    #[arg(long, conflicts_with = "found")]
+    pub spare: bool,
     /// Directory with ca.crt, tls.crt and tls.key from `trivet cert node`; turns on TLS and authentication
     #[arg(long, value_name = "DIRECTORY", value_parser = clap::builder::NonEmptyStringValueParser::new())]
     pub tls: Option<String>,
@@ -96,6 +99,7 @@ impl Flags {
             ("zone", "--zone", text(&self.zone)),
             ("found", "--found", list(&self.found)),
             ("join", "--join", list(&self.join)),
+            ("join_as", "--spare", self.spare.then(|| "spare".into())),
             ("tls.dir", "--tls", text(&self.tls)),
             ("tls.plaintext", "--insecure", self.insecure.then(|| "accept".into())),
             ("block_cache_mb", "--block-cache-mb", count(self.block_cache_mb)),

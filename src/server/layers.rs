@@ -11,6 +11,7 @@
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::fmt;
+use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
 use toml::de::{DeTable, DeValue};
@@ -19,11 +20,14 @@ use toml::{Spanned, Table, Value};
 use super::config::Config;
 use super::flags::Flags;
 
+/// Maximum size of the configuration file.
+const FILE_BYTES_MAX: u64 = 1 << 20;
+
 /// All problems of a configuration.
 #[derive(Debug, PartialEq, Eq)]
 pub struct ConfigError {
-    /// One line for each problem: the source (file and line, variable, flag or "configuration"), the key and the
-    /// reason.
+    /// One line for each problem: the source (file and line, variable, flag or "configuration"), the key unless a flag
+    /// names it, and the reason.
     pub problems: Vec<String>,
 }
 
@@ -68,8 +72,8 @@ pub fn load(flags: &Flags, environment: &dyn Fn(&str) -> Option<OsString>) -> Re
     let mut merged = Merged { table: defaults.clone(), origins: BTreeMap::new(), file: file.clone() };
 
     if let Some(path) = &file {
-        let text = std::fs::read_to_string(path)
-            .map_err(|error| ConfigError::one(format!("{}: cannot be read: {error}", path.display())))?;
+        let text =
+            read(path).map_err(|error| ConfigError::one(format!("{}: cannot be read: {error}", path.display())))?;
         merged.add_file(path, &text)?;
     }
     for key in leaves(&defaults) {
@@ -88,6 +92,15 @@ pub fn load(flags: &Flags, environment: &dyn Fn(&str) -> Option<OsString>) -> Re
         merged.add_text(key.trim(), text.trim(), Origin::Flag(format!("--set {}", key.trim())))?;
     }
     merged.finish()
+}
+
+fn read(path: &Path) -> io::Result<String> {
+    let mut bytes = Vec::new();
+    std::fs::File::open(path)?.take(FILE_BYTES_MAX + 1).read_to_end(&mut bytes)?;
+    if bytes.len() as u64 > FILE_BYTES_MAX {
+        return Err(io::Error::other("it is larger than 1 MiB, so it is not a configuration: check the path"));
+    }
+    io::read_to_string(bytes.as_slice())
 }
 
 /// Formats a configuration as the text of a configuration file.
@@ -135,7 +148,7 @@ impl Merged {
         let value = match get(&self.table, key) {
             None | Some(Value::Table(_)) => {
                 return Err(ConfigError::one(format!(
-                    "{}: there is no key `{key}`; `trivet serve --check-config` prints all keys",
+                    "{}: there is no such key; `trivet serve --check-config` prints all keys",
                     self.place(Some(&origin))
                 )));
             }
@@ -167,9 +180,10 @@ impl Merged {
         if problems.is_empty() {
             return Ok(config);
         }
-        let problems = problems.into_iter().map(|problem| {
-            let origin = self.origins.get(problem.key);
-            format!("{}: {}: {}", self.place(origin), problem.key, problem.message)
+        let problems = problems.into_iter().map(|problem| match self.origins.get(problem.key) {
+            // The flag names the key.
+            Some(Origin::Flag(flag)) => format!("{flag}: {}", problem.message),
+            origin => format!("{}: {}: {}", self.place(origin), problem.key, problem.message),
         });
         Err(ConfigError::all(problems))
     }
@@ -371,17 +385,14 @@ mod tests {
         };
         assert_eq!(
             set("timers.heart=1"),
-            "--set timers.heart: there is no key `timers.heart`; `trivet serve --check-config` prints all keys"
+            "--set timers.heart: there is no such key; `trivet serve --check-config` prints all keys"
         );
         assert_eq!(
             set("timers=1"),
-            "--set timers: there is no key `timers`; `trivet serve --check-config` prints all keys"
+            "--set timers: there is no such key; `trivet serve --check-config` prints all keys"
         );
         assert_eq!(set("zone"), "--set zone: is not of the form key=value");
-        assert_eq!(
-            set("timers.drain_ms=999999999"),
-            "--set timers.drain_ms: timers.drain_ms: is 999999999, must be from 0 to 600000"
-        );
+        assert_eq!(set("timers.drain_ms=999999999"), "--set timers.drain_ms: is 999999999, must be from 0 to 600000");
         assert!(set("id=-1").starts_with("--set id: "), "{}", set("id=-1"));
         let format = Flags { log_format: Some("xml".into()), ..Layers::default().flags };
         let refused = Layers { flags: format, ..Layers::default() }.load().expect_err("no such format");
@@ -396,6 +407,13 @@ mod tests {
         let config = Layers::default().load().unwrap();
         let again: Config = toml::from_str(&print(&config)).expect("printed configuration is a configuration");
         assert_eq!(again, config);
+    }
+
+    #[test]
+    fn an_endless_configuration_file_is_refused() {
+        let flags = Flags { config: Some("/dev/zero".into()), ..Flags::default() };
+        let refused = load(&flags, &|_| None).expect_err("too large").to_string();
+        assert!(refused.contains("larger than 1 MiB"), "{refused}");
     }
 
     #[test]

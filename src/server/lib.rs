@@ -22,6 +22,7 @@ pub mod testing;
 
 mod config;
 mod flags;
+mod instructions;
 mod layers;
 pub mod metrics;
 mod monitoring;
@@ -34,6 +35,7 @@ mod tls;
 
 pub use config::{Config, Log, Timers};
 pub use flags::Flags;
+pub use instructions::check_processor;
 pub use layers::{ConfigError, load, print};
 pub use running::{Listeners, Running, start, start_on};
 pub use signals::{run, serve};

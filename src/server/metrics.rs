@@ -27,6 +27,7 @@ fn describe() {
     rules::metrics::describe();
     security::metrics::describe();
     router::metrics::describe();
+    trivet_node::transactions::metrics::describe();
     views::metrics::describe();
     ops::metrics::describe();
     service::metrics::describe();

@@ -2,6 +2,8 @@
 
 use std::io;
 use std::net::SocketAddr;
+use std::os::unix::fs::DirBuilderExt;
+use std::path::Path;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
@@ -10,6 +12,7 @@ use trivet_base::runtime::{self, Clock, Task};
 use trivet_control::Control;
 use trivet_control::placement::sizing::Sizes;
 use trivet_node::membership::{Bootstrap, Identity};
+use trivet_node::security::TrustedProxies;
 use trivet_node::views::ScrubOptions;
 use trivet_node::{Node, NodeOptions, ProcessorTime, Processors};
 use trivet_raft as raft;
@@ -17,8 +20,8 @@ use trivet_storage::{self as storage, Engine, LogWriter, Rocks};
 
 use super::config::{self, Config, Split};
 use super::{ConfigError, Error, metrics};
-use crate::ops::{self, Checks, Endpoints, Http, Recorder};
-use crate::service::{EntryPoint, Grpc, Health};
+use crate::ops::{self, Balancing, Checks, Endpoints, Http, Probes, Recorder};
+use crate::service::{EntryPoint, Grpc, GrpcOptions, Health};
 
 /// How often grpc.health.v1 is updated from /readyz.
 const READINESS_INTERVAL: Duration = Duration::from_millis(100);
@@ -59,7 +62,14 @@ impl Listeners {
 }
 
 async fn listen(purpose: &'static str, address: &str) -> Result<TcpListener, Error> {
-    TcpListener::bind(address).await.map_err(|error| {
+    let mut bound = TcpListener::bind(address).await;
+    // `[::]` means every address of both families, also on a machine whose kernel has no IPv6.
+    if let (Err(error), Some(port)) = (&bound, address.strip_prefix("[::]:"))
+        && error.raw_os_error() == Some(rustix::io::Errno::AFNOSUPPORT.raw_os_error())
+    {
+        bound = TcpListener::bind(format!("0.0.0.0:{port}")).await;
+    }
+    bound.map_err(|error| {
         let why = match error.kind() {
             io::ErrorKind::AddrInUse => {
                 "the port is in use, perhaps by another process of this node: stop it, or choose another port".into()
@@ -72,11 +82,34 @@ async fn listen(purpose: &'static str, address: &str) -> Result<TcpListener, Err
     })
 }
 
+/// Whether the node should receive requests.
+#[derive(Clone, Default)]
+struct Readiness {
+    /// The checks for all requests.
+    all: Checks,
+    /// Those of them that reads at the level `any` need: no quorum, no free disk space and no correct clock.
+    any: Checks,
+    probes: Probes,
+}
+
+impl Readiness {
+    /// Adds a check that every request needs.
+    fn require(&self, name: &'static str, test: impl Fn() -> Result<(), String> + Clone + Send + Sync + 'static) {
+        self.all.set(name, test.clone());
+        self.any.set(name, test);
+    }
+
+    /// Makes the node unready for every request.
+    fn fail(&self, name: &'static str, problem: &'static str) {
+        self.require(name, move || Err(problem.to_owned()));
+    }
+}
+
 /// A node that runs in this process.
 pub struct Running {
     config: Config,
     clock: Clock,
-    ready: Checks,
+    ready: Readiness,
     http: Http,
     grpc: Grpc,
     node: Arc<Node>,
@@ -98,6 +131,7 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
         let what = what.to_owned();
         move |source| Error::System { what, source }
     };
+    super::instructions::check_processor()?;
     let Listeners { grpc, http } = listeners;
     let grpc_addr = grpc.local_addr().map_err(system("the gRPC port has no address"))?;
     let http_addr = http.local_addr().map_err(system("the HTTP port has no address"))?;
@@ -105,24 +139,28 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
     let http_address = reachable(&config.http, &config.advertise, http_addr.port());
     let clock = Clock::steady();
     let security = config.security(&clock)?;
+    let proxies = TrustedProxies::parse(&config.trusted_proxies)
+        .map_err(|why| ConfigError { problems: vec![format!("trusted_proxies: {why}")] })?;
 
     let recorder = Recorder::install();
     metrics::declare();
-    let (live, ready) = (Checks::new(), Checks::new());
+    let (live, ready) = (Checks::new(), Readiness::default());
     ready.fail("storage", "the storage is being opened");
     let title = format!("trivet {} · node {} · gRPC {address}", env!("CARGO_PKG_VERSION"), config.id.0);
     let endpoints = Endpoints {
         title,
         recorder: recorder.clone(),
         live: live.clone(),
-        ready: ready.clone(),
+        ready: ready.all.clone(),
         certificates: security.as_ref().map(|security| security.certificates.clone()),
         hosts: config.console_hosts(),
     };
-    let http = Http::serve(http, endpoints).map_err(system("the HTTP port cannot be served"))?;
+    let balancing =
+        Balancing { ready_for_any: ready.any.clone(), probes: ready.probes.clone(), proxies: proxies.clone() };
+    let http = Http::serve_with(http, endpoints, balancing).map_err(system("the HTTP port cannot be served"))?;
 
     let engine = open_storage(&config).await?;
-    ready.set("storage", || Ok(()));
+    ready.require("storage", || Ok(()));
     let writer = LogWriter::start(engine.clone())?;
 
     let options = NodeOptions {
@@ -144,7 +182,7 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
     };
     // If the node does not start, stop the writer. Otherwise the writer's thread would still hold the store, and close
     // it only while the process is exiting.
-    let started = Node::start(options, engine.clone(), writer.clone()).await;
+    let started = Node::start_as(config.join_as, options, engine.clone(), writer.clone()).await;
     let node = started.inspect_err(|_| writer.stop())?;
     let control = Control::start(node.clone());
     if let Some(keeper) = node.gatekeeper() {
@@ -157,9 +195,16 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
     http.mount(crate::console::start(&node, &control, move || rendered.render()));
 
     let entry_point = EntryPoint::Node(node.clone(), control);
-    let grpc = Grpc::serve(grpc, entry_point, config.limits, clock.clone())
-        .await
-        .map_err(system("the gRPC port cannot be served"))?;
+    let (checked, timer) = (ready.clone(), clock.clone());
+    let on_health_check = Arc::new(move || {
+        if checked.all.pass() {
+            checked.probes.note(timer.now());
+        }
+    });
+    let grpc =
+        Grpc::serve_with(grpc, entry_point, config.limits, clock.clone(), GrpcOptions { proxies, on_health_check })
+            .await
+            .map_err(system("the gRPC port cannot be served"))?;
     let watching = runtime::spawn(watch(recorder, ready.clone(), grpc.health(), Arc::downgrade(&engine)));
     tracing::info!(node = config.id.0, grpc = %grpc_addr, http = %http_addr, data = %config.data.display(), "serving");
     Ok(Running { config, clock, ready, http, grpc, node, writer, storage: engine, watching })
@@ -183,18 +228,28 @@ impl Running {
 
     /// The checks of /readyz.
     pub fn ready(&self) -> &Checks {
-        &self.ready
+        &self.ready.all
     }
 
-    /// Stops the node in order: it reports that it is not ready, transfers its leaderships while it still serves,
-    /// completes the calls in flight, closes the ports and makes everything durable. Returns when the storage is
-    /// closed, so that the directory can be opened again.
+    /// Stops the node in order: it reports that it is not ready, gives load balancers time to notice that, and
+    /// transfers its leaderships while it still serves. Then it sends its callers away, completes the calls in flight,
+    /// closes the ports and makes everything durable. Returns when the storage is closed, so that the directory can be
+    /// opened again.
     pub async fn stop(self) {
         let Running { config, clock, ready, http, grpc, node, writer, storage, watching } = self;
         ready.fail("stopping", "the node is stopping");
         watching.abort();
         grpc.set_serving(false).await;
+        let has_failed = node.fatal().borrow().is_some();
+        let delay_ms = config.timers.stop_delay_ms;
+        if delay_ms > 0 && !has_failed && ready.probes.are_regular(clock.now()) {
+            tracing::info!("serving for {delay_ms} ms more (timers.stop_delay_ms), until load balancers have noticed");
+            runtime::sleep(Duration::from_millis(delay_ms)).await;
+        }
         node.handover().hand_over().await;
+        if !has_failed {
+            grpc.stop_accepting().await;
+        }
         let drain = Duration::from_millis(config.timers.drain_ms);
         if !grpc.drain(clock.now() + drain).await {
             tracing::warn!(
@@ -253,9 +308,12 @@ async fn open_storage(config: &Config) -> Result<Arc<Rocks>, Error> {
     options.write_buffer_bytes = (config.write_buffer_mb as usize) << 20;
     let data = config.data.clone();
     let opened = runtime::spawn_blocking(move || {
-        std::fs::create_dir_all(&data).map_err(|source| Error::System {
-            what: format!("the data directory {} cannot be created", data.display()),
-            source,
+        create_private(&data).and_then(|()| create_private(&data.join(storage::STORE))).map_err(|source| {
+            let hint = match source.kind() {
+                io::ErrorKind::ReadOnlyFilesystem => " (under systemd, add it to ReadWritePaths)",
+                _ => "",
+            };
+            Error::System { what: format!("the data directory {} cannot be created{hint}", data.display()), source }
         })?;
         Ok(Rocks::open(&options)?)
     });
@@ -263,6 +321,12 @@ async fn open_storage(config: &Config) -> Result<Arc<Rocks>, Error> {
         what: "storage cannot be opened".into(),
         source: io::Error::other(error.to_string()),
     })?
+}
+
+/// Creates a directory that only its owner may enter. An existing directory keeps the mode that the operator chose.
+fn create_private(path: &Path) -> io::Result<()> {
+    path.parent().map_or(Ok(()), std::fs::create_dir_all)?;
+    std::fs::DirBuilder::new().recursive(true).mode(0o700).create(path)
 }
 
 /// Decides how the node becomes a member of a cluster. If the data directory already belongs to a cluster, neither
@@ -325,7 +389,7 @@ fn timers(config: &Config) -> raft::Timers {
 
 /// Defines the liveness and readiness checks of the node. They hold weak references, so they do not keep the node
 /// alive.
-fn check_node(live: &Checks, ready: &Checks, node: &Arc<Node>) {
+fn check_node(live: &Checks, ready: &Readiness, node: &Arc<Node>) {
     let gone = || "the node has stopped".to_owned();
     let weak = Arc::downgrade(node);
     live.set("node", move || {
@@ -334,12 +398,12 @@ fn check_node(live: &Checks, ready: &Checks, node: &Arc<Node>) {
         fatal.map_or(Ok(()), |error| Err(error.to_string()))
     });
     let weak = Arc::downgrade(node);
-    ready.set("member", move || match weak.upgrade().ok_or_else(gone)?.member().identity() {
+    ready.require("member", move || match weak.upgrade().ok_or_else(gone)?.member().identity() {
         Some(_) => Ok(()),
         None => Err("not a member of a cluster yet".into()),
     });
     let weak = Arc::downgrade(node);
-    ready.set("catalog", move || {
+    ready.require("catalog", move || {
         let node = weak.upgrade().ok_or_else(gone)?;
         match node.directory().node(node.id()) {
             Some(_) => Ok(()),
@@ -347,24 +411,30 @@ fn check_node(live: &Checks, ready: &Checks, node: &Arc<Node>) {
         }
     });
     let weak = Arc::downgrade(node);
-    ready.set("disk", move || weak.upgrade().ok_or_else(gone)?.fitness().check_disk().map_err(|error| error.message));
+    ready
+        .all
+        .set("disk", move || weak.upgrade().ok_or_else(gone)?.fitness().check_disk().map_err(|error| error.message));
     let weak = Arc::downgrade(node);
-    ready.set("clock", move || weak.upgrade().ok_or_else(gone)?.clocks().check().map_err(|error| error.message));
+    ready.all.set("clock", move || weak.upgrade().ok_or_else(gone)?.clocks().check().map_err(|error| error.message));
     let weak = Arc::downgrade(node);
     ready
+        .all
         .set("leader", move || weak.upgrade().ok_or_else(gone)?.reach().check_catalog().map_err(|error| error.message));
     let weak = Arc::downgrade(node);
-    ready.set("shards", move || weak.upgrade().ok_or_else(gone)?.reach().check_shards().map_err(|error| error.message));
+    ready
+        .all
+        .set("shards", move || weak.upgrade().ok_or_else(gone)?.reach().check_shards().map_err(|error| error.message));
 }
 
 /// Keeps grpc.health.v1 equal to /readyz, adds histogram samples to their buckets, and updates the storage gauges.
-async fn watch(recorder: Recorder, ready: Checks, health: Health, storage: Weak<Rocks>) {
+async fn watch(recorder: Recorder, ready: Readiness, health: Health, storage: Weak<Rocks>) {
     let follow = async {
-        let mut reported = false;
+        let mut reported = (false, false);
         loop {
-            let now = ready.pass();
+            let now = (ready.all.pass(), ready.any.pass());
             if now != reported {
-                health.set_serving(now).await;
+                health.set_serving(now.0).await;
+                health.set_serving_any(now.1).await;
                 reported = now;
             }
             runtime::sleep(READINESS_INTERVAL).await;

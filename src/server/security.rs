@@ -19,11 +19,12 @@ const REPORT_EVERY: Duration = Duration::from_secs(1);
 impl Config {
     /// Reads and checks the certificates. `None` if TLS is off.
     pub(super) fn security(&self, clock: &Clock) -> Result<Option<SecurityOptions>, ConfigError> {
-        let Tls { dir, name, plaintext } = &self.tls;
+        let Tls { dir, console_dir, name, plaintext } = &self.tls;
         if dir.as_os_str().is_empty() {
             return Ok(None);
         }
-        let certificates = Certificates::load(dir, name, clock.clone())
+        let console = Some(console_dir.as_path()).filter(|path| !path.as_os_str().is_empty());
+        let certificates = Certificates::load_with_console(dir, console, name, clock.clone())
             .map_err(|error| ConfigError { problems: vec![format!("tls: {}", error.message)] })?;
         let (accepts_plaintext, audit_file) = (*plaintext == Plaintext::Accept, self.data.join(&self.audit.file));
         Ok(Some(SecurityOptions { certificates, accepts_plaintext, audit_file }))

@@ -1,6 +1,6 @@
 //! Runs a node as a process: starts the runtime, and stops the node on a signal.
 
-use std::io;
+use std::io::{self, Write};
 
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tokio::signal::unix::{Signal, SignalKind, signal};
@@ -15,14 +15,22 @@ const SECOND_SIGNAL_EXIT: i32 = 1;
 /// Runs `trivet serve`: reads the configuration and runs a node on a new runtime. Returns when a signal has stopped the
 /// node, or when the node cannot continue. With `--check-config`, only prints the effective configuration.
 pub fn serve(flags: &Flags) -> Result<(), Error> {
-    let config = load(flags, &|name| std::env::var_os(name))?;
+    let mut config = load(flags, &|name| std::env::var_os(name))?;
+    let memory_warning = crate::ops::memory_limit().and_then(|limit| super::config::memory::fit(&mut config, limit));
     if flags.check_config {
         config.security(&trivet_base::runtime::Clock::system())?;
-        print!("{}", print(&config));
-        return Ok(());
+        return match io::stdout().write_all(print(&config).as_bytes()) {
+            Err(source) if source.kind() != io::ErrorKind::BrokenPipe => {
+                Err(Error::System { what: "the configuration cannot be printed".into(), source })
+            }
+            _ => Ok(()),
+        };
     }
     // The level was checked with the configuration, so this cannot fail.
     let _ = logs::install(&config.log.level, config.log.format);
+    if let Some(warning) = memory_warning {
+        tracing::warn!("{warning}");
+    }
     raise_descriptor_limit();
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
     let runtime = tokio::runtime::Builder::new_multi_thread()

@@ -24,7 +24,7 @@ use std::time::Duration;
 
 use tempfile::TempDir;
 use trivet_base::runtime::{Clock, sleep};
-use trivet_base::types::{self, NodeId, Reason};
+use trivet_base::types::{self, Limits, NodeId, Reason};
 use trivet_client::{Client, Options};
 
 use crate::{Config, Error, Listeners, Running, start_on};
@@ -46,16 +46,21 @@ pub struct Cluster {
 impl Cluster {
     /// Starts the node with an empty temporary directory, and waits until it is ready.
     pub async fn start() -> Result<Cluster, Error> {
+        Cluster::start_with_limits(Limits::default()).await
+    }
+
+    /// Like [`Cluster::start`], with other limits on requests.
+    pub async fn start_with_limits(limits: Limits) -> Result<Cluster, Error> {
         let temporary = TempDir::with_prefix("trivet-")
             .map_err(|source| Error::System { what: "a temporary directory cannot be created".into(), source })?;
-        let running = start_in(temporary.path().to_owned()).await?;
+        let running = start_in(temporary.path().to_owned(), limits).await?;
         Ok(Cluster { running, temporary: Some(temporary) })
     }
 
     /// Like [`Cluster::start`], with the data in a directory that is kept. If the directory already holds data of such a
     /// cluster, the node continues with them.
     pub async fn start_with_data(directory: &Path) -> Result<Cluster, Error> {
-        Ok(Cluster { running: start_in(directory.to_owned()).await?, temporary: None })
+        Ok(Cluster { running: start_in(directory.to_owned(), Limits::default()).await?, temporary: None })
     }
 
     /// The address of the node, for [`Client::connect`] and for the environment variable `TRIVET_ENDPOINTS`.
@@ -80,11 +85,18 @@ impl Cluster {
     }
 }
 
-async fn start_in(data: PathBuf) -> Result<Running, Error> {
+async fn start_in(data: PathBuf, limits: Limits) -> Result<Running, Error> {
     let free_port = || "127.0.0.1:0".to_owned();
     let id = NodeId(1);
-    let mut config =
-        Config { id, data, listen: free_port(), advertise: free_port(), http: free_port(), ..Config::default() };
+    let mut config = Config {
+        id,
+        data,
+        listen: free_port(),
+        advertise: free_port(),
+        http: free_port(),
+        limits,
+        ..Config::default()
+    };
     let listeners = Listeners::bind(&config).await?;
     let address = listeners
         .grpc_addr()

@@ -75,7 +75,7 @@ fn put(key: &str, value: &str) -> v1::PutRequest {
 }
 
 fn get(key: &str) -> v1::GetRequest {
-    v1::GetRequest { table: "t".into(), key: key.to_owned().into(), level: None }
+    v1::GetRequest { table: "t".into(), key: key.to_owned().into(), ..Default::default() }
 }
 
 async fn value(running: &Running, key: &str) -> Option<String> {
@@ -114,6 +114,19 @@ async fn a_stopped_node_starts_again_with_its_data() {
     assert_eq!(code, 1);
     assert!(why.contains("belongs to node 1"), "{why}");
     assert!(!why.contains('\n'), "{why}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn only_the_owner_can_enter_a_new_data_directory_or_a_new_store() {
+    use std::os::unix::fs::PermissionsExt;
+    let directory = directories(1).remove(0);
+    let (existing, new) = (directory.path(), directory.path().join("above/new"));
+    std::fs::set_permissions(existing, PermissionsExt::from_mode(0o755)).expect("a mode");
+    for data in [existing, &new] {
+        refusal(config(1, data)).await.expect("the directory belongs to no cluster");
+    }
+    let mode = |path: &Path| path.metadata().expect("it exists").permissions().mode() & 0o777;
+    assert_eq!([existing, &existing.join(trivet_storage::STORE), &new].map(mode), [0o755, 0o700, 0o700]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

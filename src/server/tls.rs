@@ -11,6 +11,9 @@ use trivet_wire::tls::NODE_NAME;
 pub struct Tls {
     /// The directory with `ca.crt`, `tls.crt` and `tls.key`; if empty, TLS and authentication are off.
     pub dir: PathBuf,
+    /// A directory with a further `tls.crt` and `tls.key` from any authority, such as a public one. The HTTP port
+    /// presents this certificate to callers that ask for one of its names.
+    pub console_dir: PathBuf,
     /// The DNS name that all node certificates have, and no other certificates.
     pub name: String,
     /// Whether callers without TLS are served.
@@ -37,7 +40,7 @@ pub struct Audit {
 
 impl Default for Tls {
     fn default() -> Tls {
-        Tls { dir: PathBuf::new(), name: NODE_NAME.into(), plaintext: Plaintext::Refuse }
+        Tls { dir: PathBuf::new(), console_dir: PathBuf::new(), name: NODE_NAME.into(), plaintext: Plaintext::Refuse }
     }
 }
 

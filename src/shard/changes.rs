@@ -3,15 +3,15 @@
 //! Promise: a consumer requests page after page, each time with the position that the last page returned. It gets every
 //! version of the range exactly once, and the versions of one key in the order in which they were written. A position
 //! is a timestamp: the consumer has received everything up to it. Timestamps in a shard only grow, on all its replicas
-//! and across splits and merges. So no new version gets a timestamp at or before a position, and any replica can serve
-//! the next page.
+//! and across splits and merges. A position never reaches the lock of a transaction that will write. So no new version
+//! gets a timestamp at or before a position, and any replica can serve the next page.
 //!
 //! How a page is made:
 //! - From the tail of recent changes (`tail`), if the tail reaches back to the position. Such a page is ordered by
 //!   timestamp.
 //! - Otherwise from a search of the stored versions (`storage::changes`), up to the newest version at the start of the
 //!   search. One search may take several pages, each with changes in descending order of their keys. Meanwhile, the
-//!   position also says how far the search has come.
+//!   position also says how far the search has come. A search continues if its request is abandoned (`searches`).
 //! - If nothing has changed, the request waits for a change. At its deadline it returns an empty page.
 //! - A replica that lags behind the consumer's position returns no changes and the same position.
 //!
@@ -33,8 +33,11 @@ use trivet_base::types::{Epoch, Error, Position, Reason, Result, Step, Timestamp
 use trivet_storage::changes::{self, ChangedVersion, Interval, PageLimits};
 use trivet_storage::mvcc::Version;
 
-use super::evaluate::is_settled;
+use super::age::Proof;
 use super::handle::{Served, Shard};
+use super::scratch::is_settled;
+use super::searches::{Search, Subject};
+use super::state::State;
 use super::tail::Applied;
 
 /// While consumers follow a shard, the replica renews its proof of age (see `age`) at this interval. So an empty page
@@ -105,12 +108,12 @@ impl Shard {
         deadline: Instant,
     ) -> Result<Served<ShardChanges>> {
         let mut applied = self.applied();
-        let began = request.position.clone();
+        let (began, subject) = (request.position.clone(), Subject::of(epoch, &request));
         self.prove_again_after(FOLLOWED_PROVEN);
         loop {
             applied.borrow_and_update();
             // Take the proof before reading the state, so that the state is at least as new as the proof says.
-            let proof = self.proof(epoch);
+            let proof = self.proof(epoch).and_then(|proof| self.covered_by(proof, &request));
             let (page, rest) = match self.look(epoch, &request)? {
                 Look::Page { page, more } if request.with_replaced => {
                     let last_position = page.position.clone();
@@ -120,7 +123,15 @@ impl Shard {
                 }
                 Look::Page { page, more: true } => (page, Rest::Here),
                 Look::Page { page, more: false } => (page, Rest::None),
-                Look::Search(step) => (self.search(step, &request).await?, Rest::Here),
+                Look::Search(step) => {
+                    let known = self.searches.find(&subject, &request.position, self.clock.now());
+                    let search = known.map_or_else(|| self.search(step, &subject, &began, &request), Ok)?;
+                    // A request with progress to report does not wait beyond its deadline.
+                    let found =
+                        if request.position == began { Some(search.await) } else { timeout_at(deadline, search).await };
+                    let so_far = || ShardChanges { changes: Vec::new(), position: request.position.clone() };
+                    (found.transpose()?.unwrap_or_else(so_far), Rest::Here)
+                }
                 Look::Behind => {
                     (ShardChanges { changes: Vec::new(), position: request.position.clone() }, Rest::Elsewhere)
                 }
@@ -133,7 +144,8 @@ impl Shard {
             if has_update || self.clock.now() >= deadline {
                 let as_of = self.state().last_timestamp;
                 // The proof covers everything applied, so return it only with a page after which no changes remain.
-                let proof = proof.filter(|_| rest == Rest::None);
+                let proof =
+                    proof.filter(|(_, at)| rest == Rest::None && page.position.after >= *at).map(|(proof, _)| proof);
                 return Ok(self.served(page, as_of, proof, epoch));
             }
             if rest != Rest::Here {
@@ -142,6 +154,16 @@ impl Shard {
                 let _ = timeout_at(deadline, applied.changed()).await;
             }
         }
+    }
+
+    /// A proof that a page may state, and the position that it needs for this. While keys of the range are locked, the
+    /// proof is older than the given one.
+    fn covered_by(&self, proof: Proof, request: &FollowRequest) -> Option<(Proof, Timestamp)> {
+        let state = self.state();
+        if resolved(&state, request) == state.last_timestamp {
+            return Some((proof, Timestamp::ZERO));
+        }
+        self.covered.advance(proof, &state)
     }
 
     /// Whether this replica can prove that its state is at most `age` old. Also requests a new proof if the last one is
@@ -179,17 +201,18 @@ impl Shard {
         self.can_go_on(epoch, request)?;
         let Position { after, step } = &request.position;
         if let Some(step) = step {
-            let reached = self.state().last_timestamp >= step.upto || planted::is(Bug::ChangesOfALaggard);
+            let reached = resolved(&self.state(), request) >= step.upto || planted::is(Bug::ChangesOfALaggard);
             return Ok(if reached { Look::Search(step.clone()) } else { Look::Behind });
         }
         let mut tail = self.shared.tail.lock();
         // Under this lock, the applied state and the tail belong to the same log position.
-        let newest = self.state().last_timestamp;
+        let state = self.state();
+        let newest = resolved(&state, request);
         if newest < *after {
             return Ok(Look::Behind);
         }
         let now = self.clock.now();
-        let known = tail.after(*after, newest, now, request.limits.bytes_max);
+        let known = tail.after(*after, state.last_timestamp, now, request.limits.bytes_max);
         let newest = request.until.map_or(newest, |until| until.clamp(*after, newest));
         Ok(match known {
             Some((mut commands, more)) => {
@@ -198,39 +221,39 @@ impl Shard {
                 commands.truncate(wanted);
                 page_of(&commands, more, newest, request)
             }
-            None if newest == *after => {
-                let page = ShardChanges { changes: Vec::new(), position: request.position.clone() };
+            // Snapshots advance the newest timestamp of a quiet shard, which must not cost a search.
+            None if !state.written.any_between(*after, newest) => {
+                let page = ShardChanges { changes: Vec::new(), position: Position::after(newest) };
                 Look::Page { page, more: false }
             }
             None => Look::Search(Step { upto: newest, before: request.end.clone(), whole: false }),
         })
     }
 
-    /// Reads the next page of a search for changes in the stored versions.
-    async fn search(&self, step: Step, request: &FollowRequest) -> Result<ShardChanges> {
-        let (engine, start) = (self.engine.clone(), request.start.clone());
+    /// Starts to read the next page of a search for changes in the stored versions. `began` is the position that the
+    /// consumer sent.
+    fn search(&self, step: Step, subject: &Subject, began: &Position, request: &FollowRequest) -> Result<Search> {
+        let (engine, shared, start) = (self.engine.clone(), self.shared.clone(), request.start.clone());
         let (after, limits, with_replaced) = (request.position.after, request.limits, request.with_replaced);
-        let horizon = self.state().horizon;
         let Step { upto, before, whole: false } = step else {
             return Err(Error::internal(
                 "the position belongs to a read of the whole state, not to a search for changes; this is a fault in Trivet: report it",
             ));
         };
-        let found = spawn_blocking(move || {
-            let interval = Interval { after, upto };
-            changes::page(&*engine, (&start, &before), interval, with_replaced, limits)
-        });
-        let mut found = found.await.map_err(|_| {
-            Error::internal("a search for changes did not finish: the node is stopping or has failed; see its log")
-        })??;
-        for change in &mut found.changes {
-            change.replaced.take_if(|replaced| is_settled(replaced, horizon));
-        }
-        let position = match found.next {
-            Some(before) => Position { after, step: Some(Step { upto, before, whole: false }) },
-            None => Position::after(upto),
-        };
-        Ok(ShardChanges { changes: found.changes, position })
+        let positions = [began.clone(), request.position.clone()];
+        Ok(self.searches.start(subject, positions, self.clock.now(), move || {
+            let horizon = shared.state.load().trimmable().expired_at();
+            let mut found =
+                changes::page(&*engine, (&start, &before), Interval { after, upto }, with_replaced, limits)?;
+            for change in &mut found.changes {
+                change.replaced.take_if(|replaced| is_settled(replaced, horizon));
+            }
+            let position = match found.next {
+                Some(before) => Position { after, step: Some(Step { upto, before, whole: false }) },
+                None => Position::after(upto),
+            };
+            Ok(ShardChanges { changes: found.changes, position })
+        }))
     }
 
     /// Adds the replaced versions to a page that was made from the tail. Shortens the page if it gets too large.
@@ -238,7 +261,8 @@ impl Shard {
         if page.changes.is_empty() {
             return Ok(page);
         }
-        let (engine, horizon, bytes_max) = (self.engine.clone(), self.state().horizon, request.limits.bytes_max);
+        let (engine, bytes_max) = (self.engine.clone(), request.limits.bytes_max);
+        let horizon = self.state().trimmable().expired_at();
         let looked_up = spawn_blocking(move || {
             let mut bytes = 0;
             for at in 0..page.changes.len() {
@@ -258,6 +282,15 @@ impl Shard {
                 "a lookup of replaced versions did not finish: the node is stopping or has failed; see its log",
             )
         })?
+    }
+}
+
+/// The timestamp up to which the changes of the requested range are complete.
+fn resolved(state: &State, request: &FollowRequest) -> Timestamp {
+    if planted::is(Bug::ChangesPassLock) {
+        state.last_timestamp
+    } else {
+        state.resolved_within(&request.start, &request.end)
     }
 }
 

@@ -3,10 +3,14 @@
 //! It covers the *logical* content, not the bytes that happen to be on a disk:
 //! - every version after the horizon;
 //! - of the older versions, only the newest of each key, and only if it is a value that has not expired;
-//! - the outcome records of requests that may still be repeated.
+//! - the outcome records of requests that may still be repeated;
+//! - the locks and commit records of transactions. The versions of a locked key are left out, because the storage
+//!   snapshot may already contain the version that the lock becomes.
 //!
 //! So it makes no difference which versions compaction has already dropped. A request for a checksum also reads the
 //! replica's log to find damage there. The log is not part of the checksum.
+
+use std::collections::BTreeSet;
 
 use trivet_base::keyspace::{side, version};
 use trivet_base::types::{ShardId, Timestamp};
@@ -39,6 +43,10 @@ pub fn of(mark: &ChecksumMark) -> storage::Result<Checksum> {
         hasher.update(value);
     };
 
+    state.pending.locks().for_each(|(key, lock)| add(key, &lock.encode()));
+    state.pending.decisions().for_each(|decision| add(&[], &decision.encode()));
+    let locked: BTreeSet<&[u8]> = state.pending.locks().map(|(key, _)| &key[..]).collect();
+
     let mut cursor = mark.reader.cursor(Family::Data, &state.start, &state.end);
     let mut settled: Vec<u8> = Vec::new();
     let mut settled_any = false;
@@ -46,7 +54,7 @@ pub fn of(mark: &ChecksumMark) -> storage::Result<Checksum> {
     while let Some((key, value)) = cursor.entry() {
         let (encoded, timestamp) =
             version::split(key).ok_or_else(|| storage::Error::corruption("a key in family Data has no timestamp"))?;
-        if timestamp <= state.last_timestamp {
+        if timestamp <= state.last_timestamp && !locked.contains(encoded) {
             let counts = if timestamp > state.horizon {
                 true
             } else if settled_any && settled == encoded {

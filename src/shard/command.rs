@@ -1,29 +1,86 @@
-//! Commands in their log format: conversions between `types::Write` and the encoded `Proposal`.
+//! One command of a log entry, and its log format.
 
 use bytes::Bytes;
 use prost::Message;
 use trivet_base::types::{
-    Action, Condition, Epoch, Error, Incarnation, NodeId, Operation, ReplicaId, RequestId, Result, ShardId, Test,
-    Timestamp, Write,
+    Action, Comparison, Condition, Epoch, Error, FieldChange, FieldEdit, FieldTest, Operation, RequestId, Result,
+    TableId, Test, Timestamp, Write,
 };
 use trivet_wire::proto::internal as log;
 
+use super::transactions::TransactionStep;
 use super::views::ViewCommand;
 
-/// A write to be proposed, or a command of view maintenance.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// The comparisons by their numbers in the log.
+const COMPARISONS: [Comparison; 8] = [
+    Comparison::Equal,
+    Comparison::NotEqual,
+    Comparison::Less,
+    Comparison::LessOrEqual,
+    Comparison::Greater,
+    Comparison::GreaterOrEqual,
+    Comparison::Present,
+    Comparison::Absent,
+];
+
+/// A write, a step of a transaction, or a command of view maintenance.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Command {
     /// The shard's epoch when the command was routed. If it has changed since, the command is refused.
     pub epoch: Epoch,
     /// The conditions and operations, on encoded keys.
     pub write: Write,
+    /// The settings that apply to `write`.
+    pub settings: WriteSettings,
+    /// What the command does for a transaction. `None` for a plain write.
+    pub step: Option<Box<TransactionStep>>,
     /// A command of view maintenance. If it is set, `write` is empty.
     pub view: Option<ViewCommand>,
 }
 
+/// Settings on which the effect of a write depends. They travel in the log, so all replicas use the same. They are no
+/// part of the fingerprint, because they may change between the attempts of a request.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct WriteSettings {
+    /// The size that a patch may give a value. 0 without patches.
+    pub value_bytes_max: usize,
+    /// The tables that have a default time to live, each with its milliseconds.
+    pub default_ttls: Vec<(TableId, u64)>,
+}
+
+impl WriteSettings {
+    /// The default time to live in the table of an encoded key.
+    pub(super) fn default_ttl_ms(&self, encoded: &[u8]) -> Option<u64> {
+        let of_key = self.default_ttls.iter().find(|(table, _)| encoded.starts_with(&table.0.to_be_bytes()));
+        of_key.map(|(_, ttl_ms)| *ttl_ms)
+    }
+}
+
 impl Command {
+    /// A plain write.
+    pub fn of(epoch: Epoch, write: Write) -> Command {
+        Command { epoch, write, ..Command::default() }
+    }
+
+    /// A step of a transaction without conditions and operations.
+    pub fn of_step(step: TransactionStep) -> Command {
+        Command { step: Some(Box::new(step)), ..Command::default() }
+    }
+
+    /// Encodes the command for another node.
+    pub fn encode(&self) -> Bytes {
+        self.to_log().encode_to_vec().into()
+    }
+
+    /// Decodes the command of another node.
+    pub fn decode(bytes: Bytes) -> Result<Command> {
+        let undecodable = |error| Error::internal(format!("a command of another node cannot be decoded: {error}"));
+        Command::from_log(log::Command::decode(bytes).map_err(undecodable)?)
+    }
+
     /// Converts to the log format.
-    pub fn to_log(&self) -> log::Command {
+    pub(super) fn to_log(&self) -> log::Command {
+        let default_ttl = |&(table, ttl_ms): &(TableId, u64)| log::DefaultTtl { table: table.0, ttl_ms };
         log::Command {
             request: self.write.request.map(|request| log::RequestId {
                 client: request.client,
@@ -34,12 +91,15 @@ impl Command {
             conditions: self.write.conditions.iter().map(condition_to_log).collect(),
             operations: self.write.operations.iter().map(operation_to_log).collect(),
             upkeep: self.view.as_ref().map(|command| Box::new(command.to_log())),
+            step: self.step.as_ref().map(|step| Box::new(step.to_log())),
+            value_bytes_max: self.settings.value_bytes_max as u64,
+            default_ttls: self.settings.default_ttls.iter().map(default_ttl).collect(),
         }
     }
 
     /// Converts from the log format. An error means that the log contains something that this version of Trivet never
     /// writes.
-    pub fn from_log(command: log::Command) -> Result<Command> {
+    pub(super) fn from_log(command: log::Command) -> Result<Command> {
         Ok(Command {
             epoch: Epoch(command.epoch),
             write: Write {
@@ -51,6 +111,11 @@ impl Command {
                 conditions: convert(command.conditions, condition_from_log)?,
                 operations: convert(command.operations, operation_from_log)?,
             },
+            settings: WriteSettings {
+                value_bytes_max: usize::try_from(command.value_bytes_max).unwrap_or(usize::MAX),
+                default_ttls: command.default_ttls.iter().map(|ttl| (TableId(ttl.table), ttl.ttl_ms)).collect(),
+            },
+            step: command.step.map(|step| TransactionStep::from_log(*step).map(Box::new)).transpose()?,
             view: command.upkeep.map(|command| ViewCommand::from_log(*command)).transpose()?,
         })
     }
@@ -71,6 +136,7 @@ impl Command {
                 Test::Absent => part(3, &[]),
                 Test::Present => part(4, &[]),
                 Test::Value(value) => part(5, value),
+                Test::Field(_) => part(12, &condition_to_log(condition).encode_to_vec()),
             }
         }
         for operation in &self.write.operations {
@@ -83,342 +149,32 @@ impl Command {
                 Action::Delete => part(9, &[]),
                 Action::Increment { delta } => part(10, &delta.to_be_bytes()),
                 Action::Rollback { to } => part(11, &to.0.to_be_bytes()),
+                Action::Add { .. } | Action::Patch { .. } | Action::Expire { .. } => {
+                    part(13, &operation_to_log(operation).encode_to_vec());
+                }
             }
         }
         hasher.finalize()
     }
-}
 
-/// The content of one log entry.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Proposal {
-    /// The leader's wall time when it proposed the entry, or the shard's last timestamp if that is later.
-    pub stamped: Timestamp,
-    /// The commands, in order.
-    pub commands: Vec<Command>,
-    /// Trim versions that were replaced at or before this timestamp.
-    pub horizon: Option<Timestamp>,
-    /// Mark this log position for a checksum, under this name.
-    pub checksum: Option<u64>,
-    /// All later versions must get timestamps after this one.
-    pub passed: Option<Timestamp>,
-    /// Whether the version that a single put writes may also store the outcome of its request, so that no separate
-    /// record is needed.
-    pub versions_carry_outcomes: bool,
-    /// Split the shard: give the right part of its range to a child.
-    pub split: Option<Split>,
-    /// Seal the shard, so that the adjacent shard on the left can absorb it.
-    pub seal: Option<Seal>,
-    /// Absorb the adjacent shard on the right.
-    pub absorb: Option<Absorb>,
-    /// Abort a merge.
-    pub abandon: Option<Abandon>,
-    /// In the log of a carrier: one piece for each guest that the entry concerns.
-    pub pieces: Vec<Piece>,
-    /// In the log of a carrier: change its guests.
-    pub exchange: Option<Exchange>,
-}
-
-/// The part of a carrier's entry that concerns one guest.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Piece {
-    /// The guest.
-    pub shard: ShardId,
-    /// The expected epoch of the guest. If the epoch differs, the piece is refused.
-    pub epoch: Epoch,
-    /// Commands, a horizon, a checksum mark or a passed time.
-    pub proposal: Proposal,
-}
-
-impl Piece {
-    fn to_log(&self) -> log::Piece {
-        log::Piece { shard: self.shard.0, epoch: self.epoch.0, proposal: Some(self.proposal.to_log()) }
+    /// Approximate size in the log, in bytes.
+    pub(super) fn bytes(&self) -> usize {
+        let conditions = self.write.conditions.iter().map(|condition| condition.key.len() + condition.test.bytes());
+        let operations = self.write.operations.iter().map(|operation| operation.key.len() + operation.action.bytes());
+        let keys = match self.step.as_deref() {
+            Some(TransactionStep::Decide(decide)) => &decide.locked[..],
+            Some(TransactionStep::Finish { keys, .. }) => keys,
+            _ => &[],
+        };
+        let view = self.view.as_ref().map_or(0, ViewCommand::bytes);
+        conditions.chain(operations).chain(keys.iter().map(Bytes::len)).map(|bytes| bytes + 8).sum::<usize>()
+            + view
+            + 64
     }
-
-    fn from_log(piece: log::Piece) -> Result<Piece> {
-        let proposal = Proposal::from_log(piece.proposal.unwrap_or_default())?;
-        Ok(Piece { shard: ShardId(piece.shard), epoch: Epoch(piece.epoch), proposal })
-    }
-}
-
-/// Changes the guests of a carrier. The entry is in the carrier's log.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Exchange {
-    /// The expected epoch of the carrier. If the epoch differs, the entry is refused.
-    pub epoch: Epoch,
-    /// The epoch at which the joining shards are sealed. They and the carrier get the epoch after this one.
-    pub sealed: Epoch,
-    /// Log index of the entry that set the carrier's members when the change was proposed. If the members have changed
-    /// since, the entry is refused.
-    pub members_at: u64,
-    /// The shards that become guests.
-    pub joining: Vec<ShardId>,
-    /// The guests that leave.
-    pub leaving: Vec<Leaver>,
-}
-
-impl Exchange {
-    /// Converts to the log format.
-    pub fn to_log(&self) -> log::Exchange {
-        log::Exchange {
-            epoch: self.epoch.0,
-            sealed: self.sealed.0,
-            members_at: self.members_at,
-            joining: self.joining.iter().map(|shard| shard.0).collect(),
-            leaving: self.leaving.iter().map(Leaver::to_log).collect(),
-        }
-    }
-
-    fn from_log(exchange: log::Exchange) -> Exchange {
-        Exchange {
-            epoch: Epoch(exchange.epoch),
-            sealed: Epoch(exchange.sealed),
-            members_at: exchange.members_at,
-            joining: exchange.joining.into_iter().map(ShardId).collect(),
-            leaving: exchange.leaving.into_iter().map(Leaver::from_log).collect(),
-        }
-    }
-}
-
-/// A guest that gets a group of its own.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Leaver {
-    /// The guest.
-    pub shard: ShardId,
-    /// The generation of the new group.
-    pub generation: u32,
-    /// The initial members of the new group.
-    pub replicas: Vec<ChildReplica>,
-}
-
-impl Leaver {
-    pub(super) fn to_log(&self) -> log::Leaver {
-        let replicas = self.replicas.iter().copied().map(ChildReplica::to_log).collect();
-        log::Leaver { shard: self.shard.0, generation: self.generation, replicas }
-    }
-
-    pub(super) fn from_log(leaver: log::Leaver) -> Leaver {
-        let replicas = leaver.replicas.into_iter().map(ChildReplica::from_log).collect();
-        Leaver { shard: ShardId(leaver.shard), generation: leaver.generation, replicas }
-    }
-}
-
-/// Aborts a merge. The log of each of the two shards gets such an entry.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Abandon {
-    /// The expected epoch of the shard. If the epoch differs, the entry is refused.
-    pub epoch: Epoch,
-    /// The shard's epoch afterwards.
-    pub next: Epoch,
-}
-
-impl Abandon {
-    /// Converts to the log format.
-    pub fn to_log(self) -> log::Abandon {
-        log::Abandon { epoch: self.epoch.0, next: self.next.0 }
-    }
-
-    fn from_log(abandon: log::Abandon) -> Abandon {
-        Abandon { epoch: Epoch(abandon.epoch), next: Epoch(abandon.next) }
-    }
-}
-
-/// The first half of a merge: seals the right shard. The entry is in that shard's log.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Seal {
-    /// The expected epoch of the shard. If the epoch differs, the entry is refused.
-    pub epoch: Epoch,
-    /// The shard's epoch afterwards. It must be later than the left shard's epoch.
-    pub sealed: Epoch,
-    /// The adjacent shard on the left, which will absorb this one.
-    pub into: ShardId,
-    /// Log index of the entry that set the shard's members when the seal was proposed. If the members have changed
-    /// since, the seal is refused.
-    pub members_at: u64,
-}
-
-impl Seal {
-    /// Converts to the log format.
-    pub fn to_log(self) -> log::Seal {
-        log::Seal { epoch: self.epoch.0, into: self.into.0, members_at: self.members_at, sealed: self.sealed.0 }
-    }
-
-    fn from_log(seal: log::Seal) -> Seal {
-        Seal {
-            epoch: Epoch(seal.epoch),
-            sealed: Epoch(seal.sealed),
-            into: ShardId(seal.into),
-            members_at: seal.members_at,
-        }
-    }
-}
-
-/// The second half of a merge: the left shard absorbs the right one. The entry is in the left shard's log.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Absorb {
-    /// The expected epoch of the left shard. If the epoch differs, the entry is refused.
-    pub epoch: Epoch,
-    /// The adjacent shard on the right.
-    pub right: ShardId,
-    /// The epoch that the right shard got when it was sealed. The merged shard gets the epoch after this one.
-    pub sealed: Epoch,
-    /// End of the right shard's range.
-    pub end: Bytes,
-    /// Log index of the entry that set the left shard's members when the merge was proposed. If the members have
-    /// changed since, the merge is refused.
-    pub members_at: u64,
-}
-
-impl Absorb {
-    /// Converts to the log format.
-    pub fn to_log(&self) -> log::Absorb {
-        log::Absorb {
-            epoch: self.epoch.0,
-            right: self.right.0,
-            sealed: self.sealed.0,
-            end: self.end.clone(),
-            members_at: self.members_at,
-        }
-    }
-
-    fn from_log(absorb: log::Absorb) -> Absorb {
-        Absorb {
-            epoch: Epoch(absorb.epoch),
-            right: ShardId(absorb.right),
-            sealed: Epoch(absorb.sealed),
-            end: absorb.end,
-            members_at: absorb.members_at,
-        }
-    }
-}
-
-/// Splits a shard, the parent. The entry is in the parent's log.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Split {
-    /// The expected epoch of the parent. If the epoch differs, the split is refused.
-    pub epoch: Epoch,
-    /// First encoded key of the right part.
-    pub at: Bytes,
-    /// The new shard, which gets the right part.
-    pub child: ShardId,
-    /// Log index of the entry that set the parent's members when the split was proposed. If the members have changed
-    /// since, the split is refused.
-    pub members_at: u64,
-    /// The child's initial members.
-    pub replicas: Vec<ChildReplica>,
-}
-
-/// An initial member of the group of a split's child, or of a guest that leaves its carrier.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct ChildReplica {
-    /// Id of the replica.
-    pub replica: ReplicaId,
-    /// Node that hosts the replica.
-    pub node: NodeId,
-    /// Random id of the data directory in which the replica may be created.
-    pub incarnation: Incarnation,
-    /// Whether the replica votes.
-    pub voter: bool,
-}
-
-impl ChildReplica {
-    fn to_log(self) -> log::ChildReplica {
-        log::ChildReplica {
-            replica: self.replica.0,
-            node: self.node.0,
-            voter: self.voter,
-            incarnation: self.incarnation.0,
-        }
-    }
-
-    fn from_log(child: log::ChildReplica) -> ChildReplica {
-        ChildReplica {
-            replica: ReplicaId(child.replica),
-            node: NodeId(child.node),
-            voter: child.voter,
-            incarnation: Incarnation(child.incarnation),
-        }
-    }
-}
-
-impl Split {
-    /// Converts to the log format.
-    pub fn to_log(&self) -> log::Split {
-        log::Split {
-            epoch: self.epoch.0,
-            at: self.at.clone(),
-            child: self.child.0,
-            members_at: self.members_at,
-            replicas: self.replicas.iter().copied().map(ChildReplica::to_log).collect(),
-        }
-    }
-
-    fn from_log(split: log::Split) -> Split {
-        Split {
-            epoch: Epoch(split.epoch),
-            at: split.at,
-            child: ShardId(split.child),
-            members_at: split.members_at,
-            replicas: split.replicas.into_iter().map(ChildReplica::from_log).collect(),
-        }
-    }
-}
-
-impl Proposal {
-    /// Encodes the payload of a log entry.
-    pub fn encode(&self) -> Bytes {
-        encode(self.to_log())
-    }
-
-    fn to_log(&self) -> log::Proposal {
-        log::Proposal {
-            stamped: self.stamped.0,
-            commands: self.commands.iter().map(Command::to_log).collect(),
-            horizon: self.horizon.map(|timestamp| timestamp.0),
-            checksum: self.checksum,
-            passed: self.passed.map(|timestamp| timestamp.0),
-            versions_carry_outcomes: self.versions_carry_outcomes,
-            split: self.split.as_ref().map(Split::to_log),
-            seal: self.seal.map(Seal::to_log),
-            absorb: self.absorb.as_ref().map(Absorb::to_log),
-            abandon: self.abandon.map(Abandon::to_log),
-            pieces: self.pieces.iter().map(Piece::to_log).collect(),
-            exchange: self.exchange.as_ref().map(Exchange::to_log),
-        }
-    }
-
-    /// Decodes the payload of a log entry.
-    pub fn decode(payload: Bytes) -> Result<Proposal> {
-        let proposal = log::Proposal::decode(payload)
-            .map_err(|error| Error::internal(format!("a log entry cannot be decoded: {error}")))?;
-        Proposal::from_log(proposal)
-    }
-
-    fn from_log(proposal: log::Proposal) -> Result<Proposal> {
-        Ok(Proposal {
-            stamped: Timestamp(proposal.stamped),
-            commands: convert(proposal.commands, Command::from_log)?,
-            horizon: proposal.horizon.map(Timestamp),
-            checksum: proposal.checksum,
-            passed: proposal.passed.map(Timestamp),
-            versions_carry_outcomes: proposal.versions_carry_outcomes,
-            split: proposal.split.map(Split::from_log),
-            seal: proposal.seal.map(Seal::from_log),
-            absorb: proposal.absorb.map(Absorb::from_log),
-            abandon: proposal.abandon.map(Abandon::from_log),
-            pieces: convert(proposal.pieces, Piece::from_log)?,
-            exchange: proposal.exchange.map(Exchange::from_log),
-        })
-    }
-}
-
-/// Encodes a proposal whose commands are already in the log format.
-pub fn encode(proposal: log::Proposal) -> Bytes {
-    proposal.encode_to_vec().into()
 }
 
 /// Converts all items with one allocation. `collect` does not know the number of results, and reallocates.
-fn convert<A, B>(items: Vec<A>, one: impl Fn(A) -> Result<B>) -> Result<Vec<B>> {
+pub(super) fn convert<A, B>(items: Vec<A>, one: impl Fn(A) -> Result<B>) -> Result<Vec<B>> {
     let mut converted = Vec::with_capacity(items.len());
     for item in items {
         converted.push(one(item)?);
@@ -433,148 +189,76 @@ fn condition_to_log(condition: &Condition) -> log::Condition {
         Test::Absent => Form::Absent(true),
         Test::Present => Form::Present(true),
         Test::Value(value) => Form::Value(value.clone()),
+        Test::Field(test) => {
+            let comparison = COMPARISONS.iter().take_while(|known| **known != test.comparison).count() as u32;
+            Form::Field(log::FieldTest { path: test.path.clone(), comparison, operand: test.operand.clone() })
+        }
     };
     log::Condition { key: condition.key.clone(), test: Some(test) }
 }
 
 fn condition_from_log(condition: log::Condition) -> Result<Condition> {
     use log::condition::Test as Form;
-    let test = match condition.test {
-        Some(Form::Version(timestamp)) => Test::Version(Timestamp(timestamp)),
-        Some(Form::Absent(_)) => Test::Absent,
-        Some(Form::Present(_)) => Test::Present,
-        Some(Form::Value(value)) => Test::Value(value),
-        None => return Err(Error::internal("a condition in the log has no test")),
+    let unknown = || Error::internal("a condition in the log has no test");
+    let test = match condition.test.ok_or_else(unknown)? {
+        Form::Version(timestamp) => Test::Version(Timestamp(timestamp)),
+        Form::Absent(_) => Test::Absent,
+        Form::Present(_) => Test::Present,
+        Form::Value(value) => Test::Value(value),
+        Form::Field(log::FieldTest { path, comparison, operand }) => {
+            let comparison = *COMPARISONS.get(comparison as usize).ok_or_else(unknown)?;
+            Test::Field(Box::new(FieldTest { path, comparison, operand }))
+        }
     };
     Ok(Condition { key: condition.key, test })
 }
 
 fn operation_to_log(operation: &Operation) -> log::Operation {
     use log::operation::Action as Form;
-    let (action, ttl_ms) = match &operation.action {
-        Action::Put { value, ttl_ms } => (Form::Put(value.clone()), *ttl_ms),
+    let (action, ttl_ms) = match operation.action {
+        Action::Put { ref value, ttl_ms } => (Form::Put(value.clone()), ttl_ms),
         Action::Delete => (Form::Delete(true), None),
-        Action::Increment { delta } => (Form::Increment(*delta), None),
+        Action::Increment { delta } => (Form::Increment(delta), None),
         Action::Rollback { to } => (Form::RollbackTo(to.0), None),
+        Action::Add { delta, min, max, ttl_ms } => (Form::Add(log::Add { delta, min, max }), ttl_ms),
+        Action::Patch { ref changes } => {
+            (Form::Patch(log::Patch { changes: changes.iter().map(change_to_log).collect() }), None)
+        }
+        Action::Expire { ttl_ms } => (Form::Expire(true), ttl_ms),
     };
     log::Operation { key: operation.key.clone(), action: Some(action), ttl_ms }
 }
 
-fn operation_from_log(operation: log::Operation) -> Result<Operation> {
+fn operation_from_log(log::Operation { key, action, ttl_ms }: log::Operation) -> Result<Operation> {
     use log::operation::Action as Form;
-    let action = match operation.action {
-        Some(Form::Put(value)) => Action::Put { value, ttl_ms: operation.ttl_ms },
-        Some(Form::Delete(_)) => Action::Delete,
-        Some(Form::Increment(delta)) => Action::Increment { delta },
-        Some(Form::RollbackTo(to)) => Action::Rollback { to: Timestamp(to) },
-        None => return Err(Error::internal("an operation in the log has no action")),
+    let action = match action.ok_or_else(|| Error::internal("an operation in the log has no action"))? {
+        Form::Put(value) => Action::Put { value, ttl_ms },
+        Form::Delete(_) => Action::Delete,
+        Form::Increment(delta) => Action::Increment { delta },
+        Form::RollbackTo(to) => Action::Rollback { to: Timestamp(to) },
+        Form::Add(log::Add { delta, min, max }) => Action::Add { delta, min, max, ttl_ms },
+        Form::Patch(patch) => Action::Patch { changes: patch.changes.into_iter().map(change_from_log).collect() },
+        Form::Expire(_) => Action::Expire { ttl_ms },
     };
-    Ok(Operation { key: operation.key, action })
+    Ok(Operation { key, action })
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+fn change_to_log(change: &FieldChange) -> log::FieldChange {
+    use log::field_change::Edit as Form;
+    let edit = match &change.edit {
+        FieldEdit::Set(value) => Some(Form::Set(value.clone())),
+        FieldEdit::Add(number) => Some(Form::Add(number.clone())),
+        FieldEdit::Remove => None,
+    };
+    log::FieldChange { path: change.path.clone(), edit }
+}
 
-    fn command() -> Command {
-        Command {
-            epoch: Epoch(3),
-            write: Write {
-                request: Some(RequestId { client: 7, sequence: 9, issued_ms: 11 }),
-                conditions: vec![
-                    Condition { key: "a".into(), test: Test::Absent },
-                    Condition { key: "b".into(), test: Test::Version(Timestamp(5)) },
-                    Condition { key: "c".into(), test: Test::Value("v".into()) },
-                    Condition { key: "d".into(), test: Test::Present },
-                ],
-                operations: vec![
-                    Operation { key: "a".into(), action: Action::Put { value: "x".into(), ttl_ms: Some(4) } },
-                    Operation { key: "b".into(), action: Action::Delete },
-                    Operation { key: "c".into(), action: Action::Increment { delta: -2 } },
-                    Operation { key: "d".into(), action: Action::Rollback { to: Timestamp(6) } },
-                ],
-            },
-            view: None,
-        }
-    }
-
-    fn split() -> Split {
-        let child = |id: u64| ChildReplica {
-            replica: ReplicaId(20 + id),
-            node: NodeId(id),
-            incarnation: Incarnation(30 + id),
-            voter: id < 3,
-        };
-        Split {
-            epoch: Epoch(4),
-            at: "m".into(),
-            child: ShardId(9),
-            members_at: 17,
-            replicas: [1, 2, 3].map(child).into(),
-        }
-    }
-
-    fn seal() -> Seal {
-        Seal { epoch: Epoch(4), sealed: Epoch(6), into: ShardId(8), members_at: 17 }
-    }
-
-    fn absorb() -> Absorb {
-        Absorb { epoch: Epoch(4), right: ShardId(9), sealed: Epoch(6), end: "z".into(), members_at: 18 }
-    }
-
-    #[test]
-    fn a_proposal_survives_encoding_and_decoding() {
-        let proposal = Proposal {
-            stamped: Timestamp(77),
-            commands: vec![command(), Command { epoch: Epoch(0), write: Write::default(), view: None }],
-            horizon: Some(Timestamp(5)),
-            checksum: Some(1),
-            passed: Some(Timestamp(6)),
-            versions_carry_outcomes: true,
-            split: Some(split()),
-            seal: Some(seal()),
-            absorb: Some(absorb()),
-            abandon: Some(Abandon { epoch: Epoch(6), next: Epoch(7) }),
-            ..Proposal::default()
-        };
-        assert_eq!(Proposal::decode(proposal.encode()).unwrap(), proposal);
-    }
-
-    /// The encoding of a log entry is a storage format. Changing it breaks the logs of running clusters.
-    #[test]
-    fn the_encoding_of_log_entries_is_stable() {
-        let proposal = Proposal { stamped: Timestamp(77), commands: vec![command()], ..Proposal::default() }.encode();
-        let hex: String = proposal.iter().map(|byte| format!("{byte:02x}")).collect();
-        assert_eq!(hex, include_str!("testdata/proposal.hex").trim());
-        let proposal = Proposal { stamped: Timestamp(77), split: Some(split()), ..Proposal::default() }.encode();
-        let hex: String = proposal.iter().map(|byte| format!("{byte:02x}")).collect();
-        assert_eq!(hex, include_str!("testdata/split.hex").trim());
-        let (seal, absorb) = (Some(seal()), Some(absorb()));
-        let abandon = Some(Abandon { epoch: Epoch(6), next: Epoch(7) });
-        let proposal = Proposal { stamped: Timestamp(77), seal, absorb, abandon, ..Proposal::default() }.encode();
-        let hex: String = proposal.iter().map(|byte| format!("{byte:02x}")).collect();
-        assert_eq!(hex, include_str!("testdata/merge.hex").trim());
-    }
-
-    #[test]
-    fn a_truncated_log_entry_is_refused() {
-        let bytes = Proposal { stamped: Timestamp(77), commands: vec![command()], ..Proposal::default() }.encode();
-        assert!(Proposal::decode(bytes.slice(..bytes.len() - 1)).is_err());
-    }
-
-    #[test]
-    fn the_fingerprint_of_a_command_depends_on_its_payload_but_not_on_its_request_id() {
-        let one = command();
-        let mut same = one.clone();
-        same.write.request = None;
-        same.epoch = Epoch(9);
-        assert_eq!(one.fingerprint(), same.fingerprint());
-        let mut other = one.clone();
-        other.write.operations[2].action = Action::Increment { delta: -3 };
-        assert_ne!(one.fingerprint(), other.fingerprint());
-        let mut shifted = one.clone();
-        shifted.write.operations[0].key = "ax".into();
-        shifted.write.operations[0].action = Action::Put { value: "".into(), ttl_ms: Some(4) };
-        assert_ne!(one.fingerprint(), shifted.fingerprint());
-    }
+fn change_from_log(change: log::FieldChange) -> FieldChange {
+    use log::field_change::Edit as Form;
+    let edit = match change.edit {
+        Some(Form::Set(value)) => FieldEdit::Set(value),
+        Some(Form::Add(number)) => FieldEdit::Add(number),
+        None => FieldEdit::Remove,
+    };
+    FieldChange { path: change.path, edit }
 }

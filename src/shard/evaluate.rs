@@ -6,309 +6,276 @@
 //! The messages of refusals are stored in outcome records. So they must never change: replicas of different releases would
 //! store different records, and their checksums would differ.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::HashMap;
 
 use bytes::Bytes;
+use trivet_base::document;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Action, Error, Observed, Outcome, Reason, Test, Timestamp, Versioned, Write};
+use trivet_storage as storage;
 use trivet_storage::mvcc::Version;
-use trivet_storage::{self as storage, Lookup, Reader, Tier, mvcc};
 
+use super::command::WriteSettings;
 use super::outcomes::Verdict;
+use super::scratch::Scratch;
 
-/// The state as the commands of one batch see it: versions written by earlier commands of the batch, on top of the
-/// stored ones.
-pub struct Scratch<'a> {
-    reader: &'a dyn Reader,
-    /// Versions that the batch has written and that are not in `found` yet. The most common writes are unconditional
-    /// and need no lookup, so most batches never fill `found`.
-    written: Vec<(Bytes, Version)>,
-    /// The versions that the batch has written to each key, oldest first. All of them are kept, because a rollback may
-    /// restore a version that a later command has replaced.
-    found: BTreeMap<Bytes, Vec<Version>>,
-}
-
-/// Whether compaction may have dropped this version, the newest one of its key. Compaction drops deletions and expired
-/// values at or before the horizon. Some replicas may still have the version and others not, so all replicas must treat
-/// it as absent.
-pub fn is_settled(version: &Version, horizon: Timestamp) -> bool {
-    version.timestamp <= horizon && !version.lives_at(horizon.millis())
-}
+/// Maximum number of bytes of stored values that one command may patch, compare by a field or give another time to
+/// live. A short command could otherwise keep the state machine busy with a gigabyte.
+const REWORKED_BYTES_MAX: usize = 16 << 20;
 
 /// An evaluated command.
-pub struct Decided {
+pub struct Evaluated {
     /// The command's outcome, or its refusal.
     pub verdict: Verdict,
     /// The new versions, at most one per key. Empty unless the command was applied.
     pub versions: Vec<(Bytes, Version)>,
+    /// The keys whose expiry counts from the command's timestamp.
+    pub new_ttls: Vec<Bytes>,
+    /// When the first of the values expires that the command has read.
+    pub valid_until_ms: Option<u64>,
 }
 
-impl<'a> Scratch<'a> {
-    /// Creates a `Scratch` for a new batch. It contains only the stored versions.
-    pub fn new(reader: &'a dyn Reader) -> Scratch<'a> {
-        Scratch { reader, written: Vec::new(), found: BTreeMap::new() }
-    }
+/// Why the evaluation of a command ends early.
+enum Stop {
+    /// A condition or a bound does not hold for this state of its key.
+    Unmet(Option<Versioned>),
+    /// The command is refused.
+    Refused(Error),
+    /// This node's storage has failed.
+    Storage(storage::Error),
+}
 
-    /// Makes versions visible to the commands that follow.
-    pub fn write(&mut self, versions: Vec<(Bytes, Version)>) {
-        self.written.extend(versions);
-    }
-
-    /// Moves all versions of the batch into `found`.
-    fn index(&mut self) {
-        for (key, version) in self.written.drain(..) {
-            self.found.entry(key).or_default().push(version);
-        }
-    }
-
-    /// The newest version of a key at or before `at`. It may be a deletion, but not one that compaction may have
-    /// dropped ([`is_settled`]).
-    pub(super) fn newest(
-        &mut self,
-        key: &Bytes,
-        at: Timestamp,
-        horizon: Timestamp,
-    ) -> storage::Result<Option<Version>> {
-        self.index();
-        if let Some(versions) = self.found.get(key)
-            && let Some(version) = versions.iter().rfind(|version| version.timestamp <= at)
-        {
-            return Ok(Some(version.clone()).filter(|version| !is_settled(version, horizon)));
-        }
-        match mvcc::newest(self.reader, key, at, Tier::Disk)? {
-            Lookup::Found(version) => Ok(Some(version).filter(|version| !is_settled(version, horizon))),
-            Lookup::Missing => Ok(None),
-            Lookup::NeedsDisk => unreachable!("a read of the disk tier always finds the answer"),
-        }
+impl From<Error> for Stop {
+    fn from(error: Error) -> Stop {
+        Stop::Refused(error)
     }
 }
 
-/// Rows read per page when looking for the first or last row of a range. The first page has only one row, because this
-/// row is nearly always the result.
-const EDGE_ROWS: usize = 8;
-
-impl Scratch<'_> {
-    /// The keys of `[start, end)` that the batch has changed, in order, with their newest values. Call `index` first.
-    fn changed(&self, start: &Bytes, end: &Bytes) -> impl DoubleEndedIterator<Item = (&Bytes, Option<&Bytes>)> {
-        let changed = self.found.range(start.clone()..end.max(start).clone());
-        changed.map(|(key, versions)| (key, versions.last().and_then(|version| version.value.as_ref())))
-    }
-
-    /// All rows of `[start, end)`, or `None` if one page with these limits does not hold them.
-    pub(super) fn rows(
-        &mut self,
-        start: &Bytes,
-        end: &Bytes,
-        limits: mvcc::ScanLimits,
-    ) -> storage::Result<Option<BTreeMap<Bytes, Bytes>>> {
-        self.index();
-        if self.changed(start, end).nth(limits.rows_max).is_some() {
-            return Ok(None);
-        }
-        let page = mvcc::scan_ascending(self.reader, start, end, Timestamp::MAX, 0, limits)?;
-        if page.next.is_some() {
-            return Ok(None);
-        }
-        let mut rows: BTreeMap<Bytes, Bytes> =
-            page.rows.into_iter().filter_map(|(key, version)| Some((key, version.value?))).collect();
-        for (key, value) in self.changed(start, end) {
-            match value {
-                Some(value) => rows.insert(key.clone(), value.clone()),
-                None => rows.remove(key),
-            };
-        }
-        Ok(Some(rows))
-    }
-
-    /// The keys of up to `rows_max` rows of `[start, end)`.
-    pub(super) fn first_keys(&mut self, start: &Bytes, end: &Bytes, rows_max: usize) -> storage::Result<Vec<Bytes>> {
-        self.index();
-        let above = self.changed(start, end).filter(|(_, value)| value.is_some());
-        let mut keys: Vec<Bytes> = above.map(|(key, _)| key.clone()).take(rows_max).collect();
-        let mut from = Some(start.clone());
-        while let Some(start) = from.filter(|_| keys.len() < rows_max) {
-            let limits = mvcc::ScanLimits { rows_max, bytes_max: usize::MAX, count_only: false };
-            let page = mvcc::scan_ascending(self.reader, &start, end, Timestamp::MAX, 0, limits)?;
-            let known = page.rows.into_iter().map(|(key, _)| key).filter(|key| !self.found.contains_key(key));
-            keys.extend(known.take(rows_max - keys.len()));
-            from = page.next;
-        }
-        Ok(keys)
-    }
-
-    /// The first row of `[start, end)`, or the last one if `last` is set.
-    pub(super) fn edge(&mut self, start: &Bytes, end: &Bytes, last: bool) -> storage::Result<Option<(Bytes, Bytes)>> {
-        self.index();
-        let mut above = self.changed(start, end).filter_map(|(key, value)| Some((key.clone(), value?.clone())));
-        let above = if last { above.next_back() } else { above.next() };
-        let mut limits = mvcc::ScanLimits { rows_max: 1, bytes_max: usize::MAX, count_only: false };
-        let (mut start, mut end) = (start.clone(), end.clone());
-        let stored = loop {
-            let page = mvcc::scan(self.reader, &start, &end, Timestamp::MAX, 0, last, limits)?;
-            // Skip the keys that the batch has changed, because `above` was chosen from their new versions.
-            let found = page.rows.into_iter().find(|(key, _)| !self.found.contains_key(key));
-            if let Some((key, version)) = found {
-                break version.value.map(|value| (key, value));
-            }
-            limits.rows_max = EDGE_ROWS;
-            match page.next {
-                Some(next) if last => end = next,
-                Some(next) => start = next,
-                None => break None,
-            }
-        };
-        Ok(match (above, stored) {
-            (Some(one), Some(other)) => Some(if (one.0 < other.0) != last { one } else { other }),
-            (one, other) => one.or(other),
-        })
-    }
-}
-
-/// The versions that one command has written so far, with an index by key.
-#[derive(Default)]
-struct Staged {
+/// A command while it is evaluated.
+struct Evaluation<'a, 'b> {
+    settings: &'a WriteSettings,
+    timestamp: Timestamp,
+    horizon: &'a dyn Fn(&[u8]) -> Timestamp,
+    scratch: &'a mut Scratch<'b>,
+    /// The versions written so far, and the place of each key among them.
     versions: Vec<(Bytes, Version)>,
     by_key: HashMap<Bytes, usize>,
+    new_ttls: Vec<Bytes>,
+    valid_until_ms: Option<u64>,
+    reworked_bytes: usize,
 }
 
-impl Staged {
-    fn find(&self, key: &Bytes) -> Option<&Version> {
-        self.by_key.get(key).map(|&at| &self.versions[at].1)
+/// Evaluates a command at `timestamp`. `horizon` gives the horizon of the shard that owns a key. An `Err` is a failure
+/// of this node's storage, not of the command.
+pub fn evaluate(
+    write: &Write,
+    settings: &WriteSettings,
+    timestamp: Timestamp,
+    horizon: &dyn Fn(&[u8]) -> Timestamp,
+    scratch: &mut Scratch<'_>,
+) -> storage::Result<Evaluated> {
+    let mut outcome = Outcome { applied: true, timestamp, ..Outcome::default() };
+    // Fast path for the most common command: a single put without a time to live.
+    if let ([], [operation]) = (write.conditions.as_slice(), write.operations.as_slice())
+        && let Action::Put { value, ttl_ms: None } = &operation.action
+        && settings.default_ttls.is_empty()
+    {
+        let versions = vec![(operation.key.clone(), put(value.clone(), None, timestamp))];
+        return Ok(Evaluated { verdict: Ok(outcome), versions, new_ttls: Vec::new(), valid_until_ms: None });
+    }
+    let mut evaluation = Evaluation {
+        settings,
+        timestamp,
+        horizon,
+        scratch,
+        versions: Vec::new(),
+        by_key: HashMap::new(),
+        new_ttls: Vec::new(),
+        valid_until_ms: None,
+        reworked_bytes: 0,
+    };
+    let mut done = 0;
+    let tested = write.conditions.iter().try_for_each(|condition| {
+        evaluation.test(&condition.key, &condition.test)?;
+        done += 1;
+        Ok(())
+    });
+    let ended = tested.and_then(|()| {
+        write.operations.iter().try_for_each(|operation| {
+            outcome.integers.push(evaluation.act(&operation.key, &operation.action)?);
+            done += 1;
+            Ok(())
+        })
+    });
+    let Evaluation { versions, new_ttls, valid_until_ms, .. } = evaluation;
+    let verdict = match ended {
+        Ok(()) => {
+            if outcome.integers.iter().all(Option::is_none) {
+                outcome.integers.clear();
+            }
+            return Ok(Evaluated { verdict: Ok(outcome), versions, new_ttls, valid_until_ms });
+        }
+        Err(Stop::Unmet(current)) => {
+            let observed = Some(Observed { condition: done, current });
+            Ok(Outcome { applied: false, timestamp, integers: Vec::new(), observed })
+        }
+        Err(Stop::Refused(error)) => Err(error),
+        Err(Stop::Storage(error)) => return Err(error),
+    };
+    Ok(Evaluated { verdict, versions: Vec::new(), new_ttls: Vec::new(), valid_until_ms: None })
+}
+
+impl Evaluation<'_, '_> {
+    fn test(&mut self, key: &Bytes, test: &Test) -> Result<(), Stop> {
+        let current = self.current(key)?;
+        let holds = match (test, &current) {
+            (Test::Absent, _) => current.is_none(),
+            (_, None) => false,
+            (Test::Present, Some(_)) => true,
+            (Test::Version(expected), Some(current)) => current.timestamp == *expected,
+            (Test::Value(expected), Some(current)) => current.value == *expected,
+            (Test::Field(test), Some(current)) => {
+                self.rework(&current.value)?;
+                document::holds(test, &current.value)
+            }
+        };
+        if holds { Ok(()) } else { Err(Stop::Unmet(current)) }
     }
 
-    fn put(&mut self, key: Bytes, version: Version) {
-        match self.by_key.get(&key) {
+    /// Stages one operation. Returns the sum of an increment.
+    fn act(&mut self, key: &Bytes, action: &Action) -> Result<Option<i64>, Stop> {
+        let timestamp = self.timestamp;
+        match action {
+            Action::Put { value, ttl_ms } => self.create(key, value.clone(), *ttl_ms),
+            Action::Delete => {
+                // Deleting an absent key writes no version. Deleting an expired value writes one, so that the history
+                // shows the deletion.
+                if self.newest(key)?.is_some_and(|version| version.value.is_some()) {
+                    self.replace(key, Version { timestamp, value: None, expires_ms: None }, false);
+                }
+            }
+            Action::Increment { delta } => return self.add(key, *delta, (None, None), None).map(Some),
+            Action::Add { delta, min, max, ttl_ms } => return self.add(key, *delta, (*min, *max), *ttl_ms).map(Some),
+            Action::Rollback { to } => {
+                let horizon = (self.horizon)(key);
+                within_history(*to, horizon, timestamp)?;
+                // Restore the value that the key had at the time `to`, unless that value has expired since.
+                let then = self.scratch.newest(key, *to, horizon).map_err(Stop::Storage)?;
+                let then = live(then, timestamp.millis().max(to.millis()));
+                let expires_ms = then.as_ref().and_then(|then| then.expires_ms);
+                self.replace(key, Version { timestamp, value: then.map(|then| then.value), expires_ms }, false);
+            }
+            Action::Patch { changes } => {
+                let absent = "the key is absent, so there is no document to patch; nothing was changed";
+                let before = self.current(key)?.ok_or_else(|| Error::new(Reason::NotADocument, absent))?;
+                self.rework(&before.value)?;
+                let value = document::patched(&before.value, changes, self.settings.value_bytes_max)?;
+                self.stage(key, Version { timestamp, value: Some(value), expires_ms: before.expires_ms });
+            }
+            Action::Expire { ttl_ms } => {
+                let before = self.current(key)?.ok_or(Stop::Unmet(None))?;
+                self.rework(&before.value)?;
+                self.replace(key, put(before.value, *ttl_ms, timestamp), ttl_ms.is_some());
+            }
+        }
+        Ok(None)
+    }
+
+    fn add(
+        &mut self,
+        key: &Bytes,
+        delta: i64,
+        (min, max): (Option<i64>, Option<i64>),
+        ttl_ms: Option<u64>,
+    ) -> Result<i64, Stop> {
+        let before = match self.current(key)? {
+            None if planted::is(Bug::TtlResurrection) => live(self.newest(key)?, 0),
+            before => before,
+        };
+        let refuse = || {
+            Error::new(
+                Reason::NotAnInteger,
+                "the value is not a decimal integer of 64 bits, or the sum would not be; nothing was changed",
+            )
+        };
+        let parse = |before: &Versioned| std::str::from_utf8(&before.value).ok()?.parse::<i64>().ok();
+        let sum = i128::from(before.as_ref().map_or(Some(0), parse).ok_or_else(refuse)?) + i128::from(delta);
+        if min.is_some_and(|min| sum < min.into()) || max.is_some_and(|max| sum > max.into()) {
+            return Err(Stop::Unmet(before));
+        }
+        let sum = i64::try_from(sum).map_err(|_| refuse())?;
+        let value = Bytes::from(sum.to_string());
+        match before {
+            None => self.create(key, value, ttl_ms),
+            Some(Versioned { expires_ms, .. }) => {
+                self.stage(key, Version { timestamp: self.timestamp, value: Some(value), expires_ms });
+            }
+        }
+        Ok(sum)
+    }
+
+    /// The newest version of a key, including those of this command.
+    fn newest(&mut self, key: &Bytes) -> Result<Option<Version>, Stop> {
+        match self.by_key.get(key) {
+            Some(&at) => Ok(Some(self.versions[at].1.clone())),
+            None => self.scratch.newest(key, Timestamp::MAX, (self.horizon)(key)).map_err(Stop::Storage),
+        }
+    }
+
+    /// The value of a key, on which the command relies from now on.
+    fn current(&mut self, key: &Bytes) -> Result<Option<Versioned>, Stop> {
+        let current = live(self.newest(key)?, self.timestamp.millis());
+        let expires_ms = current.as_ref().and_then(|found| found.expires_ms).filter(|_| !self.new_ttls.contains(key));
+        self.valid_until_ms = self.valid_until_ms.into_iter().chain(expires_ms).min();
+        Ok(current)
+    }
+
+    /// Stages a value with this time to live, or else with the default of its table.
+    fn create(&mut self, key: &Bytes, value: Bytes, ttl_ms: Option<u64>) {
+        let ttl_ms = ttl_ms.or_else(|| self.settings.default_ttl_ms(key));
+        self.replace(key, put(value, ttl_ms, self.timestamp), ttl_ms.is_some());
+    }
+
+    /// Stages a version that does not keep the expiry of the one before.
+    fn replace(&mut self, key: &Bytes, version: Version, has_new_ttl: bool) {
+        if self.by_key.contains_key(key) {
+            self.new_ttls.retain(|other| other != key);
+        }
+        self.new_ttls.extend(has_new_ttl.then(|| key.clone()));
+        self.stage(key, version);
+    }
+
+    fn stage(&mut self, key: &Bytes, version: Version) {
+        match self.by_key.get(key) {
             Some(&at) => self.versions[at].1 = version,
             None => {
                 self.by_key.insert(key.clone(), self.versions.len());
-                self.versions.push((key, version));
+                self.versions.push((key.clone(), version));
             }
         }
+    }
+
+    /// Counts a stored value that the command works on.
+    fn rework(&mut self, value: &Bytes) -> Result<(), Error> {
+        self.reworked_bytes += value.len();
+        if self.reworked_bytes <= REWORKED_BYTES_MAX {
+            return Ok(());
+        }
+        let text = "the values that the batch patches, compares or gives a time to live have more than 16 MiB; nothing \
+                    was changed: send smaller batches";
+        Err(Error::new(Reason::BatchTooLarge, text))
     }
 }
 
 /// A version as a reader at `now_ms` sees it: deletions and expired values are absent.
-fn live(version: Option<&Version>, now_ms: u64) -> Option<Versioned> {
-    let version = version?;
-    let value = version.value.as_ref()?;
-    if version.expires_ms.is_some_and(|expires| expires <= now_ms) {
-        return None;
-    }
-    Some(Versioned { timestamp: version.timestamp, value: value.clone(), expires_ms: version.expires_ms })
-}
-
-/// Evaluates a command at `timestamp`. An `Err` is a failure of this node's storage, not of the command.
-pub fn evaluate(
-    write: &Write,
-    timestamp: Timestamp,
-    horizon: Timestamp,
-    scratch: &mut Scratch<'_>,
-) -> storage::Result<Decided> {
-    let now_ms = timestamp.millis();
-    for (position, condition) in write.conditions.iter().enumerate() {
-        let current = live(scratch.newest(&condition.key, Timestamp::MAX, horizon)?.as_ref(), now_ms);
-        let holds = match &condition.test {
-            Test::Version(expected) => current.as_ref().is_some_and(|current| current.timestamp == *expected),
-            Test::Absent => current.is_none(),
-            Test::Present => current.is_some(),
-            Test::Value(expected) => current.as_ref().is_some_and(|current| current.value == *expected),
-        };
-        if !holds {
-            let observed = Some(Observed { condition: position as u32, current });
-            let outcome = Outcome { applied: false, timestamp, integers: Vec::new(), observed };
-            return Ok(Decided { verdict: Ok(outcome), versions: Vec::new() });
-        }
-    }
-
-    // Fast path for the most common command, a single put, which needs no `Staged`.
-    if let [operation] = write.operations.as_slice()
-        && let Action::Put { value, ttl_ms } = &operation.action
-    {
-        let version = put(value.clone(), *ttl_ms, timestamp);
-        let outcome = Outcome { applied: true, timestamp, integers: Vec::new(), observed: None };
-        return Ok(Decided { verdict: Ok(outcome), versions: vec![(operation.key.clone(), version)] });
-    }
-
-    let mut staged = Staged::default();
-    let mut integers = Vec::new();
-    for operation in &write.operations {
-        let key = &operation.key;
-        let mut integer = None;
-        match &operation.action {
-            Action::Put { value, ttl_ms } => staged.put(key.clone(), put(value.clone(), *ttl_ms, timestamp)),
-            Action::Delete => {
-                let before = match staged.find(key) {
-                    Some(version) => Some(version.clone()),
-                    None => scratch.newest(key, Timestamp::MAX, horizon)?,
-                };
-                // Deleting an absent key writes no version. Deleting an expired value writes one, so that the history
-                // shows the deletion.
-                if before.is_some_and(|version| version.value.is_some()) {
-                    staged.put(key.clone(), Version { timestamp, value: None, expires_ms: None });
-                }
-            }
-            Action::Increment { delta } => {
-                let before = match staged.find(key) {
-                    Some(version) => live(Some(version), now_ms),
-                    None => live(scratch.newest(key, Timestamp::MAX, horizon)?.as_ref(), now_ms),
-                };
-                let before = match before {
-                    None if planted::is(Bug::TtlResurrection) => {
-                        live(scratch.newest(key, Timestamp::MAX, horizon)?.as_ref(), 0)
-                    }
-                    before => before,
-                };
-                match increment(before.as_ref(), *delta) {
-                    Ok(sum) => {
-                        let value = Bytes::from(sum.to_string());
-                        let expires_ms = before.and_then(|before| before.expires_ms);
-                        staged.put(key.clone(), Version { timestamp, value: Some(value), expires_ms });
-                        integer = Some(sum);
-                    }
-                    Err(error) => return Ok(Decided { verdict: Err(error), versions: Vec::new() }),
-                }
-            }
-            Action::Rollback { to } => {
-                if let Err(error) = within_history(*to, horizon, timestamp) {
-                    return Ok(Decided { verdict: Err(error), versions: Vec::new() });
-                }
-                // Restore the value that the key had at the time `to`, unless that value has expired since.
-                let then = live(scratch.newest(key, *to, horizon)?.as_ref(), now_ms.max(to.millis()));
-                let (value, expires_ms) = match then {
-                    Some(then) => (Some(then.value), then.expires_ms),
-                    None => (None, None),
-                };
-                staged.put(key.clone(), Version { timestamp, value, expires_ms });
-            }
-        }
-        integers.push(integer);
-    }
-    if integers.iter().all(Option::is_none) {
-        integers.clear();
-    }
-    let outcome = Outcome { applied: true, timestamp, integers, observed: None };
-    Ok(Decided { verdict: Ok(outcome), versions: staged.versions })
+pub fn live(version: Option<Version>, now_ms: u64) -> Option<Versioned> {
+    let Version { timestamp, value, expires_ms } = version.filter(|version| version.lives_at(now_ms))?;
+    Some(Versioned { timestamp, value: value?, expires_ms })
 }
 
 fn put(value: Bytes, ttl_ms: Option<u64>, timestamp: Timestamp) -> Version {
     let expires_ms = ttl_ms.map(|ttl| timestamp.millis().saturating_add(ttl));
     Version { timestamp, value: Some(value), expires_ms }
-}
-
-fn increment(before: Option<&Versioned>, delta: i64) -> Result<i64, Error> {
-    let refuse = || {
-        Error::new(
-            Reason::NotAnInteger,
-            "the value is not a decimal integer of 64 bits, or the sum would not be; nothing was changed",
-        )
-    };
-    let number = match before {
-        None => 0,
-        Some(before) => {
-            std::str::from_utf8(&before.value).ok().and_then(|text| text.parse().ok()).ok_or_else(refuse)?
-        }
-    };
-    i64::checked_add(number, delta).ok_or_else(refuse)
 }
 
 /// Checks that the state at `at` can be read: it is not before the horizon and not after `now`.
@@ -328,7 +295,7 @@ pub fn within_history(at: Timestamp, horizon: Timestamp, now: Timestamp) -> Resu
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
-    use trivet_base::types::{BoundedIncrement, Operation};
+    use trivet_base::types::{BoundedIncrement, Operation, TableId};
     use trivet_storage::Memory;
 
     use super::*;
@@ -351,9 +318,54 @@ mod tests {
         ] {
             let operations = vec![Operation { key: key.clone(), action }];
             let write = Write { request: None, conditions: Vec::new(), operations };
-            let decided = evaluate(&write, Timestamp(9), Timestamp(5), &mut scratch).expect("readable");
+            let decided = evaluate(&write, &WriteSettings::default(), Timestamp(9), &|_| Timestamp(5), &mut scratch)
+                .expect("readable");
             assert_eq!(decided.verdict.expect_err("refused").message, message);
         }
+    }
+
+    /// Evaluates operations on a key that has `before` until the millisecond 500, at the millisecond 100.
+    fn after(before: Option<&'static str>, settings: &WriteSettings, actions: Vec<Action>) -> Evaluated {
+        let engine = Memory::new().expect("a temporary directory");
+        let mut scratch = Scratch::new(&*engine);
+        let key = Bytes::from_static(b"\0\0\0\x07k");
+        scratch
+            .write(before.map(|value| (key.clone(), put(value.into(), Some(500), Timestamp(1)))).into_iter().collect());
+        let operations = actions.into_iter().map(|action| Operation { key: key.clone(), action }).collect();
+        let write = Write { operations, ..Write::default() };
+        evaluate(&write, settings, Timestamp::from_millis(100), &|_| Timestamp::ZERO, &mut scratch).expect("readable")
+    }
+
+    #[test]
+    fn only_a_new_value_gets_a_new_time_to_live() {
+        let settings = WriteSettings { default_ttls: vec![(TableId(6), 1), (TableId(7), 30)], value_bytes_max: 0 };
+        let add = |ttl_ms| Action::Add { delta: 1, min: None, max: None, ttl_ms };
+        let put = |ttl_ms| Action::Put { value: "1".into(), ttl_ms };
+        for (before, actions, expires_ms, is_new) in [
+            (None, vec![add(None)], Some(130), true),
+            (None, vec![add(Some(5)), add(Some(9))], Some(105), true),
+            (Some("1"), vec![add(Some(5))], Some(500), false),
+            (Some("1"), vec![put(None)], Some(130), true),
+            (Some("1"), vec![put(Some(5)), Action::Expire { ttl_ms: None }], None, false),
+            (Some("1"), vec![Action::Expire { ttl_ms: Some(7) }], Some(107), true),
+        ] {
+            let evaluated = after(before, &settings, actions.clone());
+            let found = (evaluated.versions[0].1.expires_ms, !evaluated.new_ttls.is_empty());
+            assert_eq!(found, (expires_ms, is_new), "{actions:?}");
+        }
+    }
+
+    #[test]
+    fn a_sum_outside_its_bounds_names_its_operation_and_changes_nothing() {
+        let add = |delta| Action::Add { delta, min: Some(0), max: Some(9), ttl_ms: None };
+        for delta in [-6, 5, i64::MAX, i64::MIN] {
+            let evaluated = after(Some("4"), &WriteSettings::default(), vec![add(1), add(delta)]);
+            let observed = evaluated.verdict.expect("no error").observed.expect("not applied");
+            assert_eq!((observed.condition, evaluated.versions), (1, Vec::new()));
+        }
+        let evaluated = after(Some("4"), &WriteSettings::default(), vec![add(5), add(-9)]);
+        assert_eq!(evaluated.verdict.expect("no error").integers, [Some(9), Some(0)]);
+        assert_eq!(evaluated.valid_until_ms, Some(500));
     }
 
     fn integer() -> impl Strategy<Value = i64> {
@@ -374,7 +386,7 @@ mod tests {
                 scratch.write(vec![(key.clone(), put(before.to_string().into(), Some(1 << 40), Timestamp(1)))]);
             }
             let write = BoundedIncrement { key: key.clone(), delta, min }.write(None);
-            let decided = evaluate(&write, Timestamp(2), Timestamp::ZERO, &mut scratch).expect("readable");
+            let decided = evaluate(&write, &WriteSettings::default(), Timestamp(2), &|_| Timestamp::ZERO, &mut scratch).expect("readable");
             let sum = before.unwrap_or(0).checked_add(delta).filter(|sum| *sum >= min);
             match (sum, decided.verdict) {
                 (Some(sum), Ok(outcome)) => {

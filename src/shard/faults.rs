@@ -4,8 +4,10 @@
 use trivet_base::keyspace::{Part, Watermarks};
 use trivet_base::types::{Result, Write};
 
-use super::evaluate::{Scratch, evaluate};
+use super::command::WriteSettings;
+use super::evaluate::evaluate;
 use super::handle::Shard;
+use super::scratch::Scratch;
 use super::views::ViewUpdate;
 
 /// Evaluates the conditions of a write against the applied state. If they hold, removes them from the write, so that
@@ -14,7 +16,8 @@ pub fn evaluate_conditions_early(shard: &Shard, write: &mut Write) -> Result<()>
     let state = shard.state();
     let mut scratch = Scratch::new(&*shard.engine);
     let question = Write { conditions: write.conditions.clone(), ..Write::default() };
-    let decided = evaluate(&question, state.last_timestamp.next(), state.horizon, &mut scratch)?;
+    let decided =
+        evaluate(&question, &WriteSettings::default(), state.last_timestamp.next(), &|_| state.horizon, &mut scratch)?;
     if decided.verdict.is_ok_and(|outcome| outcome.applied) {
         write.conditions.clear();
     }

@@ -6,8 +6,8 @@
 use bytes::Bytes;
 use trivet_base::types::Reason;
 
-use super::command::Proposal;
 use super::outcomes::Record;
+use super::proposal::Proposal;
 use super::state::State;
 
 /// Decodes the bytes as each kind of record and checks the properties.

@@ -9,9 +9,9 @@ use bytes::Bytes;
 use prost::Message;
 use tokio::sync::{mpsc, oneshot, watch};
 use trivet_base::runtime::planted::{self, Bug};
-use trivet_base::runtime::{Clock, Instant, Wait, spawn_blocking, timeout_at, waiting};
+use trivet_base::runtime::{Clock, Instant, Pool, Wait, timeout_at, waiting};
 use trivet_base::types::{
-    Action, Epoch, Error, NodeId, Outcome, Rank, Reason, ReplicaId, Result, Role, ShardId, Test, Timestamp, Write,
+    Epoch, Error, NodeId, Outcome, Rank, Reason, ReplicaId, Result, Role, ShardId, TableId, Timestamp, Write,
 };
 use trivet_raft::{Group, GroupRole, Kind};
 use trivet_storage::Engine;
@@ -20,17 +20,23 @@ use trivet_wire::proto::internal::ConfirmQuestion;
 use super::awaited::Awaited;
 use super::carrier::Guests;
 use super::checksum::{self, Checksum};
-use super::command::{Abandon, Absorb, Command, Exchange, Seal, Split};
+use super::command::Command;
 use super::gate::Waiting;
 use super::line::Line;
 use super::load::Load;
+use super::proposal::{Abandon, Absorb, Exchange, Seal, Split};
 use super::proposer::{Pending, PendingKind, ShardQueue};
 use super::redating::Ahead;
+use super::searches::Searches;
 use super::shared::Shared;
 use super::state::State;
+use super::transactions::{Coordination, CoveredProofs};
 use super::trimming::Pins;
 use super::views::ViewCommand;
 use super::{faults, metrics};
+
+/// The threads for work that reads a whole shard on request: checksums, and searches for the middle.
+pub(super) static WHOLE_SHARDS: Pool = Pool::new(4);
 
 /// Retry delay for writers when a shard's queue is full.
 pub(super) const OVERLOADED_RETRY: Duration = Duration::from_millis(50);
@@ -48,8 +54,11 @@ pub struct Shard {
     pub(super) engine: Arc<dyn Engine>,
     pub(super) clock: Clock,
     pub(super) pins: Pins,
+    pub(super) searches: Searches,
     pub(super) ahead: Ahead,
     pub(super) load: Load,
+    pub(super) coordination: Coordination,
+    pub(super) covered: CoveredProofs,
 }
 
 /// The relation of a shard to the group that serves it.
@@ -83,6 +92,21 @@ impl Shard {
     pub fn remove_guests(&self, goes: impl Fn(ShardId) -> bool) -> Result<()> {
         let Part::Carrier(guests) = &self.part else { return Ok(()) };
         Ok(guests.remove(&*self.engine, goes)?)
+    }
+
+    /// Ends a guest whose table was dropped, by an entry of its carrier. The entry has no effect while the guest has
+    /// commit records.
+    pub async fn retire(&self, deadline: Instant) -> Result<()> {
+        assert!(self.carrier().is_some(), "{} is retired, but is no guest", self.id);
+        self.check_writable()?;
+        self.enqueue(PendingKind::Retire, 0, deadline).await.map(|_| ())
+    }
+
+    /// For a carrier: a log index after which no transaction over its guests concerns this shard of a dropped table.
+    /// `None` while the shard is a guest.
+    pub fn last_joint(&self, shard: ShardId, table: TableId) -> Option<u64> {
+        let Part::Carrier(guests) = &self.part else { return None };
+        guests.last_joint(shard, table)
     }
 
     /// The carrier, if this replica is a guest.
@@ -218,6 +242,25 @@ impl Shard {
     /// outcome is unknown, for example because the deadline passed while the write was in flight), and the errors of
     /// the state machine, such as `REQUEST_EXPIRED`.
     pub async fn write(&self, epoch: Epoch, write: Write, deadline: Instant) -> Result<Served<Outcome>> {
+        self.commit(Command::of(epoch, write), deadline).await
+    }
+
+    /// Like [`Shard::write`], for a plain write with settings. It first waits for the locks on its keys.
+    pub async fn commit(&self, mut command: Command, deadline: Instant) -> Result<Served<Outcome>> {
+        self.check_writable()?;
+        if planted::is(Bug::ConditionBeforeLog) {
+            faults::evaluate_conditions_early(self, &mut command.write)?;
+        }
+        let epoch = command.epoch;
+        let (kind, bytes) = self.make_ready(&mut command, None, deadline).await?;
+        drop(command);
+        let outcome = self.enqueue(kind, bytes, deadline).await?;
+        let as_of = self.shared.state.load().last_timestamp.max(outcome.timestamp);
+        Ok(Served { body: outcome, role: Role::Leader, as_of, age: Some(Duration::ZERO), epoch })
+    }
+
+    /// Refuses a write unless this replica leads and serves its keys.
+    pub(super) fn check_writable(&self) -> Result<()> {
         if !self.is_leader() {
             return Err(self.not_leader());
         }
@@ -226,22 +269,28 @@ impl Shard {
             // commit entries.
             return Err(self.wrong_epoch());
         }
-        let mut write = write;
-        if let Some(first) = write.operations.first() {
+        Ok(())
+    }
+
+    /// Counts a write, dates its request and waits for the locks on its keys. `since` is as for
+    /// [`Shard::await_unlocked`]. Returns what to queue, and its size.
+    pub(super) async fn make_ready(
+        &self,
+        command: &mut Command,
+        since: Option<Timestamp>,
+        deadline: Instant,
+    ) -> Result<(PendingKind, usize)> {
+        if let Some(first) = command.write.operations.first() {
             self.load.count(&first.key);
-            self.load.count_written(write.operations.len());
+            self.load.count_written(command.write.operations.len());
         }
-        if planted::is(Bug::ConditionBeforeLog) {
-            faults::evaluate_conditions_early(self, &mut write)?;
+        if let Some(request) = command.write.request {
+            command.write.request = Some(self.date(request, deadline).await?);
         }
-        if let Some(request) = write.request {
-            write.request = Some(self.date(request, deadline).await?);
+        if self.shared.state.load().pending.has_locks() {
+            Box::pin(self.await_unlocked(&command.write, since, deadline)).await?;
         }
-        let bytes = write_bytes(&write);
-        let command = Command { epoch, write, view: None }.to_log();
-        let outcome = self.enqueue(PendingKind::Command(command), bytes, deadline).await?;
-        let as_of = self.shared.state.load().last_timestamp.max(outcome.timestamp);
-        Ok(Served { body: outcome, role: Role::Leader, as_of, age: Some(Duration::ZERO), epoch })
+        Ok((PendingKind::Command(command.to_log()), command.bytes()))
     }
 
     /// Commits one command of view maintenance that was routed by `epoch`. The outcome says whether the command took
@@ -255,9 +304,8 @@ impl Shard {
         if !command.lies_within(&self.state()) {
             return Err(self.wrong_epoch());
         }
-        let bytes = command.bytes();
-        let command = Command { epoch, write: Write::default(), view: Some(command) }.to_log();
-        self.enqueue(PendingKind::Command(command), bytes, deadline).await
+        let command = Command { epoch, view: Some(command), ..Command::default() };
+        self.enqueue(PendingKind::Command(command.to_log()), command.bytes(), deadline).await
     }
 
     pub(super) async fn enqueue(&self, kind: PendingKind, bytes: usize, deadline: Instant) -> Result<Outcome> {
@@ -387,14 +435,15 @@ impl Shard {
         };
         let sum = {
             let (mark, group) = (mark.clone(), self.group().shard());
-            spawn_blocking(move || {
-                checksum::read_log(&*mark.reader, group)?;
-                checksum::of(&mark)
-            })
-            .await
-            .map_err(|_| {
-                Error::internal("a checksum did not finish: the node is stopping or has failed; see its log")
-            })??
+            WHOLE_SHARDS
+                .run(move || {
+                    checksum::read_log(&*mark.reader, group)?;
+                    checksum::of(&mark)
+                })
+                .await
+                .ok_or_else(|| {
+                    Error::internal("a checksum did not finish: the node is stopping or has failed; see its log")
+                })??
         };
         self.shared.marks.lock().retain(|kept| kept.name != name);
         Ok(sum)
@@ -440,23 +489,4 @@ impl Shard {
             format!("the range of {} has changed since the request was routed; fetch the topology again", self.id),
         )
     }
-}
-
-/// Approximate size of a write in the log, in bytes.
-fn write_bytes(write: &Write) -> usize {
-    let conditions = write.conditions.iter().map(|condition| {
-        condition.key.len()
-            + match &condition.test {
-                Test::Value(value) => value.len(),
-                Test::Version(_) | Test::Absent | Test::Present => 8,
-            }
-    });
-    let operations = write.operations.iter().map(|operation| {
-        operation.key.len()
-            + match &operation.action {
-                Action::Put { value, .. } => value.len() + 8,
-                Action::Delete | Action::Increment { .. } | Action::Rollback { .. } => 8,
-            }
-    });
-    conditions.chain(operations).sum::<usize>() + 64
 }

@@ -9,17 +9,20 @@ use bytes::Bytes;
 use trivet_base::keyspace::{side, version};
 use trivet_base::runtime::Instant;
 use trivet_base::runtime::planted::{self, Bug};
-use trivet_base::types::{Error, Outcome, Outcomes, Reason, ShardId, Timestamp};
+use trivet_base::types::{Error, Outcome, Outcomes, Reason, RequestId, ShardId, Timestamp};
 use trivet_storage::mvcc::{Origin, Version};
 use trivet_storage::{self as storage, Batch, Engine, Family, Lookup, Tier};
 
-use super::command::{Command, Proposal};
-use super::evaluate::{Scratch, evaluate};
+use super::command::Command;
+use super::evaluate::{Evaluated, evaluate};
 use super::outcomes::{self, OutcomeKey, Recent, RecentOutcomes, Record, Verdict};
+use super::proposal::Proposal;
+use super::scratch::Scratch;
 use super::shared::{ChecksumMark, Shared};
 use super::splitting::{self, Home, ReplicaEvent};
 use super::state::{REQUEST_RETENTION_MS, State, of_the_future, requests_from};
 use super::tail::Applied;
+use super::transactions::{Neighbours, TransactionStep};
 use super::{merging, metrics, views};
 
 /// Maximum number of checksum marks per replica: the newest one, and the previous one for late requests. Each mark
@@ -127,15 +130,64 @@ impl Ledger {
         }
     }
 
-    /// Evaluates one command and adds its effects to the batch. If `carry` is set, the outcome may be stored in the new
-    /// version, without a record.
+    /// The answer to a request that this shard has seen before. `None` if the request is new, or has no id.
+    pub fn recall(
+        &self,
+        anchor: &Bytes,
+        request: Option<RequestId>,
+        fingerprint: u32,
+        work: &Work<'_>,
+    ) -> storage::Result<Option<Verdict>> {
+        let Some(request) = request else { return Ok(None) };
+        let record = self.find_record(&(anchor.clone(), request), work)?;
+        Ok(record.map(|record| {
+            ::metrics::counter!(metrics::REPEATS).increment(1);
+            record.answer(fingerprint)
+        }))
+    }
+
+    /// Stores the outcome of a request, unless its version carries it.
+    pub fn remember(
+        &mut self,
+        anchor: &Bytes,
+        request: Option<RequestId>,
+        record: Record,
+        is_carried: bool,
+        work: &mut Work<'_>,
+    ) {
+        let Some(request) = request else { return };
+        if is_carried {
+            self.state.carried_until = record.decided;
+        } else {
+            work.batch.put(Family::Data, side::outcome(anchor, &request), record.encode());
+        }
+        self.state.issued_max_ms = self.state.issued_max_ms.max(request.issued_ms);
+        // Insert the record before the batch is stored, because the same batch may contain a repeat.
+        work.recent.insert((anchor.clone(), request), record);
+    }
+
+    /// Takes the next timestamp for a write, `earliest` or a later one.
+    pub fn advance(&mut self, earliest: Timestamp) -> Timestamp {
+        let timestamp = earliest.max(self.state.last_timestamp.next());
+        self.state.last_timestamp = timestamp;
+        self.state.requests_from_ms = self.state.requests_from_ms.max(requests_from(timestamp));
+        timestamp
+    }
+
+    /// Evaluates the write of a command, all of whose keys this shard owns.
+    pub fn evaluate(&self, command: &Command, at: Timestamp, work: &mut Work<'_>) -> storage::Result<Evaluated> {
+        evaluate(&command.write, &command.settings, at, &|_| self.state.horizon, &mut work.scratch)
+    }
+
+    /// Evaluates one command of a proposal and adds its effects to the batch.
     fn apply_command(
         &mut self,
         command: &Command,
-        stamped: Timestamp,
-        carry: bool,
+        proposal: &Proposal,
+        neighbours: Option<&mut Neighbours<'_>>,
         work: &mut Work<'_>,
     ) -> storage::Result<Verdict> {
+        let stamped = proposal.stamped;
         if let Err(refusal) = self.admit(command, stamped) {
             return Ok(Err(refusal));
         }
@@ -146,44 +198,40 @@ impl Ledger {
             self.keep(timestamp, versions, None, work);
             return Ok(verdict);
         }
+        match (command.step.as_deref(), neighbours) {
+            (Some(TransactionStep::Joint { others, now }), Some(neighbours)) => {
+                return self.apply_joint(command, (others, *now), stamped, neighbours, work);
+            }
+            (Some(step), _) => return self.apply_step(command, step, stamped, work),
+            (None, _) => {}
+        }
         let write = &command.write;
-        let anchor = write.operations.first().map(|operation| &operation.key);
-        let anchor = anchor.or(write.conditions.first().map(|condition| &condition.key));
-        let Some(anchor) = anchor else {
+        let Some(anchor) = write.keys().next() else {
             return Ok(Err(Error::new(Reason::BatchTooLarge, "a batch needs at least one operation or condition")));
         };
         let fingerprint = command.fingerprint();
-        if let Some(request) = write.request
-            && let Some(record) = self.find_record(&(anchor.clone(), request), work)?
+        if let Some(first) = self.recall(anchor, write.request, fingerprint, work)? {
+            return Ok(first);
+        }
+        if let Err(refusal) = self.state.pending.check_unlocked(write)
+            && !planted::is(Bug::WriteIgnoresLock)
         {
-            ::metrics::counter!(metrics::REPEATS).increment(1);
-            return Ok(record.answer(fingerprint));
+            return Ok(Err(refusal));
         }
 
-        let timestamp = stamped.max(self.state.last_timestamp.next());
-        self.state.last_timestamp = timestamp;
-        self.state.requests_from_ms = self.state.requests_from_ms.max(requests_from(timestamp));
-        let decided = evaluate(write, timestamp, self.state.horizon, &mut work.scratch)?;
-        let carry = carry && outcomes::is_carried(write, timestamp);
+        let timestamp = self.advance(stamped);
+        let Evaluated { verdict, versions, .. } = self.evaluate(command, timestamp, work)?;
+        let carry = proposal.versions_carry_outcomes && outcomes::is_carried(write, timestamp);
         let origin = write.request.filter(|_| carry).map(|request| Origin { request, fingerprint });
-        self.keep(timestamp, decided.versions, origin.as_ref(), work);
-        if let Some(request) = write.request {
-            let record = Record { fingerprint, decided: timestamp, verdict: decided.verdict.clone() };
-            if carry {
-                self.state.carried_until = timestamp;
-            } else {
-                work.batch.put(Family::Data, side::outcome(anchor, &request), record.encode());
-            }
-            self.state.issued_max_ms = self.state.issued_max_ms.max(request.issued_ms);
-            // Insert the record before the batch is stored, because the same batch may contain a repeat.
-            work.recent.insert((anchor.clone(), request), record);
-        }
-        Ok(decided.verdict)
+        self.keep(timestamp, versions, origin.as_ref(), work);
+        let record = Record { fingerprint, decided: timestamp, verdict: verdict.clone() };
+        self.remember(anchor, write.request, record, carry, work);
+        Ok(verdict)
     }
 
     /// Adds the versions of one command to the storage batch, to the state that the next commands see, and to the
     /// recent changes.
-    fn keep(
+    pub fn keep(
         &mut self,
         timestamp: Timestamp,
         versions: Vec<(Bytes, Version)>,
@@ -206,15 +254,13 @@ impl Ledger {
     /// Checks whether the shard accepts this command. A refusal has no effect and is not stored as an outcome.
     fn admit(&self, command: &Command, stamped: Timestamp) -> Result<(), Error> {
         let write = &command.write;
-        let mut keys = (write.operations.iter().map(|operation| &operation.key))
-            .chain(write.conditions.iter().map(|condition| &condition.key));
+        // The other keys of a joint transaction belong to other guests.
+        let is_joint = matches!(command.step.as_deref(), Some(TransactionStep::Joint { .. }));
+        let mut keys = write.keys().take(if is_joint { 1 } else { usize::MAX });
         let within = command.view.as_ref().is_none_or(|view| view.lies_within(&self.state));
         let routed_well = command.epoch == self.state.epoch && keys.all(|key| self.state.owns(key)) && within;
         if !routed_well && !planted::is(Bug::WrongEpochAccepted) {
-            return Err(Error::new(
-                Reason::WrongEpoch,
-                format!("the range of {} has changed; fetch the topology again", self.shard),
-            ));
+            return Err(self.wrong_epoch());
         }
         if let Some(request) = &write.request {
             if request.issued_ms < self.state.requests_from_ms {
@@ -234,6 +280,11 @@ impl Ledger {
         Ok(())
     }
 
+    /// The refusal of a command for keys that the shard does not own.
+    pub fn wrong_epoch(&self) -> Error {
+        Error::new(Reason::WrongEpoch, format!("the range of {} has changed; fetch the topology again", self.shard))
+    }
+
     /// Sets how far compaction may trim old versions and outcome records, if this has changed enough. Does nothing
     /// while checksum marks exist, because compaction must keep the versions that their checksums cover.
     pub fn publish_horizon(&mut self, engine: &dyn Engine) {
@@ -245,17 +296,18 @@ impl Ledger {
             }
         };
         if due && self.shared.marks.lock().is_empty() {
-            engine.horizons().set(&state.start, &state.end, state.horizon, state.requests_from_ms);
+            engine.horizons().set_horizon(&state.start, &state.end, state.trimmable());
             self.published = Some((state.horizon, state.requests_from_ms));
         }
     }
 
     /// Applies a proposal at this log index, under the members that the entry `members_at` has set. Adds one outcome for
-    /// each command, and for each step of a split or merge.
+    /// each command, and for each step of a split or merge. A guest needs its `neighbours` for joint transactions.
     pub fn apply(
         &mut self,
         proposal: &Proposal,
         (index, members_at): (u64, u64),
+        mut neighbours: Option<&mut Neighbours<'_>>,
         work: &mut Work<'_>,
         outcomes: &mut Outcomes,
     ) -> storage::Result<()> {
@@ -265,8 +317,7 @@ impl Ledger {
         work.commands += proposal.commands.len();
         outcomes.reserve(proposal.commands.len());
         for command in &proposal.commands {
-            let carry = proposal.versions_carry_outcomes;
-            outcomes.push(self.apply_command(command, proposal.stamped, carry, work)?);
+            outcomes.push(self.apply_command(command, proposal, neighbours.as_deref_mut(), work)?);
         }
         if let Some(abandon) = &proposal.abandon {
             outcomes.push(merging::abandon(self.shard, &mut self.state, abandon, index).map(|()| self.done()));
@@ -282,13 +333,16 @@ impl Ledger {
         if let Some(passed) = proposal.passed {
             self.state.last_timestamp = self.state.last_timestamp.max(passed);
         }
+        if proposal.keep_expired {
+            self.state.keeps_expired_after.get_or_insert(self.state.last_timestamp.max(self.state.horizon));
+        }
         if let Some(horizon) = proposal.horizon {
             self.state.requests_from_ms = self.state.requests_from_ms.max(requests_from(proposal.stamped));
             // Keep versions that carry outcomes until their requests can no longer be repeated, even if the table's
             // history window is shorter.
             let carried_from = outcomes::carried_from(self.state.requests_from_ms);
             let limit = if self.state.carried_until < carried_from { Timestamp::MAX } else { carried_from.previous() };
-            self.state.raise_horizon(horizon.min(self.state.last_timestamp).min(limit));
+            self.state.raise_horizon(horizon.min(self.state.resolved()).min(limit));
         }
         if let Some(split) = &proposal.split {
             outcomes.push(match splitting::divide(self.shard, &mut self.state, split, index, members_at) {

@@ -23,7 +23,9 @@
 //!   which then serves no more requests. The second entry makes the left shard absorb the right shard's range.
 //! - `carrier` lets many shards share one log. They then share its `line`: the group, the proposer and the gate. Each
 //!   keeps its own `ledger`, which applies its commands. `owners` finds the owner of a range on this node.
-//! - `changes` returns changes to consumers, from the `tail` of recent commands or from the stored versions.
+//! - `transactions` applies batches over several shards, and keeps their locks.
+//! - `changes` returns changes to consumers, from the `tail` of recent commands or from `searches` of the stored
+//!   versions.
 //! - `views` applies the commands of view maintenance. View maintenance collects changes for a short time, unless a
 //!   reader waits for them (`awaited`).
 //! - `redating` keeps a shard writable after a wrong clock has left timestamps from the future in it.
@@ -31,7 +33,8 @@
 //! - `registry` finds the replica of a shard on this node.
 //!
 //! Invariants
-//! - Timestamps within a shard only grow: a command gets the timestamp `max(stamped, last + 1)`.
+//! - Timestamps within a shard only grow: a command gets the timestamp `max(stamped, last + 1)`. Only the locks of
+//!   a transaction become versions at an earlier timestamp.
 //! - The evaluation of a command is deterministic: it depends only on the log and on the state that the log has
 //!   produced. It uses neither clocks nor the order of a hash map. It ignores versions that compaction may drop,
 //!   because only some replicas still have them.
@@ -49,6 +52,7 @@ mod changes;
 mod checksum;
 mod command;
 mod evaluate;
+mod expired;
 mod faults;
 mod former_names;
 #[doc(hidden)]
@@ -64,12 +68,15 @@ pub mod metrics;
 mod middle;
 mod outcomes;
 mod owners;
+mod proposal;
 mod proposer;
 mod reads;
 mod record;
 mod redating;
 mod registry;
 mod sample;
+mod scratch;
+mod searches;
 mod shared;
 mod snapshot;
 mod splitting;
@@ -79,19 +86,21 @@ mod survivor;
 mod tail;
 #[cfg(test)]
 mod tests;
+pub mod transactions;
 mod trimming;
 mod views;
 
 pub use carrier::Departure;
 pub use changes::{FollowRequest, ShardChanges};
 pub use checksum::Checksum;
-pub use command::{Abandon, Absorb, ChildReplica, Exchange, Leaver, Seal, Split};
+pub use command::{Command, WriteSettings};
 #[doc(hidden)]
 pub use former_names::*;
 pub use handle::{Served, Shard};
 pub use load::Load;
 pub use merging::survivors;
 pub use owners::{other_owner, unowned};
+pub use proposal::{Abandon, Absorb, ChildReplica, Exchange, Leaver, Seal, Split};
 pub use reads::{PageRequest, ShardPage};
 pub use record::Record;
 pub use registry::Registry;

@@ -17,10 +17,10 @@ use trivet_raft::{Cutter, Entry, Machine};
 use trivet_storage::{self as storage, Batch, Engine, Family};
 
 use super::carrier::Guests;
-use super::command::Proposal;
-use super::evaluate::Scratch;
 use super::ledger::{Ledger, Work};
 use super::outcomes::{RECENT_OUTCOMES_MAX, RecentOutcomes};
+use super::proposal::Proposal;
+use super::scratch::Scratch;
 use super::shared::Shared;
 use super::snapshot::{ShardCutter, Summary};
 use super::splitting::{Home, ReplicaEvent};
@@ -47,10 +47,10 @@ impl ShardMachine {
         clock: Clock,
         home: Home,
     ) -> storage::Result<ShardMachine> {
-        let mut own = Ledger::new(shard, State::load(&*engine, shard)?.unwrap_or(fresh));
+        let mut own = Ledger::new(shard, State::load(&*engine, shard)?.unwrap_or(fresh).with_pending(&*engine)?);
         own.publish_horizon(&*engine);
         let is_carrier = own.state.table == TableId::CARRIERS;
-        let guests = if is_carrier { Some(Arc::new(Guests::load(&*engine, shard)?)) } else { None };
+        let guests = if is_carrier { Some(Arc::new(Guests::load(&*engine, shard, own.state.joint_at)?)) } else { None };
         let recent = empty_cache(&own, guests.as_deref());
         Ok(ShardMachine { engine, own, guests, recent, clock, home })
     }
@@ -96,7 +96,7 @@ impl Machine for ShardMachine {
             if let Some(payload) = entry.payload {
                 let proposal = Proposal::decode(payload)?;
                 let position = (entry.index, entry.members_at);
-                self.own.apply(&proposal, position, &mut work, &mut outcomes)?;
+                self.own.apply(&proposal, position, None, &mut work, &mut outcomes)?;
                 if let Some(guests) = &mut guests {
                     guests.apply(&mut self.own, &proposal, position, &mut work, &mut outcomes)?;
                 }
@@ -151,13 +151,13 @@ impl Machine for ShardMachine {
         let start = coming.state.start.clone().min(self.own.state.start.clone());
         let end = coming.state.end.clone().max(self.own.state.end.clone());
         let mut replaced = coming.ranges(shard);
-        replaced.extend(side::content(&start, &end));
+        replaced.extend(side::stored(&start, &end));
         for (record, state) in &ended {
             replaced.extend(Summary::of(state.clone()).ranges(record.shard));
             engine.horizons().clear(&state.start, &state.end);
         }
         for state in self.guests.iter().flat_map(|guests| guests.end_all_except(&coming.guests)) {
-            replaced.extend(side::content(&state.start, &state.end));
+            replaced.extend(side::stored(&state.start, &state.end));
             engine.horizons().clear(&state.start, &state.end);
         }
         engine.install(name, &storage::joined(replaced), &files)?;
@@ -174,10 +174,10 @@ impl Machine for ShardMachine {
             ended.into_iter().map(|(record, _)| ReplicaEvent::Absorbed(record.shard)).collect();
         let now = self.clock.now();
         if let Some(guests) = &self.guests {
-            guests.replace(installed.guests, engine, now);
+            guests.replace(installed.guests, installed.state.joint_at, engine, now)?;
             events.push(ReplicaEvent::Guests);
         }
-        self.own.replace(installed.state, engine, now);
+        self.own.replace(installed.state.with_pending(engine)?, engine, now);
         self.recent = empty_cache(&self.own, self.guests.as_deref());
         self.home.notify(events);
         Ok(())

@@ -37,7 +37,7 @@ use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Epoch, Error, Reason, Result, ShardId};
 use trivet_storage::{self as storage, Batch, Engine, Reader};
 
-use super::command::{Abandon, Absorb, Seal};
+use super::proposal::{Abandon, Absorb, Seal};
 use super::record::Record;
 use super::state::{ABSORBED_MAX, State};
 use super::{outcomes, owners};
@@ -84,6 +84,7 @@ pub(super) fn absorb(
     let record = Record::load(engine, right).map_err(storage::Error::from)?;
     let record = record.filter(|record| !record.tombstone).ok_or_else(|| stranded("that shard has no replica"))?;
     let taken = State::load(engine, right)?.ok_or_else(|| stranded("that shard's replica is empty"))?;
+    let taken = taken.with_pending(engine)?;
     let sealed = taken.sealed_for == Some(shard) && taken.epoch == absorb.sealed;
     if !sealed && !planted::is(Bug::UnsealedMerge) {
         return Err(stranded("that shard is not sealed"));
@@ -217,8 +218,8 @@ mod tests {
     use trivet_raft::{Entry, Machine};
 
     use super::*;
-    use crate::command::Proposal;
     use crate::machine::ShardMachine;
+    use crate::proposal::Proposal;
     use crate::splitting::ReplicaEvent;
     use crate::splitting::tests::{Machines, NOW_MS, encoded, state};
     use crate::survivor::first_proposals;

@@ -2,11 +2,10 @@
 
 use bytes::Bytes;
 use trivet_base::keyspace::version;
-use trivet_base::runtime::spawn_blocking;
 use trivet_base::types::{Error, Result};
 use trivet_storage::{self as storage, Family, Reader};
 
-use super::handle::Shard;
+use super::handle::{Shard, WHOLE_SHARDS};
 
 /// Maximum number of keys sampled while reading through a shard. With this many samples, the result is accurate to
 /// about a thousandth of the shard.
@@ -18,8 +17,8 @@ impl Shard {
     pub async fn middle(&self) -> Result<Option<Bytes>> {
         let state = self.state();
         let engine = self.engine.clone();
-        let found = spawn_blocking(move || middle(&*engine, &state.start, &state.end)).await;
-        Ok(found.map_err(|_| {
+        let found = WHOLE_SHARDS.run(move || middle(&*engine, &state.start, &state.end)).await;
+        Ok(found.ok_or_else(|| {
             Error::internal(
                 "the search for the middle of a shard did not finish: the node is stopping or has failed; see its log",
             )

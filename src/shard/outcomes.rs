@@ -79,6 +79,7 @@ impl Record {
         match &self.verdict {
             Ok(outcome) => {
                 record.applied = outcome.applied;
+                record.tested = Some(outcome.timestamp.0).filter(|&tested| tested != self.decided.0);
                 record.integers = outcome.integers.iter().map(|value| log::OptionalInteger { value: *value }).collect();
                 if let Some(observed) = &outcome.observed {
                     record.failed_condition = Some(observed.condition);
@@ -107,7 +108,7 @@ impl Record {
             }
             None => Ok(Outcome {
                 applied: record.applied,
-                timestamp: Timestamp(record.timestamp),
+                timestamp: Timestamp(record.tested.unwrap_or(record.timestamp)),
                 integers: record.integers.into_iter().map(|integer| integer.value).collect(),
                 observed: record.failed_condition.map(|condition| Observed {
                     condition,

@@ -25,7 +25,7 @@ use trivet_wire::proto::internal as log;
 
 use super::outcomes::CARRYING_HISTORY_MS_MIN;
 use super::shared::Shared;
-use super::{command, metrics};
+use super::{metrics, proposal};
 
 /// Maximum number of commands waiting to be proposed, per shard. Further writes are refused as overload.
 const QUEUE_COMMANDS_MAX: usize = 8_192;
@@ -122,6 +122,8 @@ pub enum PendingKind {
     Command(log::Command),
     /// Trim versions that were replaced at or before this timestamp.
     Horizon(Timestamp),
+    /// Keep expired values until they are deleted.
+    KeepExpired,
     /// Give all later versions timestamps after this one, because a reader relies on that.
     Passed(Timestamp),
     /// Mark this log position for a checksum, under this name.
@@ -136,6 +138,8 @@ pub enum PendingKind {
     Abandon(log::Abandon),
     /// Change the guests of a carrier.
     Exchange(log::Exchange),
+    /// End a guest whose table was dropped.
+    Retire,
 }
 
 /// Proposes the queued commands until the last sender of the queue is dropped.
@@ -156,7 +160,7 @@ pub async fn run(group: Group, writer: LogWriter, clock: Clock, mut queue: mpsc:
         {
             waiting.push(pending);
         }
-        let (proposal, answers) = waiting.gather(Timestamp::from_millis(clock.wall_ms()), clock.now());
+        let (proposal, answers) = waiting.gather(clock.stamp(), clock.now());
         if answers.is_empty() {
             continue;
         }
@@ -167,7 +171,7 @@ pub async fn run(group: Group, writer: LogWriter, clock: Clock, mut queue: mpsc:
             ::metrics::histogram!(metrics::PROPOSAL_GUESTS).record(proposal.pieces.len() as f64);
         }
         writer.note_crowd(answers.len());
-        distribute(group.propose(command::encode(proposal)).await, answers);
+        distribute(group.propose(proposal::encode(proposal)).await, answers);
     }
 }
 
@@ -262,6 +266,7 @@ impl Taking {
             match kind {
                 PendingKind::Command(command) => part.commands.push(command),
                 PendingKind::Horizon(timestamp) => part.horizon = Some(timestamp.0),
+                PendingKind::KeepExpired => part.keep_expired = true,
                 PendingKind::Passed(timestamp) => part.passed = Some(timestamp.0),
                 PendingKind::Checksum(name) => part.checksum = Some(name),
                 PendingKind::Split(request) => part.split = Some(request),
@@ -269,6 +274,7 @@ impl Taking {
                 PendingKind::Absorb(request) => part.absorb = Some(request),
                 PendingKind::Abandon(request) => part.abandon = Some(request),
                 PendingKind::Exchange(request) => part.exchange = Some(request),
+                PendingKind::Retire => part.retire = true,
             }
             if alone {
                 break;

@@ -12,12 +12,17 @@
 //! data there. Before it returns the data, it checks two conditions: the position must not be trimmed, and a value that
 //! has expired for this reader must have expired for all later readers.
 //!
+//! If a transaction has locked one of the keys, the read waits for it (`transactions`). A read at level `any` shows the
+//! state before the lock instead, and states no age.
+//!
 //! Two kinds of reads need a guarantee that no later version gets a timestamp at or before a given time:
 //! - reads of a value that has expired by this node's clock, while the shard's last timestamp is before the expiry;
 //! - `as_of` reads of a time after the shard's last timestamp.
 //!
 //! Only the leader can give this guarantee, by an entry in the log. Any other replica refuses such a read and names the
 //! leader.
+//!
+//! A sealed replica refuses all these reads. Separate methods read its last state, for clients that accept any age.
 //!
 //! `as_of` needs no proof, because timestamps in a shard only grow. Once a replica has applied a version from after the
 //! requested time, nothing can be written at or before that time any more, neither in this shard nor in the children of
@@ -34,12 +39,14 @@ use trivet_storage::mvcc::{self, Version};
 use trivet_storage::{Lookup, Tier};
 
 use super::age::Proof;
-use super::evaluate::{is_settled, within_history};
+use super::evaluate::{live, within_history};
 use super::gate::Waiting;
 use super::handle::{OVERLOADED_RETRY, Served, Shard};
 use super::metrics;
 use super::proposer::PendingKind;
+use super::scratch::is_settled;
 use super::state::State;
+use super::transactions::Span;
 
 /// How long an `at_least` read waits for its version to be replicated before a proof is requested from the leader. A
 /// follower that keeps up gets the version with the leader's next message.
@@ -87,6 +94,18 @@ impl Shard {
         level: ReadLevel,
         deadline: Instant,
     ) -> Result<Served<Vec<Option<Versioned>>>> {
+        self.read_within(epoch, keys, level, deadline, |_| Ok(())).await
+    }
+
+    /// Like [`Shard::read`]. After each value, calls `hold` with the bytes of all values so far, and stops if it fails.
+    pub async fn read_within(
+        &self,
+        epoch: Epoch,
+        keys: &[Bytes],
+        level: ReadLevel,
+        deadline: Instant,
+        hold: impl Fn(usize) -> Result<()>,
+    ) -> Result<Served<Vec<Option<Versioned>>>> {
         if let Some(first) = keys.first() {
             self.load.count(first);
         }
@@ -96,9 +115,9 @@ impl Shard {
             if state.epoch != epoch || !keys.iter().all(|key| state.owns(key)) {
                 return Err(self.wrong_epoch());
             }
-            let (at, now_ms) = self.position(level, &state, deadline).await?;
+            let (at, now_ms) = self.position(level, Span::Keys(keys), &state, deadline).await?;
             let mut values = Vec::with_capacity(keys.len());
-            let mut ran_out_ms = None;
+            let (mut ran_out_ms, mut bytes) = (None, 0);
             for key in keys {
                 let version = match mvcc::newest(&*self.engine, key, at, Tier::Cache)? {
                     Lookup::Found(version) => Some(version),
@@ -109,10 +128,13 @@ impl Shard {
                 if let Some(version) = version.as_ref().filter(|version| !version.lives_at(now_ms)) {
                     ran_out_ms = ran_out_ms.max(version.expires_ms);
                 }
-                values.push(version.and_then(|version| live(version, now_ms)));
+                let value = live(version, now_ms);
+                bytes += value.as_ref().map_or(0, |found| found.value.len());
+                hold(bytes)?;
+                values.push(value);
             }
             if self.gone_for_good(level, &state, ran_out_ms, deadline).await? && self.still_there(level, at, epoch)? {
-                return Ok(self.served(values, state.last_timestamp, proof, epoch));
+                return Ok(self.served_at(values, (level, at), &state, proof));
             }
         }
     }
@@ -131,6 +153,17 @@ impl Shard {
 
     /// Reads one page of a range that lies within the shard.
     pub async fn scan(&self, epoch: Epoch, page: PageRequest, deadline: Instant) -> Result<Served<ShardPage>> {
+        self.scan_with(epoch, page, false, deadline).await
+    }
+
+    /// Reads one page, if `is_stored` with the expired values that the shard keeps.
+    pub(super) async fn scan_with(
+        &self,
+        epoch: Epoch,
+        page: PageRequest,
+        is_stored: bool,
+        deadline: Instant,
+    ) -> Result<Served<ShardPage>> {
         let level = page.level;
         let proof = self.reach(level, epoch, deadline).await?;
         loop {
@@ -138,23 +171,75 @@ impl Shard {
             if state.epoch != epoch || !state.owns_all(&page.start, &page.end) {
                 return Err(self.wrong_epoch());
             }
-            let (at, now_ms) = self.position(level, &state, deadline).await?;
-            let (engine, page) = (self.engine.clone(), page.clone());
-            let scan = spawn_blocking(move || {
-                let PageRequest { rows_max, bytes_max, count_only, .. } = page;
-                let limits = mvcc::ScanLimits { rows_max, bytes_max, count_only };
-                mvcc::scan(&*engine, &page.start, &page.end, at, now_ms, page.reverse, limits)
-            });
-            let scanned = waiting(Wait::Disk, scan).await.map_err(|_| {
-                Error::internal("a scan did not finish: the node is stopping or has failed; see its log")
-            })??;
-            if self.gone_for_good(level, &state, scanned.ran_out_ms, deadline).await?
-                && self.still_there(level, at, epoch)?
-            {
-                let page = ShardPage { rows: scanned.rows, count: scanned.count, next: scanned.next };
-                return Ok(self.served(page, state.last_timestamp, proof, epoch));
+            let (at, now_ms) = self.position(level, Span::Range(&page.start, &page.end), &state, deadline).await?;
+            let now_ms = state.keeps_expired_after.filter(|_| is_stored).map_or(now_ms, Timestamp::millis);
+            let (page, ran_out_ms) = self.scan_at(page.clone(), at, now_ms).await?;
+            if self.gone_for_good(level, &state, ran_out_ms, deadline).await? && self.still_there(level, at, epoch)? {
+                return Ok(self.served_at(page, (level, at), &state, proof));
             }
         }
+    }
+
+    /// Reads a page at a position. Also returns the latest expiry among the expired values that were left out.
+    async fn scan_at(&self, page: PageRequest, at: Timestamp, now_ms: u64) -> Result<(ShardPage, Option<u64>)> {
+        let engine = self.engine.clone();
+        let scan = spawn_blocking(move || {
+            let PageRequest { rows_max, bytes_max, count_only, .. } = page;
+            let limits = mvcc::ScanLimits { rows_max, bytes_max, count_only };
+            mvcc::scan(&*engine, &page.start, &page.end, at, now_ms, page.reverse, limits)
+        });
+        let scanned = waiting(Wait::Disk, scan)
+            .await
+            .map_err(|_| Error::internal("a scan did not finish: the node is stopping or has failed; see its log"))??;
+        Ok((ShardPage { rows: scanned.rows, count: scanned.count, next: scanned.next }, scanned.ran_out_ms))
+    }
+
+    /// Whether the replica is sealed for a merge or for a carrier.
+    pub fn is_sealed(&self) -> bool {
+        self.shared.state.load().sealed_for.is_some()
+    }
+
+    /// Reads encoded keys from the last state of a sealed replica. The answer has no age, because another shard may
+    /// own the keys by now. `hold` is as for [`Shard::read_within`].
+    pub async fn read_sealed(
+        &self,
+        keys: &[Bytes],
+        hold: impl Fn(usize) -> Result<()>,
+    ) -> Result<Served<Vec<Option<Versioned>>>> {
+        let state = self.state();
+        if !keys.iter().all(|key| state.start <= *key && *key < state.end) {
+            return Err(self.wrong_epoch());
+        }
+        let now_ms = self.clock.wall_ms().max(state.last_timestamp.millis());
+        let at = Span::Keys(keys).resolved(&state).max(state.horizon);
+        let (mut values, mut bytes) = (Vec::with_capacity(keys.len()), 0);
+        for key in keys {
+            let version = waiting(Wait::Disk, Box::pin(self.read_from_disk(key.clone(), at))).await?;
+            let value = live(version, now_ms);
+            bytes += value.as_ref().map_or(0, |found| found.value.len());
+            hold(bytes)?;
+            values.push(value);
+        }
+        self.served_sealed(values, at, &state)
+    }
+
+    /// Like [`Shard::read_sealed`], for one page of a range.
+    pub async fn scan_sealed(&self, page: PageRequest) -> Result<Served<ShardPage>> {
+        let state = self.state();
+        if page.start < state.start || state.end < page.end {
+            return Err(self.wrong_epoch());
+        }
+        let now_ms = self.clock.wall_ms().max(state.last_timestamp.millis());
+        let at = state.resolved_within(&page.start, &page.end).max(state.horizon);
+        let (page, _) = self.scan_at(page, at, now_ms).await?;
+        self.served_sealed(page, at, &state)
+    }
+
+    fn served_sealed<T>(&self, body: T, at: Timestamp, state: &State) -> Result<Served<T>> {
+        if !self.still_there(ReadLevel::Any, at, state.epoch)? {
+            return Err(self.wrong_epoch());
+        }
+        Ok(self.served(body, at, None, state.epoch))
     }
 
     /// The versions of one encoded key, newest first, as far back as the history window reaches. Stops after `rows_max`
@@ -168,6 +253,7 @@ impl Shard {
         deadline: Instant,
     ) -> Result<Served<Vec<Version>>> {
         let proof = self.reach(ReadLevel::Linearizable, epoch, deadline).await?;
+        self.unlocked_until(Span::Keys(std::slice::from_ref(&key)), self.state().last_timestamp, deadline).await?;
         let state = self.state();
         if state.epoch != epoch || !state.owns(&key) {
             return Err(self.wrong_epoch());
@@ -302,13 +388,26 @@ impl Shard {
     /// The position to read at, and the current time for deciding which values have expired. Unless the read names a
     /// time, the position is the newest applied version. So the response shows one consistent state, and a session's
     /// token covers everything that the session has seen.
-    async fn position(&self, level: ReadLevel, state: &State, deadline: Instant) -> Result<(Timestamp, u64)> {
+    async fn position(
+        &self,
+        level: ReadLevel,
+        span: Span<'_>,
+        state: &State,
+        deadline: Instant,
+    ) -> Result<(Timestamp, u64)> {
         let now_ms = self.clock.wall_ms().max(state.last_timestamp.millis());
-        let ReadLevel::AsOf(at) = level else { return Ok((state.last_timestamp, now_ms)) };
+        let at = match level {
+            ReadLevel::AsOf(at) => at,
+            _ if span.blocked_since(state).is_none() => return Ok((state.last_timestamp, now_ms)),
+            // A merge can raise the horizon beyond a lock.
+            ReadLevel::Any => return Ok((span.resolved(state).max(state.horizon), now_ms)),
+            _ => return Box::pin(self.after_locks(span, state, deadline)).await,
+        };
         let now = Timestamp::from_millis(now_ms.saturating_add(1)).previous();
         within_history(at, state.horizon, now)?;
         // Nothing may be written at or before `at` any more. Otherwise the same read could return something else later.
         Box::pin(self.pass(at, deadline)).await?;
+        Box::pin(self.unlocked_until(span, at, deadline)).await?;
         Ok((at, at.millis()))
     }
 
@@ -369,17 +468,23 @@ impl Shard {
         }
     }
 
+    /// The response to a read at this level and position, which began at `state`.
+    fn served_at<T>(
+        &self,
+        body: T,
+        (level, at): (ReadLevel, Timestamp),
+        state: &State,
+        proof: Option<Proof>,
+    ) -> Served<T> {
+        match level {
+            ReadLevel::AsOf(_) => self.served(body, state.last_timestamp, proof, state.epoch),
+            // A position before a lock may lack an acknowledged transaction.
+            _ => self.served(body, at, proof.filter(|_| at >= state.last_timestamp), state.epoch),
+        }
+    }
+
     pub(super) fn served<T>(&self, body: T, as_of: Timestamp, proof: Option<Proof>, epoch: Epoch) -> Served<T> {
         let age = proof.map(|proof| self.clock.now().saturating_duration_since(proof.asked));
         Served { body, role: self.role(), as_of, age, epoch }
     }
-}
-
-/// A version as a reader at `now_ms` sees it.
-fn live(version: Version, now_ms: u64) -> Option<Versioned> {
-    if version.expires_ms.is_some_and(|expires| expires <= now_ms) {
-        return None;
-    }
-    let value = version.value?;
-    Some(Versioned { timestamp: version.timestamp, value, expires_ms: version.expires_ms })
 }

@@ -122,7 +122,7 @@ impl Record {
     /// the files of a former replica, some of the oldest data can remain.
     fn has_leftovers(&self, engine: &dyn Engine) -> Result<bool> {
         let mut any = false;
-        for (start, end) in side::content(&self.start, &self.end) {
+        for (start, end) in side::stored(&self.start, &self.end) {
             let mut cursor = engine.cursor(Family::Data, &start, &end);
             cursor.seek_first();
             any |= cursor.entry().is_some();
@@ -182,7 +182,7 @@ impl Record {
 
     /// Adds to a batch the removal of everything that a replica has stored, except for its record.
     pub(super) fn erase(&self, start: &Bytes, end: &Bytes, batch: &mut Batch) {
-        for (start, end) in side::content(start, end) {
+        for (start, end) in side::stored(start, end) {
             batch.delete_range(Family::Data, start, end);
         }
         batch.delete(Family::Data, side::applied(self.shard));

@@ -71,9 +71,9 @@ impl Summary {
         std::iter::once(&self.state).chain(self.guests.iter().map(|(_, state)| state))
     }
 
-    /// The ranges of family `Data` that the snapshot covers: versions, outcome records and applied states.
+    /// The ranges of family `Data` that the snapshot covers: versions, side records and applied states.
     pub(super) fn ranges(&self, shard: ShardId) -> Ranges {
-        let mut ranges: Ranges = self.states().flat_map(|state| side::content(&state.start, &state.end)).collect();
+        let mut ranges: Ranges = self.states().flat_map(|state| side::stored(&state.start, &state.end)).collect();
         let applied = side::applied(shard);
         ranges.push((applied.clone(), [&applied[..], &[0]].concat().into()));
         if self.state.table == TableId::CARRIERS {
@@ -178,6 +178,9 @@ impl Cutter for ShardCutter {
         let mut ranges = summary.ranges(self.shard);
         if planted::is(Bug::OutcomesLostInSnapshot) {
             ranges.retain(|(start, _)| !start.starts_with(&side::OUTCOMES.to_be_bytes()));
+        }
+        if planted::is(Bug::LocksLostInSnapshot) {
+            ranges.retain(|(start, _)| !start.starts_with(&side::PENDING.to_be_bytes()));
         }
         ranges.reverse();
         Ok(Box::new(ShardCut {

@@ -22,11 +22,12 @@
 
 use tokio::sync::mpsc;
 use trivet_base::keyspace::side;
+use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Epoch, Error, Incarnation, NodeId, Reason, Result, ShardId};
 use trivet_raft::InitialState;
 use trivet_storage::{self as storage, Batch, Engine, Family};
 
-use super::command::{ChildReplica, Split};
+use super::proposal::{ChildReplica, Split};
 use super::record::Record;
 use super::state::State;
 
@@ -130,6 +131,10 @@ pub(super) fn divide(shard: ShardId, state: &mut State, split: &Split, index: u6
     let initial = initial_state(split.child, &split.replicas)?;
     let epoch = Epoch(state.epoch.0 + 1);
     let (trimmed, watermarks) = state.split_past(&split.at);
+    let mut pending = state.pending.split_off(&split.at);
+    if planted::is(Bug::LocksLostInSplit) {
+        pending = Default::default();
+    }
     let child = State {
         start: split.at.clone(),
         epoch,
@@ -137,6 +142,7 @@ pub(super) fn divide(shard: ShardId, state: &mut State, split: &Split, index: u6
         mark: Some(initial.mark()),
         trimmed,
         watermarks,
+        pending,
         ..state.clone()
     };
     state.end = split.at.clone();
@@ -168,8 +174,9 @@ pub(super) mod tests {
     use trivet_storage::{Lookup, Memory, Reader, Tier, log_keys};
 
     use super::*;
-    use crate::command::{Command, Proposal};
+    use crate::command::Command;
     use crate::machine::ShardMachine;
+    use crate::proposal::Proposal;
 
     pub const PARENT: ShardId = ShardId(7);
     pub const CHILD: ShardId = ShardId(8);
@@ -237,7 +244,11 @@ pub(super) mod tests {
             let request = Some(RequestId { client: 3, sequence, issued_ms: NOW_MS });
             let action = Action::Put { value: key.to_owned().into(), ttl_ms: None };
             let operations = vec![Operation { key: encoded(key), action }];
-            Command { epoch: Epoch(epoch), write: Write { request, conditions: vec![], operations }, view: None }
+            Command {
+                epoch: Epoch(epoch),
+                write: Write { request, conditions: vec![], operations },
+                ..Command::default()
+            }
         }
 
         pub fn get(&self, key: &str) -> bool {

@@ -13,6 +13,7 @@ use super::load::Load;
 use super::machine::ShardMachine;
 use super::proposer::ShardQueue;
 use super::redating::Ahead;
+use super::searches::Searches;
 use super::shared::Shared;
 use super::splitting::Home;
 use super::state::State;
@@ -101,8 +102,11 @@ impl Shard {
             engine,
             clock,
             pins: Pins::default(),
+            searches: Searches::default(),
             ahead,
             load: Load::default(),
+            coordination: Default::default(),
+            covered: Default::default(),
         })
     }
 

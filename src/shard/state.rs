@@ -8,6 +8,8 @@ use trivet_base::types::{Epoch, Error, Reason, Result, ShardId, TableId, Timesta
 use trivet_storage::{self as storage, Family, Lookup, Reader, Tier};
 use trivet_wire::proto::internal as log;
 
+use super::transactions::{Pending, Span};
+
 /// How long a shard accepts repeats of a request and keeps the request's outcome, in milliseconds. This is long enough
 /// for any client's retries and for clocks that differ by minutes, and short enough that outcomes are a small part of
 /// the data.
@@ -64,8 +66,14 @@ pub struct State {
     pub written: Written,
     /// Which changes may have been trimmed, for each part of the range.
     pub trimmed: Trimmed,
+    /// If set, values that expire after this timestamp stay until they are deleted, because views contain them.
+    pub keeps_expired_after: Option<Timestamp>,
     /// For a shard of a view: how far it has applied the changes of its sources.
     pub watermarks: Watermarks,
+    /// The transactions that have not ended.
+    pub pending: Pending,
+    /// For a carrier: index of the last entry that has applied a transaction over its guests.
+    pub joint_at: u64,
     /// Raft's applied position and membership, opaque to the shard.
     pub mark: Option<Bytes>,
 }
@@ -91,8 +99,16 @@ impl Written {
     pub fn note(&mut self, timestamp: Timestamp) {
         if timestamp.millis() > self.last.millis().saturating_add(SPELL_GAP_MS) {
             (self.before, self.since) = (self.last, timestamp);
+        } else if timestamp < self.since {
+            // A transaction has finished late.
+            self.before = self.before.max(timestamp);
         }
-        self.last = timestamp;
+        self.last = self.last.max(timestamp);
+    }
+
+    /// Whether a version may have been written after `after` and at or before `upto`.
+    pub(super) fn any_between(&self, after: Timestamp, upto: Timestamp) -> bool {
+        self.until(upto) > after
     }
 
     /// An upper bound for the timestamp of the last version written at or before `moment`.
@@ -179,6 +195,7 @@ impl State {
             epoch,
             last_timestamp: Timestamp::ZERO,
             horizon: Timestamp::ZERO,
+            keeps_expired_after: None,
             requests_from_ms: 0,
             issued_max_ms: 0,
             carried_until: Timestamp::ZERO,
@@ -188,6 +205,8 @@ impl State {
             written: Written::default(),
             trimmed: Trimmed::default(),
             watermarks: Watermarks::default(),
+            pending: Pending::default(),
+            joint_at: 0,
             mark: None,
         }
     }
@@ -202,6 +221,40 @@ impl State {
         self.sealed_for.is_none() && self.start <= start && end <= &self.end[..]
     }
 
+    /// The timestamp up to which the shard gets no further versions. It is the last one, unless a transaction has locked
+    /// a key in order to write it.
+    pub fn resolved(&self) -> Timestamp {
+        self.resolved_within(&self.start, &self.end)
+    }
+
+    /// Like [`State::resolved`], for the encoded keys `[start, end)`.
+    pub fn resolved_within(&self, start: &Bytes, end: &Bytes) -> Timestamp {
+        Span::Range(start, end).resolved(self)
+    }
+
+    /// Notes the version of a transaction that has finished. A merge may have raised the horizon beyond its locks. Then
+    /// the version may be trimmed before a follower of changes has received it.
+    pub(super) fn note_late_version(&mut self, at: Timestamp) {
+        if at <= self.horizon {
+            self.trimmed.raise(&self.start, at);
+        }
+    }
+
+    /// Reads the locks and commit records, which a decoded state lacks.
+    pub fn with_pending(mut self, reader: &dyn Reader) -> storage::Result<State> {
+        self.pending.load(reader, &self.start, &self.end)?;
+        Ok(self)
+    }
+
+    /// How far compaction may trim the shard.
+    pub(super) fn trimmable(&self) -> trivet_storage::Horizon {
+        trivet_storage::Horizon {
+            history: self.horizon,
+            outcomes_before_ms: self.requests_from_ms,
+            keeps_expired_after: self.keeps_expired_after,
+        }
+    }
+
     /// Raises the horizon. Versions that were replaced at or before it may be trimmed from now on.
     pub fn raise_horizon(&mut self, horizon: Timestamp) {
         if horizon > self.horizon {
@@ -210,8 +263,14 @@ impl State {
         }
     }
 
-    /// Adds the history of the right shard, which this shard absorbs: trimmed changes, times of writing and watermarks.
+    /// Adds the history of the right shard, which this shard absorbs: trimmed changes, times of writing, watermarks
+    /// and transactions.
     pub fn take_past(&mut self, mut right: State) {
+        if self.keeps_expired_after.or(right.keeps_expired_after).is_some() {
+            // Each half may have lost the values that expired before its own limit.
+            let limit = |state: &State| state.keeps_expired_after.unwrap_or(state.horizon);
+            self.keeps_expired_after = Some(limit(self).max(limit(&right)));
+        }
         let horizon = self.horizon.max(right.horizon);
         self.raise_horizon(horizon);
         right.raise_horizon(horizon);
@@ -224,6 +283,7 @@ impl State {
         self.trimmed.parts.append(&mut right.trimmed.parts);
         self.written = self.written.and(&right.written);
         self.watermarks.append(right.watermarks);
+        self.pending.append(right.pending);
     }
 
     /// Removes and returns the trimmed changes and watermarks of the right part of the range, for the child of a split.
@@ -237,6 +297,7 @@ impl State {
             mark: self.mark.clone().unwrap_or_default(),
             last_timestamp: self.last_timestamp.0,
             horizon: self.horizon.0,
+            keeps_expired_after: self.keeps_expired_after.map(|after| after.0),
             epoch: self.epoch.0,
             start: self.start.clone(),
             end: self.end.clone(),
@@ -254,6 +315,9 @@ impl State {
                 .map(|(start, upto)| log::Trimmed { start: start.clone(), upto: upto.0 })
                 .collect(),
             watermarks: self.watermarks.encode(),
+            voided: self.pending.voided.0,
+            has_pending: !self.pending.is_empty(),
+            joint_at: self.joint_at,
         };
         record.encode_to_vec().into()
     }
@@ -269,6 +333,7 @@ impl State {
             epoch: Epoch(record.epoch),
             last_timestamp: Timestamp(record.last_timestamp),
             horizon: Timestamp(record.horizon),
+            keeps_expired_after: record.keeps_expired_after.map(Timestamp),
             requests_from_ms: record.requests_from_ms,
             issued_max_ms: record.issued_max_ms,
             carried_until: Timestamp(record.carried_until),
@@ -285,6 +350,8 @@ impl State {
             },
             watermarks: Watermarks::decode(record.watermarks)
                 .ok_or_else(|| Error::new(Reason::Corruption, "the watermarks of a view's shard cannot be decoded"))?,
+            pending: Pending::stored(Timestamp(record.voided), record.has_pending),
+            joint_at: record.joint_at,
             mark: (!record.mark.is_empty()).then_some(record.mark),
         })
     }
@@ -301,6 +368,7 @@ mod tests {
         state.mark = Some("m".into());
         state.last_timestamp = Timestamp(9);
         state.horizon = Timestamp(8);
+        state.keeps_expired_after = Some(Timestamp::ZERO);
         state.requests_from_ms = 7;
         state.issued_max_ms = 6;
         state.carried_until = Timestamp(5);

@@ -22,7 +22,7 @@ use trivet_base::types::{Epoch, NodeId, ReplicaId, Result, ShardId, Timestamp, W
 use trivet_raft::{Entry, StoppedReplica};
 use trivet_storage::{Batch, Reader};
 
-use super::command::{Abandon, Proposal};
+use super::proposal::{Abandon, Proposal};
 use super::record::Record;
 use super::state::State;
 use super::{carrier, merging, owners, splitting};
@@ -158,7 +158,8 @@ pub mod testing {
 
     /// The payload of an entry with one write, for a shard with epoch 1.
     pub fn proposal(write: Write) -> bytes::Bytes {
-        Proposal { commands: vec![Command { epoch: Epoch(1), write, view: None }], ..Proposal::default() }.encode()
+        Proposal { commands: vec![Command { epoch: Epoch(1), write, ..Command::default() }], ..Proposal::default() }
+            .encode()
     }
 }
 
@@ -166,7 +167,8 @@ pub mod testing {
 mod tests {
     use trivet_base::types::{Incarnation, TableId};
 
-    use super::super::command::{Absorb, ChildReplica, Command, Seal, Split};
+    use super::super::command::Command;
+    use super::super::proposal::{Absorb, ChildReplica, Seal, Split};
     use super::*;
 
     const SHARD: ShardId = ShardId(7);
@@ -220,7 +222,7 @@ mod tests {
     fn recovery_lists_unapplied_writes_with_the_timestamps_that_they_will_get() {
         let mut state = State::fresh(TableId(1), "a".into(), "z".into(), Epoch(2));
         state.last_timestamp = Timestamp(50);
-        let command = || Command { epoch: Epoch(2), write: Write::default(), view: None };
+        let command = || Command { epoch: Epoch(2), write: Write::default(), ..Command::default() };
         let mut stamps = |stamped: u64, passed: Option<u64>, commands: usize| {
             let commands = std::iter::repeat_with(command).take(commands).collect();
             let passed = passed.map(Timestamp);

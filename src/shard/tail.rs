@@ -30,7 +30,7 @@ const CHANGE_BYTES: usize = 96;
 /// A tail that no consumer has read for this long is dropped.
 const IDLE_MAX: Duration = Duration::from_secs(30);
 
-/// The changes of one command.
+/// The changes with one timestamp.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Applied {
     /// The timestamp of all its versions.
@@ -68,7 +68,7 @@ impl Tail {
         self.kept.is_some()
     }
 
-    /// Adds applied changes in the order of their timestamps. No effect if no consumer follows the shard.
+    /// Adds applied changes. No effect if no consumer follows the shard.
     pub fn push(&mut self, applied: Vec<Applied>, now: Instant) {
         let Some(kept) = &mut self.kept else { return };
         if now.saturating_duration_since(kept.looked_at) > IDLE_MAX {
@@ -76,8 +76,17 @@ impl Tail {
             return;
         }
         for command in applied {
+            if command.timestamp <= kept.from {
+                continue;
+            }
             kept.bytes += command.bytes();
-            kept.commands.push_back(Arc::new(command));
+            // A transaction finishes late, and may have the timestamp of another command.
+            let later = kept.commands.iter().rev().take_while(|other| other.timestamp >= command.timestamp).count();
+            let place = kept.commands.len() - later;
+            match kept.commands.get_mut(place).filter(|other| other.timestamp == command.timestamp) {
+                Some(other) => Arc::make_mut(other).versions.extend(command.versions),
+                None => kept.commands.insert(place, Arc::new(command)),
+            }
         }
         while kept.bytes > TAIL_BYTES_MAX
             && let Some(oldest) = kept.commands.pop_front()

@@ -15,8 +15,9 @@ use trivet_storage::mvcc;
 use trivet_storage::{Engine, Lookup, Memory, Tier};
 
 use super::checksum;
-use super::command::{Command, Proposal};
+use super::command::Command;
 use super::machine::ShardMachine;
+use super::proposal::Proposal;
 use super::splitting::Home;
 use super::state::{REQUEST_RETENTION_MS, State};
 
@@ -55,7 +56,7 @@ impl Replica {
     }
 
     fn run_at(&mut self, stamped_ms: u64, write: Write) -> Result<Outcome> {
-        let commands = vec![Command { epoch: Epoch(1), write, view: None }];
+        let commands = vec![Command { epoch: Epoch(1), write, ..Command::default() }];
         let proposal = Proposal { stamped: Timestamp::from_millis(stamped_ms), commands, ..Proposal::default() };
         self.apply(&[proposal]).remove(0).remove(0)
     }
@@ -211,7 +212,7 @@ fn a_repeated_request_has_one_effect_and_one_answer() {
     let first = replica.run(request.clone()).unwrap();
     assert_eq!(replica.run(request.clone()).unwrap(), first);
     // The repeat comes in the same entry, in the next entry, after other writes, and after a restart.
-    let command = Command { epoch: Epoch(1), write: with_id(increment("n", 1), 1, 2, NOW_MS), view: None };
+    let command = Command { epoch: Epoch(1), write: with_id(increment("n", 1), 1, 2, NOW_MS), ..Command::default() };
     let stamped = Timestamp::from_millis(NOW_MS);
     let twice = Proposal { stamped, commands: vec![command.clone(), command], ..Proposal::default() };
     let outcomes = replica.apply(&[twice.clone(), twice]).concat();
@@ -264,8 +265,8 @@ fn a_command_for_another_epoch_or_range_has_no_effect() {
     let before = replica.checksum();
     let write = with_id(put("k", "w"), 1, 1, NOW_MS);
     let stamped = Timestamp::from_millis(NOW_MS + 5);
-    let stale = Command { epoch: Epoch(2), write: write.clone(), view: None };
-    let outside = Command { epoch: Epoch(1), write: with_id(put("zzz", "w"), 1, 2, NOW_MS), view: None };
+    let stale = Command { epoch: Epoch(2), write: write.clone(), ..Command::default() };
+    let outside = Command { epoch: Epoch(1), write: with_id(put("zzz", "w"), 1, 2, NOW_MS), ..Command::default() };
     let outcomes =
         replica.apply(&[Proposal { stamped, commands: vec![stale, outside], ..Proposal::default() }]).concat();
     assert!(outcomes.iter().all(|outcome| outcome.as_ref().unwrap_err().reason == Reason::WrongEpoch));
@@ -307,7 +308,7 @@ fn a_rollback_finds_a_version_written_and_replaced_in_the_same_batch_of_log_entr
     }
     let proposals = writes(first).map(|write| Proposal {
         stamped: Timestamp::from_millis(NOW_MS),
-        commands: vec![Command { epoch: Epoch(1), write, view: None }],
+        commands: vec![Command { epoch: Epoch(1), write, ..Command::default() }],
         ..Proposal::default()
     });
     lagging.apply(&proposals);
@@ -449,7 +450,7 @@ fn any_proposal() -> impl Strategy<Value = Proposal> {
     let command = (any_write(), 0..10u64).prop_map(|(write, epoch)| Command {
         epoch: Epoch(u64::from(epoch > 0)),
         write,
-        view: None,
+        ..Command::default()
     });
     let seldom = || prop::option::weighted(0.1, 0..3_000u64);
     (0..4_000u64, prop::collection::vec(command, 0..4), seldom(), seldom(), any::<bool>()).prop_map(
@@ -467,7 +468,7 @@ fn any_proposal() -> impl Strategy<Value = Proposal> {
 
 /// Applies a write in a table whose versions carry outcomes.
 fn carrying(replica: &mut Replica, stamped_ms: u64, write: Write) -> Result<Outcome> {
-    let commands = vec![Command { epoch: Epoch(1), write, view: None }];
+    let commands = vec![Command { epoch: Epoch(1), write, ..Command::default() }];
     let stamped = Timestamp::from_millis(stamped_ms);
     let proposal = Proposal { stamped, commands, versions_carry_outcomes: true, ..Proposal::default() };
     replica.apply(&[proposal]).remove(0).remove(0)

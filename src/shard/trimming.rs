@@ -60,11 +60,14 @@ impl Shard {
         self.pins.set(holder, from, self.clock.now());
     }
 
-    /// Regular maintenance: drops old checksum marks and, on the leader, measures the shard's size and proposes to trim
-    /// history. `held` is the start of the history that backups still need.
+    /// Regular maintenance: drops old checksum marks and searches and, on the leader, measures the shard's size and
+    /// proposes to trim history.
+    ///
+    /// `held` is the start of the history that backups still need.
     pub async fn maintain(&self, held: Option<Timestamp>, deadline: Instant) {
         let now = self.clock.now();
         self.shared.marks.lock().retain(|mark| now.saturating_duration_since(mark.noted) < CHECKSUM_MARK_AGE_MAX);
+        self.searches.forget_unused(now);
         let state = self.state();
         self.ahead.note(&state, self.clock.wall_ms(), false);
         if !self.is_leader() {
@@ -78,7 +81,7 @@ impl Shard {
             self.load.set_bytes(bytes);
         }
         let horizon_ms = self.clock.wall_ms().saturating_sub(self.shard_queue.history_ms.load(Ordering::Relaxed));
-        let horizon = Timestamp::from_millis(horizon_ms).min(state.last_timestamp);
+        let horizon = Timestamp::from_millis(horizon_ms).min(state.resolved());
         let horizon = self.pins.bound(horizon, held, now);
         // For an idle shard, the last step may be shorter than the minimum. Otherwise the horizon would never pass the
         // shard's last deletions, and they would never be trimmed.

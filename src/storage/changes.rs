@@ -7,9 +7,9 @@
 //! there. The next step covers a later interval. A change includes the version that it replaced, if the caller requests
 //! this and the history still has that version.
 //!
-//! Cost: a step visits every key of the range, changed or not, and needs up to two seeks per key to skip the versions
-//! outside of the interval. This is meant for consumers that have just started or lag. Consumers that keep up get their
-//! changes from the tail of the shard (`shard`).
+//! Cost: a step visits every key of the range, changed or not, like a count in descending order. It seeks only to skip
+//! a long history, because a seek reads a block of every file. This is meant for consumers that have just started or
+//! lag. Consumers that keep up get their changes from the tail of the shard (`shard`).
 //!
 //! This module does not check whether the history reaches back to `after`. Versions before the horizon may be trimmed,
 //! so the caller must check the horizon after reading a page, as for any read in the past.
@@ -18,8 +18,11 @@ use bytes::Bytes;
 use trivet_base::keyspace::version;
 use trivet_base::types::Timestamp;
 
-use super::mvcc::{self, SCAN_STEPS_MAX, Version};
+use super::mvcc::{self, SCAN_STEPS_MAX, STEPS_BEFORE_SEEK, Version};
 use super::{Error, Family, Lookup, Reader, Result, Tier};
+
+/// A page ends after it has visited this many bytes, so that it ends soon also among large values.
+pub(crate) const VISITED_BYTES_MAX: usize = 16 << 20;
 
 /// A change: one version of a key.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -83,13 +86,24 @@ pub fn page(
     let mut cursor = reader.cursor(Family::Data, start, before);
     let mut page = Page::default();
     let mut bytes = 0;
-    let mut steps = 0;
+    let (mut steps, mut visited_bytes) = (0, 0);
+    // The last key of which a version was skipped, and the number of its skipped versions.
+    let (mut skipping, mut skipped) = (Vec::new(), 0);
     cursor.seek_last();
     while let Some((data_key, stored)) = cursor.entry() {
         let (encoded, timestamp) =
             version::split(data_key).ok_or_else(|| Error::corruption("a key in family Data has no timestamp"))?;
         steps += 1;
-        if timestamp <= interval.after {
+        visited_bytes += stored.len();
+        let is_outside = timestamp <= interval.after || timestamp > interval.upto;
+        if is_outside && skipping != encoded {
+            encoded.clone_into(&mut skipping);
+            skipped = 0;
+        }
+        if is_outside && skipped < STEPS_BEFORE_SEEK {
+            skipped += 1;
+            cursor.previous();
+        } else if timestamp <= interval.after {
             // This version is too old. Go to the oldest version of its key inside the interval, or to the previous key
             // if there is none.
             let from = version::key(encoded, interval.after.next());
@@ -121,7 +135,7 @@ pub fn page(
             }
             cursor.previous();
         }
-        if steps >= SCAN_STEPS_MAX
+        if (steps >= SCAN_STEPS_MAX || visited_bytes >= VISITED_BYTES_MAX)
             && let Some((data_key, _)) = cursor.entry()
         {
             // The next page ends before `next`. It must include the entry at the cursor, so append a zero byte to that

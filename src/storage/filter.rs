@@ -85,7 +85,7 @@ impl Trimmer {
         self.any_settled = true;
         self.settled.clear();
         self.settled.extend_from_slice(encoded);
-        Some(self.whole && !mvcc::lives_at(value, horizon.history)?)
+        Some(self.whole && !mvcc::lives_at(value, horizon.expired_at())?)
     }
 }
 

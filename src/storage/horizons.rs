@@ -26,6 +26,15 @@ pub struct Horizon {
     pub history: Timestamp,
     /// Outcomes of requests issued before this time, in milliseconds since 1970, may be dropped.
     pub outcomes_before_ms: u64,
+    /// If set, values that expire after this time count as not expired. They stay until a deletion replaces them.
+    pub keeps_expired_after: Option<Timestamp>,
+}
+
+impl Horizon {
+    /// A value at or below the horizon may be dropped if it had expired at this time.
+    pub fn expired_at(&self) -> Timestamp {
+        self.keeps_expired_after.map_or(self.history, |after| after.min(self.history))
+    }
 }
 
 /// A range and its horizon.
@@ -106,6 +115,7 @@ impl Trimmable {
             least = Some(least.map_or(horizon, |least| Horizon {
                 history: least.history.min(horizon.history),
                 outcomes_before_ms: least.outcomes_before_ms.min(horizon.outcomes_before_ms),
+                keeps_expired_after: least.keeps_expired_after.into_iter().chain(horizon.keeps_expired_after).min(),
             }));
         }
         least
@@ -140,7 +150,11 @@ impl Horizons {
     /// writing the state that includes the horizon. The horizon takes effect at the next sync. If an older range
     /// overlaps this one, the rest of the older range keeps its horizon.
     pub fn set(&self, start: &[u8], end: &[u8], history: Timestamp, outcomes_before_ms: u64) {
-        let horizon = Horizon { history, outcomes_before_ms };
+        self.set_horizon(start, end, Horizon { history, outcomes_before_ms, keeps_expired_after: None });
+    }
+
+    /// Like [`Horizons::set`], with all limits.
+    pub fn set_horizon(&self, start: &[u8], end: &[u8], horizon: Horizon) {
         if start >= end {
             return;
         }

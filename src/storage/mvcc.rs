@@ -23,7 +23,7 @@ use trivet_base::types::{RequestId, Timestamp};
 use super::{Cursor, Error, Family, Lookup, Reader, Result, Tier};
 
 /// Versions of one key to step over before seeking past the rest. A step costs about a tenth of a seek.
-const STEPS_BEFORE_SEEK: u32 = 8;
+pub(crate) const STEPS_BEFORE_SEEK: u32 = 8;
 
 /// Maximum number of entries looked at in one page: about 10 ms of work, so that a scan over deleted keys does not
 /// occupy its thread for longer.

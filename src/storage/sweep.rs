@@ -62,7 +62,7 @@ fn sweep_span(engine: &dyn Engine, mut trimmable: Trimmable, start: &[u8], end: 
                 // A range deletion over versions of two keys would remove the live versions between them.
                 assert!(doomed.is_empty(), "the sweep begins a key with {} versions of another one left", doomed.len());
                 key_in_hand = Some(encoded.to_vec());
-                mvcc::lives_at(stored, horizon.history) == Some(false)
+                mvcc::lives_at(stored, horizon.expired_at()) == Some(false)
             };
             if dies {
                 doomed.push(Bytes::copy_from_slice(key));

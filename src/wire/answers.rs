@@ -11,7 +11,7 @@ use super::proto::v1;
 
 /// The error for a response that is incomplete or does not match the request, because of a bug in the program that sent
 /// it.
-fn bad_response(what: &str) -> Error {
+pub(super) fn bad_response(what: &str) -> Error {
     Error::internal(format!("unexpected response: {what}"))
 }
 
@@ -39,7 +39,7 @@ fn micros_at_least(age: Duration) -> u64 {
     u64::try_from(age.as_nanos().div_ceil(1_000)).unwrap_or(u64::MAX)
 }
 
-fn decode_header(header: Option<v1::Header>) -> Result<Header> {
+pub(super) fn decode_header(header: Option<v1::Header>) -> Result<Header> {
     let header = header.ok_or_else(|| bad_response("it has no header"))?;
     let role = match header.role() {
         v1::Role::Leader => Role::Leader,
@@ -68,7 +68,21 @@ fn decode_versioned(versioned: v1::Versioned) -> Versioned {
 }
 
 fn encode_value(answer: Answer<Option<Versioned>>) -> v1::GetResponse {
-    v1::GetResponse { header: Some(encode_header(answer.header)), found: answer.body.map(encode_versioned) }
+    v1::GetResponse {
+        header: Some(encode_header(answer.header)),
+        found: answer.body.map(encode_versioned),
+        unchanged: false,
+    }
+}
+
+impl v1::GetResponse {
+    /// Leaves the value out if it has the version that the caller knows.
+    pub fn omit_known_value(&mut self, unless_version: Option<u64>) {
+        if let Some(found) = self.found.as_mut().filter(|found| Some(found.version) == unless_version) {
+            found.value.clear();
+            self.unchanged = true;
+        }
+    }
 }
 
 fn decode_value(answer: v1::GetResponse) -> Result<Answer<Option<Versioned>>> {
@@ -117,6 +131,8 @@ impl TryFrom<Response> for v1::WriteResponse {
             observed: body.observed.map(|observed| v1::Observed {
                 condition: observed.condition,
                 current: observed.current.map(encode_versioned),
+                // Only the request says how many conditions it has: see `name_failed_operation`.
+                operation: None,
             }),
         })
     }
@@ -147,6 +163,7 @@ impl TryFrom<Response> for v1::ChangesResponse {
 
     fn try_from(response: Response) -> Result<v1::ChangesResponse> {
         let Response::Changes(Answer { header, body }) = response else { return Err(bad_response("not changes")) };
+        let complete_until = body.complete_until().unwrap_or_default().0;
         let changes = body.changes.into_iter().map(|change| v1::Change {
             key: change.key,
             version: change.timestamp.0,
@@ -154,7 +171,12 @@ impl TryFrom<Response> for v1::ChangesResponse {
             expires_ms: change.expires_ms,
             previous: change.previous.map(encode_versioned),
         });
-        Ok(v1::ChangesResponse { header: Some(encode_header(header)), changes: changes.collect(), cursor: body.cursor })
+        Ok(v1::ChangesResponse {
+            header: Some(encode_header(header)),
+            changes: changes.collect(),
+            cursor: body.cursor,
+            complete_until,
+        })
     }
 }
 
@@ -217,7 +239,7 @@ impl TryFrom<v1::ScanResponse> for Response {
             value: row.value,
             expires_ms: row.expires_ms,
         });
-        let body = Page { rows: rows.collect(), count: answer.count, cursor: answer.cursor };
+        let body = Page { rows: rows.collect(), count: answer.count, cursor: answer.cursor, view_keys: None };
         Ok(Response::Page(Answer { header: decode_header(answer.header)?, body }))
     }
 }

@@ -14,6 +14,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         "trivet/v1/kv.proto",
         "trivet/v1/admin.proto",
         "trivet/v1/auth.proto",
+        "trivet/v1/backup.proto",
         "trivet/v1/errors.proto",
         "trivet/orders/v1/orders.proto",
         "trivet/queue/v1/queue.proto",
@@ -25,8 +26,11 @@ fn main() -> Result<(), Box<dyn Error>> {
     let mut served = set.clone();
     served.file.retain(|file| file.package() != "trivet.internal");
     std::fs::write(out.join("trivet_v1.bin"), served.encode_to_vec())?;
-    // Few commands belong to view maintenance. The box keeps all others small.
-    let boxed = ".trivet.internal.Command.upkeep";
-    tonic_prost_build::configure().bytes(".").boxed(boxed).build_transport(true).compile_fds(set)?;
+    let builder = tonic_prost_build::configure().bytes(".").build_transport(true);
+    // prost derives these traits only without repeated messages, which a patch has. Programs rely on them.
+    let traits = "#[derive(Eq, Hash)]";
+    let builder = builder.type_attribute(".trivet.v1.Patch", traits).type_attribute(".trivet.v1.Operation", traits);
+    // Few commands belong to view maintenance or transactions. The boxes keep all others small.
+    builder.boxed(".trivet.internal.Command.upkeep").boxed(".trivet.internal.Command.step").compile_fds(set)?;
     Ok(())
 }

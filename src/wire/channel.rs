@@ -14,13 +14,17 @@ use std::task::{Context, Poll};
 
 use futures::future::BoxFuture;
 use hyper_util::rt::TokioIo;
+use tokio_util::either::Either;
 use tonic::body::Body;
 use tonic::codegen::{Service, StdError, http};
 use tonic::transport::Endpoint;
 use tower::util::BoxCloneSyncService;
 use trivet_base::types::ClusterId;
 
+use super::names::{self, Unresolved};
 use super::tls::{AccessToken, Credentials, Distrust, Tls};
+
+pub use super::names::awaits_name_server;
 
 /// A response in flight.
 type Answering = Pin<Box<dyn Future<Output = Result<http::Response<Body>, StdError>> + Send>>;
@@ -62,9 +66,6 @@ enum Way {
     Simulated(Simulated),
 }
 
-/// If a name resolves to more addresses than this, the rest is ignored.
-const RESOLVED_MAX: usize = 64;
-
 /// Resolves `host:port`. If the host name stands for several machines, returns one `ip:port` for each address.
 /// Otherwise returns `host:port` unchanged.
 pub async fn resolve(address: &str) -> io::Result<Vec<String>> {
@@ -72,7 +73,7 @@ pub async fn resolve(address: &str) -> io::Result<Vec<String>> {
     if simulated || address.parse::<SocketAddr>().is_ok() {
         return Ok(vec![address.to_owned()]);
     }
-    Ok(behind(address, tokio::net::lookup_host(address).await?.collect()))
+    Ok(behind(address, names::resolve(address).await?))
 }
 
 /// Decides which addresses to use for `name`, which resolves to `found`. If these seem to belong to one machine,
@@ -86,11 +87,16 @@ fn behind(name: &str, mut found: Vec<SocketAddr>) -> Vec<String> {
     if per_family(true) <= 1 && per_family(false) <= 1 {
         return vec![name.to_owned()];
     }
-    found.into_iter().take(RESOLVED_MAX).map(|found| found.to_string()).collect()
+    found.into_iter().map(|found| found.to_string()).collect()
 }
 
 /// The cause of a failed connection attempt, if it is the node's certificate.
 pub fn distrust<'a>(error: &'a (dyn std::error::Error + 'static)) -> Option<&'a Distrust> {
+    cause(error)
+}
+
+/// The content of an I/O error in a chain of errors, if it has this type.
+fn cause<'a, E: std::error::Error + 'static>(error: &'a (dyn std::error::Error + 'static)) -> Option<&'a E> {
     std::iter::successors(Some(error), |error| error.source())
         .find_map(|error| error.downcast_ref::<io::Error>()?.get_ref()?.downcast_ref())
 }
@@ -101,7 +107,7 @@ pub fn why_not(error: &(dyn std::error::Error + 'static)) -> String {
     if let Some(distrust) = distrust(error) {
         return distrust.to_string();
     }
-    if chain().any(|error| error.to_string() == "dns error") {
+    if cause::<Unresolved>(error).is_some() {
         return "has a name that cannot be resolved".to_owned();
     }
     let kind = chain().find_map(|error| error.downcast_ref::<io::Error>()).map(io::Error::kind);
@@ -133,8 +139,8 @@ impl Channel {
         let dialling = DIAL.with(|dial| dial.borrow().as_ref().map(|dial| dial(address)));
         let way = match (dialling, credentials.tls.clone()) {
             (Some(dialling), _) => Way::Simulated(dialling.await?),
-            (None, None) => Way::Tcp(endpoint.connect().await?),
-            (None, Some(tls)) => Way::Tcp(over_tls(tls, address.into(), endpoint.clone()).await?),
+            (None, None) if address.parse::<SocketAddr>().is_ok() => Way::Tcp(endpoint.connect().await?),
+            (None, tls) => Way::Tcp(over_tcp(tls, address.into(), endpoint.clone()).await?),
         };
         Ok(Channel { way, meant: Meant::default(), token: credentials.token.clone() })
     }
@@ -145,14 +151,20 @@ impl Channel {
     }
 }
 
-fn over_tls(
-    tls: Tls,
+fn over_tcp(
+    tls: Option<Tls>,
     address: Arc<str>,
     endpoint: Endpoint,
 ) -> BoxFuture<'static, Result<tonic::transport::Channel, tonic::transport::Error>> {
     let connector = tower::service_fn(move |_: http::Uri| {
         let (tls, address) = (tls.clone(), address.clone());
-        async move { tls.connect(&address).await.map(TokioIo::new) }
+        async move {
+            let stream = match tls {
+                Some(tls) => tls.connect(&address).await,
+                None => names::dial(&address).await.map(Either::Right),
+            };
+            stream.map(TokioIo::new)
+        }
     });
     Box::pin(async move { endpoint.connect_with_connector(connector).await })
 }

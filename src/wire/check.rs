@@ -8,8 +8,12 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use trivet_base::document;
 use trivet_base::keyspace::CHANGES_CURSOR_BYTES_MAX;
-use trivet_base::types::{Action, Error, Limits, Reason, Request, Result, ScanBounds, Test, Write};
+use trivet_base::types::{
+    Action, Condition, Error, Limits, Operation, Reason, Request, RequestId, Result, ScanBounds, TRANSACTION_BYTES_MAX,
+    TRANSACTION_OPERATIONS_MAX, Test, Transaction, Write,
+};
 
 /// Limits on the length of a scan cursor. A cursor contains an encoded key and a few fixed fields, and an encoded key
 /// is at most about twice as long as the key.
@@ -29,6 +33,7 @@ pub fn check(request: &mut Request, limits: &Limits) -> Result<()> {
             read.keys.iter().try_for_each(|key| check_key(key, limits))
         }
         Request::Write(write) => check_write(write, limits),
+        Request::Transact(transaction) => check_transaction(transaction, limits),
         Request::Scan(scan) => {
             scan.rows_max = clamp_rows(scan.rows_max, limits);
             if let Some(cursor) = &scan.cursor {
@@ -65,7 +70,8 @@ pub fn check(request: &mut Request, limits: &Limits) -> Result<()> {
 
 fn check_bounds(bounds: &ScanBounds, limits: &Limits) -> Result<()> {
     let bounds = match bounds {
-        ScanBounds::All => [None, None],
+        ScanBounds::All | ScanBounds::Stored => [None, None],
+        ScanBounds::Lookup(lookup) => return super::lookup::check_lookup(lookup),
         ScanBounds::Tag(key) | ScanBounds::Prefix(key) => [Some(key), None],
         ScanBounds::Range(from, to) => [from.as_ref(), to.as_ref()],
     };
@@ -80,31 +86,76 @@ fn check_write(write: &Write, limits: &Limits) -> Result<()> {
     if write.operations.is_empty() {
         return Err(Error::new(Reason::BatchTooLarge, "a batch needs at least one operation"));
     }
-    if write.request.is_some_and(|id| id.issued_ms == 0) {
+    let total = check_parts(write.request, write.conditions.iter(), write.operations.iter(), limits)?;
+    let count = write.operations.len() + write.conditions.len();
+    check_batch(count, limits.batch_operations_max, "operations and conditions", total, limits)
+}
+
+/// A transaction may become a batch of one shard, so the limits of batches hold for it too.
+fn check_transaction(transaction: &Transaction, limits: &Limits) -> Result<()> {
+    transaction.require_anchor()?;
+    let too_large = |what: String| {
+        Err(Error::new(Reason::BatchTooLarge, format!("the transaction has {what}: split it into smaller ones")))
+    };
+    let count = transaction.operations.len() + transaction.conditions.len();
+    let count_max = TRANSACTION_OPERATIONS_MAX.min(limits.batch_operations_max);
+    if count > count_max {
+        return too_large(format!("{count} operations and conditions, but at most {count_max} are allowed"));
+    }
+    if transaction.keys().any(|(table, _)| table.is_empty()) {
+        return Err(Error::invalid("the table name is missing in an operation or condition of the transaction"));
+    }
+    let conditions = transaction.conditions.iter().map(|(_, condition)| condition);
+    let operations = transaction.operations.iter().map(|(_, operation)| operation);
+    let bytes = check_parts(transaction.request, conditions, operations, limits)?;
+    let bytes_max = TRANSACTION_BYTES_MAX.min(limits.batch_bytes_max);
+    if bytes > bytes_max {
+        return too_large(format!("{bytes} bytes of keys and values, but at most {bytes_max} are allowed"));
+    }
+    Ok(())
+}
+
+/// Checks each part of a batch or transaction, and returns the number of bytes of their keys and values.
+fn check_parts<'a>(
+    request: Option<RequestId>,
+    conditions: impl Iterator<Item = &'a Condition>,
+    operations: impl Iterator<Item = &'a Operation>,
+    limits: &Limits,
+) -> Result<usize> {
+    if request.is_some_and(|id| id.issued_ms == 0) {
         return Err(Error::invalid("request.issued_ms is missing: set the time of the first attempt"));
     }
     let mut total = 0;
-    for condition in &write.conditions {
-        check_key(&condition.key, limits)?;
-        total += condition.key.len();
-        if let Test::Value(value) = &condition.test {
-            check_value(value, limits)?;
-            total += value.len();
+    for Condition { key, test } in conditions {
+        check_key(key, limits)?;
+        check_value(test.bytes(), limits)?;
+        total += key.len() + test.bytes();
+        if let Test::Field(test) = test {
+            document::check_test(test)?;
         }
     }
-    for operation in &write.operations {
-        check_key(&operation.key, limits)?;
-        total += operation.key.len();
-        if let Action::Put { value, ttl_ms } = &operation.action {
-            check_value(value, limits)?;
-            total += value.len();
-            if *ttl_ms == Some(0) {
-                return Err(Error::invalid("ttl_ms of 0 would expire at once: leave it out, or delete the key"));
-            }
-        }
+    for Operation { key, action } in operations {
+        check_key(key, limits)?;
+        check_value(action.bytes(), limits)?;
+        total += key.len() + action.bytes();
+        check_action(action)?;
     }
-    let count = write.operations.len() + write.conditions.len();
-    check_batch(count, limits.batch_operations_max, "operations and conditions", total, limits)
+    Ok(total)
+}
+
+fn check_action(action: &Action) -> Result<()> {
+    match action {
+        Action::Put { ttl_ms: Some(0), .. }
+        | Action::Add { ttl_ms: Some(0), .. }
+        | Action::Expire { ttl_ms: Some(0) } => {
+            Err(Error::invalid("ttl_ms of 0 would expire at once: leave it out, or delete the key"))
+        }
+        Action::Add { min: Some(min), max: Some(max), .. } if min > max => Err(Error::invalid(format!(
+            "min {min} is greater than max {max}, so no sum is allowed: correct the bounds"
+        ))),
+        Action::Patch { changes } => document::check_changes(changes),
+        _ => Ok(()),
+    }
 }
 
 fn check_batch(count: usize, count_max: usize, what: &str, bytes: usize, limits: &Limits) -> Result<()> {
@@ -135,9 +186,9 @@ fn check_length(key: &Bytes, limits: &Limits) -> Result<()> {
     Ok(())
 }
 
-fn check_value(value: &Bytes, limits: &Limits) -> Result<()> {
-    if value.len() > limits.value_bytes_max {
-        let text = format!("a value of {} bytes; at most {} are allowed", value.len(), limits.value_bytes_max);
+fn check_value(bytes: usize, limits: &Limits) -> Result<()> {
+    if bytes > limits.value_bytes_max {
+        let text = format!("a value of {bytes} bytes; at most {} are allowed", limits.value_bytes_max);
         return Err(Error::new(Reason::ValueTooLarge, text));
     }
     Ok(())
@@ -145,7 +196,7 @@ fn check_value(value: &Bytes, limits: &Limits) -> Result<()> {
 
 #[cfg(test)]
 mod tests {
-    use trivet_base::types::{Condition, Operation, Read, ReadLevel, RequestId, ScanRequest};
+    use trivet_base::types::{FieldChange, FieldEdit, Read, ReadLevel, ScanRequest};
 
     use super::*;
 
@@ -201,6 +252,40 @@ mod tests {
         assert_eq!(refusal(read(&["a", "b", "c"])), Some(Reason::BatchTooLarge));
         assert_eq!(refusal(read(&[])), Some(Reason::BatchTooLarge));
         assert_eq!(refusal(read(&["a", ""])), Some(Reason::EmptyKey));
+    }
+
+    #[test]
+    fn a_transaction_has_at_most_256_parts_and_4_mib() {
+        let checked = |count: usize, bytes: usize| {
+            let operations = vec![("t".to_owned(), put("k", bytes)); count];
+            let mut request = Request::Transact(Transaction { operations, ..Transaction::default() });
+            let limits = Limits { batch_bytes_max: 12 << 20, ..Limits::default() };
+            check(&mut request, &limits).map_err(|error| error.reason)
+        };
+        assert_eq!((checked(256, 1), checked(4, (1 << 20) - 1)), (Ok(()), Ok(())));
+        for (count, bytes) in [(0, 1), (257, 1), (4, 1 << 20)] {
+            assert_eq!(checked(count, bytes), Err(Reason::BatchTooLarge), "{count} values of {bytes} bytes");
+        }
+        assert_eq!(checked(1, (1 << 20) + 1), Err(Reason::ValueTooLarge));
+        let only_tests = Transaction::default().when("t", "k", Test::Absent);
+        assert_eq!(refusal(Request::Transact(only_tests.clone())), None);
+        assert_eq!(refusal(Request::Transact(only_tests.when("", "k", Test::Absent))), Some(Reason::InvalidRequest));
+    }
+
+    #[test]
+    fn operations_that_contradict_themselves_are_refused() {
+        let of = |action| refusal(write(vec![Operation { key: "k".into(), action }]));
+        let add = |min, ttl_ms| Action::Add { delta: 1, min: Some(min), max: Some(5), ttl_ms };
+        let set = |json: &'static str| Action::Patch {
+            changes: vec![FieldChange { path: "a".into(), edit: FieldEdit::Set(json.into()) }],
+        };
+        for good in [add(5, Some(1)), set("[1]"), Action::Expire { ttl_ms: None }] {
+            assert_eq!(of(good), None);
+        }
+        for bad in [add(6, None), add(0, Some(0)), set("[1"), set(""), Action::Expire { ttl_ms: Some(0) }] {
+            assert_eq!(of(bad), Some(Reason::InvalidRequest));
+        }
+        assert_eq!(of(set("1234567890123456")), Some(Reason::ValueTooLarge));
     }
 
     #[test]

@@ -10,11 +10,11 @@
 //! | correct the request | EMPTY_KEY, KEY_TOO_LARGE, VALUE_TOO_LARGE, BATCH_TOO_LARGE, INVALID_REQUEST, CROSS_SHARD, REQUEST_MISMATCH, INVALID_CURSOR | INVALID_ARGUMENT |
 //! | retry here or elsewhere | NOT_LEADER, TOO_STALE, SHARD_NOT_HERE, NO_QUORUM, NOT_READY, VIEW_BEHIND | UNAVAILABLE |
 //! | remove the cause | NOT_AN_INTEGER, READ_ONLY_TABLE, PRECONDITION_FAILED, REQUEST_EXPIRED | FAILED_PRECONDITION |
-//! | remove the cause | TABLE_IN_USE, WRONG_CLUSTER, NOT_ENOUGH_NODES | FAILED_PRECONDITION |
+//! | remove the cause | TABLE_IN_USE, WRONG_CLUSTER, NOT_ENOUGH_NODES, NOT_A_DOCUMENT, CLOCKS_APART | FAILED_PRECONDITION |
 //! | choose a position inside the history window | HISTORY_TRIMMED, CURSOR_TRIMMED | OUT_OF_RANGE |
 //! | choose another name | TABLE_EXISTS, NODE_ID_TAKEN, KEY_TAKEN | ALREADY_EXISTS |
 //! | create the missing object first | UNKNOWN_TABLE, UNKNOWN_NODE, UNKNOWN_SHARD, UNKNOWN_DOCUMENT | NOT_FOUND |
-//! | fetch the topology or read again, then retry | WRONG_EPOCH, CONFLICT | ABORTED |
+//! | fetch the topology or read again, then retry | WRONG_EPOCH, CONFLICT, KEY_LOCKED | ABORTED |
 //! | slow down, free disk space | OVERLOADED, RATE_LIMITED, DISK_FULL | RESOURCE_EXHAUSTED |
 //! | ask the operator | REFUSED_BY_RULE, PERMISSION_DENIED | PERMISSION_DENIED |
 //! | log in, or renew the token or certificate | UNAUTHENTICATED | UNAUTHENTICATED |
@@ -23,11 +23,14 @@
 //! | check the disk | CORRUPTION | DATA_LOSS |
 //! | report the bug | INTERNAL | INTERNAL |
 //!
+//! A message has at most 800 bytes on the wire. The middle of a longer one is left out.
+//!
 //! A client decodes the reason. A status without a reason does not come from Trivet. Either a proxy sent it, or a gRPC
 //! library created it, for example after a lost connection or an unreadable response. Whatever its code is, the server
 //! may have executed the call. So for a write, the client reports RESULT_UNDETERMINED. For a read, the code determines
 //! the reason.
 
+use std::borrow::Cow;
 use std::collections::HashMap;
 use std::time::Duration;
 
@@ -45,6 +48,15 @@ const LEADER: &str = "leader";
 const RETRY_AFTER: Duration = Duration::from_millis(50);
 /// Maximum number of bytes copied from the message of a status that does not come from Trivet.
 const FOREIGN_MESSAGE_BYTES_MAX: usize = 500;
+/// Maximum length of a message on the wire. A status has the message in two headers: percent-encoded, which may triple
+/// its length, and in base64. All headers together must fit into the 4 KiB that nginx allows by default.
+const MESSAGE_BYTES_MAX: usize = 800;
+/// Number of bytes kept from the end of a message that is too long. The next step is usually there.
+const MESSAGE_END_BYTES: usize = 250;
+/// Marks the place where a part of a message is left out.
+const GAP: &str = " [...] ";
+/// The message for an unknown method begins with these words in all releases.
+const NO_SUCH_METHOD: &str = "the server has no such method";
 
 /// The gRPC code of a reason, as listed in the table above.
 pub fn code(reason: Reason) -> Code {
@@ -58,6 +70,8 @@ pub fn code(reason: Reason) -> Code {
         | Reason::RequestMismatch
         | Reason::InvalidCursor => Code::InvalidArgument,
         Reason::NotAnInteger
+        | Reason::NotADocument
+        | Reason::ClocksApart
         | Reason::ReadOnlyTable
         | Reason::PreconditionFailed
         | Reason::RequestExpired
@@ -73,7 +87,7 @@ pub fn code(reason: Reason) -> Code {
         | Reason::ViewBehind => Code::Unavailable,
         Reason::TableExists | Reason::NodeIdTaken | Reason::KeyTaken => Code::AlreadyExists,
         Reason::UnknownTable | Reason::UnknownNode | Reason::UnknownShard | Reason::UnknownDocument => Code::NotFound,
-        Reason::WrongEpoch | Reason::Conflict => Code::Aborted,
+        Reason::WrongEpoch | Reason::Conflict | Reason::KeyLocked => Code::Aborted,
         Reason::Overloaded | Reason::RateLimited | Reason::DiskFull => Code::ResourceExhausted,
         Reason::RefusedByRule | Reason::PermissionDenied => Code::PermissionDenied,
         Reason::Unauthenticated => Code::Unauthenticated,
@@ -103,7 +117,17 @@ pub fn to_status(error: &Error) -> Status {
     if let Some(wait) = advised_wait(error) {
         details.set_retry_info(Some(wait));
     }
-    Status::with_error_details(code(error.reason), error.message.clone(), details)
+    Status::with_error_details(code(error.reason), bounded(&error.message), details)
+}
+
+/// Shortens a message to [`MESSAGE_BYTES_MAX`] by leaving out its middle.
+fn bounded(message: &str) -> Cow<'_, str> {
+    if message.len() <= MESSAGE_BYTES_MAX {
+        return Cow::Borrowed(message);
+    }
+    let start = prefix(message, MESSAGE_BYTES_MAX - MESSAGE_END_BYTES - GAP.len());
+    let end = (message.len() - MESSAGE_END_BYTES..).find_map(|at| message.get(at..)).unwrap_or_default();
+    Cow::Owned([start, GAP, end].concat())
 }
 
 /// Adds a reason to a status that the gRPC library created because it refused a message. Trivet has not received such a
@@ -129,8 +153,10 @@ pub fn explain(status: &Status) -> Option<Status> {
                 HashMap::<String, String>::new(),
             );
             let text = match status.message() {
-                "" => "the server has no such method; server reflection lists all methods",
-                text => clip(text),
+                "" => {
+                    format!("{NO_SUCH_METHOD}: upgrade it if it is older than the client, or check the method's name")
+                }
+                text => clip(text).to_owned(),
             };
             Some(Status::with_error_details(Code::Unimplemented, text, details))
         }
@@ -144,6 +170,10 @@ pub fn error_of_status(status: &Status, write: bool) -> Error {
     let info = status.get_details_error_info().filter(|info| info.domain == DOMAIN);
     let retry_after = status.get_details_retry_info().and_then(|retry| retry.retry_delay);
     match info {
+        // This client calls only methods that its own release has.
+        Some(_) if status.code() == Code::Unimplemented && status.message().starts_with(NO_SUCH_METHOD) => {
+            Error::invalid("the node runs an older release that lacks this call: upgrade all nodes first")
+        }
         Some(info) => Error {
             reason: Reason::parse(&info.reason).unwrap_or_else(|| reason_of_code(status.code(), write)),
             message: status.message().to_owned(),
@@ -184,7 +214,7 @@ pub fn to_failure(error: &Error) -> v1::Failure {
     v1::Failure {
         code: code(error.reason) as i32,
         reason: error.reason.as_str().to_owned(),
-        message: error.message.clone(),
+        message: bounded(&error.message).into_owned(),
         leader: error.leader.map(|node| node.0),
         retry_after_ms: advised_wait(error).map(|wait| u64::try_from(wait.as_millis()).unwrap_or(u64::MAX)),
     }
@@ -222,7 +252,12 @@ fn reason_of_code(code: Code, write: bool) -> Reason {
 }
 
 fn clip(text: &str) -> &str {
-    let mut end = text.len().min(FOREIGN_MESSAGE_BYTES_MAX);
+    prefix(text, FOREIGN_MESSAGE_BYTES_MAX)
+}
+
+/// The longest beginning of a text that has at most `bytes_max` bytes.
+fn prefix(text: &str, bytes_max: usize) -> &str {
+    let mut end = text.len().min(bytes_max);
     while !text.is_char_boundary(end) {
         end -= 1;
     }
@@ -355,6 +390,32 @@ mod tests {
         for error in samples() {
             assert!(explain(&to_status(&error)).is_none(), "{error}");
         }
+    }
+
+    #[test]
+    fn the_headers_of_any_error_fit_into_4_kib_and_keep_both_ends_of_the_message() {
+        for filler in ["z", " ", "ä", "€", "🦀"] {
+            for count in (190..210).chain(780..810).chain([100_000]) {
+                let message = format!("the cause {} the next step", filler.repeat(count));
+                let error = Error::new(Reason::NotLeader, &message).with_leader(Some(NodeId(u64::MAX)));
+                let error = error.with_retry_after(Duration::from_secs(3_600));
+                let headers = to_status(&error).into_http::<()>().into_parts().0.headers;
+                let bytes: usize = headers.iter().map(|(name, value)| name.as_str().len() + value.len()).sum();
+                assert!(bytes < 3_900, "{bytes} bytes for {count} times {filler:?}");
+                let got = error_of_status(&Status::from_header_map(&headers).expect("a status"), true);
+                assert_eq!(got, error_of_failure(to_failure(&error), true));
+                assert_eq!((got.reason, got.message == message), (error.reason, message.len() <= MESSAGE_BYTES_MAX));
+                assert!(got.message.starts_with("the cause ") && got.message.ends_with(" the next step"), "{got}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_method_that_the_node_lacks_is_reported_as_a_missing_upgrade() {
+        let status = explain(&Status::unimplemented("")).expect("it gets a reason");
+        let error = error_of_status(&status, true);
+        assert_eq!(error.reason, Reason::InvalidRequest);
+        assert!(error.message.ends_with("upgrade all nodes first"), "{error}");
     }
 
     #[test]

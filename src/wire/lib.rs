@@ -24,11 +24,14 @@ mod answers;
 pub mod channel;
 mod check;
 mod former_names;
+mod lookup;
+mod names;
 pub mod pem;
 mod pipeline;
 mod questions;
 mod responses;
 pub mod tls;
+mod writes;
 
 pub use answers::encode_header;
 pub use channel::Channel;
@@ -45,6 +48,7 @@ pub use pipeline::{IncomingCall, answer, call, decode_answer, encode_call, encod
 pub use questions::{Question, read_level};
 pub use responses::Responds;
 pub use tls::{AccessToken, Credentials, Tls};
+pub use writes::{explain_old_node, name_failed_operation};
 
 /// Maximum number of bytes of one message to a server. A large batch (at most 4 MiB by default) is sent alone, and
 /// small calls share messages of at most 256 KiB. So this is enough even if an operator triples the maximum size of a

@@ -17,6 +17,9 @@ pub const CERTIFICATE_FILE: &str = "tls.crt";
 /// The file with the private key.
 pub const KEY_FILE: &str = "tls.key";
 
+/// The keys that the cryptography supports.
+const KEY_TYPES: &str = "ECDSA with P-256 or P-384, Ed25519, or RSA with 2048 to 4096 bits";
+
 /// The cryptography of all connections.
 pub fn provider() -> Arc<CryptoProvider> {
     Arc::new(trivet_base::runtime::cryptography())
@@ -58,7 +61,8 @@ impl PartialEq for Pem {
     }
 }
 
-fn certified_key(directory: &Path) -> Result<Arc<CertifiedKey>> {
+/// Reads the certificate and the key in a directory.
+pub fn certified_key(directory: &Path) -> Result<Arc<CertifiedKey>> {
     let (chain, path) = (certificates(&directory.join(CERTIFICATE_FILE))?, directory.join(KEY_FILE));
     let key = PrivateKeyDer::from_pem_slice(&read(&path)?)
         .map_err(|_| unusable(&path, "it holds no unencrypted private key in PEM format"))?;
@@ -66,7 +70,10 @@ fn certified_key(directory: &Path) -> Result<Arc<CertifiedKey>> {
         rustls::Error::InconsistentKeys(_) => {
             Error::invalid(format!("{KEY_FILE} does not belong to {CERTIFICATE_FILE} in {}", directory.display()))
         }
-        error => unusable(directory, error),
+        rustls::Error::InvalidCertificate(_) => {
+            Error::invalid(format!("{} {}", directory.join(CERTIFICATE_FILE).display(), flaw(&error)))
+        }
+        _ => unusable(&path, format!("the type or size of the key is not supported: use {KEY_TYPES}")),
     })
 }
 
@@ -96,7 +103,10 @@ pub fn flaw(error: &rustls::Error) -> String {
         E::Expired | E::ExpiredContext { .. } => "has expired: renew it with `trivet cert`".into(),
         E::NotValidYet | E::NotValidYetContext { .. } => "is not valid yet: check the clocks".into(),
         E::UnknownIssuer | E::BadSignature => {
-            format!("comes from another authority: use the {CA_FILE} of this cluster")
+            format!(
+                "comes from another authority, or lacks an intermediate certificate: use the {CA_FILE} of this \
+                 cluster, and append intermediates to {CERTIFICATE_FILE}"
+            )
         }
         E::NotValidForNameContext { expected, .. } => {
             format!("lacks the DNS name {}: `trivet cert node` issues one with it", expected.to_str())
@@ -104,6 +114,27 @@ pub fn flaw(error: &rustls::Error) -> String {
         E::InvalidPurpose | E::InvalidPurposeContext { .. } => {
             "is for another purpose: a node needs serverAuth and clientAuth, a client needs clientAuth".into()
         }
+        E::UnsupportedSignatureAlgorithmContext { .. } | E::UnsupportedSignatureAlgorithmForPublicKeyContext { .. } => {
+            format!("has an unsupported signature: sign it with SHA-256 or SHA-384, and a key of {KEY_TYPES}")
+        }
+        E::BadEncoding => "is damaged: issue it again".into(),
+        E::Other(other) => path_flaw(&other.to_string()),
         other => format!("is refused ({other})"),
     }
+}
+
+/// Explains an error of webpki. rustls passes these errors on without their type, so only the name is left.
+fn path_flaw(name: &str) -> String {
+    let text = match name {
+        "UnsupportedCertVersion" => {
+            "has X.509 version 1: issue it with extensions, such as subjectAltName and extendedKeyUsage"
+        }
+        "CaUsedAsEndEntity" => "is that of an authority (CA:TRUE): let an authority issue one with CA:FALSE",
+        "EndEntityUsedAsCa" => "was signed by a certificate that is not an authority: give that one CA:TRUE",
+        "PathLenConstraintViolated" => "has more intermediate authorities than their pathlen allows: use fewer",
+        "NameConstraintViolation" => "has a name that its authority must not issue: check the name constraints",
+        "UnsupportedCriticalExtension" => "has an unknown critical extension: issue it without that extension",
+        _ => return format!("is refused ({name})"),
+    };
+    text.to_owned()
 }

@@ -9,7 +9,8 @@ use trivet_base::types::{Error, Limits, Rank, Request, Response, Result, TableId
 
 use super::errors::{error_of_failure, to_failure};
 use super::proto::v1::{self, answer, call};
-use super::questions::{Question, encode_changes, encode_level, encode_scan, encode_write};
+use super::questions::{Question, encode_changes, encode_level, encode_scan};
+use super::writes::{encode_transaction, encode_write};
 
 /// A call as decoded by the server.
 #[derive(Debug)]
@@ -20,6 +21,8 @@ pub struct IncomingCall {
     pub question: Result<(String, Request)>,
     /// Whether the call is a `get` of one key. Its answer has a different type than that of a `BatchGet`.
     pub single: bool,
+    /// For a `get`: the version whose value the caller has, and does not want again.
+    pub unless_version: Option<u64>,
     /// Whether a long answer may contain only its first part. The caller then requests the rest.
     pub partial: bool,
     /// How long the caller waits for the answer. None if the call does not say.
@@ -47,6 +50,10 @@ pub fn waits_for_changes(call: &v1::Call) -> bool {
 /// Decodes and checks a call. An invalid call keeps its id, so that the error reaches the caller.
 pub fn call(call: v1::Call, limits: &Limits) -> IncomingCall {
     let single = matches!(call.call, Some(call::Call::Get(_)));
+    let unless_version = match &call.call {
+        Some(call::Call::Get(question)) => question.unless_version,
+        _ => None,
+    };
     let partial = match &call.call {
         Some(call::Call::BatchGet(question)) => question.partial,
         Some(call::Call::History(question)) => question.partial,
@@ -55,13 +62,16 @@ pub fn call(call: v1::Call, limits: &Limits) -> IncomingCall {
     let older = match &call.call {
         Some(call::Call::Get(question)) => question.older(),
         Some(call::Call::ScanPage(question)) => question.older(),
+        Some(call::Call::Lookup(question)) => question.older(),
         Some(call::Call::BatchGet(question)) => question.older(),
         _ => None,
     };
     let question = match call.call {
         Some(call::Call::Get(question)) => question.decode(limits),
         Some(call::Call::Write(question)) => question.decode(limits),
+        Some(call::Call::Transact(question)) => question.decode(limits),
         Some(call::Call::ScanPage(question)) => question.decode(limits),
+        Some(call::Call::Lookup(question)) => question.decode(limits),
         Some(call::Call::History(question)) => question.decode(limits),
         Some(call::Call::BatchGet(question)) => question.decode(limits),
         Some(call::Call::Changes(question)) => question.decode(limits),
@@ -69,8 +79,9 @@ pub fn call(call: v1::Call, limits: &Limits) -> IncomingCall {
     };
     IncomingCall {
         id: call.id,
-        question,
+        question: Limits::check_user(&call.user).and(question),
         single,
+        unless_version,
         partial,
         patience: (call.deadline_ms != 0).then(|| Duration::from_millis(call.deadline_ms.into())),
         forwarded: call.forwarded,
@@ -89,6 +100,7 @@ pub fn answer(id: u64, single: bool, result: Result<Response>) -> v1::Answer {
         Response::Values(_) if single => response.try_into().map(answer::Answer::Get),
         Response::Values(_) => response.try_into().map(answer::Answer::BatchGet),
         Response::Written(_) => response.try_into().map(answer::Answer::Write),
+        Response::Page(page) if page.body.view_keys.is_some() => response.try_into().map(answer::Answer::Lookup),
         Response::Page(_) => response.try_into().map(answer::Answer::ScanPage),
         Response::Changes(_) => response.try_into().map(answer::Answer::Changes),
     });
@@ -114,6 +126,7 @@ pub fn encode_call<'a>(
                 table: table.to_owned(),
                 key: key.clone(),
                 level: encode_level(read.level, read.any_replica),
+                unless_version: None,
             }),
             keys => call::Call::BatchGet(v1::BatchGetRequest {
                 table: table.to_owned(),
@@ -123,7 +136,8 @@ pub fn encode_call<'a>(
             }),
         },
         Request::Write(write) => call::Call::Write(encode_write(table, write)),
-        Request::Scan(scan) => call::Call::ScanPage(encode_scan(table, scan)),
+        Request::Transact(transaction) => call::Call::Transact(encode_transaction(transaction)),
+        Request::Scan(scan) => encode_scan(table, scan),
         Request::Changes(changes) => call::Call::Changes(encode_changes(table, changes)),
         Request::History { key, before, rows_max } => call::Call::History(v1::HistoryRequest {
             table: table.to_owned(),
@@ -150,6 +164,7 @@ pub fn decode_answer(answer: v1::Answer, write: bool) -> Result<Response> {
         Some(answer::Answer::BatchGet(body)) => body.try_into(),
         Some(answer::Answer::Write(body)) => body.try_into(),
         Some(answer::Answer::ScanPage(body)) => body.try_into(),
+        Some(answer::Answer::Lookup(body)) => body.try_into(),
         Some(answer::Answer::Changes(body)) => body.try_into(),
         Some(answer::Answer::Failure(failure)) => Err(error_of_failure(failure, write)),
         None => Err(Error::internal("the response is empty, or one this client does not know")),
@@ -189,7 +204,26 @@ mod tests {
             Just(Test::Absent),
             Just(Test::Present),
             bytes().prop_map(Test::Value),
+            field_test().prop_map(|test| Test::Field(Box::new(test))),
         ]
+    }
+
+    fn field_test() -> impl Strategy<Value = FieldTest> {
+        use Comparison::*;
+        let all = vec![Equal, NotEqual, Less, LessOrEqual, Greater, GreaterOrEqual, Present, Absent];
+        ("[a-z]{1,4}", prop::sample::select(all), any::<i32>()).prop_map(|(path, comparison, number)| {
+            let operand = if matches!(comparison, Present | Absent) { String::new() } else { number.to_string() };
+            FieldTest { path, comparison, operand: operand.into() }
+        })
+    }
+
+    fn field_change() -> impl Strategy<Value = FieldChange> {
+        let edit = prop_oneof![
+            "[a-zé]{0,4}".prop_map(|text| FieldEdit::Set(format!("\"{text}\"").into())),
+            Just(FieldEdit::Remove),
+            any::<i32>().prop_map(|number| FieldEdit::Add(format!("{number}.50"))),
+        ];
+        ("[a-z]{1,4}", edit).prop_map(|(path, edit)| FieldChange { path, edit })
     }
 
     fn action() -> impl Strategy<Value = Action> {
@@ -198,6 +232,10 @@ mod tests {
             Just(Action::Delete),
             any::<i64>().prop_map(|delta| Action::Increment { delta }),
             timestamp().prop_map(|to| Action::Rollback { to }),
+            (any::<i64>(), prop::option::of(i64::MIN..0), prop::option::of(0..i64::MAX), prop::option::of(1..u64::MAX))
+                .prop_map(|(delta, min, max, ttl_ms)| Action::Add { delta, min, max, ttl_ms }),
+            prop::collection::vec(field_change(), 1..4).prop_map(|changes| Action::Patch { changes }),
+            prop::option::of(1..u64::MAX).prop_map(|ttl_ms| Action::Expire { ttl_ms }),
         ]
     }
 
@@ -211,6 +249,15 @@ mod tests {
         let operation = (bytes(), action()).prop_map(|(key, action)| Operation { key, action });
         (prop::option::of(id), prop::collection::vec(condition, 0..4), prop::collection::vec(operation, 1..4))
             .prop_map(|(request, conditions, operations)| Write { request, conditions, operations })
+    }
+
+    /// A transaction whose anchor lies in the table `orders`.
+    fn transaction() -> impl Strategy<Value = Transaction> {
+        write().prop_map(|Write { request, conditions, operations }| {
+            let tables = || ["orders", "stock"].into_iter().map(str::to_owned).cycle();
+            let conditions = tables().skip(1).zip(conditions).collect();
+            Transaction { request, conditions, operations: tables().zip(operations).collect() }
+        })
     }
 
     fn bounds() -> impl Strategy<Value = ScanBounds> {
@@ -235,6 +282,7 @@ mod tests {
             (prop::collection::vec(bytes(), 1..5), level(), any::<bool>())
                 .prop_map(|(keys, level, any_replica)| Request::Read(Read { keys, level, any_replica })),
             write().prop_map(Request::Write),
+            transaction().prop_map(Request::Transact),
             scan.prop_map(|(bounds, reverse, rows_max, cursor, count_only, (level, any_replica))| {
                 Request::Scan(ScanRequest { bounds, reverse, rows_max, cursor, count_only, level, any_replica })
             }),
@@ -318,7 +366,7 @@ mod tests {
         let row = (bytes(), timestamp(), prop::option::of(bytes()), prop::option::of(any::<u64>()))
             .prop_map(|(key, timestamp, value, expires_ms)| Row { key, timestamp, value, expires_ms });
         let page = (prop::collection::vec(row, 0..4), any::<u64>(), prop::option::of(bytes()))
-            .prop_map(|(rows, count, cursor)| Page { rows, count, cursor });
+            .prop_map(|(rows, count, cursor)| Page { rows, count, cursor, view_keys: None });
         prop_oneof![
             prop::collection::vec(value, 1..4).prop_map(Response::Values),
             (header(), outcome).prop_map(|(header, body)| Response::Written(Answer { header, body })),

@@ -9,9 +9,8 @@ use trivet_base::types::{
 };
 
 use super::check::check;
-use super::proto::v1::{
-    self, changes_request, compare_and_swap_request::Expected, condition, operation, read_level, scan_request,
-};
+use super::lookup::encode_lookup;
+use super::proto::v1::{self, call, changes_request, compare_and_swap_request::Expected, read_level, scan_request};
 
 /// A request message as received.
 pub trait Question: Sized {
@@ -110,17 +109,6 @@ impl Question for v1::CompareAndSwapRequest {
     }
 }
 
-impl Question for v1::WriteRequest {
-    fn convert(self) -> Result<(String, Request)> {
-        let write = Write {
-            request: self.request.map(request_id),
-            conditions: self.conditions.into_iter().map(condition).collect::<Result<_>>()?,
-            operations: self.operations.into_iter().map(operation).collect::<Result<_>>()?,
-        };
-        Ok((self.table, Request::Write(write)))
-    }
-}
-
 /// Converts `limit` to the maximum number of rows in one page. Only in the streaming method `Scan`, `limit` counts the
 /// rows of all pages. So `Scan` reads it from the message before the conversion.
 impl Question for v1::ScanRequest {
@@ -131,6 +119,8 @@ impl Question for v1::ScanRequest {
                 Some(scan_request::Bounds::Tag(tag)) => ScanBounds::Tag(tag),
                 Some(scan_request::Bounds::Prefix(prefix)) => ScanBounds::Prefix(prefix),
                 Some(scan_request::Bounds::Range(range)) => ScanBounds::Range(range.from, range.to),
+                Some(scan_request::Bounds::Stored(true)) => ScanBounds::Stored,
+                Some(scan_request::Bounds::Stored(false)) => return Err(said_false("stored")),
             },
             reverse: self.reverse,
             rows_max: rows(self.limit),
@@ -188,15 +178,15 @@ fn single(request: Option<v1::RequestId>, key: Bytes, action: Action) -> Request
     Request::Write(Write { request: request.map(request_id), conditions: Vec::new(), operations })
 }
 
-fn said_false(field: &str) -> Error {
+pub(super) fn said_false(field: &str) -> Error {
     Error::invalid(format!("{field} is false, which has no meaning: set it to true or leave it out"))
 }
 
-fn request_id(id: v1::RequestId) -> RequestId {
+pub(super) fn request_id(id: v1::RequestId) -> RequestId {
     RequestId { client: id.client, sequence: id.sequence, issued_ms: id.issued_ms }
 }
 
-fn accepted_age(level: Option<v1::ReadLevel>) -> Option<Duration> {
+pub(super) fn accepted_age(level: Option<v1::ReadLevel>) -> Option<Duration> {
     match level?.or_older_ms {
         0 => None,
         u64::MAX => Some(Duration::MAX),
@@ -225,31 +215,6 @@ pub fn read_level(level: Option<v1::ReadLevel>) -> Result<ReadLevel> {
     }
 }
 
-fn condition(condition: v1::Condition) -> Result<Condition> {
-    let test = match condition.test {
-        Some(condition::Test::IfVersion(version)) => Test::Version(Timestamp(version)),
-        Some(condition::Test::IfAbsent(true)) => Test::Absent,
-        Some(condition::Test::IfAbsent(false)) => return Err(said_false("if_absent")),
-        Some(condition::Test::IfPresent(true)) => Test::Present,
-        Some(condition::Test::IfPresent(false)) => return Err(said_false("if_present")),
-        Some(condition::Test::IfValue(value)) => Test::Value(value),
-        None => return Err(Error::invalid("a condition has no test, or one this server does not know")),
-    };
-    Ok(Condition { key: condition.key, test })
-}
-
-fn operation(operation: v1::Operation) -> Result<Operation> {
-    let action = match operation.action {
-        Some(operation::Action::Put(put)) => Action::Put { value: put.value, ttl_ms: put.ttl_ms },
-        Some(operation::Action::Delete(true)) => Action::Delete,
-        Some(operation::Action::Delete(false)) => return Err(said_false("delete")),
-        Some(operation::Action::Increment(delta)) => Action::Increment { delta },
-        Some(operation::Action::RollbackTo(version)) => Action::Rollback { to: Timestamp(version) },
-        None => return Err(Error::invalid("an operation has no action, or one this server does not know")),
-    };
-    Ok(Operation { key: operation.key, action })
-}
-
 pub(super) fn encode_level(level: ReadLevel, any_replica: bool) -> Option<v1::ReadLevel> {
     let level = match level {
         // The default level is omitted to keep the message short.
@@ -263,37 +228,10 @@ pub(super) fn encode_level(level: ReadLevel, any_replica: bool) -> Option<v1::Re
     Some(v1::ReadLevel { level, any_replica, or_older_ms: 0 })
 }
 
-pub(super) fn encode_write(table: &str, write: &Write) -> v1::WriteRequest {
-    let request =
-        write.request.map(|id| v1::RequestId { client: id.client, sequence: id.sequence, issued_ms: id.issued_ms });
-    let conditions = write.conditions.iter().map(|condition| {
-        let test = match &condition.test {
-            Test::Version(version) => condition::Test::IfVersion(version.0),
-            Test::Absent => condition::Test::IfAbsent(true),
-            Test::Present => condition::Test::IfPresent(true),
-            Test::Value(value) => condition::Test::IfValue(value.clone()),
-        };
-        v1::Condition { key: condition.key.clone(), test: Some(test) }
-    });
-    let operations = write.operations.iter().map(|operation| {
-        let action = match &operation.action {
-            Action::Put { value, ttl_ms } => operation::Action::Put(v1::Put { value: value.clone(), ttl_ms: *ttl_ms }),
-            Action::Delete => operation::Action::Delete(true),
-            Action::Increment { delta } => operation::Action::Increment(*delta),
-            Action::Rollback { to } => operation::Action::RollbackTo(to.0),
-        };
-        v1::Operation { key: operation.key.clone(), action: Some(action) }
-    });
-    v1::WriteRequest {
-        table: table.to_owned(),
-        request,
-        conditions: conditions.collect(),
-        operations: operations.collect(),
-    }
-}
-
-pub(super) fn encode_scan(table: &str, scan: &ScanRequest) -> v1::ScanRequest {
+pub(super) fn encode_scan(table: &str, scan: &ScanRequest) -> call::Call {
     let bounds = match &scan.bounds {
+        ScanBounds::Lookup(lookup) => return call::Call::Lookup(encode_lookup(table, lookup, scan)),
+        ScanBounds::Stored => Some(scan_request::Bounds::Stored(true)),
         ScanBounds::All => None,
         ScanBounds::Tag(tag) => Some(scan_request::Bounds::Tag(tag.clone())),
         ScanBounds::Prefix(prefix) => Some(scan_request::Bounds::Prefix(prefix.clone())),
@@ -301,7 +239,7 @@ pub(super) fn encode_scan(table: &str, scan: &ScanRequest) -> v1::ScanRequest {
             Some(scan_request::Bounds::Range(v1::ScanRange { from: from.clone(), to: to.clone() }))
         }
     };
-    v1::ScanRequest {
+    call::Call::ScanPage(v1::ScanRequest {
         table: table.to_owned(),
         bounds,
         reverse: scan.reverse,
@@ -309,12 +247,14 @@ pub(super) fn encode_scan(table: &str, scan: &ScanRequest) -> v1::ScanRequest {
         cursor: scan.cursor.clone().unwrap_or_default(),
         count_only: scan.count_only,
         level: encode_level(scan.level, scan.any_replica),
-    }
+    })
 }
 
 pub(super) fn encode_changes(table: &str, changes: &ChangesRequest) -> v1::ChangesRequest {
     let bounds = match &changes.bounds {
-        ScanBounds::All => None,
+        ScanBounds::All | ScanBounds::Stored => None,
+        // Changes cannot be selected by value. The node refuses an empty tag.
+        ScanBounds::Lookup(_) => Some(changes_request::Bounds::Tag(Bytes::new())),
         ScanBounds::Tag(tag) => Some(changes_request::Bounds::Tag(tag.clone())),
         ScanBounds::Prefix(prefix) => Some(changes_request::Bounds::Prefix(prefix.clone())),
         ScanBounds::Range(from, to) => {
@@ -343,6 +283,7 @@ mod tests {
     use trivet_base::types::Reason;
 
     use super::*;
+    use crate::proto::v1::operation;
 
     fn refusal(question: impl Question) -> Error {
         question.decode(&Limits::default()).expect_err("refused")
@@ -383,6 +324,7 @@ mod tests {
             table: table(),
             key: "k".into(),
             level: Some(v1::ReadLevel { level: Some(level), ..Default::default() }),
+            unless_version: None,
         };
         assert_eq!(refusal(level(read_level::Level::Any(false))).reason, Reason::InvalidRequest);
         assert_eq!(refusal(level(read_level::Level::Linearizable(false))).reason, Reason::InvalidRequest);

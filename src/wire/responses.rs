@@ -25,6 +25,7 @@ macro_rules! responses {
 
 responses!(
     CreateOrderResponse,
+    CheckoutResponse,
     TransitionResponse,
     GetOrderResponse,
     ListUserOrdersResponse,

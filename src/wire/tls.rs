@@ -18,6 +18,7 @@ use tokio_util::either::Either;
 use tonic::codegen::http::HeaderValue;
 use trivet_base::types::{Error, Result};
 
+use super::names::dial;
 use super::pem::{self, CA_FILE, Pem};
 
 /// The DNS name by which a certificate proves that it belongs to a node, unless `tls.name` sets another one.
@@ -105,11 +106,7 @@ impl Tls {
     }
 
     pub(super) async fn connect(&self, address: &str) -> io::Result<Either<Box<TlsStream<TcpStream>>, TcpStream>> {
-        let dial = || async {
-            let stream = TcpStream::connect(address).await?;
-            stream.set_nodelay(true).map(|()| stream)
-        };
-        let stream = dial().await?;
+        let stream = dial(address).await?;
         // During a renewal the files may not fit together. The last usable ones stay in use.
         if let Some(Ok(pem)) = self.0.files.as_ref().map(|(ca, own)| Pem::read(ca, own.as_deref())) {
             self.replace(pem);
@@ -129,7 +126,7 @@ impl Tls {
             return Err(error);
         }
         if self.0.falls_back.load(Ordering::Relaxed) {
-            let stream = dial().await?;
+            let stream = dial(address).await?;
             self.0.has_fallen_back.store(true, Ordering::Relaxed);
             return Ok(Either::Right(stream));
         }

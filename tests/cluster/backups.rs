@@ -1,12 +1,14 @@
 //! Backups with the command line: under load and faults, in an S3 bucket, and around a development cluster.
 
 use std::collections::BTreeMap;
+use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use rustix::process::{Pid, Signal, kill_process};
 use trivet::client::Client;
 use trivet::orders::{Amount, NewOrder, Orders, Submission};
 use trivet::types::{ReadLevel, ScanBounds, Timestamp};
@@ -132,6 +134,13 @@ async fn a_backup_with_a_hold_keeps_the_history_that_the_next_one_needs() {
     };
     assert_eq!(rows("held"), (false, 1.into()), "only the change");
     assert_eq!(rows("free"), (true, 2.into()), "all rows");
+
+    // A place has one hold, however it is written.
+    let overdue = || async { cluster.trivet(&["cluster", "status", "-o", "json"]).out.contains("BACKUP_OVERDUE") };
+    cluster.trivet(&["backup", &place("held/"), "--table", "held", "--hold", "1ms"]).ok();
+    eventually("the next backup is overdue", || async { overdue().await.then_some(()).ok_or("no note") }).await;
+    cluster.trivet(&["backup", &place("free/../held"), "--table", "held", "--hold", "1h"]).ok();
+    eventually("no backup is overdue", || async { (!overdue().await).then_some(()).ok_or("a note") }).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -164,7 +173,7 @@ async fn backups_in_an_s3_bucket_can_be_listed_verified_and_restored() {
         for (name, _) in std::env::vars().filter(|(name, _)| name.starts_with("AWS_")) {
             command.env_remove(name);
         }
-        command.env("AWS_ENDPOINT", &endpoint).env("AWS_ALLOW_HTTP", "true").env("AWS_REGION", "us-east-1");
+        command.env("AWS_ENDPOINT", &endpoint).env("AWS_REGION", "us-east-1");
         command
     };
     let trivet = |arguments: &[&str]| {
@@ -243,4 +252,36 @@ async fn a_snapshot_shows_all_tables_at_one_version() {
         }
     }
     assert_eq!(cluster.trivet(&["snapshot", "none"]).code, 3);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_backup_that_waits_for_a_majority_shows_progress_and_frees_its_place_at_sigterm() {
+    let mut cluster = Cluster::with_table(3).await;
+    let place = cluster.root().join("backups");
+    let at = place.to_str().expect("text");
+    cluster.kill(2);
+    cluster.kill(3);
+    let mut process = cluster.spawn(&["backup", at]);
+    // The command ends at its deadline, so these reads end too.
+    let mut lines = BufReader::new(process.stderr.take().expect("a pipe")).lines().map(|line| line.expect("text"));
+    let progress = tokio::task::block_in_place(|| lines.find(|line| line.ends_with(" s)")));
+    assert!(progress.as_ref().is_some_and(|line| line.contains("backup")), "{progress:?}");
+    let entries = || std::fs::read_dir(&place).expect("a directory").flatten();
+    let claims = || entries().filter(|entry| entry.path().is_file()).count();
+    assert_eq!(claims(), 1);
+    kill_process(Pid::from_child(&process), Signal::TERM).expect("the process runs");
+    let ended = wait(process, Duration::from_secs(30));
+    let said: String = lines.collect();
+    assert!(ended.code == 1 && said.contains("the backup was interrupted"), "{ended:?}: {said}");
+    assert_eq!(claims(), 0);
+
+    // Only a long run waits the half minute after which the command gives up.
+    if rounds(1) > 1 {
+        let failed = wait(cluster.spawn(&["backup", at]), Duration::from_secs(180));
+        assert!(failed.code == 4 && failed.err.contains("no majority is left"), "{failed:?}");
+    }
+    cluster.start(2);
+    cluster.start(3);
+    cluster.healthy().await;
+    cluster.trivet(&["backup", at]).ok();
 }

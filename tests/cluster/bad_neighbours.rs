@@ -28,7 +28,7 @@ async fn messages_from_another_cluster_or_for_another_node_are_refused() {
     let ours = cluster.cluster(1).topology(TopologyRequest {}).await.expect("a topology").into_inner().cluster;
     let mut peer = PeerClient::new(cluster.bare(1));
 
-    let frames = FrameBatch { cluster: ours ^ 1, from_node: 2, to_node: 1, frames: Vec::new() };
+    let frames = FrameBatch { cluster: ours ^ 1, from_node: 2, to_node: 1, ..FrameBatch::default() };
     let answer = peer.frames(tokio_stream::once(frames)).await;
     let status = match answer {
         Err(status) => status,

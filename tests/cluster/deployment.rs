@@ -2,6 +2,7 @@
 
 mod kubernetes;
 mod machine;
+mod proxies;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -110,4 +111,16 @@ async fn the_compose_file_starts_a_secured_cluster_and_renews_its_certificate() 
     nodes.iter().for_each(|node| machine.stop(node));
     nodes.iter().for_each(|node| machine.start(node));
     prints(&machine, &nodes[2], "trivet get orders o-1", "paid").await;
+}
+
+#[cfg(target_arch = "x86_64")]
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_names_the_instruction_that_its_processor_lacks() {
+    let has_fast_checksums = option_env!("ROCKSDB_LIB_DIR").is_some_and(|path| path.contains("/trivet/rocksdb/"));
+    if !has_fast_checksums || Command::new("qemu-x86_64").arg("--version").output().is_err() {
+        return println!("skipped: an old processor (it needs qemu-x86_64, and a build with cluster/rocksdb)");
+    }
+    let mut emulator = crate::harness::run("qemu-x86_64".as_ref());
+    let ended = finish(emulator.args(["-cpu", "Nehalem"]).arg(crate::harness::binary_path()).args(["dev", "true"]));
+    assert!(ended.code == 1 && ended.err.contains("this processor lacks PCLMULQDQ"), "{ended:?}");
 }

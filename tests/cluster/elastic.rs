@@ -53,6 +53,8 @@ async fn a_cluster_grows_from_three_to_five_nodes_and_shrinks_again_under_load()
         assert!(said.contains("has left the cluster"), "{said}");
         let code = cluster.node_mut(id).ended(Duration::from_secs(60)).expect("its process ends by itself");
         assert_ne!(code, 0, "a decommissioned node must exit with an error");
+        let log = cluster.node(id).log_tail(5);
+        assert!(log.contains("trivet: this node was decommissioned"), "the normal end has no error code: {log}");
     }
     let shares = even(&cluster);
     assert_eq!(shares.iter().map(replicas).collect::<Vec<_>>(), [shards; 3]);

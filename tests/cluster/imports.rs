@@ -130,3 +130,26 @@ async fn importing_an_export_restores_values_and_expiry_times() {
         assert_eq!(found("copy", "brief").await, None);
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_import_fails_if_another_table_gets_the_name() {
+    let cluster = Cluster::with_table(1).await;
+    let mut command = binary();
+    command.args(["import", "t", "-", "--key", "{id}", "--format", "jsonl", "--concurrency", "8"]);
+    command.env("TRIVET_ENDPOINTS", cluster.endpoints().join(","));
+    let mut import =
+        command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("started");
+    let mut input = import.stdin.take().expect("a pipe");
+    let rows: String = (0..300).map(|id| format!("{{\"id\":{id}}}\n")).collect();
+    input.write_all(rows.as_bytes()).expect("written");
+    eventually("the import has paused for more input", || async {
+        cluster.kv(1).get(get("t", "200")).await.expect("a read").into_inner().found.ok_or("not yet")
+    })
+    .await;
+    cluster.trivet(&["table", "rename", "t", "old"]).ok();
+    cluster.create_hash_table("t", 1).await;
+    drop(input);
+    let ended = wait(import, Duration::from_secs(60));
+    assert!(ended.code != 0 && ended.out.is_empty(), "{ended:?}");
+    assert!(ended.err.contains("run the import again") || ended.err.contains("UNKNOWN_TABLE"), "{ended:?}");
+}

@@ -1,9 +1,12 @@
 //! A lease has one holder at a time, and each holder has a greater token.
 
+use std::process::Stdio;
+
+use rustix::process::{Pid, Signal, kill_process};
 use trivet::wire::proto::queue::v1::leases_client::LeasesClient;
 use trivet::wire::proto::queue::v1::{AcquireRequest, ReleaseRequest, RenewLeaseRequest};
 
-use crate::harness::{Cluster, HEALTHY_WITHIN, eventually, refused, wait};
+use crate::harness::{Cluster, HEALTHY_WITHIN, binary_path, eventually, refused, run, wait};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_lease_survives_its_leader_and_fences_its_former_holder() {
@@ -58,4 +61,44 @@ async fn a_command_runs_only_while_it_holds_its_lease() {
     // This also waits for `sleep`, which has the same output.
     let ended = wait(holder, HEALTHY_WITHIN);
     assert!(ended.code == 3 && ended.err.contains("not renewed in time"), "{ended:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn no_process_of_a_command_outlives_its_lease() {
+    // A child, a child in a process group of its own, and a daemon.
+    const FAMILY: &str = r#"sleep 600 & a=$!; timeout 600 sleep 600 & b=$!; setsid sleep 600 &
+        echo $$ $a $b $! >"$0.new"; mv "$0.new" "$0"; wait"#;
+    const ALL_ENDED: &str = r#"for pid in $(cat "$0"); do ! kill -0 $pid || exit 1; done"#;
+    let cluster = Cluster::of(1).await;
+    let start = |line: &str, script: &str, file: &str| {
+        let mut command = run("env".as_ref());
+        command.arg("--default-signal=HUP").arg(binary_path()).args(line.split(' '));
+        command.args(["--", "sh", "-c", script, file]).current_dir(cluster.root());
+        command.env("TRIVET_ENDPOINTS", cluster.endpoints().join(",")).env("T", binary_path());
+        command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("trivet starts")
+    };
+    let early_shell = wait(start("lease run l", "(sleep 0.5; $T lease show l) & exit 7", "sh"), HEALTHY_WITHIN);
+    assert!(early_shell.code == 7 && early_shell.out.contains("holds the lease"), "{early_shell:?}");
+
+    let mut runs = Vec::new();
+    let leases = [Signal::HUP, Signal::TERM, Signal::KILL, Signal::STOP].map(|signal| (false, signal));
+    for (is_queue, signal) in leases.into_iter().chain([(true, Signal::KILL), (true, Signal::STOP)]) {
+        let name = format!("n{}", runs.len());
+        let line = if is_queue {
+            cluster.trivet(&["queue", "put", &name, "k"]).ok();
+            format!("queue work {name} --lease 5s --until-empty")
+        } else {
+            format!("lease run {name} --lease 5s --wait 1m")
+        };
+        let holder = start(&line, FAMILY, &name);
+        eventually("the command runs", || std::future::ready(cluster.root().join(&name).metadata())).await;
+        kill_process(Pid::from_child(&holder), signal).expect("signalled");
+        runs.push((start(&line, ALL_ENDED, &name), holder, line, signal));
+    }
+    for (successor, mut holder, line, signal) in runs {
+        let successor = wait(successor, HEALTHY_WITHIN);
+        holder.kill().expect("killed");
+        wait(holder, HEALTHY_WITHIN);
+        assert!(successor.code == 0 && !successor.err.contains("exit code"), "{line}, {signal:?}: {successor:?}");
+    }
 }

@@ -20,7 +20,11 @@ pub async fn reported(cluster: &Cluster, code: ProblemCode) -> String {
     eventually("the status and a gauge show the problem", || async {
         let status = cluster.trivet(&["cluster", "status", "-o", "json"]);
         let parsed: Value = serde_json::from_str(&status.out).map_err(|_| status.said())?;
-        find(&parsed["findings"], |found| found["code"] == code.as_str() && found["remedy"] == code.remedy())?;
+        // The usual remedies need a majority.
+        let is_stuck = status.out.contains("no majority is left");
+        let remedy = if is_stuck { "Start the" } else { code.remedy() };
+        let has_remedy = |found: &Value| found["remedy"].as_str().is_some_and(|text| text.starts_with(remedy));
+        find(&parsed["findings"], |found| found["code"] == code.as_str() && has_remedy(found))?;
         let series = format!("trivet_problems{{code=\"{}\"", code.as_str());
         // A frozen node would never send its metrics.
         let alive = |id: &u64| find(&parsed["nodes"], |node| node["id"] == *id && node["alive"] == true).is_ok();
@@ -61,6 +65,9 @@ fn parent(number: u8) -> TraceParent {
 fn traced<T>(message: T, parent: impl ToString) -> tonic::Request<T> {
     let mut request = tonic::Request::new(message);
     request.metadata_mut().insert("traceparent", parent.to_string().parse().expect("ASCII"));
+    for line in ["ot=th:c, nonsense", &format!("shop=1,long={}", "x".repeat(600))] {
+        request.metadata_mut().append("tracestate", line.parse().expect("ASCII"));
+    }
     request
 }
 
@@ -121,6 +128,7 @@ async fn spans_continue_the_trace_of_the_caller_across_nodes() {
         collector.span(|span| span.trace_id == parent(1).trace && span.parent_span_id != parent(1).span).await;
     let first = collector.span(|span| span.span_id == forwarded.parent_span_id).await;
     assert_eq!((&*first.name, &*first.parent_span_id), ("get t", &parent(1).span[..]));
+    assert_eq!((&*first.trace_state, first.flags), ("ot=th:c,shop=1", 0x301));
     assert!(attribute(&first, "trivet.wait.forward_us").is_u64(), "{first:?}");
     // Each node exports in order, so a span of the first call would have arrived.
     assert!(collector.spans().iter().all(|span| span.trace_id != parent(9).trace));

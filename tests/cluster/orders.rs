@@ -136,6 +136,8 @@ async fn list(
             statuses: statuses.iter().map(|&status| status.into()).collect(),
             page_size,
             page_token: token.unwrap_or_default(),
+            since_ms: None,
+            until_ms: None,
             level: at(Level::AtLeast(version)),
         };
         let ListUserOrdersResponse { orders, page_token, unreadable, .. } =
@@ -196,7 +198,13 @@ async fn order_lists_and_totals_include_new_orders_at_once_for_any_user_name() {
         }
         let paid = list(&mut reader, user, &[OrderStatus::Paid], 2, version).await.expect("listed");
         assert_eq!(paid, [expected[2].clone()]);
-        let request = UserStatsRequest { user_id: user.into(), level: at(Level::AtLeast(version)) };
+        let (since_ms, until_ms) = (Some(1_002), Some(1_004));
+        let period = ListUserOrdersRequest { user_id: user.into(), since_ms, until_ms, ..Default::default() };
+        let period = reader.list_user_orders(period).await.expect("listed").into_inner().orders;
+        let created = period.into_iter().filter_map(|listed| Some(listed.order?.created_ms));
+        assert_eq!(created.collect::<Vec<_>>(), [1_003, 1_002], "{user}");
+        let request =
+            UserStatsRequest { user_id: user.into(), level: at(Level::AtLeast(version)), with_archived: false };
         let stats = reader.user_stats(request).await.expect("answered").into_inner();
         assert_eq!((stats.orders, stats.spent.as_str()), (4, "10.00"), "the cancelled one does not count: {user}");
         assert_eq!((stats.first_ms, stats.last_ms), (Some(1_001), Some(1_004)));
@@ -321,4 +329,64 @@ async fn each_order_is_created_exactly_once_while_nodes_are_killed() {
     let rows = cluster.trivet(&["scan", "orders", "--count"]).ok();
     assert_eq!(rows.trim(), expected.to_string(), "there must be one order per business key");
     cluster.checksums_equal("orders").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn order_commands_import_orders_finish_under_a_limit_and_notice_wrong_views() {
+    let cluster = Cluster::of(1).await;
+    let run = |line: &str| cluster.trivet(&line.split(' ').collect::<Vec<_>>());
+    let file = |name: &str, text: &str| {
+        let path = cluster.root().join(name);
+        std::fs::write(&path, text).expect("written");
+        path.display().to_string()
+    };
+    run("order setup").ok();
+
+    let rest = r#""status":"paid","amount":1.50,"items":[],"created_ms":1,"updated_ms":1,"currency":"EUR""#;
+    let order = |n: u32| format!(r#"{{"order_id":"x-{n}","business_key":"cart-{n}","user_id":"u{n}",{rest}}}"#) + "\n";
+    let good: String = (0..300).map(order).collect();
+    let flawed = file("flawed.jsonl", &format!("{{\"order_id\":\"y\"}}\n{good}{{}}\n"));
+    let first = run(&format!("order import {flawed}"));
+    assert!(first.code == 1 && first.out.starts_with("imported 300 orders"), "{first:?}");
+    assert!(
+        ["line 1: not a valid order", "line 302", "rejected 2"].iter().all(|said| first.err.contains(said)),
+        "{first:?}"
+    );
+    run("order transition x-7 shipped").ok();
+    let again = run(&format!("order import {} -o json", file("good.jsonl", &good))).json();
+    assert_eq!((again["imported"].as_u64(), again["present"].as_u64()), (Some(0), Some(300)));
+    assert!(
+        run("order create --user u7 --key cart-7 --amount 1.50").ok().starts_with("submitted before as x-7 shipped")
+    );
+    assert!(run("get orders x-7").ok().contains(r#""currency":"EUR""#));
+
+    run(r#"put orders z {"order_id":"z","user_id":"u7","created_ms":1}"#).ok();
+    let listed = eventually("the view is ready", || async {
+        let listed = run("order list u7");
+        if listed.code == 0 { Ok(listed) } else { Err(listed) }
+    })
+    .await;
+    assert!(listed.out.contains("x-7") && listed.err.contains("skipped 1 order with missing or invalid"), "{listed:?}");
+
+    // Each repeat gets one more write.
+    for writes in 1..=3 {
+        let rule = format!("[slow]\nmatch = {{ user = 'ana', verb = 'write' }}\nlimit = '{writes}/h'");
+        run(&format!("rule apply {}", file("rule.toml", &rule))).ok();
+        let created = run("order create --user ana --key cart-a --amount 1 --request r-1");
+        assert_eq!(created.code == 0, writes == 3, "{created:?}");
+    }
+
+    run("table rename orders orders_old").ok();
+    for line in ["order setup", "order setup --dry-run", "order stats u7"] {
+        let refused = run(line);
+        assert!(refused.code != 0 && refused.err.contains("user_stats is derived from orders_old"), "{refused:?}");
+    }
+    run("table rename orders_old orders").ok();
+    run("view drop orders_by_user").ok();
+    let view = "name = 'orders_by_user'\nkind = 'rekeyed'\n[[sources]]\ntable = 'orders'\npartition_by = 'user_id'";
+    run(&format!("view create {}", file("view.toml", view))).ok();
+    for line in ["order setup", "order list u7"] {
+        let refused = run(line);
+        assert!(refused.code != 0 && refused.err.contains("orders_by_user has another definition"), "{refused:?}");
+    }
 }

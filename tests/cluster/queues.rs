@@ -227,7 +227,9 @@ async fn the_command_line_runs_a_command_for_each_job() {
     assert_eq!(run("queue revive q --all").ok(), "revived 1 job\n");
     let mistyped = run("queue work q --retry-after 1ms -- ./no-such-program");
     assert!(mistyped.code == 1 && mistyped.err.contains("cannot run"), "{mistyped:?}");
+    assert_eq!(run("queue show q bad -o json").json()["attempts"], 0);
     let job = run("queue take q --wait 1m -o jsonl").json();
+    assert_eq!(run("queue put q bad --replace").code, 3, "a worker has the job");
     assert_eq!((run("queue take q").code, run("queue ack q bad 1").code, run("queue show q other").code), (3, 3, 3));
     run(&format!("queue ack q bad {}", job["token"].as_str().expect("a string"))).ok();
 
@@ -236,4 +238,80 @@ async fn the_command_line_runs_a_command_for_each_job() {
     run("queue put q last").ok();
     wait(worker, HEALTHY_WITHIN).ok();
     assert_eq!(run("queue show q last -o json").json()["state"], "done");
+
+    run("queue put q last --after 1h --replace").ok();
+    let cancelled = run("queue cancel q last").ok();
+    assert_eq!(cancelled.lines().last().and_then(|row| row.split_whitespace().nth(2)), Some("-"), "{cancelled}");
+    run("queue put q last again --replace").ok();
+    assert_eq!(run("queue take q -o jsonl").json()["body"], "again");
+
+    // Only a put creates a queue. A worker that starts first waits for it.
+    let early = cluster.spawn(&["queue", "work", "new", "--", "sh", "-c", "cat; kill $PPID"]);
+    for (line, code) in
+        [("take new --wait 200ms", 3), ("work new --until-empty -- true", 0), ("dead new", 3), ("show new", 3)]
+    {
+        let missing = run(&format!("queue {line}"));
+        assert!(missing.code == code && missing.err.contains("there is no queue new"), "{line}: {missing:?}");
+    }
+    run("queue put new k first").ok();
+    assert_eq!(wait(early, HEALTHY_WITHIN).ok(), "first");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_queue_whose_jobs_add_jobs_is_never_empty() {
+    let (_cluster, _, queue) = start(1).await;
+    queue.put(NewJob::new("0", "")).await.expect("put");
+    let chain = async {
+        for number in 0..200 {
+            queue.put(NewJob::new((number + 1).to_string(), "")).await.expect("put");
+            queue.cancel(&number.to_string()).await.expect("cancelled");
+        }
+    };
+    let emptied = async { while !queue.is_empty().await.expect("read") {} };
+    tokio::select! {
+        () = chain => {}
+        () = emptied => panic!("the queue was reported as empty"),
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn results_and_waiting_callers_outlast_an_outage() {
+    let (mut cluster, _, queue) = start(1).await;
+    queue.put(NewJob::new("late", "").attempts(1)).await.expect("put");
+    let late = next(&queue, LEASE_MIN).await;
+    eventually("the last lease expires", || async {
+        due(&queue).await;
+        queue.get("late").await.ok().filter(|job| job.state == State::Dead).ok_or("not yet")
+    })
+    .await;
+    assert_eq!(state(queue.renew(&late.receipt(), HOUR).await), Err(Reason::PreconditionFailed));
+    assert_eq!(state(queue.ack(&late.receipt()).await), Ok(State::Done));
+    assert_eq!(queue.count(None).await.expect("counted").dead, 0);
+
+    // The outage is longer than the lease, and than several timeouts of a report.
+    let (hasty, outage) = (queue.within(Duration::from_millis(400)), Duration::from_secs(4));
+    let work = Work { lease: Duration::from_secs(2), ..Work::default() };
+    let (sender, mut started) = tokio::sync::mpsc::unbounded_channel();
+    let node_is_down = tokio::sync::Semaphore::new(0);
+    let worker = hasty.work(&work, |job| {
+        sender.send(job).expect("the test listens");
+        async { node_is_down.acquire().await.map(drop) }
+    });
+    let operator = async {
+        queue.put(NewJob::new("k", "")).await.expect("put");
+        let taken = started.recv().await.expect("a job");
+        cluster.kill(1);
+        node_is_down.add_permits(1);
+        let waiting = cluster.spawn(&["lease", "run", "l", "--wait", "5m", "--deadline", "1s", "--", "echo", "ran"]);
+        tokio::time::sleep(outage).await;
+        cluster.start(1);
+        let done = eventually("the result arrives", || async {
+            queue.get("k").await.ok().filter(|job| job.state == State::Done).ok_or("not yet")
+        });
+        assert_eq!(done.await.token, taken.token, "the job has run once");
+        work.stop.cancel();
+        waiting
+    };
+    let (worked, waiting) = futures::future::join(worker, operator).await;
+    assert_eq!((worked, wait(waiting, 2 * HEALTHY_WITHIN).ok()), (Ok(()), "ran\n".to_owned()));
 }

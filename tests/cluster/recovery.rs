@@ -1,10 +1,12 @@
 //! Recovers a cluster that has lost a majority of the replicas of some shards for good, including those of the catalog.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use trivet::wire::proto::v1::ShardInfo;
 
 use crate::harness::{Cluster, Finished, binary, eventually, finish, get, put};
+use crate::load::connect;
 use crate::rejoining::fill;
 
 /// Number of rows written before the nodes are lost.
@@ -115,4 +117,67 @@ async fn a_cluster_without_quorum_recovers_from_the_surviving_replicas() {
     // The catalog accepts changes again.
     cluster.create_hash_table("later", 4).await;
     cluster.trivet(&["put", "later", "k", "v"]).ok();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_lone_survivor_names_the_next_step_before_and_after_its_recovery_and_creates_tables() {
+    let mut cluster = Cluster::with_table(3).await;
+    cluster.gathered("t").await;
+    let root = cluster.root().to_owned();
+    let path = |name: &str| root.join(name).to_str().expect("a path of text").to_owned();
+    cluster.trivet(&["put", "t", "k", "v"]).ok();
+    cluster.trivet(&["backup", &path("place")]).ok();
+    cluster.checksums_equal("t").await;
+    let refusal = |cluster: &Cluster, node: &str| cluster.trivet(&["node", "decommission", node]).err;
+    let said = refusal(&cluster, "3");
+    assert!(said.contains("no other node can take its replicas: add a node"), "{said}");
+
+    let client = connect(&cluster).await;
+    cluster.kill(2);
+    cluster.kill(3);
+    let outage = "the catalog has no majority: it has 3 copies, and nodes 2 and 3 are down";
+    eventually("a change names the nodes that are down", || async {
+        let changed = client.admin().within(Duration::from_secs(1)).set_balancing(false).await;
+        if changed.as_ref().is_err_and(|error| error.message.contains(outage)) {
+            Ok(())
+        } else {
+            Err(format!("{changed:?}"))
+        }
+    })
+    .await;
+    let said = cluster.trivet(&["queue", "put", "q", "k", "--deadline", "2s"]).err;
+    assert!(said.contains(outage), "{said}");
+    cluster.kill(1);
+
+    let (data, survivor, plan) = (path("node1"), path("survivor.json"), path("plan.json"));
+    std::fs::write(&survivor, debug(&["collect", "--data", &data]).ok()).expect("written");
+    debug(&["plan", &survivor, "--lost", "2,3", "--save", &plan]).ok();
+    let saved = std::fs::read_to_string(&plan).expect("saved").split_whitespace().collect::<String>();
+    assert!(saved.contains(r#""next_ids":{"table":2,"#), "{saved}");
+    debug(&["apply", &plan, "--data", &data, "--yes-i-accept-that-data-may-be-lost"]).ok();
+    cluster.start(1);
+    let status = eventually("the status asks for new nodes, and for nothing else", || async {
+        let status = cluster.trivet(&["cluster", "status"]).out;
+        let is_recovered = status.contains("node 2 was given up") && !status.contains("leader");
+        if is_recovered && !status.contains("no majority") { Ok(status) } else { Err(status) }
+    })
+    .await;
+    assert!(status.contains("Add new nodes with `trivet serve --join`") && status.contains("add 2 nodes"), "{status}");
+    assert!(["decommission", "receiving", "Start the"].iter().all(|wrong| !status.contains(wrong)), "{status}");
+    let said = refusal(&cluster, "2");
+    assert!(said.contains("given up") && said.contains("--join"), "{said}");
+
+    // New tables begin with one copy, as in a cluster of one node, and get the others when nodes join.
+    cluster.trivet(&["queue", "put", "q", "k", "--deadline", "60s"]).ok();
+    cluster.trivet(&["restore", &path("place"), "--table", "t=back"]).ok();
+    assert_eq!(cluster.trivet(&["get", "back", "k"]).ok().trim(), "v");
+    for id in [4, 5] {
+        cluster.newcomer(id).start();
+    }
+    eventually("the new nodes replace the lost ones", || async {
+        let status = cluster.trivet(&["cluster", "status"]);
+        let is_whole = status.code == 0 && status.out.contains("3 of 3 nodes") && !status.out.contains("are missing");
+        if is_whole { Ok(()) } else { Err(status.out) }
+    })
+    .await;
 }

@@ -7,9 +7,12 @@ use tonic::{Request, Status};
 use trivet::client::{Client, Options};
 use trivet::types::{ReadLevel, Reason};
 use trivet::wire::admin::RulesChange;
+use trivet::wire::proto::orders::v1::ListUserOrdersRequest;
+use trivet::wire::proto::orders::v1::orders_client::OrdersClient;
 use trivet::wire::proto::v1::{self, read_level};
 
-use crate::harness::{Cluster, HEALTHY_WITHIN, eventually, get, get_any, reason};
+use crate::harness::{Cluster, HEALTHY_WITHIN, eventually, get, get_any, reason, refused};
+use crate::security::Secured;
 
 async fn client(cluster: &Cluster) -> Client {
     let endpoints = cluster.endpoints();
@@ -102,13 +105,8 @@ async fn rules_refuse_and_limit_calls_on_every_node() {
     assert_eq!(cluster.trivet(&["scan", "t"]).code, 7, "denied");
     assert_eq!(cluster.trivet(&["scan", "t", "--on-behalf-of", "ops", "--count"]).ok().trim(), "1");
 
-    // The nodes tell each other about the calls of the user, so a slow crawler finds no gap between them.
-    let mut answered = 0;
-    for call in 0..30_u64 {
-        answered += u64::from(ask(1 + call % 3, "crawler").await.is_ok());
-        tokio::time::sleep(Duration::from_millis(150)).await;
-    }
-    assert!((4..=9).contains(&answered), "{answered} calls were answered instead of 5");
+    let burst = futures::future::join_all((0..30).map(|call| ask(1 + call % 3, "crawler"))).await;
+    assert_eq!(burst.iter().filter(|answer| answer.is_ok()).count(), 5, "{burst:?}");
     let hits = cluster.metrics(1).await;
     assert!(hits.contains(r#"trivet_rule_hits_total{rule="black",result="refused"}"#), "{hits}");
 
@@ -118,6 +116,147 @@ async fn rules_refuse_and_limit_calls_on_every_node() {
         if scanned.code == 0 { Ok(()) } else { Err(scanned) }
     })
     .await;
+}
+
+/// Makes this many plain calls for a user, to these nodes in turn. Returns how many no limit has refused.
+async fn admitted(cluster: &Cluster, nodes: &[u64], user: &str, calls: usize) -> usize {
+    let mut admitted = 0;
+    for node in nodes.iter().cycle().take(calls) {
+        match cluster.kv(*node).get(of_user(user, get_any("t", "k"))).await {
+            Ok(_) => admitted += 1,
+            Err(status) => assert_eq!(reason(&status), "RATE_LIMITED"),
+        }
+    }
+    admitted
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn limits_hold_at_idle_nodes_after_a_change_and_while_a_node_is_down() {
+    let mut cluster = Cluster::with_table(3).await;
+    let client = client(&cluster).await;
+    let limit = |calls: u32| format!("[login]\nmatch = {{ table = 't*' }}\nlimit = '{calls}/h per user'");
+    // Two shards leave at least one node without a leadership.
+    apply(&client, &limit(150)).await;
+    for node in cluster.ids() {
+        eventually("the node sees that the others are alive", || async {
+            let topology = cluster.cluster(node).topology(v1::TopologyRequest::default()).await.expect("answered");
+            let nodes = topology.into_inner().nodes;
+            if nodes.iter().all(|node| node.alive) { Ok(()) } else { Err(nodes) }
+        })
+        .await;
+        let user = format!("only-at-{node}");
+        let mut calls = admitted(&cluster, &[node], &user, 60).await;
+        // Beyond its equal part, the node compares its count with the others. That must not lower its part.
+        tokio::time::sleep(Duration::from_millis(250)).await;
+        calls += admitted(&cluster, &[node], &user, 100).await;
+        assert!((61..=150).contains(&calls), "node {node} admitted {calls} calls");
+    }
+
+    apply(&client, &limit(5)).await;
+    let users: Vec<String> = (0..6).map(|user| format!("user-{user}")).collect();
+    for user in &users {
+        assert_eq!(admitted(&cluster, &[1, 2, 3], user, 3).await, 3, "{user}");
+    }
+    cluster.kill(3);
+    for user in &users {
+        assert_eq!(admitted(&cluster, &[1, 2], user, 4).await, 2, "{user} while node 3 is down");
+    }
+    cluster.start(3);
+    cluster.healthy().await;
+    apply(&client, &limit(6)).await;
+    for user in &users {
+        assert_eq!(admitted(&cluster, &[3, 1, 2], user, 6).await, 1, "{user} after node 3 has lost its counts");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn rule_commands_change_only_what_they_name() {
+    let cluster = Cluster::with_table(1).await;
+    let client = client(&cluster).await;
+    let run = |line: &str| cluster.trivet(&line.split(' ').collect::<Vec<_>>());
+    apply(&client, "[block]\nmatch = { table = 't' }\nrefuse = true\nshare = '10%'\nuntil = '2h'").await;
+    let before = run("rule list -o json").json();
+    for line in ["rule off block --for 1h", "rule on block", "rule off block"] {
+        run(line).ok();
+    }
+    assert_eq!(run("rule on block -o json").json(), before);
+    for line in ["rule off blok", "rule on Block", "rule off other blocks"] {
+        let refused = run(line);
+        assert!(refused.code == 3 && refused.err.contains("did you mean block?"), "{refused:?}");
+    }
+    assert_eq!(run("rule list -o json").json(), before);
+    assert!(run("rule off blok --create").err.contains("blok is a new switch"));
+    let widened = run("rule on block --share 100% --forever -o json").json();
+    assert_eq!(widened["block"], serde_json::json!({"match": {"table": ["t"]}, "refuse": true}));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_scan_that_waits_for_a_limit_continues_when_the_limit_is_raised() {
+    let cluster = Cluster::of(1).await;
+    let client = client(&cluster).await;
+    // A page ends with its shard.
+    cluster.trivet(&["table", "create", "pages", "--range", "--split", "m"]).ok();
+    for key in ["a", "z"] {
+        cluster.trivet(&["put", "pages", key, "v"]).ok();
+    }
+    let limit = |limit: &str| format!("[slow]\nmatch = {{ verb = 'scan' }}\nlimit = '{limit}'\nwait = '50ms'");
+    apply(&client, &limit("1/h")).await;
+    let scan = v1::ScanRequest { table: "pages".into(), ..Default::default() };
+    let mut pages = cluster.kv(1).scan(scan).await.expect("the first page is allowed").into_inner();
+    assert_eq!(pages.message().await.expect("a page").map(|page| page.count), Some(1));
+    eventually("the second page waits", || async {
+        let metrics = cluster.metrics(1).await;
+        metrics.contains(r#"trivet_rule_hits_total{rule="slow",result="refused"} 1"#).then_some(()).ok_or("not yet")
+    })
+    .await;
+    apply(&client, &limit("1000/s")).await;
+    let second = tokio::time::timeout(HEALTHY_WITHIN, pages.message()).await.expect("the scan continues");
+    assert_eq!(second.expect("a page").map(|page| page.count), Some(1));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn grants_on_prefixes_open_the_switches_and_the_orders_of_one_user() {
+    let cluster = Secured::of(1);
+    for line in [
+        "order setup",
+        "order create --user u1 --key cart-1 --amount 1",
+        "rule off ads",
+        "role create reader --table * --allow read",
+        "role create app --table system --prefix rule/ --allow read",
+        "role grant app --table orders_by_user --prefix {u1} --allow read",
+    ] {
+        cluster.admin(line);
+    }
+    let token = cluster.token("app", "app");
+    cluster.token("reader", "reader");
+    let app = |line: &str| format!("--ca ca/ca.crt --token-file app {line}");
+    let switch = cluster.run(&app("get system rule/ads -o json")).json();
+    let version: u64 = switch["version"].as_str().and_then(|text| text.parse().ok()).expect("a version");
+    let watch = format!("watch system --prefix rule/ --after {} --limit 1", version - 1);
+    for line in ["scan system --prefix rule/", &watch] {
+        assert!(cluster.run(&app(line)).ok().contains("false"), "{line}");
+    }
+    for line in ["scan system", "scan system --prefix rule", "get system cluster", "put system rule/ads {}"] {
+        cluster.refuses(&app(line), 7, "monitor");
+    }
+    cluster.admin("role grant app --table orders --prefix {u1} --allow read");
+    cluster.run(&app("snapshot orders")).ok();
+    cluster.refuses("--ca ca/ca.crt --token-file reader scan system --prefix access/", 7, "monitor");
+
+    for line in ["order list u1", "scan orders_by_user --tag u1"] {
+        let listed = eventually("the view is ready", || async {
+            let listed = cluster.run(&app(line));
+            if listed.code == 0 { Ok(listed.out) } else { Err(listed) }
+        });
+        assert!(listed.await.contains("cart-1"), "{line}");
+        cluster.refuses(&app(&line.replace("u1", "u2")), 7, "begin with {u1}");
+    }
+    let mut orders = OrdersClient::new(cluster.channel(1, &token).await);
+    let of = |user: &str| ListUserOrdersRequest { user_id: user.into(), ..Default::default() };
+    assert_eq!(orders.list_user_orders(of("u1")).await.expect("allowed").into_inner().orders.len(), 1);
+    for other in ["u2", "u1}", "u11"] {
+        refused(orders.list_user_orders(of(other)).await, "PERMISSION_DENIED");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

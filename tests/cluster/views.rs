@@ -259,7 +259,7 @@ async fn views_created_before_and_during_writes_match_their_sources() {
     fill(&client, 30).await;
     table.put("late", order(3, 1, 1, "paid")).await.expect("written");
     let late = client.table("user_stats").within(Duration::from_secs(1)).get("{3}").await.expect_err("the view lags");
-    assert!(late.to_string().contains("VIEW_BEHIND") && late.to_string().contains("orders"), "{late}");
+    assert!(late.to_string().contains("VIEW_BEHIND") && late.message.contains("view resume user_stats"), "{late}");
     cluster.trivet(&["view", "resume", "user_stats"]).ok();
     assert_views_match(&client).await;
     cluster.trivet(&["view", "drop", "user_stats"]).ok();

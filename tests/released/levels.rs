@@ -33,11 +33,31 @@ fn level(cluster: &Cluster) -> Level {
     serde_json::from_value(offered["level"].clone()).expect("a level")
 }
 
+/// Checks that a transaction and a patch in a batch are refused with the way out, and write nothing.
+fn assert_refuses_transactions(cluster: &Cluster) {
+    cluster.trivet(&["table", "create", "too-early", "--hash"]).ok();
+    let path = cluster.root().join("too-early.jsonl");
+    let file = path.to_str().expect("text");
+    for (command, lines) in [
+        (&["transact", file][..], r#"{"table": "too-early", "put": "k", "value": "{}"}"#),
+        (&["batch", "too-early", file], "{\"put\": \"k\", \"value\": {}}\n{\"patch\": \"k\", \"set\": {\"a\": 1}}"),
+    ] {
+        std::fs::write(&path, lines).expect("written");
+        let refused = cluster.trivet(command);
+        assert!(refused.code == 1 && refused.err.contains("run `trivet cluster upgrade` first"), "{refused:?}");
+    }
+    assert_eq!(cluster.trivet(&["get", "too-early", "k"]).code, 3);
+    cluster.trivet(&["table", "drop", "too-early", "--yes"]).ok();
+}
+
 /// Raises the feature level from `from` to the newest one, which may be the same. A second attempt changes nothing.
 pub fn raise(cluster: &Cluster, from: Level) {
     assert_eq!(level(cluster), from);
     // The dry run has changed nothing.
     assert_marked(cluster, from);
+    if from < Level::TRANSACTIONS {
+        assert_refuses_transactions(cluster);
+    }
     for _ in 0..2 {
         let said = cluster.trivet(&["cluster", "upgrade"]).ok();
         assert!(said.contains(&format!("the cluster is at {}", Level::NEWEST)), "{said}");

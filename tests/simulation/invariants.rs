@@ -2,11 +2,12 @@
 //!
 //! - An applied entry has the same bytes at the same index on every replica, forever.
 //! - A leader of a newer term has every entry that was committed before.
-//! - Replicas that have applied the same entries hold equal content, including the outcomes of requests.
+//! - Replicas that have applied the same entries hold equal content, including outcomes of requests and locks.
 //! - The stored state of a replica is never ahead of its stored log.
 //! - At each of its epochs, a guest has one carrier.
 //! - No replica fails.
 //! - A watermark of a view never moves back ([`super::views::marks`]).
+//! - Locks and commit records agree with the versions ([`super::transactions::locks`]).
 //! - If the replicas on a node own every key, they still do after a crash: a split is stored completely or not at all.
 
 use std::collections::BTreeMap;
@@ -22,6 +23,7 @@ use trivet::wire::proto::internal as proto;
 use super::cluster::{Cluster, Member};
 use super::network::Host;
 use super::run::Report;
+use super::transactions::{locks::Locks, steps};
 use super::views::marks::Marks;
 
 /// A Raft group: its shard and its generation.
@@ -52,6 +54,7 @@ pub struct Watch {
     summed: BTreeMap<(Host, u64, GroupId), u64>,
     installs: BTreeMap<Host, u64>,
     marks: Marks,
+    locks: Locks,
 }
 
 impl Watch {
@@ -65,6 +68,7 @@ impl Watch {
             summed: BTreeMap::new(),
             installs: BTreeMap::new(),
             marks: Marks::default(),
+            locks: Locks::default(),
         }
     }
 
@@ -123,20 +127,24 @@ impl Watch {
                 Some(_) => {}
             }
         }
-        for (id, state) in state.map(|state| (shard.id(), state)).into_iter().chain(guests) {
+        let states: Vec<_> = state.map(|state| (shard.id(), state)).into_iter().chain(guests).collect();
+        for (id, state) in &states {
             let is_rebuilding = || {
                 let nodes = cluster.members.iter().filter_map(Member::node);
                 let mut views = nodes.filter_map(|node| node.directory().descriptor(state.table)?.view.clone());
                 views.any(|view| view.rebuilding)
             };
-            self.marks.look(id, (state.epoch, applied), &state, is_rebuilding)?;
+            self.marks.look(*id, (state.epoch, applied), state, is_rebuilding)?;
         }
         let certain = applied.min(member.written(shard.id()));
         while *compared < certain {
             let index = *compared + 1;
             let Some(entry) = stored(engine, Family::Log, &log_keys::entry(shard.id(), index)) else { break };
             let sum = crc32fast::hash(&entry);
-            let (first, by, seen) = known.entries.entry(index).or_insert_with(|| (sum, member.id, entry.clone()));
+            let (first, by, seen) = known.entries.entry(index).or_insert_with(|| {
+                steps::count(&entry, &self.report);
+                (sum, member.id, entry.clone())
+            });
             if *first != sum {
                 return Err(format!(
                     "the applied entry {index} is {}, but {} was applied on node {by} ({status:?})",
@@ -154,6 +162,9 @@ impl Watch {
             && Record::load(engine, shard.id()).is_ok_and(|record| record.is_some_and(|it| !it.tombstone))
         {
             *summed = applied;
+            for (id, state) in &states {
+                self.locks.look(member, *id, state, &self.report)?;
+            }
             let sum = content(engine, shard.id())?;
             let (first, by) = *known.contents.entry(applied).or_insert((sum, member.id));
             if by != member.id {
@@ -226,14 +237,14 @@ pub fn guests_and_sealed(engine: &Memory) -> (Vec<ShardId>, Vec<ShardId>) {
     (guests.collect(), records.map(|record| record.shard).filter(|&shard| is_sealed(engine, shard)).collect())
 }
 
-/// Checksum of everything that a replica holds, with its guests: versions, outcomes of requests and applied states.
+/// Checksum of everything that a replica holds, with its guests: versions, side records and applied states.
 pub fn content(engine: &dyn Engine, shard: ShardId) -> Result<u32, String> {
     let (_, state) = applied(engine, shard)?;
     let Some(state) = state else { return Ok(0) };
     let mut sum = crc32fast::Hasher::new();
     let guests = guests(engine, side::guests_of(shard))?.into_iter().map(|(_, guest)| guest);
     for state in guests.chain([state]) {
-        for (start, end) in side::content(&state.start, &state.end) {
+        for (start, end) in side::stored(&state.start, &state.end) {
             let mut cursor = engine.cursor(Family::Data, &start, &end);
             cursor.seek_first();
             while let Some((key, value)) = cursor.entry() {

@@ -32,6 +32,7 @@ mod queue;
 mod rules;
 mod run;
 mod scenario;
+mod transactions;
 mod views;
 mod walk;
 mod workload;

@@ -18,8 +18,8 @@ use super::invariants::{self, Watch};
 use super::network::LinkOptions;
 use super::plan::{Fault, Plan};
 use super::run::Report;
-use super::views;
 use super::workload::TABLE;
+use super::{transactions, views};
 
 /// Interval between two checks of the invariants.
 const LOOK_EVERY: Duration = Duration::from_millis(25);
@@ -29,8 +29,8 @@ const HOUR_MS: i64 = 3_600_000;
 
 /// The main table is not split further at this number of shards, because a run has few keys.
 const SHARDS_MAX: usize = 8;
-/// Sources and views are not split further at this number of shards.
-const SHARDS_OF_VIEWS_MAX: usize = 4;
+/// The other tables are not split further at this number of shards.
+const SHARDS_OF_OTHERS_MAX: usize = 4;
 /// Maximum number of attempts to split a shard. Other faults make many first attempts fail.
 const SPLIT_ATTEMPTS: usize = 3;
 /// Pause between two attempts to split a shard.
@@ -46,6 +46,8 @@ const SPLIT_CHECKS: usize = 200;
 const MERGE_CHECKS: usize = 1_500;
 /// Number of checks, one every [`CHECK_INTERVAL`], for the first candidate of a table that was requested.
 const CANDIDATE_CHECKS: usize = 300;
+/// Number of checks, one every [`CHECK_INTERVAL`], after attempts were made void. One must come before their commits.
+const VOID_CHECKS: usize = 60;
 /// Maximum time from the sealing of a replica until a crash, in milliseconds.
 const SEALED_MS_MAX: u64 = 30;
 /// Interval and number of the checks whether a shard joins or leaves a carrier. Together they cover one round of the
@@ -274,6 +276,15 @@ impl Nemesis {
             Fault::Verdict => self.verdict(cluster, at),
             Fault::Merge => self.merge(cluster, watch, at).await,
             Fault::Regroup => self.regroup(cluster, watch, at).await,
+            Fault::Void => {
+                self.report.event(format_args!("node {id} makes its running attempts void"));
+                self.report.count("coordinators that made running attempts void");
+                transactions::faults::void_attempts(&cluster.members[at]);
+                for _ in 0..VOID_CHECKS {
+                    self.pass(cluster, watch, CHECK_INTERVAL).await;
+                }
+            }
+            Fault::Hurry => self.skews_ms.1 = self.skews_ms.1.max(transactions::faults::hurry(cluster).unwrap_or(0)),
             Fault::Move => self.relocate(cluster, at),
             Fault::Drain => {
                 self.report.count("drains");
@@ -341,11 +352,12 @@ impl Nemesis {
         self.later(Remedy::Clocks(before));
     }
 
-    /// Chooses the table whose shards are split, merged or moved. In a run with views, this is a view or a source in
-    /// half of the cases.
+    /// Chooses the table whose shards are split, merged or moved. In a run with transactions, this is mostly one of
+    /// their tables. In a run with views, it is a view or a source in half of the other cases.
     fn table(&mut self, directory: &Directory) -> Option<Arc<TableEntry>> {
-        let name = match self.plan.views {
-            Some(_) if self.random.per_mille(500) => *self.random.pick(&views::TABLES),
+        let name = match (&self.plan.transactions, &self.plan.views) {
+            (Some(plan), _) if self.random.per_mille(plan.share_per_mille) => *self.random.pick(&transactions::TABLES),
+            (_, Some(plan)) if self.random.per_mille(500) => *self.random.pick(&plan.tables()),
             _ => TABLE,
         };
         directory.table_by_name(name).cloned()
@@ -357,14 +369,14 @@ impl Nemesis {
         let (Some(node), Some(control)) = (cluster.members[at].node(), cluster.members[at].control()) else { return };
         let Some(table) = self.table(&node.directory()) else { return };
         let shards: Vec<ShardId> = table.shards.iter().map(|shard| shard.id).collect();
-        let shards_max = if table.descriptor.name == TABLE { SHARDS_MAX } else { SHARDS_OF_VIEWS_MAX };
+        let shards_max = if table.descriptor.name == TABLE { SHARDS_MAX } else { SHARDS_OF_OTHERS_MAX };
         if shards.len() >= shards_max {
             return;
         }
         let slot = Slot(u16::try_from(self.random.below(1 << 16)).expect("a slot"));
         let place = table.layout.cut_before_slot(slot).expect("a hash table");
         let shard = table.shards.locate(&place).id;
-        let of_views = table.descriptor.name != TABLE;
+        let of_views = views::TABLES.contains(&table.descriptor.name.as_str());
         let (id, report) = (cluster.members[at].id, self.report.clone());
         report.event(format_args!("node {id} is asked to split {shard} at slot {}", slot.0));
         cluster.members[at].scope().spawn(async move {
@@ -436,7 +448,7 @@ impl Nemesis {
                 continue;
             }
             self.report.count("merges");
-            if table.descriptor.name != TABLE {
+            if views::TABLES.contains(&table.descriptor.name.as_str()) {
                 self.report.count("merges of views and their sources");
             }
             if !self.random.per_mille(400) {

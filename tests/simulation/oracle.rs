@@ -198,6 +198,7 @@ impl Replay<'_> {
                 (Test::Version(version), Some((timestamp, _))) => timestamp == version,
                 (Test::Value(expected), Some((_, value))) => value == expected,
                 (Test::Version(_) | Test::Value(_), None) => false,
+                (Test::Field(_), _) => unreachable!("clients here do not compare fields"),
             };
             if !holds {
                 let expires_ms = self.state.get(&condition.key).and_then(|(_, found)| found.expires_ms);
@@ -230,7 +231,7 @@ impl Replay<'_> {
                     made.insert(key.clone(), Found { value: Some(sum.to_string().into()), expires_ms });
                     integer = Some(sum);
                 }
-                Action::Rollback { .. } => unreachable!("clients here do not roll back"),
+                other => unreachable!("clients here never use {other:?}"),
             }
             integers.push(integer);
         }

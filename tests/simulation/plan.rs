@@ -9,6 +9,7 @@ use super::entropy::Random;
 use super::flood::FloodPlan;
 use super::network::LinkOptions;
 use super::rules::RulePlan;
+use super::transactions::TransactionPlan;
 use super::views::ViewPlan;
 
 /// A fault, or a change of the cluster, that the nemesis causes.
@@ -56,6 +57,10 @@ pub enum Fault {
     Regroup,
     /// A table is created, and the first candidate of its shard loses its disk after the other replicas have voted.
     WipeFirstCandidate,
+    /// The running attempts of the transactions that a node coordinates become void.
+    Void,
+    /// A node stamps versions some seconds ahead of the others.
+    Hurry,
 }
 
 /// The unsynced batches that a crash loses.
@@ -69,8 +74,8 @@ pub enum Loss {
     LastBatch,
 }
 
-/// The faults of all runs. Runs with carriers also have [`Fault::Regroup`]. Only a scenario has
-/// [`Fault::WipeFirstCandidate`].
+/// The faults of all runs. Runs with carriers also have [`Fault::Regroup`], and runs with transactions
+/// [`Fault::Void`]. Only scenarios have [`Fault::WipeFirstCandidate`] and [`Fault::Hurry`].
 pub const FAULTS: [Fault; 19] = [
     Fault::Crash,
     Fault::CrashAll,
@@ -148,12 +153,15 @@ pub struct Plan {
     pub hasty: bool,
     /// How long a shard waits before it joins a carrier; `None` if the run has no carriers.
     pub gather_after: Option<Duration>,
+    /// The plan for transactions; `None` if the run has none.
+    pub transactions: Option<TransactionPlan>,
 }
 
 impl Plan {
-    /// Draws the plan of a seed. Views, floods, rules and the features of clients have their own random numbers, so
-    /// they do not change the rest of the plan.
-    pub fn draw(random: &mut Random, [mut of_views, mut of_floods, mut of_rules, mut of_clients]: [Random; 4]) -> Plan {
+    /// Draws the plan of a seed. Views, floods, rules, the features of clients and transactions have their own random
+    /// numbers, so they do not change the rest of the plan.
+    pub fn draw(random: &mut Random, streams: [Random; 5]) -> Plan {
+        let [mut of_views, mut of_floods, mut of_rules, mut of_clients, mut of_transactions] = streams;
         let ms = Duration::from_millis;
         let heartbeat = *random.pick(&[50, 100, 200]);
         let timers = Timers {
@@ -208,7 +216,14 @@ impl Plan {
             queue: of_clients.per_mille(100),
             hasty: of_clients.per_mille(100),
             gather_after: of_clients.per_mille(500).then(|| ms(*of_clients.pick(&[1, 20, 200]))),
+            transactions: TransactionPlan::draw(&mut of_transactions),
         };
+        if let Some(transactions) = &plan.transactions {
+            plan.faults.push(Fault::Void);
+            if !transactions.far_jumps {
+                plan.jump_ms = 2_000;
+            }
+        }
         if plan.gather_after.is_some() {
             // A carrier needs two shards on the same nodes.
             plan.shards += if nodes > 3 { 3 } else { 1 };

@@ -73,4 +73,16 @@ found! {
     states_of_guests_in_a_second_batch_are_found: TornGuests;
     a_read_of_a_guest_that_has_left_is_found: GuestReadAfterLeaving;
     a_write_to_a_guest_that_has_left_is_found: GuestWrittenAfterLeaving;
+    a_transaction_that_commits_without_a_vote_is_found: CommitWithoutVote;
+    a_transaction_with_a_version_before_its_locks_is_found: CommitBeforePrepare;
+    a_transaction_that_is_applied_twice_is_found: TransactionTwice;
+    a_transaction_that_commits_although_it_is_void_is_found: VoidCommits;
+    a_transaction_whose_commit_is_forgotten_is_found: DecisionForgotten;
+    a_write_that_ignores_the_lock_of_a_transaction_is_found: WriteIgnoresLock;
+    a_read_that_passes_the_lock_of_a_transaction_is_found: ReadPassesLock;
+    locks_of_transactions_lost_in_a_split_are_found: LocksLostInSplit;
+    locks_of_transactions_lost_in_a_snapshot_are_found: LocksLostInSnapshot;
+    a_follower_that_passes_a_prepared_transaction_is_found: ChangesPassLock;
+    a_snapshot_that_does_not_wait_for_transactions_is_found: NewestSkipsLocks;
+    a_transaction_with_two_versions_in_one_entry_is_found: TornJoint;
 }

@@ -1,7 +1,8 @@
 //! An operator creates rules during the faults, and all clients follow them.
 //!
 //! The rules are numbered. So each client must see their number grow, never shrink, and after the faults it must know
-//! all of them.
+//! all of them. The operator also turns each rule off and on again, which must keep its share and its end. After the
+//! faults, the clients call different nodes under a small limit, which must admit no more than its number of calls.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -9,10 +10,12 @@ use std::time::Duration;
 
 use trivet::client::Client;
 use trivet::runtime::{Task, sleep, timeout};
+use trivet::types::{ReadLevel, Reason};
 use trivet::wire::admin::{RuleSwitch, RulesChange};
 
 use super::entropy::Random;
 use super::run::{Clients, Report};
+use super::workload::TABLE;
 
 /// How often a client looks at the rules.
 const LOOK_EVERY: Duration = Duration::from_millis(20);
@@ -20,6 +23,12 @@ const LOOK_EVERY: Duration = Duration::from_millis(20);
 const KNOWN_WITHIN: Duration = Duration::from_secs(10);
 /// Maximum number of rules in a run.
 const RULES_MAX: u64 = 100;
+/// How long each rule lasts: longer than any run.
+const LASTS: Duration = Duration::from_secs(30 * 86_400);
+/// Number of calls that the small limit allows.
+const LIMIT: usize = 5;
+/// Time after the faults in which the nodes find out that all others respond again.
+const PROBED_WITHIN: Duration = Duration::from_secs(2);
 
 /// The plan for rules.
 #[derive(Clone, Debug)]
@@ -47,6 +56,48 @@ fn name(number: u64) -> String {
     format!("rule-{number}")
 }
 
+/// The share that the rule with this number is created with.
+fn share(number: u64) -> u16 {
+    number as u16
+}
+
+/// One change that turns the rule before this one off and on again, and creates this one.
+fn change(number: u64) -> RulesChange {
+    let switch = |number, on| RuleSwitch { name: name(number), on, ..RuleSwitch::default() };
+    let mut switches =
+        vec![RuleSwitch { share_per_mille: Some(share(number)), lasts: Some(LASTS), ..switch(number, true) }];
+    if number > 1 {
+        let lasts = number.is_multiple_of(2).then_some(LOOK_EVERY);
+        switches.extend([RuleSwitch { lasts, ..switch(number - 1, false) }, switch(number - 1, true)]);
+    }
+    RulesChange { switches, ..RulesChange::default() }
+}
+
+/// Checks that the rules have kept their shares and their ends, and that a small limit is exact.
+async fn check_effects(clients: &Clients, created: u64) -> Result<(), String> {
+    let definitions = format!("[small]\nmatch = {{ user = 'limited' }}\nlimit = '{LIMIT}/h'");
+    let admin = clients[0].1.admin();
+    let limited = RulesChange { definitions, ..RulesChange::default() };
+    let rules = admin.apply_rules(limited).await.map_err(|error| format!("a limit is not applied: {error}"))?.rules;
+    for number in 1..=created {
+        let rule = rules.rules.get(&name(number));
+        if !rule.is_some_and(|rule| rule.on && rule.share_per_mille == share(number) && rule.until_ms.is_some()) {
+            return Err(format!("turning rule {number} off and on has changed it: {rule:?}"));
+        }
+    }
+    sleep(PROBED_WITHIN).await;
+    let call = |number: usize| async move {
+        let table = clients[number % clients.len()].1.table(TABLE).on_behalf_of("limited");
+        table.get_with(format!("limited-{number}"), ReadLevel::Any).await.map(|_| ()).map_err(|error| error.reason)
+    };
+    let answers = futures::future::join_all((0..4 * LIMIT).map(call)).await;
+    // A call that is admitted and then sent to another node counts twice, so fewer calls may succeed.
+    if answers.iter().flatten().count() > LIMIT || !answers.contains(&Err(Reason::RateLimited)) {
+        return Err(format!("a limit of {LIMIT} calls gave these answers: {answers:?}"));
+    }
+    Ok(())
+}
+
 /// The number of rules that a client knows.
 fn known(client: &Client) -> u64 {
     (1..).take_while(|number| client.switch(&name(*number)).is_some()).last().unwrap_or(0)
@@ -60,10 +111,8 @@ impl Ruling {
         let operator = scope.spawn(async move {
             let mut created = 0;
             while !stopped.load(Ordering::Relaxed) && created < RULES_MAX {
-                let switch = RuleSwitch { name: name(created + 1), on: true, ..RuleSwitch::default() };
-                let change = RulesChange { switches: vec![switch], ..RulesChange::default() };
                 // After a failure, the same rule is created again.
-                if admin.apply_rules(change).await.is_ok() {
+                if admin.apply_rules(change(created + 1)).await.is_ok() {
                     created += 1;
                     counted.count("rules created");
                 }
@@ -110,6 +159,6 @@ impl Ruling {
                 return Err(format!("client {} knows {} of {created} rules", at + 1, known(client)));
             }
         }
-        Ok(())
+        check_effects(clients, created).await
     }
 }

@@ -27,6 +27,7 @@ use super::plan::Plan;
 use super::queue::Queueing;
 use super::rules::Ruling;
 use super::scenario::Scenario;
+use super::transactions::{self, stage::Transacting};
 use super::views::{self, stage::Clerks};
 use super::workload::{self, History, TABLE, Worker};
 
@@ -146,7 +147,7 @@ pub fn run(seed: u64, scenario: Option<Scenario>) -> Verdict {
 }
 
 async fn simulate(seed: u64, scenario: Option<Scenario>) -> Verdict {
-    let plan = Plan::draw(&mut Random::new(seed, 1), [5, 6, 7, 8].map(|stream| Random::new(seed, stream)));
+    let plan = Plan::draw(&mut Random::new(seed, 1), [5, 6, 7, 8, 9].map(|stream| Random::new(seed, stream)));
     let plan = match scenario {
         Some(scenario) => scenario.force(plan),
         None => plan,
@@ -220,11 +221,11 @@ async fn phases(seed: u64, plan: Plan, report: &Report) -> Result<(), String> {
         scope.spawn(follower.run())
     });
     let followers: Vec<_> = followers.collect();
-    let staff = plan.views.as_ref().map(|views| {
-        let connections =
-            || cluster.addresses().into_iter().map(|node| Connection::new(node, Clock::system())).collect();
-        Clerks::begin(seed, (views, plan.think), &clients, connections, &stop, report)
-    });
+    let connections = || cluster.addresses().into_iter().map(|node| Connection::new(node, Clock::system())).collect();
+    let staff =
+        plan.views.as_ref().map(|views| Clerks::begin(seed, (views, plan.think), &clients, connections, &stop, report));
+    let mut transacting =
+        plan.transactions.as_ref().map(|plan| Transacting::begin(seed, plan, &clients, connections, &stop, report));
 
     let flood = plan.flood.clone();
     let flood = flood.map(|flood| flood::begin(flood, &cluster.network, cluster.addresses(), report.clone()));
@@ -241,6 +242,10 @@ async fn phases(seed: u64, plan: Plan, report: &Report) -> Result<(), String> {
     }
     recover(&mut cluster, &mut watch, &mut nemesis, report).await?;
     stop.store(true, Ordering::Relaxed);
+    if let Some(transacting) = &mut transacting {
+        let passing = async |cluster: &mut Cluster| nemesis.pass(cluster, &mut watch, Duration::from_millis(100)).await;
+        transacting.finish(&mut cluster, passing).await?;
+    }
     for worker in workers.into_iter().chain(crowd) {
         timeout(Duration::from_secs(30), worker)
             .await
@@ -282,6 +287,9 @@ async fn phases(seed: u64, plan: Plan, report: &Report) -> Result<(), String> {
 
     let versions = all_versions(&plan, &clients).await?;
     let clocks = Clocks { began_ms: BEGAN_MS, skews_ms: nemesis.skews_ms };
+    if let Some(transacting) = transacting {
+        transacting.judge(&clients[0], clocks).await?;
+    }
     let history = history.lock();
     note_size(&history, &versions, report);
     oracle::judge(&plan, &history, &versions, clocks)
@@ -335,7 +343,7 @@ async fn form(
         tasks.push((scope, scope.spawn(async move { connect(&addresses, options).await })));
     }
     let (nodes, shards, read_replicas) = (plan.nodes, plan.shards, plan.read_replicas);
-    let views = plan.views.clone();
+    let (views, transactions, skew_ms) = (plan.views.clone(), plan.transactions.clone(), plan.skew_ms);
     let reporting = report.clone();
     let formed = forming.spawn(async move {
         for (scope, task) in tasks {
@@ -344,7 +352,12 @@ async fn form(
         }
         let client = clients[0].1.clone();
         loop {
-            if client.admin().status().await.is_ok_and(|status| status.healthy && status.nodes.len() as u64 == nodes) {
+            if client
+                .admin()
+                .status()
+                .await
+                .is_ok_and(|status| status.is_complete() && status.nodes.len() as u64 == nodes)
+            {
                 break;
             }
             sleep(Duration::from_millis(100)).await;
@@ -365,6 +378,9 @@ async fn form(
             if plan.created_after.is_none() {
                 views::stage::create_views(client.clone(), plan.clone(), reporting).await?;
             }
+        }
+        if let Some(plan) = &transactions {
+            transactions::stage::create(&client, plan, skew_ms).await?;
         }
         Ok(clients)
     });

@@ -17,6 +17,7 @@ use trivet::runtime::simulation::DiskPace;
 use super::flood::FloodPlan;
 use super::plan::{Fault, Loss, Plan};
 use super::rules::RulePlan;
+use super::transactions::TransactionPlan;
 use super::views::ViewPlan;
 
 /// Conditions that replace a part of the plan.
@@ -39,7 +40,7 @@ impl Scenario {
 
     /// The scenario of this name.
     pub fn named(name: &str) -> Option<Scenario> {
-        let mut all = Bug::ALL.into_iter().map(Scenario::Exposing).chain([Scenario::LostFirstCandidate]);
+        let mut all = Bug::all().map(Scenario::Exposing).chain([Scenario::LostFirstCandidate]);
         all.find(|scenario| scenario.name() == name)
     }
 
@@ -132,6 +133,23 @@ fn exposing(bug: Bug, plan: Plan) -> Plan {
         Bug::OldTokenAccepted | Bug::JobBeforeHead => Plan { queue: true, ..plan },
         // A call must be under way while its guest leaves.
         Bug::GuestReadAfterLeaving | Bug::GuestWrittenAfterLeaving => plan.carriers().faults(&[Regroup]),
+        // The ordinary calls suffice, if locks last for some milliseconds.
+        Bug::TransactionTwice | Bug::WriteIgnoresLock | Bug::ReadPassesLock | Bug::ChangesPassLock => {
+            plan.transactions().sync_ms(20)
+        }
+        // One shard of a transaction must be ahead of another.
+        Bug::CommitBeforePrepare => plan.transactions().faults(&[Hurry]),
+        // Also, a snapshot must be chosen between the commit and the end of the locks.
+        Bug::NewestSkipsLocks => {
+            Plan { storm: ms(8_000), ..plan }.transactions().sync_ms(50).latency_ms(0, 1).faults(&[Hurry])
+        }
+        // A shard must fail between the steps of a transaction.
+        Bug::CommitWithoutVote | Bug::DecisionForgotten => plan.transactions().faults(&[Crash]).lasting_ms(50, 200),
+        // An attempt must become void while its coordinator waits for votes.
+        Bug::VoidCommits => plan.transactions().sync_ms(20).faults(&[Void]).every_ms(50, 200),
+        Bug::LocksLostInSplit => plan.transactions().sync_ms(20).faults(&[Split]).lasting_ms(50, 200),
+        Bug::LocksLostInSnapshot => plan.transactions().short_logs().faults(&[Partition, Snapshot, Pause]),
+        Bug::TornJoint => plan.transactions().carriers(),
     }
 }
 
@@ -158,6 +176,7 @@ impl Plan {
             queue: false,
             hasty: false,
             gather_after: None,
+            transactions: None,
             ..self
         };
         plan.faults(&[Fault::Reset]).every_ms(200, 600).lasting_ms(200, 800)
@@ -205,6 +224,21 @@ impl Plan {
 
     fn carriers(self) -> Plan {
         Plan { shards: 3, gather_after: Some(ms(20)), ..self }
+    }
+
+    /// Busy transactions over three shards. The clients of the main table make few calls.
+    fn transactions(self) -> Plan {
+        let transactions = TransactionPlan {
+            shards: 1,
+            tags: 4,
+            clients: 3,
+            think: ms(20),
+            share_per_mille: 1_000,
+            view: false,
+            dropped_after: None,
+            far_jumps: false,
+        };
+        Plan { transactions: Some(transactions), think: ms(1_000), skew_ms: 0, ..self }
     }
 
     /// Views that exist before the first write. With `stops`, they stop at bad documents.

@@ -17,9 +17,9 @@ pub struct Crate {
 
 /// The crates, in the order of docs/internals/architecture.md.
 pub const CRATES: &[Crate] = &[
-    Crate { name: "base", needs: "", layers: &["types", "access keyspace limits runtime", "catalog", "base"] },
+    Crate { name: "base", needs: "", layers: &["types", "access document keyspace limits runtime", "catalog", "base"] },
     Crate { name: "wire", needs: "base", layers: &["wire"] },
-    Crate { name: "client", needs: "base wire", layers: &["client", "orders queue"] },
+    Crate { name: "client", needs: "base wire", layers: &["client", "queue", "transact", "orders"] },
     Crate { name: "projection", needs: "base", layers: &["projection"] },
     Crate { name: "storage", needs: "base", layers: &["storage"] },
     Crate { name: "raft", needs: "base wire storage", layers: &["raft"] },
@@ -27,7 +27,7 @@ pub const CRATES: &[Crate] = &[
     Crate {
         name: "node",
         needs: "base wire client projection storage raft shard",
-        layers: &["peers", "membership", "monitor replicas rules security", "router", "views", "node"],
+        layers: &["peers", "membership", "monitor replicas rules security", "transactions", "router", "views", "node"],
     },
     Crate {
         name: "control",
@@ -39,12 +39,19 @@ pub const CRATES: &[Crate] = &[
         needs: "base wire client projection storage raft shard node control",
         layers: &["console ops service", "server", "testing"],
     },
-    Crate { name: "cli", needs: "base wire client", layers: &["common", "cli", "backup bench", "verb"] },
+    Crate { name: "cli", needs: "base wire client projection", layers: &["common", "cli", "backup bench", "verb"] },
 ];
 
 /// Folders under `src/` whose code does no I/O, starts no tasks, reads no clock and does not use protobuf.
-const PURE: &[&str] =
-    &["base/types/", "base/access/", "base/keyspace/", "base/limits/", "projection/", "control/placement/"];
+const PURE: &[&str] = &[
+    "base/types/",
+    "base/access/",
+    "base/document/",
+    "base/keyspace/",
+    "base/limits/",
+    "projection/",
+    "control/placement/",
+];
 const IMPURE_WORDS: &[&str] = &[
     "tokio::",
     "std::fs",

@@ -115,7 +115,7 @@ impl Principal<'_> {
         let shown = |table: &str| table.escape_default().take(128).collect::<String>();
         match need {
             _ if *self.credential == Credential::Anonymous => {
-                "managing access needs an identity: give --cert DIR with a node certificate, or log in".to_owned()
+                "managing access needs an identity: send a token, or the certificate of a node".to_owned()
             }
             Need::Cluster(right) => format!("{name} lacks the right '{right}': {ASK}"),
             Need::See(table) => format!("{name} has no right on {}: {ASK}", shown(table)),

@@ -6,7 +6,8 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::rows::{
-    BalancingRow, ClusterRow, Counter, HoldRow, LeftRow, LevelRow, NodeRow, RecoveryRow, RowKey, corrupt, decode_row,
+    BalancingRow, ClusterRow, Counter, HistoryRow, HoldRow, LeftRow, LevelRow, NodeRow, RecoveryRow, RowKey, corrupt,
+    decode_row,
 };
 use crate::access::Policy;
 use crate::keyspace::{Layout, ShardMap};
@@ -32,6 +33,7 @@ pub struct Directory {
     access: BTreeMap<String, Timestamp>,
     descriptors: BTreeMap<TableId, Stored<TableDescriptor>>,
     names: BTreeMap<String, Stored<TableId>>,
+    histories: BTreeMap<TableId, Stored<HistoryRow>>,
     shards: BTreeMap<ShardId, Stored<Arc<ShardDescriptor>>>,
     counters: BTreeMap<Counter, Stored<u64>>,
     /// Derived from the rows above: the tables that serve requests.
@@ -129,9 +131,10 @@ impl Directory {
         self.nodes.values().map(|stored| &stored.row)
     }
 
-    /// The newest edition of the view rules that all nodes support.
+    /// The newest edition of the view rules that all nodes and the feature level support.
     pub fn edition(&self) -> Edition {
-        self.nodes().map(|row| Edition::of_version(&row.version)).min().unwrap_or_default()
+        let known = self.nodes().map(|row| Edition::of_version(&row.version)).min().unwrap_or_default();
+        if self.level().level >= crate::types::Level::TRANSACTIONS { known } else { known.min(Edition::Third) }
     }
 
     /// The data directory that was last decommissioned under this node id, if any.
@@ -173,6 +176,11 @@ impl Directory {
     pub fn held_from(&self, table: TableId, now_ms: u64) -> Option<Timestamp> {
         let holds = self.holds().map(|(_, hold)| hold);
         holds.filter(|hold| hold.until_ms > now_ms && hold.tables.contains(&table)).map(|hold| hold.from).min()
+    }
+
+    /// When a table was created; zero if the catalog does not say.
+    pub fn created(&self, table: TableId) -> Timestamp {
+        self.histories.get(&table).map_or(Timestamp::ZERO, |stored| stored.row.created)
     }
 
     /// Looks up a table that serves requests by its id.
@@ -294,6 +302,14 @@ impl Directory {
         loads
     }
 
+    /// Whether a table was dropped. A table that this directory merely does not list may be new.
+    pub fn is_dropped(&self, table: TableId) -> bool {
+        match self.descriptor(table) {
+            Some(row) => row.state == TableState::Dropping,
+            None => u64::from(table.0) < self.next_id(Counter::Table),
+        }
+    }
+
     /// The next free id of a kind.
     pub fn next_id(&self, counter: Counter) -> u64 {
         self.counters.get(&counter).map_or(0, |stored| stored.row)
@@ -313,6 +329,7 @@ impl Directory {
             RowKey::Access(path) => self.access.get(path).copied(),
             RowKey::Table(id) => self.descriptors.get(id).map(|stored| stored.version),
             RowKey::TableName(name) => self.names.get(name).map(|stored| stored.version),
+            RowKey::History(id) => self.histories.get(id).map(|stored| stored.version),
             RowKey::Shard(_, id) => self.shards.get(id).map(|stored| stored.version),
             RowKey::Counter(counter) => self.counters.get(counter).map(|stored| stored.version),
         }
@@ -360,6 +377,7 @@ impl Directory {
                 touched.extend(row.as_ref().map(|stored: &Stored<TableId>| stored.row));
                 replace(&mut self.names, name.clone(), row);
             }
+            RowKey::History(id) => replace(&mut self.histories, *id, read(key, version, value)?),
             RowKey::Shard(table, id) => {
                 let row = read(key, version, value)?;
                 let fits = |stored: &Stored<ShardDescriptor>| stored.row.id == *id && stored.row.table == *table;
@@ -456,6 +474,7 @@ mod tests {
             read_replica_zone: None,
             view: None,
             history_ms: 0,
+            default_ttl_ms: None,
             state,
         }
     }

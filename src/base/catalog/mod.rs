@@ -43,6 +43,6 @@ mod rows;
 pub use access::hide_secrets;
 pub use directory::{Directory, Load, TableEntry};
 pub use rows::{
-    BalancingRow, ClusterRow, Counter, HoldRow, LeftRow, LevelRow, LostNode, NextIds, NodeRow, NodeState,
+    BalancingRow, ClusterRow, Counter, HistoryRow, HoldRow, LeftRow, LevelRow, LostNode, NextIds, NodeRow, NodeState,
     RecoveredReplica, RecoveredShard, RecoveryRow, RowKey, decode_row, encode_row,
 };

@@ -33,6 +33,8 @@ pub enum RowKey {
     Table(TableId),
     /// The name of a table that serves requests. The row contains the id.
     TableName(String),
+    /// Where the history of a table begins: [`HistoryRow`].
+    History(TableId),
     /// One shard of a table: [`ShardDescriptor`](crate::types::ShardDescriptor).
     Shard(TableId, ShardId),
     /// The next free id of a kind: a number.
@@ -79,6 +81,7 @@ impl RowKey {
             RowKey::Access(path) => format!("access/{path}"),
             RowKey::Table(id) => format!("table/{:010}", id.0),
             RowKey::TableName(name) => format!("table_name/{name}"),
+            RowKey::History(id) => format!("history/{:010}", id.0),
             RowKey::Shard(table, id) => format!("shard/{:010}/{:020}", table.0, id.0),
             RowKey::Counter(counter) => format!("counter/{}", counter.name()),
         })
@@ -111,6 +114,7 @@ impl RowKey {
             "access" => Some(RowKey::Access(rest.to_owned())),
             "table" => rest.parse().ok().map(|id| RowKey::Table(TableId(id))),
             "table_name" => Some(RowKey::TableName(rest.to_owned())),
+            "history" => rest.parse().ok().map(|id| RowKey::History(TableId(id))),
             "shard" => rest.split_once('/').and_then(|(table, shard)| {
                 Some(RowKey::Shard(TableId(table.parse().ok()?), ShardId(shard.parse().ok()?)))
             }),
@@ -224,6 +228,16 @@ impl LevelRow {
     pub fn required(&self) -> Level {
         self.next.unwrap_or(self.level)
     }
+}
+
+/// Where the history of a table begins. Tables that builds up to 0.3.0 created have no such row.
+///
+/// The row is written again when the table takes the place of another one. So the version of the row says since when
+/// the table's name stands for it. It is no field of the table's row, which older builds would write without it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct HistoryRow {
+    /// When the table was created. All its versions are later.
+    pub created: Timestamp,
 }
 
 /// History that is kept beyond the history windows of tables, because a backup still needs it.
@@ -377,6 +391,7 @@ mod tests {
             (RowKey::Node(NodeId(u64::MAX)), "node/18446744073709551615"),
             (RowKey::Table(TableId(3)), "table/0000000003"),
             (RowKey::TableName("a.b-c".into()), "table_name/a.b-c"),
+            (RowKey::History(TableId(7)), "history/0000000007"),
             (RowKey::Left(NodeId(7)), "left/00000000000000000007"),
             (RowKey::Balancing, "balancing"),
             (RowKey::Recovery, "recovery"),

@@ -13,7 +13,7 @@ use bytes::{Buf, BufMut, Bytes};
 
 use super::Layout;
 use super::cursor::fingerprint;
-use crate::types::{Error, Position, Reason, Result, ScanBounds, Step, Timestamp};
+use crate::types::{ChangesPage, Error, Position, Reason, Result, ScanBounds, Step, Timestamp};
 
 const FORMAT: u8 = 1;
 /// Longest cursor in bytes: enough for several thousand ranges, each with two or three long keys.
@@ -141,7 +141,9 @@ impl ChangesCursor {
         }
         let whose = rest.try_get_u32().map_err(|_| refuse("is too short"))?;
         if whose != fingerprint(layout, bounds, false) {
-            return Err(refuse("belongs to another table or to other bounds"));
+            let text = "the cursor belongs to other bounds, or to a table that was emptied, restored or replaced since: \
+                        discard it or its checkpoint, and follow after version 0, which returns all rows of a new table";
+            return Err(Error::new(Reason::InvalidCursor, text));
         }
         let parts = read_parts(&mut rest).filter(|_| rest.is_empty()).ok_or_else(|| refuse("cannot be decoded"))?;
         let plan = layout.scan_range(bounds)?;
@@ -161,6 +163,18 @@ impl ChangesCursor {
             before.clone_from(&part.end);
         }
         Ok(ChangesCursor { parts })
+    }
+}
+
+impl ChangesPage {
+    /// This page and those before it contain every change up to the returned version. `None` if the position in a part
+    /// of the keys is not known yet.
+    pub fn complete_until(&self) -> Option<Timestamp> {
+        // The format and the fingerprint come before the parts, and the checksum after them.
+        const HEAD_BYTES: usize = 5;
+        let end = self.cursor.len().checked_sub(4).filter(|end| *end >= HEAD_BYTES && self.cursor[0] == FORMAT)?;
+        let parts = read_parts(&mut self.cursor.slice(HEAD_BYTES..end))?;
+        parts.iter().map(|part| part.position.as_ref().map(|position| position.after)).min()?
     }
 }
 

@@ -75,6 +75,8 @@ pub(super) fn fingerprint(layout: &Layout, bounds: &ScanBounds, reverse: bool) -
     };
     match bounds {
         ScanBounds::All => {}
+        // A lookup gets the cursor of the range of keys that it is translated into.
+        ScanBounds::Stored | ScanBounds::Lookup(_) => put(None),
         ScanBounds::Tag(tag) => put(Some(tag)),
         ScanBounds::Prefix(prefix) => {
             put(None);

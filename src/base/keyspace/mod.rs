@@ -52,7 +52,7 @@ pub use layout::Layout;
 pub use scan::{Filter, ScanPlan};
 pub use shard_map::ShardMap;
 pub use tag::{slot, tag};
-pub use view::{bounds_of_view, key_of_view, of_view};
+pub use view::{bounds_of_view, key_of_view, of_view, scanned_in_view};
 pub use watermarks::{Watermark, Watermarks};
 
 use bytes::Bytes;

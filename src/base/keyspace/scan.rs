@@ -69,7 +69,8 @@ impl Layout {
 
     fn scan_hash(&self, bounds: &ScanBounds) -> Result<ScanPlan> {
         Ok(match bounds {
-            ScanBounds::All => ScanPlan::one(self.table_range(), None),
+            ScanBounds::All | ScanBounds::Stored => ScanPlan::one(self.table_range(), None),
+            ScanBounds::Lookup(_) => return Err(lookup_has_no_keys()),
             ScanBounds::Tag(tag) if tag.is_empty() => {
                 return Err(Error::invalid("the tag is empty: name a tag, or scan all keys"));
             }
@@ -95,7 +96,8 @@ impl Layout {
     fn scan_ordered(&self, bounds: &ScanBounds, delimiter: Option<&str>) -> Result<ScanPlan> {
         let (first, last) = self.table_range();
         let range = match bounds {
-            ScanBounds::All => (first, last),
+            ScanBounds::All | ScanBounds::Stored => (first, last),
+            ScanBounds::Lookup(_) => return Err(lookup_has_no_keys()),
             ScanBounds::Tag(group) => self.prefix_range(&whole_group(group, delimiter)?),
             ScanBounds::Prefix(prefix) if prefix.is_empty() => (first, last),
             ScanBounds::Prefix(prefix) => self.prefix_range(prefix),
@@ -105,6 +107,11 @@ impl Layout {
         };
         Ok(ScanPlan::one(range, None))
     }
+}
+
+/// Only the definition of a view can translate a lookup into keys, and nodes do that only for scans.
+fn lookup_has_no_keys() -> Error {
+    Error::invalid("a lookup can only read rows: to follow the changes of a partition, name its tag")
 }
 
 /// The common prefix of all keys of a group. The request may name the group with or without its delimiter.
@@ -162,7 +169,8 @@ mod tests {
     /// Reference implementation for the tests: whether a scan with these bounds includes a key.
     fn wanted(bounds: &ScanBounds, layout: &Layout, key: &[u8]) -> bool {
         match bounds {
-            ScanBounds::All => true,
+            ScanBounds::All | ScanBounds::Stored => true,
+            ScanBounds::Lookup(_) => false,
             ScanBounds::Prefix(prefix) => key.starts_with(prefix),
             ScanBounds::Range(from, to) => {
                 from.as_ref().is_none_or(|from| key >= &from[..]) && to.as_ref().is_none_or(|to| key < &to[..])

@@ -1,9 +1,10 @@
 //! Keys of the records that a replica stores next to the versions, in the same column family: the outcomes of requests,
-//! the applied state of the shard, and the states of the present and former guests of a carrier.
+//! the locks and commit records of transactions, the applied state of the shard, and the states of the present and
+//! former guests of a carrier.
 //!
 //! The key of an outcome begins with a reserved table id, followed by the encoded key of the first key in the write. So
 //! the outcomes of a shard are one contiguous range, derived from the shard's own range. They stay with the shard's
-//! keys when the shard is split, copied or dropped.
+//! keys when the shard is split, copied or dropped. The same holds for the records of transactions.
 
 use bytes::{BufMut, Bytes};
 
@@ -13,6 +14,8 @@ use crate::types::{RequestId, ShardId, TableId};
 pub const OUTCOMES: u32 = 0xFFFF_FFF0;
 /// The table id at the start of the keys of the applied states of shards.
 pub const APPLIED: u32 = 0xFFFF_FFF1;
+/// The table id at the start of the keys of locks and commit records.
+pub const PENDING: u32 = 0xFFFF_FFF2;
 /// The table id at the start of the keys of the applied states of guests.
 const GUESTS: u32 = 0xFFFF_FFF4;
 /// The table id at the start of the keys of departures.
@@ -36,13 +39,39 @@ pub fn outcome(anchor: &[u8], request: &RequestId) -> Bytes {
 
 /// The range of all outcomes whose anchors lie in the encoded range `[start, end)`.
 pub fn outcome_range(start: &[u8], end: &[u8]) -> (Bytes, Bytes) {
-    let behind = |encoded: &[u8]| {
-        let mut out = Vec::with_capacity(ID_BYTES + encoded.len());
-        out.put_u32(OUTCOMES);
-        out.put_slice(encoded);
-        Bytes::from(out)
-    };
+    range_behind(OUTCOMES, start, end)
+}
+
+fn range_behind(prefix: u32, start: &[u8], end: &[u8]) -> (Bytes, Bytes) {
+    let behind = |encoded: &[u8]| Bytes::from([&prefix.to_be_bytes(), encoded].concat());
     (behind(start), behind(end))
+}
+
+/// The kinds of records of transactions that have not ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PendingKind {
+    /// A lock on the key.
+    Lock = 1,
+    /// The commit record of a transaction that has this key as its first.
+    Decision = 2,
+}
+
+/// The key of a record of the attempt with this nonce.
+pub fn pending(encoded: &[u8], kind: PendingKind, nonce: u64) -> Bytes {
+    [&PENDING.to_be_bytes(), encoded, &[kind as u8], &nonce.to_be_bytes()].concat().into()
+}
+
+/// The range of all records of transactions whose keys lie in the encoded range `[start, end)`.
+pub fn pending_range(start: &[u8], end: &[u8]) -> (Bytes, Bytes) {
+    range_behind(PENDING, start, end)
+}
+
+/// Splits the key of a transaction's record into encoded key, kind and nonce. `None` if it is not such a key.
+pub fn pending_split(key: &[u8]) -> Option<(&[u8], PendingKind, u64)> {
+    let (rest, nonce) = key.strip_prefix(&PENDING.to_be_bytes())?.split_last_chunk::<8>()?;
+    let (&kind, encoded) = rest.split_last()?;
+    let kind = [PendingKind::Lock, PendingKind::Decision].into_iter().find(|known| *known as u8 == kind)?;
+    Some((encoded, kind, u64::from_be_bytes(*nonce)))
 }
 
 /// Splits the key of an outcome into anchor and request id. `None` if it is not such a key.
@@ -108,6 +137,12 @@ pub fn content(start: &Bytes, end: &Bytes) -> [(Bytes, Bytes); 2] {
     [(start.clone(), end.clone()), outcome_range(start, end)]
 }
 
+/// All ranges that belong to the encoded keys `[start, end)`: the [`content`], and the records of transactions.
+pub fn stored(start: &Bytes, end: &Bytes) -> [(Bytes, Bytes); 3] {
+    let [versions, outcomes] = content(start, end);
+    [versions, outcomes, pending_range(start, end)]
+}
+
 #[cfg(test)]
 mod tests {
     use proptest::collection::vec;
@@ -125,6 +160,9 @@ mod tests {
         assert_eq!(&applied(ShardId(3))[..], b"\xFF\xFF\xFF\xF1\0\0\0\0\0\0\0\x03");
         assert_eq!(&guest(ShardId(2), ShardId(3))[..], b"\xFF\xFF\xFF\xF4\0\0\0\0\0\0\0\x02\0\0\0\0\0\0\0\x03");
         assert_eq!(&departure(ShardId(3))[..], b"\xFF\xFF\xFF\xF5\0\0\0\0\0\0\0\x03");
+        let lock = pending(b"ab", PendingKind::Lock, 3);
+        assert_eq!(&lock[..], b"\xFF\xFF\xFF\xF2ab\x01\0\0\0\0\0\0\0\x03");
+        assert_eq!(pending_split(&lock), Some((&b"ab"[..], PendingKind::Lock, 3)));
         assert_eq!(outcome_split(&applied(ShardId(3))), None);
         assert_eq!(outcome_split(&OUTCOMES.to_be_bytes()), None);
     }

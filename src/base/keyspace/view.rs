@@ -29,7 +29,7 @@ fn tag_named(text: &[u8]) -> Cow<'_, [u8]> {
 /// Converts the keys in a request for a view to their stored form.
 pub fn of_view(request: Request) -> Request {
     match request {
-        Request::Write(_) => request,
+        Request::Write(_) | Request::Transact(_) => request,
         Request::Read(read) => Request::Read(Read { keys: read.keys.iter().map(key_of_view).collect(), ..read }),
         Request::Scan(scan) => Request::Scan(ScanRequest { bounds: bounds_of_view(&scan.bounds), ..scan }),
         Request::History { key, before, rows_max } => Request::History { key: key_of_view(&key), before, rows_max },
@@ -51,10 +51,20 @@ pub fn key_of_view(key: &Bytes) -> Bytes {
 /// Converts the bounds of a view scan to match stored keys.
 pub fn bounds_of_view(bounds: &ScanBounds) -> ScanBounds {
     match bounds {
-        ScanBounds::All => ScanBounds::All,
+        ScanBounds::All | ScanBounds::Stored | ScanBounds::Lookup(_) => bounds.clone(),
         ScanBounds::Tag(tag) => ScanBounds::Tag(Bytes::copy_from_slice(&tag_named(tag))),
         ScanBounds::Prefix(prefix) => ScanBounds::Prefix(key_of_view(prefix)),
         ScanBounds::Range(from, to) => ScanBounds::Range(from.as_ref().map(key_of_view), to.as_ref().map(key_of_view)),
+    }
+}
+
+/// The keys that a scan of a view has to visit, for bounds in their stored form. All rows of a tag begin with it, so
+/// the scan and its cursors need not touch the other tags of the slot. A lookup visits at most the keys of its tag.
+pub fn scanned_in_view(bounds: &ScanBounds) -> ScanBounds {
+    match bounds {
+        ScanBounds::Tag(tag) if !tag.is_empty() => ScanBounds::Prefix([b"{", &tag[..], b"}"].concat().into()),
+        ScanBounds::Lookup(lookup) => ScanBounds::Prefix(format!("{{{}}}", lookup.tag()).into()),
+        other => other.clone(),
     }
 }
 

@@ -6,14 +6,17 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use tokio::time::Instant;
 
+use super::seen::{Seen, is_near};
 use super::simulation;
 use super::timekeeper::Timekeeper;
+use crate::types::Timestamp;
 
 /// A source of monotonic and wall time. Cheap to clone.
 #[derive(Clone, Debug, Default)]
 pub struct Clock {
     manual: Option<Arc<ManualClock>>,
     keeper: Option<Arc<Timekeeper>>,
+    seen: Option<Arc<Seen>>,
 }
 
 /// A wall clock whose time a test sets. Monotonic time still comes from tokio, where tests can pause it.
@@ -39,7 +42,7 @@ impl Clock {
     pub fn manual(wall_ms: u64) -> (Clock, Arc<ManualClock>) {
         let manual = Arc::new(ManualClock::default());
         manual.set_wall_ms(wall_ms);
-        (Clock { manual: Some(manual.clone()), keeper: None }, manual)
+        (Clock { manual: Some(manual.clone()), ..Clock::default() }, manual)
     }
 
     /// Like [`Clock::system`], but the wall time continues steadily if the machine's wall clock is set to another time.
@@ -47,7 +50,37 @@ impl Clock {
     pub fn steady() -> Clock {
         let clock = Clock::system();
         let keeper = Timekeeper::new(clock.machine_ms());
-        Clock { keeper: Some(Arc::new(keeper)), ..clock }
+        Clock { keeper: Some(Arc::new(keeper)), ..clock }.with_seen_versions()
+    }
+
+    /// The same clock, but it and its clones remember the newest version that they [observe](Clock::observe).
+    pub fn with_seen_versions(self) -> Clock {
+        Clock { seen: Some(self.seen.unwrap_or_default()), ..self }
+    }
+
+    /// Notes a version that the owner of this clock has seen.
+    pub fn observe(&self, version: Timestamp) {
+        let Some(seen) = self.seen.as_ref().filter(|seen| version > seen.newest()) else { return };
+        // A client has no timekeeper, and its wall time may be wrong. So only nodes judge a version.
+        if self.keeper.is_none() || self.is_near(version) {
+            seen.note(version);
+        }
+    }
+
+    /// The newest observed or stamped version; zero if there is none.
+    pub fn newest_seen(&self) -> Timestamp {
+        self.seen.as_ref().map_or(Timestamp::ZERO, |seen| seen.newest())
+    }
+
+    /// Whether a version is at most [`SEEN_AHEAD_MAX_MS`](super::SEEN_AHEAD_MAX_MS) ahead of the wall time.
+    pub fn is_near(&self, version: Timestamp) -> bool {
+        is_near(version, self.wall_ms())
+    }
+
+    /// The present as a version: not before the wall time, and later than [`Clock::newest_seen`].
+    pub fn stamp(&self) -> Timestamp {
+        let wall_ms = self.wall_ms();
+        self.seen.as_ref().map_or(Timestamp::from_millis(wall_ms), |seen| seen.next(wall_ms))
     }
 
     /// The timekeeper of a [`steady`](Clock::steady) clock.

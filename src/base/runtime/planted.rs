@@ -87,10 +87,34 @@ pub enum Bug {
     GuestReadAfterLeaving,
     /// A carrier acknowledges the writes of a guest that has left it.
     GuestWrittenAfterLeaving,
+    /// A transaction commits although one of its shards has not answered.
+    CommitWithoutVote,
+    /// A transaction gets a version that is earlier than its locks.
+    CommitBeforePrepare,
+    /// A repeated transaction with two phases is evaluated a second time.
+    TransactionTwice,
+    /// An attempt of a transaction commits after its shards were told that it never would.
+    VoidCommits,
+    /// The coordinator of a transaction forgets its commit before all shards know of it.
+    DecisionForgotten,
+    /// A plain write changes a key that a transaction has locked.
+    WriteIgnoresLock,
+    /// A read does not wait for the transaction that has locked its key.
+    ReadPassesLock,
+    /// The child of a split does not get the locks of its keys.
+    LocksLostInSplit,
+    /// Snapshots of replicas omit the locks and commit records of transactions.
+    LocksLostInSnapshot,
+    /// The position of a follower of changes passes a prepared write.
+    ChangesPassLock,
+    /// Snapshots of tables and reads of views do not wait for prepared transactions.
+    NewestSkipsLocks,
+    /// A transaction in one log entry gives each of its shards another version.
+    TornJoint,
 }
 
 impl Bug {
-    /// All planted faults.
+    /// The planted faults outside transactions. Programs rely on the length; [`Bug::all`] has every fault.
     pub const ALL: [Bug; 34] = [
         Bug::UnconfirmedRead,
         Bug::FollowerRead,
@@ -127,6 +151,27 @@ impl Bug {
         Bug::GuestReadAfterLeaving,
         Bug::GuestWrittenAfterLeaving,
     ];
+
+    /// The planted faults in transactions.
+    const OF_TRANSACTIONS: [Bug; 12] = [
+        Bug::CommitWithoutVote,
+        Bug::CommitBeforePrepare,
+        Bug::TransactionTwice,
+        Bug::VoidCommits,
+        Bug::DecisionForgotten,
+        Bug::WriteIgnoresLock,
+        Bug::ReadPassesLock,
+        Bug::LocksLostInSplit,
+        Bug::LocksLostInSnapshot,
+        Bug::ChangesPassLock,
+        Bug::NewestSkipsLocks,
+        Bug::TornJoint,
+    ];
+
+    /// All planted faults.
+    pub fn all() -> impl Iterator<Item = Bug> {
+        Bug::ALL.into_iter().chain(Bug::OF_TRANSACTIONS)
+    }
 
     /// The name of the fault in `TRIVET_PLANTED`.
     pub fn name(self) -> &'static str {
@@ -165,6 +210,18 @@ impl Bug {
             Bug::TornGuests => "torn-guests",
             Bug::GuestReadAfterLeaving => "guest-read-after-leaving",
             Bug::GuestWrittenAfterLeaving => "guest-written-after-leaving",
+            Bug::CommitWithoutVote => "commit-without-vote",
+            Bug::CommitBeforePrepare => "commit-before-prepare",
+            Bug::TransactionTwice => "transaction-twice",
+            Bug::VoidCommits => "void-commits",
+            Bug::DecisionForgotten => "decision-forgotten",
+            Bug::WriteIgnoresLock => "write-ignores-lock",
+            Bug::ReadPassesLock => "read-passes-lock",
+            Bug::LocksLostInSplit => "locks-lost-in-split",
+            Bug::LocksLostInSnapshot => "locks-lost-in-snapshot",
+            Bug::ChangesPassLock => "changes-pass-lock",
+            Bug::NewestSkipsLocks => "newest-skips-locks",
+            Bug::TornJoint => "torn-joint",
         }
     }
 }
@@ -185,7 +242,7 @@ pub fn plant(bug: Bug) {
 #[doc(hidden)]
 pub fn plant_from_environment() -> Option<Bug> {
     let name = std::env::var(VARIABLE).ok().filter(|name| !name.is_empty())?;
-    let found = Bug::ALL.into_iter().find(|bug| bug.name() == name);
+    let found = Bug::all().find(|bug| bug.name() == name);
     let bug = found.unwrap_or_else(|| panic!("{VARIABLE}={name} names no planted fault; see `Bug::name`"));
     plant(bug);
     Some(bug)

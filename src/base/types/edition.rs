@@ -16,15 +16,30 @@ pub enum Edition {
     /// A sum rounds numbers to 18 digits after the point. `where` can mix whole numbers and fractions in arithmetic,
     /// and has timestamps and durations.
     Second,
+    /// `where` has a limit on its cost, and follows CEL's specification: times are UTC, durations must be valid as a
+    /// whole, and patterns mean what they mean in RE2.
+    Third,
+    /// Values with a time to live belong to views until they are deleted, which happens when they expire. Needs
+    /// [`Level::TRANSACTIONS`](super::Level::TRANSACTIONS).
+    Fourth,
 }
 
 impl Edition {
     /// Edition of new views if all nodes know it.
-    pub const NEWEST: Edition = Edition::Second;
+    pub const NEWEST: Edition = Edition::Fourth;
 
     /// The newest edition that a node of this version knows.
     pub fn of_version(version: &str) -> Edition {
-        if version == "0.1.0" { Edition::First } else { Edition::NEWEST }
+        match version {
+            "0.1.0" => Edition::First,
+            "0.2.0" | "0.3.0" => Edition::Second,
+            _ => Edition::NEWEST,
+        }
+    }
+
+    /// Whether views contain values with a time to live.
+    pub fn has_expiring_rows(self) -> bool {
+        self >= Edition::Fourth
     }
 
     /// Whether this is the first edition. Catalog rows omit the edition if it is the first.
@@ -37,7 +52,12 @@ impl From<u32> for Edition {
     /// An unknown number comes from a newer release. It becomes the newest edition known here, because all nodes use
     /// the newest edition that every node knows.
     fn from(number: u32) -> Edition {
-        if number <= 1 { Edition::First } else { Edition::NEWEST }
+        match number {
+            0 | 1 => Edition::First,
+            2 => Edition::Second,
+            3 => Edition::Third,
+            _ => Edition::NEWEST,
+        }
     }
 }
 
@@ -46,6 +66,8 @@ impl From<Edition> for u32 {
         match edition {
             Edition::First => 1,
             Edition::Second => 2,
+            Edition::Third => 3,
+            Edition::Fourth => 4,
         }
     }
 }
@@ -56,7 +78,7 @@ mod tests {
 
     #[test]
     fn view_editions_are_stored_as_numbers_and_unknown_numbers_mean_the_newest_one() {
-        for (edition, text) in [(Edition::First, "1"), (Edition::Second, "2")] {
+        for (edition, text) in [(Edition::First, "1"), (Edition::Second, "2"), (Edition::Third, "3")] {
             assert_eq!(serde_json::to_string(&edition).expect("a number"), text);
             assert_eq!(serde_json::from_str::<Edition>(text).expect("a number"), edition);
         }
@@ -67,5 +89,6 @@ mod tests {
     fn each_release_maps_to_the_newest_view_edition_that_it_supports() {
         assert_eq!(Edition::of_version(env!("CARGO_PKG_VERSION")), Edition::NEWEST);
         assert_eq!(Edition::of_version("0.1.0"), Edition::First);
+        assert_eq!(Edition::of_version("0.2.0"), Edition::Second);
     }
 }

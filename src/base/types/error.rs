@@ -103,6 +103,8 @@ reasons! {
     CursorTrimmed = 15, "CURSOR_TRIMMED", Invalid;
     /// Views are derived from the table: drop them first.
     TableInUse = 16, "TABLE_IN_USE", Invalid;
+    /// A patch of a key that is absent or holds no JSON object, or of a field that the patch cannot change.
+    NotADocument = 17, "NOT_A_DOCUMENT", Invalid;
     /// The replica does not lead its shard; the error may name the node that does.
     NotLeader = 20, "NOT_LEADER", Redirect;
     /// The shard's range has changed: fetch the topology again.
@@ -127,6 +129,8 @@ reasons! {
     ViewBehind = 30, "VIEW_BEHIND", Unavailable;
     /// A rule limits these calls, and the limit is reached.
     RateLimited = 31, "RATE_LIMITED", BackOff;
+    /// A transaction has locked a key and has not ended yet.
+    KeyLocked = 32, "KEY_LOCKED", BackOff;
     /// The message is meant for another cluster.
     WrongCluster = 40, "WRONG_CLUSTER", Invalid;
     /// Another live node has this id, or this id belongs to another data directory.
@@ -145,6 +149,8 @@ reasons! {
     Unauthenticated = 47, "UNAUTHENTICATED", Invalid;
     /// The caller's roles do not allow the call.
     PermissionDenied = 48, "PERMISSION_DENIED", Invalid;
+    /// A shard of a transaction has versions far ahead of the clocks, which would spread to the other shards.
+    ClocksApart = 49, "CLOCKS_APART", Invalid;
     /// A service on top of the tables has no document (an order, a product, a job) with this id.
     UnknownDocument = 60, "UNKNOWN_DOCUMENT", NotFound;
     /// The document does not have the state or version that the request requires; the message gives the current one.
@@ -161,7 +167,7 @@ impl Reason {
     /// Whether only a shard itself gives this reason for refusing a write. A shard first looks for a stored outcome of
     /// the request id. So if it refuses a retry, no earlier attempt took effect.
     pub fn is_verdict(self) -> bool {
-        matches!(self, Reason::NotAnInteger | Reason::RequestMismatch | Reason::HistoryTrimmed)
+        matches!(self, Reason::NotAnInteger | Reason::NotADocument | Reason::RequestMismatch | Reason::HistoryTrimmed)
     }
 }
 
@@ -253,7 +259,7 @@ mod tests {
 
     #[test]
     fn a_failed_retry_leaves_the_result_undetermined_unless_the_shard_refused_the_write() {
-        let verdicts = [Reason::NotAnInteger, Reason::RequestMismatch, Reason::HistoryTrimmed];
+        let verdicts = [Reason::NotAnInteger, Reason::NotADocument, Reason::RequestMismatch, Reason::HistoryTrimmed];
         for &reason in Reason::ALL {
             let reported = Error::new(reason, "for a test").with_leader(Some(NodeId(2))).of_repeat();
             let expected = if verdicts.contains(&reason) { reason } else { Reason::ResultUndetermined };

@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use super::{Error, Result};
+
 /// A feature level of a cluster.
 ///
 /// Some features change what nodes store or how leaders decide, and an older build would misread or ignore that. Each of
@@ -21,8 +23,20 @@ impl Level {
     pub const ACCESS: Level = Level(1);
     /// From this level on, shards on the same nodes share the log of a carrier.
     pub const CARRIERS: Level = Level(2);
+    /// From this level on, shards run transactions, patches, increments with bounds and changes of a time to live.
+    pub const TRANSACTIONS: Level = Level(3);
     /// The newest level that this build knows. New clusters begin with it.
-    pub const NEWEST: Level = Level::CARRIERS;
+    pub const NEWEST: Level = Level::TRANSACTIONS;
+
+    /// Checks that a cluster at this level has a feature, such as "transactions", which `needed` has brought.
+    pub fn require(self, needed: Level, feature: &str) -> Result<()> {
+        if self >= needed {
+            return Ok(());
+        }
+        Err(Error::invalid(format!(
+            "{feature} need {needed}, but the cluster is at {self}: run `trivet cluster upgrade` first"
+        )))
+    }
 
     /// The newest level that a node of this version knows, if the version is not newer than this build.
     pub fn of_version(version: &str) -> Level {
@@ -37,6 +51,7 @@ impl Level {
                 Some("backups keep the history that they still need (`trivet backup --hold`); users, roles and tokens")
             }
             Level::CARRIERS => Some("shards on the same nodes share one log, which makes many shards as fast as one"),
+            Level::TRANSACTIONS => Some("transactions over shards, patches of documents, and new kinds of views"),
             _ => None,
         }
     }
@@ -47,6 +62,7 @@ impl Level {
             Level::FIRST => Some("0.1.0"),
             Level::HISTORY_HOLDS => Some("0.2.0"),
             Level::CARRIERS => Some("0.3.0"),
+            Level::TRANSACTIONS => Some("0.4.0"),
             _ => None,
         }
     }

@@ -1,5 +1,7 @@
 //! Limits on the size of one request.
 
+use super::{Error, Result};
+
 /// Maximum number of shards that a table or a view can be created with. Splits can add more shards later.
 pub const SHARDS_MAX: u32 = 512;
 
@@ -21,6 +23,30 @@ pub struct Limits {
     pub page_bytes_max: usize,
     /// Maximum number of keys in one BatchGet.
     pub batch_get_keys_max: usize,
+}
+
+impl Limits {
+    /// Longest name of an end user, in bytes. Rules with a limit for each user keep these names in memory.
+    pub const USER_BYTES_MAX: usize = 1 << 10;
+    /// Longest name of a zone, in bytes.
+    pub const ZONE_BYTES_MAX: usize = 64;
+
+    /// Refuses the name of an end user that is too long.
+    pub fn check_user(user: &str) -> Result<()> {
+        check_length("the name of the end user", user, Limits::USER_BYTES_MAX)
+    }
+
+    /// Refuses the name of a zone that no node can have.
+    pub fn check_zone(zone: &str) -> Result<()> {
+        check_length("the name of the zone", zone, Limits::ZONE_BYTES_MAX)
+    }
+}
+
+fn check_length(what: &str, text: &str, bytes_max: usize) -> Result<()> {
+    if text.len() > bytes_max {
+        return Err(Error::invalid(format!("{what} has {} bytes; at most {bytes_max} are allowed", text.len())));
+    }
+    Ok(())
 }
 
 impl Default for Limits {

@@ -10,7 +10,7 @@ impl Request {
         match self {
             Request::Read(read) => Some(read.level),
             Request::Scan(scan) => Some(scan.level),
-            Request::Write(_) | Request::History { .. } | Request::Changes(_) => None,
+            Request::Write(_) | Request::Transact(_) | Request::History { .. } | Request::Changes(_) => None,
         }
     }
 
@@ -25,7 +25,7 @@ impl Request {
         match &mut request {
             Request::Read(read) => read.level = older,
             Request::Scan(scan) => scan.level = older,
-            Request::Write(_) | Request::History { .. } | Request::Changes(_) => return None,
+            Request::Write(_) | Request::Transact(_) | Request::History { .. } | Request::Changes(_) => return None,
         }
         Some(request)
     }

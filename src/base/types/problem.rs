@@ -98,6 +98,8 @@ codes! {
     ViewRebuilding = "VIEW_REBUILDING", Warning, "A view fell behind the history of its sources and is being rebuilt.",
         "Wait for the rebuild. To prevent the next one, give the sources more history with `trivet table alter \
          --history`.";
+    TransactionStuck = "TRANSACTION_STUCK", Warning, "A transaction has held its locks for more than 5 s.",
+        "Repair the shard that the problem names: start its nodes, or recover it. The transaction then ends by itself.";
     CertificateExpires = "CERTIFICATE_EXPIRES", Warning, "The certificate of a node or of its CA expires within 21 days.",
         "Renew a node's certificate with `trivet cert node --force`; replace an expiring CA first. Nodes reread the \
          files every 10 s.";

@@ -4,11 +4,14 @@
 //! shard that takes effect if every condition holds. A condition that does not hold gives an ordinary response
 //! (`applied = false`), not an error.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 
-use super::{ClusterId, Epoch, NodeId, ShardId, Timestamp};
+use super::{
+    ClusterId, Epoch, FieldChange, FieldTest, Level, Lookup, NodeId, ShardId, Timestamp, Transaction, ViewKey,
+};
 
 /// Identifies one logical write, so that a retry has no second effect (after RIFL, Lee et al. 2015).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -31,6 +34,26 @@ pub struct Write {
     pub conditions: Vec<Condition>,
     /// The changes, in order. Each operation sees the effects of those before it.
     pub operations: Vec<Operation>,
+}
+
+impl Write {
+    /// The keys of the operations, and then those of the conditions.
+    pub fn keys(&self) -> impl Iterator<Item = &Bytes> {
+        let written = self.operations.iter().map(|operation| &operation.key);
+        written.chain(self.conditions.iter().map(|condition| &condition.key))
+    }
+
+    /// The feature level that a cluster needs for this batch.
+    pub fn level(&self) -> Level {
+        let is_new =
+            |action: &Action| matches!(action, Action::Add { .. } | Action::Patch { .. } | Action::Expire { .. });
+        let compares_field = self.conditions.iter().any(|condition| matches!(condition.test, Test::Field(_)));
+        if compares_field || self.operations.iter().any(|operation| is_new(&operation.action)) {
+            Level::TRANSACTIONS
+        } else {
+            Level::FIRST
+        }
+    }
 }
 
 /// One change of one key.
@@ -65,6 +88,41 @@ pub enum Action {
         /// The version to return to. It must lie within the history window.
         to: Timestamp,
     },
+    /// Like `Increment`, with bounds and a time to live. If the sum lies outside the bounds, the batch is not applied,
+    /// as if a condition had failed.
+    Add {
+        /// The number to add.
+        delta: i64,
+        /// Smallest sum allowed.
+        min: Option<i64>,
+        /// Greatest sum allowed.
+        max: Option<i64>,
+        /// Time to live in milliseconds, if this operation creates the key. An existing key keeps its expiry.
+        ttl_ms: Option<u64>,
+    },
+    /// Change fields of a JSON object. The key keeps its expiry. The batch fails with `NOT_A_DOCUMENT` if the key is
+    /// absent or holds something else.
+    Patch {
+        /// The changes, in order.
+        changes: Vec<FieldChange>,
+    },
+    /// Keep the value and give it another time to live, as a new version. If the key is absent, the batch is not
+    /// applied, as if a condition had failed.
+    Expire {
+        /// Time to live in milliseconds. `None`: the value no longer expires.
+        ttl_ms: Option<u64>,
+    },
+}
+
+impl Action {
+    /// The number of bytes of values that the action contains.
+    pub fn bytes(&self) -> usize {
+        match self {
+            Action::Put { value, .. } => value.len(),
+            Action::Patch { changes } => changes.iter().map(FieldChange::bytes).sum(),
+            _ => 0,
+        }
+    }
 }
 
 /// A test of one key that must hold for a batch to take effect.
@@ -87,6 +145,19 @@ pub enum Test {
     Present,
     /// The key's current value is this one.
     Value(Bytes),
+    /// The key's current value is a JSON object that passes this test.
+    Field(Box<FieldTest>),
+}
+
+impl Test {
+    /// The number of bytes of values that the test contains.
+    pub fn bytes(&self) -> usize {
+        match self {
+            Test::Value(value) => value.len(),
+            Test::Field(test) => test.path.len() + test.operand.len(),
+            Test::Version(_) | Test::Absent | Test::Present => 0,
+        }
+    }
 }
 
 /// The outcome of a write.
@@ -107,7 +178,7 @@ pub struct Outcome {
 /// The state of the key that made a condition fail.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Observed {
-    /// Index of the condition.
+    /// Index of the condition. If an operation was not possible: the number of conditions plus the operation's index.
     pub condition: u32,
     /// The key's current version and value, or `None` if it is absent.
     pub current: Option<Versioned>,
@@ -189,6 +260,10 @@ pub enum ScanBounds {
     Prefix(Bytes),
     /// Keys from the first bound (inclusive) to the second (exclusive).
     Range(Option<Bytes>, Option<Bytes>),
+    /// The rows of a view that have these values. Only for scans.
+    Lookup(Arc<Lookup>),
+    /// The whole table as its views see it: with the expired values that are not deleted yet. Only for scans.
+    Stored,
 }
 
 /// A request for one page of a scan.
@@ -219,6 +294,8 @@ pub struct Page {
     pub count: u64,
     /// Cursor of the next page; `None` at the end.
     pub cursor: Option<Bytes>,
+    /// In a page of a lookup: the decoded key of each row.
+    pub view_keys: Option<Vec<ViewKey>>,
 }
 
 /// A request for one page of changes.
@@ -338,6 +415,8 @@ pub enum Request {
     },
     /// One page of changes; answered by [`Response::Changes`].
     Changes(ChangesRequest),
+    /// A transaction; answered by [`Response::Written`]. The call names the table of its [anchor](Transaction::anchor).
+    Transact(Transaction),
 }
 
 /// The response to a [`Request`].
@@ -351,4 +430,16 @@ pub enum Response {
     Page(Answer<Page>),
     /// A page of changes.
     Changes(Answer<ChangesPage>),
+}
+
+impl Response {
+    /// The newest version that the response shows.
+    pub fn as_of(&self) -> Timestamp {
+        match self {
+            Response::Values(values) => values.iter().map(|value| value.header.as_of).max().unwrap_or_default(),
+            Response::Written(Answer { header, .. })
+            | Response::Page(Answer { header, .. })
+            | Response::Changes(Answer { header, .. }) => header.as_of,
+        }
+    }
 }

@@ -111,7 +111,7 @@ pub struct RuleSet {
 /// The lists are sorted.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Matches {
-    /// Names of tables.
+    /// Names of tables, or beginnings of names followed by `*`.
     #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "one_or_many")]
     pub table: Vec<String>,
     /// Kinds of requests.
@@ -176,7 +176,8 @@ impl Verb {
     pub fn of(request: &Request) -> Verb {
         match request {
             Request::Read(_) => Verb::Read,
-            Request::Write(_) => Verb::Write,
+            Request::Transact(transaction) if transaction.operations.is_empty() => Verb::Read,
+            Request::Write(_) | Request::Transact(_) => Verb::Write,
             Request::Scan(_) => Verb::Scan,
             Request::History { .. } => Verb::History,
             Request::Changes(_) => Verb::Changes,
@@ -235,13 +236,21 @@ impl Matches {
         *self == Matches::default()
     }
 
+    /// Whether the list of tables is empty, or has the name of this table or a pattern that covers it.
+    pub fn covers_table(&self, table: &str) -> bool {
+        let covers = |pattern: &String| pattern.strip_suffix('*').is_some_and(|beginning| table.starts_with(beginning));
+        self.table.is_empty()
+            || self.table.binary_search_by(|name| name.as_str().cmp(table)).is_ok()
+            || self.table.iter().any(covers)
+    }
+
     /// Whether the lists describe this call. Without any condition, no call matches.
     fn describe(&self, call: &Facts<'_>) -> bool {
         fn has<T: Borrow<U>, U: Ord + ?Sized>(list: &[T], value: Option<&U>) -> bool {
             list.is_empty() || value.is_some_and(|value| list.binary_search_by(|one| one.borrow().cmp(value)).is_ok())
         }
         !self.is_empty()
-            && has(&self.table, Some(call.table))
+            && self.covers_table(call.table)
             && has(&self.verb, Some(&call.verb))
             && has(&self.user, call.user)
             && has(&self.class, Some(&call.class))
@@ -463,5 +472,24 @@ mod tests {
         assert_eq!(rule(r#"{"of_a_newer_build": 1}"#), Rule::default());
         let limited = r#"{"match":{"verb":["scan"]},"limit":"20/s per user","wait_ms":50}"#;
         assert_eq!(serde_json::to_string(&rule(limited)).expect("JSON"), limited);
+    }
+
+    #[test]
+    fn patterns_of_tables_cover_the_same_names_as_in_grants() {
+        for (pattern, expected) in [
+            ("order*", [true, true, true, false]),
+            ("orders", [false, true, false, false]),
+            ("orders*", [false, true, true, false]),
+            ("*", [true; 4]),
+        ] {
+            let lists = format!(r#"{{"table": ["zoo", "{pattern}", "a"]}}"#);
+            let concerned = |field: &str| {
+                let rule = rule(&format!(r#"{{"{field}": {lists}}}"#));
+                ["order", "orders", "orders_old", "border"]
+                    .map(|table| rule.concerns("r", &call(table, Verb::Read, None), 0))
+            };
+            assert_eq!(concerned("match"), expected, "{pattern}");
+            assert_eq!(concerned("except"), expected.map(|covered| !covered), "{pattern}");
+        }
     }
 }

@@ -82,6 +82,9 @@ pub struct TableDescriptor {
     pub read_replica_zone: Option<String>,
     /// How long replaced versions stay readable, in milliseconds.
     pub history_ms: u64,
+    /// Time to live, in milliseconds, of the puts and new counters that name none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub default_ttl_ms: Option<u64>,
     /// Whether the table serves requests or is being dropped.
     pub state: TableState,
     /// Definition and state of the view, if the table is one.

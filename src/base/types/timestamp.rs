@@ -15,6 +15,8 @@ impl Timestamp {
     pub const ZERO: Timestamp = Timestamp(0);
     /// After every version; as a read position it means "the newest".
     pub const MAX: Timestamp = Timestamp(u64::MAX);
+    /// The gRPC metadata in which a write names the newest version that its caller has seen.
+    pub const SEEN_HEADER: &str = "trivet-seen";
     const COUNTER_BITS: u32 = 16;
 
     /// The first timestamp of a millisecond (milliseconds since 1970; anything beyond 48 bits saturates).
@@ -30,6 +32,11 @@ impl Timestamp {
     /// Counter that distinguishes the versions of one millisecond.
     pub fn counter(self) -> u16 {
         self.0 as u16
+    }
+
+    /// The last timestamp of the same millisecond.
+    pub fn end_of_millisecond(self) -> Timestamp {
+        Timestamp(self.0 | u64::from(u16::MAX))
     }
 
     /// The next timestamp. Panics at the end of time (year 10889), which no clock reaches.

@@ -2,12 +2,17 @@
 //!
 //! Only the public key is needed to take a backup. Manifests are not encrypted, because the next backup reads them.
 
+use std::collections::BTreeSet;
 use std::io::{Read, Write};
 use std::path::PathBuf;
 
 use age::{DecryptError, Decryptor, Encryptor, Identity, IdentityFile};
 
-use crate::common::exit::{Ended, Stop};
+use super::seal::checksum;
+use crate::common::exit::{Ended, Exit, Stop};
+
+/// Length of the fingerprint of a key, in hex digits.
+const FINGERPRINT_DIGITS: usize = 16;
 
 /// A public key, as `age-keygen` prints it.
 #[derive(Clone, Debug)]
@@ -28,11 +33,33 @@ impl PublicKey {
     }
 }
 
-/// Parses a public key.
-pub fn parse_public_key(text: &str) -> Result<PublicKey, String> {
-    let classic = || text.parse().ok().map(PublicKey::Classic);
-    let key = text.parse().ok().map(|key| PublicKey::Hybrid(Box::new(key))).or_else(classic);
-    key.ok_or_else(|| format!("'{text}' is not a public key of age: `age-keygen` prints one, such as age1…"))
+/// Parses the public keys of `--encrypt-to`. Errors never repeat a text, because it may be a private key.
+pub fn parse_public_keys(texts: &[String]) -> Ended<Vec<PublicKey>> {
+    let parse = |text: &String| {
+        let classic = || text.parse().ok().map(PublicKey::Classic);
+        let key = text.parse().ok().map(|key| PublicKey::Hybrid(Box::new(key))).or_else(classic);
+        key.ok_or_else(|| {
+            let what = if text.contains("AGE-SECRET-KEY") { "a private key" } else { "not a public key of age" };
+            Stop::usage(format!(
+                "the value of --encrypt-to is {what}: `age-keygen -y FILE` prints the public key, such as age1…"
+            ))
+        })
+    };
+    let keys = texts.iter().map(parse).collect::<Ended<Vec<_>>>()?;
+    let hybrid = keys.iter().filter(|key| matches!(key, PublicKey::Hybrid(_))).count();
+    if hybrid != 0 && hybrid != keys.len() {
+        return Err(Stop::usage("age cannot encrypt to age1pq1… keys and age1… keys together: use keys of one kind"));
+    }
+    Ok(keys)
+}
+
+/// Short texts by which a later backup recognises these keys: the start of the SHA-256 of each.
+pub fn fingerprints(keys: &[PublicKey]) -> BTreeSet<String> {
+    let text = |key: &PublicKey| match key {
+        PublicKey::Hybrid(key) => key.to_string(),
+        PublicKey::Classic(key) => key.to_string(),
+    };
+    keys.iter().map(|key| checksum(text(key).as_bytes())[..FINGERPRINT_DIGITS].to_owned()).collect()
 }
 
 /// Encrypts a file so that the owner of any of these keys can read it.
@@ -67,17 +94,17 @@ impl PrivateKeys {
         self.0.is_empty()
     }
 
-    /// Decrypts a file.
-    pub fn decrypt(&self, content: &[u8]) -> Result<Vec<u8>, String> {
+    /// Decrypts a file. The message of the error lacks its subject. A missing or wrong key is a usage error.
+    pub fn decrypt(&self, content: &[u8]) -> Ended<Vec<u8>> {
         if self.is_empty() {
-            return Err("is encrypted: give the file of the private key with --key".to_owned());
+            return Err(Stop::usage("is encrypted: give the file of the private key with --key"));
         }
-        let damaged = |error: String| format!("cannot be decrypted: {error}");
+        let damaged = |error: String| Stop { exit: Exit::Mismatch, message: format!("cannot be decrypted: {error}") };
         let decryptor = Decryptor::new_buffered(content).map_err(|error| damaged(error.to_string()))?;
         let keys = self.0.iter().map(|key| key.as_ref() as &dyn Identity);
         let mut plain = Vec::new();
         let mut reader = decryptor.decrypt(keys).map_err(|error| match error {
-            DecryptError::NoMatchingKeys => "is encrypted for another key than --key has".to_owned(),
+            DecryptError::NoMatchingKeys => Stop::usage("is encrypted for another key than --key has"),
             error => damaged(error.to_string()),
         })?;
         reader.read_to_end(&mut plain).map_err(|error| damaged(error.to_string()))?;

@@ -4,35 +4,60 @@
 //! - A backup contains the state of all its tables at one version, with every write that was acknowledged before the
 //!   backup started (`Client::snapshot`).
 //! - Later backups in the same place store only what has changed. Each version of a row since the first backup is there,
-//!   so tables can be restored as of any moment in between.
+//!   so tables can be restored as of any moment within a chain. A restore refuses other moments.
 //! - A backup exists completely or not at all: its manifest is written last. An interrupted run is continued by the next
 //!   one, at the same version.
-//! - A restore never changes an existing table.
+//! - A backup that succeeds can be restored: it checks the backups that it continues, and otherwise takes all rows.
+//! - Every file has a checksum. A damaged backup affects only those that continue it.
+//! - A restore checks everything before it changes anything. It never writes to an existing table.
 //!
 //! These commands are clients: they read and write the data themselves. So nodes need no access to the backups, and
 //! clusters of any release can be backed up.
 //!
 //! | file | job |
 //! |---|---|
-//! | `place` | reads and writes files in a directory or a bucket |
+//! | `place`, `bucket` | read and write files in a directory or a bucket |
+//! | `seal` | JSON files with a checksum |
 //! | `manifest` | the contents of a backup, and which earlier backups it continues |
+//! | `order` | the order in which backups were taken |
 //! | `rows` | files of rows |
 //! | `cipher` | encrypts them |
+//! | `meter` | shows progress |
+//! | `claim` | lets one process at a time write to a place |
 //! | `hold` | asks the cluster to keep the history that a backup needs |
-//! | `take` | takes a backup |
+//! | `check` | checks the files on which a new backup relies |
+//! | `take` | decides what a backup contains |
+//! | `copy` | copies the rows and changes |
+//! | `extras` | rules and users in a backup |
 //! | `progress` | what an unfinished backup contains |
-//! | `restore` | creates tables and views from backups |
+//! | `keep` | removes old backups |
+//! | `outage` | names the cause when the cluster cannot serve a backup |
+//! | `damage` | which backups survive damage, and which folders can go |
+//! | `list` | lists backups |
+//! | `restore` | creates tables, views, rules and users from backups |
 //! | `verify` | checks the files of all backups, and restores the newest one into a temporary cluster |
 //!
 //! Not included: settings of the cluster and of its nodes. Rows get new versions when they are restored.
 
+mod bucket;
+mod check;
 mod cipher;
+mod claim;
+mod copy;
+mod damage;
+mod extras;
 mod hold;
+mod keep;
+mod list;
 mod manifest;
+mod meter;
+mod order;
+mod outage;
 mod place;
 mod progress;
 mod restore;
 mod rows;
+mod seal;
 mod take;
 #[cfg(test)]
 mod tests;
@@ -44,24 +69,21 @@ pub use verify::{StartCluster, TemporaryCluster};
 use std::path::PathBuf;
 
 use clap::Subcommand;
-use indicatif::HumanBytes;
 
 use self::cipher::PrivateKeys;
-use self::manifest::Backups;
 use self::place::{Credentials, Place};
-use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::exit::{Ended, Stop};
 use crate::common::global::Global;
-use crate::render;
 
-/// Backs up tables and views to a directory or an S3 bucket.
+/// Backs up tables, views and rules to a directory or an S3 bucket.
 ///
 /// The first backup in a place contains all rows. Later ones contain only the changes if the tables still have the history
-/// since the last one (see --hold). Run the same command again after an interruption: it continues where it stopped.
-/// `trivet restore` restores backups.
+/// since the last one (see --hold), and if the earlier backups are undamaged. Run the same command again after an
+/// interruption: it continues where it stopped. `trivet restore` restores backups.
 #[derive(Clone, Debug, clap::Args)]
 #[command(args_conflicts_with_subcommands = true, subcommand_negates_reqs = true)]
 #[command(
-    after_help = "Examples:\n  trivet backup /backups/shop\n  trivet backup s3://backups/shop --table orders --table stock\n  trivet backup list /backups/shop\n  trivet backup verify /backups/shop --restore\n\nS3 is configured by environment variables: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION,\nand for other providers AWS_ENDPOINT."
+    after_help = "Examples:\n  trivet backup /backups/shop\n  trivet backup /backups/nightly --hold 25h --keep 30d\n  trivet backup s3://backups/shop --table orders --table stock\n  trivet backup list /backups/shop\n  trivet backup verify /backups/shop --restore\n\nS3 is configured by environment variables: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION,\nand for other providers AWS_ENDPOINT and AWS_CA_BUNDLE."
 )]
 pub struct Args {
     #[command(subcommand)]
@@ -73,16 +95,8 @@ pub struct Args {
 /// The subcommands of `backup`.
 #[derive(Clone, Debug, Subcommand)]
 enum Verb {
-    List(List),
+    List(list::Args),
     Verify(verify::Args),
-}
-
-/// Lists the backups in a place.
-#[derive(Clone, Debug, clap::Args)]
-#[command(after_help = "Example:\n  trivet backup list /backups/shop")]
-struct List {
-    #[command(flatten)]
-    at: At,
 }
 
 /// Where the backups are.
@@ -126,7 +140,7 @@ impl At {
 pub async fn run(args: Args, global: &Global, start_cluster: StartCluster) -> Ended {
     match args.verb {
         None => take::run(&args.take, global).await,
-        Some(Verb::List(List { at })) => list(&at, global).await,
+        Some(Verb::List(args)) => list::run(&args, global).await,
         Some(Verb::Verify(args)) => verify::run(&args, global, start_cluster).await,
     }
 }
@@ -134,22 +148,4 @@ pub async fn run(args: Args, global: &Global, start_cluster: StartCluster) -> En
 /// Runs `restore`.
 pub async fn restore(args: Restore, global: &Global) -> Ended {
     restore::run(&args, global).await
-}
-
-async fn list(at: &At, global: &Global) -> Ended {
-    let backups = Backups::load(&at.open()?).await?;
-    if global.json() {
-        return global.say_rows(backups.iter().map(|backup| backup.summary()).collect()).map(|()| Exit::Ok);
-    }
-    let mut table = render::Table::new(&["as of", "content", "rows", "size", "tables"]);
-    for backup in backups.iter() {
-        let manifest = &backup.manifest;
-        let tables: Vec<&str> = manifest.tables.iter().map(|table| table.name.as_str()).collect();
-        let whole = manifest.tables.iter().all(|table| table.continues.is_none());
-        let content = if whole { "all rows" } else { "changes" };
-        let (rows, size) = (backup.rows().to_string(), HumanBytes(backup.bytes()).to_string());
-        table.row(vec![manifest.time.clone(), content.to_owned(), rows, size, tables.join(", ")]);
-    }
-    say_text!("{}", table.render());
-    Ok(Exit::Ok)
 }

@@ -1,45 +1,59 @@
 //! What an unfinished backup contains, so that the next run can continue it.
 //!
 //! The work is divided into parts: a range of a table's rows, or all changes of a table. The file `progress.json` says
-//! how far each part has come. It also names the process that writes the backup, because two processes must not write
-//! the same one.
+//! how far each part has come, and with which options the backup began. It has a checksum.
 
-use std::time::Duration;
+use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 use trivet_base::keyspace::Layout;
 use trivet_wire::admin::TableDetails;
 
-use super::manifest::{self, File, Manifest};
+use super::claim::Process;
+use super::manifest::{File, MANIFEST_BYTES_MAX, Manifest};
 use super::place::Place;
-use crate::common::exit::{Ended, Stop};
-use crate::common::{text, time};
+use super::seal::{self, Seal};
+use crate::common::exit::{Ended, Exit};
+use crate::common::text;
 
 /// The name of the file in the folder of the backup.
 const PROGRESS: &str = "progress.json";
 /// Maximum number of parts into which the rows of a table are divided.
 const PARTS_MAX: usize = 8;
-/// A process that has not saved its progress for this long has ended or hangs.
-const SILENT_MAX: Duration = Duration::from_secs(60);
 
 /// An unfinished backup.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Progress {
-    /// The process that writes the backup.
-    writer: Writer,
+    /// The process that writes the backup. 0.3.0 knows no claims, and checks this instead.
+    writer: Process,
     /// When the progress was saved, in milliseconds since 1970.
     saved_ms: u64,
+    /// The options with which the backup began.
+    #[serde(default)]
+    pub scope: Scope,
     /// The manifest, with the files that are complete.
     pub manifest: Manifest,
     /// The parts of the work.
     pub parts: Vec<Part>,
 }
 
-/// A process on a machine.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-struct Writer {
-    host: String,
-    pid: u32,
+/// The options that decide what a backup contains. Its keys are in the manifest.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Scope {
+    /// The names after `--table`.
+    pub tables: BTreeSet<String>,
+    /// Whether `--full` was given.
+    pub full: bool,
+}
+
+/// The progress in a folder without a manifest.
+pub enum Found {
+    /// There is none. The folder may be a complete backup that has lost its manifest.
+    Absent,
+    /// It is damaged, or has no checksum.
+    Unusable,
+    /// The backup can be continued.
+    Usable(Box<Progress>),
 }
 
 /// A part of the work.
@@ -97,49 +111,38 @@ impl Part {
 
 impl Progress {
     /// The progress of a backup that this process begins.
-    pub fn new(manifest: Manifest, parts: Vec<Part>) -> Progress {
-        Progress { writer: Writer::this(), saved_ms: 0, manifest, parts }
+    pub fn new(scope: Scope, manifest: Manifest, parts: Vec<Part>) -> Progress {
+        Progress { writer: Process::default(), saved_ms: 0, scope, manifest, parts }
     }
 
-    /// Finds an unfinished backup among the folders of a place, and its folder. It is an error if another process is
-    /// still writing it.
-    pub async fn find(place: &Place, now_ms: u64) -> Ended<Option<(String, Progress)>> {
-        for name in place.folders().await?.into_iter().rev() {
-            let Some(content) = place.read(&format!("{name}/{PROGRESS}")).await? else { continue };
-            // The process has ended after it wrote the manifest, and before it removed the progress.
-            if manifest::is_complete(place, &name).await? {
-                Progress::remove(place, &name).await?;
-                continue;
+    /// Reads the progress in a folder. It is an error if a process of 0.3.0 is still writing this backup.
+    pub async fn read(place: &Place, name: &str, now_ms: u64) -> Ended<Found> {
+        let content = match place.read(&format!("{name}/{PROGRESS}"), 2 * MANIFEST_BYTES_MAX).await {
+            Ok(Some(stored)) => stored.content,
+            Ok(None) => return Ok(Found::Absent),
+            Err(stop) if stop.exit == Exit::Mismatch => return Ok(Found::Unusable),
+            Err(stop) => return Err(stop),
+        };
+        match (seal::check(&content), serde_json::from_slice::<Progress>(&content)) {
+            (Seal::Correct, Ok(progress))
+                if progress.parts.iter().all(|it| it.table < progress.manifest.tables.len()) =>
+            {
+                Ok(Found::Usable(Box::new(progress)))
             }
-            let progress: Progress = serde_json::from_slice(&content).map_err(|error| {
-                Stop::error(format!("{}/{name}/{PROGRESS} is damaged: {error}; remove the folder", place.shown()))
-            })?;
-            let Progress { writer, saved_ms, .. } = &progress;
-            let silent = now_ms.saturating_sub(*saved_ms) > SILENT_MAX.as_millis() as u64;
-            if !silent && *writer != Writer::this() && !writer.has_ended() {
-                return Err(Stop::error(format!(
-                    "process {} on {} is writing a backup to {} (last progress: {}): wait until it has finished",
-                    writer.pid,
-                    writer.host,
-                    place.shown(),
-                    time::show_time_ms(*saved_ms)
-                )));
-            }
-            return Ok(Some((name, progress)));
+            (Seal::Absent, Ok(old)) => old.writer.check_gone(place, old.saved_ms, now_ms).map(|()| Found::Unusable),
+            _ => Ok(Found::Unusable),
         }
-        Ok(None)
     }
 
     /// Saves the progress.
-    pub async fn save(&self, place: &Place, name: &str, now_ms: u64) -> Ended<()> {
-        let saved = Progress { writer: Writer::this(), saved_ms: now_ms, ..self.clone() };
-        let content = serde_json::to_vec(&saved).map_err(|error| Stop::error(error.to_string()))?;
+    pub async fn save(self, place: &Place, name: &str, now_ms: u64) -> Ended<()> {
+        let content = seal::encode(&Progress { writer: Process::this(), saved_ms: now_ms, ..self })?;
         place.write(&format!("{name}/{PROGRESS}"), content).await
     }
 
-    /// Removes the saved progress, because the backup is complete.
-    pub async fn remove(place: &Place, name: &str) -> Ended<()> {
-        place.remove(&format!("{name}/{PROGRESS}")).await
+    /// Removes the saved progress of a complete backup. Beside a manifest, it does no harm if it cannot be removed.
+    pub async fn remove(place: &Place, name: &str) {
+        let _ = place.remove(&format!("{name}/{PROGRESS}")).await;
     }
 
     /// Records a complete file of a part, and where the part continues.
@@ -150,21 +153,10 @@ impl Progress {
         self.manifest.tables[at.table].files.push(file);
     }
 
-    /// The name of the next file of a part.
-    pub fn next_file(&self, part: usize) -> String {
+    /// The name of the next file of a part. It contains no text of a user, so it suits every file system. `token`
+    /// identifies this run.
+    pub fn next_file(&self, part: usize, token: &str) -> String {
         let at = &self.parts[part];
-        format!("{}/{part:04}-{:05}.zst", self.manifest.tables[at.table].name, at.files)
-    }
-}
-
-impl Writer {
-    fn this() -> Writer {
-        let host = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
-        Writer { host: host.trim().to_owned(), pid: std::process::id() }
-    }
-
-    /// Whether the process is known to have ended. Only processes of this machine can be checked.
-    fn has_ended(&self) -> bool {
-        self.host == Writer::this().host && !std::path::Path::new(&format!("/proc/{}", self.pid)).exists()
+        format!("table-{}/{part:04}-{:05}-{token}.zst", self.manifest.tables[at.table].id, at.files)
     }
 }

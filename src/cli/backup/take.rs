@@ -1,39 +1,39 @@
-//! Takes a backup: all rows of new tables, and the changes of tables that an earlier backup contains.
+//! Takes a backup: decides what it contains, and which earlier backup it continues or which unfinished one it completes.
 
 use std::collections::BTreeSet;
-use std::io::IsTerminal;
+use std::sync::atomic::AtomicU64;
 use std::time::Duration;
 
-use indicatif::{HumanBytes, ProgressBar};
+use futures::future::{FutureExt, LocalBoxFuture};
+use indicatif::HumanBytes;
 use parking_lot::Mutex;
-use trivet_base::keyspace::{ChangesCursor, Layout, ScanCursor};
-use trivet_base::runtime::{Clock, Instant, sleep};
-use trivet_base::types::{ReadLevel, Reason, Row, ScanBounds, ScanRequest, TableId, Timestamp};
-use trivet_client::{Client, ReadFrom};
+use tokio::signal::unix::{SignalKind, signal};
+use trivet_base::catalog::change::name_of_next;
+use trivet_base::runtime::Clock;
+use trivet_base::types::{TableId, Timestamp};
+use trivet_client::Client;
 use trivet_wire::admin::TableDetails;
 
-use super::At;
+use super::check::Checker;
 use super::cipher::{self, PublicKey};
+use super::claim::{self, Claim};
+use super::copy::{Failure, Run, beside};
 use super::hold::Hold;
 use super::manifest::{self, Backup, Backups, FORMAT, Manifest, Settings, Table, View};
+use super::meter::Meter;
 use super::place::Place;
-use super::progress::{Part, Progress, Work};
-use super::rows::Writer;
+use super::progress::{Found, Part, Progress, Scope};
+use super::restore::is_staging;
+use super::{At, extras, keep, outage};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::{text, time};
 
-/// Pause after each page, as a multiple of the time that the page took. So the backup is idle for most of the time, and a
-/// typical call of a client does not meet it.
-const REST_FACTOR: u32 = 2;
-/// Rows or changes requested per page.
-const PAGE_ROWS: usize = 4_096;
-/// How long a page may take, retries included: long enough for several elections.
-const PAGE_TIMEOUT: Duration = Duration::from_secs(60);
-/// Interval at which pages without changes are returned.
-const CHANGES_STEP: Duration = Duration::from_millis(100);
-/// How often the progress is saved. An interrupted run repeats at most the work of this time.
-const SAVE_EVERY: Duration = Duration::from_secs(5);
+/// How often one command begins or continues a backup, if tables are replaced while it runs.
+const ATTEMPTS_MAX: u32 = 4;
+/// If a continued backup began longer ago than this, in milliseconds, a backup of the present follows it. So a nightly
+/// run never ends with only the state of the night before.
+const CONTINUED_AGE_MS_MAX: u64 = 15 * 60_000;
 
 /// What to back up, and where.
 #[derive(Clone, Debug, clap::Args)]
@@ -47,44 +47,62 @@ pub struct Args {
     #[arg(long)]
     full: bool,
     /// Encrypt the rows with this age public key; may be repeated
-    #[arg(long, value_name = "KEY", value_parser = cipher::parse_public_key)]
-    encrypt_to: Vec<PublicKey>,
+    // Not parsed here, because the error of a parser repeats the value, which may be a private key.
+    #[arg(long, value_name = "KEY")]
+    encrypt_to: Vec<String>,
     /// Keep the history of the tables for the next backup, so that it only has to contain the changes; at most one day
     /// beyond the history of each table
     #[arg(long, value_name = "DURATION", value_parser = time::parse_duration)]
     hold: Option<Duration>,
+    /// Afterwards, remove the backups that are older than this and that no newer backup needs; back up all rows again
+    /// after half of this time
+    #[arg(long, value_name = "DURATION", value_parser = time::parse_duration)]
+    keep: Option<Duration>,
+    /// Also back up roles, users and tokens, with the hashes of their secrets; needs the right 'users'
+    #[arg(long)]
+    users: bool,
 }
 
-/// A backup that is being taken.
-struct Run<'a> {
-    client: &'a Client,
-    place: &'a Place,
-    clock: Clock,
-    /// The folder of the backup.
-    name: String,
-    version: Timestamp,
-    tables: &'a [TableDetails],
-    keys: &'a [PublicKey],
-    hold: Hold<'a>,
-    progress: Mutex<Progress>,
-    bar: ProgressBar,
-}
-
-/// How a part has ended.
-enum Finished {
-    /// The part is complete.
-    Complete,
-    /// Changes that the part needs are no longer in the history of the table.
-    HistoryGone,
+/// The options of a backup. By default, it contains all tables and views, and is not encrypted.
+#[derive(Clone, Debug, Default)]
+pub struct Options {
+    /// The names of the tables and views; none for all.
+    pub tables: Vec<String>,
+    /// Whether to take all rows, even of tables that are in an earlier backup.
+    pub full: bool,
+    /// The keys with which the files are encrypted.
+    pub keys: Vec<PublicKey>,
+    /// How long the history is kept for the next backup.
+    pub hold: Option<Duration>,
+    /// How long backups are kept.
+    pub keep: Option<Duration>,
+    /// Whether to include roles, users and tokens.
+    pub users: bool,
 }
 
 /// Runs `backup PLACE`.
 pub async fn run(args: &Args, global: &Global) -> Ended {
+    let keys = cipher::parse_public_keys(&args.encrypt_to)?;
+    let options = Options {
+        tables: args.tables.clone(),
+        full: args.full,
+        keys,
+        hold: args.hold,
+        keep: args.keep,
+        users: args.users,
+    };
+    let mut stopped = stop_signal()?;
     let place = Place::create(args.at.name()?, args.at.credentials)?;
-    let client = global.connect_for_bulk().await?;
+    let client = tokio::select! {
+        client = global.connect_for_bulk() => client?,
+        stop = &mut stopped => return Err(stop),
+    };
     let clock = Clock::system();
     let started = clock.now();
-    let backup = take(&client, &place, &args.tables, args.full, &args.encrypt_to, args.hold).await?;
+    let backup = match take_until(&client, &place, &options, clock.clone(), stopped).await {
+        Ok(backup) => backup,
+        Err(stop) => return Err(outage::explain(&client, stop).await),
+    };
     if global.json() {
         say!("{}", backup.summary());
     } else {
@@ -101,358 +119,361 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
     Ok(Exit::Ok)
 }
 
-/// Takes a backup of the tables and views with these names, or of all if there are no names. Encrypts the rows if there
-/// are keys. `next` is the time for which the history is kept for the next backup.
-pub async fn take(
+/// Ends at Ctrl-C or SIGTERM. A backup handles them, so that it releases its claim, and so that it also stops as the
+/// first process of a container.
+fn stop_signal() -> Ended<LocalBoxFuture<'static, Stop>> {
+    let (mut interrupt, mut terminate) = (signal(SignalKind::interrupt())?, signal(SignalKind::terminate())?);
+    Ok(Box::pin(async move {
+        futures::future::select(interrupt.recv().boxed(), terminate.recv().boxed()).await;
+        Stop::error("the backup was interrupted: run the same command again to continue it")
+    }))
+}
+
+/// Takes a backup that no signal interrupts.
+#[cfg(test)]
+pub async fn take(client: &Client, place: &Place, options: &Options) -> Ended<Backup> {
+    take_until(client, place, options, Clock::system(), Box::pin(std::future::pending())).await
+}
+
+/// Takes a backup, unless `stopped` ends first.
+pub async fn take_until(
     client: &Client,
     place: &Place,
-    names: &[String],
-    full: bool,
-    keys: &[PublicKey],
-    next: Option<Duration>,
+    options: &Options,
+    clock: Clock,
+    mut stopped: LocalBoxFuture<'_, Stop>,
 ) -> Ended<Backup> {
-    let clock = Clock::system();
-    let bar = if std::io::stderr().is_terminal() { ProgressBar::new_spinner() } else { ProgressBar::hidden() };
-    bar.enable_steady_tick(Duration::from_millis(200));
-    let backups = Backups::load(place).await?;
-    let mut unfinished = Progress::find(place, clock.wall_ms()).await?;
-    loop {
-        let (tables, views) = selected(client, names).await?;
-        let (name, progress, continued) = match unfinished.take() {
-            Some((name, progress)) if is_same(&progress, client, &tables) => (name, progress, true),
-            found => {
-                if let Some((other, _)) = found {
-                    place.remove_folder(&other).await?;
+    let meter = Meter::start();
+    meter.set(format!("reading the backups in {}", place.shown()));
+    let claim = tokio::select! {
+        claim = Claim::acquire(place, clock.clone()) => claim?,
+        stop = &mut stopped => return Err(stop),
+    };
+    let taker = Taker { client, place, options, clock, claim: &claim, meter: &meter };
+    let work = async {
+        tokio::select! {
+            backup = Box::pin(taker.take()) => backup,
+            stop = stopped => Err(stop),
+        }
+    };
+    let backup = beside(work, claim::RENEW_EVERY, async || claim.renew().await).await;
+    claim.release().await;
+    backup
+}
+
+/// A command that has claimed its place.
+struct Taker<'a> {
+    client: &'a Client,
+    place: &'a Place,
+    options: &'a Options,
+    clock: Clock,
+    claim: &'a Claim<'a>,
+    meter: &'a Meter,
+}
+
+/// What a backup contains.
+struct Selection {
+    tables: Vec<TableDetails>,
+    views: Vec<View>,
+    /// The views that are left out, because they are being built to replace others.
+    replacements: Vec<String>,
+    /// The names of all tables of the cluster.
+    existing: Vec<String>,
+}
+
+impl Selection {
+    /// Whether these are the tables of a manifest.
+    fn matches(&self, manifest: &Manifest) -> bool {
+        let own = self.tables.iter().map(|details| (details.table.id.0, &details.table.name));
+        own.eq(manifest.tables.iter().map(|table| (table.id, &table.name)))
+    }
+}
+
+impl Taker<'_> {
+    async fn take(&self) -> Ended<Backup> {
+        let mut selection = self.select().await?;
+        for name in &selection.replacements {
+            self.meter.note(&format!("{name} is left out, because it has not replaced its view yet"));
+        }
+        for name in selection.existing.iter().filter(|name| self.options.tables.is_empty() && is_staging(name)) {
+            self.meter.note(&format!("{name} is left out, because its restore has not finished"));
+        }
+        let mut backups = Backups::load(self.place).await?;
+        for damaged in backups.damaged() {
+            self.meter.note(&damaged.message);
+        }
+        // The last run may have ended between its manifest and this step.
+        if let Some(newest) = backups.newest() {
+            Progress::remove(self.place, &newest.name).await;
+        }
+        let mut unfinished = self.unfinished(&backups, &selection).await?;
+        let mut full = self.options.full;
+        for _ in 0..ATTEMPTS_MAX {
+            let is_continued = unfinished.is_some();
+            let (name, progress) = match unfinished.take() {
+                Some(unfinished) => unfinished,
+                None => self.begin(&backups, &selection, full).await?,
+            };
+            let (began, started_ms) = (progress.manifest.clone(), self.clock.wall_ms());
+            match self.copy(name.clone(), progress, &selection).await {
+                Ok(backup) if is_continued && backup.time_ms() + CONTINUED_AGE_MS_MAX < started_ms => {
+                    self.meter.note("the continued backup is complete; a backup of the changes since then follows");
+                    (selection, full) = (self.select().await?, false);
                 }
-                let (name, progress) = begin(client, place, &tables, views, &backups, full).await?;
-                (name, progress, false)
+                Ok(backup) => {
+                    self.remove_obsolete(&backup, &selection).await;
+                    return Ok(backup);
+                }
+                Err(Failure::Outdated(stop)) => {
+                    self.abandon(&name).await;
+                    selection = self.select().await?;
+                    if !is_continued && selection.matches(&began) {
+                        return Err(stop);
+                    }
+                    self.meter.note("the backup starts again, because its tables can no longer be read at its version");
+                }
+                Err(Failure::Other(stop)) => return Err(stop),
             }
-        };
-        let version = time::parse_version(&progress.manifest.version).map_err(Stop::error)?;
-        if continued {
-            eprintln!("continuing the backup as of {}", progress.manifest.time);
+            backups = Backups::load(self.place).await?;
         }
-        let names = tables.iter().map(|details| details.table.name.clone()).collect();
-        let hold = Hold::new(client, place, names, next);
-        let progress = Mutex::new(progress);
-        let (clock, bar) = (clock.clone(), bar.clone());
-        let run = Run { client, place, clock, name, version, tables: &tables, keys, hold, progress, bar };
-        match run.complete().await {
-            // The interrupted run was too long ago, so start again at a new version.
-            Err(Failure::HistoryTrimmed(_)) if continued => place.remove_folder(&run.name).await?,
-            Err(Failure::HistoryTrimmed(stop) | Failure::Other(stop)) => return Err(stop),
-            Ok(manifest) => {
-                run.bar.finish_and_clear();
-                return Ok(Backup { name: run.name, version, manifest });
-            }
+        Err(Stop::error("tables were dropped, renamed or truncated during each attempt: run the backup again later"))
+    }
+
+    /// The tables and views that the options name, or all.
+    async fn select(&self) -> Ended<Selection> {
+        let (admin, names) = (self.client.admin(), &self.options.tables);
+        let wanted = |name: &String| (names.is_empty() && !is_staging(name)) || names.contains(name);
+        let all = admin.tables().await?;
+        let existing: Vec<String> = all.iter().map(|details| details.table.name.clone()).collect();
+        if let Some(name) = names.iter().find(|name| !existing.contains(name)) {
+            return Err(Stop { exit: Exit::NotFound, message: format!("there is no table or view '{name}'") });
         }
-    }
-}
-
-/// Why a backup stopped.
-enum Failure {
-    /// The version of the backup is no longer in the history of a table.
-    HistoryTrimmed(Stop),
-    Other(Stop),
-}
-
-impl From<Stop> for Failure {
-    fn from(stop: Stop) -> Failure {
-        Failure::Other(stop)
-    }
-}
-
-/// The tables and views with these names, or all.
-async fn selected(client: &Client, names: &[String]) -> Ended<(Vec<TableDetails>, Vec<View>)> {
-    let admin = client.admin();
-    let wanted = |name: &String| names.is_empty() || names.contains(name);
-    let all = admin.tables().await?;
-    let known: BTreeSet<&str> = all.iter().map(|details| details.table.name.as_str()).collect();
-    if let Some(name) = names.iter().find(|name| !known.contains(name.as_str())) {
-        return Err(Stop { exit: Exit::NotFound, message: format!("there is no table or view '{name}'") });
-    }
-    let is_stored = |details: &TableDetails| details.table.view.is_none() && details.table.id != TableId::SYSTEM;
-    let tables = all.iter().filter(|details| is_stored(details) && wanted(&details.table.name)).cloned().collect();
-    let mut views = Vec::new();
-    if all.iter().any(|details| details.table.view.is_some()) {
-        for view in admin.views().await?.into_iter().filter(|view| wanted(&view.table.table.name)) {
+        if all.is_empty() {
+            return Err(Stop { exit: Exit::NotFound, message: "the cluster has no tables to back up".to_owned() });
+        }
+        let has_views = all.iter().any(|details| details.table.view.is_some());
+        let found = if has_views { admin.views().await? } else { Vec::new() };
+        let next: BTreeSet<String> = found.iter().map(|view| name_of_next(&view.table.table.name)).collect();
+        let (mut views, mut replacements) = (Vec::new(), Vec::new());
+        for view in found.into_iter().filter(|view| wanted(&view.table.table.name)) {
             let table = view.table.table;
-            let definition = serde_json::from_str(&view.definition).map_err(|error| Stop::error(error.to_string()))?;
+            let definition: serde_json::Value =
+                serde_json::from_str(&view.definition).map_err(|error| Stop::error(error.to_string()))?;
+            // The definition of a replacement has the name of the view that it replaces.
+            if next.contains(&table.name) && definition["name"] != table.name.as_str() {
+                replacements.push(table.name);
+                continue;
+            }
             let replication = table.desired_replication.unwrap_or(table.replication);
             views.push(View { name: table.name, definition, replication, history_ms: table.history_ms });
         }
-    }
-    if all.is_empty() {
-        return Err(Stop { exit: Exit::NotFound, message: "the cluster has no tables to back up".to_owned() });
-    }
-    Ok((tables, views))
-}
-
-/// Whether an unfinished backup has the same tables of the same cluster.
-fn is_same(progress: &Progress, client: &Client, tables: &[TableDetails]) -> bool {
-    let Manifest { cluster, tables: begun, .. } = &progress.manifest;
-    let id = |details: &TableDetails| details.table.id.0;
-    *cluster == client.cluster().to_string() && begun.iter().map(|table| table.id).eq(tables.iter().map(id))
-}
-
-/// Chooses the version of a new backup, and plans the work.
-async fn begin(
-    client: &Client,
-    place: &Place,
-    tables: &[TableDetails],
-    views: Vec<View>,
-    backups: &Backups,
-    full: bool,
-) -> Ended<(String, Progress)> {
-    let names: Vec<&str> = tables.iter().map(|details| details.table.name.as_str()).collect();
-    let version = if names.is_empty() {
-        Timestamp::from_millis(Clock::system().wall_ms())
-    } else {
-        client.snapshot(&names).await?
-    };
-    let (mut entries, mut parts) = (Vec::new(), Vec::new());
-    for (at, details) in tables.iter().enumerate() {
-        let (name, id) = (details.table.name.clone(), details.table.id.0);
-        let before = backups.newest_with(&name, id).filter(|before| {
-            !full && before.version <= version && before.manifest.cluster == client.cluster().to_string()
-        });
-        match before {
-            Some(before) => parts.push(Part::changes(at, &before.manifest.version)),
-            None => parts.extend(Part::rows(at, details)),
+        if let Some(name) = replacements.iter().find(|name| names.contains(name)) {
+            return Err(Stop::error(format!("{name} has not replaced its view yet: back up that view instead")));
         }
-        let continues = before.map(|before| before.name.clone());
-        entries.push(Table { name, id, settings: Settings::of(details), continues, files: Vec::new() });
+        let is_stored = |details: &TableDetails| details.table.view.is_none() && details.table.id != TableId::SYSTEM;
+        let tables = all.into_iter().filter(|details| is_stored(details) && wanted(&details.table.name)).collect();
+        Ok(Selection { tables, views, replacements, existing })
     }
-    let manifest = Manifest {
-        format: FORMAT,
-        trivet: env!("CARGO_PKG_VERSION").to_owned(),
-        cluster: client.cluster().to_string(),
-        version: version.to_string(),
-        time: time::show_time_ms(version.millis()),
-        tables: entries,
-        views,
-    };
-    Ok((manifest::new_folder(place, version).await?, Progress::new(manifest, parts)))
-}
 
-impl Run<'_> {
-    /// Does all remaining work, and completes the backup.
-    async fn complete(&self) -> Result<Manifest, Failure> {
-        let needed = self.needed_from()?;
-        self.hold.begin(needed).await;
-        self.save().await?;
-        loop {
-            let left: Vec<usize> = {
-                let progress = self.progress.lock();
-                (0..progress.parts.len()).filter(|&part| !progress.parts[part].done).collect()
+    fn scope(&self, full: bool) -> Scope {
+        Scope { tables: self.options.tables.iter().cloned().collect(), full }
+    }
+
+    /// Finds the unfinished backup that this run continues, and removes the others.
+    async fn unfinished(&self, backups: &Backups, selection: &Selection) -> Ended<Option<(String, Progress)>> {
+        let mut continued = None;
+        for name in backups.unfinished().iter().rev() {
+            let progress = match Progress::read(self.place, name, self.clock.wall_ms()).await? {
+                Found::Absent => continue,
+                Found::Unusable => None,
+                Found::Usable(progress) => Some(*progress),
             };
-            if left.is_empty() {
-                break;
+            // A folder that a backup continues was complete, and has lost its manifest.
+            if backups.iter().flat_map(Backup::continued).any(|needed| needed == name) {
+                continue;
             }
-            let work = async {
-                let mut finished = Vec::with_capacity(left.len());
-                for part in left {
-                    finished.push((part, self.part(part).await?));
-                }
-                Ok(finished)
+            let is_last = backups.unfinished().last() == Some(name);
+            let Some(progress) = progress.filter(|progress| is_last && backups.are_before(&progress.manifest)) else {
+                // In a place that forbids deleting, this fails in every run, and is worth no note.
+                let _ = self.place.remove_folder(name).await;
+                continue;
             };
-            let saving = async {
-                loop {
-                    sleep(SAVE_EVERY).await;
-                    self.save().await?;
-                }
-            };
-            let finished: Result<_, Failure> = tokio::select! {
-                finished = work => finished,
-                Err::<(), Stop>(stop) = saving => Err(stop.into()),
-                () = self.hold.renew(needed) => unreachable!("it never ends"),
-            };
-            // Save also after a failure, so that the next run continues from here.
-            self.save().await?;
-            for (part, finished) in finished? {
-                match finished {
-                    Finished::Complete => {}
-                    Finished::HistoryGone => self.read_all_rows(part).await?,
-                }
+            if let Some(why) = self.obstacle(name, &progress, backups, selection).await? {
+                self.meter.note(&format!("the interrupted backup starts again, because {why}"));
+                self.abandon(name).await;
+            } else {
+                self.meter.line(&format!("continuing the backup as of {}", progress.manifest.time));
+                continued = Some((name.clone(), progress));
             }
         }
-        let manifest = self.progress.lock().manifest.clone();
-        manifest::complete(self.place, &self.name, &manifest).await?;
-        Progress::remove(self.place, &self.name).await?;
-        self.hold.finish(self.version).await;
-        Ok(manifest)
+        Ok(continued)
     }
 
-    /// The version from which the backup needs the history of its tables.
-    fn needed_from(&self) -> Ended<Timestamp> {
-        let progress = self.progress.lock();
-        let after = progress.parts.iter().filter_map(|part| match &part.work {
-            Work::Changes { after } => Some(time::parse_version(after)),
-            Work::Rows { .. } => None,
-        });
-        let versions = after.collect::<Result<Vec<_>, _>>().map_err(Stop::error)?;
-        Ok(versions.into_iter().min().unwrap_or(self.version))
+    /// Why an unfinished backup cannot be continued.
+    async fn obstacle(
+        &self,
+        name: &str,
+        progress: &Progress,
+        backups: &Backups,
+        selection: &Selection,
+    ) -> Ended<Option<String>> {
+        let manifest = &progress.manifest;
+        if progress.scope != self.scope(self.options.full) || manifest.keys != cipher::fingerprints(&self.options.keys)
+        {
+            return Ok(Some("it had other options".to_owned()));
+        }
+        if manifest.cluster != self.client.cluster().to_string() || !selection.matches(manifest) {
+            return Ok(Some("it had other tables".to_owned()));
+        }
+        let mut checker = Checker::new(self.place, self.meter);
+        for table in &manifest.tables {
+            let Some(base) = &table.continues else { continue };
+            let fault = match backups.named(base) {
+                Some(base) => checker.chain(backups, base, &table.name).await?,
+                None => Some(format!("the backup {base} is missing or damaged")),
+            };
+            if fault.is_some() {
+                return Ok(fault);
+            }
+        }
+        checker.files(name, manifest.files().collect()).await
     }
 
-    async fn save(&self) -> Ended<()> {
-        let progress = self.progress.lock().clone();
-        progress.save(self.place, &self.name, self.clock.wall_ms()).await
+    /// Removes an unfinished backup, if the place allows it.
+    async fn abandon(&self, name: &str) {
+        if let Err(stop) = self.place.remove_folder(name).await {
+            self.meter
+                .note(&format!("the unfinished backup {name} stays, and can be removed by hand: {}", stop.message));
+        }
     }
 
-    /// Replaces the part with the changes of a table by parts with all its rows.
-    async fn read_all_rows(&self, part: usize) -> Ended<()> {
-        let files = {
-            let mut progress = self.progress.lock();
-            let at = progress.parts[part].table;
-            progress.parts[part].done = true;
-            progress.parts.extend(Part::rows(at, &self.tables[at]));
-            let table = &mut progress.manifest.tables[at];
-            eprintln!(
-                "note: the history of {0} no longer reaches back to its last backup, so this backup contains all rows of \
-                 {0}; back up more often, or give the table a longer --history",
-                table.name
+    /// For each table, the backup that the new one can continue.
+    async fn bases<'b>(&self, backups: &'b Backups, tables: &[TableDetails]) -> Ended<Vec<Option<&'b Backup>>> {
+        let cluster = self.client.cluster().to_string();
+        let newest = |details: &TableDetails| {
+            let is_same = |table: &Table| table.id == details.table.id.0;
+            let mut own = backups.iter().filter(|backup| backup.manifest.cluster == cluster);
+            own.rfind(|backup| backup.table(&details.table.name).is_some_and(is_same))
+        };
+        let mut bases: Vec<Option<&Backup>> = tables.iter().map(newest).collect();
+        let is_too_old =
+            |keep| keep::is_chain_too_old(backups, bases.iter().flatten().copied(), keep, self.clock.wall_ms());
+        if self.options.keep.is_some_and(is_too_old) {
+            self.meter.note(
+                "this backup contains all rows, so that --keep can remove the earlier ones later; moments between the \
+                 last backup and this one cannot be restored",
             );
-            table.continues = None;
-            std::mem::take(&mut table.files)
-        };
-        for file in files {
-            self.place.remove(&format!("{}/{}", self.name, file.name)).await?;
+            return Ok(vec![None; tables.len()]);
         }
-        Ok(())
-    }
-
-    async fn part(&self, part: usize) -> Result<Finished, Failure> {
-        let (at, work, cursor) = {
-            let progress = self.progress.lock();
-            let Part { table, work, cursor, .. } = &progress.parts[part];
-            (*table, work.clone(), cursor.clone())
-        };
-        let cursor = cursor.map(|cursor| text::unhex(&cursor)).transpose().map_err(Stop::error)?;
-        let details = &self.tables[at];
-        let finished = match work {
-            Work::Rows { start, end } => {
-                let (start, end) = (text::unhex(&start).map_err(Stop::error)?, text::unhex(&end).map_err(Stop::error)?);
-                self.rows(part, details, start, &end, cursor).await?;
-                Finished::Complete
-            }
-            Work::Changes { after } => {
-                let after = time::parse_version(&after).map_err(Stop::error)?;
-                self.changes(part, details, after, cursor).await?
-            }
-        };
-        self.progress.lock().parts[part].done = matches!(finished, Finished::Complete);
-        Ok(finished)
-    }
-
-    /// Reads the rows in a range of encoded keys.
-    async fn rows(
-        &self,
-        part: usize,
-        details: &TableDetails,
-        start: bytes::Bytes,
-        end: &[u8],
-        cursor: Option<bytes::Bytes>,
-    ) -> Result<(), Failure> {
-        let (layout, bounds) = (Layout::of(&details.table), ScanBounds::All);
-        let name = &details.table.name;
-        let cursor = cursor.unwrap_or_else(|| ScanCursor { next: start }.encode(&layout, &bounds, false));
-        let level = ReadLevel::AsOf(self.version);
-        let request = ScanRequest { rows_max: PAGE_ROWS, cursor: Some(cursor), level, ..ScanRequest::default() };
-        let table = self.client.table(name.as_str()).read_from(ReadFrom::LeastLoaded).within(PAGE_TIMEOUT);
-        let mut scan = table.scan_with(request);
-        let mut file = Writer::new().map_err(Stop::from)?;
-        loop {
-            let began = self.clock.now();
-            let page = match scan.next_page().await {
-                Ok(Some(page)) => page.body,
-                Ok(None) => break,
-                Err(error) if error.reason == Reason::HistoryTrimmed => {
-                    return Err(Failure::HistoryTrimmed(Stop::error(format!(
-                        "the backup took longer than the history of {name} reaches back: give the table a longer --history"
-                    ))));
-                }
-                Err(error) => return Err(Stop::from(error).about(name).into()),
+        let mut checker = Checker::new(self.place, self.meter);
+        let mut faults = Vec::new();
+        for (details, base) in tables.iter().zip(&mut bases) {
+            let (name, Some(last)) = (&details.table.name, *base) else { continue };
+            let fault = if self.has_other_keys(backups, last, name) {
+                Some("the earlier backups were taken with another --encrypt-to".to_owned())
+            } else {
+                checker.chain(backups, last, name).await?
             };
-            // After a merge, a page can contain rows beyond the end of the part. They belong to the next part.
-            let rows = page.rows.into_iter().take_while(|row| &layout.encode(&row.key)[..] < end);
-            for row in rows {
-                file.add(row).map_err(Stop::from)?;
+            if let Some(fault) = fault {
+                faults.push((name, fault));
+                *base = None;
             }
-            let Some(cursor) = page.cursor else { break };
-            let next = ScanCursor::decode(&cursor, &layout, &bounds, false).map_err(Stop::from)?.next;
-            if &next[..] >= end {
-                break;
-            }
-            if file.is_full() {
-                let full = std::mem::replace(&mut file, Writer::new().map_err(Stop::from)?);
-                self.store(part, full, Some(&cursor)).await?;
-            }
-            self.rest(began).await;
         }
-        self.store(part, file, None).await?;
-        Ok(())
-    }
-
-    /// Reads the changes after the last backup, up to the version of this one.
-    async fn changes(
-        &self,
-        part: usize,
-        details: &TableDetails,
-        after: Timestamp,
-        cursor: Option<bytes::Bytes>,
-    ) -> Result<Finished, Failure> {
-        let (layout, bounds) = (Layout::of(&details.table), ScanBounds::All);
-        let changes = self.client.table(details.table.name.as_str()).changes(bounds.clone());
-        let changes = changes.every(CHANGES_STEP).page(PAGE_ROWS);
-        let mut followed = match cursor {
-            Some(cursor) => changes.resume(cursor),
-            None => changes.after(after),
-        }
-        .follow();
-        let mut file = Writer::new().map_err(Stop::from)?;
-        loop {
-            let began = self.clock.now();
-            let page = match followed.next_page().await {
-                Ok(page) => page.body,
-                Err(error) if error.reason == Reason::CursorTrimmed => return Ok(Finished::HistoryGone),
-                Err(error) => return Err(Stop::from(error).about(&details.table.name).into()),
+        // One lost folder breaks the chains of all tables, so only the first fault is shown.
+        if let Some(((name, fault), rest)) = faults.split_first() {
+            let others = if rest.is_empty() {
+                String::new()
+            } else {
+                format!(" and {}", text::count(rest.len(), "other table"))
             };
-            for change in page.changes.into_iter().filter(|change| change.timestamp <= self.version) {
-                let trivet_base::types::Change { key, timestamp, value, expires_ms, .. } = change;
-                file.add(Row { key, timestamp, value, expires_ms }).map_err(Stop::from)?;
-            }
-            let reached = ChangesCursor::decode(&page.cursor, &layout, &bounds).map_err(Stop::from)?.parts;
-            if reached.iter().all(|part| part.position.as_ref().is_some_and(|at| at.covers(self.version))) {
-                break;
-            }
-            if file.is_full() {
-                let full = std::mem::replace(&mut file, Writer::new().map_err(Stop::from)?);
-                self.store(part, full, Some(&page.cursor)).await?;
-            }
-            self.rest(began).await;
+            self.meter.note(&format!("this backup contains all rows of {name}{others}, because {fault}"));
         }
-        self.store(part, file, None).await?;
-        Ok(Finished::Complete)
+        Ok(bases)
     }
 
-    /// Rests after a page, so that clients of the cluster notice little of the backup.
-    async fn rest(&self, began: Instant) {
-        sleep((self.clock.now() - began) * REST_FACTOR).await;
+    /// Whether a key of this backup, or the lack of one, would not be enough to restore a table from this chain.
+    fn has_other_keys(&self, backups: &Backups, last: &Backup, table: &str) -> bool {
+        let keys = cipher::fingerprints(&self.options.keys);
+        backups.chain(last, table).unwrap_or_default().iter().any(|(backup, entry)| {
+            // Backups of 0.3.0 do not name their keys.
+            let lacks_key = backup.is_numbered() && !keys.is_subset(&backup.manifest.keys);
+            entry.files.iter().any(|file| file.encrypted == keys.is_empty() || lacks_key)
+        })
     }
 
-    /// Writes a file, and records it.
-    async fn store(&self, part: usize, file: Writer, cursor: Option<&[u8]>) -> Ended<()> {
-        if file.is_empty() {
-            return Ok(());
+    /// Chooses the version of a new backup, and plans the work.
+    async fn begin(&self, backups: &Backups, selection: &Selection, full: bool) -> Ended<(String, Progress)> {
+        let tables = &selection.tables;
+        let bases = if full { vec![None; tables.len()] } else { self.bases(backups, tables).await? };
+        self.meter.set("choosing the version of the backup".to_owned());
+        let names: Vec<&str> = tables.iter().map(|details| details.table.name.as_str()).collect();
+        let version = if names.is_empty() {
+            Timestamp::from_millis(self.clock.wall_ms())
+        } else {
+            self.client.snapshot(&names).await?
+        };
+        let (mut entries, mut parts) = (Vec::new(), Vec::new());
+        for (at, (details, base)) in tables.iter().zip(bases).enumerate() {
+            let base = base.filter(|base| base.version <= version);
+            match base {
+                Some(base) => parts.push(Part::changes(at, &base.manifest.version)),
+                None => parts.extend(Part::rows(at, details)),
+            }
+            let (name, id) = (details.table.name.clone(), details.table.id.0);
+            let continues = base.map(|base| base.name.clone());
+            entries.push(Table { name, id, settings: Settings::of(details), continues, files: Vec::new() });
         }
-        let name = self.progress.lock().next_file(part);
-        let (content, entry) = file.finish(name.clone(), self.keys)?;
-        self.place.write(&format!("{}/{name}", self.name), content).await?;
-        let mut progress = self.progress.lock();
-        progress.add_file(part, entry, cursor);
-        let files = progress.manifest.tables.iter().flat_map(|table| &table.files);
-        let (rows, bytes) = files.fold((0, 0), |(rows, bytes), file| (rows + file.rows, bytes + file.bytes));
-        self.bar.set_message(format!("{}, {}", text::count(rows, "row"), HumanBytes(bytes)));
-        Ok(())
+        let time_ms = backups.next_time_ms(version, self.clock.wall_ms());
+        let manifest = Manifest {
+            format: FORMAT,
+            trivet: env!("CARGO_PKG_VERSION").to_owned(),
+            cluster: self.client.cluster().to_string(),
+            version: version.to_string(),
+            time: time::show_time_ms(time_ms),
+            sequence: backups.next_sequence(),
+            follows: backups.unnumbered(),
+            keys: cipher::fingerprints(&self.options.keys),
+            tables: entries,
+            views: selection.views.clone(),
+            ..Manifest::default()
+        };
+        Ok((manifest::folder_name(time_ms), Progress::new(self.scope(full), manifest, parts)))
+    }
+
+    /// Does the remaining work of a backup.
+    async fn copy(&self, name: String, progress: Progress, selection: &Selection) -> Result<Backup, Failure> {
+        let Taker { client, place, claim, meter, options, .. } = *self;
+        let version = time::parse_version(&progress.manifest.version).map_err(Stop::error)?;
+        let names = selection.tables.iter().map(|details| details.table.name.clone()).collect();
+        let run = Run {
+            client,
+            place,
+            claim,
+            meter,
+            clock: self.clock.clone(),
+            name,
+            version,
+            tables: &selection.tables,
+            keys: &options.keys,
+            extras: extras::collect(client, options.users).await?,
+            hold: Hold::new(client, place, names, options.hold),
+            progress: Mutex::new(progress),
+            rows: AtomicU64::new(0),
+        };
+        let manifest = run.complete().await?;
+        Ok(Backup { name: run.name, version, manifest })
+    }
+
+    /// Applies `--keep`. The new backup is complete, so a failure is only a note.
+    async fn remove_obsolete(&self, backup: &Backup, selection: &Selection) {
+        let Some(keep) = self.options.keep else { return };
+        // The clock of this machine alone cannot make backups old.
+        let now_ms = self.clock.wall_ms().min(backup.time_ms());
+        if let Err(stop) = keep::remove_obsolete(self.place, &selection.existing, keep, now_ms, self.meter).await {
+            self.meter.note(&format!(
+                "old backups stay: {}; allow this job to delete them, or remove them in another way",
+                stop.message
+            ));
+        }
     }
 }

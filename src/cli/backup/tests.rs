@@ -1,5 +1,9 @@
 //! Tests that back up a cluster of one node to a directory.
 
+mod bucket;
+mod chains;
+mod history;
+
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -11,15 +15,15 @@ use trivet_client::Client;
 use trivet_server::testing::Cluster;
 use trivet_wire::admin::{NewTable, NewView};
 
-use super::cipher::{PrivateKeys, parse_public_key};
+use super::cipher::{PrivateKeys, parse_public_keys};
 use super::manifest::{Backup, Backups};
+use super::meter::Meter;
 use super::place::{Credentials, Place};
-use super::restore::Plan;
+use super::restore::{Job, Request};
 use super::rows::Reader;
-use super::take::take;
+use super::take::{Options, take};
+use crate::common::exit::Exit;
 use crate::common::time::parse_version_or_time;
-
-const DEADLINE: Duration = Duration::from_secs(30);
 
 /// A cluster, and an empty directory for its backups.
 struct Setup {
@@ -49,6 +53,10 @@ async fn rows(client: &Client, table: &str, level: ReadLevel) -> BTreeMap<String
     rows.iter().map(|row| (text(&row.key), text(row.value.as_deref().unwrap_or_default()))).collect()
 }
 
+async fn restore(client: &Client, place: &Place, request: Request) {
+    Job { client, reader: &reader(place), meter: &Meter::start() }.restore(&request).await.expect("restored");
+}
+
 /// Restores one table under a new name, and returns its rows.
 async fn restored(
     client: &Client,
@@ -57,15 +65,13 @@ async fn restored(
     name: &str,
     as_of: Option<Timestamp>,
 ) -> BTreeMap<String, String> {
-    let backups = Backups::load(place).await.expect("loaded");
-    let names = [(table.to_owned(), name.to_owned())];
-    let plan = Plan::new(&backups, place, &names, as_of, None).expect("planned");
-    plan.restore(client, &reader(place), DEADLINE).await.expect("restored");
+    let tables = vec![(table.to_owned(), name.to_owned())];
+    restore(client, place, Request { tables, as_of, ..Request::default() }).await;
     rows(client, name, ReadLevel::Linearizable).await
 }
 
 async fn back_up(client: &Client, place: &Place, full: bool) -> Backup {
-    take(client, place, &[], full, &[], None).await.expect("backed up")
+    take(client, place, &Options { full, ..Options::default() }).await.expect("backed up")
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -103,18 +109,13 @@ async fn any_moment_between_two_backups_can_be_restored() {
     assert_eq!(restored(&client, &place, "t", "oldest", Some(first.version)).await, at_first);
     // The time that `backup list` shows for a backup means this backup.
     let listed = parse_version_or_time(&second.manifest.time).expect("a time");
-    assert!(listed > second.version);
+    assert!(listed >= second.version);
     assert_eq!(restored(&client, &place, "t", "listed", Some(listed)).await, at_second);
     let kept = client.table("newest").get("short").await.expect("read").body.expect("a value");
     let original = table.get("short").await.expect("read").body.expect("a value");
     let ends = |value: Option<u64>| value.expect("a time to live") / 10_000;
     assert!(ends(kept.expires_ms).abs_diff(ends(original.expires_ms)) <= 1, "rows keep their expiry times");
 
-    let backups = Backups::load(&place).await.expect("loaded");
-    let early = Plan::new(&backups, &place, &[], Some(Timestamp(1)), None);
-    assert!(early.is_err_and(|stop| stop.message.contains("restore that time or a later one")));
-    let late = Plan::new(&backups, &place, &[], Some(Timestamp::MAX), None);
-    assert!(late.is_err_and(|stop| stop.message.contains("take a backup now")));
     assert_eq!(back_up(&client, &place, true).await.manifest.tables[0].continues, None, "--full");
     drop((client, table));
     cluster.stop().await;
@@ -133,7 +134,7 @@ async fn a_later_backup_never_changes_a_complete_one() {
     let second = back_up(&client, &place, false).await;
     let third = back_up(&client, &place, false).await;
     assert!(!progress.exists());
-    assert_eq!((second.version, third.version), (first.version, first.version), "nothing was written");
+    assert!(first.time_ms() < second.time_ms() && second.time_ms() < third.time_ms(), "although nothing was written");
     assert_eq!(second.manifest.tables[0].continues.as_ref(), Some(&first.name));
     assert_eq!(third.manifest.tables[0].continues.as_ref(), Some(&second.name));
     let backups = Backups::load(&place).await.expect("loaded");
@@ -159,9 +160,7 @@ async fn settings_and_views_are_restored_into_another_cluster() {
 
     let cluster = Cluster::start().await.expect("another cluster");
     let client = cluster.client().await.expect("connected");
-    let backups = Backups::load(&place).await.expect("loaded");
-    let plan = Plan::new(&backups, &place, &[], None, None).expect("planned");
-    plan.restore(&client, &reader(&place), DEADLINE).await.expect("restored");
+    restore(&client, &place, Request::default()).await;
     let details = client.admin().table("orders").await.expect("described");
     assert_eq!((details.shards.len(), details.table.history_ms), (3, 7_200_000));
     let of_user = client.table("by_user").scan(ScanBounds::Tag("1".into())).collect().await.expect("scanned");
@@ -189,11 +188,6 @@ async fn a_damaged_or_missing_file_is_reported_and_not_restored() {
     assert!(read().await.is_err_and(|stop| stop.message.contains("is missing")));
     std::fs::write(&file, whole).expect("written");
     assert_eq!(read().await.expect("undamaged").len(), 1);
-
-    let manifest = directory.path().join(&backup.name).join("manifest.json");
-    let newer = std::fs::read_to_string(&manifest).expect("text").replace("\"format\": 1", "\"format\": 2");
-    std::fs::write(&manifest, newer).expect("written");
-    assert!(Backups::load(&place).await.is_err_and(|stop| stop.message.contains("newer release")));
     drop(client);
     cluster.stop().await;
 }
@@ -206,7 +200,12 @@ async fn an_encrypted_backup_can_be_read_only_with_its_key() {
     let private = [Identity::generate(), Identity::generate()];
     let public = private[0].to_public().to_string();
     let classic = "age1lh2f4nwaw6fxunfals5jgrtt6dfqfp06nyfqu23nnu68w7lazq4qxksvs7";
-    assert!(parse_public_key(classic).is_ok() && parse_public_key("age1").is_err());
+    let parse = |texts: &[&str]| parse_public_keys(&texts.iter().map(|&text| text.to_owned()).collect::<Vec<_>>());
+    assert!(parse(&[classic]).is_ok() && parse(&["age1"]).is_err());
+    assert!(parse(&[classic, &public]).is_err_and(|stop| stop.message.contains("keys of one kind")));
+    let secret = private[0].to_string();
+    let refused = parse(&[secret.expose_secret()]).expect_err("a private key").message;
+    assert!(refused.contains("a private key") && !refused.contains("AGE-SECRET"), "{refused}");
     let keys = private.map(|key| {
         let secret = key.to_string();
         // The file must not lie among the backups.
@@ -214,7 +213,8 @@ async fn an_encrypted_backup_can_be_read_only_with_its_key() {
         std::fs::write(file.path(), secret.expose_secret()).expect("written");
         PrivateKeys::read(&[file.path().to_owned()]).expect("a key")
     });
-    let backup = take(&client, &place, &[], false, &[parse_public_key(&public).expect("a key")], None).await;
+    let backup =
+        take(&client, &place, &Options { keys: parse(&[&public]).expect("a key"), ..Options::default() }).await;
     let backup = backup.expect("backed up");
     let file = &backup.manifest.tables[0].files[0];
     let stored = std::fs::read(directory.path().join(&backup.name).join(&file.name)).expect("a file");
@@ -223,7 +223,8 @@ async fn an_encrypted_backup_can_be_read_only_with_its_key() {
     assert!(reader(&place).rows(&backup, file).await.is_err_and(|stop| stop.message.contains("--key")));
     let [own, other] = keys.map(|keys| Reader { place: place.clone(), keys });
     assert_eq!(own.rows(&backup, file).await.expect("decrypted")[0].value.as_deref(), Some(&b"a secret value"[..]));
-    assert!(other.rows(&backup, file).await.is_err_and(|stop| stop.message.contains("another key")));
+    let refused = other.rows(&backup, file).await.expect_err("another key");
+    assert!(refused.exit == Exit::Usage && refused.message.contains("another key"), "{refused:?}");
     drop(client);
     cluster.stop().await;
 }

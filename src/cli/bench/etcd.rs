@@ -1,5 +1,5 @@
-//! Measures etcd with the same loop as Trivet. The calls are Range (linearizable), Put, and Txn for compare-and-swap
-//! and for batches of ten keys.
+//! Measures etcd with the same loop as Trivet. The calls are Range (linearizable), Put, and Txn for compare-and-swap,
+//! batches and transactions.
 //!
 //! `--target etcd` spreads the workers over all endpoints, like a client that does not know the leader. `--target
 //! etcd-leader` finds the leader and sends all calls to it, which is the fastest way to use etcd.
@@ -104,7 +104,7 @@ impl Etcd {
                 let answer = self.client.txn(swap).await?.into_inner();
                 Ok(if answer.succeeded { Done::Effect } else { Done::Conflict })
             }
-            Op::Batch(puts) => {
+            Op::Batch(puts) | Op::Transact(puts) => {
                 let success = puts.into_iter().map(|(key, value)| put(key, value)).collect();
                 self.client.txn(TxnRequest { compare: vec![], success, failure: vec![] }).await?;
                 Ok(Done::Effect)
@@ -115,7 +115,7 @@ impl Etcd {
                 self.client.range(scan).await?;
                 Ok(Done::Effect)
             }
-            Op::List(_) => Err(tonic::Status::unimplemented("etcd has no views")),
+            Op::List(_) | Op::Lookup(..) => Err(tonic::Status::unimplemented("etcd has no views")),
             Op::Incr(_) => Err(tonic::Status::unimplemented("etcd has no increment")),
         }
     }

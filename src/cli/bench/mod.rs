@@ -13,6 +13,7 @@
 #[cfg(feature = "peers")]
 mod etcd;
 mod journal;
+mod orders;
 mod pace;
 mod processes;
 mod queue;
@@ -61,7 +62,9 @@ use crate::data::{parse_age, parse_level, parse_read_from, show_level, show_read
 ///
 /// Operations for --mix: read; write; cas (read, then write if unchanged); incr; scan (up to 100 rows with the same
 /// tag); batch10 (ten keys with the same tag, written atomically); order (write an order document; needs --table
-/// orders); list (read the 20 newest orders of a user; needs the views of `trivet order setup`).
+/// orders); list (read the 20 newest orders of a user; needs the views of `trivet order setup`); lookup (like
+/// scan, but by value; --table must be a view that is ordered by created_ms); transact (write one
+/// key each in TABLE, TABLE_2 and TABLE_3 in one transaction).
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
@@ -185,6 +188,7 @@ pub struct Args {
 #[derive(Clone, Debug, clap::Subcommand)]
 enum Scenario {
     Sale(sale::Args),
+    Orders(orders::Args),
     Queue(queue::Args),
     Stampede(stampede::Args),
 }
@@ -244,6 +248,7 @@ impl Args {
 pub async fn run(args: Args, global: &Global) -> Ended {
     match &args.scenario {
         Some(Scenario::Sale(args)) => return Box::pin(sale::run(args, global)).await,
+        Some(Scenario::Orders(args)) => return Box::pin(orders::run(args, global)).await,
         Some(Scenario::Queue(args)) => return queue::run(args, global).await,
         Some(Scenario::Stampede(args)) => return stampede::run(args, global).await,
         None => {}
@@ -291,7 +296,9 @@ async fn targets(args: &Args, mix: &Mix, global: &Global) -> Ended<(String, Vec<
     if args.target != Peer::Trivet {
         return peers(args, mix, connections, global.deadline).await;
     }
-    let _ = mix;
+    if args.spread && mix.has(Kind::Transact) {
+        return Err(Stop::usage("--spread does not measure transactions: use --unary for one call per transaction"));
+    }
     let near_cache_bytes = usize::from(args.near_cache) << 20;
     let options = Options {
         deadline: global.deadline,
@@ -301,7 +308,10 @@ async fn targets(args: &Args, mix: &Mix, global: &Global) -> Ended<(String, Vec<
         ..Options::default()
     };
     let client = global.connect_with(options.clone()).await?;
-    table(&client, &args.table, args.shards.unwrap_or(0)).await?;
+    let tables = ["", "_2", "_3"].map(|suffix| format!("{}{suffix}", args.table));
+    for name in if mix.has(Kind::Transact) { &tables[..] } else { &tables[..1] } {
+        table(&client, name, args.shards.unwrap_or(0)).await?;
+    }
     if args.spread {
         let (endpoints, deadline) = ((&global.endpoints[..], &global.identity.credentials()?), global.deadline);
         let clock = Clock::system();
@@ -317,7 +327,8 @@ async fn targets(args: &Args, mix: &Mix, global: &Global) -> Ended<(String, Vec<
     let of = |client: Client| {
         let table = client.table(&*args.table).at(args.level).read_from(args.read_from);
         let table = args.or_older.map_or_else(|| table.clone(), |age| table.or_older(age));
-        Target::Trivet(Trivet { table, orders: (Orders::new(client), args.level) })
+        let transactions = (client.clone(), tables.clone());
+        Target::Trivet(Trivet { table, orders: (Orders::new(client), args.level), transactions })
     };
     let name = if args.unary { "trivet-unary" } else { "trivet" };
     Ok((name.to_owned(), clients.into_iter().map(of).collect()))
@@ -339,13 +350,13 @@ async fn peers(args: &Args, mix: &Mix, connections: usize, deadline: Duration) -
     let targets = match args.target {
         Peer::Trivet => unreachable!("Trivet is handled before the other stores"),
         Peer::Etcd | Peer::EtcdLeader => {
-            lacks(&[Kind::Incr, Kind::List], "etcd")?;
+            lacks(&[Kind::Incr, Kind::List, Kind::Lookup], "etcd")?;
             let leader_only = args.target == Peer::EtcdLeader;
             let etcd = etcd::connect(&endpoints(7611..=7613), connections, leader_only, deadline).await;
             etcd.map_err(unavailable)?.into_iter().map(Target::Etcd).collect()
         }
         Peer::RedisCluster => {
-            lacks(&[Kind::Cas, Kind::Scan, Kind::List], "Redis Cluster")?;
+            lacks(&[Kind::Cas, Kind::Scan, Kind::List, Kind::Lookup, Kind::Transact], "Redis Cluster")?;
             let wait = match (args.wait, args.wait_aof) {
                 (_, true) => redis::Wait::Aof,
                 (Some(replicas), false) => redis::Wait::Replicas(replicas),

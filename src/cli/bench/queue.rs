@@ -57,7 +57,7 @@ pub struct Args {
 
 /// Runs `bench queue`.
 pub async fn run(args: &Args, global: &Global) -> Ended {
-    let (queue, clock) = (global.connect().await?.queue(&args.queue)?, Clock::system());
+    let (queue, clock) = (global.connect().await?.queue(&args.queue)?.existing(), Clock::system());
     let begun = clock.now();
     let (jobs, takes) = match (&args.work, args.take) {
         (Some(journal), _) => (work(&queue, journal, args).await?, None),

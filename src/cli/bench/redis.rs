@@ -101,7 +101,7 @@ impl Redis {
                 }
                 self.write(key, pipeline).await
             }
-            Op::Cas(..) | Op::Scan(..) | Op::List(_) => {
+            Op::Cas(..) | Op::Scan(..) | Op::List(_) | Op::Lookup(..) | Op::Transact(_) => {
                 unreachable!("rejected before the run: Redis Cluster does not support it")
             }
         }

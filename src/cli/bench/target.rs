@@ -2,9 +2,9 @@
 //! cargo feature `peers`) other stores. They are variants of one enum, without boxed futures, so choosing the store
 //! costs only a branch.
 
-use trivet_base::types::{Action, Error, Operation, ReadLevel, ScanBounds, Test, Write};
-use trivet_client::Table;
+use trivet_base::types::{Action, Error, Lookup, Operation, ReadLevel, ScanBounds, Test, Transaction, Write};
 use trivet_client::orders::{ListParams, Orders};
+use trivet_client::{Client, Table};
 
 #[cfg(feature = "peers")]
 use super::etcd::Etcd;
@@ -53,6 +53,8 @@ pub struct Trivet {
     pub table: Table,
     /// A handle to the orders in the same cluster, and the read level for listing them.
     pub orders: (Orders, ReadLevel),
+    /// The client, and the table for each key of a transaction.
+    pub transactions: (Client, [String; 3]),
 }
 
 impl Trivet {
@@ -87,14 +89,28 @@ impl Trivet {
                 self.table.batch(Write { request: None, conditions: vec![], operations }).await?;
                 Ok(Done::Effect)
             }
+            Op::Transact(puts) => {
+                let (client, tables) = &self.transactions;
+                let mut transaction = Transaction::default();
+                for (table, (key, value)) in tables.iter().zip(puts) {
+                    transaction = transaction.then(table, key, Action::Put { value, ttl_ms: None });
+                }
+                client.commit(transaction).await?;
+                Ok(Done::Effect)
+            }
+            Op::Lookup(tag, rows) => {
+                let lookup = Lookup::of([String::from_utf8_lossy(&tag)]).at_least("created_ms", 0);
+                let mut scan = self.table.lookup(lookup).limit(rows);
+                while scan.next_page().await?.is_some() {}
+                Ok(Done::Effect)
+            }
             Op::List(user) => {
                 let (orders, level) = &self.orders;
                 let params = ListParams {
                     user_id: String::from_utf8_lossy(&user).into_owned(),
-                    statuses: Vec::new(),
                     page_size: LIST_ORDERS,
-                    page_token: None,
                     level: *level,
+                    ..ListParams::default()
                 };
                 orders.list(&params).await?;
                 Ok(Done::Effect)

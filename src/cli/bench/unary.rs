@@ -87,7 +87,7 @@ pub async fn connect(
 impl Unary {
     /// Runs one operation.
     pub async fn call(&mut self, op: Op) -> Result<Done, Failure> {
-        let write = !matches!(op, Op::Read(_) | Op::Scan(..) | Op::List(_));
+        let write = !matches!(op, Op::Read(_) | Op::Scan(..) | Op::List(_) | Op::Lookup(..));
         match trivet_base::runtime::timeout(self.deadline, self.run(op)).await {
             Some(result) => {
                 result.map_err(|status| trivet_wire::error_of_status(&status, write).reason.as_str().into())
@@ -101,7 +101,9 @@ impl Unary {
         let table = self.table.clone();
         match op {
             Op::Read(key) => {
-                self.client.get(self.ask(proto::GetRequest { table, key, level: self.level })).await?;
+                self.client
+                    .get(self.ask(proto::GetRequest { table, key, level: self.level, unless_version: None }))
+                    .await?;
                 Ok(Done::Effect)
             }
             Op::Write(key, value) | Op::Order(key, value) => {
@@ -110,7 +112,12 @@ impl Unary {
                 done(self.client.put(self.ask(put)).await?)
             }
             Op::Cas(key, value) => {
-                let get = self.ask(proto::GetRequest { table: table.clone(), key: key.clone(), level: self.level });
+                let get = self.ask(proto::GetRequest {
+                    table: table.clone(),
+                    key: key.clone(),
+                    level: self.level,
+                    unless_version: None,
+                });
                 let found = self.client.get(get).await?.into_inner().found;
                 use proto::compare_and_swap_request::Expected;
                 let expected = found.map_or(Expected::Absent(true), |found| Expected::Version(found.version));
@@ -138,6 +145,8 @@ impl Unary {
                 Ok(Done::Effect)
             }
             Op::List(_) => Err(tonic::Status::unimplemented("lists need a client that routes by shard")),
+            Op::Lookup(..) => Err(tonic::Status::unimplemented("--spread does not measure lookups")),
+            Op::Transact(_) => Err(tonic::Status::unimplemented("--spread does not measure transactions")),
             Op::Batch(puts) => {
                 let operations = puts.into_iter().map(|(key, value)| put(key, value)).collect();
                 let request = self.request();

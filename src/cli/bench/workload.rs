@@ -11,6 +11,9 @@ use bytes::{BufMut, Bytes, BytesMut};
 
 /// Number of keys in an atomic batch.
 pub const BATCH_KEYS: u64 = 10;
+/// How the keys of a transaction begin. Each lies in a table of its own. A store without tables needs the prefixes to
+/// keep the keys apart.
+const TRANSACTION_PREFIXES: [&str; 3] = ["keya", "keyb", "keyc"];
 /// Maximum rows of a scan. `--load` writes this many rows for each scanned tag.
 pub const SCAN_ROWS_MAX: u64 = 100;
 /// Maximum number of tags to scan: enough to avoid a single hot spot, and few enough to load quickly.
@@ -173,12 +176,26 @@ pub enum Kind {
     Order,
     /// Read the newest orders of a user from the view `orders_by_user`.
     List,
+    /// Set three keys in three tables atomically.
+    Transact,
+    /// Like `Scan`, but by value, in a view that is ordered by `created_ms`.
+    Lookup,
 }
 
 impl Kind {
     /// All kinds.
-    pub const ALL: [Kind; 8] =
-        [Kind::Read, Kind::Write, Kind::Cas, Kind::Incr, Kind::Scan, Kind::Batch, Kind::Order, Kind::List];
+    pub const ALL: [Kind; 10] = [
+        Kind::Read,
+        Kind::Write,
+        Kind::Cas,
+        Kind::Incr,
+        Kind::Scan,
+        Kind::Batch,
+        Kind::Order,
+        Kind::List,
+        Kind::Transact,
+        Kind::Lookup,
+    ];
 
     /// The name of the kind in `--mix` and in reports.
     pub fn name(self) -> &'static str {
@@ -191,6 +208,8 @@ impl Kind {
             Kind::Batch => "batch10",
             Kind::Order => "order",
             Kind::List => "list",
+            Kind::Transact => "transact",
+            Kind::Lookup => "lookup",
         }
     }
 }
@@ -281,6 +300,10 @@ pub enum Op {
     Order(Bytes, Bytes),
     /// Read the newest orders of this user.
     List(Bytes),
+    /// Set these keys atomically, each in a table of its own.
+    Transact(Vec<(Bytes, Bytes)>),
+    /// Look up this many rows of this partition by their `created_ms`.
+    Lookup(Bytes, u64),
 }
 
 impl Op {
@@ -295,6 +318,8 @@ impl Op {
             Op::Batch(_) => Kind::Batch,
             Op::Order(..) => Kind::Order,
             Op::List(_) => Kind::List,
+            Op::Transact(_) => Kind::Transact,
+            Op::Lookup(..) => Kind::Lookup,
         }
     }
 }
@@ -339,9 +364,10 @@ impl Workload {
             Kind::Write => Op::Write(self.key(numbers), self.value(numbers)),
             Kind::Cas => Op::Cas(self.key(numbers), self.value(numbers)),
             Kind::Incr => Op::Incr(name("count", self.keys.choose(numbers))),
-            Kind::Scan => {
+            kind @ (Kind::Scan | Kind::Lookup) => {
                 let tag = name("scan", self.scans.choose(numbers));
-                Op::Scan(tag, self.scan_rows.unwrap_or_else(|| 1 + numbers.below(SCAN_ROWS_MAX)))
+                let rows = self.scan_rows.unwrap_or_else(|| 1 + numbers.below(SCAN_ROWS_MAX));
+                if kind == Kind::Scan { Op::Scan(tag, rows) } else { Op::Lookup(tag, rows) }
             }
             Kind::Batch => {
                 let number = self.keys.choose(numbers);
@@ -349,6 +375,10 @@ impl Workload {
             }
             Kind::Order => self.order(self.keys.choose(numbers), numbers),
             Kind::List => Op::List(self.user(self.keys.choose(numbers))),
+            Kind::Transact => {
+                let put = |prefix| (name(prefix, self.keys.choose(numbers)), self.value(numbers));
+                Op::Transact(TRANSACTION_PREFIXES.map(put).into())
+            }
         }
     }
 
@@ -498,6 +528,14 @@ mod tests {
             let mut numbers = Numbers::new(7);
             assert!((0..1_000).all(|_| chooser.choose(&mut numbers) < keys));
         }
+    }
+
+    #[test]
+    fn a_bench_transaction_writes_three_different_keys_even_if_there_is_one_key_number() {
+        let workload = Workload::new("transact".parse().expect("a mix"), Distribution::Uniform, 1, 8, 1);
+        let Op::Transact(puts) = workload.next(&mut Numbers::new(1)) else { panic!("not a transaction") };
+        let keys: Vec<&[u8]> = puts.iter().map(|(key, _)| &key[..]).collect();
+        assert_eq!(keys, [b"keya0000000000", b"keyb0000000000", b"keyc0000000000"]);
     }
 
     #[test]

@@ -1,62 +1,114 @@
-//! Commands that `trivet` runs for its user, and the signals that stop them.
+//! Commands that `trivet` runs under a lease. Each has a [supervisor], which this module controls.
 
+use std::os::fd::AsRawFd;
 use std::os::unix::process::ExitStatusExt;
 use std::process::ExitStatus;
+use std::time::Duration;
 
+use rustix::io::{FdFlags, fcntl_setfd};
 use rustix::process::{Pid, Signal, kill_process_group};
-use tokio::process::{Child, Command};
-use tokio::signal::unix::{self, SignalKind};
+use tokio::process::{Child, ChildStdin, Command};
+use trivet_base::runtime::Clock;
+use trivet_client::queue::Expiry;
 
-use super::exit::{Ended, Stop};
+pub use super::signals::Signals;
+use super::supervisor::{self, End, Link, Order, Report};
 
-/// A command in its own process group. Dropping it while it runs kills the whole group, so that no part of a script
-/// continues after its lease has ended.
-pub struct Group(pub Child);
+/// A command with all the processes that it starts. They are killed when the lease expires, when this value is
+/// dropped, and when this process ends in any way.
+pub struct Supervised {
+    supervisor: Child,
+    link: Link,
+    expiry: Expiry,
+    /// The process group of the command, once it runs.
+    group: Option<Pid>,
+}
 
-impl Group {
+/// An event of a supervised command.
+pub enum Event {
+    /// The command's parent process has received this signal.
+    Signal(Signal),
+    /// The command and all its processes have ended.
+    Ended(End),
+}
+
+impl Supervised {
     /// Starts a program with its arguments. `prepare` sets its environment and input.
-    pub fn start(line: &[String], prepare: impl FnOnce(&mut Command) -> &mut Command) -> Ended<Group> {
-        let (program, arguments) = line.split_first().ok_or_else(|| Stop::usage("a command is missing"))?;
-        let started = prepare(Command::new(program).args(arguments).process_group(0)).spawn();
-        started.map(Group).map_err(|error| Stop::error(format!("cannot run {program}: {error}")))
+    pub async fn start(
+        line: &[String],
+        mut expiry: Expiry,
+        prepare: impl FnOnce(&mut Command) -> &mut Command,
+    ) -> Result<Supervised, String> {
+        // A slow answer of the cluster may have used up the lease before the first renewal.
+        while expiry.at() <= Clock::system().now() {
+            expiry.renewed().await;
+        }
+        let spawn = || {
+            let (ours, theirs) = std::os::unix::net::UnixStream::pair()?;
+            // This path also works after an upgrade has replaced the binary.
+            let mut command = Command::new("/proc/self/exe");
+            command.arg0("trivet").arg(supervisor::ARGUMENT).arg(theirs.as_raw_fd().to_string()).args(line);
+            // SAFETY: the closure makes one system call, and neither allocates nor locks.
+            unsafe { command.pre_exec(move || Ok(fcntl_setfd(&theirs, FdFlags::empty())?)) };
+            // In its own process group, the supervisor is not stopped by Ctrl-Z.
+            Ok::<_, std::io::Error>((Link::new(ours)?, prepare(&mut command).process_group(0).spawn()?))
+        };
+        let (link, supervisor) = spawn().map_err(|error| format!("cannot start a process: {error}"))?;
+        let mut supervised = Supervised { supervisor, link, expiry, group: None };
+        supervised.send_expiry().await;
+        Ok(supervised)
     }
 
-    /// Sends a signal to all processes of the group, unless the command has ended.
-    pub fn signal(&self, signal: Signal) {
-        if let Some(pid) = self.0.id().and_then(|pid| Pid::from_raw(pid.cast_signed())) {
-            // An error means that the command has just ended.
-            let _ = kill_process_group(pid, signal);
+    /// The standard input of the command, if it is a pipe.
+    pub fn input(&mut self) -> Option<ChildStdin> {
+        self.supervisor.stdin.take()
+    }
+
+    /// Sends a signal to the command's processes.
+    pub async fn signal(&mut self, signal: Signal) {
+        self.link.send(&Order::Signal(signal.as_raw())).await;
+    }
+
+    /// Kills all processes of the command. [`Supervised::next`] reports when they have ended.
+    pub async fn kill(&mut self) {
+        self.link.send(&Order::Kill).await;
+    }
+
+    /// Waits for the next event, and meanwhile passes the renewals of the lease on to the supervisor.
+    pub async fn next(&mut self) -> Event {
+        loop {
+            tokio::select! {
+                () = self.expiry.renewed() => self.send_expiry().await,
+                report = self.link.receive::<Report>() => match report {
+                    Some(Report::Started(pid)) => self.group = Pid::from_raw(pid),
+                    Some(Report::Signal(number)) => {
+                        return Event::Signal(Signal::from_named_raw(number).unwrap_or(Signal::TERM));
+                    }
+                    Some(Report::Daemons) => {
+                        eprintln!("trivet: stopping the daemons that the command has left, because its lease ends");
+                    }
+                    Some(Report::Ended(end)) => return Event::Ended(end),
+                    None => return Event::Ended(self.without_supervisor()),
+                },
+            }
         }
     }
-}
 
-impl Drop for Group {
-    fn drop(&mut self) {
-        self.signal(Signal::KILL);
-    }
-}
-
-/// Receives Ctrl-C and SIGTERM, which then no longer end this process.
-pub struct Signals {
-    interrupt: unix::Signal,
-    terminate: unix::Signal,
-}
-
-impl Signals {
-    /// Begins to receive the signals.
-    pub fn catch() -> Ended<Signals> {
-        Ok(Signals {
-            interrupt: unix::signal(SignalKind::interrupt())?,
-            terminate: unix::signal(SignalKind::terminate())?,
-        })
+    /// Ends a command whose supervisor was killed.
+    fn without_supervisor(&mut self) -> End {
+        let Some(group) = self.group.take() else {
+            return End::NotStarted("the supervisor of the command has ended before it could start it".to_owned());
+        };
+        // An error means that the group is empty.
+        let _ = kill_process_group(group, Signal::KILL);
+        End::Exited(128 + Signal::KILL.as_raw())
     }
 
-    /// Waits for the next signal.
-    pub async fn next(&mut self) -> Signal {
-        tokio::select! {
-            _ = self.interrupt.recv() => Signal::INT,
-            _ = self.terminate.recv() => Signal::TERM,
-        }
+    async fn send_expiry(&mut self) {
+        // In this order, a suspension between the two readings can only make the limit earlier.
+        let uptime = supervisor::uptime();
+        let left: Duration = self.expiry.at().saturating_duration_since(Clock::system().now());
+        self.link.send(&Order::Until(uptime + left)).await;
     }
 }
 

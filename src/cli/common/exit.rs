@@ -75,7 +75,19 @@ impl From<Error> for Stop {
                 Exit::Unavailable
             }
         };
-        Stop { exit, message: error.to_string() }
+        // Nodes answer programs in any language, so only the command line names its flags.
+        let advice = match error.reason {
+            Reason::Unauthenticated if error.message.contains("--") => "",
+            Reason::Unauthenticated if error.message.contains("accepts TLS only") => " (give --ca FILE)",
+            Reason::Unauthenticated if error.message.contains("this cluster needs an identity") => {
+                " (run `trivet login`, set TRIVET_TOKEN, or give --cert DIR)"
+            }
+            Reason::PermissionDenied if error.message.contains("needs an identity: send") => {
+                " (run `trivet login`, or give --cert DIR)"
+            }
+            _ => "",
+        };
+        Stop { exit, message: format!("{error}{advice}") }
     }
 }
 
@@ -106,7 +118,7 @@ mod tests {
         assert_eq!(
             of(Exit::Unavailable),
             "NOT_LEADER WRONG_EPOCH SHARD_NOT_HERE NO_QUORUM TOO_STALE OVERLOADED NOT_READY DEADLINE_EXCEEDED \
-             RESULT_UNDETERMINED DISK_FULL VIEW_BEHIND RATE_LIMITED CONFLICT"
+             RESULT_UNDETERMINED DISK_FULL VIEW_BEHIND RATE_LIMITED KEY_LOCKED CONFLICT"
         );
         assert_eq!(of(Exit::Denied), "READ_ONLY_TABLE REFUSED_BY_RULE UNAUTHENTICATED PERMISSION_DENIED");
     }

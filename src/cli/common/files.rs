@@ -1,8 +1,8 @@
-//! Reads and writes secrets.
+//! Reads the files that commands need whole, and writes secrets.
 
-use std::fs::Permissions;
-use std::io::{self, IsTerminal, Write};
-use std::os::unix::fs::PermissionsExt;
+use std::fs::{File, Permissions};
+use std::io::{self, IsTerminal, Read, Write};
+use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::Path;
 
 use super::exit::{Ended, Stop};
@@ -11,20 +11,57 @@ use super::exit::{Ended, Stop};
 pub const PRIVATE: u32 = 0o600;
 /// The mode of a file that all users may read.
 pub const PUBLIC: u32 = 0o644;
+/// The bit of a mode that lets the group read.
+const GROUP_READS: u32 = 0o040;
+/// Longest file with a password, a token, a key or certificates.
+const SECRET_BYTES_MAX: usize = 1 << 20;
 
-/// Reads a file, or the standard input for `-`, without a byte order mark and the last line break.
-pub fn read(path: &Path) -> Ended<String> {
-    let text = if path.as_os_str() == "-" { io::read_to_string(io::stdin()) } else { std::fs::read_to_string(path) };
-    let text = text.map_err(|error| Stop::error(format!("cannot read {}: {error}", path.display())))?;
-    Ok(text.trim_start_matches('\u{feff}').trim_end_matches(['\r', '\n']).to_owned())
+/// Reads a file, or the standard input for `-`. Refuses more than `bytes_max` bytes without reading the rest.
+pub fn read_bytes(path: &Path, bytes_max: usize) -> Ended<Vec<u8>> {
+    let (mut bytes, limit) = (Vec::new(), (bytes_max as u64).saturating_add(1));
+    let read = if path.as_os_str() == "-" {
+        io::stdin().lock().take(limit).read_to_end(&mut bytes)
+    } else {
+        File::open(path).and_then(|file| file.take(limit).read_to_end(&mut bytes))
+    };
+    read.map_err(|error| Stop::error(format!("cannot read {}: {error}", name(path))))?;
+    if bytes.len() > bytes_max {
+        return Err(Stop::error(format!("{} is too long: this command reads at most {bytes_max} bytes", name(path))));
+    }
+    Ok(bytes)
 }
 
-/// Replaces a file in one step, so that no reader sees a part of it. Creates its directory.
+/// Like [`read_bytes`], for text. The text is UTF-8, unless a byte-order mark says UTF-16. The mark is removed.
+pub fn read_text(path: &Path, bytes_max: usize) -> Ended<String> {
+    let bytes = read_bytes(path, bytes_max)?;
+    let (encoding, mark) = encoding_rs::Encoding::for_bom(&bytes).unwrap_or((encoding_rs::UTF_8, 0));
+    let text = encoding.decode_without_bom_handling_and_without_replacement(&bytes[mark..]);
+    let not_text = || Stop::error(format!("{} is not valid {}: save it as UTF-8", name(path), encoding.name()));
+    Ok(text.ok_or_else(not_text)?.into_owned())
+}
+
+/// Reads a secret with [`read_text`], without the last line break.
+pub fn read(path: &Path) -> Ended<String> {
+    Ok(read_text(path, SECRET_BYTES_MAX)?.trim_end_matches(['\r', '\n']).to_owned())
+}
+
+fn name(path: &Path) -> String {
+    if path.as_os_str() == "-" { "the standard input".to_owned() } else { path.display().to_string() }
+}
+
+/// Replaces a file in one step, so that no reader sees a part of it. Creates its directory. A replaced file keeps
+/// its owner, its group, and the right of the group to read it.
 pub fn write(path: &Path, text: &str, mode: u32) -> Ended<()> {
     let replace = || {
         let directory = path.parent().unwrap_or(Path::new("."));
         std::fs::create_dir_all(directory)?;
         let mut file = tempfile::Builder::new().permissions(Permissions::from_mode(mode)).tempfile_in(directory)?;
+        // Only root may give a file away. It does so when it renews the key of a node.
+        if let Ok(old) = std::fs::metadata(path)
+            && std::os::unix::fs::fchown(file.as_file(), Some(old.uid()), Some(old.gid())).is_ok()
+        {
+            file.as_file().set_permissions(Permissions::from_mode(mode | (old.mode() & GROUP_READS)))?;
+        }
         file.write_all(text.as_bytes())?;
         file.as_file().sync_all()?;
         file.persist(path).map(drop).map_err(io::Error::from)
@@ -48,4 +85,24 @@ pub fn new_password(file: Option<&Path>) -> Ended<String> {
         return Err(Stop::usage("the two passwords differ: run the command again"));
     }
     Ok(first)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn files_are_read_up_to_a_limit_and_text_loses_its_byte_order_mark() {
+        let file = tempfile::NamedTempFile::new().expect("a file");
+        let text_of = |bytes: &[u8]| {
+            std::fs::write(file.path(), bytes).expect("written");
+            read_text(file.path(), 6).map_err(|stop| stop.message)
+        };
+        for bytes in [&b"{}"[..], b"\xef\xbb\xbf{}", b"\xff\xfe{\0}\0", b"\xfe\xff\0{\0}"] {
+            assert_eq!(text_of(bytes).as_deref(), Ok("{}"));
+        }
+        assert!(text_of(b"\xe4").is_err_and(|error| error.contains("not valid UTF-8")));
+        assert!(text_of(b"1234567").is_err_and(|error| error.contains("at most 6 bytes")));
+        assert!(read_bytes(Path::new("/dev/zero"), 6).is_err(), "an endless file");
+    }
 }

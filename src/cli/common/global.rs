@@ -22,6 +22,9 @@ const BULK_DEADLINE: Duration = Duration::from_secs(60);
 /// How long a command tries to connect before it prints what it is waiting for.
 const QUIET_MAX: Duration = Duration::from_secs(1);
 
+/// Longest name of an end user, in bytes. Every call carries it.
+const USER_BYTES_MAX: usize = 1_024;
+
 /// Whether this process has already printed that it is waiting.
 static PRINTED: AtomicBool = AtomicBool::new(false);
 
@@ -45,7 +48,7 @@ pub struct Global {
     #[arg(long, global = true, value_name = "CLASS", hide_short_help = true)]
     pub class: Option<Class>,
     /// End user on whose behalf the calls are made, for rules and during overload
-    #[arg(long, global = true, value_name = "USER", hide_short_help = true)]
+    #[arg(long, global = true, value_name = "USER", hide_short_help = true, value_parser = parse_user)]
     pub on_behalf_of: Option<String>,
     #[allow(missing_docs, reason = "clap would print the comment as the description of every command")]
     #[command(flatten)]
@@ -69,6 +72,13 @@ fn parse_endpoint(text: &str) -> Result<String, String> {
     let text = text.trim();
     if !text.is_empty() {
         trivet_base::types::split_target(text)?;
+    }
+    Ok(text.to_owned())
+}
+
+fn parse_user(text: &str) -> Result<String, String> {
+    if text.len() > USER_BYTES_MAX {
+        return Err(format!("the name of an end user has at most {USER_BYTES_MAX} bytes"));
     }
     Ok(text.to_owned())
 }

@@ -1,11 +1,12 @@
 //! What all commands share: the common options and the connection that they describe (`global`, `identity`), exit codes
-//! (`exit`), child processes (`child`), files with secrets (`files`), and the parsing and printing of text and times
-//! (`text`, `time`).
+//! (`exit`), commands under a lease (`child`, `supervisor`, `signals`), small files (`files`), the checks of dry runs
+//! (`limits`), the standard output and error (`output`), and the parsing and formatting of text and times (`text`,
+//! `time`).
 //!
 //! This module uses no command, so `backup`, `bench` and the commands of the binary can all use it.
 
 #[macro_use]
-mod output;
+pub mod output;
 
 pub mod child;
 pub mod exit;
@@ -14,5 +15,8 @@ pub mod global;
 #[doc(hidden)]
 pub mod golden;
 pub mod identity;
+pub mod limits;
+pub mod signals;
+pub mod supervisor;
 pub mod text;
 pub mod time;

@@ -1,19 +1,121 @@
-//! Macros that print the results of commands.
+//! The one way from a command to the standard output and the standard error.
+//!
+//! Names, documents and errors contain text that other users wrote. Everything that is printed here has its control
+//! characters escaped, so no such text can steer a terminal. A closed output never causes a panic.
+//!
+//! `eprintln!` and `eprint!` replace the macros of the standard library in all commands, so no message can miss this.
 
-/// Prints a line on the standard output. If the reader has closed the pipe, the command ends (see `Stop`).
+use std::borrow::Cow;
+use std::fmt::Write as _;
+use std::io::{self, IsTerminal, Write};
+
+/// Prints a line on the standard output (see [`print`](crate::common::output::print)).
 #[macro_export]
 macro_rules! say {
-    ($($part:tt)*) => {{
-        use std::io::Write as _;
-        writeln!(std::io::stdout(), $($part)*)?
-    }};
+    ($($part:tt)*) => {
+        $crate::common::output::print(&(format!($($part)*) + "\n"))?
+    };
 }
 
 /// Prints text that already ends with a newline.
 #[macro_export]
 macro_rules! say_text {
-    ($($part:tt)*) => {{
-        use std::io::Write as _;
-        write!(std::io::stdout(), $($part)*)?
-    }};
+    ($($part:tt)*) => {
+        $crate::common::output::print(&format!($($part)*))?
+    };
+}
+
+/// Prints a line on the standard error (see [`print_error`](crate::common::output::print_error)).
+#[macro_export]
+macro_rules! eprintln {
+    () => {
+        $crate::common::output::print_error("\n")
+    };
+    ($($part:tt)*) => {
+        $crate::common::output::print_error(&(format!($($part)*) + "\n"))
+    };
+}
+
+/// Prints text that already ends with a newline on the standard error.
+#[macro_export]
+macro_rules! eprint {
+    ($($part:tt)*) => {
+        $crate::common::output::print_error(&format!($($part)*))
+    };
+}
+
+/// Escapes all control characters except line feeds and tabs. The escapes are those of JSON, so a JSON text keeps its
+/// meaning.
+pub fn escaped(text: &str) -> Cow<'_, str> {
+    let is_unsafe = |c: char| c.is_control() && !matches!(c, '\n' | '\t');
+    if !text.contains(is_unsafe) {
+        return Cow::Borrowed(text);
+    }
+    let mut safe = String::with_capacity(text.len());
+    for c in text.chars() {
+        if is_unsafe(c) {
+            let _ = write!(safe, "\\u{:04x}", u32::from(c));
+        } else {
+            safe.push(c);
+        }
+    }
+    Cow::Owned(safe)
+}
+
+/// Prints on the standard output. If the reader has closed the pipe, the text is dropped: the command still finishes
+/// its work, and its exit code still reports the result.
+pub fn print(text: &str) -> io::Result<()> {
+    match stream(text) {
+        Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
+        printed => printed,
+    }
+}
+
+/// Prints a part of a long output. Fails if the reader has closed the pipe, which ends the command (see `Stop`).
+pub fn stream(text: &str) -> io::Result<()> {
+    write(escaped(text).as_bytes())
+}
+
+/// Like [`stream`], for stored text that a pipe or a file must get unchanged. Only a terminal gets it escaped.
+pub fn stream_stored(text: &str) -> io::Result<()> {
+    if io::stdout().is_terminal() { stream(text) } else { write(text.as_bytes()) }
+}
+
+/// Prints on the standard error. A failure is ignored, because there is no other place to report it.
+pub fn print_error(text: &str) {
+    let _ = io::stderr().write_all(escaped(text).as_bytes());
+}
+
+/// A writer for logs that passes them to [`print_error`].
+pub struct ErrorWriter;
+
+impl Write for ErrorWriter {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        print_error(&String::from_utf8_lossy(bytes));
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+fn write(bytes: &[u8]) -> io::Result<()> {
+    let mut out = io::stdout().lock();
+    out.write_all(bytes)?;
+    out.flush()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn control_characters_are_escaped_and_json_keeps_its_meaning() {
+        assert_eq!(escaped("ä\tb\n\x1b[2J\r\u{9b}"), "ä\tb\n\\u001b[2J\\u000d\\u009b");
+        let document = serde_json::json!({"all": ('\0'..='\u{ff}').collect::<String>()});
+        let printed = escaped(&document.to_string()).into_owned();
+        assert!(!printed.contains(char::is_control));
+        assert_eq!(serde_json::from_str::<serde_json::Value>(&printed).expect("JSON"), document);
+    }
 }

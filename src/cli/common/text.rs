@@ -46,14 +46,30 @@ pub fn insert(object: &mut Map<String, Value>, name: &str, bytes: &[u8]) {
 /// Prefix of an exported CSV cell that a spreadsheet would otherwise run as a formula.
 const GUARD: &str = "''";
 
-/// Adds `GUARD` to the text of a CSV cell if a spreadsheet would run it as a formula. [`unguarded`] removes it.
+/// Adds `GUARD` to the text of a CSV cell if a spreadsheet would run it as a formula. Many spreadsheets split lines at
+/// semicolons, so the text after each semicolon is guarded too. [`unguarded`] removes the guards.
 pub fn guarded(text: &str) -> Cow<'_, str> {
+    let guarded = after_semicolons(text, guard);
+    if is_formula(text) { Cow::Owned(format!("{GUARD}{guarded}")) } else { guarded }
+}
+
+/// Removes the guards that [`guarded`] added.
+pub fn unguarded(cell: &str) -> Cow<'_, str> {
+    after_semicolons(unguard(cell), |part| Cow::Borrowed(unguard(part)))
+}
+
+fn guard(text: &str) -> Cow<'_, str> {
     if is_formula(text) { Cow::Owned(format!("{GUARD}{text}")) } else { Cow::Borrowed(text) }
 }
 
-/// Removes the prefix that [`guarded`] added.
-pub fn unguarded(cell: &str) -> &str {
+fn unguard(cell: &str) -> &str {
     cell.strip_prefix(GUARD).filter(|text| is_formula(text)).unwrap_or(cell)
+}
+
+/// Replaces each part of a text that follows a semicolon.
+fn after_semicolons<'a>(text: &'a str, replace: fn(&'a str) -> Cow<'a, str>) -> Cow<'a, str> {
+    let Some((first, rest)) = text.split_once(';') else { return Cow::Borrowed(text) };
+    Cow::Owned(rest.split(';').fold(first.to_owned(), |joined, part| joined + ";" + &replace(part)))
 }
 
 /// Whether a spreadsheet would run the text as a formula. Leading [`GUARD`]s are ignored. Signed numbers and lone signs
@@ -140,7 +156,10 @@ mod tests {
         {
             assert_eq!(guarded(plain), plain);
         }
-        for text in ["=1", "''=1", "''''=1", "'''=1", "'=1", "''-", "'' =1", "' '=1", "-5", "''+5"] {
+        assert_eq!(guarded("a;=A1;-5;@b"), "a;''=A1;-5;''@b");
+        for text in
+            ["=1", "''=1", "''''=1", "'''=1", "'=1", "''-", "'' =1", "' '=1", "-5", "''+5", "a;=A1", "=;a", "=a;''=b;"]
+        {
             assert_eq!(unguarded(&guarded(text)), text);
         }
     }

@@ -16,9 +16,16 @@ pub fn parse_version_or_time(text: &str) -> Result<Timestamp, String> {
     Ok(Timestamp::from_millis(ms + 1).previous())
 }
 
-/// Parses a time in RFC 3339 form into milliseconds since 1970.
+/// Parses a time in RFC 3339 form into milliseconds since 1970. Also accepts the years after 9999, which
+/// [`show_time_ms`] prints with a plus sign.
 pub fn parse_time_ms(text: &str) -> Result<u64, String> {
-    parse_rfc3339(text).ok_or_else(|| format!("'{text}' is not a time: write it like 2026-01-31T12:00:00.250Z"))
+    let distant = || {
+        let time = text.parse::<DateTime<Utc>>().ok().filter(|_| text.starts_with('+'))?;
+        u64::try_from(time.timestamp_millis()).ok()
+    };
+    parse_rfc3339(text)
+        .or_else(distant)
+        .ok_or_else(|| format!("'{text}' is not a time: write it like 2026-01-31T12:00:00.250Z"))
 }
 
 /// Parses a version in its printed form: one decimal number.
@@ -65,6 +72,10 @@ mod tests {
         }
         assert_eq!(show_time_ms(951_868_799_500), "2000-02-29T23:59:59.500Z");
         assert!(show_time_ms(u64::MAX).starts_with('+'), "the latest time that can be shown");
+        for ms in [253_402_300_800_000, u64::MAX] {
+            let shown = show_time_ms(ms);
+            assert_eq!(parse_time_ms(&shown).map(show_time_ms), Ok(shown), "an export can be imported");
+        }
     }
 
     #[test]

@@ -71,6 +71,12 @@ impl Header {
         if let Some(trouble) = text.trouble().filter(|_| !has_line(&head)) {
             return Err(format!("line {}: {trouble}", lines.line));
         }
+        if head.len() >= HEAD_BYTES && !has_line(&head) && shape.columns.is_none() {
+            return Err(format!(
+                "line {}: the header is longer than {HEAD_BYTES} bytes; shorten it, or import JSON documents",
+                lines.line
+            ));
+        }
         Header::of(&head, shape, separator, lines)
     }
 

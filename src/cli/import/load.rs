@@ -5,6 +5,9 @@
 //! The checkpoint stores how many rows from the beginning of the file are acknowledged, and a checksum of these rows. A
 //! resumed import reads these rows again. It skips them if the checksum still matches; otherwise the caller starts from
 //! the beginning.
+//!
+//! Writes address the table by its name, which can pass to another table. The import checks the table's id when a shard
+//! answers for the first time, and at its end.
 
 use std::collections::{BTreeMap, HashSet};
 use std::time::Duration;
@@ -13,7 +16,8 @@ use bytes::Bytes;
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 use trivet_base::runtime::{Clock, Instant};
-use trivet_client::Table;
+use trivet_base::types::TableId;
+use trivet_client::{Admin, Table};
 
 use super::Source;
 use super::flight::Flight;
@@ -78,6 +82,12 @@ pub enum Loaded {
 pub struct Load<'a> {
     /// The target table.
     pub table: Table,
+    /// The id of the table that had this name when the import began.
+    pub id: TableId,
+    /// Looks up which table has the name now.
+    pub admin: Admin,
+    /// Whether the table has a default time to live that the rows must not get, because an export states their expiry.
+    pub skips_default_ttl: bool,
     /// Maximum number of writes in flight; `None` if it follows the speed of the cluster.
     pub in_flight_max: Option<usize>,
     /// Where the position is saved; `None` for a source that cannot be read again.
@@ -98,6 +108,7 @@ impl Load<'_> {
         let mut failure: Option<Stop> = None;
         let mut waiting: Option<Row> = None;
         let mut at_end = false;
+        let mut shards = HashSet::new();
         loop {
             while failure.is_none() && !at_end && in_flight.len() < flight.limit() {
                 let row = match waiting.take() {
@@ -132,13 +143,19 @@ impl Load<'_> {
                 }
                 let (table, clock, number, digest) =
                     (self.table.clone(), self.clock.clone(), number, digest.clone().finalize());
+                let skips_default_ttl = self.skips_default_ttl;
                 in_flight.push(async move {
                     let Row { line, key, value, expires_ms } = row;
                     let left = expires_ms.map(|end| Duration::from_millis(end.saturating_sub(clock.wall_ms())));
                     let result = match left {
-                        None => table.put(key.clone(), value).await.map(|_| true),
-                        Some(Duration::ZERO) => Ok(false),
-                        Some(left) => table.put_ttl(key.clone(), value, left).await.map(|_| true),
+                        None if skips_default_ttl => {
+                            table.put_without_ttl(key.clone(), value).await.map(|answer| Some(answer.header.shard))
+                        }
+                        None => table.put(key.clone(), value).await.map(|answer| Some(answer.header.shard)),
+                        Some(Duration::ZERO) => Ok(None),
+                        Some(left) => {
+                            table.put_ttl(key.clone(), value, left).await.map(|answer| Some(answer.header.shard))
+                        }
                     };
                     (number, digest, line, key, result)
                 });
@@ -147,8 +164,11 @@ impl Load<'_> {
             keys.remove(&key);
             let now = self.clock.now();
             match result {
-                Ok(put) => {
-                    if put {
+                Ok(shard) => {
+                    if let Some(shard) = shard {
+                        if shards.insert(shard) {
+                            self.check_table().await?;
+                        }
                         flight.note_answer(now);
                     } else {
                         expired += 1;
@@ -165,13 +185,28 @@ impl Load<'_> {
                 source.bar.set_message(text::count(done.upto, "row"));
             }
         }
-        let Some(mut stop) = failure else { return Ok(Loaded::All { rows: number, expired }) };
+        let Some(mut stop) = failure else {
+            self.check_table().await?;
+            return Ok(Loaded::All { rows: number, expired });
+        };
         if done.upto > 0 {
             self.save(&done, from)?;
             let next = if self.checkpoint.is_some() { "; run the same command again to continue" } else { "" };
             stop.message = format!("{}\nimported so far: {}{next}", stop.message, text::count(done.upto, "row"));
         }
         Err(stop)
+    }
+
+    /// Fails if another table has the name now.
+    async fn check_table(&self) -> Ended<()> {
+        let name = self.table.name();
+        if self.admin.table(name).await?.table.id == self.id {
+            return Ok(());
+        }
+        Err(Stop::error(format!(
+            "{name} was renamed, truncated or restored during the import, so it lacks rows that went to the former \
+             table: run the import again"
+        )))
     }
 
     fn save(&self, done: &Done, from: &Position) -> Ended<()> {

@@ -34,6 +34,7 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use serde_json::json;
 use tokio::sync::mpsc;
 use trivet_base::runtime::{Clock, Task, spawn_blocking};
+use trivet_base::types::{Action, Operation, Write};
 
 use self::cell::Mark;
 use self::decode::Encoding;
@@ -43,6 +44,7 @@ use self::template::Template;
 use super::checkpoint::Checkpoint;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
+use crate::common::limits::DryRun;
 use crate::common::text;
 
 /// Rows that the reading thread sends at a time: enough to make the overhead negligible.
@@ -139,13 +141,14 @@ pub async fn run(mut args: Args, global: &Global) -> Ended {
         hex: args.hex,
     };
     if args.dry_run {
-        return dry_run(&args.file, shape, global);
+        return dry_run(&args.file, shape, global).await;
     }
     let again = can_be_read_again(&args.file)?;
     let checkpoint = checkpoint_of(&args, again);
     let stored = checkpoint.as_ref().map(Checkpoint::load::<Stored>).transpose().map_err(Stop::error)?.flatten();
     let client = global.connect_for_bulk().await?;
-    let id = client.admin().table(&args.table).await?.table.id;
+    let descriptor = client.admin().table(&args.table).await?.table;
+    let id = descriptor.id;
     let table = format!("{}/{}", client.cluster(), id.0);
     let beginning = Position { table, ..Position::default() };
     let mut from = match stored {
@@ -163,6 +166,9 @@ pub async fn run(mut args: Args, global: &Global) -> Ended {
     let start = clock.now();
     let load = Load {
         table: client.table(&*args.table),
+        id,
+        admin: client.admin(),
+        skips_default_ttl: args.key.is_none() && descriptor.default_ttl_ms.is_some(),
         in_flight_max: args.concurrency.map(usize::from),
         checkpoint: checkpoint.as_ref(),
         clock: clock.clone(),
@@ -196,6 +202,12 @@ pub async fn run(mut args: Args, global: &Global) -> Ended {
     let seconds = (clock.now() - start).as_secs_f64();
     let rate = rows.saturating_sub(from.rows) as f64 / seconds.max(1e-3);
     notes.iter().for_each(|text| note(text));
+    if args.table == "orders" && client.admin().table("order_keys").await.is_ok() {
+        note(
+            "the business keys of these rows are not reserved, so `trivet order create` can create them again; \
+             `trivet order import FILE` reserves them",
+        );
+    }
     if global.json() {
         let seconds = (seconds * 1e3).round() / 1e3;
         say!(
@@ -246,12 +258,16 @@ fn checkpoint_of(args: &Args, beside: bool) -> Option<Checkpoint> {
     path.map(|path| Checkpoint::new(path, "import".to_owned()))
 }
 
-fn dry_run(file: &Path, shape: Shape, global: &Global) -> Ended {
+async fn dry_run(file: &Path, shape: Shape, global: &Global) -> Ended {
     let about = |error: String| Stop::error(format!("{}: {error}", file.display()));
     let mut rows = Rows::open(file, shape, Arc::default()).map_err(about)?;
     let (mut count, mut longest, mut shown) = (0u64, 0, Vec::new());
+    let mut limits = DryRun::new(global);
     while let Some(row) = rows.next() {
         let row = row.map_err(about)?;
+        let put = Operation { key: row.key.clone(), action: Action::Put { value: row.value.clone(), ttl_ms: None } };
+        let checked = limits.check(Write { operations: vec![put], ..Write::default() }).await;
+        checked.map_err(|stop| stop.about(format!("{}: line {}", file.display(), row.line)))?;
         count += 1;
         longest = longest.max(row.value.len());
         if shown.len() < SAMPLE_ROWS {

@@ -336,6 +336,9 @@ mod tests {
         assert!(error(",id\n1,2\n", csv()).starts_with("line 2: column 1 has a value, but no name in the header"));
         assert!(error("id,x,id\n", csv()).starts_with("line 1: the header has two columns named 'id', 1 and 3; name"));
         assert_eq!(error("", csv()), "the file is empty");
+        let wide: String = (0..20_000).map(|column| format!(",c{column}")).collect();
+        let refused = read(Rows::new(io::Cursor::new(format!("id{wide}\n").into_bytes()), csv())).remove(0);
+        assert!(refused.expect_err("too wide").starts_with("line 1: the header is longer than 65536 bytes"));
     }
 
     #[test]

@@ -119,7 +119,7 @@ impl Table {
     fn document(&mut self, line: u64, in_key: impl Fn(&str) -> bool) -> Result<Document<'_>, String> {
         let (mut document, mut keys) = (String::from("{"), Vec::new());
         for (tally, field) in self.tallies.iter_mut().zip(&self.record).filter(|(tally, _)| !tally.name.is_empty()) {
-            let plain = text::unguarded(field);
+            let plain = &*text::unguarded(field);
             let cell = if tally.as_text || plain.len() < field.len() {
                 Cell::Text(plain)
             } else {
@@ -168,11 +168,12 @@ impl Table {
             at.and_then(|at| self.record.get(at))
         };
         let bytes = |name: &str| match field(name) {
-            Some(digits) if hex => text::unhex(text::unguarded(digits)),
+            Some(digits) if hex => text::unhex(&text::unguarded(digits)),
             Some(text) => Ok(Bytes::copy_from_slice(text::unguarded(text).as_bytes())),
             None => text::unhex(field(&format!("{name}_hex")).unwrap_or_default()),
         };
-        let expires_ms = field("expires").filter(|time| !time.is_empty()).map(time::parse_time_ms).transpose()?;
+        let expires = field("expires").filter(|time| !time.is_empty());
+        let expires_ms = expires.map(|time| time::parse_time_ms(&text::unguarded(time))).transpose()?;
         Ok(Row { line, key: bytes("key")?, value: bytes("value")?, expires_ms })
     }
 

@@ -1,20 +1,27 @@
-//! The subcommands of `trivet order` that write: setup, create, transition, archive. Those that read are in `read`.
+//! The subcommands of `trivet order` that write: setup, create, transition, archive. The others are in `checkout`,
+//! `import` and `read`.
 
+mod checkout;
+mod import;
 mod read;
 mod render;
 
+use std::ops::Range;
 use std::time::Duration;
 
 use clap::Subcommand;
 use trivet_base::runtime::random_u64;
-use trivet_base::types::{Kind, Timestamp};
+use trivet_base::types::{Answer, Kind, Timestamp};
 use trivet_client::orders::schema::{self, SetUp};
 use trivet_client::orders::{ARCHIVE_LIMIT_MAX, Amount, ArchiveParams, Archived, Item, Move, NewOrder, Orders, Status};
-use trivet_client::orders::{Submission, TransitionParams};
+use trivet_client::orders::{Created, OwnFields, Submission, TransitionParams};
 
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::time;
+
+/// The times that `--created` accepts as numbers: from 1980 to 2100. A date such as 20261226 lies outside.
+const NUMERIC_TIMES_MS: Range<u64> = 315_532_800_000..4_102_444_800_000;
 
 /// Create, update, read, list and archive orders: a sample application built on tables and views.
 ///
@@ -24,6 +31,9 @@ use crate::common::time;
 pub enum Verb {
     Setup(Setup),
     Create(Create),
+    Checkout(checkout::Args),
+    Expire(checkout::Expire),
+    Import(import::Import),
     Transition(Transition),
     Get(read::Get),
     Trace(read::Trace),
@@ -34,12 +44,22 @@ pub enum Verb {
 }
 
 /// Creates the tables and views that orders need. Existing ones are left unchanged.
+///
+/// Fails if a view with one of the names has another definition, or follows another table.
 #[derive(Clone, Debug, clap::Args)]
-#[command(after_help = "Examples:\n  trivet order setup\n  trivet order setup --shards 8 --dry-run")]
+#[command(
+    after_help = "Examples:\n  trivet order setup\n  trivet order setup --shards 8 --dry-run\n  trivet order setup --checkout --archived-stats"
+)]
 pub struct Setup {
     /// Number of shards that each table starts with [default: 1; busy shards are split automatically]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     shards: Option<u32>,
+    /// Also create the tables product_stock and user_balances and the queue order_timeouts, for `order checkout`
+    #[arg(long)]
+    checkout: bool,
+    /// Also create the view orders_archive_by_user, for `order stats --with-archived`
+    #[arg(long)]
+    archived_stats: bool,
     /// Show what would be created; create nothing
     #[arg(long)]
     dry_run: bool,
@@ -66,19 +86,40 @@ pub struct Create {
     /// An item, with its quantity [default: 1] and unit price; may be repeated
     #[arg(long = "item", value_name = "PRODUCT[:QUANTITY[:PRICE]]", value_parser = parse_item)]
     items: Vec<Item>,
-    /// When the order was placed, such as 2026-01-31T12:00:00Z [default: now]
-    #[arg(long, value_name = "TIME", value_parser = time::parse_version_or_time)]
-    created: Option<Timestamp>,
+    /// When the order was placed, such as 2026-01-31T12:00:00Z, or seconds or milliseconds since 1970 [default: now]
+    #[arg(long, value_name = "TIME", value_parser = parse_created)]
+    created: Option<u64>,
+    /// A field of your own with a text, such as currency=EUR; may be repeated
+    #[arg(long = "field", value_name = "NAME=TEXT", value_parser = parse_field)]
+    texts: Vec<(String, String)>,
+    /// Fields of your own with any values, as one JSON object
+    #[arg(long, value_name = "JSON", value_parser = parse_fields)]
+    fields: Option<OwnFields>,
     /// Id of this request; repeat the command with the same id to retry it safely [default: a new id]
     #[arg(long, value_name = "ID")]
     request: Option<String>,
+}
+
+impl Create {
+    fn into_order(self) -> (NewOrder, OwnFields) {
+        let submission = Submission {
+            business_key: self.key,
+            user_id: self.user,
+            amount: self.amount,
+            items: self.items,
+            created_ms: self.created,
+        };
+        let fields = self.fields.unwrap_or_default();
+        let fields = self.texts.iter().fold(fields, |fields, (name, text)| fields.with_text(name, text));
+        (NewOrder { request_id: request_id(self.request), submission }, fields)
+    }
 }
 
 /// Moves an order to another status and records the step in the order's trace.
 ///
 /// Allowed transitions: awaiting_payment to paid or cancelled; paid to shipped; shipped to completed; paid, shipped or
 /// completed to refunding; refunding to refunded, or back to the status before it. Any other transition fails with exit
-/// code 3, and the error lists the allowed ones.
+/// code 3, and the error lists the allowed ones. A cancellation returns what the order's checkout has taken.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
     after_help = "Examples:\n  trivet order transition o-9z3k paid --who till\n  trivet order transition o-9z3k refunding --note 'arrived broken' --if-version 117637120008060935"
@@ -127,6 +168,25 @@ fn parse_amount(text: &str) -> Result<Amount, String> {
     Amount::parse(text).map_err(|error| error.message)
 }
 
+fn parse_field(text: &str) -> Result<(String, String), String> {
+    let (name, value) = text.split_once('=').ok_or("write a name, an equals sign and a text, such as currency=EUR")?;
+    Ok((name.to_owned(), value.to_owned()))
+}
+
+fn parse_fields(text: &str) -> Result<OwnFields, String> {
+    OwnFields::parse(text).map_err(|error| error.message)
+}
+
+/// Parses the time of an order into milliseconds since 1970. A number is read as seconds, as milliseconds or as a
+/// version, whichever gives a time in [`NUMERIC_TIMES_MS`]. At most one of them does.
+fn parse_created(text: &str) -> Result<u64, String> {
+    let Ok(number) = text.parse::<u64>() else { return time::parse_time_ms(text) };
+    let readings = [number.saturating_mul(1_000), number, Timestamp(number).millis()];
+    readings.into_iter().find(|ms| NUMERIC_TIMES_MS.contains(ms)).ok_or_else(|| {
+        format!("'{text}' is not a time in seconds or milliseconds since 1970: write it like 2026-01-31T12:00:00Z")
+    })
+}
+
 /// Parses a status.
 pub fn parse_status(text: &str) -> Result<Status, String> {
     Status::parse(text).map_err(|error| error.message)
@@ -150,6 +210,9 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
     match verb {
         Verb::Setup(args) => setup(args, global).await,
         Verb::Create(args) => create(args, global).await,
+        Verb::Checkout(args) => checkout::run(args, global).await,
+        Verb::Expire(args) => checkout::expire(args, global).await,
+        Verb::Import(args) => import::run(args, global).await,
         Verb::Transition(args) => transition(args, global).await,
         Verb::Get(args) => read::get(args, global).await,
         Verb::Trace(args) => read::trace(args, global).await,
@@ -166,7 +229,12 @@ pub async fn connect(global: &Global) -> Ended<Orders> {
 }
 
 async fn setup(args: Setup, global: &Global) -> Ended {
-    let params = SetUp { shards: args.shards.unwrap_or(0), dry_run: args.dry_run };
+    let params = SetUp {
+        shards: args.shards.unwrap_or(0),
+        dry_run: args.dry_run,
+        checkout: args.checkout,
+        archived_stats: args.archived_stats,
+    };
     let made = schema::set_up(&global.connect().await?, &params).await?;
     if global.json() {
         say!("{}", render::set_up_json(&made));
@@ -196,17 +264,14 @@ fn with_request<T>(result: trivet_base::types::Result<T>, id: &str) -> Ended<T> 
 }
 
 async fn create(args: Create, global: &Global) -> Ended {
-    let submission = Submission {
-        business_key: args.key,
-        user_id: args.user,
-        amount: args.amount,
-        items: args.items,
-        created_ms: args.created.map(Timestamp::millis),
-    };
-    let new = NewOrder { request_id: request_id(args.request), submission };
-    let answer = with_request(connect(global).await?.create(&new).await, &new.request_id)?;
+    let (new, fields) = args.into_order();
+    let answer = with_request(connect(global).await?.create_with(&new, &fields).await, &new.request_id)?;
+    say_created(&answer, global)
+}
+
+fn say_created(answer: &Answer<Created>, global: &Global) -> Ended {
     if global.json() {
-        say!("{}", render::created_json(&answer)?);
+        say!("{}", render::created_json(answer)?);
     } else {
         // Scripts recognize duplicates by these words, so they must not change.
         let said = if answer.body.duplicate { "submitted before as" } else { "created" };
@@ -294,5 +359,16 @@ mod tests {
         assert!(stop.message.ends_with("repeat the command with --request r-1"), "{}", stop.message);
         let error = trivet_base::types::Error::new(Reason::KeyTaken, "it is taken");
         assert!(!with_request::<()>(Err(error), "r-1").expect_err("refused").message.contains("--request"));
+    }
+
+    #[test]
+    fn the_time_of_an_order_is_understood_or_refused() {
+        let ms = 1_767_225_600_000;
+        for text in ["2026-01-01T00:00:00Z", "1767225600", "1767225600000", &Timestamp::from_millis(ms).to_string()] {
+            assert_eq!(parse_created(text), Ok(ms), "{text}");
+        }
+        for text in ["0", "2026", "20261226", "20261226120000", "1767225600000000", "1767225600000000000", "today"] {
+            assert!(parse_created(text).is_err(), "{text}");
+        }
     }
 }

@@ -1,16 +1,21 @@
 //! The subcommands of `trivet order` that read: get, trace, list, stats, product.
 
-use trivet_base::types::ReadLevel;
-use trivet_client::orders::{ListParams, PAGE_SIZE_MAX, Status};
+use std::time::Duration;
+
+use trivet_base::types::{ReadLevel, Reason};
+use trivet_client::orders::schema::{self, ARCHIVE_BY_USER, ORDERS_BY_USER, PRODUCTS, USER_STATS};
+use trivet_client::orders::{ListParams, Orders, PAGE_SIZE_MAX, Status};
 
 use super::render;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::text;
+use crate::common::{text, time};
 use crate::data;
 
 /// Default of --limit.
 const LIMIT_DEFAULT: u64 = 50;
+/// Longest wait for the definition of a view.
+const DEFINITION_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How fresh the data must be.
 #[derive(Clone, Debug, clap::Args)]
@@ -54,6 +59,12 @@ pub struct List {
     /// Only orders in this status; may be repeated
     #[arg(long, value_name = "STATUS", value_parser = super::parse_status)]
     status: Vec<Status>,
+    /// Only orders created at or after this time: 2026-01-31T12:00:00Z, or a day in UTC such as 2026-01-31
+    #[arg(long, value_name = "TIME", value_parser = parse_time_or_day)]
+    since: Option<u64>,
+    /// Only orders created before this time, or before this day begins
+    #[arg(long, value_name = "TIME", value_parser = parse_time_or_day)]
+    until: Option<u64>,
     /// Maximum number of orders to show
     #[arg(long, value_name = "N", default_value_t = LIMIT_DEFAULT, value_parser = clap::value_parser!(u64).range(1..))]
     limit: u64,
@@ -70,6 +81,9 @@ pub struct List {
 pub struct Stats {
     /// Id of the user
     user: String,
+    /// Also count archived orders; needs `trivet order setup --archived-stats`
+    #[arg(long)]
+    with_archived: bool,
     #[command(flatten)]
     freshness: Freshness,
 }
@@ -88,6 +102,21 @@ pub struct Product {
     product: String,
     #[command(flatten)]
     freshness: Freshness,
+}
+
+/// Parses a time, or a day, which means its start in UTC.
+fn parse_time_or_day(text: &str) -> Result<u64, String> {
+    time::parse_time_ms(&format!("{text}T00:00:00Z")).or_else(|_| time::parse_time_ms(text))
+}
+
+/// Connects to the cluster to read a view. Refuses a view that would give wrong answers.
+async fn connect_for_view(global: &Global, views: &[&str]) -> Ended<Orders> {
+    let client = global.connect().await?;
+    match schema::check_views(&client.admin().within(DEFINITION_TIMEOUT), views).await {
+        Err(error) if error.reason == Reason::TableExists => Err(Stop::error(error.message)),
+        // The view may be readable although its definition is not.
+        _ => Ok(Orders::new(client)),
+    }
 }
 
 /// Runs `order get`.
@@ -115,10 +144,12 @@ pub async fn trace(args: Trace, global: &Global) -> Ended {
 
 /// Runs `order list`.
 pub async fn list(args: List, global: &Global) -> Ended {
-    let orders = super::connect(global).await?;
+    let orders = connect_for_view(global, &[ORDERS_BY_USER]).await?;
     let mut params = ListParams {
         user_id: args.user,
         statuses: args.status,
+        since_ms: args.since,
+        until_ms: args.until,
         page_token: args.page.as_deref().map(text::unhex).transpose().map_err(Stop::usage)?,
         level: args.freshness.level,
         ..ListParams::default()
@@ -147,9 +178,10 @@ pub async fn list(args: List, global: &Global) -> Ended {
         }
     }
     if unreadable > 0 {
-        let rows = text::count(unreadable, "row");
         eprintln!(
-            "skipped {rows} that are not valid orders; repair the view: `trivet view verify orders_by_user --repair`"
+            "skipped {} with missing or invalid fields: `trivet scan {ORDERS_BY_USER} --tag USER` shows the rows; \
+             correct their documents in the table orders",
+            text::count(unreadable, "order")
         );
     }
     Ok(Exit::Ok)
@@ -157,7 +189,13 @@ pub async fn list(args: List, global: &Global) -> Ended {
 
 /// Runs `order stats`.
 pub async fn stats(args: Stats, global: &Global) -> Ended {
-    let answer = super::connect(global).await?.user_stats(&args.user, args.freshness.level).await?;
+    let (user, level) = (&args.user, args.freshness.level);
+    let answer = if args.with_archived {
+        let orders = connect_for_view(global, &[ORDERS_BY_USER, ARCHIVE_BY_USER]).await?;
+        orders.user_stats_with_archived(user, level).await?
+    } else {
+        connect_for_view(global, &[USER_STATS]).await?.user_stats(user, level).await?
+    };
     if global.json() {
         say!("{}", render::stats_json(&answer));
     } else {
@@ -168,7 +206,7 @@ pub async fn stats(args: Stats, global: &Global) -> Ended {
 
 /// Runs `order product`.
 pub async fn product(args: Product, global: &Global) -> Ended {
-    let answer = super::connect(global).await?.product(&args.product, args.freshness.level).await?;
+    let answer = connect_for_view(global, &[PRODUCTS]).await?.product(&args.product, args.freshness.level).await?;
     if global.json() {
         say!("{}", render::product_json(&answer)?);
     } else {

@@ -6,7 +6,7 @@ use serde::Serialize;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 use trivet_base::types::{Answer, Header};
-use trivet_client::orders::schema::{Made, VIEWS};
+use trivet_client::orders::schema::{ARCHIVE_BY_USER, Made, VIEWS};
 use trivet_client::orders::{Archived, Created, Found, Listed, Moved, Order, Product, Step, UserStats};
 
 use crate::common::exit::{Ended, Stop};
@@ -81,6 +81,7 @@ pub fn listed_json(answer: &Answer<Listed>) -> Ended<String> {
 /// States how old an answer can be.
 pub fn age(header: &Header) -> String {
     match header.age {
+        Some(age) if age.as_secs() > 0 => format!("at most {} s old", age.as_millis().div_ceil(1_000)),
         Some(age) => format!("at most {:.1} ms old", age.as_micros() as f64 / 1_000.0),
         None => "of unknown age".to_owned(),
     }
@@ -118,6 +119,9 @@ pub fn order(answer: &Answer<Found>) -> String {
         row(name, format!("{} x {}{price}", item.quantity, shown(&item.product_id)));
     }
     row("key", shown(&order.business_key));
+    if !order.fields.is_empty() {
+        row("fields", shown(&order.fields.to_string()));
+    }
     row("created", show_time_ms(order.created_ms));
     let step = if order.trace.is_empty() { String::new() } else { format!(", step {}", order.trace.len()) };
     row("updated", format!("{}{step}", show_time_ms(order.updated_ms)));
@@ -261,7 +265,7 @@ pub fn product(answer: &Answer<Product>) -> String {
 }
 
 fn kind(name: &str) -> &'static str {
-    if VIEWS.iter().any(|(view, _)| *view == name) { "view" } else { "table" }
+    if name == ARCHIVE_BY_USER || VIEWS.iter().any(|(view, _)| *view == name) { "view" } else { "table" }
 }
 
 /// Output of `order setup` as JSON.
@@ -283,7 +287,7 @@ mod tests {
     use std::time::Duration;
 
     use trivet_base::types::{ClusterId, Epoch, NodeId, Role, ShardId, Timestamp};
-    use trivet_client::orders::{Amount, Item, ListedOrder, Status};
+    use trivet_client::orders::{Amount, Item, ListedOrder, OwnFields, Status};
 
     use super::*;
 
@@ -328,8 +332,15 @@ mod tests {
                 step(None, Status::AwaitingPayment, AT_MS, ""),
                 step(Some(Status::AwaitingPayment), Status::Paid, AT_MS + 5_000, "in cash"),
             ],
+            fields: OwnFields::default(),
         };
         Found { order, version: Timestamp::from_millis(AT_MS + 5_000), archived: false }
+    }
+
+    #[test]
+    fn an_age_of_a_second_or_more_is_rounded_up_to_seconds() {
+        let header = Header { age: Some(std::time::Duration::from_micros(36_650_900)), ..answer(()).header };
+        assert_eq!(age(&header), "at most 37 s old");
     }
 
     #[test]

@@ -70,6 +70,7 @@ pub struct Put {
     /// Key of the job
     key: String,
     /// Content of the job; '-' reads it from the standard input
+    #[arg(allow_negative_numbers = true)]
     body: Option<String>,
     /// The job is due after this time
     #[arg(long, value_name = "DURATION", default_value = "0s", value_parser = time::parse_duration)]
@@ -77,9 +78,12 @@ pub struct Put {
     /// The job becomes a dead letter after this many failed attempts
     #[arg(long, value_name = "N", default_value_t = ATTEMPTS_DEFAULT)]
     attempts: u32,
+    /// Replace a waiting, dead, cancelled or done job with this key, for example to change its delay
+    #[arg(long)]
+    replace: bool,
 }
 
-/// Leases due jobs and prints them. Exits with 3 if no job is due.
+/// Leases due jobs and prints them. Exits with 3 if no job is due, or if the queue does not exist.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet queue take mails --limit 10 --wait 20s -o jsonl")]
 pub struct Take {
@@ -163,9 +167,14 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         Verb::Put(args) => return put(&client.queue(&args.queue)?, args, global).await,
         Verb::Work(args) => return work::run(&client, args).await,
         Verb::Take(Take { queue, limit, lease, wait }) => {
-            let jobs = client.queue(&queue)?.take(&queue::Take { limit, lease, wait }).await?;
+            let existing = client.queue(&queue)?.existing();
+            let jobs = existing.take(&queue::Take { limit, lease, wait }).await?;
             if jobs.is_empty() {
-                return Err(Stop { exit: Exit::NotFound, message: "no job is due".to_owned() });
+                let message = match existing.exists().await {
+                    Ok(false) => format!("there is no queue {queue}: check the name, or put the first job"),
+                    _ => "no job is due".to_owned(),
+                };
+                return Err(Stop { exit: Exit::NotFound, message });
             }
             return say_jobs(&jobs, global);
         }
@@ -197,11 +206,12 @@ async fn put(queue: &Queue, args: Put, global: &Global) -> Ended {
         // One byte more than the limit, so that the queue refuses a longer input.
         std::io::stdin().lock().take(BODY_BYTES_MAX as u64 + 1).read_to_end(&mut body)?;
     }
-    let created = queue.put(NewJob::new(&*args.key, body).after(args.after).attempts(args.attempts)).await?;
+    let job = NewJob::new(&*args.key, body).after(args.after).attempts(args.attempts);
+    let created = if args.replace { queue.replace(job).await.map(|_| true)? } else { queue.put(job).await? };
     match (global.json(), created) {
         (true, _) => say!("{}", json!({"key": args.key, "created": created})),
         (false, true) => say!("added job {}", args.key),
-        (false, false) => say!("the queue already knows job {}; nothing changed", args.key),
+        (false, false) => say!("the queue already knows job {}; nothing changed (--replace puts it again)", args.key),
     }
     Ok(Exit::Ok)
 }

@@ -1,7 +1,7 @@
 //! Formats jobs and the counts of queues.
 
 use serde_json::{Value, json};
-use trivet_client::queue::{Counts, Job};
+use trivet_client::queue::{Counts, Job, State};
 
 use crate::common::{text, time};
 use crate::render::Table;
@@ -16,7 +16,11 @@ pub fn jobs(jobs: &[Job]) -> String {
         table.row(vec![
             text::show(job.key.as_bytes()),
             job.state.as_str().to_owned(),
-            time::show_time_ms(job.due_ms),
+            match job.state {
+                State::Waiting | State::Leased => time::show_time_ms(job.due_ms),
+                State::Dead => format!("since {}", time::show_time_ms(job.due_ms)),
+                State::Done | State::Cancelled => "-".to_owned(),
+            },
             format!("{}/{}", job.attempts, job.attempts_max),
             if job.token == 0 { "-".to_owned() } else { job.token.to_string() },
             text::show_within(&job.body, Some(BODY_WIDTH)),

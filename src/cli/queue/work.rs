@@ -4,14 +4,19 @@ use std::process::Stdio;
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use rustix::process::Signal;
 use tokio::io::AsyncWriteExt;
 use trivet_base::runtime::{sleep, timeout};
+use trivet_base::types::Reason;
 use trivet_client::Client;
-use trivet_client::queue::{Job, Queue, Work};
+use trivet_client::queue::{Expiry, Handled, Job, Queue, Work};
 
-use crate::common::child::{Group, Signals};
+use crate::common::child::{Event, Supervised};
 use crate::common::exit::{Ended, Exit, Stop};
-use crate::common::{child, time};
+use crate::common::output::ErrorWriter;
+use crate::common::signals::{Signals, is_request_to_end};
+use crate::common::supervisor::End;
+use crate::common::time;
 
 /// How often `--until-empty` looks at the queue.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
@@ -22,7 +27,11 @@ const LOOK_EVERY: Duration = Duration::from_millis(250);
 /// TRIVET_JOB_TOKEN. Exit code 0 acknowledges the job; any other code is a failed attempt. A job can run more than once,
 /// so make its effect depend on its key.
 ///
-/// After Ctrl-C or SIGTERM, the worker finishes its current jobs. A second signal kills them.
+/// A job ends when the command and all processes that it has started have ended. They are killed if the job's lease
+/// cannot be renewed in time. They inherit the worker's environment, including TRIVET_TOKEN.
+///
+/// If the queue does not exist, the worker waits for its first job. After Ctrl-C, SIGTERM or SIGHUP, the worker
+/// finishes its current jobs. A further Ctrl-C or SIGTERM kills them.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
     after_help = "Examples:\n  trivet queue work mails --concurrency 8 -- ./send-mail\n  trivet queue work mails --until-empty -- sh -c 'echo \"$TRIVET_JOB_KEY: $(cat)\"'"
@@ -55,23 +64,31 @@ pub async fn run(client: &Client, args: Args) -> Ended {
     // The library reports lost jobs and outages as warnings.
     let warnings =
         tracing_subscriber::fmt().with_env_filter("trivet_client::queue=warn").with_ansi(false).with_target(false);
-    let _ = warnings.with_writer(std::io::stderr).try_init();
-    let (queue, mut signals) = (client.queue(&args.queue)?, Signals::catch()?);
+    let _ = warnings.with_writer(|| ErrorWriter).try_init();
+    let queue = client.queue(&args.queue)?.existing();
+    if queue.exists().await == Ok(false) {
+        let next = if args.until_empty { ", so there is no job" } else { " yet; waiting for its first job" };
+        eprintln!("trivet: there is no queue {}{next}", args.queue);
+    }
+    let mut signals = Signals::catch_also(&[Signal::HUP])?;
     let work =
         Work { concurrency: args.concurrency, lease: args.lease, retry_after: args.retry_after, ..Work::default() };
     let unstartable = Mutex::new(None);
-    let handle = async |job: Job| {
-        let result = match start(&args.command, &job) {
-            Ok(group) => finish(group, &job, args.timeout).await,
-            // Stop, so that a mistyped command does not use up the attempts of all jobs.
-            Err(stop) => {
+    let handle = async |job: Job, expiry: Expiry| {
+        let why = match execute(&args, &job, expiry, &work).await {
+            End::Exited(0) => return Handled::Done,
+            End::Exited(code) => format!("exit code {code}"),
+            End::Expired => "the command was killed, because its lease was not renewed in time".to_owned(),
+            End::Killed => "the command exceeded --timeout".to_owned(),
+            // The command would fail for every job.
+            End::NotStarted(why) => {
                 work.stop.cancel();
-                Err(unstartable.lock().insert(stop).message.clone())
+                *unstartable.lock() = Some(Stop::error(why));
+                return Handled::NotStarted;
             }
         };
-        result.inspect_err(|why| {
-            eprintln!("trivet: job {}, attempt {}/{}: {why}", job.key, job.attempts, job.attempts_max)
-        })
+        eprintln!("trivet: job {}, attempt {}/{}: {why}", job.key, job.attempts, job.attempts_max);
+        Handled::Failed(why)
     };
     let killed = async {
         tokio::select! {
@@ -79,42 +96,57 @@ pub async fn run(client: &Client, args: Args) -> Ended {
             () = emptied(&queue), if args.until_empty => {}
         }
         work.stop.cancel();
-        signals.next().await;
+        // A terminal that closes may send SIGHUP twice.
+        while signals.next().await == Signal::HUP {}
     };
     tokio::select! {
-        worked = queue.work(&work, &handle) => worked?,
+        worked = queue.work_with_expiry(&work, &handle) => worked?,
         () = killed => return Err(Stop::error("killed the running commands; their jobs return when their leases end")),
     }
     unstartable.lock().take().map_or(Ok(Exit::Ok), Err)
 }
 
-fn start(line: &[String], job: &Job) -> Ended<Group> {
-    Group::start(line, |command| {
+/// Runs the command for a job, until all its processes have ended.
+async fn execute(args: &Args, job: &Job, expiry: Expiry, work: &Work) -> End {
+    let started = Supervised::start(&args.command, expiry, |command| {
         command.env("TRIVET_JOB_KEY", &job.key).env("TRIVET_JOB_ATTEMPT", job.attempts.to_string());
         command.env("TRIVET_JOB_TOKEN", job.token.to_string()).stdin(Stdio::piped())
-    })
-}
-
-/// Gives a command the body of its job, and waits for its end.
-async fn finish(mut group: Group, job: &Job, limit: Option<Duration>) -> Result<(), String> {
-    let ended = async {
-        if let Some(mut input) = group.0.stdin.take() {
+    });
+    let mut command = match started.await {
+        Ok(command) => command,
+        Err(why) => return End::NotStarted(why),
+    };
+    let input = command.input();
+    let write_body = async move {
+        if let Some(mut input) = input {
             // A command need not read its input.
             let _ = input.write_all(&job.body).await;
         }
-        group.0.wait().await
     };
-    match timeout(limit.unwrap_or(Duration::MAX), ended).await {
-        Some(Ok(status)) if status.success() => Ok(()),
-        Some(Ok(status)) => Err(format!("exit code {}", child::code(status))),
-        Some(Err(error)) => Err(error.to_string()),
-        None => Err("the command exceeded --timeout".to_owned()),
+    let finish = async {
+        if let Some(end) = timeout(args.timeout.unwrap_or(Duration::MAX), ended(&mut command, work)).await {
+            return end;
+        }
+        command.kill().await;
+        ended(&mut command, work).await
+    };
+    futures::future::join(write_body, finish).await.1
+}
+
+/// Waits for the end of a command. A command can stop the worker by a signal to its parent process.
+async fn ended(command: &mut Supervised, work: &Work) -> End {
+    loop {
+        match command.next().await {
+            Event::Ended(end) => return end,
+            Event::Signal(signal) if is_request_to_end(signal) => work.stop.cancel(),
+            Event::Signal(_) => {}
+        }
     }
 }
 
-/// Waits until a queue has no job that a worker will get.
+/// Waits until a queue is missing, or has no job that a worker will get.
 pub async fn emptied(queue: &Queue) {
-    while !queue.is_empty().await.is_ok_and(|is_empty| is_empty) {
+    while !queue.is_empty().await.unwrap_or_else(|error| error.reason == Reason::UnknownTable) {
         sleep(LOOK_EVERY).await;
     }
 }

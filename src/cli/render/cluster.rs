@@ -75,7 +75,7 @@ pub fn table_json(details: &TableDetails) -> Value {
         Partitioning::Range { group_delimiter } => group_delimiter.clone(),
         Partitioning::Hash => None,
     };
-    json!({
+    let mut json = json!({
         "id": table.id.0,
         "name": table.name,
         "partitioning": if matches!(table.partitioning, Partitioning::Hash) { "hash" } else { "range" },
@@ -87,7 +87,11 @@ pub fn table_json(details: &TableDetails) -> Value {
         "history_ms": table.history_ms,
         "view": table.view.is_some(),
         "shards": details.shards.iter().map(|shard| shard_json(Some(table), shard)).collect::<Vec<_>>(),
-    })
+    });
+    if let Some(ttl_ms) = table.default_ttl_ms {
+        json["default_ttl_ms"] = ttl_ms.into();
+    }
+    json
 }
 
 /// The feature level of the cluster, and what a higher one enables.
@@ -150,7 +154,7 @@ pub fn tables(list: &[TableDetails]) -> String {
 pub fn table(details: &TableDetails) -> String {
     let table = &details.table;
     format!(
-        "{} {} (id {}): {}, {}, {}{} each, history {}\n{}\n{}",
+        "{} {} (id {}): {}, {}, {}{} each, history {}{}\n{}\n{}",
         if table.view.is_some() { "view" } else { "table" },
         table.name,
         table.id.0,
@@ -159,6 +163,7 @@ pub fn table(details: &TableDetails) -> String {
         text::count(table.replication, "voter"),
         read_replicas(table),
         show_duration_ms(table.history_ms),
+        table.default_ttl_ms.map(|ttl_ms| format!(", default ttl {}", show_duration_ms(ttl_ms))).unwrap_or_default(),
         missing_copies(table),
         shards(std::slice::from_ref(details))
     )
@@ -453,6 +458,7 @@ mod tests {
             read_replicas: 0,
             read_replica_zone: None,
             history_ms: 3_600_000,
+            default_ttl_ms: None,
             state: TableState::Ready,
             view: None,
         };

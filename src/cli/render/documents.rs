@@ -16,13 +16,7 @@ pub fn lines(view: &ViewDetails) -> String {
     let name = &view.table.table.name;
     let mut said = String::new();
     if !found.unfit.is_empty() {
-        said.push_str(&format!("  {}\n", count(found)));
-        for BadDocumentGroup { table, why, documents, key } in found.unfit.iter().take(REASONS_SHOWN) {
-            said.push_str(&format!("    {documents} of {table}: {why} (for example {})\n", text::show(key)));
-        }
-        if found.unfit.len() > REASONS_SHOWN {
-            said.push_str(&format!("    and {} more reasons\n", found.unfit.len() - REASONS_SHOWN));
-        }
+        said.push_str(&format!("  {}\n{}", count(found), reasons(found, "    ")));
     }
     if found.unfit_until_rebuilt > 0 {
         said.push_str(&format!(
@@ -31,7 +25,33 @@ pub fn lines(view: &ViewDetails) -> String {
             found.unfit_until_rebuilt
         ));
     }
+    if found.changed_by_rebuild > 0 {
+        said.push_str(&format!(
+            "  it follows older rules for `where` or times to live; the current rules give another result for {}; \
+             to use them, run `trivet view rebuild {name}`\n",
+            text::count(found.changed_by_rebuild, "document")
+        ));
+    }
     said.extend(warnings(found).into_iter().map(|warning| format!("  WARNING: {warning}\n")));
+    said
+}
+
+/// The findings about a sample of documents, for a view that does not exist yet.
+pub fn sample(found: &ViewDocuments) -> String {
+    let mut said = format!("{}; {} would be in the view\n{}", count(found), found.belonging, reasons(found, "  "));
+    said.extend(warnings(found).into_iter().map(|warning| format!("WARNING: {warning}\n")));
+    said
+}
+
+/// One line for each reason why documents are bad.
+fn reasons(found: &ViewDocuments, indent: &str) -> String {
+    let mut said = String::new();
+    for BadDocumentGroup { table, why, documents, key } in found.unfit.iter().take(REASONS_SHOWN) {
+        said.push_str(&format!("{indent}{documents} of {table}: {why} (for example {})\n", text::show(key)));
+    }
+    if found.unfit.len() > REASONS_SHOWN {
+        said.push_str(&format!("{indent}and {} more reasons\n", found.unfit.len() - REASONS_SHOWN));
+    }
     said
 }
 
@@ -59,8 +79,11 @@ fn count(found: &ViewDocuments) -> String {
 
 fn warnings(found: &ViewDocuments) -> Vec<String> {
     let lacking = found.lacking.iter().map(|lacking| {
-        let meant = lacking.nearest.as_ref().map(|nearest| format!("; did you mean {nearest}?")).unwrap_or_default();
-        format!("no document of {} has the field {}{meant}", lacking.table, lacking.field)
+        // A line break in a name would pass for a line of the report.
+        let meant =
+            lacking.nearest.as_ref().map(|nearest| format!("; did you mean {}?", text::show(nearest.as_bytes())));
+        let field = text::show(lacking.field.as_bytes());
+        format!("no document of {} has the field {field}{}", lacking.table, meant.unwrap_or_default())
     });
     let left_out = found.left_out.iter().map(|table| format!("`where` excludes every document of {table}"));
     lacking.chain(left_out).collect()
@@ -87,6 +110,7 @@ pub fn json(found: &ViewDocuments) -> Value {
         "unfit": found.bad_documents(),
         "unfit_by_reason": bad.collect::<Vec<_>>(),
         "unfit_until_rebuilt": found.unfit_until_rebuilt,
+        "changed_by_rebuild": found.changed_by_rebuild,
         "fields_missing": lacking.collect::<Vec<_>>(),
         "left_out": found.left_out,
     })

@@ -22,6 +22,7 @@ pub use cluster::{
 pub use data::{
     change_json, change_line, get_json, header_json, history_table, not_applied, outcome_json, row_json, scan_table,
 };
+pub use documents::{json as documents_json, sample as sampled_documents};
 pub use monitoring::{missing_nodes, slow_call_json, slow_calls};
 pub use rules::{forecast_json, forecasts, rules, rules_json};
 pub use views::{Finding, verification, verification_json, view, view_json, view_pausing, view_progress, views};
@@ -51,9 +52,9 @@ impl Table {
         Table { grid }
     }
 
-    /// Adds a row.
+    /// Adds a row. Control characters are escaped, so a cell cannot break the lines or the columns.
     pub fn row(&mut self, cells: Vec<String>) {
-        self.grid.add_row(cells);
+        self.grid.add_row(cells.iter().map(|cell| crate::common::text::show(cell.as_bytes())).collect::<Vec<_>>());
     }
 
     /// Renders the table, without spaces at the ends of lines.

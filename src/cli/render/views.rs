@@ -292,6 +292,7 @@ mod tests {
             read_replicas: 0,
             read_replica_zone: None,
             history_ms: 3_600_000,
+            default_ttl_ms: None,
             state: TableState::Ready,
             view: Some(descriptor),
         };
@@ -341,6 +342,7 @@ mod tests {
             belonging: 9,
             unfit: vec![bad(3, "the field user is missing or empty", "s-4"), bad(1, "it is no JSON object", "s-9")],
             unfit_until_rebuilt: 1,
+            changed_by_rebuild: 2,
             lacking: vec![lacking("usr", Some("user")), lacking("colour", None)],
             left_out: vec!["returns".to_owned()],
         }

@@ -10,10 +10,12 @@ use rcgen::{
     BasicConstraints, CertificateParams, DistinguishedName, DnType, IsCa, Issuer, KeyPair, KeyUsagePurpose,
     PublicKeyData,
 };
-use rustls::pki_types::{CertificateDer, ServerName};
+use rustls::RootCertStore;
+use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
+use rustls::server::WebPkiClientVerifier;
 use trivet_base::access::check_name;
 use trivet_base::runtime::{Clock, random_u64};
-use trivet_wire::pem::{CA_FILE, CERTIFICATE_FILE, KEY_FILE, certificates};
+use trivet_wire::pem::{CA_FILE, CERTIFICATE_FILE, KEY_FILE, certificates, flaw, provider};
 use x509_parser::prelude::{GeneralName, X509Certificate, parse_x509_certificate};
 
 use super::{list, report};
@@ -171,12 +173,31 @@ impl Issue {
         params.use_authority_key_identifier_extension = true;
         let key = KeyPair::generate()?;
         let certificate = params.signed_by(&key, &Issuer::from_ca_cert_der(&authority, ca_key)?)?;
+        verify(certificate.der(), &authority, (params.not_before + BACKDATED).unix_timestamp())?;
         files::write(&self.out.join(CA_FILE), &(files::read(&ca)? + "\n"), PUBLIC)?;
         files::write(&self.out.join(KEY_FILE), &key.serialize_pem(), PRIVATE)?;
         files::write(&self.out.join(CERTIFICATE_FILE), &certificate.pem(), PUBLIC)?;
         let (out, until) = (self.out.display(), shown(params.not_after.unix_timestamp()));
         report(global, &format!("wrote {CA_FILE}, {CERTIFICATE_FILE} and {KEY_FILE} to {out}, valid until {until}"))
     }
+}
+
+/// Checks that nodes will accept a new certificate at the time of its issue.
+fn verify(certificate: &CertificateDer<'_>, authority: &CertificateDer<'static>, issued_seconds: i64) -> Ended<()> {
+    let refusal = |why: &str| Stop::error(format!("nothing was written, because {why}"));
+    // rcgen keeps only one value of each type when it copies the name.
+    if parsed(certificate)?.issuer().as_raw() != parsed(authority)?.subject().as_raw() {
+        return Err(refusal(
+            "this command cannot copy the name of this authority, which repeats a part such as DC or OU: \
+             issue the certificate with the authority's own tools, or create an authority with `trivet cert ca`",
+        ));
+    }
+    let flawed = |error: rustls::Error| refusal(&format!("the new certificate {}", flaw(&error)));
+    let mut roots = RootCertStore::empty();
+    roots.add(authority.clone()).map_err(flawed)?;
+    let verifier = WebPkiClientVerifier::builder_with_provider(roots.into(), provider()).build();
+    let issued = UnixTime::since_unix_epoch(Duration::from_secs(u64::try_from(issued_seconds).unwrap_or(0)));
+    verifier.expect("there is an authority").verify_client_cert(certificate, &[], issued).map(drop).map_err(flawed)
 }
 
 fn refuse_existing(directory: &Path, names: [&str; 2], remedy: &str) -> Ended<()> {

@@ -193,6 +193,7 @@ pub(crate) fn plain_answer(header: Header, request: &Request) -> Response {
             let value = Answer { header, body: None };
             Response::Values(vec![value; read.keys.len()])
         }
+        Request::Transact(_) => plain_answer(header, &Request::Write(Default::default())),
         Request::Write(write) => {
             let integers = vec![None; write.operations.len()];
             let body = Outcome { applied: true, timestamp: header.as_of, integers, observed: None };
@@ -271,6 +272,10 @@ impl Kv for SharedState {
         self.unary(question).await
     }
 
+    async fn transact(&self, question: Message<v1::TransactRequest>) -> Result<Reply<v1::WriteResponse>, Status> {
+        self.unary(question).await
+    }
+
     async fn batch(&self, question: Message<v1::WriteRequest>) -> Result<Reply<v1::WriteResponse>, Status> {
         self.unary(question).await
     }
@@ -280,6 +285,10 @@ impl Kv for SharedState {
     }
 
     async fn scan_page(&self, question: Message<v1::ScanRequest>) -> Result<Reply<v1::ScanResponse>, Status> {
+        self.unary(question).await
+    }
+
+    async fn lookup(&self, question: Message<v1::LookupRequest>) -> Result<Reply<v1::LookupResponse>, Status> {
         self.unary(question).await
     }
 

@@ -116,6 +116,9 @@ impl Flight {
         deadline: Instant,
         rank: Rank,
     ) -> Result<Waiting<'_>> {
+        if write {
+            call.seen = self.clock.newest_seen().0;
+        }
         let now = self.clock.now();
         let (answer, receiver) = oneshot::channel();
         let mut state = self.state.lock();

@@ -13,7 +13,7 @@ use tonic::Streaming;
 use tonic::transport::Endpoint;
 use trivet_base::runtime::{self, Clock, Instant};
 use trivet_base::types::{Error, Reason, Result};
-use trivet_wire::channel::{Meant, distrust, why_not};
+use trivet_wire::channel::{Meant, awaits_name_server, distrust, why_not};
 use trivet_wire::proto::v1;
 use trivet_wire::proto::v1::kv_client::KvClient;
 use trivet_wire::{Channel, Credentials, RESPONSE_BYTES_MAX, error_of_status};
@@ -86,6 +86,12 @@ impl Failed {
     fn unreachable(why: String) -> Failed {
         Failed { why, cause: Cause::Unreachable }
     }
+
+    /// The attempt has timed out.
+    fn silent(address: &str) -> Failed {
+        let slow_name = "has a name that cannot be resolved yet: the name server is slow or down";
+        Failed::unreachable(if awaits_name_server(address) { slow_name } else { "does not answer" }.to_owned())
+    }
 }
 
 impl Link {
@@ -155,7 +161,7 @@ impl Link {
                 }),
             }
         });
-        opened.await.unwrap_or_else(|| Err(Failed::unreachable("does not answer".to_owned())))
+        opened.await.unwrap_or_else(|| Err(Failed::silent(&self.address)))
     }
 
     /// Delivers answers until the stream ends, and returns why it ended.
@@ -235,9 +241,10 @@ pub(super) async fn open(address: &str, credentials: &Credentials) -> Result<Cha
         .keep_alive_while_idle(true)
         .initial_stream_window_size(STREAM_WINDOW)
         .initial_connection_window_size(CONNECTION_WINDOW);
-    Channel::connect_as(credentials, address, &endpoint).await.map_err(|error| Failed {
-        why: why_not(&*error),
-        cause: if distrust(&*error).is_some() { Cause::Distrusted } else { Cause::Unreachable },
+    Channel::connect_as(credentials, address, &endpoint).await.map_err(|error| match distrust(&*error) {
+        Some(_) => Failed { why: why_not(&*error), cause: Cause::Distrusted },
+        None if awaits_name_server(address) => Failed::silent(address),
+        None => Failed::unreachable(why_not(&*error)),
     })
 }
 

@@ -19,6 +19,7 @@
 //! This module does not select the node and does not retry. The [`Client`](super::Client) does both.
 
 mod auth;
+mod backup;
 #[cfg(test)]
 pub(crate) mod fake;
 mod flight;
@@ -38,7 +39,8 @@ use link::{Cause, Failed, Link};
 use super::known_rules::KnownRules;
 use trivet_base::runtime::{Clock, Instant, Stopwatch};
 use trivet_base::types::{
-    Action, Class, Error, Rank, Reason, Request, Response, Result, ScanBounds, TableRef, Test, TraceParent,
+    Action, Class, Condition, Error, Operation, Rank, Reason, Request, Response, Result, ScanBounds, TableRef,
+    Timestamp, TraceParent,
 };
 use trivet_wire::channel::Meant;
 use trivet_wire::{self as wire, Credentials, REQUEST_BYTES_MAX};
@@ -196,14 +198,30 @@ impl Connection {
         forwarded: bool,
         caller: Caller<'_>,
     ) -> Result<Response> {
+        self.call_unless(table, request, deadline, forwarded, caller, None).await
+    }
+
+    /// Like [`Connection::call_for`], but a read of one key gets an empty value if the key has `unless_version`.
+    pub(crate) async fn call_unless<'a>(
+        &self,
+        table: impl Into<TableRef<'a>>,
+        request: &Request,
+        deadline: Instant,
+        forwarded: bool,
+        caller: Caller<'_>,
+        unless_version: Option<Timestamp>,
+    ) -> Result<Response> {
         let link = self.started();
         let timeout = deadline.saturating_duration_since(link.clock.now());
         if timeout.is_zero() {
             return Err(late(link));
         }
         let weight = weigh(request)?;
-        let write = matches!(request, Request::Write(_));
+        let write = request.is_write();
         let mut call = wire::encode_call(0, table, request, timeout, forwarded);
+        if let Some(wire::proto::v1::call::Call::Get(get)) = &mut call.call {
+            get.unless_version = unless_version.map(|version| version.0);
+        }
         call.rank = caller.rank.number().into();
         call.user = caller.user.map(str::to_owned).unwrap_or_default();
         if let Some(trace) = caller.trace.copied().or_else(Stopwatch::current_trace) {
@@ -211,7 +229,7 @@ impl Connection {
         }
         let waiting = link.flight.submit(call, weight, write, deadline, caller.ruled.unwrap_or(caller.rank))?;
         let answer = waiting.await?;
-        wire::decode_answer(answer, write)
+        wire::decode_answer(answer, write).map_err(|error| wire::explain_old_node(error, request))
     }
 
     fn link(&self) -> &Arc<Link> {
@@ -237,18 +255,18 @@ fn late(link: &Link) -> Error {
 fn weigh(request: &Request) -> Result<usize> {
     /// Upper bound for the protobuf tags, lengths and numbers that accompany one key and its value.
     const AROUND: usize = 48;
+    let tested = |condition: &Condition| condition.key.len() + condition.test.bytes() + AROUND;
+    let changed = |operation: &Operation| {
+        let fields = if let Action::Patch { changes } = &operation.action { changes.len() } else { 0 };
+        operation.key.len() + operation.action.bytes() + AROUND * (1 + fields)
+    };
     let weight = match request {
         Request::Read(read) => read.keys.iter().map(|key| key.len() + AROUND).sum(),
-        Request::Write(write) => {
-            let conditions = write.conditions.iter().map(|condition| {
-                let value = if let Test::Value(value) = &condition.test { value.len() } else { 0 };
-                condition.key.len() + value + AROUND
-            });
-            let operations = write.operations.iter().map(|operation| {
-                let value = if let Action::Put { value, .. } = &operation.action { value.len() } else { 0 };
-                operation.key.len() + value + AROUND
-            });
-            conditions.sum::<usize>() + operations.sum::<usize>()
+        Request::Write(write) => write.conditions.iter().map(tested).chain(write.operations.iter().map(changed)).sum(),
+        Request::Transact(transaction) => {
+            let conditions = transaction.conditions.iter().map(|(table, condition)| table.len() + tested(condition));
+            let operations = transaction.operations.iter().map(|(table, operation)| table.len() + changed(operation));
+            conditions.chain(operations).map(|bytes| bytes + AROUND).sum()
         }
         Request::Scan(scan) => bounds_bytes(&scan.bounds) + scan.cursor.as_ref().map_or(0, Bytes::len) + AROUND,
         Request::Changes(changes) => {
@@ -267,7 +285,8 @@ fn weigh(request: &Request) -> Result<usize> {
 
 fn bounds_bytes(bounds: &ScanBounds) -> usize {
     match bounds {
-        ScanBounds::All => 0,
+        ScanBounds::All | ScanBounds::Stored => 0,
+        ScanBounds::Lookup(lookup) => lookup.bytes(),
         ScanBounds::Tag(key) | ScanBounds::Prefix(key) => key.len(),
         ScanBounds::Range(from, to) => [from, to].into_iter().flatten().map(Bytes::len).sum(),
     }

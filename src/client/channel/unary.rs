@@ -6,7 +6,7 @@ use std::error::Error as _;
 use tonic::{ConnectError, Request as Message, Response as Reply, Status};
 use trivet_base::runtime::Instant;
 use trivet_base::types::{
-    Class, Error, NodeId, Reason, Request, Response, Result, RuleSet, ShardId, TraceParent, percent_encoded,
+    Class, Error, NodeId, Reason, Request, Response, Result, RuleSet, ShardId, Timestamp, TraceParent, percent_encoded,
 };
 use trivet_wire::admin::{
     BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, RulesChange,
@@ -50,19 +50,29 @@ impl Connection {
     ) -> Result<Response> {
         weigh(request)?;
         let (channel, timeout) = self.channel(deadline).await?;
-        let kind = if matches!(request, Request::Write(_)) { CallKind::Write } else { CallKind::Read };
+        let kind = if request.is_write() { CallKind::Write } else { CallKind::Read };
         let call = encode_call(0, table, request, timeout, false).call;
         let mut kv = sized(KvClient::new(channel));
         ::metrics::counter!(metrics::CALLS).increment(1);
         match call {
-            Some(Call::Get(question)) => plain(kv.get(data(question, timeout, origin)?).await, kind)?.try_into(),
+            Some(Call::Get(mut question)) => {
+                question.unless_version = origin.unless_version.map(|version| version.0);
+                plain(kv.get(data(question, timeout, origin)?).await, kind)?.try_into()
+            }
             Some(Call::BatchGet(question)) => {
                 plain(kv.batch_get(data(question, timeout, origin)?).await, kind)?.try_into()
             }
-            Some(Call::Write(question)) => plain(kv.batch(data(question, timeout, origin)?).await, kind)?.try_into(),
+            Some(Call::Write(question)) => {
+                let reply = kv.batch(self.with_seen(data(question, timeout, origin)?)).await;
+                plain(reply, kind).map_err(|error| trivet_wire::explain_old_node(error, request))?.try_into()
+            }
+            Some(Call::Transact(question)) => {
+                plain(kv.transact(self.with_seen(data(question, timeout, origin)?)).await, kind)?.try_into()
+            }
             Some(Call::ScanPage(question)) => {
                 plain(kv.scan_page(data(question, timeout, origin)?).await, kind)?.try_into()
             }
+            Some(Call::Lookup(question)) => plain(kv.lookup(data(question, timeout, origin)?).await, kind)?.try_into(),
             Some(Call::History(question)) => {
                 plain(kv.history(data(question, timeout, origin)?).await, kind)?.try_into()
             }
@@ -70,6 +80,22 @@ impl Connection {
                 plain(kv.changes_page(data(question, timeout, origin)?).await, kind)?.try_into()
             }
             None => Err(Error::internal("the request was not encoded as a call")),
+        }
+    }
+
+    /// Adds the newest version that this client has seen to a write, which then gets a later one.
+    fn with_seen<T>(&self, mut message: Message<T>) -> Message<T> {
+        message.metadata_mut().insert(Timestamp::SEEN_HEADER, self.link().clock.newest_seen().0.into());
+        message
+    }
+
+    /// Has the node choose a snapshot of these tables. `None` if the node's build does not know this call.
+    pub(crate) async fn snapshot(&self, tables: &[String], deadline: Instant) -> Result<Option<Timestamp>> {
+        let (channel, timeout) = self.channel(deadline).await?;
+        let question = timed(v1::SnapshotRequest { tables: tables.to_vec() }, timeout);
+        match KvClient::new(channel).snapshot(question).await {
+            Err(status) if status.code() == tonic::Code::Unimplemented => Ok(None),
+            reply => Ok(Some(Timestamp(plain(reply, CallKind::Read)?.version))),
         }
     }
 
@@ -243,9 +269,17 @@ impl Connection {
 
     /// Creates a table.
     pub async fn create_table(&self, table: NewTable, deadline: Instant) -> Result<TableDetails> {
+        self.send_create_table(table.encode(), deadline).await
+    }
+
+    pub(crate) async fn send_create_table(
+        &self,
+        request: v1::CreateTableRequest,
+        deadline: Instant,
+    ) -> Result<TableDetails> {
         let (channel, timeout) = self.channel(deadline).await?;
         let mut tables = tables(channel);
-        plain(tables.create(timed(table.encode(), timeout)).await, CallKind::Write)?.try_into()
+        plain(tables.create(timed(request, timeout)).await, CallKind::Write)?.try_into()
     }
 
     /// Drops a table.
@@ -258,9 +292,17 @@ impl Connection {
 
     /// Changes a table.
     pub async fn alter_table(&self, change: TableChange, deadline: Instant) -> Result<TableDetails> {
+        self.send_alter_table(change.into(), deadline).await
+    }
+
+    pub(crate) async fn send_alter_table(
+        &self,
+        request: v1::AlterTableRequest,
+        deadline: Instant,
+    ) -> Result<TableDetails> {
         let (channel, timeout) = self.channel(deadline).await?;
         let mut tables = tables(channel);
-        plain(tables.alter(timed(change.into(), timeout)).await, CallKind::Write)?.try_into()
+        plain(tables.alter(timed(request, timeout)).await, CallKind::Write)?.try_into()
     }
 
     /// Empties a table.

@@ -8,12 +8,13 @@ use trivet_wire::proto::orders::v1::{self, OrderStatus};
 use trivet_wire::{Responds, encode_header, read_level};
 
 use super::archive::{ArchiveParams, Archived};
+use super::checkout::{CheckedOut, Checkout, CheckoutJob, PAY_WITHIN_DEFAULT};
 use super::create::Created;
 use super::document::{Item, Move, NewOrder, Order, Step, Submission};
 use super::read::{Found, ListParams, Listed, ListedOrder, Product, ReadParams, UserStats};
 use super::state::Status;
 use super::transition::{Moved, TransitionParams};
-use super::{Amount, ITEMS_MAX};
+use super::{Amount, ITEMS_MAX, OwnFields};
 
 /// Maximum number of statuses in a filter: enough for all of them, even if some are listed twice.
 const STATUSES_MAX: usize = 32;
@@ -37,6 +38,34 @@ impl TryFrom<v1::CreateOrderRequest> for NewOrder {
             created_ms: asked.created_ms,
         };
         Ok(NewOrder { request_id: asked.request_id, submission })
+    }
+}
+
+impl TryFrom<&v1::CreateOrderRequest> for OwnFields {
+    type Error = Error;
+
+    fn try_from(asked: &v1::CreateOrderRequest) -> Result<OwnFields> {
+        if asked.fields.is_empty() { Ok(OwnFields::default()) } else { OwnFields::parse(&asked.fields) }
+    }
+}
+
+impl TryFrom<v1::CheckoutRequest> for Checkout {
+    type Error = Error;
+
+    fn try_from(asked: v1::CheckoutRequest) -> Result<Checkout> {
+        let order = asked.order.ok_or_else(|| Error::invalid("the checkout has no order: set the field `order`"))?;
+        let job = |job: v1::CheckoutJob| CheckoutJob {
+            queue: job.queue,
+            body: job.body,
+            delay: Duration::from_millis(job.delay_ms),
+        };
+        Ok(Checkout {
+            fields: OwnFields::try_from(&order)?,
+            order: order.try_into()?,
+            debit: if asked.debit.is_empty() { Amount::default() } else { Amount::parse(&asked.debit)? },
+            pay_within: asked.pay_within_ms.map_or(PAY_WITHIN_DEFAULT, Duration::from_millis),
+            jobs: asked.jobs.into_iter().map(job).collect(),
+        })
     }
 }
 
@@ -66,6 +95,8 @@ impl TryFrom<v1::ListUserOrdersRequest> for ListParams {
         Ok(ListParams {
             user_id: asked.user_id,
             statuses: asked.statuses.into_iter().map(|number| status("statuses", number)).collect::<Result<_>>()?,
+            since_ms: asked.since_ms,
+            until_ms: asked.until_ms,
             page_size: asked.page_size,
             page_token: Some(asked.page_token).filter(|token| !token.is_empty()),
             level: read_level(asked.level)?,
@@ -165,6 +196,7 @@ impl From<Order> for v1::Order {
             created_ms: order.created_ms,
             updated_ms: order.updated_ms,
             trace: order.trace.into_iter().map(Into::into).collect(),
+            fields: if order.fields.is_empty() { String::new() } else { order.fields.to_string() },
         }
     }
 }
@@ -178,6 +210,24 @@ impl Responds<v1::CreateOrderResponse> for Created {
             duplicate,
             archived: found.archived,
         }
+    }
+}
+
+impl Responds<v1::CheckoutResponse> for CheckedOut {
+    fn respond(Answer { header, body }: Answer<CheckedOut>) -> v1::CheckoutResponse {
+        let mut response = v1::CheckoutResponse { header: Some(encode_header(header)), ..Default::default() };
+        match body {
+            CheckedOut::Ordered(created) => {
+                let Created { found: Found { order, version, archived }, duplicate } = *created;
+                response.order = Some(order.into());
+                (response.version, response.duplicate, response.archived) = (version.0, duplicate, archived);
+            }
+            CheckedOut::Short { product_id, wanted, available } => {
+                response.shortage = Some(v1::Shortage { product_id, wanted, available });
+            }
+            CheckedOut::BalanceTooLow { available } => response.low_balance = Some(available),
+        }
+        response
     }
 }
 
@@ -272,6 +322,7 @@ mod tests {
             amount: "12.5".into(),
             items: vec![v1::Item { product_id: "p-1".into(), quantity: 2, price: "6.25".into() }],
             created_ms: None,
+            fields: String::new(),
         }
     }
 

@@ -1,5 +1,8 @@
-//! Submits an order with three conditional writes, usually to three shards. Each write only succeeds if its row does
-//! not exist. So if a submission stops after any of them, a repeat can finish it.
+//! Submits an order, which is three rows. One transaction writes them if none of them exists.
+//!
+//! Otherwise, and below [`Level::TRANSACTIONS`], a submission makes three conditional writes, as clients of 0.3.0 do.
+//! Each write only succeeds if its row does not exist. So if a submission stops after any of them, a repeat can finish
+//! it. To these clients, the transaction looks like three writes with nothing in between.
 //!
 //! ```text
 //! 1  order_keys  request/REQUEST  if absent   the submission                          kept for a week
@@ -17,6 +20,7 @@
 //!
 //! A crash before row 2 leaves no order, only row 1, which expires. A crash between rows 2 and 3 is repaired by the
 //! next submission with the same business key, under any request id. No other call has to wait for this repair.
+//! The exception is a row 2 that an import has written: only the import has the whole document (see `import`).
 //!
 //! An archived order must not be created again. So a request that finds row 2 looks for the order in `orders` *and
 //! then* in the archive before it writes row 3. If the order is in neither table, it did not exist when the request
@@ -28,20 +32,26 @@
 
 use std::time::Duration;
 
+use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use trivet_base::runtime::random_u64;
 use trivet_base::types::{
-    Action, Answer, Condition, Error, Operation, Outcome, ReadLevel, Reason, RequestId, Result, Test, Versioned, Write,
+    Action, Answer, Condition, Error, Level, Operation, Outcome, Read, ReadLevel, Reason, Request, RequestId, Result,
+    Test, Transaction, Versioned, Write,
 };
 
 use super::document::{self, NewOrder, Order, Step, Submission};
 use super::read::Found;
 use super::schema::{ORDER_KEYS, ORDERS};
 use super::state::Status;
-use super::{Orders, hint, keys, unfinished};
+use super::{Amount, Orders, OwnFields, hint, keys, unfinished};
+use crate::Table;
 
 /// How long a request id is remembered: longer than any caller keeps repeating a call.
 const CLAIM_TTL: Duration = Duration::from_secs(7 * 86_400);
+/// Indexes of the conditions in [`Reservation::transaction`].
+pub(super) const RESERVATION_CONDITION: usize = 0;
+pub(super) const CLAIM_CONDITION: usize = 2;
 
 /// The response to a submission.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -54,16 +64,72 @@ pub struct Created {
 
 /// The row that reserves a business key. It fixes the id, the time and the content of the order.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-struct Reservation {
-    order_id: String,
-    request_id: String,
-    created_ms: u64,
-    submission: Submission,
+pub(super) struct Reservation {
+    pub(super) order_id: String,
+    pub(super) request_id: String,
+    pub(super) created_ms: u64,
+    pub(super) submission: Submission,
+    /// Whether an import has written this row. Its submission then has no time.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) imported: bool,
+    #[serde(default, skip_serializing_if = "OwnFields::is_empty")]
+    pub(super) fields: OwnFields,
+    /// Set if a checkout has written this row.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) checkout: Option<Terms>,
+}
+
+/// The part of a checkout that a repeat must not change, besides the order.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Terms {
+    pub(super) debit: Amount,
 }
 
 impl Reservation {
+    /// Whether a submission has the content of this order. For an imported order, it may name the time or omit it,
+    /// and own fields do not count.
+    pub(super) fn has_content(&self, other: &Reservation) -> bool {
+        let with_time = || Submission { created_ms: Some(self.created_ms), ..self.submission.clone() };
+        match self.imported {
+            true => self.submission == other.submission || with_time() == other.submission,
+            false => self.submission == other.submission && self.fields == other.fields,
+        }
+    }
+
+    /// The error for a request that has this business key, but different content.
+    pub(super) fn conflict(&self, request_id: &str) -> Error {
+        if !self.imported && self.request_id == request_id {
+            return mismatch();
+        }
+        let text = format!(
+            "the business key belongs to order {}, which has different content: check that order, or use another \
+             business key",
+            self.order_id
+        );
+        Error::new(Reason::KeyTaken, text)
+    }
+
+    /// The transaction that writes this row, its order and, if `with_claim`, row 1. No fence needs a condition, because
+    /// the order id is new.
+    pub(super) fn transaction(&self, order: &Order, with_claim: bool) -> Result<Transaction> {
+        let mut rows = vec![
+            (ORDER_KEYS, keys::reservation(&self.submission.business_key), document::encode(self)?, None),
+            (ORDERS, keys::order(&self.order_id), document::encode(order)?, None),
+        ];
+        if with_claim {
+            let ttl_ms = Some(CLAIM_TTL.as_millis() as u64);
+            rows.push((ORDER_KEYS, keys::claim(&self.request_id), document::encode(&self.submission)?, ttl_ms));
+        }
+        let mut transaction = Transaction::default();
+        for (table, key, value, ttl_ms) in rows {
+            transaction = transaction.when(table, key.clone(), Test::Absent);
+            transaction = transaction.then(table, key, Action::Put { value, ttl_ms });
+        }
+        Ok(transaction)
+    }
+
     /// The order in its initial state.
-    fn order(&self) -> Order {
+    pub(super) fn order(&self) -> Order {
         let Submission { business_key, user_id, amount, items, .. } = self.submission.clone();
         let first = Step {
             from: None,
@@ -83,6 +149,7 @@ impl Reservation {
             created_ms: self.created_ms,
             updated_ms: self.created_ms,
             trace: vec![first],
+            fields: self.fields.clone(),
         }
     }
 }
@@ -93,63 +160,106 @@ impl Orders {
     /// Errors: `INVALID_REQUEST`; `REQUEST_MISMATCH` if the request id was used for a different submission; `KEY_TAKEN`
     /// if the business key belongs to an order with different content.
     pub async fn create(&self, new: &NewOrder) -> Result<Answer<Created>> {
+        self.create_with(new, &OwnFields::default()).await
+    }
+
+    /// Like [`Orders::create`], for an order with own fields. They are part of its content.
+    pub async fn create_with(&self, new: &NewOrder, fields: &OwnFields) -> Result<Answer<Created>> {
         let now_ms = self.clock.wall_ms();
         new.check(now_ms)?;
+        fields.check()?;
         // The request id contains the current time. So shards reject the write of row 3 if this process was suspended
         // for so long that the fence may have expired.
         let request = RequestId { client: random_u64(), sequence: 1, issued_ms: now_ms };
         let orders = self.critical(&new.submission.user_id);
+        let reservation = self.reservation(new, fields);
+        if let Some(answer) = orders.create_at_once(&reservation).await.map_err(hint)? {
+            return Ok(answer);
+        }
         orders.claim(new).await.map_err(hint)?;
-        let (reservation, fresh) = orders.reserve(new).await.map_err(hint)?;
-        let duplicate = reservation.request_id != new.request_id;
+        let (reservation, fresh) = orders.reserve(reservation).await.map_err(hint)?;
+        let duplicate = reservation.imported || reservation.request_id != new.request_id;
         let to_answer =
             |answer: Answer<Found>| Answer { header: answer.header, body: Created { found: answer.body, duplicate } };
         orders.finish(&reservation, fresh, request).await.map(to_answer).map_err(|error| unfinished(hint(error)))
+    }
+
+    /// Row 2 for a new order.
+    pub(super) fn reservation(&self, new: &NewOrder, fields: &OwnFields) -> Reservation {
+        Reservation {
+            order_id: keys::new_order_id(),
+            request_id: new.request_id.clone(),
+            created_ms: new.submission.created_ms.unwrap_or_else(|| self.clock.wall_ms()),
+            submission: new.submission.clone(),
+            imported: false,
+            fields: fields.clone(),
+            checkout: None,
+        }
+    }
+
+    /// Writes all rows in one transaction. Returns `None` if it has changed nothing, and the single writes must follow.
+    async fn create_at_once(&self, reservation: &Reservation) -> Result<Option<Answer<Created>>> {
+        // A small limit on writes may never admit the whole transaction, but it admits the writes one by one.
+        let key = keys::reservation(&reservation.submission.business_key);
+        if self.client.level() < Level::TRANSACTIONS || only_writes_are_limited(&self.table(ORDER_KEYS), &key) {
+            return Ok(None);
+        }
+        let order = reservation.order();
+        let Answer { header, body: outcome } = self.commit(reservation.transaction(&order, true)?, &[]).await?;
+        let found = Found { order, version: outcome.timestamp, archived: false };
+        Ok(outcome.applied.then_some(Answer { header, body: Created { found, duplicate: false } }))
     }
 
     /// Writes row 1, or checks that the existing row has the same content.
     async fn claim(&self, new: &NewOrder) -> Result<()> {
         let key = keys::claim(&new.request_id);
         let value = document::encode(&new.submission)?;
-        let ttl_ms = Some(CLAIM_TTL.as_millis() as u64);
-        let write = Write {
-            request: None,
-            conditions: vec![Condition { key: key.clone(), test: Test::Absent }],
-            operations: vec![Operation { key, action: Action::Put { value, ttl_ms } }],
-        };
-        let answer = self.table(ORDER_KEYS).batch(write).await?;
-        let Some(current) = conflicting_row(&answer.body)? else { return Ok(()) };
-        match document::decode::<Submission>(ORDER_KEYS, &current.value)? == new.submission {
-            true => Ok(()),
-            false => Err(mismatch()),
-        }
+        let Some(current) = self.put_key(key, value, Some(CLAIM_TTL)).await? else { return Ok(()) };
+        check_claim(new, &current)
     }
 
     /// Writes row 2, or reads the existing row. Returns the reservation, and whether this call has written it.
-    async fn reserve(&self, new: &NewOrder) -> Result<(Reservation, bool)> {
-        let reservation = Reservation {
-            order_id: keys::new_order_id(),
-            request_id: new.request_id.clone(),
-            created_ms: new.submission.created_ms.unwrap_or_else(|| self.clock.wall_ms()),
-            submission: new.submission.clone(),
-        };
-        let key = keys::reservation(&new.submission.business_key);
+    async fn reserve(&self, reservation: Reservation) -> Result<(Reservation, bool)> {
+        let key = keys::reservation(&reservation.submission.business_key);
         let value = document::encode(&reservation)?;
-        let answer = self.table(ORDER_KEYS).compare_and_swap(key, Test::Absent, Some(value)).await?;
-        let Some(current) = conflicting_row(&answer.body)? else { return Ok((reservation, true)) };
+        let Some(current) = self.put_key(key, value, None).await? else { return Ok((reservation, true)) };
         let taken: Reservation = document::decode(ORDER_KEYS, &current.value)?;
-        if taken.submission == new.submission {
-            return Ok((taken, false));
+        match taken.has_content(&reservation) {
+            true => Ok((taken, false)),
+            false => Err(taken.conflict(&reservation.request_id)),
         }
-        if taken.request_id == new.request_id {
-            return Err(mismatch());
+    }
+
+    /// Writes a row of `order_keys` if it does not exist. Otherwise returns the existing row.
+    pub(super) async fn put_key(&self, key: Bytes, value: Bytes, ttl: Option<Duration>) -> Result<Option<Versioned>> {
+        let action = Action::Put { value, ttl_ms: ttl.map(|ttl| ttl.as_millis() as u64) };
+        let write = Write {
+            request: None,
+            conditions: vec![Condition { key: key.clone(), test: Test::Absent }],
+            operations: vec![Operation { key: key.clone(), action }],
+        };
+        let table = self.table(ORDER_KEYS);
+        // Otherwise a repeat would use up a small limit on writes for the steps that are done, and never finish.
+        if only_writes_are_limited(&table, &key)
+            && let Some(row) = table.get_with(key, ReadLevel::Linearizable).await?.body
+        {
+            return Ok(Some(row));
         }
-        let text = format!(
-            "the business key belongs to order {}, which has different content: check that order, or use another \
-             business key",
-            taken.order_id
-        );
-        Err(Error::new(Reason::KeyTaken, text))
+        Ok(conflicting_row(&table.batch(write).await?.body)?.cloned())
+    }
+
+    /// Writes the first document of an order, unless the order (condition 0) or its fence exists.
+    pub(super) async fn put_order(&self, order_id: &str, value: Bytes, request: RequestId) -> Result<Answer<Outcome>> {
+        let key = keys::order(order_id);
+        let write = Write {
+            request: Some(request),
+            conditions: vec![
+                Condition { key: key.clone(), test: Test::Absent },
+                Condition { key: keys::fence(order_id), test: Test::Absent },
+            ],
+            operations: vec![Operation { key, action: Action::Put { value, ttl_ms: None } }],
+        };
+        self.table(ORDERS).batch(write).await
     }
 
     /// Finishes a submission whose row 2 exists. Returns the current order.
@@ -157,22 +267,21 @@ impl Orders {
         if !fresh && let Some(answer) = self.find(&reservation.order_id, ReadLevel::Linearizable).await? {
             return checked(answer, reservation);
         }
+        if reservation.imported {
+            let text = format!(
+                "the business key belongs to order {}, whose import has not finished: run `trivet order import` again",
+                reservation.order_id
+            );
+            return Err(Error::new(Reason::KeyTaken, text));
+        }
         self.write_first(reservation, request).await
     }
 
     /// Writes row 3, or reads the order if it already exists.
     async fn write_first(&self, reservation: &Reservation, request: RequestId) -> Result<Answer<Found>> {
         let order = reservation.order();
-        let (key, fence) = (keys::order(&order.order_id), keys::fence(&order.order_id));
-        let write = Write {
-            request: Some(request),
-            conditions: vec![
-                Condition { key: key.clone(), test: Test::Absent },
-                Condition { key: fence, test: Test::Absent },
-            ],
-            operations: vec![Operation { key, action: Action::Put { value: document::encode(&order)?, ttl_ms: None } }],
-        };
-        let Answer { header, body: outcome } = self.table(ORDERS).batch(write).await?;
+        let Answer { header, body: outcome } =
+            self.put_order(&order.order_id, document::encode(&order)?, request).await?;
         if outcome.applied {
             return Ok(Answer { header, body: Found { order, version: outcome.timestamp, archived: false } });
         }
@@ -183,6 +292,14 @@ impl Orders {
                 "an order was not written because its id is taken, but there is no live or archived order with this id",
             )),
         }
+    }
+}
+
+/// Rejects a submission whose request id has a row 1 with different content.
+pub(super) fn check_claim(new: &NewOrder, claim: &Versioned) -> Result<()> {
+    match document::decode::<Submission>(ORDER_KEYS, &claim.value)? == new.submission {
+        true => Ok(()),
+        false => Err(mismatch()),
     }
 }
 
@@ -197,6 +314,16 @@ fn checked(answer: Answer<Found>, reservation: &Reservation) -> Result<Answer<Fo
         reservation.order_id
     );
     Err(Error::new(Reason::PreconditionFailed, text))
+}
+
+/// Whether a rule restricts this caller's writes to a table, but not its reads.
+fn only_writes_are_limited(table: &Table, key: &Bytes) -> bool {
+    let (class, user, now_ms) = (table.origin.class, table.origin.user.as_deref(), table.core.clock.wall_ms());
+    let restricts =
+        |request: Request| table.core.topologies.rules().restrict(&table.name, &request, class, user, now_ms);
+    let read = || Read { keys: vec![key.clone()], level: ReadLevel::Linearizable, any_replica: false };
+    restricts(Request::Write(Write { request: None, conditions: Vec::new(), operations: Vec::new() }))
+        && !restricts(Request::Read(read()))
 }
 
 /// The existing row that prevented a conditional write; `None` if the write was applied.

@@ -5,16 +5,21 @@
 //! moves a single row. In return, the number of steps must be limited ([`REFUNDS_MAX`]). Only rejected refunds make a
 //! trace long, because a refund can be requested again; without them, an order has at most six steps.
 //!
-//! Only this module should write these rows: each step rewrites the document and drops fields that this module does not
-//! know.
+//! A document may have further fields, also within its items and steps. A step keeps them as they are written
+//! ([`with_step`]).
+
+use std::fmt;
 
 use bytes::Bytes;
-use serde::de::DeserializeOwned;
-use serde::{Deserialize, Serialize};
+use serde::de::{DeserializeOwned, Error as _, MapAccess, Visitor};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde_json::value::{RawValue, to_raw_value};
 use trivet_base::types::{Error, Reason, Result};
 
 use super::amount::Amount;
 use super::keys::{self, ID_BYTES_MAX, NAME_BYTES_MAX, NOTE_BYTES_MAX};
+use super::own_fields::OwnFields;
+use super::schema::ORDERS;
 use super::state::{self, Status};
 
 /// Maximum number of items in an order.
@@ -60,7 +65,7 @@ pub struct Step {
 }
 
 /// An order.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Order {
     /// The order's id.
     pub order_id: String,
@@ -78,9 +83,56 @@ pub struct Order {
     pub created_ms: u64,
     /// When the order got its current status, in milliseconds since 1970.
     pub updated_ms: u64,
-    /// The order's steps, oldest first. Empty if the order was read from the view `orders_by_user`, which omits them.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    /// The order's steps, oldest first. Empty in a list.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub trace: Vec<Step>,
+    /// All other fields of the document.
+    #[serde(flatten)]
+    pub fields: OwnFields,
+}
+
+// A derived implementation would pass the own fields through floating-point numbers.
+impl<'de> Deserialize<'de> for Order {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Order, D::Error> {
+        deserializer.deserialize_map(OrderVisitor)
+    }
+}
+
+struct OrderVisitor;
+
+impl<'de> Visitor<'de> for OrderVisitor {
+    type Value = Order;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a JSON object")
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> Result<Order, A::Error> {
+        macro_rules! order_with {
+            ($($required:ident)*) => {{
+                $(let mut $required = None;)*
+                let (mut trace, mut fields) = (None, OwnFields::default());
+                while let Some(name) = entries.next_key::<String>()? {
+                    match name.as_str() {
+                        $(stringify!($required) => read_once(&mut entries, stringify!($required), &mut $required)?,)*
+                        "trace" => read_once(&mut entries, "trace", &mut trace)?,
+                        _ => fields.insert(name, &entries.next_value::<Box<RawValue>>()?),
+                    }
+                }
+                $(let $required = $required.ok_or_else(|| A::Error::missing_field(stringify!($required)))?;)*
+                Order { $($required,)* trace: trace.unwrap_or_default(), fields }
+            }};
+        }
+        Ok(order_with!(order_id business_key user_id status amount items created_ms updated_ms))
+    }
+}
+
+fn read_once<'de, A, T>(entries: &mut A, name: &'static str, value: &mut Option<T>) -> Result<(), A::Error>
+where
+    A: MapAccess<'de>,
+    T: Deserialize<'de>,
+{
+    value.replace(entries.next_value()?).map_or(Ok(()), |_| Err(A::Error::duplicate_field(name)))
 }
 
 impl Order {
@@ -196,6 +248,63 @@ impl Move {
     }
 }
 
+/// The fields of a JSON object in their order, with their values as text. So numbers keep all their digits.
+struct Fields(Vec<(String, Box<RawValue>)>);
+
+impl Fields {
+    fn get(&self, name: &str) -> Option<&RawValue> {
+        self.0.iter().find(|(field, _)| field == name).map(|(_, value)| &**value)
+    }
+
+    fn set(&mut self, name: &str, value: Box<RawValue>) {
+        match self.0.iter_mut().find(|(field, _)| field == name) {
+            Some((_, old)) => *old = value,
+            None => self.0.push((name.to_owned(), value)),
+        }
+    }
+}
+
+impl Serialize for Fields {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_map(self.0.iter().map(|(name, value)| (name, value)))
+    }
+}
+
+impl<'de> Deserialize<'de> for Fields {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Fields, D::Error> {
+        deserializer.deserialize_map(Fields(Vec::new()))
+    }
+}
+
+impl<'de> Visitor<'de> for Fields {
+    type Value = Fields;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a JSON object")
+    }
+
+    fn visit_map<A: MapAccess<'de>>(mut self, mut entries: A) -> Result<Fields, A::Error> {
+        while let Some(field) = entries.next_entry()? {
+            self.0.push(field);
+        }
+        Ok(self)
+    }
+}
+
+/// The stored document of an order after one more step. Only `status`, `updated_ms` and the end of `trace` change.
+pub(super) fn with_step(stored: &[u8], step: &Step) -> Result<Bytes> {
+    fn raw(value: &impl Serialize) -> Result<Box<RawValue>> {
+        to_raw_value(value).map_err(|_| Error::internal("a step cannot be encoded as JSON"))
+    }
+    let mut fields: Fields = decode(ORDERS, stored)?;
+    let mut trace: Vec<Box<RawValue>> = decode(ORDERS, fields.get("trace").map_or("[]", RawValue::get).as_bytes())?;
+    trace.push(raw(step)?);
+    fields.set("status", raw(&step.to)?);
+    fields.set("updated_ms", raw(&step.at_ms)?);
+    fields.set("trace", raw(&trace)?);
+    encode(&fields)
+}
+
 /// Encodes a row as JSON.
 pub fn encode(row: &impl Serialize) -> Result<Bytes> {
     let text = serde_json::to_vec(row).map_err(|_| Error::internal("a document cannot be encoded as JSON"))?;
@@ -237,6 +346,7 @@ mod tests {
                 note: String::new(),
                 request_id: "r-1".into(),
             }],
+            fields: OwnFields::default(),
         }
     }
 

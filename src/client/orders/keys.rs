@@ -90,7 +90,12 @@ pub fn fence(order_id: &str) -> Bytes {
     format!("{{{order_id}}}/archived").into()
 }
 
-/// Whether a key of the table `orders` belongs to a fence.
+/// The key of the row that lists what a checkout has taken. It lies in the shard of the order.
+pub fn taken(order_id: &str) -> Bytes {
+    format!("{{{order_id}}}/taken").into()
+}
+
+/// Whether a row of the table `orders` is no order: a fence, or the list of what a checkout has taken.
 pub fn is_fence(key: &[u8]) -> bool {
     key.first() == Some(&b'{')
 }

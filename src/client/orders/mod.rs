@@ -4,6 +4,8 @@
 //! Promises:
 //! - An order is created once, however often it is submitted.
 //! - An order changes its status only by a transition that `state` lists, and its trace records every step.
+//! - An order keeps the fields of its document that this module does not know (`own_fields`).
+//! - A checkout takes stock once (`checkout`). Its order returns it once if it is cancelled or unpaid (`returns`).
 //! - An order is found by its id, whether it is live or archived, and in the list of its user, newest first.
 //! - Each call can be repeated after a crash of the caller or of a node at any point. The effect is the same as if the
 //!   call had succeeded once, because the next call that finds an unfinished operation finishes it.
@@ -12,61 +14,83 @@
 //! |---|---|---|
 //! | `orders` | order id | the order's document, including its trace (`document`) |
 //! | `orders` | `{order id}/archived` | for an hour after archiving: a fence against delayed writes (`archive`) |
-//! | `order_keys` | `key/BUSINESS KEY` | the order that the business key belongs to (`create`) |
+//! | `orders` | `{order id}/taken` | until payment or cancellation: what the checkout has taken (`returns`) |
+//! | `order_keys` | `key/BUSINESS KEY` | the order that the business key belongs to (`create`, `import`) |
 //! | `order_keys` | `request/REQUEST ID` | for a week: the submission that was made under this request id |
 //! | `orders_archive` | order id | the order's document, and the version that it had |
 //! | `product_base`, `product_spec`, `product_price` | chosen by the writer | documents with a `product_id` |
+//! | `product_stock`, `user_balances` | product id, user id | a decimal integer: pieces, or hundredths |
 //!
 //! The views `orders_by_user`, `user_stats` and `products` are derived from these tables (`schema`).
 //!
 //! How a call works: the service or the command line converts the request into a plain value, such as [`ListParams`].
-//! [`Orders`] checks it and works on the tables through the routing client alone. This module has no lock and no state,
+//! [`Orders`] checks it and works on the tables through the routing client alone. This module keeps only handles of queues,
 //! so any node can serve any call. Where two calls could conflict, the conditions of their writes decide between them.
 //!
-//! Out of scope: payment, stock and shipping themselves; authorization; releasing a business key for another order;
-//! totals over archived orders.
+//! Out of scope: payment and shipping themselves; stock after a refund; authorization; releasing a business key for
+//! another order.
 
 mod amount;
 mod archive;
+mod checkout;
 mod convert;
 mod create;
+mod definitions;
 mod document;
 mod former_names;
+mod import;
 mod keys;
+mod own_fields;
 mod page_token;
 mod read;
+mod returns;
 pub mod schema;
 mod state;
 #[cfg(test)]
 mod tests;
+mod totals;
 mod transition;
 
+use std::collections::HashMap;
+use std::sync::Arc;
 use std::time::Duration;
 
 pub use amount::Amount;
 pub use archive::{ARCHIVE_LIMIT_DEFAULT, ARCHIVE_LIMIT_MAX, ArchiveParams, Archived};
+pub use checkout::{CHECKOUT_JOBS_MAX, CheckedOut, Checkout, CheckoutJob, PAY_WITHIN_DEFAULT};
 pub use create::Created;
 pub use document::{ITEMS_MAX, Item, Move, NewOrder, Order, QUANTITY_MAX, REFUNDS_MAX, Step, Submission};
 #[doc(hidden)]
 pub use former_names::*;
+pub use import::{IMPORT_DOCUMENTS_MAX, Imported};
 pub use keys::{ID_BYTES_MAX, NAME_BYTES_MAX, NOTE_BYTES_MAX};
+pub use own_fields::{OWN_FIELDS_BYTES_MAX, OwnFields};
 pub use read::{
     Found, ListParams, Listed, ListedOrder, PAGE_SIZE_DEFAULT, PAGE_SIZE_MAX, Product, ReadParams, UserStats,
 };
+pub use returns::Expired;
 pub use state::{EDGES, Status, Way, allowed};
+pub use totals::TOTALS_ORDERS_MAX;
 pub use transition::{Moved, TransitionParams};
 
+use parking_lot::Mutex;
 use trivet_base::runtime::Clock;
-use trivet_base::types::{Class, Error, Kind, Reason};
+use trivet_base::types::{Answer, Class, Error, Kind, Outcome, Reason, Result, Transaction};
 
+use crate::origin::Origin;
+use crate::queue::{NewJob, Queue};
 use crate::{Client, Table};
 
-/// The orders of one cluster. Cheap to clone.
+/// Maximum number of queues whose handles are kept.
+const QUEUES_MAX: usize = 64;
+
+/// The orders of one cluster. Keep it or clone it: clones share what they have learned about queues.
 #[derive(Clone)]
 pub struct Orders {
     client: Client,
     clock: Clock,
     timeout: Option<Duration>,
+    queues: Arc<Mutex<HashMap<String, Queue>>>,
 }
 
 impl Orders {
@@ -77,7 +101,7 @@ impl Orders {
 
     /// Like [`Orders::new`], with the given clock.
     pub fn with_clock(client: Client, clock: Clock) -> Orders {
-        Orders { client, clock, timeout: None }
+        Orders { client, clock, timeout: None, queues: Arc::default() }
     }
 
     /// Returns a copy of this handle with this timeout for each table operation. One call may need several
@@ -105,13 +129,40 @@ impl Orders {
             None => table,
         }
     }
+
+    fn queue(&self, name: &str) -> Result<Queue> {
+        let mut queues = self.queues.lock();
+        if !queues.contains_key(name) {
+            if queues.len() == QUEUES_MAX {
+                queues.clear();
+            }
+            // Other callers share the handle, so it must not keep the class and the user of this one.
+            let anonymous = Client { origin: Origin::default(), ..self.client.clone() };
+            queues.insert(name.to_owned(), anonymous.queue(name)?);
+        }
+        Ok(queues[name].called_by(self.client.origin.class, self.client.origin.user.as_deref()))
+    }
+
+    async fn commit(&self, transaction: Transaction, jobs: &[(Queue, NewJob)]) -> Result<Answer<Outcome>> {
+        let deadline = self.client.clock().now() + self.timeout.unwrap_or(self.client.deadline());
+        Box::pin(self.client.commit_with_jobs_until(transaction, jobs, deadline)).await
+    }
 }
 
 /// Extends the error for a missing table with the command that creates it.
 fn hint(error: Error) -> Error {
+    with_advice(error, "`trivet order setup`")
+}
+
+/// Like [`hint`], for the tables of checkouts.
+fn checkout_hint(error: Error) -> Error {
+    with_advice(error, "`trivet order setup --checkout`")
+}
+
+fn with_advice(error: Error, command: &str) -> Error {
     match error.reason {
-        Reason::UnknownTable => {
-            let message = format!("{}; `trivet order setup` creates the tables and views of orders", error.message);
+        Reason::UnknownTable if !error.message.contains("`trivet order setup") => {
+            let message = format!("{}; {command} creates the tables and views of orders", error.message);
             Error { message, ..error }
         }
         _ => error,

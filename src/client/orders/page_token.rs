@@ -40,7 +40,7 @@ pub fn decode(question: &str, token: &[u8]) -> Result<Bytes> {
     };
     let Some((asked, cursor)) = body.split_first_chunk::<4>() else { return refuse("is too short") };
     if u32::from_be_bytes(*asked) != crc32fast::hash(question.as_bytes()) {
-        return refuse("belongs to another request (another user, status or age)");
+        return refuse("belongs to another request (another user, status, time or age)");
     }
     Ok(Bytes::copy_from_slice(cursor))
 }

@@ -15,7 +15,7 @@ use bytes::Bytes;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use trivet_base::types::{
-    Answer, Error, Header, ReadLevel, Reason, Result, ScanBounds, ScanRequest, Timestamp, Versioned,
+    Answer, Error, Header, Lookup, ReadLevel, Reason, Result, ScanBounds, ScanRequest, Timestamp, Versioned,
 };
 
 use super::archive;
@@ -67,6 +67,10 @@ pub struct ListParams {
     pub user_id: String,
     /// Return only orders in one of these statuses; if empty, all orders.
     pub statuses: Vec<Status>,
+    /// Return only orders that were created at or after this time, in milliseconds since 1970.
+    pub since_ms: Option<u64>,
+    /// Return only orders that were created before this time, in milliseconds since 1970.
+    pub until_ms: Option<u64>,
     /// Maximum number of orders in the page; 0 means [`PAGE_SIZE_DEFAULT`].
     pub page_size: u32,
     /// The token of the page before; `None` for the first page.
@@ -108,7 +112,7 @@ pub struct UserStats {
     pub first_ms: Option<u64>,
     /// When the last of the counted orders was created, in milliseconds since 1970.
     pub last_ms: Option<u64>,
-    /// The version of the row in the view; `None` for a user without orders.
+    /// The version of the row in the view; `None` for a user without orders, and if archived orders count.
     pub version: Option<Timestamp>,
 }
 
@@ -161,17 +165,22 @@ impl Orders {
 
     /// Like [`Orders::get`], but returns `None` if there is no such order.
     pub(super) async fn find(&self, order_id: &str, level: ReadLevel) -> Result<Option<Answer<Found>>> {
+        Ok(self.find_stored(order_id, level).await?.map(|(answer, _)| answer))
+    }
+
+    /// Like [`Orders::find`], but also returns the row of the order.
+    pub(super) async fn find_stored(&self, order_id: &str, level: ReadLevel) -> Result<Option<(Answer<Found>, Bytes)>> {
         let key = keys::order(order_id);
         let Answer { header, body } = self.table(ORDERS).get_with(key.clone(), level).await?;
         if let Some(row) = body {
             let order = document::decode(ORDERS, &row.value)?;
             let found = Found { order, version: row.timestamp, archived: false };
-            return Ok(Some(Answer { header, body: found }));
+            return Ok(Some((Answer { header, body: found }, row.value)));
         }
         let Answer { header, body } = self.table(ORDERS_ARCHIVE).get_with(key, ReadLevel::Linearizable).await?;
         let Some(row) = body else { return Ok(None) };
         let (order, version) = archive::read(&row.value)?;
-        Ok(Some(Answer { header, body: Found { order, version, archived: true } }))
+        Ok(Some((Answer { header, body: Found { order, version, archived: true } }, row.value)))
     }
 
     /// Returns a page of a user's orders, newest first. A page can be short or even empty without being the last one:
@@ -193,7 +202,7 @@ impl Orders {
         let mut bytes = 0;
         for _ in 0..SCANS_MAX {
             let request = ScanRequest {
-                bounds: ScanBounds::Tag(keys::view_tag(&params.user_id)),
+                bounds: params.bounds(),
                 // Read no more rows than the page still lacks. So the page takes every matching row that is read, and
                 // the next page can continue at the cursor of this scan.
                 rows_max: page_size - listed.orders.len(),
@@ -210,7 +219,9 @@ impl Orders {
                 match order {
                     Some(Ok(order)) if params.statuses.is_empty() || params.statuses.contains(&order.status) => {
                         bytes += row.value.as_ref().map_or(0, Bytes::len);
-                        listed.orders.push(ListedOrder { order, version: row.timestamp });
+                        listed
+                            .orders
+                            .push(ListedOrder { order: Order { trace: Vec::new(), ..order }, version: row.timestamp });
                     }
                     Some(Ok(_)) => {}
                     Some(Err(_)) | None => listed.unreadable += 1,
@@ -273,12 +284,28 @@ impl Orders {
 }
 
 impl ListParams {
+    /// The rows of the view to read. Without times, this is a plain scan, which nodes of every release answer.
+    fn bounds(&self) -> ScanBounds {
+        let mut lookup = Lookup::of([self.user_id.as_str()]);
+        if let Some(since_ms) = self.since_ms {
+            lookup = lookup.at_least("created_ms", since_ms);
+        }
+        if let Some(until_ms) = self.until_ms {
+            lookup = lookup.below("created_ms", until_ms);
+        }
+        if lookup.conditions.is_empty() { ScanBounds::Tag(keys::view_tag(&self.user_id)) } else { lookup.into() }
+    }
+
     /// The parameters that must be the same for all pages.
     fn question(&self) -> String {
         let mut statuses: Vec<&str> = self.statuses.iter().map(|status| status.as_str()).collect();
         statuses.sort_unstable();
         statuses.dedup();
-        format!("list {} {}", statuses.join(","), self.user_id)
+        let times = match (self.since_ms, self.until_ms) {
+            (None, None) => String::new(),
+            (since_ms, until_ms) => format!("{}-{}", since_ms.unwrap_or(0), until_ms.unwrap_or(u64::MAX)),
+        };
+        format!("list{times} {} {}", statuses.join(","), self.user_id)
     }
 }
 
@@ -292,7 +319,7 @@ fn two_places(sum: &str) -> String {
 }
 
 /// Returns the header with the greater age. An unknown age counts as the greatest.
-fn older(one: Header, other: Header) -> Header {
+pub(super) fn older(one: Header, other: Header) -> Header {
     let age = |header: &Header| header.age.unwrap_or(Duration::MAX);
     if age(&other) > age(&one) { other } else { one }
 }

@@ -1,12 +1,13 @@
 //! The tables and views of orders, and the function that creates them.
 //!
 //! The view definitions are texts, as a user would write them for `trivet view create`. They use the field names that
-//! `document` writes. The views of the table `orders` skip its fences: rows that stop a delayed request from creating
-//! an archived order again (see `archive`). The key of a fence begins with a brace.
+//! `document` writes. The views of the table `orders` skip the rows that are no orders: fences (see `archive`) and
+//! lists of what checkouts have taken (see `returns`). Their keys begin with a brace.
 
 use trivet_base::types::{Error, Partitioning, Reason, Result, TableDescriptor};
 use trivet_wire::admin::{NewTable, NewView};
 
+use super::definitions;
 use crate::{Admin, Client};
 
 /// Orders that are not archived, by order id.
@@ -21,8 +22,17 @@ pub const PRODUCT_BASE: &str = "product_base";
 pub const PRODUCT_SPEC: &str = "product_spec";
 /// Prices of products.
 pub const PRODUCT_PRICE: &str = "product_price";
-/// All tables.
+/// The tables that every setup creates.
 pub const TABLES: [&str; 6] = [ORDERS, ORDER_KEYS, ORDERS_ARCHIVE, PRODUCT_BASE, PRODUCT_SPEC, PRODUCT_PRICE];
+
+/// The number of pieces in stock, by product id.
+pub const PRODUCT_STOCK: &str = "product_stock";
+/// Balances in hundredths, by user id.
+pub const USER_BALANCES: &str = "user_balances";
+/// The queue with the timeouts of checkouts.
+pub const TIMEOUTS: &str = "order_timeouts";
+/// The further tables that checkouts need.
+pub const CHECKOUT_TABLES: [&str; 3] = [PRODUCT_STOCK, USER_BALANCES, "queue.order_timeouts"];
 
 /// Orders by their user, newest first.
 pub const ORDERS_BY_USER: &str = "orders_by_user";
@@ -31,7 +41,22 @@ pub const USER_STATS: &str = "user_stats";
 /// Products, each with all its parts.
 pub const PRODUCTS: &str = "products";
 
-/// The views and their definitions.
+/// Archived orders by their user, for totals that include them.
+pub const ARCHIVE_BY_USER: &str = "orders_archive_by_user";
+
+const ARCHIVE_VIEW: (&str, &str) = (
+    ARCHIVE_BY_USER,
+    r#"name = "orders_archive_by_user"
+kind = "rekeyed"
+
+[[sources]]
+table = "orders_archive"
+partition_by = "order.user_id"
+include = ["order.order_id", "order.status", "order.amount", "order.created_ms"]
+"#,
+);
+
+/// The views that every setup creates, and their definitions.
 pub const VIEWS: [(&str, &str); 3] = [
     (
         ORDERS_BY_USER,
@@ -44,7 +69,6 @@ table = "orders"
 where = "!key.startsWith('{')"
 partition_by = "user_id"
 order_by = ["-created_ms"]
-include = ["order_id", "business_key", "user_id", "status", "amount", "items", "created_ms", "updated_ms"]
 "#,
     ),
     (
@@ -94,6 +118,10 @@ pub struct SetUp {
     pub shards: u32,
     /// Return what would be created, and create nothing.
     pub dry_run: bool,
+    /// Also create the [`CHECKOUT_TABLES`].
+    pub checkout: bool,
+    /// Also create the view [`ARCHIVE_BY_USER`].
+    pub archived_stats: bool,
 }
 
 /// What [`set_up`] has done with one table or view.
@@ -120,17 +148,42 @@ impl Made {
 
 /// Creates the missing tables and views, and leaves existing ones unchanged. After an interruption, call it again.
 ///
-/// Errors: `TABLE_EXISTS` if one of the names belongs to a table of another kind, and the errors of creating a table or
-/// view.
+/// Errors: `TABLE_EXISTS` if one of the names belongs to a table of another kind or to a view that does not fit (see
+/// [`check_views`]), and the errors of creating a table or view.
 pub async fn set_up(client: &Client, options: &SetUp) -> Result<Vec<(&'static str, Made)>> {
+    let views: Vec<_> = VIEWS.into_iter().chain(options.archived_stats.then_some(ARCHIVE_VIEW)).collect();
+    check_views(&client.admin(), &views.iter().map(|(name, _)| *name).collect::<Vec<_>>()).await?;
     let mut made = Vec::new();
     for name in TABLES {
         made.push((name, table(client, name, options).await?));
     }
-    for (name, definition) in VIEWS {
+    for name in if options.checkout { &CHECKOUT_TABLES[..] } else { &[] } {
+        made.push((*name, table(client, name, options).await?));
+    }
+    for (name, definition) in views {
         made.push((name, view(client, name, definition, options).await?));
     }
     Ok(made)
+}
+
+/// Checks that the views with these names have the rows that orders read. A missing view passes.
+///
+/// Errors: `TABLE_EXISTS` if a view has another definition, or follows a table that has been renamed.
+pub async fn check_views(admin: &Admin, names: &[&str]) -> Result<()> {
+    let views = admin.views().await?;
+    let mut wrong = Vec::new();
+    for (name, needed) in VIEWS.iter().chain([&ARCHIVE_VIEW]).filter(|(name, _)| names.contains(name)) {
+        let view = views.iter().find(|view| view.table.table.name == *name);
+        let difference = view.and_then(|view| definitions::difference(needed, &view.definition, &view.sources));
+        wrong.extend(difference.map(|difference| format!("the view {name} {difference}")));
+    }
+    let which = match wrong.len() {
+        0 => return Ok(()),
+        1 => "it",
+        _ => "them",
+    };
+    let text = format!("{}: rename or drop {which}, then run `trivet order setup`", wrong.join("; "));
+    Err(Error::new(Reason::TableExists, text))
 }
 
 async fn table(client: &Client, name: &'static str, options: &SetUp) -> Result<Made> {
@@ -186,7 +239,7 @@ mod tests {
 
     #[test]
     fn each_order_view_definition_names_its_view_and_existing_source_tables() {
-        for (name, definition) in VIEWS {
+        for (name, definition) in VIEWS.into_iter().chain([ARCHIVE_VIEW]) {
             assert!(definition.starts_with(&format!("name = \"{name}\"\n")), "{definition}");
             let sources: Vec<&str> = definition.lines().filter_map(|line| line.strip_prefix("table = ")).collect();
             assert!(!sources.is_empty());

@@ -4,13 +4,19 @@
 //! The write that changes the status also adds the step to the trace, with its request id. So a repeated request finds
 //! its own step there and returns it. That works even if the first response was lost or the order has moved on since. A
 //! different step under the same request id is rejected. Request ids must be unique only within one order.
+//!
+//! The first step also decides what becomes of the stock that a checkout has taken (see `returns`).
 
-use trivet_base::types::{Answer, Error, ReadLevel, Reason, Result, Test, Timestamp};
+use bytes::Bytes;
+use trivet_base::types::{
+    Action, Answer, Condition, Error, Operation, Outcome, ReadLevel, Reason, Result, Test, Timestamp, Transaction,
+    Write,
+};
 
 use super::document::{self, Move, Step};
 use super::read::Found;
 use super::schema::ORDERS;
-use super::{Orders, hint, keys};
+use super::{Orders, Status, checkout_hint, hint, keys, returns};
 
 /// Maximum number of attempts while other writes keep changing the order. An attempt only fails if another write
 /// succeeded.
@@ -40,6 +46,7 @@ pub struct Moved {
 
 impl Orders {
     /// Changes the status of an order. If the outcome is unknown, repeat the call with the same request id.
+    /// A cancellation also returns what the order's checkout has taken.
     ///
     /// Errors: `INVALID_REQUEST`; `UNKNOWN_DOCUMENT`; `PRECONDITION_FAILED` if the current status does not allow the
     /// step, the order's version differs from `if_version`, or the order is archived; `REQUEST_MISMATCH` if the request
@@ -60,7 +67,7 @@ impl Orders {
 
     /// Makes one attempt. Returns `None` if another write came in between.
     async fn attempt(&self, params: &TransitionParams) -> Result<Option<Answer<Moved>>> {
-        let Some(answer) = self.find(&params.order_id, ReadLevel::Linearizable).await? else {
+        let Some((answer, stored)) = self.find_stored(&params.order_id, ReadLevel::Linearizable).await? else {
             return Err(unknown_order());
         };
         let Found { order, version, archived } = &answer.body;
@@ -84,16 +91,32 @@ impl Orders {
             return Err(Error::new(Reason::PreconditionFailed, text));
         }
         let next = order.moved(&params.step, self.clock.wall_ms())?;
-        let key = keys::order(&params.order_id);
-        let value = document::encode(&next)?;
-        let written = self.table(ORDERS).compare_and_swap(key, Test::Version(*version), Some(value)).await?;
+        let step =
+            next.trace.last().cloned().ok_or_else(|| Error::internal("a step was made but is missing in the trace"))?;
+        let value = document::with_step(&stored, &step)?;
+        let written = self.write_step(&params.order_id, *version, value, &step).await?;
         if !written.body.applied {
             return Ok(None);
         }
-        let step =
-            next.trace.last().cloned().ok_or_else(|| Error::internal("a step was made but is missing in the trace"))?;
         let found = Found { order: next, version: written.body.timestamp, archived: false };
         Ok(Some(Answer { header: written.header, body: Moved { found, step, repeated: false } }))
+    }
+
+    /// Writes the document of an order after a step, if the order still has this version.
+    async fn write_step(&self, id: &str, version: Timestamp, value: Bytes, step: &Step) -> Result<Answer<Outcome>> {
+        let (key, test, action) = (keys::order(id), Test::Version(version), Action::Put { value, ttl_ms: None });
+        if step.to == Status::Cancelled
+            && let Some(taken) = self.taken(id).await?
+        {
+            let transaction = Transaction::default().when(ORDERS, key.clone(), test).then(ORDERS, key, action);
+            return self.commit(returns::returning(transaction, id, &taken)?, &[]).await.map_err(checkout_hint);
+        }
+        let conditions = vec![Condition { key: key.clone(), test }];
+        let mut operations = vec![Operation { key, action }];
+        if (step.from, step.to) == (Some(Status::AwaitingPayment), Status::Paid) {
+            operations.push(Operation { key: keys::taken(id), action: Action::Delete });
+        }
+        self.table(ORDERS).batch(Write { request: None, conditions, operations }).await
     }
 }
 

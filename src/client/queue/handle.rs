@@ -1,19 +1,18 @@
 //! The handle of a queue, and the state that its clones share.
 
+use std::collections::HashSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use trivet_base::types::{Class, Error, Result, TABLE_NAME_BYTES_MAX, check_table_name};
 
 use super::head::Floor;
 use super::rows::{LANES, Lane};
-use super::table::OwnTable;
+use super::table::{OwnTable, PREFIX};
 use super::waiting::Timetable;
 use crate::Client;
-
-/// The name of a queue's table is this prefix and the name of the queue.
-const PREFIX: &str = "queue.";
 
 /// A handle to one queue. Keep it or clone it: clones share what they have learned, which saves requests.
 #[derive(Clone)]
@@ -22,6 +21,10 @@ pub struct Queue {
     /// The floor of each lane, as last seen.
     floors: Arc<[AtomicU64; LANES]>,
     pub(super) timetable: Arc<Timetable>,
+    /// Whether a take creates a missing queue.
+    pub(super) take_creates: bool,
+    /// In the handle of a worker: the key and the token of each job whose result it has not reported yet.
+    pub(super) held: Arc<Mutex<HashSet<(String, u64)>>>,
 }
 
 impl Client {
@@ -36,7 +39,13 @@ impl Client {
                 "a queue's name is 1 to {longest} letters, digits, '_', '-' or '.', and begins with a letter or a digit"
             )));
         }
-        Ok(Queue { rows: OwnTable::new(self, &table), floors: Arc::default(), timetable: Arc::new(Timetable::new()) })
+        Ok(Queue {
+            rows: OwnTable::new(self, &table),
+            floors: Arc::default(),
+            timetable: Arc::new(Timetable::new()),
+            take_creates: true,
+            held: Arc::default(),
+        })
     }
 }
 
@@ -59,6 +68,11 @@ impl Queue {
     /// Returns a handle whose calls have this class and this end user, where given.
     pub fn called_by(&self, class: Option<Class>, user: Option<&str>) -> Queue {
         Queue { rows: self.rows.called_by(class, user), ..self.clone() }
+    }
+
+    /// Returns a handle whose takes do not create the queue. They find no job until a put has created it.
+    pub fn existing(&self) -> Queue {
+        Queue { take_creates: false, ..self.clone() }
     }
 
     pub(super) fn now_ms(&self) -> u64 {

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::try_join_all;
-use trivet_base::types::{Error, Result, ScanBounds};
+use trivet_base::types::{Error, Reason, Result, ScanBounds};
 
 use super::handle::Queue;
 use super::job::{Job, State};
@@ -57,8 +57,28 @@ impl Queue {
         }))
     }
 
-    /// Whether the queue has no ready, leased or delayed job.
+    /// Whether the queue has no ready, leased or delayed job. The answer `true` holds for all lanes at one version, so
+    /// jobs that add jobs cannot hide from it.
     pub async fn is_empty(&self) -> Result<bool> {
+        // Most calls find a job, and need no snapshot.
+        Ok(self.are_lanes_empty().await? && self.at_snapshot().await?.are_lanes_empty().await?)
+    }
+
+    /// Whether the queue exists.
+    pub async fn exists(&self) -> Result<bool> {
+        match self.head(Lane(0)).await {
+            Err(error) if error.reason == Reason::UnknownTable => Ok(false),
+            read => read.map(|_| true),
+        }
+    }
+
+    async fn at_snapshot(&self) -> Result<Queue> {
+        let mut queue = self.clone();
+        queue.rows = self.rows.at_snapshot().await?;
+        Ok(queue)
+    }
+
+    async fn are_lanes_empty(&self) -> Result<bool> {
         for lane in Lane::all_from(0) {
             let (head, _) = self.head(lane).await?;
             let bounds = ScanBounds::Range(Some(lane.due(&head.from)), Some(lane.due(&Position::at(NEVER_MS))));
@@ -105,7 +125,7 @@ impl Queue {
         'lanes: for lane in (first.0..LANES).map(Lane) {
             let (from, to) = dead_range(lane, after.filter(|_| lane == first));
             let scan = self.rows.table.scan(ScanBounds::Range(Some(from), Some(to))).limit((limit - keys.len()) as u64);
-            for row in Box::pin(scan.collect()).await? {
+            for row in Box::pin(scan.collect()).await.map_err(|error| self.rows.explained(error))? {
                 keys.push(String::from_utf8_lossy(&row.key[lane.key("dead", "").len()..]).into_owned());
                 bytes += Summary::of(&row)?.bytes as usize;
                 if keys.len() == limit || bytes >= DEAD_PAGE_BYTES_MAX {

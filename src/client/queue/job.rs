@@ -27,6 +27,8 @@ const PAUSE_FIRST: Duration = Duration::from_secs(1);
 const PAUSE_LONGEST: Duration = Duration::from_secs(3_600);
 /// The text of a failure is cut to this many characters.
 const ERROR_CHARS_MAX: usize = 500;
+/// The error of an attempt whose lease has expired.
+const EXPIRED: &str = "the lease expired: the worker stopped or took too long";
 
 /// A job to put into a queue.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -141,15 +143,20 @@ impl Job {
     /// The job after a worker has found it due: leased, or dead if the lease of its last attempt has expired.
     pub(super) fn taken(&self, now_ms: u64, lease_ms: u64) -> Job {
         let error = match self.state {
-            State::Leased => "the lease expired: the worker stopped or took too long".to_owned(),
+            State::Leased => EXPIRED.to_owned(),
             _ => self.error.clone(),
         };
-        // The token of a new delivery is not known until its write has a version.
-        let job = Job { error, token: 0, ..self.clone() };
+        let job = Job { error, ..self.clone() };
         if self.attempts >= self.attempts_max {
             return Job { state: State::Dead, due_ms: now_ms, ..job };
         }
-        Job { state: State::Leased, due_ms: now_ms + lease_ms, attempts: self.attempts + 1, ..job }
+        // The token of a new delivery is not known until its write has a version.
+        Job { state: State::Leased, due_ms: now_ms + lease_ms, attempts: self.attempts + 1, token: 0, ..job }
+    }
+
+    /// Whether the job is a dead letter only because no result of its last attempt has arrived.
+    pub(super) fn has_expired(&self) -> bool {
+        self.state == State::Dead && self.error == EXPIRED
     }
 
     /// The job after a failed attempt.

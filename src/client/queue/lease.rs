@@ -9,12 +9,14 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
+use tokio::sync::watch;
 use trivet_base::runtime::{sleep, timeout_at};
 use trivet_base::types::{Action, Error, Operation, Reason, Result, Versioned, Write};
 
+use super::expiry::{self, Expiry};
 use super::job::{LEASE_MAX, check_name, lease_ms};
 use super::rows;
-use super::table::{CONFLICTS_MAX, OwnTable, contended, is_temporary};
+use super::table::{CONFLICTS_MAX, OwnTable, RETRY_AFTER, contended, is_temporary};
 use crate::Client;
 
 /// The table of all leases.
@@ -124,25 +126,39 @@ impl Leases {
     ///
     /// Errors: `PRECONDITION_FAILED` if no renewal succeeds in time. `work` is then dropped before the lease ends.
     pub async fn hold<T>(&self, lease: &Lease, lasts: Duration, work: impl Future<Output = T>) -> Result<T> {
+        self.hold_with_expiry(lease, lasts, |_| work).await
+    }
+
+    /// Like [`Leases::hold`], for work that needs to know by when it must have stopped.
+    pub async fn hold_with_expiry<F: Future>(
+        &self,
+        lease: &Lease,
+        lasts: Duration,
+        work: impl FnOnce(Expiry) -> F,
+    ) -> Result<F::Output> {
         let clock = self.rows.clock();
-        // The lease lasts from the commit of a renewal, so also from the time at which the renewal was sent. The margin
-        // allows for the clock of another leader.
-        let safe = lasts - lasts / 10;
+        // The lease lasts from the commit of a renewal, so also from the time at which the renewal was sent.
         let renew = async || {
             let sent = clock.now();
-            self.renew(&lease.name, lease.token, lasts).await.map(|_| sent + safe)
+            self.renew(&lease.name, lease.token, lasts).await.map(|_| expiry::limit(sent, lasts, lasts))
         };
         let mut safe_until = renew().await?;
+        let (renewals, receiver) = watch::channel(safe_until);
         let keep = async {
+            let mut pause = lasts / RENEWALS;
             while clock.now() < safe_until {
                 let renewed = timeout_at(safe_until, async {
-                    sleep(lasts / RENEWALS).await;
+                    sleep(pause).await;
                     renew().await
-                });
-                match renewed.await {
-                    Some(Ok(until)) => safe_until = until,
+                })
+                .await;
+                match renewed {
+                    Some(Ok(until)) => {
+                        (safe_until, pause) = (until, lasts / RENEWALS);
+                        renewals.send_replace(until);
+                    }
                     Some(Err(error)) if !is_temporary(&error) => return error,
-                    _ => {}
+                    _ => pause = pause.min(RETRY_AFTER),
                 }
             }
             lost()
@@ -150,7 +166,7 @@ impl Leases {
         let output = tokio::select! {
             biased;
             error = keep => return Err(error),
-            output = work => output,
+            output = work(Expiry(receiver)) => output,
         };
         // If this fails, the lease ends with its time.
         let _ = self.release(&lease.name, lease.token).await;

@@ -14,11 +14,13 @@
 //! |---|---|
 //! | `job`, `rows` | the states of a job, and how they are stored |
 //! | `steps` | put, acknowledge, fail, renew, cancel, revive |
+//! | `transact` | put jobs as a part of a transaction |
 //! | `take`, `head` | find and lease due jobs, without reading the deleted rows of past jobs |
 //! | `waiting` | wake workers by the table's change stream |
 //! | `work` | the loop of a worker |
 //! | `inspect` | counts and dead letters |
 //! | `lease` | named locks with fencing tokens |
+//! | `expiry` | the time by which work under a lease must have stopped |
 //!
 //! Out of scope: strict order, priorities (use several queues), and delivery of one job to several consumers (follow
 //! the changes of a table).
@@ -38,6 +40,7 @@
 //! ```
 
 mod convert;
+mod expiry;
 mod handle;
 mod head;
 mod inspect;
@@ -47,9 +50,11 @@ mod rows;
 mod steps;
 mod table;
 mod take;
+mod transact;
 mod waiting;
 mod work;
 
+pub use expiry::Expiry;
 pub use handle::{Queue, queue_of_table, table_of_queue};
 pub use inspect::{Counts, DEAD_PAGE_MAX, DeadLetters};
 pub use job::{
@@ -58,4 +63,4 @@ pub use job::{
 };
 pub use lease::{Acquired, LEASES_TABLE, Lease, Leases};
 pub use take::{TAKE_MAX, Take};
-pub use work::{CONCURRENCY_MAX, Work};
+pub use work::{CONCURRENCY_MAX, Handled, Work};

@@ -32,6 +32,27 @@ impl Queue {
         Ok(matches!(written, Written::Applied(_)))
     }
 
+    /// Adds a job, also if the queue knows its key: the new job replaces a waiting, dead, cancelled or done one. So
+    /// unlike [`Queue::put`], a repeat of this call can make a job run twice.
+    ///
+    /// Errors: `PRECONDITION_FAILED` if a worker has taken the job.
+    pub async fn replace(&self, new: NewJob) -> Result<Job> {
+        let job = new.checked(self.now_ms())?;
+        let mut old: Option<Job> = None;
+        for _ in 0..CONFLICTS_MAX {
+            if old.as_ref().is_some_and(|old| old.state == State::Leased) {
+                let text = "a worker has taken the job: wait for its end, or cancel it first";
+                return Err(Error::new(Reason::PreconditionFailed, text));
+            }
+            let written = self.rows.creating(|| self.write(old.as_ref(), &job).boxed()).await?;
+            match written {
+                Written::Applied(row) => return rows::decode(&job.key, row),
+                Written::Found(row) => old = row.map(|row| rows::decode(&job.key, row)).transpose()?,
+            }
+        }
+        Err(contended())
+    }
+
     /// Reads a job.
     ///
     /// Errors: `UNKNOWN_DOCUMENT` if the queue does not know the key.
@@ -39,7 +60,8 @@ impl Queue {
         self.change(key, None, &|_, _| Ok(None)).await
     }
 
-    /// Marks a job as done. This succeeds after the end of the lease too, until another worker takes the job.
+    /// Marks a job as done. This succeeds after the end of the lease too, until another worker takes the job. It
+    /// also completes a dead letter whose last lease has expired.
     ///
     /// Errors: `PRECONDITION_FAILED` if the job was delivered again, cancelled or reported as failed.
     pub async fn ack(&self, receipt: &Receipt) -> Result<Job> {
@@ -54,6 +76,19 @@ impl Queue {
         let pause_ms = pause.map(delay_ms).transpose()?;
         self.settle(receipt, &[State::Waiting, State::Dead], &|job, now_ms| {
             Ok(Some(job.failed(error, now_ms, pause_ms.unwrap_or_else(|| job.pause_ms(random_u64())))))
+        })
+        .await
+    }
+
+    /// Makes a job due again without counting the attempt, because its work has not begun.
+    pub(super) async fn release(&self, receipt: &Receipt) -> Result<Job> {
+        self.settle(receipt, &[State::Waiting], &|job, now_ms| {
+            Ok(Some(Job {
+                state: State::Waiting,
+                due_ms: now_ms,
+                attempts: job.attempts.saturating_sub(1),
+                ..job.clone()
+            }))
         })
         .await
     }
@@ -98,6 +133,8 @@ impl Queue {
             let is_newest = (job.token == receipt.token && job.token != 0) || planted::is(Bug::OldTokenAccepted);
             match job.state {
                 State::Leased if is_newest => decide(job, now_ms),
+                // A result may arrive late, but a renewal may not: the job has left the schedule.
+                _ if is_newest && job.has_expired() && !repeated.is_empty() => decide(job, now_ms),
                 state if is_newest && repeated.contains(&state) => Ok(None),
                 state => {
                     let text = format!("this token does not hold the job, which is {}: stop its work", state.as_str());

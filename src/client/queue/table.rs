@@ -6,13 +6,19 @@ use bytes::Bytes;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use trivet_base::runtime::sleep;
-use trivet_base::types::{Answer, Class, Error, Kind, Outcome, Page, Reason, Result, ScanRequest, Versioned, Write};
+use trivet_base::types::{
+    Answer, Class, Error, Kind, Outcome, Page, ReadLevel, Reason, Result, ScanRequest, Versioned, Write,
+};
 use trivet_wire::admin::NewTable;
 
 use crate::{Client, Table};
 
+/// The name of a queue's table is this prefix and the name of the queue.
+pub(super) const PREFIX: &str = "queue.";
 /// How often a step is repeated because other clients have changed its rows.
 pub(super) const CONFLICTS_MAX: usize = 16;
+/// Pause before a renewal or a report is repeated during an outage.
+pub(super) const RETRY_AFTER: Duration = Duration::from_millis(200);
 /// Pause while another client creates the table.
 const CREATED_STEP: Duration = Duration::from_millis(50);
 
@@ -42,11 +48,15 @@ impl OwnTable {
     }
 
     pub(super) fn get(&self, key: Bytes) -> BoxFuture<'_, Result<Option<Versioned>>> {
-        async move { Ok(self.table.get(key).await?.body) }.boxed()
+        async move { Ok(self.table.get(key).await.map_err(|error| self.explained(error))?.body) }.boxed()
     }
 
     pub(super) fn get_all(&self, keys: Vec<Bytes>) -> BoxFuture<'_, Result<Vec<Option<Versioned>>>> {
-        async move { Ok(self.table.batch_get(&keys).await?.into_iter().map(|answer| answer.body).collect()) }.boxed()
+        async move {
+            let answers = self.table.batch_get(&keys).await.map_err(|error| self.explained(error))?;
+            Ok(answers.into_iter().map(|answer| answer.body).collect())
+        }
+        .boxed()
     }
 
     pub(super) fn page(&self, request: ScanRequest) -> BoxFuture<'_, Result<Answer<Page>>> {
@@ -54,12 +64,30 @@ impl OwnTable {
     }
 
     pub(super) fn write(&self, write: Write) -> BoxFuture<'_, Result<Outcome>> {
-        async move { Ok(self.table.batch(write).await?.body) }.boxed()
+        async move { Ok(self.table.batch(write).await.map_err(|error| self.explained(error))?.body) }.boxed()
+    }
+
+    /// Returns a handle that reads all rows at one version, which includes every acknowledged write.
+    pub(super) fn at_snapshot(&self) -> BoxFuture<'_, Result<OwnTable>> {
+        async move {
+            let version = self.client.snapshot(&[self.table.name()]).await.map_err(|error| self.explained(error))?;
+            Ok(OwnTable { table: self.table.at(ReadLevel::AsOf(version)), ..self.clone() })
+        }
+        .boxed()
+    }
+
+    /// Names the queue instead of its table in an error that says that the table is missing.
+    pub(super) fn explained(&self, mut error: Error) -> Error {
+        if let (Reason::UnknownTable, Some(queue)) = (error.reason, self.table.name().strip_prefix(PREFIX)) {
+            error.message = format!("there is no queue {queue}: check the name, or put the first job");
+        }
+        error
     }
 
     /// Makes a call. If the table does not exist, creates it and repeats the call.
     pub(super) async fn creating<'a, T>(&self, call: impl Fn() -> BoxFuture<'a, Result<T>>) -> Result<T> {
         let deadline = self.clock().now() + self.timeout;
+        let mut cause: Option<Error> = None;
         loop {
             match call().await {
                 Err(error) if error.reason == Reason::UnknownTable => {}
@@ -67,21 +95,32 @@ impl OwnTable {
             }
             let left = deadline.saturating_duration_since(self.clock().now());
             if left.is_zero() {
-                let text = format!("the table {} is not ready yet: retry the call", self.table.name());
+                let text = match cause {
+                    Some(cause) => format!("the table {} was not created: {}", self.table.name(), cause.message),
+                    None => format!("the table {} is not ready yet: retry the call", self.table.name()),
+                };
                 return Err(Error::new(Reason::NotReady, text));
             }
-            self.create(left).boxed().await?;
+            // The last try has little time, so its timeout says less than the refusal of an earlier one.
+            let is_timeout =
+                |error: &Error| matches!(error.reason, Reason::DeadlineExceeded | Reason::ResultUndetermined);
+            match self.create(left).boxed().await? {
+                Some(error) if cause.is_some() && is_timeout(&error) => {}
+                obstacle => cause = obstacle,
+            }
         }
     }
 
-    /// Tries once to create the table. Returns an error only if another try cannot help.
-    async fn create(&self, timeout: Duration) -> Result<()> {
+    /// Tries once to create the table. Fails only if another try cannot help. Otherwise returns the obstacle, if any.
+    async fn create(&self, timeout: Duration) -> Result<Option<Error>> {
         match self.client.admin().within(timeout).create_table(NewTable::hash(self.table.name(), 0)).await {
-            Ok(_) => {}
-            Err(error) if error.kind() == Kind::Invalid && !is_passing(error.reason) => return Err(error),
-            Err(_) => sleep(CREATED_STEP).await,
+            Ok(_) => Ok(None),
+            Err(error) if error.kind() == Kind::Invalid && !is_passing(error.reason) => Err(error),
+            Err(error) => {
+                sleep(CREATED_STEP).await;
+                Ok(Some(error).filter(|error| error.reason != Reason::TableExists))
+            }
         }
-        Ok(())
     }
 }
 

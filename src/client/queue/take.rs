@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use futures::FutureExt;
 use trivet_base::runtime::timeout_at;
-use trivet_base::types::{Action, Error, Operation, Result, Row, ScanBounds, ScanRequest, Versioned, Write};
+use trivet_base::types::{Action, Error, Operation, Reason, Result, Row, ScanBounds, ScanRequest, Versioned, Write};
 
 use super::handle::Queue;
 use super::head::{Floor, Head, Scanned};
@@ -114,7 +114,12 @@ impl Queue {
     /// Takes due jobs from one lane. Returns none only if the lane has none.
     pub(super) async fn take_from(&self, lane: Lane, portion: Portion) -> Result<Vec<Job>> {
         for _ in 0..CONFLICTS_MAX {
-            let Visit { jobs, has_more } = self.rows.creating(|| self.visit(lane, portion).boxed()).await?;
+            let visit = || self.visit(lane, portion).boxed();
+            let visited = if self.take_creates { self.rows.creating(visit).await } else { visit().await };
+            let Visit { jobs, has_more } = match visited {
+                Err(error) if error.reason == Reason::UnknownTable => return Ok(Vec::new()),
+                visited => visited?,
+            };
             if !jobs.is_empty() || !has_more {
                 return Ok(jobs);
             }
@@ -133,6 +138,10 @@ impl Queue {
         for (position, row) in due.iter().zip(found) {
             let job = row.clone().map(|row| rows::decode(&position.key, row)).transpose()?;
             match job.filter(|job| job.state.is_scheduled() && job.due_ms == position.due_ms) {
+                // The lease has expired in an outage. This worker is about to renew it or to report the result.
+                Some(old) if self.held.lock().contains(&(old.key.clone(), old.token)) => {
+                    return Ok(Visit { jobs: Vec::new(), has_more: false });
+                }
                 Some(old) => {
                     let new = old.taken(leased_from_ms, portion.lease_ms);
                     let value = rows::step(&mut write, Some(&old), &new);

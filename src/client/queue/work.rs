@@ -1,18 +1,21 @@
 //! The loop of a worker: takes jobs, renews their leases while a handler runs, and reports the results.
 
 use std::fmt::Display;
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::{BoxFuture, join_all};
 use futures::stream::FuturesUnordered;
 use futures::{FutureExt, StreamExt};
+use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
-use trivet_base::runtime::sleep;
+use trivet_base::runtime::{Instant, sleep};
 use trivet_base::types::{Error, Result};
 
+use super::expiry::{self, Expiry};
 use super::handle::Queue;
-use super::job::{Job, LEASE_DEFAULT, Receipt, delay_ms};
-use super::table::is_temporary;
+use super::job::{Job, LEASE_DEFAULT, LEASE_MAX, Receipt, delay_ms};
+use super::table::{RETRY_AFTER, is_temporary};
 use super::take::{Portion, TAKE_MAX};
 
 /// Maximum number of jobs that one worker handles at the same time.
@@ -22,11 +25,23 @@ const JOBS_PER_TAKE: usize = 64;
 const TAKES_MAX: usize = 8;
 /// A lease is renewed this many times within its length, so that one renewal may fail.
 const RENEWALS: u32 = 3;
-/// Pause before a worker reports a result again, and the number of such reports.
-const REPORT_AGAIN_AFTER: Duration = Duration::from_millis(200);
-const REPORTS_MAX: usize = 4;
+/// How long a worker repeats the report of a result during an outage.
+const REPORT_TIMEOUT: Duration = LEASE_MAX;
+/// Number of failed reports of a result after which a stopping worker gives up.
+const REPORTS_WHILE_STOPPING_MAX: usize = 4;
 
-type Handler<'a, 'b> = &'a (dyn Fn(Job) -> BoxFuture<'b, Result<(), String>> + Sync);
+type Handler<'a, 'b> = &'a (dyn Fn(Job, Expiry) -> BoxFuture<'b, Handled> + Sync);
+
+/// The result of a handler of [`Queue::work_with_expiry`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Handled {
+    /// The job is done.
+    Done,
+    /// The attempt has failed for this reason.
+    Failed(String),
+    /// The work has not begun. The job is due again at once, and the attempt does not count.
+    NotStarted,
+}
 
 /// Options of [`Queue::work`].
 #[derive(Clone, Debug)]
@@ -52,13 +67,27 @@ impl Queue {
     /// failed attempt. If the worker finds that it has lost a job, it drops the future of the handler. All handlers run
     /// on the caller's task, so they must not block.
     ///
-    /// The worker waits for the end of an outage. It returns an error only if no retry can help.
+    /// The worker waits for the end of an outage, and then reports the results that it has. It returns an error only if
+    /// no retry can help.
     pub async fn work<F, E>(&self, work: &Work, handler: impl Fn(Job) -> F + Sync) -> Result<()>
     where
         F: Future<Output = Result<(), E>> + Send,
         E: Display,
     {
-        self.work_boxed(work, &|job| handler(job).map(|result| result.map_err(|error| error.to_string())).boxed()).await
+        let handled =
+            |result: Result<(), E>| result.map_or_else(|error| Handled::Failed(error.to_string()), |()| Handled::Done);
+        self.work_with_expiry(work, |job, _| handler(job).map(handled)).await
+    }
+
+    /// Like [`Queue::work`], for a handler that stops its work when the lease cannot be renewed in time, or that may
+    /// return a job without an attempt.
+    pub async fn work_with_expiry<F>(&self, work: &Work, handler: impl Fn(Job, Expiry) -> F + Sync) -> Result<()>
+    where
+        F: Future<Output = Handled> + Send,
+    {
+        let mut worker = self.clone();
+        worker.held = Arc::default();
+        worker.work_boxed(work, &|job, expiry| handler(job, expiry).boxed()).await
     }
 
     fn work_boxed<'a>(&'a self, work: &'a Work, handler: Handler<'a, '_>) -> BoxFuture<'a, Result<()>> {
@@ -105,35 +134,69 @@ impl Queue {
     }
 
     async fn handle(&self, job: Job, work: &Work, handler: Handler<'_, '_>) {
-        let mut receipt = job.receipt();
+        let (delivery, mut receipt, due_ms) = ((job.key.clone(), job.token), job.receipt(), job.due_ms);
+        self.held.lock().insert(delivery.clone());
+        let (renewals, receiver) = watch::channel(self.limit(due_ms, work.lease));
         let handled = tokio::select! {
             biased;
-            handled = handler(job) => handled,
-            error = self.keep(&mut receipt, work.lease) => return tracing::warn!(%error, "a worker has lost a job"),
+            handled = handler(job, Expiry(receiver)) => Ok(handled),
+            error = self.keep(&mut receipt, due_ms, work.lease, &renewals) => Err(error),
         };
-        for reports in 1.. {
-            let reported = match &handled {
-                Ok(()) => self.ack(&receipt).await,
-                Err(error) => self.fail(&receipt, error, work.retry_after).await,
+        match handled {
+            Ok(handled) => self.report(&receipt, &handled, work).await,
+            Err(error) => tracing::warn!(%error, "a worker has lost a job"),
+        }
+        self.held.lock().remove(&delivery);
+    }
+
+    /// Reports a result, and repeats that during an outage.
+    async fn report(&self, receipt: &Receipt, handled: &Handled, work: &Work) {
+        let clock = self.rows.clock();
+        let (until, mut left) = (clock.now() + REPORT_TIMEOUT, REPORTS_WHILE_STOPPING_MAX);
+        loop {
+            let reported = match handled {
+                Handled::Done => self.ack(receipt).await,
+                Handled::Failed(error) => self.fail(receipt, error, work.retry_after).await,
+                Handled::NotStarted => self.release(receipt).await,
             };
+            left -= usize::from(work.stop.is_cancelled());
             match reported {
                 Ok(_) => return,
-                Err(error) if is_temporary(&error) && reports < REPORTS_MAX => sleep(REPORT_AGAIN_AFTER).await,
+                Err(error) if is_temporary(&error) && left > 0 && clock.now() < until => sleep(RETRY_AFTER).await,
                 Err(error) => return tracing::warn!(%error, "a worker cannot report a result; the job may run again"),
             }
         }
     }
 
-    /// Renews a lease until the job is lost.
-    async fn keep(&self, receipt: &mut Receipt, lease: Duration) -> Error {
+    /// Renews a lease that ends at `due_ms`, until the job is lost.
+    async fn keep(
+        &self,
+        receipt: &mut Receipt,
+        mut due_ms: u64,
+        lease: Duration,
+        renewals: &watch::Sender<Instant>,
+    ) -> Error {
         loop {
-            sleep(lease / RENEWALS).await;
+            sleep(self.left(due_ms, lease).saturating_sub(lease - lease / RENEWALS)).await;
             match self.renew(receipt, lease).await {
-                Ok(job) => *receipt = job.receipt(),
-                Err(error) if is_temporary(&error) => {}
+                Ok(job) => {
+                    (*receipt, due_ms) = (job.receipt(), job.due_ms);
+                    renewals.send_replace(self.limit(due_ms, lease));
+                }
+                Err(error) if is_temporary(&error) => sleep(RETRY_AFTER.min(lease / RENEWALS)).await,
                 Err(error) => return error,
             }
         }
+    }
+
+    /// The time that is left of a lease that ends at `due_ms`.
+    fn left(&self, due_ms: u64, lease: Duration) -> Duration {
+        Duration::from_millis(due_ms.saturating_sub(self.now_ms())).min(lease)
+    }
+
+    /// The time limit for work under a lease that ends at `due_ms`.
+    fn limit(&self, due_ms: u64, lease: Duration) -> Instant {
+        expiry::limit(self.rows.clock().now(), self.left(due_ms, lease), lease)
     }
 }
 

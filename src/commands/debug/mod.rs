@@ -99,6 +99,9 @@ pub struct Apply {
 
 /// Runs a `debug` subcommand.
 pub fn run(verb: Verb, global: &Global) -> Ended {
+    if !matches!(verb, Verb::Recover(Recover::Plan(_))) {
+        trivet::server::check_processor().map_err(|error| Stop::error(error.to_string()))?;
+    }
     match verb {
         Verb::Recover(Recover::Collect(args)) => {
             global.say_document(&collected(&args.data)?.to_json())?;
@@ -115,7 +118,9 @@ fn collected(data: &Path) -> Ended<Collected> {
 }
 
 fn read(path: &Path) -> Ended<String> {
-    std::fs::read_to_string(path).map_err(|error| Stop::error(error.to_string()).about(path.display()))
+    /// Longest plan or report of a node: far more than the largest catalog needs.
+    const FILE_BYTES_MAX: usize = 1 << 30;
+    trivet_cli::common::files::read_text(path, FILE_BYTES_MAX)
 }
 
 fn plan(args: &Planned, global: &Global) -> Ended {

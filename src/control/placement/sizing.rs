@@ -108,26 +108,25 @@ pub fn split_wanted(shard: &Observed<'_>, layout: &Layout, sizes: &Sizes) -> Spl
     if !shard.hot_for.is_due(sizes) || total < SAMPLE_MIN {
         return Split::Keep;
     }
-    let whole = |count: u64| count * 100 / total;
-    if let Some((at, left)) = best_cut(shard, layout, total)
-        && whole(left.max(total - left)) <= SIDE_PERCENT_MAX
-    {
-        return Split::ForLoad { at, left_percent: whole(left) };
+    if let Some((at, left_percent)) = even_cut(shard.start, shard.end, shard.sample, layout) {
+        return Split::ForLoad { at, left_percent };
     }
     // If there is no cut near the middle, one atom gets most of the load. An atom is what a split never divides: a
     // slot, a group or a single key.
     match hottest(shard.sample, layout) {
-        Some((key, count)) => Split::OneHotKey { key, percent: whole(count) },
+        Some((key, count)) => Split::OneHotKey { key, percent: count * 100 / total },
         None => Split::Keep,
     }
 }
 
-/// The cut that divides the sampled requests most evenly, and the number of requests on its left side.
-fn best_cut(shard: &Observed<'_>, layout: &Layout, total: u64) -> Option<(Bytes, u64)> {
+/// The cut of a range that divides the sampled requests most evenly, and the percentage of them on its left side.
+/// `None` if every cut leaves more than [`SIDE_PERCENT_MAX`] on one side.
+pub(crate) fn even_cut(start: &[u8], end: &[u8], sample: &[(Bytes, u64)], layout: &Layout) -> Option<(Bytes, u64)> {
+    let total: u64 = sample.iter().map(|(_, count)| count).sum();
     let mut best: Option<(Bytes, u64)> = None;
     let mut left = 0u64;
     let mut before: Option<Bytes> = None;
-    for (encoded, count) in shard.sample {
+    for (encoded, count) in sample {
         // A shard can be cut only between atoms (slots, groups or single keys). So only the first sampled key of each
         // atom gives a new cut, just before the atom.
         if let Ok(cut) = atom_start(layout, encoded)
@@ -136,13 +135,14 @@ fn best_cut(shard: &Observed<'_>, layout: &Layout, total: u64) -> Option<(Bytes,
             before = Some(cut.clone());
             let nearer =
                 best.as_ref().is_none_or(|(_, best)| left.abs_diff(total - left) < best.abs_diff(total - best));
-            if left > 0 && nearer && layout.check_cut(shard.start, shard.end, &cut).is_ok() {
+            if left > 0 && nearer && layout.check_cut(start, end, &cut).is_ok() {
                 best = Some((cut, left));
             }
         }
         left += count;
     }
-    best
+    let (at, left) = best?;
+    (left.max(total - left) * 100 / total <= SIDE_PERCENT_MAX).then_some((at, left * 100 / total))
 }
 
 /// The slot, group or single key that gets the most requests: its most requested key, and its number of requests.
@@ -209,6 +209,7 @@ mod tests {
             read_replicas: 0,
             read_replica_zone: None,
             history_ms: 0,
+            default_ttl_ms: None,
             state: TableState::Ready,
             view: None,
         })

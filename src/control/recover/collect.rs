@@ -211,7 +211,7 @@ fn follow(rows: &mut Rows, at: Timestamp, write: &Write) -> Result<()> {
                 }
             }
             Action::Delete => drop(rows.remove(&key)),
-            Action::Increment { .. } | Action::Rollback { .. } => {
+            _ => {
                 return Err(refused(
                     "the catalog's log has a write that this version cannot read: use the version that the nodes ran",
                 ));

@@ -353,7 +353,9 @@ impl<'a> Survey<'a> {
         recovered.extend(self.open_entries_of_former_recovery(shards));
         let gone = shards.iter().filter(|shard| shard.fate == Fate::Gone).map(|shard| shard.shard).collect();
         let shard = replicas().map(|replica| replica.shard.0 + 1).max().unwrap_or(0);
-        let table = replicas().map(|replica| u64::from(replica.table.0) + 1).max().unwrap_or(0);
+        // Carriers have a reserved table id.
+        let tables = replicas().map(|replica| replica.table.0).filter(|&table| table < TableId::RESERVED);
+        let table = tables.map(|table| u64::from(table) + 1).max().unwrap_or(0);
         let next_ids = NextIds {
             table: self.directory.next_id(Counter::Table).max(table),
             shard: self.directory.next_id(Counter::Shard).max(shard),

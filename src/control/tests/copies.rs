@@ -26,8 +26,8 @@ fn until_copied(house: &House, voters: usize) {
 #[test]
 fn voters_are_added_when_nodes_join_and_removed_when_too_few_nodes_remain() {
     // Node 3 bootstraps the cluster alone; the others join it.
-    let mut house =
-        House { machines: BTreeMap::from([(NodeId(3), Machine::new())]), outdated: None, gather_after: None };
+    let mut house = House::new();
+    house.machines = BTreeMap::from([(NodeId(3), Machine::new())]);
     house.start(3, NO_END);
     house.settle(3);
     house.create(3, "t", 2);

@@ -179,7 +179,9 @@ fn a_drained_node_leaves_and_its_data_directory_cannot_rejoin() {
     let before = house.shards();
     house.ask(3, async |control| control.set_node_state(drained, NodeState::Draining, true).await).expect("possible");
     let report = house.ask(3, async |control| control.balance(Some((drained, NodeState::Draining))).await);
-    assert!(report.expect("a plan").steps.iter().any(|step| step.contains("its node drains")));
+    let steps = report.expect("a plan").steps;
+    assert!(steps.iter().any(|step| step.contains("its node drains")), "{steps:?}");
+    assert!(steps.iter().all(|step| step.contains(" of t") && step.contains("node ")), "{steps:?}");
     assert_eq!(house.shards(), before, "nothing was done");
     house.ask(3, async |control| control.set_balancing(false).await).expect("it goes on");
 
@@ -187,6 +189,9 @@ fn a_drained_node_leaves_and_its_data_directory_cannot_rejoin() {
     until(&house, "it is empty", async |control| {
         let report = control.balance(None).await;
         report.is_ok_and(|report| report.nodes.iter().any(|share| share.node == drained && share.replicas == 0))
+    });
+    until(&house, "another node leads the catalog", async |control| {
+        control.node.member().system_leader().is_some_and(|leader| leader != drained)
     });
     let deadline = Instant::now() + TIMEOUT;
     while house.node(1).replicas().all().len() > 1 {
@@ -256,6 +261,30 @@ fn replicas_of_a_lost_node_are_replaced_on_other_nodes() {
         })
     });
     house.assert_equal();
+}
+
+#[test]
+fn a_node_that_joins_as_a_spare_stays_empty_until_it_is_needed_and_serves_from_then_on() {
+    let mut house = House::founded();
+    house.create(1, "t", 4);
+    house.spare = Some(4);
+    house.machines.insert(NodeId(4), Machine::new());
+    house.start(4, NO_END);
+    house.settle(1);
+    until(&house, "the spare stays empty", async |control| {
+        let report = control.balance(None).await;
+        report
+            .is_ok_and(|report| report.settled && report.nodes[3].standing == "spare" && report.nodes[3].replicas == 0)
+    });
+    house.ask(3, async |control| control.set_node_state(NodeId(2), NodeState::Draining, false).await).expect("wanted");
+    until(&house, "the spare serves", async |control| {
+        let report = control.balance(None).await;
+        report.is_ok_and(|report| report.nodes[3].standing == "serving" && report.nodes[3].replicas > 0)
+    });
+    house.create(1, "new", 1);
+    let directory = house.node(3).directory();
+    let shard = directory.table_by_name("new").expect("the table").shards.iter().next().expect("a shard");
+    assert!(shard.replicas.len() == 3 && shard.replica_on(NodeId(4)).is_some(), "{shard:?}");
 }
 
 #[test]

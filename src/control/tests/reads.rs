@@ -3,9 +3,10 @@
 use std::time::{Duration, Instant};
 
 use trivet_base::types::{
-    Action, Answer, Operation, Outcome, Read, ReadLevel, Reason, Request, RequestId, Response, Result, Role, Slot,
-    Timestamp, Token, Versioned, Write,
+    Action, Answer, Epoch, Operation, Outcome, Read, ReadLevel, Reason, Request, RequestId, Response, Result, Role,
+    ScanBounds, ScanRequest, ShardId, Slot, Timestamp, Token, Versioned, Write,
 };
+use trivet_shard::Seal;
 use trivet_wire::admin::SplitPoint;
 
 use super::{House, LOOK_EVERY, TIMEOUT};
@@ -153,5 +154,40 @@ fn a_stopped_replica_refuses_reads() {
     house.life(asked).expect("it runs").runtime.block_on(shard.stop());
     for level in [ReadLevel::Any, ReadLevel::AtLeast(Token { timestamp: version })] {
         assert_eq!(house.read(asked, "k", level).expect_err("it has gone").reason, Reason::ShardNotHere);
+    }
+}
+
+#[test]
+fn a_sealed_replica_answers_only_reads_that_accept_any_age() {
+    let (house, leader, followers) = House::with_one_shard();
+    house.put("k", "v".to_owned(), None);
+    let shard = house.shard_of("k");
+    let replica = |id: u64| house.node(id).replicas().get(shard.id).expect("a replica");
+    let members_at = replica(leader).group().status().members_at;
+    let seal = Seal { epoch: shard.epoch, sealed: Epoch(shard.epoch.0 + 1), into: ShardId(99), members_at };
+    let until = house.node(leader).clock().now() + TIMEOUT;
+    house.ask(leader, async |_| replica(leader).seal(seal, until).await).expect("sealed");
+    let deadline = Instant::now() + TIMEOUT;
+    while !replica(followers[0]).is_sealed() {
+        assert!(Instant::now() < deadline, "the follower applies the seal");
+        std::thread::sleep(LOOK_EVERY);
+    }
+    for id in [leader, followers[0]] {
+        let answer = house.read(id, "k", ReadLevel::Any).expect("answered");
+        assert_eq!((answer.body.map(|found| found.value), answer.header.age), (Some("v".into()), None));
+        let scan = ScanRequest {
+            bounds: ScanBounds::All,
+            reverse: false,
+            rows_max: 10,
+            cursor: None,
+            count_only: false,
+            level: ReadLevel::Any,
+            any_replica: true,
+        };
+        let page = house.execute(id, Request::Scan(scan));
+        assert!(matches!(&page, Ok(Response::Page(page)) if page.body.rows.len() == 1), "{page:?}");
+        for level in [ReadLevel::Linearizable, ReadLevel::MaxAge(TIMEOUT)] {
+            assert_eq!(house.read(id, "k", level).expect_err("sealed").reason, Reason::WrongEpoch);
+        }
     }
 }

@@ -31,7 +31,8 @@ use super::metrics;
 use crate::peers::To;
 use crate::peers::ask::{self, IdentityAnswer, Introduction, Question};
 
-/// Interval between comparisons of the clocks.
+/// Interval between comparisons of the clocks. The answers also show that idle nodes are alive, so together with
+/// [`ASK_TIMEOUT`] it must be shorter than the three seconds for which a node counts as alive.
 const ASK_EVERY: Duration = Duration::from_secs(2);
 /// Timeout of a request for a member's clocks. The largest error of a comparison is half of this time.
 const ASK_TIMEOUT: Duration = Duration::from_millis(500);
@@ -227,6 +228,9 @@ impl MemberClocks {
         let passed_ms = i64::try_from(passed.as_millis()).unwrap_or(i64::MAX);
         let lead = |wall_ms: u64| lead_of(wall_ms).saturating_add(passed_ms);
         let answer: IdentityAnswer = ask::decode(&body).ok()?;
+        if answer.cluster.is_some() {
+            self.member.peers().note_answer(answer.node);
+        }
         let machine = answer.machine_ms.or(date_ms).map(lead)?;
         (answer.node != self.member.id()).then_some((answer.node, Clocks { machine, kept: answer.wall_ms.map(lead) }))
     }

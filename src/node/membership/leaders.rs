@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use serde::de::DeserializeOwned;
-use trivet_base::runtime::{Instant, sleep};
+use trivet_base::runtime::{Instant, sleep, timeout_at};
 use trivet_base::types::{Error, NodeId, Reason, Result, ShardDescriptor, ShardId, Timestamp};
 use trivet_shard::Shard;
 
@@ -56,6 +56,18 @@ impl Member {
         self.ask_system_leader(&RevisionAsk).await
     }
 
+    /// Waits until the catalog cache contains every change acknowledged before the call. Only then does a missing table
+    /// prove that the table does not exist.
+    pub async fn catch_up_with_catalog(&self, deadline: Instant) -> Result<()> {
+        let caught_up = timeout_at(deadline, async {
+            let revision = self.newest_revision().await?;
+            self.wait_for_revision(revision).await;
+            Ok(())
+        });
+        let late = || Err(Error::new(Reason::DeadlineExceeded, "the catalog could not be read in time"));
+        caught_up.await.unwrap_or_else(late)
+    }
+
     /// Handles a [`RevisionAsk`] on the leader of shard 0: returns the newest revision of the catalog.
     pub async fn confirmed_revision(&self, deadline: Instant) -> Result<Timestamp> {
         let system = self.system_shard()?;
@@ -78,8 +90,7 @@ impl Member {
         kind: &str,
         question: Bytes,
     ) -> Result<A> {
-        let mut last =
-            Error::new(Reason::NoQuorum, format!("{} has no leader right now; try again in a moment", shard.id));
+        let mut last = self.no_leader(shard);
         let mut left: Vec<NodeId> = shard.replicas.iter().map(|replica| replica.node).collect();
         let mut asked = BTreeSet::new();
         let mut hint = self.current_replica(shard).and_then(|replica| replica.leader()).map(|(_, leader)| leader);
@@ -97,7 +108,7 @@ impl Member {
                 }
             }
         }
-        Err(last)
+        Err(self.explain_outage(last, shard, &Vec::from_iter(asked)))
     }
 
     /// Sends a request to the leader of shard 0. If the leader changes, retries with the new one until a timeout.
@@ -108,7 +119,7 @@ impl Member {
     /// Like [`Member::ask_system_leader`], with a timeout for each attempt.
     pub async fn ask_system_leader_for<Q: Question>(&self, question: &Q, timeout: Duration) -> Result<Q::Answer> {
         let deadline = self.clock().now() + timeout.max(2 * ASK_TIMEOUT);
-        let mut last = Error::new(Reason::NoQuorum, "the system table has no leader right now; try again in a moment");
+        let mut last = Error::new(Reason::NoQuorum, "the catalog has no leader right now; try again in a moment");
         let mut hint = None;
         let mut others = self.peers().known().into_iter().filter(|&node| node != self.id()).cycle();
         while self.clock().now() < deadline {
@@ -122,11 +133,14 @@ impl Member {
                         hint = error.leader.filter(|&node| node != leader);
                         last = error;
                     }
-                    Err(error) => return Err(error),
+                    Err(error) => {
+                        last = error;
+                        break;
+                    }
                 }
             }
             sleep(RETRY_WAIT).await;
         }
-        Err(last)
+        Err(self.explain_catalog_outage(last))
     }
 }

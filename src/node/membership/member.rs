@@ -140,6 +140,8 @@ impl Member {
 
     pub(super) fn set_directory(&self, directory: Directory) {
         let revision = directory.revision();
+        // The versions of a new table must be later than its creation.
+        self.clock().observe(revision);
         for row in directory.nodes() {
             self.peers.set_address(row.id, &row.address);
         }
@@ -158,7 +160,7 @@ impl Member {
             zone: zone.clone(),
             version: version.clone(),
             joined_ms: clock.wall_ms(),
-            // The catalog decides the node's state, so this value is ignored.
+            // The catalog keeps the state of a node that it lists already.
             standing: NodeState::default(),
         }
     }

@@ -8,6 +8,7 @@
 //! - `catalog_cache`: keeps this node's copy of the catalog up to date.
 //! - `level`: the feature levels that this node's build knows, and the mark in its data directory.
 //! - `records`: stores named records about this node in its data directory.
+//! - `outage`: errors that name the table and the nodes that are down.
 //! - `leaders`: finds the leader of a shard and sends it a request.
 //! - `reach`: whether this node reaches the majorities that it needs to serve.
 //! - `clocks`: compares the wall clocks of the members.
@@ -28,6 +29,7 @@ mod member;
 pub mod metrics;
 mod neighbours;
 mod options;
+mod outage;
 mod reach;
 pub mod records;
 pub mod recovery;

@@ -83,8 +83,13 @@ impl Reach {
         Reach { member, groups: Mutex::default(), missing: Mutex::default() }
     }
 
-    pub(super) fn set_missing(&self, missing: Option<String>) {
+    pub(crate) fn set_missing(&self, missing: Option<String>) {
         *self.missing.lock() = missing;
+    }
+
+    /// The nodes that this node waits for, and the next step. `None` while it waits for none.
+    pub fn missing(&self) -> Option<String> {
+        self.missing.lock().clone()
     }
 
     /// Fails if the catalog has no leader that a majority follows and that this node can reach. An election is
@@ -93,7 +98,7 @@ impl Reach {
         if !self.groups.lock().lacks_catalog(self.member.clock().now()) {
             return Ok(());
         }
-        let why = self.missing.lock().as_ref().map(|missing| format!(": {missing}")).unwrap_or_default();
+        let why = self.missing().map(|missing| format!(": {missing}")).unwrap_or_default();
         Err(Error::new(
             Reason::NoQuorum,
             format!("this node reaches no leader of the catalog that a majority follows{why}"),

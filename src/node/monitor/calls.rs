@@ -130,9 +130,9 @@ impl Monitor {
         let (now, tracer) = (self.member.clock().now(), self.tracer.get());
         let logged = slow && self.slow.admits(now);
         if logged && tracer.is_some() && call.trace.is_none() {
-            call.trace = Some(Box::new(Trace::root()));
+            call.trace = Some(Box::new(Traced::new(Trace::root())));
         }
-        let span = tracer.zip(call.trace.as_deref().copied().filter(|trace| trace.own.sampled));
+        let span = tracer.zip(call.trace.as_deref().filter(|traced| traced.trace.own.sampled).cloned());
         if !logged && span.is_none() {
             return;
         }
@@ -140,8 +140,8 @@ impl Monitor {
         if logged {
             self.slow.add(record.clone(), now);
         }
-        if let Some((tracer, trace)) = span {
-            tracer.export(trace, record, self.member.clock());
+        if let Some((tracer, Traced { trace, state })) = span {
+            tracer.export(trace, state, record, self.member.clock());
         }
     }
 
@@ -166,7 +166,7 @@ impl Monitor {
             waits,
             failure: failure.map(str::to_owned),
             problem: causes.iter().find(|(us, _)| *us > took_us / 2).map(|(_, code)| code.as_str().to_owned()),
-            trace: call.trace.as_ref().map(|trace| trace.own.trace_id()),
+            trace: call.trace.as_ref().map(|traced| traced.trace.own.trace_id()),
         }
     }
 }
@@ -177,7 +177,20 @@ struct Call {
     usage: Usage,
     forwarded: bool,
     /// Boxed, because few calls have a trace and the future of every call has space for this field.
-    trace: Option<Box<Trace>>,
+    trace: Option<Box<Traced>>,
+}
+
+#[derive(Clone)]
+struct Traced {
+    trace: Trace,
+    /// The caller's `tracestate`.
+    state: String,
+}
+
+impl Traced {
+    fn new(trace: Trace) -> Traced {
+        Traced { trace, state: String::new() }
+    }
 }
 
 /// The future of a call, which records its measurement when it completes or is dropped.
@@ -196,8 +209,17 @@ impl<'a, F> Measured<'a, F> {
             Some(tracer) => tracer.begin(parent, !forwarded && usage != Usage::Poll),
             None => parent.map(Trace::passed_on),
         };
-        let call = Call { watch: Stopwatch::since(at), method, usage, forwarded, trace: trace.map(Box::new) };
+        let call =
+            Call { watch: Stopwatch::since(at), method, usage, forwarded, trace: trace.map(Traced::new).map(Box::new) };
         Measured { monitor, call, work }
+    }
+
+    /// Adds the `tracestate` that came with the caller's trace context. The span of the call keeps it.
+    pub fn with_trace_state(mut self, state: Option<String>) -> Measured<'a, F> {
+        if let (Some(traced), Some(state)) = (&mut self.call.trace, state) {
+            traced.state = state;
+        }
+        self
     }
 }
 
@@ -208,7 +230,7 @@ impl<T, F: Future<Output = Result<T>> + Unpin> Future for Measured<'_, F> {
         let this = self.get_mut();
         let work = Pin::new(&mut this.work);
         let Some(monitor) = this.monitor else { return work.poll(context) };
-        let trace = this.call.trace.as_ref().map(|trace| trace.own);
+        let trace = this.call.trace.as_ref().map(|traced| traced.trace.own);
         let polled = this.call.watch.lap(monitor.member.clock(), trace, || work.poll(context));
         if let Poll::Ready(result) = &polled {
             this.monitor = None;

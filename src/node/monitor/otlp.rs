@@ -6,9 +6,9 @@ use opentelemetry_proto::tonic as otel;
 use otel::collector::trace::v1::ExportTraceServiceRequest;
 use otel::collector::trace::v1::trace_service_client::TraceServiceClient;
 use otel::common::v1::any_value::Value;
-use otel::common::v1::{AnyValue, KeyValue};
+use otel::common::v1::{AnyValue, InstrumentationScope, KeyValue};
 use otel::resource::v1::Resource;
-use otel::trace::v1::{ResourceSpans, ScopeSpans, Span, Status, span::SpanKind, status::StatusCode};
+use otel::trace::v1::{ResourceSpans, ScopeSpans, Span, SpanFlags, Status, span::SpanKind, status::StatusCode};
 use tokio::sync::mpsc;
 use tonic::transport::Endpoint;
 use trivet_base::runtime::{Instant, sleep, timeout};
@@ -81,17 +81,21 @@ pub(super) async fn run(Collector(endpoint): Collector, member: &Member, mut que
 }
 
 fn request(member: &Member, spans: Vec<Span>) -> ExportTraceServiceRequest {
-    let attributes = vec![
+    let mut attributes = vec![
         text("service.name", "trivet"),
         text("service.version", &member.options().version),
         text("service.instance.id", &member.id().to_string()),
     ];
+    // Node ids repeat in other clusters. Namespace, name and instance together are unique.
+    attributes.extend(member.identity().map(|identity| text("service.namespace", &identity.cluster.to_string())));
+    let version = member.options().version.clone();
+    let scope = Some(InstrumentationScope { name: "trivet".into(), version, ..Default::default() });
     let resource = Some(Resource { attributes, ..Resource::default() });
-    let scope_spans = vec![ScopeSpans { spans, ..ScopeSpans::default() }];
+    let scope_spans = vec![ScopeSpans { scope, spans, ..ScopeSpans::default() }];
     ExportTraceServiceRequest { resource_spans: vec![ResourceSpans { resource, scope_spans, ..Default::default() }] }
 }
 
-fn span(Ended { trace, call, at_us }: Ended) -> Span {
+fn span(Ended { trace, state, call, at_us }: Ended) -> Span {
     let texts = [
         ("db.system.name", Some("trivet")),
         ("db.operation.name", Some(&call.method)),
@@ -103,7 +107,11 @@ fn span(Ended { trace, call, at_us }: Ended) -> Span {
     let mut attributes: Vec<_> = texts.into_iter().filter_map(|(key, value)| Some(text(key, value?))).collect();
     attributes.extend(call.shard.map(|shard| number("trivet.shard", shard.0)));
     attributes.extend(call.waits.iter().map(|(name, us)| number(&format!("trivet.wait.{name}_us"), *us)));
+    // A parent is always the span of another process.
+    let remote = if trace.parent.is_some() { SpanFlags::ContextIsRemoteMask as u32 } else { 0 };
     Span {
+        trace_state: state,
+        flags: u32::from(trace.own.sampled) | SpanFlags::ContextHasIsRemoteMask as u32 | remote,
         trace_id: trace.own.trace.to_vec(),
         span_id: trace.own.span.to_vec(),
         parent_span_id: trace.parent.map(Vec::from).unwrap_or_default(),

@@ -41,6 +41,8 @@ fn span_id() -> [u8; 8] {
 /// A call that has ended and waits for the exporter.
 pub(super) struct Ended {
     pub trace: Trace,
+    /// The caller's `tracestate`.
+    pub state: String,
     pub call: SlowCall,
     /// The end of the call in microseconds since 1970.
     pub at_us: u64,
@@ -70,8 +72,8 @@ impl Tracer {
         }
     }
 
-    pub(super) fn export(&self, trace: Trace, call: SlowCall, clock: &Clock) {
-        if self.queue.try_send(Ended { trace, call, at_us: clock.machine_us() }).is_err() {
+    pub(super) fn export(&self, trace: Trace, state: String, call: SlowCall, clock: &Clock) {
+        if self.queue.try_send(Ended { trace, state, call, at_us: clock.machine_us() }).is_err() {
             ::metrics::counter!(metrics::SPANS_DROPPED).increment(1);
         }
     }

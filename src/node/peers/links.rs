@@ -12,7 +12,7 @@ use tokio::sync::{mpsc, oneshot};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::transport::Endpoint;
 use trivet_base::runtime::{Clock, Instant, random_u64, sleep, spawn, timeout, yield_now};
-use trivet_base::types::{ClusterId, Error, NodeId, Result};
+use trivet_base::types::{ClusterId, Error, NodeId, Result, ShardId, Timestamp};
 use trivet_raft::{Cut, Outgoing, Transport, TransportError};
 use trivet_wire::proto::internal::peer_client::PeerClient;
 use trivet_wire::proto::internal::{Frame, FrameBatch, SnapshotHeader, Vote};
@@ -42,6 +42,8 @@ const PING_TIMEOUT: Duration = Duration::from_secs(2);
 /// Maximum size of a message between nodes. It has to hold a full flush, or one log entry with the largest batch of
 /// writes.
 pub const MESSAGE_BYTES_MAX: usize = 64 << 20;
+/// The kind of a frame that contains a step of a transaction. The kinds of Raft messages have lower numbers.
+pub const STEP_FRAME: u32 = 64;
 /// A peer counts as alive for this long after its last message.
 const ALIVE_WITHIN: Duration = Duration::from_secs(3);
 
@@ -75,6 +77,8 @@ pub struct Peers {
     cluster: AtomicU64,
     addresses: RwLock<HashMap<NodeId, Addresses>>,
     links: RwLock<HashMap<NodeId, Arc<Link>>>,
+    /// When each node last answered the request that all nodes send regularly. Followers need no link to each other.
+    answered: Mutex<HashMap<NodeId, Instant>>,
     /// Connections for frequent requests, each with its address.
     pub(super) kept: Mutex<HashMap<NodeId, (String, Channel)>>,
     /// Reports that a link broke or that a node has started again.
@@ -91,6 +95,9 @@ pub enum Sign {
     /// The node announced a start that was not known here, so it no longer leads the shards that it led before.
     StartedAgain(NodeId),
 }
+
+/// The response to a frame, once it arrives.
+type FrameAnswer = oneshot::Receiver<Result<Bytes, TransportError>>;
 
 type Pending = HashMap<u64, oneshot::Sender<Result<Bytes, TransportError>>>;
 
@@ -125,6 +132,7 @@ impl Peers {
             cluster: AtomicU64::new(0),
             addresses: RwLock::new(HashMap::from([(me, own)])),
             links: RwLock::default(),
+            answered: Mutex::default(),
             kept: Mutex::default(),
             signs,
             own_answers: OnceLock::new(),
@@ -206,8 +214,13 @@ impl Peers {
             return true;
         }
         let last_received = self.links.read().get(&node).and_then(|link| *link.last_received.lock());
-        last_received
-            .is_some_and(|last_received| self.clock.now().saturating_duration_since(last_received) < ALIVE_WITHIN)
+        let is_recent = |at: Instant| self.clock.now().saturating_duration_since(at) < ALIVE_WITHIN;
+        last_received.is_some_and(is_recent) || self.answered.lock().get(&node).is_some_and(|at| is_recent(*at))
+    }
+
+    /// Records that a node has just answered a request, so that it counts as alive without messages on the link.
+    pub fn note_answer(&self, node: NodeId) {
+        self.answered.lock().insert(node, self.clock.now());
     }
 
     /// Reports a sign that a node may be gone. The sign is dropped if too many are waiting.
@@ -221,12 +234,29 @@ impl Peers {
         if let Some(link) = self.links.read().get(&node) {
             link.last_received.lock().take_if(|last_received| *last_received <= at);
         }
+        self.answered.lock().retain(|other, answered| *other != node || *answered > at);
     }
 
     /// Closes all links.
     pub fn close(&self) {
         self.links.write().clear();
         self.kept.lock().clear();
+    }
+
+    /// Sends a step of a transaction for a shard to another node.
+    pub fn send_step(self: &Arc<Peers>, to: NodeId, shard: ShardId, payload: Bytes) -> FrameAnswer {
+        self.send(to, Frame { group: shard.0, kind: STEP_FRAME, payload, ..Frame::default() })
+    }
+
+    fn send(self: &Arc<Peers>, to: NodeId, frame: Frame) -> FrameAnswer {
+        let (answer, answered) = oneshot::channel();
+        if let Err(error) = self.link(to).queue.try_send((frame, answer)) {
+            let (_, answer) = error.into_inner();
+            let _ = answer.send(Err(TransportError::Unreachable(
+                "too many messages wait to be sent to this node; it may be overloaded or unreachable".to_owned(),
+            )));
+        }
+        answered
     }
 
     fn link(self: &Arc<Peers>, to: NodeId) -> Arc<Link> {
@@ -260,7 +290,6 @@ pub struct PeerTransport(pub Arc<Peers>);
 
 impl Transport for PeerTransport {
     fn send(&self, to: NodeId, frame: Outgoing) -> oneshot::Receiver<Result<Bytes, TransportError>> {
-        let (answer, answered) = oneshot::channel();
         let frame = Frame {
             group: frame.group.0,
             from_replica: frame.from.0,
@@ -271,13 +300,7 @@ impl Transport for PeerTransport {
             payload: frame.payload,
             refused: None,
         };
-        if let Err(error) = self.0.link(to).queue.try_send((frame, answer)) {
-            let (_, answer) = error.into_inner();
-            let _ = answer.send(Err(TransportError::Unreachable(
-                "too many messages wait to be sent to this node; it may be overloaded or unreachable".to_owned(),
-            )));
-        }
-        answered
+        self.0.send(to, frame)
     }
 
     fn send_snapshot(
@@ -365,7 +388,7 @@ async fn connect(peers: &Peers, to: NodeId, address: &str) -> Result<Connection,
             cluster: peers.cluster.load(Ordering::Relaxed),
             from_node: peers.me.0,
             to_node: to.0,
-            frames: Vec::new(),
+            ..FrameBatch::default()
         };
         let _ = flushes.try_send(hello);
         let answers = peer_client(channel)
@@ -425,6 +448,7 @@ async fn converse(
                 from_node: peers.me.0,
                 to_node: to.0,
                 frames,
+                seen: peers.clock.newest_seen().0,
             });
         }
         tokio::select! {
@@ -454,6 +478,7 @@ fn take_answers(
 ) -> bool {
     let Ok(Some(batch)) = answered else { return false };
     *last_received.lock() = Some(clock.now());
+    clock.observe(Timestamp(batch.seen));
     for frame in batch.frames {
         let Some(answer) = pending.remove(&frame.correlation) else { continue };
         let _ = answer.send(match frame.refused {

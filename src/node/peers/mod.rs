@@ -27,5 +27,5 @@ pub mod metrics;
 mod snapshots;
 
 pub use calls::To;
-pub use links::{MESSAGE_BYTES_MAX, PeerTransport, Peers, Sign, endpoint};
+pub use links::{MESSAGE_BYTES_MAX, PeerTransport, Peers, STEP_FRAME, Sign, endpoint};
 pub use snapshots::{receive_header, stage};

@@ -179,8 +179,9 @@ impl DiskSpace {
         refused(Error::new(
             Reason::DiskFull,
             format!(
-                "only {with_space} of the {voters} nodes with a voter of {} run and have enough free disk space: free some disk space on the others",
-                shard.id()
+                "only {with_space} of the {voters} nodes with a voter of {} run and have enough free disk space: free \
+                 some disk space on the others",
+                self.member.name_shard(shard.id())
             ),
         ))
     }

@@ -137,8 +137,8 @@ impl Fitness {
         }
         if self.disk_is_stalled() {
             let text = format!(
-                "the disk of {} is stalled; another node will lead soon: try again in a moment",
-                self.member.id()
+                "the disk of node {} is stalled; another node will lead soon: try again in a moment",
+                self.member.id().0
             );
             return Err(Error::new(Reason::NotLeader, text));
         }

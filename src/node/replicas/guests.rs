@@ -9,7 +9,7 @@ use std::sync::atomic::Ordering;
 
 use futures::future::try_join_all;
 use trivet_base::runtime::spawn_blocking;
-use trivet_base::types::{Error, Result, ShardId};
+use trivet_base::types::{Error, Result};
 use trivet_shard::{Departure, Shard};
 
 use super::hosting::Host;
@@ -76,12 +76,4 @@ async fn complete(host: &Arc<Host>, departure: Departure) -> Result<()> {
         .map_err(|_| Error::internal("removing the data of a guest was cancelled"))??;
     host.garbage.notify_one();
     Ok(())
-}
-
-/// Ends these guests, whose tables were dropped. The next [`settle`] removes their data. Does nothing while a snapshot
-/// is being installed.
-pub fn remove(host: &Host, dropped: &[ShardId]) -> Result<()> {
-    let Ok(_alone) = host.ranges.try_write() else { return Ok(()) };
-    host.guests_changed.store(true, Ordering::Relaxed);
-    host.replicas().groups().iter().try_for_each(|carrier| carrier.remove_guests(|guest| dropped.contains(&guest)))
 }

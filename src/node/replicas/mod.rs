@@ -35,6 +35,7 @@ pub mod metrics;
 mod reclaim;
 mod reconcile;
 mod removal;
+mod retiring;
 mod splits;
 mod sweeper;
 mod takeover;
@@ -50,7 +51,8 @@ pub use hosting::Host;
 pub(crate) use members::tests::real;
 pub use members::{MemberAnswer, MemberAsk};
 pub use merges::{MergeEvent, ReleaseAsk, SealAsk, SealedAsk};
-pub use reconcile::recover;
+pub use reconcile::{DECOMMISSIONED, recover};
+pub use retiring::RemovableAsk;
 pub use splits::SplitEvent;
 pub use takeover::{SIGNS_MAX, Takeover};
 

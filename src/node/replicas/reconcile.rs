@@ -9,18 +9,22 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use trivet_base::catalog::{Counter, Directory};
+use trivet_base::catalog::Directory;
 use trivet_base::runtime::{Instant, sleep, spawn_blocking};
 use trivet_base::types::{
-    Error, NodeId, Reason, ReplicaId, Result, ShardDescriptor, ShardId, TableDescriptor, TableId, TableState, Timestamp,
+    Error, NodeId, Reason, ReplicaId, Result, ShardDescriptor, ShardId, TableDescriptor, TableState, Timestamp,
 };
 use trivet_raft::{Status, write_first_entry};
 use trivet_shard::{Departure, Record, Shard, other_owner, survivors};
 
 use super::hosting::Host;
 use super::removal::{self, destroy};
-use super::{exchanges, guests, members, merges, metrics, splits};
+use super::{exchanges, guests, members, merges, metrics, retiring, splits};
 use crate::membership::recovery;
+
+/// The message with which a node ends after it was decommissioned.
+pub const DECOMMISSIONED: &str =
+    "this node was decommissioned: its data has moved to other nodes, and its data directory can be deleted";
 
 /// Interval between rounds when nothing wakes the reconciler.
 const ROUND_WAIT: Duration = Duration::from_millis(250);
@@ -78,9 +82,7 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
     let directory = host.member.directory();
     let leads = || host.replicas().groups().iter().any(|shard| shard.is_leader());
     if directory.left(host.member.id()).is_some_and(|left| left.incarnation == identity.incarnation) && !leads() {
-        let why =
-            "this node was decommissioned: its data has moved to other nodes, and its data directory can be deleted";
-        return host.member.life().fail(Error::new(Reason::NodeIdTaken, why));
+        return host.member.life().fail(Error::new(Reason::NodeIdTaken, DECOMMISSIONED));
     }
     for (descriptor, _) in directory.shards_on(host.member.id(), identity.incarnation) {
         let going = |table: &TableDescriptor| table.state == TableState::Dropping;
@@ -94,7 +96,8 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
     let now = host.member.clock().now();
     let maintains = memory.maintained.is_none_or(|last| now.saturating_duration_since(last) >= MAINTENANCE_EVERY);
     if memory.guests_checked.replace(directory.revision()) != Some(directory.revision()) || maintains {
-        memory.guests_checked.take_if(|_| !check_guests(host, &directory));
+        let are_gone = check_guests(host, &directory).await;
+        memory.guests_checked.take_if(|_| !are_gone);
     }
     if host.guests_changed.load(Ordering::Relaxed) || maintains {
         guests::settle(host).await;
@@ -140,6 +143,7 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
                 members::retire(host, shard, descriptor);
             }
         } else if (age == Some(GroupAge::Former) || is_gone(&directory, shard))
+            && !retiring::owes_decisions(host, &directory, shard)
             && let Err(error) = destroy(host, shard).await
         {
             tracing::error!(shard = %shard.id(), %error, "cannot remove a replica; trying again");
@@ -167,29 +171,21 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
 
 /// Gives the guests the history windows of their tables, and ends the guests of dropped tables. Returns false if there
 /// were such guests, so that the next round checks that they are gone.
-fn check_guests(host: &Host, directory: &Directory) -> bool {
+async fn check_guests(host: &Host, directory: &Directory) -> bool {
     let mut dropped = Vec::new();
     for guest in host.replicas().all().iter().filter(|shard| shard.carrier().is_some()) {
         if let Some(table) = directory.table(guest.state().table) {
             guest.set_history_ms(table.descriptor.history_ms);
-        } else if is_dropped(directory, guest.state().table) {
-            dropped.push(guest.id());
+        } else if directory.is_dropped(guest.state().table) {
+            dropped.push(guest.clone());
         }
     }
     if !dropped.is_empty()
-        && let Err(error) = guests::remove(host, &dropped)
+        && let Err(error) = retiring::end(host, directory, &dropped).await
     {
         tracing::error!(%error, "cannot remove the guests of a dropped table; trying again");
     }
     dropped.is_empty()
-}
-
-/// Whether a table was dropped. A table that the catalog cache merely does not list may be new.
-fn is_dropped(directory: &Directory, table: TableId) -> bool {
-    match directory.descriptor(table) {
-        Some(row) => row.state == TableState::Dropping,
-        None => u64::from(table.0) < directory.next_id(Counter::Table),
-    }
 }
 
 /// How the group of a replica relates to the row of its shard.

@@ -90,8 +90,16 @@ impl Router {
         let layout = &entry.layout;
         let cursor = match &request.cursor {
             Some(bytes) => ChangesCursor::decode(bytes, layout, &request.bounds)?,
-            None => ChangesCursor::begin(layout, &request.bounds, request.after)?,
+            None => {
+                // A shard without versions has not reached the version of its creation, and could prove no age there.
+                let created = self.created(entry.descriptor.id);
+                let after = request.after.map(|after| if after == created { Timestamp::ZERO } else { after });
+                ChangesCursor::begin(layout, &request.bounds, after)?
+            }
         };
+        for position in cursor.parts.iter().filter_map(|part| part.position.as_ref()) {
+            self.check_position(entry, position.after)?;
+        }
         let filter = layout.scan_range(&request.bounds)?.filter;
         let now = self.member.clock().now();
         let latest = context.deadline.checked_sub(HEADROOM).map_or(now, |latest| latest.max(now));
@@ -121,8 +129,8 @@ impl Page<'_> {
                 // The first cursor must contain a position for every piece, so wait for all of them.
                 timeout_at(self.latest, asked.next()).await.flatten()
             } else if changes.is_empty() {
-                // The request for a reachable piece ends by itself. This timeout is for pieces whose shard cannot be
-                // reached.
+                // This timeout is for pieces whose shard cannot be reached or still searches. The next page gets the
+                // result of such a search.
                 timeout_at(self.until + HEADROOM / 2, asked.next()).await.flatten()
             } else if bytes < self.router.limits.page_bytes_max && changes.len() < self.request.changes_max {
                 asked.next().now_or_never().flatten()
@@ -224,7 +232,7 @@ impl Page<'_> {
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| {
             // A piece without a position begins at the current state of this replica. If the replica lags, the client
             // receives some older changes too, but misses none.
-            let now = || Position::after(shard.state().last_timestamp);
+            let now = || Position::after(shard.state().resolved_within(&part.start, &part.end));
             let follow = FollowRequest {
                 start: part.start.clone(),
                 end: part.end.clone(),

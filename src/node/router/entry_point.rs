@@ -18,7 +18,9 @@
 //! `the_async_future_of_a_pipelined_call_takes_at_most_4_kib_of_memory` limits the size.
 
 use std::collections::HashMap;
+use std::pin::pin;
 use std::sync::Arc;
+use std::sync::atomic::AtomicUsize;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -27,18 +29,21 @@ use parking_lot::Mutex;
 use trivet_base::catalog::TableEntry;
 use trivet_base::keyspace::of_view;
 use trivet_base::runtime::planted::{self, Bug};
-use trivet_base::runtime::{Instant, Wait, timeout_at, waiting};
+use trivet_base::runtime::{Instant, Wait, waiting};
 use trivet_base::types::{
-    Answer, Error, Header, Limits, Outcome, Page, Read, ReadLevel, Reason, Request, Response, Result, Row,
-    ShardDescriptor, TableId, Timestamp, Versioned, Write,
+    Answer, Error, Header, Limits, Page, Read, ReadLevel, Reason, Request, Response, Result, Row, ShardDescriptor,
+    TABLE_NAME_BYTES_MAX, Timestamp, Versioned,
 };
 use trivet_shard::{Served, Shard};
 
+use super::budget::{Budget, Share, groups_at_once};
 use super::freshness::{Freshness, Reached};
+use super::lookup::KeyFormats;
 use super::metrics::Requests;
 use super::routing::{Context, RoutePolicy, Routed, Routing, copies_may_answer};
 use crate::membership::Member;
 use crate::replicas::Fitness;
+use crate::transactions::Transactions;
 
 /// How long this node treats a table as unknown after the catalog's leader has confirmed that it does not exist.
 const UNKNOWN_TABLE_KEPT: Duration = Duration::from_millis(200);
@@ -51,8 +56,12 @@ pub struct Router {
     pub(super) routing: Arc<Routing>,
     pub(super) freshness: Arc<Freshness>,
     pub(super) limits: Limits,
-    fitness: Arc<Fitness>,
+    pub(super) key_formats: KeyFormats,
+    pub(super) fitness: Arc<Fitness>,
+    pub(super) transactions: Arc<Transactions>,
     requests: Requests,
+    /// The bytes of values that reads of many keys hold.
+    reading_bytes: AtomicUsize,
     /// When each unknown table name was last looked up.
     unknown_tables: Mutex<HashMap<String, Instant>>,
 }
@@ -67,14 +76,22 @@ impl Router {
         limits: Limits,
     ) -> Router {
         Router {
+            transactions: Transactions::new(member.clone(), fitness.clone()),
             member,
             routing,
             freshness,
             limits,
             fitness,
             requests: Requests::look_up(),
+            reading_bytes: AtomicUsize::new(0),
             unknown_tables: Mutex::default(),
+            key_formats: KeyFormats::default(),
         }
+    }
+
+    /// The transactions that this node drives.
+    pub fn transactions(&self) -> &Arc<Transactions> {
+        &self.transactions
     }
 
     /// Executes one request about the data of one table.
@@ -90,10 +107,14 @@ impl Router {
         // Convert the keys to the form in which the view stores them. Do this before the request is forwarded, because
         // a node of an older release does not do it.
         let request = if entry.descriptor.view.is_some() { of_view(request) } else { request };
-        match request {
+        let response = match request {
             Request::Write(write) => {
                 self.requests.write.increment(1);
                 self.write(&entry, write, context).await.map(Response::Written)
+            }
+            Request::Transact(transaction) => {
+                self.requests.write.increment(1);
+                Box::pin(self.transact(&entry, transaction, context)).await.map(Response::Written)
             }
             Request::Read(read) => {
                 self.requests.read.increment(1);
@@ -101,7 +122,7 @@ impl Router {
             }
             Request::Scan(scan) => {
                 self.requests.scan.increment(1);
-                Box::pin(self.scan(&entry, scan, context)).await.map(Response::Page)
+                Box::pin(self.page(&entry, scan, context)).await.map(Response::Page)
             }
             Request::History { key, before, rows_max } => {
                 self.requests.history.increment(1);
@@ -111,7 +132,8 @@ impl Router {
                 self.requests.changes.increment(1);
                 Box::pin(self.changes(&entry, changes, context)).await.map(Response::Changes)
             }
-        }
+        };
+        response.inspect(|response| self.member.clock().observe(response.as_of()))
     }
 
     /// Returns the table with this name. If the node does not know the name, its catalog cache may be outdated. So the
@@ -129,6 +151,10 @@ impl Router {
     async fn table_in_newest_catalog(&self, name: &str, deadline: Instant) -> Result<Arc<TableEntry>> {
         let unknown =
             || Error::new(Reason::UnknownTable, format!("there is no table '{name}'; `trivet table list` shows them"));
+        // No table has such a name, and remembering it would take memory.
+        if name.len() > TABLE_NAME_BYTES_MAX {
+            return Err(unknown());
+        }
         let now = self.member.clock().now();
         let asked_lately = {
             let mut tables = self.unknown_tables.lock();
@@ -140,16 +166,7 @@ impl Router {
         if asked_lately {
             return Err(unknown());
         }
-        let caught_up = timeout_at(deadline, async {
-            let revision = self.member.newest_revision().await?;
-            self.member.wait_for_revision(revision).await;
-            Ok::<_, Error>(())
-        });
-        match caught_up.await {
-            Some(Ok(())) => {}
-            Some(Err(error)) => return Err(error),
-            None => return Err(Error::new(Reason::DeadlineExceeded, "the catalog could not be read in time")),
-        }
+        self.member.catch_up_with_catalog(deadline).await?;
         if let Some(entry) = self.member.directory().table_by_name(name) {
             return Ok(entry.clone());
         }
@@ -158,56 +175,6 @@ impl Router {
             tables.insert(name.to_owned(), now);
         }
         Err(unknown())
-    }
-
-    async fn write(&self, entry: &Arc<TableEntry>, write: Write, context: Context) -> Result<Answer<Outcome>> {
-        if entry.descriptor.id == TableId::SYSTEM {
-            return Err(Error::new(
-                Reason::ReadOnlyTable,
-                "the system table cannot be written directly: use the commands `trivet table`, `node` and `shard`",
-            ));
-        }
-        if entry.descriptor.view.is_some() {
-            let text = format!("{} is a view: write to the tables that it is derived from", entry.descriptor.name);
-            return Err(Error::new(Reason::ReadOnlyTable, text));
-        }
-        let layout = &entry.layout;
-        let mut keys = (write.operations.iter().map(|operation| &operation.key))
-            .chain(write.conditions.iter().map(|condition| &condition.key));
-        let first = keys
-            .next()
-            .ok_or_else(|| Error::new(Reason::BatchTooLarge, "a batch needs at least one operation or condition"))?;
-        let atom = layout.atom(first);
-        if keys.any(|key| layout.atom(key) != atom) {
-            return Err(Error::new(
-                Reason::CrossShard,
-                "the keys of a batch must share a tag (hash tables: {tag}) or a group (range tables with a delimiter), \
-                 so that they stay in one shard",
-            ));
-        }
-        let anchor = layout.encode(first);
-        let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| {
-            let mut encoded = write.clone();
-            for condition in &mut encoded.conditions {
-                condition.key = layout.encode(&condition.key);
-            }
-            for operation in &mut encoded.operations {
-                operation.key = layout.encode(&operation.key);
-            }
-            async move {
-                self.fitness.refuse_write(&shard)?;
-                shard.admit(context.rank)?;
-                shard.write(descriptor.epoch, encoded, context.deadline).await
-            }
-        };
-        let remote = || Request::Write(write.clone());
-        let policy = RoutePolicy { any_replica: false, repeatable: write.request.is_some(), only_anchor: true };
-        let response = self.routing.route_with(entry, &anchor, policy, context, local, remote).await?;
-        match response {
-            Routed::Here(served, descriptor) => Ok(self.answer_of(served, &descriptor)),
-            Routed::There(Response::Written(answer)) => Ok(answer),
-            Routed::There(_) => Err(mismatched()),
-        }
     }
 
     async fn read(
@@ -243,12 +210,12 @@ impl Router {
     ) -> Result<Vec<Answer<Option<Versioned>>>> {
         let encoded: Vec<Bytes> = read.keys.iter().map(|key| entry.layout.encode(key)).collect();
         match encoded.len() {
-            1 => self.read_group(entry, read, encoded, &[0], context).await,
+            1 => self.read_group(entry, read, encoded, &[0], None, context).await,
             _ => Box::pin(self.read_groups(entry, read, encoded, context)).await,
         }
     }
 
-    /// Groups the keys by shard, and reads all groups concurrently.
+    /// Groups the keys by shard, and reads as many groups concurrently as the memory allows.
     async fn read_groups(
         &self,
         entry: &Arc<TableEntry>,
@@ -264,14 +231,28 @@ impl Router {
                 None => groups.push((shard.clone(), vec![position])),
             }
         }
-        let reads = groups.iter().map(|(_, positions)| {
-            let keys = positions.iter().map(|&position| encoded[position].clone()).collect();
-            self.read_group(entry, read, keys, positions, context)
-        });
+        let budget = Budget::new(&self.reading_bytes);
         let mut answers: Vec<Option<Answer<Option<Versioned>>>> = vec![None; read.keys.len()];
-        for ((_, positions), group) in groups.iter().zip(join_all(reads).await) {
-            for (&position, answer) in positions.iter().zip(group?) {
-                answers[position] = Some(answer);
+        let mut left = &groups[..];
+        while !left.is_empty() {
+            let at_once = groups_at_once(left.iter().map(|(_, keys)| keys.len()), self.limits.value_bytes_max);
+            let (now, later) = left.split_at(at_once);
+            left = later;
+            let reads = now.iter().map(|(_, positions)| {
+                let keys = positions.iter().map(|&position| encoded[position].clone()).collect();
+                let share = budget.share();
+                async move {
+                    let group = self.read_group(entry, read, keys, positions, Some(&share), context).await?;
+                    // Values from another node are not counted yet.
+                    share.hold(group.iter().flat_map(|answer| &answer.body).map(|found| found.value.len()).sum())?;
+                    Ok::<_, Error>(group)
+                }
+            });
+            let reads: Vec<_> = reads.collect();
+            for ((_, positions), group) in now.iter().zip(join_all(reads).await) {
+                for (&position, answer) in positions.iter().zip(group?) {
+                    answers[position] = Some(answer);
+                }
             }
         }
         Ok(answers.into_iter().map(|answer| answer.expect("each key belongs to one group")).collect())
@@ -284,19 +265,27 @@ impl Router {
         read: &Read,
         keys: Vec<Bytes>,
         positions: &[usize],
+        share: Option<&Share<'_>>,
         context: Context,
     ) -> Result<Vec<Answer<Option<Versioned>>>> {
         let level = if planted::is(Bug::FollowerRead) { ReadLevel::Any } else { read.level };
         let any_replica = copies_may_answer(level, read.any_replica);
         let keys = &keys;
+        let hold = move |bytes| share.map_or(Ok(()), |share| share.hold(bytes));
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| async move {
+            self.check_level(entry, &shard, level)?;
             match &entry.descriptor.view {
-                None => shard.read(descriptor.epoch, keys, level, context.deadline).await,
+                _ if serves_sealed(entry, &shard, level) => Box::pin(shard.read_sealed(keys, hold)).await,
+                None => shard.read_within(descriptor.epoch, keys, level, context.deadline, hold).await,
                 Some(view) => {
-                    let reach = Box::pin(self.freshness.reach_view(entry, view, &shard, level, context.deadline));
-                    let reached = waiting(Wait::View, reach).await?;
-                    let served = shard.read(descriptor.epoch, keys, reached.level, context.deadline).await?;
-                    Ok(self.aged(served, reached))
+                    Box::pin(async move {
+                        let reach = self.freshness.reach_view(entry, view, &shard, level, context.deadline);
+                        let reached = waiting(Wait::View, pin!(reach)).await?;
+                        let served =
+                            shard.read_within(descriptor.epoch, keys, reached.level, context.deadline, hold).await?;
+                        Ok(self.aged(served, reached))
+                    })
+                    .await
                 }
             }
         };
@@ -372,7 +361,8 @@ impl Router {
             shard: descriptor.id,
             epoch: served.epoch,
             role: served.role,
-            as_of: served.as_of,
+            // A shard without versions has been empty since the creation of its table.
+            as_of: if served.as_of == Timestamp::ZERO { self.created(descriptor.table) } else { served.as_of },
             age: served.age,
             degraded: false,
         }
@@ -393,10 +383,12 @@ impl Router {
             degraded: false,
         }
     }
+}
 
-    fn answer_of<T>(&self, served: Served<T>, descriptor: &ShardDescriptor) -> Answer<T> {
-        Answer { header: self.header(&served, descriptor), body: served.body }
-    }
+/// Whether a read is answered from the last state of a replica that is sealed for a merge or for a carrier. A node that
+/// is cut off keeps its replica sealed, and `any` must work there too. A view that is being built has no state to show.
+pub(super) fn serves_sealed(entry: &TableEntry, shard: &Shard, level: ReadLevel) -> bool {
+    level == ReadLevel::Any && shard.is_sealed() && entry.descriptor.view.as_ref().is_none_or(|view| view.ready)
 }
 
 /// Cuts the page after the version at which the total size of the values reaches `bytes_max`. If the page is cut, its
@@ -414,7 +406,7 @@ fn page_of_history(mut rows: Vec<Row>, cursor: Option<Bytes>, bytes_max: usize) 
         }
         None => cursor,
     };
-    Page { count: rows.len() as u64, rows, cursor }
+    Page { count: rows.len() as u64, rows, cursor, view_keys: None }
 }
 
 /// The error for a response that does not belong to the request.

@@ -112,6 +112,9 @@ impl Freshness {
         deadline: Instant,
     ) -> Result<Reached> {
         let ready = view.ready || matches!(level, ReadLevel::Any | ReadLevel::AsOf(_));
+        if !ready && view.paused {
+            return Err(paused(&entry.descriptor.name).with_retry_after(BUILT_RETRY));
+        }
         if !ready {
             let text = format!("{} is being built; `trivet view describe` shows the progress", entry.descriptor.name);
             return Err(Error::new(Reason::ViewBehind, text).with_retry_after(BUILT_RETRY));
@@ -266,6 +269,9 @@ impl Freshness {
     /// The error for a read that has waited too long. It names the sources that the view lags behind.
     fn behind(&self, entry: &TableEntry, shard: &Shard, proof: Option<&Proof>) -> Error {
         let name = &entry.descriptor.name;
+        if entry.descriptor.view.as_ref().is_some_and(|view| view.paused) {
+            return paused(name).with_retry_after(ASK_AGAIN);
+        }
         let Some(proof) = proof else {
             return Error::new(
                 Reason::ViewBehind,
@@ -400,6 +406,11 @@ impl Proof {
         let mut newest = self.newest.iter();
         newest.all(|(start, end, at)| sections.iter().all(|section| has_reached(section, start, end, (*at).min(upto))))
     }
+}
+
+/// The error for a read that a paused view cannot serve.
+fn paused(name: &str) -> Error {
+    Error::new(Reason::ViewBehind, format!("the view {name} is paused: `trivet view resume {name}` lets it catch up"))
 }
 
 #[cfg(test)]

@@ -5,20 +5,28 @@
 //! - `entry_point`: `(table, Request) -> Response`. It answers a request from a local replica, or forwards it
 //!   to a node that can answer.
 //! - `routing`: makes the attempts for one request, and chooses the error if all of them fail.
+//! - `writing`: batches and transactions.
+//! - `budget`: limits the memory of reads of many keys.
 //! - `paging`: scans, page by page; `changes`: the changes of a table, page by page.
+//! - `lookup`: scans of a view that select rows by their values.
 //! - `freshness`: the age of a replica of a view, and the wait until it is fresh enough for a read; `newest`: the
 //!   newest versions of the view's sources.
 //!
 //! Out of scope: the connections of clients (`service`), and the order of writes (`shard`).
 
+mod beginning;
+mod budget;
 mod changes;
 mod entry_point;
 mod freshness;
+mod lookup;
 pub mod metrics;
 mod newest;
 mod paging;
 mod routing;
+mod writing;
 
+pub use budget::ANSWER_BYTES_MAX;
 pub use entry_point::{Router, mismatched};
 pub use freshness::{Freshness, SourceLag};
 pub use newest::{NewestAsk, NewestOfOneAsk, answer_one, answer_several, newest_of_shards};

@@ -51,8 +51,10 @@ pub struct NewestAnswer {
 }
 
 impl NewestAnswer {
-    /// The answer of a replica whose state was just proven to be current.
-    fn of(replica: &Shard) -> Result<NewestAnswer> {
+    /// The answer of a replica, once it has proven that it is current and its prepared transactions have ended.
+    async fn of(replica: &Shard, awaited: bool, deadline: Instant) -> Result<NewestAnswer> {
+        replica.catch_up(deadline, awaited).await?;
+        replica.await_transactions(deadline).await?;
         let state = replica.state();
         if state.sealed_for.is_some() {
             return Err(Error::new(Reason::WrongEpoch, format!("{} is being merged into another shard", replica.id())));
@@ -85,8 +87,7 @@ async fn newest_here(member: &Member, shard: ShardId, awaited: bool, deadline: I
     if !replica.is_leader() {
         return Err(replica.not_leader());
     }
-    replica.catch_up(deadline, awaited).await?;
-    NewestAnswer::of(&replica)
+    NewestAnswer::of(&replica, awaited, deadline).await
 }
 
 /// Requests the newest versions of these shards with few messages. If this node hosts a replica of a shard, the replica
@@ -113,10 +114,9 @@ pub async fn newest_of_shards(
         }
     }
     let deadline = member.clock().now() + HERE_WAIT;
-    let proven = here.into_iter().map(|(replica, shard)| async move {
-        let caught_up = replica.catch_up(deadline, awaited).await;
-        (caught_up.and_then(|()| NewestAnswer::of(&replica)).ok(), shard)
-    });
+    let proven = here
+        .into_iter()
+        .map(|(replica, shard)| async move { (NewestAnswer::of(&replica, awaited, deadline).await.ok(), shard) });
     let asked = of_nodes.into_iter().map(|(leader, shards)| async move {
         let question = NewestAsk { shards: shards.iter().map(|shard| shard.id).collect(), awaited };
         let answer = member.peers().ask(leader, &question).await;

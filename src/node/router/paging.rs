@@ -13,11 +13,13 @@ use trivet_base::catalog::TableEntry;
 use trivet_base::keyspace::ScanCursor;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Wait, waiting};
-use trivet_base::types::{Answer, Page, Reason, Request, Response, Result, Row, ScanRequest, ShardDescriptor};
+use trivet_base::types::{
+    Answer, Page, Reason, Request, Response, Result, Row, ScanBounds, ScanRequest, ShardDescriptor,
+};
 use trivet_projection as projection;
 use trivet_shard::{PageRequest, Shard};
 
-use super::entry_point::{Router, mismatched};
+use super::entry_point::{Router, mismatched, serves_sealed};
 use super::routing::{Context, RoutePolicy, Routed, copies_may_answer};
 
 /// Maximum number of pages read for one response if the filter removes all their rows.
@@ -32,13 +34,18 @@ impl Router {
         context: Context,
     ) -> Result<Answer<Page>> {
         let layout = &entry.layout;
-        let plan = layout.scan_range(&scan.bounds)?;
+        let plan = match entry.descriptor.view {
+            // Grants on a prefix rely on this: no cursor may reveal a key with another tag.
+            Some(_) => layout.scan_range(&trivet_base::keyspace::scanned_in_view(&scan.bounds))?,
+            None => layout.scan_range(&scan.bounds)?,
+        };
         let begun = match &scan.cursor {
             Some(bytes) => Some(ScanCursor::decode(bytes, layout, &scan.bounds, scan.reverse)?.next),
             None => None,
         };
         let is_view = entry.descriptor.view.is_some();
         let all_count = plan.filter.is_none() && !is_view;
+        let is_stored = scan.bounds == ScanBounds::Stored;
         let mut rest = Rest::new(plan.ranges.clone(), scan.reverse, begun);
         let cursor_at = |next: Bytes| ScanCursor { next }.encode(layout, &scan.bounds, scan.reverse);
         let limits = &self.limits;
@@ -76,8 +83,15 @@ impl Router {
                 let request = request.clone();
                 let entry = entry.clone();
                 async move {
+                    self.check_level(&entry, &shard, request.level)?;
                     shard.load().count(&request.start);
+                    if serves_sealed(&entry, &shard, request.level) {
+                        return Box::pin(shard.scan_sealed(request)).await;
+                    }
                     let Some(view) = &entry.descriptor.view else {
+                        if is_stored {
+                            return Box::pin(shard.scan_stored(descriptor.epoch, request, context.deadline)).await;
+                        }
                         return shard.scan(descriptor.epoch, request, context.deadline).await;
                     };
                     let reach =

@@ -18,8 +18,8 @@ use trivet_base::catalog::TableEntry;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, Stopwatch, Wait, random_u64, timeout_at, waiting};
 use trivet_base::types::{
-    Attempts, Error, Kind, NodeId, Rank, ReadLevel, Reason, ReplicaId, Request, Response, Result, ShardDescriptor,
-    ShardId, TableId, TableRef,
+    Attempts, Error, Kind, KnownOutage, NodeId, Rank, ReadLevel, Reason, ReplicaId, Request, Response, Result,
+    ShardDescriptor, ShardId, TableId, TableRef,
 };
 use trivet_client::{Caller, Connection};
 use trivet_raft::Status;
@@ -32,6 +32,8 @@ use crate::membership::Member;
 /// is lost after a leadership transfer, the first election of a new shard or an early election, which take only a few
 /// milliseconds. Other elections take about a second, and more frequent attempts would only add load.
 const RETRY_WAIT: Duration = Duration::from_millis(40);
+/// Wait after a request has met a lock. The next attempt waits for the lock at the shard.
+const LOCKED_WAIT: Duration = Duration::from_millis(1);
 /// Timeout of one forwarded attempt that can be repeated safely: a node that hangs must not use up the whole deadline.
 const ATTEMPT_TIMEOUT: Duration = Duration::from_millis(1_500);
 
@@ -92,16 +94,20 @@ pub fn copies_may_answer(level: ReadLevel, any_replica: bool) -> bool {
 #[derive(Debug, Default)]
 struct Failures {
     attempts: Attempts,
-    /// The last refusal by a leader whose disk was full.
-    disk_full: Option<Error>,
+    /// The last refusal by a leader whose disk was full, or whose key was locked.
+    cause: Option<Error>,
+    outage: KnownOutage,
+    /// The nodes that could not be reached or could not serve, each once.
+    unanswered: Vec<NodeId>,
 }
 
 impl Failures {
     /// Records a failed attempt that is followed by another.
     fn note(&mut self, error: &Error) {
         self.attempts.note(error);
-        if error.reason == Reason::DiskFull {
-            self.disk_full = Some(error.clone());
+        self.outage.note(error);
+        if matches!(error.reason, Reason::DiskFull | Reason::KeyLocked) {
+            self.cause = Some(error.clone());
         }
     }
 
@@ -109,8 +115,9 @@ impl Failures {
     fn last_word(self, error: Error) -> Error {
         // A timeout or a missing leader at the end says less than the reason that a leader gave.
         let says_little = matches!(error.reason, Reason::DeadlineExceeded | Reason::NoQuorum | Reason::NotLeader);
-        let error = self.disk_full.filter(|_| says_little).unwrap_or(error);
-        if planted::is(Bug::ForgottenAttempt) { error } else { self.attempts.last_word(error) }
+        let error = self.cause.filter(|_| says_little).unwrap_or(error);
+        let error = if planted::is(Bug::ForgottenAttempt) { error } else { self.attempts.last_word(error) };
+        self.outage.explain(error)
     }
 }
 
@@ -198,7 +205,8 @@ impl Routing {
         let mut entry = entry.clone();
         let mut hint: Option<NodeId> = None;
         let mut failed: Option<NodeId> = None;
-        let mut failures = Failures::default();
+        // Boxed at the first failure, so that the future of a call stays small.
+        let mut failures: Option<Box<Failures>> = None;
         let mut copies = policy.any_replica;
         // The shard for which this call has already waited until a new leader on this node accepts writes.
         let mut leads: Option<ShardId> = None;
@@ -240,23 +248,25 @@ impl Routing {
                         Err(error) => {
                             // A leader whose disk is full remains the right target until it has transferred its
                             // leadership.
-                            let answered = error.kind() == Kind::Redirect || error.reason == Reason::DiskFull;
+                            let answered = error.kind() == Kind::Redirect
+                                || matches!(error.reason, Reason::DiskFull | Reason::KeyLocked);
                             if error.leader != Some(node) && !answered {
                                 failed = Some(node);
+                                let failures = failures.get_or_insert_default();
+                                if !failures.unanswered.contains(&node) {
+                                    failures.unanswered.push(node);
+                                }
                             }
                             error
                         }
                     }
                 }
-                Target::Nowhere => Error::new(
-                    Reason::NoQuorum,
-                    format!("no leader of {} is known to this node right now; try again in a moment", descriptor.id),
-                )
-                .with_retry_after(RETRY_WAIT),
+                Target::Nowhere => self.member.no_leader(&descriptor).with_retry_after(RETRY_WAIT),
             };
             let again = match error.kind() {
                 // `freshness` has already waited for the lagging view until the deadline.
                 _ if error.reason == Reason::ViewBehind => false,
+                _ if error.reason == Reason::KeyLocked => true,
                 Kind::Redirect | Kind::Refresh | Kind::Unavailable => true,
                 Kind::Undetermined => policy.repeatable,
                 _ => false,
@@ -264,13 +274,16 @@ impl Routing {
             let redirect = error.leader.filter(|&leader| leader != self.member.id());
             let wait = if redirect.is_some() && error.kind() == Kind::Redirect {
                 Duration::ZERO
+            } else if error.reason == Reason::KeyLocked {
+                LOCKED_WAIT
             } else {
                 RETRY_WAIT + Duration::from_millis(random_u64() % 20)
             };
             let now = self.member.clock().now();
             if !again || context.forwarded || now + wait >= context.deadline {
-                return Err(failures.last_word(error));
+                return Err(self.explain(error, *failures.unwrap_or_default(), &descriptor));
             }
+            let failures = failures.get_or_insert_default();
             failures.note(&error);
             assert!(
                 policy.repeatable || !failures.attempts.may_have_taken_effect(),
@@ -296,12 +309,29 @@ impl Routing {
             if let Some(newer) = self.member.directory().table(entry.descriptor.id) {
                 entry = newer.clone();
                 if !policy.only_anchor && entry.shards.locate(anchor).epoch != descriptor.epoch {
-                    return Err(
-                        failures.last_word(Error::new(Reason::WrongEpoch, "the range of the shard has changed"))
-                    );
+                    return Err(std::mem::take(failures)
+                        .last_word(Error::new(Reason::WrongEpoch, "the range of the shard has changed")));
                 }
             }
         }
+    }
+
+    /// The final error of a call, in the user's terms. A replica knows neither the name of its table nor which nodes
+    /// are down.
+    fn explain(&self, mut error: Error, mut failures: Failures, shard: &ShardDescriptor) -> Error {
+        let follows = self.member.replicas().get(shard.id).is_some_and(|replica| !replica.is_leader());
+        if error.reason == Reason::NotLeader && error.leader.is_none() && follows {
+            error.message = self.member.no_leader(shard).message;
+        }
+        let is_about_shard = matches!(error.reason, Reason::NotLeader | Reason::WrongEpoch | Reason::ShardNotHere);
+        if is_about_shard && error.message.contains(&shard.id.to_string()) {
+            // The caller may have no right to see the tables of other shards.
+            let name =
+                |id: ShardId| if id == shard.id { self.member.name_shard(id) } else { format!("shard {}", id.0) };
+            error = error.with_ids_in_words(name);
+        }
+        let unanswered = std::mem::take(&mut failures.unanswered);
+        self.member.explain_outage(failures.last_word(error), shard, &unanswered)
     }
 
     /// Waits until the local replica `hosted` knows a leader other than `believed`, or until the timeout. If `begins`

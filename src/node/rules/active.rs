@@ -8,11 +8,13 @@ use std::time::Duration;
 
 use ::metrics::Counter;
 
+use super::exact::ExactLimits;
 use super::quotas::{Quota, Quotas, Wanted};
+use super::tally::{Claim, Decision, EXACT_CALLS_MAX};
 use super::{Verdict, metrics};
 use trivet_base::catalog::change::SYSTEM_TABLE;
-use trivet_base::runtime::Instant;
-use trivet_base::types::{Error, Facts, RateLimit, Reason, Result, Rule, RuleSet, Sharing};
+use trivet_base::runtime::{Instant, random_u64};
+use trivet_base::types::{Error, Facts, Period, RateLimit, Reason, Result, Rule, RuleSet, Sharing};
 
 /// A call that rules decide about.
 #[derive(Clone, Copy, Debug)]
@@ -61,13 +63,56 @@ impl Active {
         (self.calls.load(Ordering::Relaxed), self.refused.load(Ordering::Relaxed))
     }
 
-    /// Adds the rule's decision about a call to the verdict.
-    fn judge(&self, call: &Call<'_>, quotas: &Quotas, verdict: &mut Verdict) -> Result<()> {
-        if !self.rule.concerns(&self.name, &call.facts, 0) {
-            return Ok(());
+    /// The order in which rules decide. A call that one rule refuses should not use up the limits that other callers
+    /// share. Trials see all calls.
+    fn turn(&self) -> u8 {
+        match (&self.rule.limit, self.rule.refuse) {
+            _ if self.hits.is_none() => 0,
+            (_, true) => 1,
+            (Some(RateLimit { per: Sharing::User | Sharing::Address, .. }), false) => 2,
+            _ => 3,
         }
+    }
+
+    fn concerns(&self, facts: &Facts<'_>) -> bool {
+        self.rule.concerns(&self.name, facts, 0)
+    }
+
+    /// The limit that calls are counted for. A rule that refuses them counts nothing.
+    fn limit(&self) -> Option<RateLimit> {
+        self.rule.limit.filter(|_| !self.rule.refuse)
+    }
+
+    /// The limit, if it allows so few calls that each of them can be counted on other nodes.
+    fn small_limit(&self) -> Option<RateLimit> {
+        self.limit().filter(|limit| limit.period != Period::Second && limit.calls <= EXACT_CALLS_MAX)
+    }
+
+    fn wanted(&self, limit: RateLimit, call: &Call<'_>) -> Wanted {
+        let key = match limit.per {
+            Sharing::User => hash_of(&(self.seed, call.facts.user)),
+            Sharing::Address => hash_of(&(self.seed, call.facts.address)),
+            Sharing::All => self.seed,
+        };
+        let quota = Quota { key, allowed: limit.calls.into(), period: limit.period.length() };
+        let wait_max = Duration::from_millis(self.rule.wait_ms.into());
+        Wanted { quota, wait_max: Some(wait_max).filter(|wait| !wait.is_zero()).map(|wait| wait.min(call.timeout)) }
+    }
+
+    /// Counts a call for the limit, by what this node knows about the calls of the others.
+    fn count_here(&self, call: &Call<'_>, quotas: &Quotas) -> Decision {
+        self.limit().map_or(Ok(Duration::ZERO), |limit| quotas.take(&self.wanted(limit, call), call.now))
+    }
+
+    fn claim(&self, limit: RateLimit, call: &Call<'_>) -> Claim {
+        let Wanted { quota: Quota { key, period, .. }, wait_max } = self.wanted(limit, call);
+        Claim { key: hash_of(&(key, period.as_secs())), call: random_u64(), allowed: limit.calls, period, wait_max }
+    }
+
+    /// Adds the rule's decision about a call to the verdict. `counted` is the decision of the limit.
+    fn judge(&self, counted: Decision, verdict: &mut Verdict) -> Result<()> {
         self.calls.fetch_add(1, Ordering::Relaxed);
-        let decision = self.refusal(call, quotas);
+        let decision = self.refusal(counted);
         if let Some([admitted, refused]) = &self.hits {
             if decision.is_ok() { admitted.increment(1) } else { refused.increment(1) }
         }
@@ -83,28 +128,21 @@ impl Active {
     }
 
     /// Refuses a call, or returns how long it must wait.
-    fn refusal(&self, call: &Call<'_>, quotas: &Quotas) -> Result<Duration> {
+    fn refusal(&self, counted: Decision) -> Result<Duration> {
         if self.rule.refuse {
             let text = format!("the rule '{}' refuses this call; `trivet rule list` shows the rules", self.name);
             return Err(Error::new(Reason::RefusedByRule, text));
         }
         let Some(limit) = self.rule.limit else { return Ok(Duration::ZERO) };
-        let key = match limit.per {
-            Sharing::User => hash_of(&(self.seed, call.facts.user)),
-            Sharing::Address => hash_of(&(self.seed, call.facts.address)),
-            Sharing::All => self.seed,
-        };
-        let quota = Quota { key, allowed: limit.calls.into(), period: limit.period.length() };
-        let wait_max = Duration::from_millis(self.rule.wait_ms.into());
-        let wait_max = Some(wait_max).filter(|wait| !wait.is_zero()).map(|wait| wait.min(call.timeout));
-        quotas.take(&Wanted { quota, wait_max }, call.now).map_err(|wait| {
+        counted.map_err(|wait| {
             let text = format!("the rule '{}' limits these calls to {limit}: slow down", self.name);
             Error::new(Reason::RateLimited, text).with_retry_after(wait)
         })
     }
 }
 
-fn hash_of<T: Hash>(value: &T) -> u64 {
+/// A hash that is the same on all nodes.
+pub fn hash_of<T: Hash>(value: &T) -> u64 {
     let mut hasher = DefaultHasher::new();
     value.hash(&mut hasher);
     hasher.finish()
@@ -117,30 +155,26 @@ pub struct ActiveRules {
     pub all: Arc<RuleSet>,
     /// For each table that a rule names: the rules that can concern it.
     tables: HashMap<String, Vec<Arc<Active>>>,
-    /// The rules for all other tables.
+    /// The rules that can concern other tables: those with patterns, and those that name no table.
     others: Vec<Arc<Active>>,
+    /// Whether any rule has a small limit.
+    has_small_limits: bool,
 }
 
 impl ActiveRules {
     /// Arranges these rules.
     pub fn new(all: Arc<RuleSet>, active: impl Iterator<Item = Arc<Active>>) -> ActiveRules {
         let mut active: Vec<Arc<Active>> = active.collect();
-        // A call that one rule refuses should not use up the limits that other callers share. Trials see all calls.
-        active.sort_by_key(|active| match (&active.rule.limit, active.rule.refuse) {
-            _ if active.hits.is_none() => 0,
-            (_, true) => 1,
-            (Some(RateLimit { per: Sharing::User | Sharing::Address, .. }), false) => 2,
-            _ => 3,
-        });
-        let names = active.iter().flat_map(|active| &active.rule.matches.table);
-        let concerns = |active: &Arc<Active>, table: &str| {
-            let named = &active.rule.matches.table;
-            named.is_empty() || named.iter().any(|name| name == table)
-        };
-        let of = |table: &str| active.iter().filter(|active| concerns(active, table)).cloned().collect();
+        active.sort_by_key(|active| active.turn());
+        let is_pattern = |name: &String| name.ends_with('*');
+        let names = active.iter().flat_map(|active| &active.rule.matches.table).filter(|name| !is_pattern(name));
+        let of =
+            |table: &str| active.iter().filter(|active| active.rule.matches.covers_table(table)).cloned().collect();
         let tables = names.map(|table| (table.clone(), of(table))).collect();
-        let others = active.iter().filter(|active| active.rule.matches.table.is_empty()).cloned().collect();
-        ActiveRules { all, tables, others }
+        let is_open = |named: &[String]| named.is_empty() || named.iter().any(is_pattern);
+        let others = active.iter().filter(|active| is_open(&active.rule.matches.table)).cloned().collect();
+        let has_small_limits = active.iter().any(|active| active.small_limit().is_some());
+        ActiveRules { all, tables, others, has_small_limits }
     }
 
     /// Whether no rule concerns any call.
@@ -148,16 +182,70 @@ impl ActiveRules {
         self.others.is_empty() && self.tables.is_empty()
     }
 
-    /// Decides about a call.
+    /// The rules that can concern the calls to a table, in the order in which they decide.
+    fn of_table(&self, table: &str) -> &[Arc<Active>] {
+        // Clients read the catalog in order to work at all.
+        if table == SYSTEM_TABLE { &[] } else { self.tables.get(table).unwrap_or(&self.others) }
+    }
+
+    /// Whether a small limit concerns a call.
+    pub fn has_small_limit(&self, facts: &Facts<'_>) -> bool {
+        let limits = |active: &Arc<Active>| active.small_limit().is_some() && active.concerns(facts);
+        self.has_small_limits && self.of_table(facts.table).iter().any(limits)
+    }
+
+    /// Decides about a call without asking another node.
     pub fn judge(&self, call: &Call<'_>, quotas: &Quotas) -> Result<Verdict> {
         let mut verdict = Verdict::default();
-        // Clients read the catalog in order to work at all.
-        if call.facts.table != SYSTEM_TABLE {
-            for active in self.tables.get(call.facts.table).unwrap_or(&self.others) {
-                active.judge(call, quotas, &mut verdict)?;
+        for active in self.of_table(call.facts.table) {
+            if active.concerns(&call.facts) {
+                active.judge(active.count_here(call, quotas), &mut verdict)?;
             }
         }
         Ok(verdict)
+    }
+
+    /// Like [`ActiveRules::judge`], but counts the call exactly for small limits.
+    pub async fn judge_exactly(&self, call: &Call<'_>, quotas: &Quotas, exact: &Arc<ExactLimits>) -> Result<Verdict> {
+        let mut verdict = Verdict::default();
+        for active in self.of_table(call.facts.table) {
+            if active.concerns(&call.facts) {
+                let counted = match active.small_limit() {
+                    Some(limit) => exact.take(active.claim(limit, call)).await,
+                    None => active.count_here(call, quotas),
+                };
+                active.judge(counted, &mut verdict)?;
+            }
+        }
+        Ok(verdict)
+    }
+
+    /// Decides about a transaction, which has one part for each table. A rule counts it once, however many of the parts
+    /// it concerns.
+    pub async fn judge_parts(&self, parts: &[Call<'_>], quotas: &Quotas, exact: &Arc<ExactLimits>) -> Result<Verdict> {
+        let mut verdict = Verdict::default();
+        for (active, call) in self.concerned(parts) {
+            let counted = match active.small_limit() {
+                Some(limit) if exact.are_supported() => exact.take(active.claim(limit, call)).await,
+                _ => active.count_here(call, quotas),
+            };
+            active.judge(counted, &mut verdict)?;
+        }
+        Ok(verdict)
+    }
+
+    /// Each rule that concerns one of the parts, with the first such part, in the order in which the rules decide.
+    fn concerned<'a, 'b>(&'a self, parts: &'a [Call<'b>]) -> Vec<(&'a Arc<Active>, &'a Call<'b>)> {
+        let mut concerned: Vec<(&Arc<Active>, &Call<'b>)> = Vec::new();
+        for call in parts {
+            for active in self.of_table(call.facts.table) {
+                if active.concerns(&call.facts) && !concerned.iter().any(|(known, _)| Arc::ptr_eq(known, active)) {
+                    concerned.push((active, call));
+                }
+            }
+        }
+        concerned.sort_by_key(|(active, _)| active.turn());
+        concerned
     }
 }
 
@@ -202,6 +290,25 @@ mod tests {
     }
 
     #[test]
+    fn each_rule_decides_once_about_a_transaction_and_refusals_come_first() {
+        let active = rules(&[
+            ("all", r#"{"limit": "1/s"}"#),
+            ("frozen", r#"{"match": {"table": "stock", "verb": "write"}, "refuse": true}"#),
+        ]);
+        let part = |table, verb| Call {
+            facts: Facts { table, verb, user: None, class: Class::Normal, address: None },
+            timeout: Duration::from_secs(1),
+            now: Clock::system().now(),
+        };
+        let names = |verb| -> Vec<String> {
+            let parts = [part("orders", Verb::Write), part("stock", verb)];
+            active.concerned(&parts).iter().map(|(active, _)| active.name.clone()).collect()
+        };
+        assert_eq!(names(Verb::Write), ["frozen", "all"]);
+        assert_eq!(names(Verb::Read), ["all"]);
+    }
+
+    #[test]
     fn refused_callers_do_not_use_up_the_limits_of_others() {
         let now = Clock::system().now();
         let quotas = Quotas::default();
@@ -239,5 +346,23 @@ mod tests {
             active.judge(&Call { facts, timeout: Duration::ZERO, now }, &Quotas::default()).is_ok()
         };
         assert!(read(SYSTEM_TABLE) && !read("orders"));
+    }
+
+    #[test]
+    fn a_pattern_concerns_tables_that_other_rules_name_and_those_that_none_names() {
+        let active = rules(&[
+            ("freeze", r#"{"match": {"table": "order*"}, "refuse": true}"#),
+            ("logins", r#"{"match": {"table": ["orders", "stock"]}, "limit": "100/min"}"#),
+            ("pages", r#"{"match": {"table": "pages"}, "limit": "101/min"}"#),
+        ]);
+        let now = Clock::system().now();
+        let facts = |table| Facts { table, verb: Verb::Read, user: None, class: Class::Normal, address: None };
+        let call = |table| Call { facts: facts(table), timeout: Duration::ZERO, now };
+        let tables = ["orders", "order_keys", "stock", "pages"];
+        assert_eq!(
+            tables.map(|table| active.judge(&call(table), &Quotas::default()).is_ok()),
+            [false, false, true, true]
+        );
+        assert_eq!(tables.map(|table| active.has_small_limit(&facts(table))), [true, false, true, false]);
     }
 }

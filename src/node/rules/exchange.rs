@@ -59,7 +59,8 @@ async fn compare(rules: &Rules, demands: Vec<(Quota, Demand)>) {
     let member = &rules.member;
     let others: Vec<NodeId> = member.directory().nodes().map(|row| row.id).filter(|id| *id != member.id()).collect();
     let question = DemandAsk { node: member.id(), demands };
-    let asked = others.iter().filter(|node| member.is_alive(**node)).map(|node| async {
+    // The answers show which nodes this one reaches, so it asks the silent ones too.
+    let asked = others.iter().map(|node| async {
         let answer = member.peers().ask_often(*node, &question, ANSWER_MAX).await;
         (*node, answer)
     });

@@ -8,16 +8,19 @@
 //!
 //! - `text`: reads rules as people write them.
 //! - `active`: the rules that are on, by table, and their decisions.
-//! - `quotas`: counts calls for limits; `exchange` tells the other nodes about the counts, so that a limit holds for
-//!   all nodes together.
+//! - `quotas`: counts calls for limits; `exchange` sends the counts to the other nodes, so that a limit holds for all
+//!   nodes together.
+//! - `exact`: has two nodes decide about each call of a small limit; `tally` remembers these calls.
 //! - `trial`: observes what new rules would do.
 //!
 //! Out of scope: changing rules (`control`), and the rules in clients (`client`).
 
 mod active;
+mod exact;
 mod exchange;
 pub mod metrics;
 mod quotas;
+mod tally;
 mod text;
 mod trial;
 
@@ -29,11 +32,13 @@ use futures::FutureExt;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
+pub(crate) use exact::CountAsk;
 pub use exchange::DemandAsk;
 pub use text::parse;
 pub use trial::{TRIAL_TIME, TrialAsk};
 
 use active::{Active, ActiveRules, Call};
+use exact::ExactLimits;
 use quotas::Quotas;
 
 use crate::membership::Member;
@@ -62,6 +67,7 @@ pub struct Rules {
     /// The revision of the rules that clients should know. Announces each change.
     announced: watch::Sender<u64>,
     quotas: Quotas,
+    exact: Arc<ExactLimits>,
     /// Rules that are only observed, by the number of their trial.
     trials: Mutex<trial::Trials>,
 }
@@ -73,6 +79,7 @@ impl Rules {
             active: ArcSwap::default(),
             announced: watch::Sender::new(0),
             quotas: Quotas::default(),
+            exact: ExactLimits::new(member.clone()),
             trials: Mutex::default(),
             member,
         });
@@ -83,7 +90,8 @@ impl Rules {
         rules
     }
 
-    /// Decides about a call whose caller waits until this deadline.
+    /// Decides about a call whose caller waits until this deadline, without asking another node. All limits are then
+    /// approximate: see [`Rules::counts_exactly`].
     ///
     /// Errors: `REFUSED_BY_RULE`, `RATE_LIMITED`.
     pub fn judge(&self, facts: &Facts<'_>, deadline: Instant) -> Result<Verdict> {
@@ -91,9 +99,38 @@ impl Rules {
         if active.is_empty() {
             return Ok(Verdict::default());
         }
+        active.judge(&self.call(facts, deadline), &self.quotas)
+    }
+
+    /// Whether a small limit concerns a call, so that [`Rules::judge_exactly`] should decide about it.
+    pub fn counts_exactly(&self, facts: &Facts<'_>) -> bool {
+        self.active.load().has_small_limit(facts) && self.exact.are_supported()
+    }
+
+    /// Like [`Rules::judge`], but asks the nodes that count the calls of small limits.
+    pub async fn judge_exactly(&self, facts: &Facts<'_>, deadline: Instant) -> Result<Verdict> {
+        let active = self.active.load_full();
+        active.judge_exactly(&self.call(facts, deadline), &self.quotas, &self.exact).await
+    }
+
+    /// Like [`Rules::judge_exactly`], for a transaction with these parts, one for each of its tables.
+    pub async fn judge_parts(&self, parts: &[Facts<'_>], deadline: Instant) -> Result<Verdict> {
+        let active = self.active.load_full();
+        if active.is_empty() {
+            return Ok(Verdict::default());
+        }
+        let parts: Vec<Call<'_>> = parts.iter().map(|facts| self.call(facts, deadline)).collect();
+        active.judge_parts(&parts, &self.quotas, &self.exact).await
+    }
+
+    /// Answers a node that counts a call of a small limit.
+    pub(crate) fn answer_count(&self, question: CountAsk) -> tally::Decision {
+        self.exact.answer(question)
+    }
+
+    fn call<'a>(&self, facts: &Facts<'a>, deadline: Instant) -> Call<'a> {
         let now = self.member.clock().now();
-        let timeout = deadline.saturating_duration_since(now);
-        active.judge(&Call { facts: *facts, timeout, now }, &self.quotas)
+        Call { facts: *facts, timeout: deadline.saturating_duration_since(now), now }
     }
 
     /// All rules that this node knows.

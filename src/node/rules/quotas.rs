@@ -98,7 +98,7 @@ impl Quotas {
         let State { usages, changed, isolated } = &mut *state;
         let new = || Ok::<_, Infallible>(Usage::new(quota, now));
         let Ok(Some(mut usage)) = usages.get_mut_or_insert_with(&quota.key, new) else { return Ok(Duration::ZERO) };
-        usage.quota = quota;
+        usage.follow(quota, now);
         usage.wanted.add();
         let equal = quota.allowed / nodes;
         let exceeds = nodes > 1.0 && usage.demand(now).wanted > equal;
@@ -128,6 +128,7 @@ impl Quotas {
             let Ok(Some(mut usage)) = state.usages.get_mut_or_insert_with(&quota.key, new) else {
                 return Demand::default();
             };
+            usage.follow(*quota, now);
             usage.others.retain(|(known, ..)| *known != node);
             usage.others.push((node, *demand, now));
             usage.demand(now)
@@ -144,6 +145,16 @@ impl Quotas {
 impl Usage {
     fn new(quota: Quota, now: Instant) -> Usage {
         Usage { quota, wanted: Sliding::new(now), taken: Sliding::new(now), due: now, others: Vec::new() }
+    }
+
+    /// Follows a change of the limit. The counts stay valid for the same period, but the due time is that of the old
+    /// limit.
+    fn follow(&mut self, quota: Quota, now: Instant) {
+        if self.quota.period != quota.period {
+            *self = Usage::new(quota, now);
+        } else if self.quota != quota {
+            (self.quota, self.due) = (quota, now);
+        }
     }
 
     fn demand(&mut self, now: Instant) -> Demand {
@@ -286,5 +297,24 @@ mod tests {
             assert_eq!(quotas.take(&Wanted { quota, wait_max: None }, now), Ok(Duration::ZERO));
         }
         assert!(quotas.state.lock().usages.len() <= KEYS_MAX);
+    }
+
+    #[test]
+    fn a_changed_limit_applies_to_the_next_call() {
+        let now = Clock::system().now();
+        let limit = |allowed, seconds: u32, wait_ms| {
+            let Wanted { quota, wait_max } = wanted(allowed, wait_ms);
+            Wanted { quota: Quota { period: seconds * SECOND, ..quota }, wait_max }
+        };
+        for wait_ms in [None, Some(50)] {
+            for raised in [limit(1_000.0, 1, wait_ms), limit(1_000.0, 3_600, wait_ms), limit(1.0, 1, wait_ms)] {
+                let quotas = Quotas::default();
+                let admitted = [(); 2].map(|()| quotas.take(&limit(1.0, 3_600, wait_ms), now).is_ok());
+                assert_eq!((admitted, quotas.take(&raised, now)), ([true, false], Ok(Duration::ZERO)), "{raised:?}");
+            }
+        }
+        let quotas = Quotas::default();
+        assert!((0..5).all(|_| quotas.take(&limit(9.0, 60, None), now).is_ok()));
+        assert!(quotas.take(&limit(5.0, 60, None), now).is_err(), "a lowered limit counts the calls so far");
     }
 }

@@ -4,13 +4,18 @@
 //! forms are accepted, so that the output of `trivet rule list -o json` can be applied again.
 
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 
 use chrono::DateTime;
 use serde_json::{Map, Value};
-use trivet_base::types::{Error, Result, Rule, parse_duration};
+use trivet_base::types::{Error, Matches, Result, Rule, check_table_name, parse_duration};
 
 /// Longest text, in bytes.
 const TEXT_BYTES_MAX: usize = 256 << 10;
+/// Number of characters that an error quotes on each side of a syntax error.
+const EXCERPT_CHARS: usize = 30;
+/// Maximum number of characters in the text of an error, which may quote a name or a value.
+const MESSAGE_CHARS_MAX: usize = 400;
 /// The fields of a rule.
 const FIELDS: [&str; 12] = [
     "match",
@@ -37,18 +42,57 @@ pub fn parse(text: &str, now_ms: u64) -> Result<BTreeMap<String, Rule>> {
         let text = format!("the rules have {} bytes; at most {TEXT_BYTES_MAX} are allowed", text.len());
         return Err(Error::invalid(text));
     }
-    let refused = |error: String| Error::invalid(format!("the rules cannot be read: {}", error.trim()));
-    let rules: BTreeMap<String, Value> = if text.trim_start().starts_with('{') {
-        serde_json::from_str(text).map_err(|error| refused(error.to_string()))?
-    } else {
-        toml::from_str(text).map_err(|error| refused(error.to_string()))?
-    };
+    let text = text.trim_start_matches('\u{feff}');
     let read = |(name, value): (String, Value)| {
         let rule = rule(value, now_ms).map_err(|why| Error::invalid(format!("rule {name}: {why}")))?;
+        // JSON is also the form of lists and backups, and stored rules may have any text as the name of a table.
+        if !is_json(text) {
+            check_tables(&name, &rule)?;
+        }
         rule.check(&name)?;
         Ok((name, rule))
     };
-    rules.into_iter().map(read).collect()
+    let rules: Result<BTreeMap<String, Rule>> = tables(text).and_then(|tables| tables.into_iter().map(read).collect());
+    rules.map_err(|error| Error::invalid(shortened(&error.message)))
+}
+
+fn is_json(text: &str) -> bool {
+    text.trim_start().starts_with('{')
+}
+
+/// Reads the table of each rule.
+fn tables(text: &str) -> Result<BTreeMap<String, Value>> {
+    if !is_json(text) {
+        let at = |error: &toml::de::Error| error.span().map_or(text.len(), |span| span.start);
+        return toml::from_str(text).map_err(|error| syntax_error(text, at(&error), error.message()));
+    }
+    serde_json::from_str(text).map_err(|error| {
+        let line_start: usize = text.split_inclusive('\n').take(error.line().saturating_sub(1)).map(str::len).sum();
+        let why = error.to_string();
+        let why = why.rsplit_once(" at line ").map_or(&*why, |(why, _)| why);
+        syntax_error(text, line_start + error.column().saturating_sub(1), why)
+    })
+}
+
+/// The error for a mistake at the byte `at`, with its line, its column, and the text around it.
+fn syntax_error(text: &str, at: usize, why: &str) -> Error {
+    let (before, after) = (0..=at).rev().find_map(|at| text.split_at_checked(at)).unwrap_or(("", text));
+    let (line, head) = (before.matches('\n').count() + 1, before.rsplit('\n').next().unwrap_or_default());
+    let column = head.chars().count() + 1;
+    let head = head.chars().skip((column - 1).saturating_sub(EXCERPT_CHARS));
+    let excerpt: String = head.chain(after.lines().next().unwrap_or_default().chars().take(EXCERPT_CHARS)).collect();
+    let near = if excerpt.trim().is_empty() { String::new() } else { format!(", near `{}`", excerpt.trim()) };
+    Error::invalid(format!("the rules cannot be read: line {line}, column {column}{near}: {}", why.trim()))
+}
+
+/// Removes the middle of a long message. Its end says what to do.
+fn shortened(message: &str) -> String {
+    let chars: Vec<char> = message.chars().collect();
+    if chars.len() <= MESSAGE_CHARS_MAX {
+        return message.to_owned();
+    }
+    let half = MESSAGE_CHARS_MAX / 2;
+    chars[..half].iter().chain(&['…']).chain(&chars[chars.len() - half..]).collect()
 }
 
 fn rule(value: Value, now_ms: u64) -> Result<Rule, String> {
@@ -61,10 +105,48 @@ fn rule(value: Value, now_ms: u64) -> Result<Rule, String> {
     check_names(&fields, &FIELDS)?;
     for list in ["match", "except"] {
         if let Some(Value::Object(lists)) = fields.get(list) {
-            check_names(lists, &LISTS).map_err(|error| format!("{list}: {error}"))?;
+            check_names(lists, &LISTS)
+                .and_then(|()| check_addresses(lists))
+                .map_err(|error| format!("{list}: {error}"))?;
         }
     }
-    serde_json::from_value(Value::Object(fields)).map_err(|error| error.to_string())
+    // The stored form cannot distinguish an empty list, which describes no call, from a missing one.
+    if let Some(list) = empty_list(&fields, "match") {
+        return Err(format!("match: the list `{list}` is empty, so no call matches: drop the rule, or add a value"));
+    }
+    let excepts_nothing = empty_list(&fields, "except").is_some();
+    let rule: Rule = serde_json::from_value(Value::Object(fields)).map_err(|error| error.to_string())?;
+    Ok(if excepts_nothing { Rule { except: Matches::default(), ..rule } } else { rule })
+}
+
+/// The name of an empty list in `match` or `except`.
+fn empty_list<'a>(fields: &'a Map<String, Value>, field: &str) -> Option<&'a String> {
+    let mut lists = fields.get(field)?.as_object()?.iter();
+    lists.find(|(_, values)| values.as_array().is_some_and(Vec::is_empty)).map(|(name, _)| name)
+}
+
+/// Refuses names and patterns that cover no possible table.
+fn check_tables(name: &str, rule: &Rule) -> Result<()> {
+    let is_valid = |text: &str| text == "*" || check_table_name(text.strip_suffix('*').unwrap_or(text)).is_ok();
+    match rule.matches.table.iter().chain(&rule.except.table).find(|table| !is_valid(table)) {
+        Some(table) => Err(Error::invalid(format!(
+            "rule {name}: '{table}' cannot name a table: write a name, or the beginning of names followed by '*'"
+        ))),
+        None => Ok(()),
+    }
+}
+
+/// Explains a text that is not an address.
+fn check_addresses(lists: &Map<String, Value>) -> Result<(), String> {
+    let Some(values) = lists.get("address") else { return Ok(()) };
+    let values = values.as_array().map_or(std::slice::from_ref(values), Vec::as_slice);
+    match values.iter().filter_map(Value::as_str).find(|address| address.parse::<IpAddr>().is_err()) {
+        Some(range) if range.contains(['/', '*']) => {
+            Err(format!("`address` takes single addresses, not ranges such as '{range}': list each address"))
+        }
+        Some(other) => Err(format!("'{other}' is not an IP address: write one such as 10.0.0.7, without a port")),
+        None => Ok(()),
+    }
 }
 
 /// Replaces a field that contains text by the stored one, which is a number.
@@ -146,6 +228,13 @@ mod tests {
     fn mistakes_in_rules_are_explained() {
         for (text, why) in [
             ("[a", "cannot be read"),
+            ("[a]\non = yes", "line 2, column 6, near `on = yes`"),
+            ("{\n \"ä\": nothing}", "line 2, column 8, near `\"ä\": nothing}`"),
+            ("[a]\nmatch = { table = 't', user = [] }\nrefuse = true", "the list `user` is empty"),
+            ("[a]\nmatch = { verb = [] }\nlimit = '1/h'", "the list `verb` is empty"),
+            ("[a]\nmatch = { table = ['t', '*s'] }", "rule a: '*s' cannot name a table"),
+            ("[a]\nexcept = { address = '10.0.0.0/24' }", "single addresses, not ranges"),
+            ("[a]\nmatch = { address = 'shop:80' }", "'shop:80' is not an IP address"),
             ("a = 5", "rule a: write a table"),
             ("[a]\nlimits = '5/s'", "no field `limits`; the fields are match, except, on"),
             ("[a]\nmatch = { tables = 'x' }", "match: there is no field `tables`"),
@@ -172,5 +261,32 @@ mod tests {
         let fields = stored.as_object().expect("a rule is an object");
         assert!(fields.keys().eq(FIELDS), "{fields:?}");
         assert!(fields["match"].as_object().expect("an object").keys().eq(LISTS));
+    }
+
+    #[test]
+    fn an_empty_list_excepts_no_call() {
+        let rules = parse("[a]\nmatch = { table = 't*' }\nexcept = { table = 't', user = [] }\nrefuse = true", 0);
+        assert!(rules.expect("a valid rule")["a"].except.is_empty());
+    }
+
+    #[test]
+    fn a_byte_order_mark_is_ignored() {
+        for text in ["[a]\non = false", r#"{"a": {"on": false}}"#] {
+            assert!(!parse(&format!("\u{feff}{text}"), 0).expect(text)["a"].on);
+        }
+    }
+
+    #[test]
+    fn errors_stay_short_however_long_the_input_is() {
+        let (users, long) = ("\"käufer\", ".repeat(5_000), "ü".repeat(50_000));
+        for (text, why) in [
+            (format!("[a]\nmatch = {{ user = [{users}\"last] }}\n"), "line 2, column 500"),
+            (format!(r#"{{"a": {{"match": {{"user": [{users}last]}}}}}}"#), "line 1, column 500"),
+            (format!("[a]\nlimit = '{long}'"), "write for example"),
+            (format!("['{long}']"), "cannot name a rule"),
+        ] {
+            let message = parse(&text, 0).expect_err(why).message;
+            assert!(message.contains(why) && message.chars().count() <= MESSAGE_CHARS_MAX + 1, "{message}");
+        }
     }
 }

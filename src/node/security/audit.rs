@@ -5,7 +5,7 @@
 
 use std::fs::{self, OpenOptions};
 use std::io::{self, Write};
-use std::os::unix::fs::OpenOptionsExt;
+use std::os::unix::fs::{FileExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -95,6 +95,9 @@ impl Audit {
 }
 
 async fn write_batches(path: PathBuf, mut waiting: mpsc::Receiver<Record>, failure: Arc<Mutex<Option<String>>>) {
+    let file = path.clone();
+    // A failure shows when the first batch is written.
+    let _ = spawn_blocking(move || cut_partial_line(&file)).await;
     let mut batch = Vec::new();
     while waiting.recv_many(&mut batch, WAITING_MAX).await > 0 {
         let (file, lines) = (path.clone(), batch.iter().map(|(line, _)| line.as_str()).collect::<String>());
@@ -115,7 +118,33 @@ async fn write_batches(path: PathBuf, mut waiting: mpsc::Receiver<Record>, failu
     }
 }
 
+/// Removes the incomplete line that a crash has left at the end of the file. Its call has not run, because a call waits
+/// for its record. Returns whether such a line stays, as in a file that allows only appends.
+fn cut_partial_line(path: &Path) -> io::Result<bool> {
+    if !fs::symlink_metadata(path).is_ok_and(|file| file.is_file()) {
+        return Ok(false);
+    }
+    let file = fs::File::open(path)?;
+    let length = file.metadata()?.len();
+    let (mut end, mut block) = (length, [0; 4_096]);
+    while end > 0 {
+        let start = end.saturating_sub(block.len() as u64);
+        let block = &mut block[..(end - start) as usize];
+        file.read_exact_at(block, start)?;
+        if let Some(at) = block.iter().rposition(|byte| *byte == b'\n') {
+            end = start + at as u64 + 1;
+            break;
+        }
+        end = start;
+    }
+    Ok(end < length && OpenOptions::new().write(true).open(path).and_then(|file| file.set_len(end)).is_err())
+}
+
 fn append(path: &Path, lines: &str, bytes_max: u64) -> io::Result<()> {
+    // The node may have the right to write the file, but not to read it.
+    if cut_partial_line(path).unwrap_or(false) {
+        OpenOptions::new().append(true).open(path)?.write_all(b"\n")?;
+    }
     if fs::symlink_metadata(path).is_ok_and(|file| file.is_file() && file.len() >= bytes_max) {
         let old = |number: u32| PathBuf::from(format!("{}.{number}", path.display()));
         for number in (1..OLD_FILES_MAX).rev().filter(|&number| old(number).exists()) {
@@ -143,6 +172,19 @@ mod tests {
         }
         let read = |name| fs::read_to_string(directory.path().join(name)).unwrap_or_default();
         assert_eq!(["log", "log.1", "log.7", "log.8"].map(read), ["28\n29\n", "26\n27\n", "14\n15\n", ""]);
+    }
+
+    #[test]
+    fn half_a_line_from_a_crash_does_not_spoil_the_next_record() {
+        let directory = tempfile::tempdir().expect("a directory");
+        let path = directory.path().join("log");
+        for whole in ["", "1\n", "1\n2\n"] {
+            for rest in [0, 1, 4_095, 4_096, 4_097, 20_000].map(|bytes| "\0".repeat(bytes)) {
+                fs::write(&path, format!("{whole}{rest}")).expect("written");
+                append(&path, "3\n", FILE_BYTES_MAX).expect("written");
+                assert_eq!(fs::read_to_string(&path).expect("a log"), format!("{whole}3\n"), "{}", rest.len());
+            }
+        }
     }
 
     #[tokio::test]

@@ -7,8 +7,10 @@ use std::time::Duration;
 
 use arc_swap::ArcSwap;
 use parking_lot::Mutex;
+use rustls::RootCertStore;
 use rustls::client::WebPkiServerVerifier;
 use rustls::client::danger::ServerCertVerifier;
+use rustls::sign::CertifiedKey;
 use tokio::net::TcpStream;
 use trivet_base::access::Credential;
 use trivet_base::runtime::Clock;
@@ -26,6 +28,8 @@ const WARNED_BEFORE: Duration = Duration::from_secs(21 * 24 * 3_600);
 /// The certificate of this node and the authorities that it trusts.
 pub struct Certificates {
     directory: PathBuf,
+    /// The directory with the certificate of the console, if it has one of its own.
+    console: Option<PathBuf>,
     name: String,
     clock: Clock,
     current: ArcSwap<Loaded>,
@@ -35,11 +39,33 @@ pub struct Certificates {
 }
 
 struct Loaded {
-    pem: Pem,
+    files: Files,
     acceptors: Acceptors,
     read_ms: u64,
-    /// When the first certificate of the chain expires, or the last authority.
+    /// When the first certificate of the chain expires, including the authority that has signed it.
     expires_ms: u64,
+    /// Whether that certificate is the authority's.
+    authority_expires_first: bool,
+}
+
+/// The content of the files.
+struct Files {
+    pem: Pem,
+    console: Option<Arc<CertifiedKey>>,
+}
+
+impl Files {
+    fn read(directory: &Path, console: Option<&Path>) -> Result<Files> {
+        let pem = Pem::read(&directory.join(CA_FILE), Some(directory))?;
+        Ok(Files { pem, console: console.map(pem::certified_key).transpose()? })
+    }
+}
+
+impl PartialEq for Files {
+    fn eq(&self, other: &Files) -> bool {
+        self.pem == other.pem
+            && self.console.as_ref().map(|own| &own.cert) == other.console.as_ref().map(|own| &own.cert)
+    }
 }
 
 impl Certificates {
@@ -47,10 +73,27 @@ impl Certificates {
     ///
     /// Errors: `INVALID_REQUEST` if a file cannot be used, or if other nodes would refuse the certificate.
     pub fn load(directory: &Path, name: &str, clock: Clock) -> Result<Arc<Certificates>> {
-        let loaded = Loaded::check(read(directory)?, directory, name, clock.machine_ms())?;
-        let outgoing = Tls::of_node(loaded.pem.clone(), name)?;
-        let (directory, name, current) = (directory.to_owned(), name.to_owned(), ArcSwap::from_pointee(loaded));
-        Ok(Arc::new(Certificates { directory, name, clock, current, outgoing, rejected: Mutex::default() }))
+        Certificates::load_with_console(directory, None, name, clock)
+    }
+
+    /// Like [`Certificates::load`]. `console` is a directory with a further certificate and key for the HTTP port. Any
+    /// authority may have issued it.
+    pub fn load_with_console(
+        directory: &Path,
+        console: Option<&Path>,
+        name: &str,
+        clock: Clock,
+    ) -> Result<Arc<Certificates>> {
+        let loaded = Loaded::check(Files::read(directory, console)?, directory, name, clock.machine_ms())?;
+        Ok(Arc::new(Certificates {
+            directory: directory.to_owned(),
+            console: console.map(Path::to_owned),
+            name: name.to_owned(),
+            clock,
+            outgoing: Tls::of_node(loaded.files.pem.clone(), name)?,
+            current: ArcSwap::from_pointee(loaded),
+            rejected: Mutex::default(),
+        }))
     }
 
     /// The TLS of the connections that this node opens.
@@ -78,7 +121,8 @@ impl Certificates {
         let (expires_ms, now_ms) = (self.expires_ms(), self.clock.machine_ms());
         let verb = if expires_ms > now_ms { "expires" } else { "has expired" };
         let soon = Duration::from_millis(expires_ms.saturating_sub(now_ms)) < WARNED_BEFORE;
-        soon.then(|| format!("the certificate in {} {verb} at {}", self.directory.display(), minute(expires_ms)))
+        let whose = if self.current.load().authority_expires_first { "authority of the " } else { "" };
+        soon.then(|| format!("the {whose}certificate in {} {verb} at {}", self.directory.display(), minute(expires_ms)))
     }
 
     /// Why the newest files are not in use.
@@ -89,11 +133,11 @@ impl Certificates {
     /// Reads the files again. If they have changed and are valid, new connections use them. Waits for the disk.
     pub(super) fn renew(&self) {
         let old = self.current.load_full();
-        let renewed = read(&self.directory).and_then(|pem| {
-            if pem != old.pem {
-                let new = Loaded::check(pem, &self.directory, &self.name, self.clock.machine_ms())?;
+        let renewed = Files::read(&self.directory, self.console.as_deref()).and_then(|files| {
+            if files != old.files {
+                let new = Loaded::check(files, &self.directory, &self.name, self.clock.machine_ms())?;
                 tracing::info!(expires = minute(new.expires_ms), "using new certificates");
-                self.outgoing.replace(new.pem.clone());
+                self.outgoing.replace(new.files.pem.clone());
                 self.current.store(Arc::new(new));
             }
             Ok(())
@@ -116,27 +160,32 @@ impl fmt::Debug for Certificates {
     }
 }
 
-fn read(directory: &Path) -> Result<Pem> {
-    Pem::read(&directory.join(CA_FILE), Some(directory))
-}
-
 impl Loaded {
     /// Verifies the node's certificate as other nodes will: as that of a server, and as that of a client.
-    fn check(pem: Pem, directory: &Path, name: &str, now_ms: u64) -> Result<Loaded> {
+    fn check(files: Files, directory: &Path, name: &str, now_ms: u64) -> Result<Loaded> {
         let refused = |flaw: String| Error::invalid(format!("{} {flaw}", directory.join(CERTIFICATE_FILE).display()));
+        let (pem, server_name) = (&files.pem, dns_name(name)?);
         let (own, intermediates) = pem.chain().split_first().expect("a directory has a certificate");
-        WebPkiServerVerifier::builder_with_provider(pem.roots.clone(), pem::provider())
-            .build()
-            .expect("there is an authority")
-            .verify_server_cert(own, intermediates, &dns_name(name)?, &[], unix_time(now_ms))
-            .map_err(|error| refused(pem::flaw(&error)))?;
-        let acceptors = Acceptors::new(&pem, name);
+        let verify = |roots: Arc<RootCertStore>| {
+            WebPkiServerVerifier::builder_with_provider(roots, pem::provider())
+                .build()
+                .expect("there is an authority")
+                .verify_server_cert(own, intermediates, &server_name, &[], unix_time(now_ms))
+        };
+        verify(pem.roots.clone()).map_err(|error| refused(pem::flaw(&error)))?;
+        let acceptors = Acceptors::new(pem, files.console.clone(), name);
         if acceptors.identify(pem.chain(), now_ms).map_err(refused)? != Credential::Node {
             return Err(refused(format!("must list the DNS name {name} itself, not a wildcard")));
         }
-        let last_authority = pem.authorities.iter().map(expiry_ms).max();
-        let expires_ms = pem.chain().iter().map(expiry_ms).chain(last_authority).min().unwrap_or_default();
-        Ok(Loaded { pem, acceptors, read_ms: now_ms, expires_ms })
+        // rustls ignores the dates of an authority, but OpenSSL checks those of the one that has signed.
+        let signers = pem.authorities.iter().filter(|authority| {
+            let mut alone = RootCertStore::empty();
+            alone.add((*authority).clone()).is_ok() && verify(Arc::new(alone)).is_ok()
+        });
+        let authority_ms = signers.map(expiry_ms).max().unwrap_or(u64::MAX);
+        let chain_ms = pem.chain().iter().map(expiry_ms).min().unwrap_or_default();
+        let (expires_ms, authority_expires_first) = (chain_ms.min(authority_ms), authority_ms <= chain_ms);
+        Ok(Loaded { files, acceptors, read_ms: now_ms, expires_ms, authority_expires_first })
     }
 }
 

@@ -11,10 +11,13 @@ use std::time::Duration;
 
 use arc_swap::ArcSwap;
 use rustls::client::danger::HandshakeSignatureValid;
-use rustls::pki_types::{CertificateDer, UnixTime};
+use rustls::client::verify_server_name;
+use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
-use rustls::server::{NoServerSessionStorage, WebPkiClientVerifier};
-use rustls::sign::SingleCertAndKey;
+use rustls::server::{
+    ClientHello, NoServerSessionStorage, ParsedCertificate, ResolvesServerCert, WebPkiClientVerifier,
+};
+use rustls::sign::CertifiedKey;
 use rustls::{DigitallySignedStruct, DistinguishedName, RootCertStore, ServerConfig, SignatureScheme};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsAcceptor;
@@ -70,6 +73,11 @@ impl Peer {
         // An IPv4 client of a port that accepts IPv6 too has a mapped address.
         Peer { address: address.to_canonical(), tls: false, credential: Ok(Credential::Anonymous), verified: None }
     }
+
+    /// The same connection, for a request that a proxy has forwarded from this address.
+    pub(super) fn at(&self, address: IpAddr) -> Peer {
+        Peer { address, tls: self.tls, credential: self.credential.clone(), verified: None }
+    }
 }
 
 /// Accepts TLS with one set of certificates.
@@ -82,11 +90,11 @@ pub(super) struct Acceptors {
 }
 
 impl Acceptors {
-    pub(super) fn new(pem: &Pem, node_name: &str) -> Acceptors {
+    pub(super) fn new(pem: &Pem, console: Option<Arc<CertifiedKey>>, node_name: &str) -> Acceptors {
         let verifier = WebPkiClientVerifier::builder_with_provider(pem.roots.clone(), pem::provider());
         let verifier = verifier.build().expect("there is an authority");
-        let acceptor = |clients: Arc<dyn ClientCertVerifier>, protocol: &[u8]| {
-            let own = SingleCertAndKey::from(pem.own.clone().expect("a node has a certificate"));
+        let acceptor = |clients: Arc<dyn ClientCertVerifier>, protocol: &[u8], console| {
+            let own = ByName { node: pem.own.clone().expect("a node has a certificate"), console };
             let mut config = ServerConfig::builder_with_provider(pem::provider())
                 .with_safe_default_protocol_versions()
                 .expect("ring supports the default versions")
@@ -98,8 +106,8 @@ impl Acceptors {
             TlsAcceptor::from(Arc::new(config))
         };
         Acceptors {
-            grpc: acceptor(Arc::new(KeyOnly(verifier.clone())), b"h2"),
-            http: acceptor(WebPkiClientVerifier::no_client_auth(), b"http/1.1"),
+            grpc: acceptor(Arc::new(KeyOnly(verifier.clone())), b"h2", None),
+            http: acceptor(WebPkiClientVerifier::no_client_auth(), b"http/1.1", console),
             verifier,
             roots: pem.roots.clone(),
             node_name: node_name.to_owned(),
@@ -162,6 +170,24 @@ pub(super) fn expiry_ms(certificate: &CertificateDer<'_>) -> u64 {
 
 pub(super) fn unix_time(ms: u64) -> UnixTime {
     UnixTime::since_unix_epoch(Duration::from_millis(ms))
+}
+
+/// Presents the console's certificate to callers that ask for one of its names, and the node's to all others.
+#[derive(Debug)]
+struct ByName {
+    node: Arc<CertifiedKey>,
+    console: Option<Arc<CertifiedKey>>,
+}
+
+impl ResolvesServerCert for ByName {
+    fn resolve(&self, hello: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
+        let console = || {
+            let (console, name) = (self.console.as_ref()?, ServerName::try_from(hello.server_name()?).ok()?);
+            verify_server_name(&ParsedCertificate::try_from(console.cert.first()?).ok()?, &name).ok()?;
+            Some(console)
+        };
+        Some(console().unwrap_or(&self.node).clone())
+    }
 }
 
 /// Checks that the caller has the key of its certificate, and leaves the chain to [`Acceptors::identify`].

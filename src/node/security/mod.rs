@@ -5,7 +5,7 @@
 //! streams.
 //!
 //! - `certificates` reads, checks and renews the node's certificate. `handshake` accepts TLS and identifies the
-//!   [`Peer`].
+//!   [`Peer`]. `proxies` finds the caller behind a proxy.
 //! - `gatekeeper` knows whether authentication is enforced, and follows the policy in the catalog.
 //! - `permit` admits a caller and checks its calls; `data` says what a request for rows needs.
 //! - `secrets` creates tokens; `passwords` hashes passwords and limits guesses.
@@ -22,6 +22,7 @@ mod handshake;
 pub mod metrics;
 mod passwords;
 mod permit;
+mod proxies;
 mod secrets;
 
 pub use callers::{CallerCount, CallersAsk};
@@ -29,4 +30,5 @@ pub use certificates::Certificates;
 pub use gatekeeper::{Gatekeeper, SecurityOptions};
 pub use handshake::{MaybeTls, Peer, Port, is_handshake};
 pub use permit::{Permit, refusal_of_plaintext};
+pub use proxies::TrustedProxies;
 pub use secrets::{NewSecret, login_name};

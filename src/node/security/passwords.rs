@@ -2,6 +2,7 @@
 //!
 //! A hash takes 19 MiB and tens of milliseconds. The node computes one at a time, so logins cannot take all its cores.
 
+use std::hash::{BuildHasher, RandomState};
 use std::net::IpAddr;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -20,9 +21,11 @@ use trivet_base::types::{Error, Reason, Result};
 const LENGTHS: RangeInclusive<usize> = 8..=256;
 /// Maximum number of hashes that wait.
 const WAITING_MAX: usize = 32;
-/// Maximum number of failed logins from one address within [`GUESS_PERIOD`]. Failures do not count against the user,
-/// because a stranger could then lock the user out.
-const GUESSES_MAX: u32 = 10;
+/// Maximum number of failed logins of one user from one address within [`GUESS_PERIOD`]. Failures from other addresses
+/// do not count, because a stranger could then lock the user out.
+const GUESSES_MAX: usize = 10;
+/// Maximum number of failed logins of all users from one address. Many users may share the address of a proxy.
+const ADDRESS_GUESSES_MAX: usize = 50;
 const GUESS_PERIOD: Duration = Duration::from_secs(60);
 /// Maximum number of addresses whose failures are remembered.
 const ADDRESSES_MAX: usize = 4_096;
@@ -31,8 +34,10 @@ const ADDRESSES_MAX: usize = 4_096;
 pub struct Passwords {
     waiting: Semaphore,
     hashing: Arc<tokio::sync::Mutex<()>>,
-    /// The start of each address's period, and its failed or running logins since then.
-    guesses: Mutex<Cache<IpAddr, (Instant, u32)>>,
+    /// The start of each address's period, and the hashed user name of each failed or running login since then.
+    guesses: Mutex<Cache<IpAddr, (Instant, Vec<u64>)>>,
+    /// Hashes the names, which may be long, or a password in the wrong field.
+    names: RandomState,
 }
 
 impl Passwords {
@@ -41,6 +46,7 @@ impl Passwords {
             waiting: Semaphore::new(WAITING_MAX),
             hashing: Arc::default(),
             guesses: Mutex::new(Cache::new(ADDRESSES_MAX)),
+            names: RandomState::new(),
         }
     }
 
@@ -56,8 +62,16 @@ impl Passwords {
     /// Compares a password with the stored hash, and returns that hash. An unknown user takes as long as a known one.
     ///
     /// Errors: `UNAUTHENTICATED`, `RATE_LIMITED`, `OVERLOADED`.
-    pub async fn verify(&self, password: String, stored: Option<String>, from: IpAddr, now: Instant) -> Result<String> {
-        self.count_guess(from, now)?;
+    pub async fn verify(
+        &self,
+        user: &str,
+        password: String,
+        stored: Option<String>,
+        from: IpAddr,
+        now: Instant,
+    ) -> Result<String> {
+        let user = self.names.hash_one(user);
+        self.count_guess(user, from, now)?;
         let compare = move || {
             let Some(hash) = stored.as_deref().and_then(|hash| PasswordHash::new(hash).ok()) else {
                 std::hint::black_box(salted(&password).is_ok());
@@ -67,21 +81,24 @@ impl Passwords {
         };
         let wrong = || Error::new(Reason::Unauthenticated, "the name or the password is wrong");
         let compared = self.in_turn(compare).await;
-        if let Some(mut guesses) = self.guesses.lock().get_mut(&from).filter(|_| compared != Ok(None)) {
-            guesses.1 = guesses.1.saturating_sub(1);
+        if let Some(mut guesses) = self.guesses.lock().get_mut(&from).filter(|_| compared != Ok(None))
+            && let Some(at) = guesses.1.iter().position(|known| *known == user)
+        {
+            guesses.1.swap_remove(at);
         }
         compared?.ok_or_else(wrong)
     }
 
-    fn count_guess(&self, from: IpAddr, now: Instant) -> Result<()> {
+    fn count_guess(&self, user: u64, from: IpAddr, now: Instant) -> Result<()> {
         let mut guesses = self.guesses.lock();
-        let (since, count) =
-            guesses.get(&from).copied().filter(|(since, _)| now < *since + GUESS_PERIOD).unwrap_or((now, 0));
-        if count >= GUESSES_MAX {
+        let (since, mut users) =
+            guesses.get(&from).cloned().filter(|(since, _)| now < *since + GUESS_PERIOD).unwrap_or((now, Vec::new()));
+        if users.len() >= ADDRESS_GUESSES_MAX || users.iter().filter(|known| **known == user).count() >= GUESSES_MAX {
             let text = "too many logins from this address have failed or still run: try again in a minute";
             return Err(Error::new(Reason::RateLimited, text).with_retry_after(since + GUESS_PERIOD - now));
         }
-        guesses.insert(from, (since, count + 1));
+        users.push(user);
+        guesses.insert(from, (since, users));
         Ok(())
     }
 
@@ -111,12 +128,20 @@ mod tests {
 
     use super::*;
 
+    #[test]
+    fn one_user_does_not_block_the_others_at_the_same_address_but_many_do() {
+        let (passwords, now) = (Passwords::new(), Clock::system().now());
+        let allowed =
+            |user| (0..20).filter(|_| passwords.count_guess(user, [127, 0, 0, 1].into(), now).is_ok()).count();
+        assert_eq!([1, 2, 3, 4, 5, 6].map(allowed), [10, 10, 10, 10, 10, 0]);
+    }
+
     #[tokio::test]
     async fn failed_logins_block_only_their_address_and_only_for_a_period() {
         let (passwords, now) = (Passwords::new(), Clock::system().now());
         let stored = passwords.hash(Some("right horse".into())).await.expect("hashed");
         let login = async |password: &str, host: u8, at| {
-            let verified = passwords.verify(password.into(), stored.clone(), [127, 0, 0, host].into(), at).await;
+            let verified = passwords.verify("ana", password.into(), stored.clone(), [127, 0, 0, host].into(), at).await;
             verified.err().map(|error| error.reason)
         };
         for _ in 0..GUESSES_MAX {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 use trivet_base::access::{Credential, Need, Principal};
 use trivet_base::catalog::Directory;
-use trivet_base::types::{Error, Reason, Request, Result, percent_encoded};
+use trivet_base::types::{Error, Reason, Request, Result, Transaction, Verb, percent_encoded};
 
 use super::gatekeeper::Gatekeeper;
 use super::handshake::Peer;
@@ -15,7 +15,10 @@ use super::{data, secrets};
 
 /// The error for a caller that must use TLS.
 pub fn refusal_of_plaintext() -> Error {
-    Error::new(Reason::Unauthenticated, "this node accepts TLS only: give --ca FILE")
+    Error::new(
+        Reason::Unauthenticated,
+        "this node accepts TLS only: connect with TLS, and trust the ca.crt of the cluster",
+    )
 }
 
 /// A caller of a method. It stores no decision: each check uses the current policy.
@@ -121,8 +124,21 @@ impl Permit {
                 let keys: Vec<Value> = write.operations.iter().map(|operation| shown(&operation.key)).collect();
                 Box::pin(self.record("write", json!({ "table": table, "keys": keys }))).await
             }
+            Request::Transact(transaction) => Box::pin(self.record_transaction(transaction)).await,
             _ => Ok(()),
         }
+    }
+
+    /// Records a write for each audited table that a transaction changes.
+    async fn record_transaction(&self, transaction: &Transaction) -> Result<()> {
+        for (table, verb) in transaction.tables() {
+            if verb == Verb::Write && self.audits(table) {
+                let written = transaction.operations.iter().filter(|(of, _)| of == table);
+                let keys: Vec<Value> = written.map(|(_, operation)| shown(&operation.key)).collect();
+                self.record("write", json!({ "table": table, "keys": keys })).await?;
+            }
+        }
+        Ok(())
     }
 
     /// Whether the audit log records the writes to this table.
@@ -187,7 +203,7 @@ impl Permit {
             return Err(Error::new(Reason::NotReady, "this node has not read the catalog yet; use another node"));
         }
         if self.is_anonymous() && self.keeper.enforces() {
-            let text = "this cluster needs an identity: run `trivet login`, set TRIVET_TOKEN, or give --cert DIR";
+            let text = "this cluster needs an identity: send a token or a client certificate";
             return Err(Error::new(Reason::Unauthenticated, text));
         }
         directory.policy().identify(credential, self.keeper.member.clock().wall_ms())

@@ -12,15 +12,17 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use bytes::Bytes;
 use futures::future::join_all;
 use trivet_base::catalog::TableEntry;
-use trivet_base::runtime::{Instant, spawn_blocking};
-use trivet_base::types::{Edition, Error, ReadLevel, Result, ShardId, TableId, Timestamp};
+use trivet_base::runtime::Instant;
+use trivet_base::types::{Edition, ReadLevel, Result, ShardId, TableId, Timestamp};
 use trivet_projection::{Census, Surveyor};
 use trivet_shard::{PageRequest, Shard};
+use trivet_storage::mvcc::Version;
 
-use super::page::document;
-use super::projector::{edition_of, projector_of};
+use super::page::{document, expiring_in_scan};
+use super::projector::{Compiled, edition_of, on_view_thread};
 use super::verify::page_request;
 use crate::membership::Member;
 use crate::peers::ask::{ASK_TIMEOUT, Question};
@@ -149,9 +151,8 @@ impl Censuses {
                     if began >= until {
                         continue;
                     }
-                    let (definition, edition, projector) = projector_of(entry, &directory)?;
-                    let surveyor = Surveyor::new(&definition, number, projector, edition)?;
-                    let (census, complete) = self.examine(source, &shard, surveyor, until).await?;
+                    let compiled = Compiled::of(entry, &directory).await?;
+                    let (census, complete) = self.examine(compiled, (number, source), &shard, until).await?;
                     let (view, source, shard) = (entry.descriptor.id, source.descriptor.id, shard.id());
                     let found = ShardCensus { view, source, shard, census, complete };
                     let made = self.member.clock().now();
@@ -167,30 +168,39 @@ impl Censuses {
     /// documents.
     async fn examine(
         &self,
-        source: &TableEntry,
+        compiled: Arc<Compiled>,
+        (number, source): (usize, &TableEntry),
         shard: &Shard,
-        mut surveyor: Surveyor,
         until: Instant,
     ) -> Result<(Census, bool)> {
+        let of = compiled.clone();
+        let mut surveyor =
+            on_view_thread(move || Surveyor::new(&of.definition, number, of.projector.clone(), of.edition)).await?;
+        let expiring_after = expiring_in_scan(compiled.edition);
+        let could_expire = self.member.directory().edition().has_expiring_rows();
         let state = shard.state();
         let mut from = Some(state.start.clone());
+        let mut is_cut_short = false;
         while let Some(start) = from.take_if(|_| self.member.clock().now() < until) {
             let request = page_request(start, state.end.clone(), state.last_timestamp, PAGE_ROWS);
             // Read the current state: a shard without writes has no version to read at.
             let request = PageRequest { level: ReadLevel::Any, ..request };
             let page = shard.scan(state.epoch, request, until + ASK_TIMEOUT).await?.body;
             from = page.next;
-            let layout = source.layout.clone();
-            let looked = spawn_blocking(move || {
-                for (key, version) in &page.rows {
-                    if let Some(value) = document(Some(version)) {
-                        surveyor.add(&layout.decode(key)?, value);
-                    }
+            let (layout, clock) = (source.layout.clone(), self.member.clock().clone());
+            let step = move |(surveyor, rows): &mut (Surveyor, std::vec::IntoIter<(Bytes, Version)>)| {
+                let Some((key, version)) = rows.next() else { return Ok(false) };
+                if let Some(value) = document(Some(&version), expiring_after) {
+                    surveyor.add(&layout.decode(&key)?, value);
+                } else if let Some(value) = version.value.as_deref().filter(|_| could_expire) {
+                    surveyor.add_left_out(&layout.decode(&key)?, value);
                 }
-                Ok::<_, Error>(surveyor)
-            });
-            surveyor = looked.await.map_err(|_| Error::internal("the examination of documents was cancelled"))??;
+                Ok(clock.now() < until)
+            };
+            let left;
+            (surveyor, left) = compiled.repeat(self.member.clock(), (surveyor, page.rows.into_iter()), step).await?;
+            is_cut_short |= !left.as_slice().is_empty();
         }
-        Ok((surveyor.census(), from.is_none()))
+        Ok((surveyor.census(), from.is_none() && !is_cut_short))
     }
 }

@@ -2,12 +2,12 @@
 //!
 //! Each range of a view's shard has applied the changes of each source up to some version. The rows that the source had
 //! at that version are read page by page, from whichever shards own them, and the view is computed from them
-//! (`projection::Recompute`). Ranges at the same position share one reading of the source. Usually, all ranges are at
+//! (`projection::Window`). Ranges at the same position share one reading of the source. Usually, all ranges are at
 //! the same position.
 //!
-//! Every comparison reads all documents, even if it covers one shard or is one of many passes. So it first reads only
-//! the tag of a document. It projects the document only if it covers this tag, or if it has to count the document as
-//! bad ([`Expected::bad`]).
+//! Every pass reads all documents, even if it covers one shard or few of its rows. If the tag is one field, it reads
+//! this field first. It projects the document only if it needs the rows of this tag, or if it has to count the document
+//! as bad ([`Totals::bad`]).
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -20,30 +20,38 @@ use trivet_base::runtime::{Instant, sleep};
 use trivet_base::types::{
     Error, Rank, ReadLevel, Reason, Request, Response, Result, ScanBounds, ScanRequest, ShardDescriptor, Timestamp,
 };
-use trivet_projection::Recompute;
+use trivet_projection::{RowSum, Window};
 use trivet_shard::Shard;
 use trivet_storage::mvcc::Version;
 
 use super::bad_documents::BadDocument;
-use super::page::document;
-use super::projector::projector_of;
+use super::page::{document, expiring_in_scan};
+use super::projector::Compiled;
 use super::time_share::TimeShare;
 use super::verify::{Comparison, Moment, PAGE_TIMEOUT, Pass, SAMPLES_MAX, page_request};
 use crate::router::{Context, RoutePolicy, Routed, mismatched};
 
-/// A range of a view's shard, with its computed rows.
+/// A range of a view's shard.
+#[derive(Clone)]
 struct Section {
     moment: usize,
     start: Bytes,
     end: Bytes,
-    computed: Recompute,
 }
 
-/// The rows that a view's shard should contain, computed in one pass.
-#[derive(Default)]
+/// The result of reading the sources in one pass.
 pub(super) struct Expected {
-    /// The key and value of each row, by encoded key.
-    pub rows: BTreeMap<Bytes, (Bytes, Bytes)>,
+    /// The rows that the shards should contain, as many as one pass holds.
+    pub window: Window,
+    /// The totals of each shard. Only the first pass computes them.
+    pub totals: Vec<Totals>,
+}
+
+/// Findings about all documents of a view's shard, also those whose rows lie outside the window.
+#[derive(Default)]
+pub(super) struct Totals {
+    /// The checksum of the rows that depend on one document.
+    pub singles: RowSum,
     /// Number of bad documents. The tag of a bad document may be unknown, so the document's key is used as its tag. The
     /// shard that owns this tag counts the document, so each one counts exactly once in the whole view.
     pub bad: u64,
@@ -54,7 +62,7 @@ pub(super) struct Expected {
 /// A part of a source to read: the source's number in the definition, the range of encoded keys, and the version.
 type Reading = (usize, Bytes, Bytes, Timestamp);
 
-impl Expected {
+impl Totals {
     fn add_bad(&mut self, bad: BadDocument) {
         self.bad += 1;
         if self.bad_samples.len() < SAMPLES_MAX {
@@ -70,13 +78,14 @@ impl Comparison {
     /// state or searching for changes (`Position::step`); `HISTORY_TRIMMED`.
     pub(super) async fn expected(
         &self,
-        entry: &TableEntry,
+        (entry, compiled): (&TableEntry, &Compiled),
         moments: &[Moment],
-        pass: Pass,
+        pass: &Pass,
         share: &mut TimeShare,
-    ) -> Result<Vec<Expected>> {
+    ) -> Result<Expected> {
         let directory = self.member.directory();
-        let (definition, edition, projector) = projector_of(entry, &directory)?;
+        let expiring_after = expiring_in_scan(compiled.edition);
+        let bounds = if compiled.edition.has_expiring_rows() { ScanBounds::Stored } else { ScanBounds::All };
         let mut sources = Vec::new();
         for source in entry.descriptor.view.iter().flat_map(|view| &view.sources) {
             let source = directory.table(*source).cloned().ok_or_else(|| {
@@ -84,8 +93,7 @@ impl Comparison {
             })?;
             sources.push(source);
         }
-        let mut sections = Vec::new();
-        let mut readings: BTreeMap<Reading, Vec<usize>> = BTreeMap::new();
+        let mut readings: BTreeMap<Reading, Vec<Section>> = BTreeMap::new();
         for (number, moment) in moments.iter().enumerate() {
             for section in &moment.sections {
                 for (source, table) in sources.iter().enumerate() {
@@ -99,63 +107,63 @@ impl Comparison {
                         }
                         if position.after > Timestamp::ZERO {
                             let reading = (source, part.start, part.end, position.after);
-                            readings.entry(reading).or_default().push(sections.len());
+                            let (start, end) = (section.start.clone(), section.end.clone());
+                            readings.entry(reading).or_default().push(Section { moment: number, start, end });
                         }
                     }
                 }
-                sections.push(Section {
-                    moment: number,
-                    start: section.start.clone(),
-                    end: section.end.clone(),
-                    computed: Recompute::new(&definition, edition)?,
-                });
             }
         }
-        let mut all: Vec<Expected> = moments.iter().map(|_| Expected::default()).collect();
+        let (projector, layout) = (compiled.projector.clone(), entry.layout.clone());
+        let window = Window::new(projector, layout, pass.start.clone(), pass.only_groups, pass.bytes_max);
+        let mut expected = Expected { window, totals: moments.iter().map(|_| Totals::default()).collect() };
         for ((number, start, end, at), readers) in readings {
             let mut from = Some(start);
             while let Some(start) = from {
-                let page = self.source_page(&sources[number], start, end.clone(), at, share.page_rows()).await?;
+                let page =
+                    self.source_page((&sources[number], &bounds), start, end.clone(), at, share.page_rows()).await?;
                 from = page.1;
-                for (key, version) in page.0 {
-                    let Some(value) = document(Some(&version)) else { continue };
+                let (projector, layout, readers) = (compiled.projector.clone(), entry.layout.clone(), readers.clone());
+                let (mut rows, source, is_first) = (page.0.into_iter(), sources[number].descriptor.id, pass.is_first());
+                let step = move |Expected { window, totals }: &mut Expected| {
+                    let Some((key, version)) = rows.next() else { return Ok(false) };
+                    let Some(value) = document(Some(&version), expiring_after) else { return Ok(true) };
                     let owner = |tag: &[u8]| {
-                        let anchor = [b"{", tag, b"}"].concat();
-                        let encoded = pass.has(&anchor).then(|| entry.layout.encode(&anchor))?;
-                        let owns = |section: &Section| section.start <= encoded && encoded < section.end;
-                        readers.iter().copied().find(|&reader| owns(&sections[reader]))
+                        let encoded = layout.encode(&[b"{", tag, b"}"].concat());
+                        let owns = |section: &&Section| section.start <= encoded && encoded < section.end;
+                        readers.iter().find(owns).map(|section| section.moment)
                     };
-                    let by_tag = projector.possible_tag(number, value).and_then(|tag| owner(tag.as_bytes()));
-                    if let Some(reader) = owner(&key)
-                        && let Err(why) = projector.tag_of(number, &key, value)
-                    {
-                        let source = sources[number].descriptor.id;
-                        all[sections[reader].moment].add_bad(BadDocument { source, key: key.to_vec(), why });
+                    let counted_by = if is_first { owner(&key) } else { None };
+                    let is_wanted = |tag: &[u8]| (is_first || window.covers(tag)) && owner(tag).is_some();
+                    if counted_by.is_none() && !projector.may_have_tag(number, value, is_wanted) {
+                        return Ok(true);
                     }
-                    if let Some(reader) = by_tag {
-                        // A document that is bad or that `where` excludes adds nothing.
-                        sections[reader].computed.add(number, &key, value)?;
+                    match (projector.contributions(number, &key, value), counted_by) {
+                        (Ok(parts), _) => {
+                            // The tags of one document can lie in ranges that are at different positions.
+                            for (part, moment) in parts.iter().filter_map(|part| Some((part, owner(&part.tag)?))) {
+                                window.add(part, is_first.then_some(&mut totals[moment].singles));
+                            }
+                        }
+                        (Err(why), Some(moment)) => {
+                            totals[moment].add_bad(BadDocument { source, key: key.to_vec(), why });
+                        }
+                        (Err(_), None) => {}
                     }
-                }
+                    Ok(true)
+                };
+                expected = compiled.repeat(self.member.clock(), expected, step).await?;
                 share.rest(self.member.replicas()).await?;
             }
         }
-        for section in sections {
-            let mut rows = section.computed.rows()?.into_iter().peekable();
-            while rows.peek().is_some() {
-                let some = rows.by_ref().take(share.page_rows());
-                all[section.moment].rows.extend(some.map(|(key, value)| (entry.layout.encode(&key), (key, value))));
-                share.rest(self.member.replicas()).await?;
-            }
-        }
-        Ok(all)
+        Ok(expected)
     }
 
     /// Reads a page of a source as it was at a version. Returns rows with their user keys, and where the next page
     /// begins.
     async fn source_page(
         &self,
-        source: &Arc<TableEntry>,
+        (source, bounds): (&Arc<TableEntry>, &ScanBounds),
         start: Bytes,
         end: Bytes,
         at: Timestamp,
@@ -164,7 +172,7 @@ impl Comparison {
         let mut source = source.clone();
         let deadline = self.member.clock().now() + PAGE_TIMEOUT;
         loop {
-            match self.source_page_by(&source, &start, &end, (at, rows_max), deadline).await {
+            match self.source_page_by((&source, bounds), &start, &end, (at, rows_max), deadline).await {
                 Err(error) if error.reason == Reason::WrongEpoch && self.member.clock().now() < deadline => {
                     sleep(Duration::from_millis(50)).await;
                     source = self.member.directory().table(source.descriptor.id).cloned().ok_or(error)?;
@@ -176,7 +184,7 @@ impl Comparison {
 
     async fn source_page_by(
         &self,
-        source: &Arc<TableEntry>,
+        (source, bounds): (&Arc<TableEntry>, &ScanBounds),
         start: &Bytes,
         end: &Bytes,
         (at, rows_max): (Timestamp, usize),
@@ -188,11 +196,17 @@ impl Comparison {
         let request = page_request(start.clone(), shard_end.clone(), at, rows_max);
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| {
             let request = request.clone();
-            async move { shard.scan(descriptor.epoch, request, deadline).await }
+            async move {
+                match bounds {
+                    ScanBounds::Stored => shard.scan_stored(descriptor.epoch, request, deadline).await,
+                    _ => shard.scan(descriptor.epoch, request, deadline).await,
+                }
+            }
         };
         let remote = || {
-            let cursor = ScanCursor { next: start.clone() }.encode(layout, &ScanBounds::All, false);
+            let cursor = ScanCursor { next: start.clone() }.encode(layout, bounds, false);
             Request::Scan(ScanRequest {
+                bounds: bounds.clone(),
                 cursor: Some(cursor),
                 rows_max,
                 level: ReadLevel::AsOf(at),
@@ -220,7 +234,7 @@ impl Comparison {
                     rows.push((row.key, version));
                 }
                 let next = match answer.body.cursor {
-                    Some(cursor) => after(ScanCursor::decode(&cursor, layout, &ScanBounds::All, false)?.next),
+                    Some(cursor) => after(ScanCursor::decode(&cursor, layout, bounds, false)?.next),
                     None => None,
                 };
                 Ok((rows, next))

@@ -14,10 +14,13 @@
 //! - `workers` starts the workers. A `worker` updates one view from one source shard, one `page` at a time. It sends
 //!   changes together to all ranges of the view that are at the same position in the source (`feed`), and slows down
 //!   under client load (`throttle`).
+//! - `expiry` deletes the expired rows of sources, so that they leave the views. `expiries` knows which are next.
 //! - `shards` sends commands to the shards of a view, and reads their watermarks.
 //! - `lag` measures how far views lag behind their sources, and `problems` reports those that lag or have stopped.
-//! - `verify` compares views with their sources and repairs them. `expected` computes the correct rows, `time_share`
-//!   limits the processor time, and `scrub` runs comparisons automatically.
+//! - `verify` compares views with their sources and repairs them. `expected` computes the correct rows,
+//!   `differences` finds those that differ, `time_share` limits the processor time, and `scrub` runs comparisons
+//!   automatically.
+//! - `projector` compiles definitions, and has the threads on which all of these evaluate them.
 //! - `meter` measures the load of clients.
 //! - `bad_documents` reports the bad document at which a view has stopped, and `census` counts bad documents: those
 //!   that the definition of the view cannot use.
@@ -26,7 +29,10 @@
 
 mod bad_documents;
 mod census;
+mod differences;
 mod expected;
+mod expiries;
+mod expiry;
 mod faults;
 mod feed;
 mod lag;
@@ -45,6 +51,7 @@ mod workers;
 
 pub use bad_documents::{BadDocument, Stops, StopsAsk};
 pub use census::{CensusAsk, Censuses, SourceCensus};
+pub use projector::on_view_thread;
 pub use scrub::ScrubOptions;
 pub use shards::{VIEW_COMMAND, ViewShards, WatermarksAnswer, WatermarksAsk};
 pub use verify::{Comparison, Difference, VERIFY_TIMEOUT, VerifyAsk, ViewCheck};
@@ -107,7 +114,7 @@ impl Views {
         let comparison = Arc::new(Comparison::new(member.clone(), routing.clone(), shards.clone()));
         let maintenance = worker::Maintenance { member: member.clone(), shards: shards.clone(), stops: stops.clone() };
         let problems = Arc::new(Mutex::default());
-        spawn(workers::run(Arc::new(maintenance), problems.clone()));
+        spawn(workers::run(Arc::new(maintenance), fitness.clone(), problems.clone()));
         spawn(scrub::run(comparison.clone(), scrub));
         Views { shards, stops, comparison, censuses: Censuses::new(member.clone()), problems }
     }

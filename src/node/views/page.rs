@@ -9,9 +9,9 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use trivet_base::runtime::planted::{self, Bug};
-use trivet_base::runtime::{spawn_blocking, timeout_at};
-use trivet_base::types::{Error, Position, ReadLevel, Reason, Result, Step, Timestamp};
-use trivet_projection::coalesce;
+use trivet_base::runtime::timeout_at;
+use trivet_base::types::{Edition, Error, Position, ReadLevel, Reason, Result, Step, Timestamp};
+use trivet_projection::{Effect, coalesce};
 use trivet_shard::{FollowRequest, PageRequest};
 use trivet_storage::changes::PageLimits;
 use trivet_storage::mvcc::Version;
@@ -22,12 +22,18 @@ use super::worker::Worker;
 use super::{faults, metrics};
 use crate::peers::ask::ASK_TIMEOUT;
 
+/// Maximum size of the effects of a page with several changes, in bytes. With `for_each`, effects can be a thousand
+/// times as large as their documents.
+const EFFECTS_BYTES_MAX: usize = 4 << 20;
+
 /// The effects of one page of the source on the view.
 pub(super) struct Page {
     /// The effects on each range of the view.
     pub effects: Vec<Vec<Bytes>>,
     /// Bad documents at which the view may have to stop, with their encoded keys and versions.
     pub bad: Vec<(Bytes, Timestamp, BadDocument)>,
+    /// If the effects exceed [`EFFECTS_BYTES_MAX`]: how many changes fit. The page must be read again with that limit.
+    pub fitting: Option<usize>,
 }
 
 /// A row of the source before and after a change.
@@ -47,10 +53,16 @@ impl Changed {
     }
 }
 
-/// The document that views see in a version. `None` for a deletion, and for a value with a time to live, because no
-/// change would report its expiry.
-pub(super) fn document(version: Option<&Version>) -> Option<&[u8]> {
-    version.filter(|version| version.expires_ms.is_none()).and_then(|version| version.value.as_deref())
+/// The document that a view sees in a version. `None` for a deletion, and for a value that expires at or before
+/// `expiring_after`, because no deletion would report its expiry.
+pub(super) fn document(version: Option<&Version>, expiring_after: Timestamp) -> Option<&[u8]> {
+    let is_seen = |expires_ms: u64| expiring_after != Timestamp::MAX && expires_ms > expiring_after.millis();
+    version.filter(|version| version.expires_ms.is_none_or(is_seen)).and_then(|version| version.value.as_deref())
+}
+
+/// The argument of [`document`] for the rows of a scan. The scan has left out the values that had expired for the view.
+pub(super) fn expiring_in_scan(edition: Edition) -> Timestamp {
+    if edition.has_expiring_rows() { Timestamp::ZERO } else { Timestamp::MAX }
 }
 
 impl Worker {
@@ -89,7 +101,10 @@ impl Worker {
                 bytes_max: limits.bytes_max,
                 level: ReadLevel::AsOf(upto),
             };
-            let page = self.shard.scan(epoch, request, now + ASK_TIMEOUT).await?.body;
+            let page = match self.compiled.edition.has_expiring_rows() {
+                true => self.shard.scan_stored(epoch, request, now + ASK_TIMEOUT).await?.body,
+                false => self.shard.scan(epoch, request, now + ASK_TIMEOUT).await?.body,
+            };
             let to = match page.next {
                 Some(before) => Position { step: Some(Step { upto, before, whole: true }), ..Position::BEGINNING },
                 None => Position::after(upto),
@@ -141,45 +156,58 @@ impl Worker {
 
     /// Computes the effects of changes on each of these ranges of the view.
     pub(super) async fn project(&self, changes: Vec<Changed>, views: Vec<(Bytes, Bytes)>) -> Result<Page> {
-        let mut page = Page { effects: vec![Vec::new(); views.len()], bad: Vec::new() };
+        let page = Page { effects: vec![Vec::new(); views.len()], bad: Vec::new(), fitting: None };
         if changes.is_empty() {
             return Ok(page);
         }
         let (projector, layout, view, source) =
-            (self.projector.clone(), self.layout.clone(), self.entry.layout.clone(), self.source);
+            (self.compiled.projector.clone(), self.layout.clone(), self.entry.layout.clone(), self.source);
         let (name, stops, table) = (self.entry.descriptor.name.clone(), self.stops, self.table);
-        let projected = spawn_blocking(move || {
-            let mut all = Vec::new();
-            for change in changes {
-                let key = layout.decode(&change.key)?;
-                let mut projected =
-                    projector.effects(source, &key, document(change.before.as_ref()), document(change.after.as_ref()));
-                if planted::is(Bug::SkippedViewEvent)
-                    && let Some(after) = document(change.after.as_ref())
-                {
-                    faults::forget_former_partition(&projector, source, &key, after, &mut projected.effects);
+        let expiring_after = self.expiring_after;
+        let (mut changes, mut all) = (changes.into_iter(), Vec::new());
+        let (mut done, mut bytes, mut skipped) = (0, 0, 0);
+        let step = move |page: &mut Page| {
+            let Some(change) = changes.next() else {
+                if skipped > 0 {
+                    ::metrics::counter!(metrics::VIEW_BAD_DOCUMENTS, "view" => name.clone()).increment(skipped);
                 }
-                if let (Some(why), Some(version)) = (projected.bad, change.after) {
-                    tracing::debug!(view = name, why, "a document is bad for a view");
-                    if stops {
-                        let bad = BadDocument { source: table, key: key.to_vec(), why };
-                        page.bad.push((change.key, version.timestamp, bad));
-                    } else {
-                        ::metrics::counter!(metrics::VIEW_BAD_DOCUMENTS, "view" => name.clone()).increment(1);
+                for effect in coalesce(std::mem::take(&mut all)) {
+                    let anchor = view.encode(&[b"{", &effect.tag[..], b"}"].concat());
+                    let place = views.iter().position(|(start, end)| *start <= anchor && anchor < *end);
+                    // Other feeds send the effects on other ranges.
+                    if let Some(place) = place {
+                        page.effects[place].push(effect.encode());
                     }
                 }
-                all.extend(projected.effects);
+                return Ok(false);
+            };
+            let key = layout.decode(&change.key)?;
+            let before = document(change.before.as_ref(), expiring_after);
+            let after = document(change.after.as_ref(), expiring_after);
+            let mut projected = projector.effects(source, &key, before, after);
+            if planted::is(Bug::SkippedViewEvent)
+                && let Some(after) = after
+            {
+                faults::forget_former_partition(&projector, source, &key, after, &mut projected.effects);
             }
-            for effect in coalesce(all) {
-                let anchor = view.encode(&[b"{", &effect.tag[..], b"}"].concat());
-                let place = views.iter().position(|(start, end)| *start <= anchor && anchor < *end);
-                // Other feeds send the effects on other ranges.
-                if let Some(place) = place {
-                    page.effects[place].push(effect.encode());
+            if let (Some(why), Some(version)) = (projected.bad, change.after) {
+                tracing::debug!(view = name, why, "a document is bad for a view");
+                if stops {
+                    let bad = BadDocument { source: table, key: key.to_vec(), why };
+                    page.bad.push((change.key, version.timestamp, bad));
+                } else {
+                    skipped += 1;
                 }
             }
-            Ok(page)
-        });
-        projected.await.map_err(|_| Error::internal("a projection was cancelled"))?
+            bytes += projected.effects.iter().map(Effect::bytes).sum::<usize>();
+            if bytes > EFFECTS_BYTES_MAX && done > 0 {
+                page.fitting = Some(done);
+                return Ok(false);
+            }
+            done += 1;
+            all.extend(projected.effects);
+            Ok(true)
+        };
+        self.compiled.repeat(self.maintenance.member.clock(), page, step).await
     }
 }

@@ -39,6 +39,7 @@ mod tests {
                 read_replicas: 0,
                 read_replica_zone: None,
                 history_ms: 0,
+                default_ttl_ms: None,
                 state: TableState::Ready,
                 view: Some(ViewDescriptor { ready, ..ViewDescriptor::default() }),
             };

@@ -1,20 +1,130 @@
-//! Compiles the definition of a view for an edition (version of the rules) that all nodes of this cluster support.
+//! Compiles the definition of a view for an edition (version of the rules) that all nodes of this cluster support, and
+//! runs all work on definitions and documents away from the threads that serve calls.
+//!
+//! Users write the definitions and the documents, so that work can take seconds. It runs on at most [`THREADS_MAX`]
+//! threads. One view gets at most half of them, and returns a thread after [`SLICE`], so the others keep going.
 
+use std::collections::BTreeMap;
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use tokio::sync::Semaphore;
 use trivet_base::catalog::{Directory, TableEntry};
+use trivet_base::runtime::{Clock, Pool, simulation};
 use trivet_base::types::{Edition, Error, Result, ViewDescriptor};
 use trivet_projection::{Definition, Projector};
+
+/// Maximum number of threads that work on definitions and documents.
+const THREADS_MAX: usize = 8;
+/// After this time, work on documents returns its thread at the end of the current document.
+const SLICE: Duration = Duration::from_millis(20);
+
+static THREADS: Pool = Pool::new(THREADS_MAX);
+/// The compiled definitions that are in use, by text and edition. All workers and comparisons of a view share one.
+static IN_USE: Mutex<BTreeMap<(String, Edition), Weak<Compiled>>> = Mutex::new(BTreeMap::new());
+
+/// Runs work that parses or compiles a definition on one of the threads for views.
+pub async fn on_view_thread<T: Send + 'static>(work: impl FnOnce() -> Result<T> + Send + 'static) -> Result<T> {
+    let cancelled =
+        || Error::internal("work on a view did not finish: the node is stopping or has failed; see its log");
+    THREADS.run(work).await.ok_or_else(cancelled)?
+}
 
 /// The edition that a view uses now: its own, or an older one if some node does not support the view's own.
 pub fn edition_of(view: &ViewDescriptor, directory: &Directory) -> Edition {
     view.edition.min(directory.edition())
 }
 
-/// The definition of a view, the edition that the view uses now, and the projector compiled from both.
-pub fn projector_of(entry: &TableEntry, directory: &Directory) -> Result<(Definition, Edition, Projector)> {
-    let view = entry.descriptor.view.as_ref();
-    let view = view.ok_or_else(|| Error::invalid(format!("{} is a table, not a view", entry.descriptor.name)))?;
-    let definition = Definition::parse(&view.definition)?;
-    let edition = edition_of(view, directory);
-    let projector = Projector::new(&definition, edition)?;
-    Ok((definition, edition, projector))
+/// The definition of a view, compiled for the edition that the view uses now.
+pub struct Compiled {
+    pub definition: Definition,
+    pub edition: Edition,
+    pub projector: Projector,
+    /// The view's share of the threads.
+    threads: Arc<Semaphore>,
+}
+
+impl Compiled {
+    /// Compiles the definition of a view, unless it is in use already.
+    pub async fn of(entry: &TableEntry, directory: &Directory) -> Result<Arc<Compiled>> {
+        let view = entry.descriptor.view.as_ref();
+        let view = view.ok_or_else(|| Error::invalid(format!("{} is a table, not a view", entry.descriptor.name)))?;
+        let key = (view.definition.clone(), edition_of(view, directory));
+        on_view_thread(move || Compiled::shared(key)).await
+    }
+
+    fn shared(key: (String, Edition)) -> Result<Arc<Compiled>> {
+        if let Some(known) = IN_USE.lock().get(&key).and_then(Weak::upgrade) {
+            return Ok(known);
+        }
+        let (definition, edition) = (Definition::parse_without_expressions(&key.0)?, key.1);
+        let projector = Projector::new(&definition, edition)?;
+        let threads = Arc::new(Semaphore::new(THREADS_MAX / 2));
+        let compiled = Arc::new(Compiled { definition, edition, projector, threads });
+        let mut in_use = IN_USE.lock();
+        in_use.retain(|_, known| known.strong_count() > 0);
+        // Another thread may have compiled the same definition meanwhile.
+        Ok(in_use.entry(key).or_insert_with(|| Arc::downgrade(&compiled)).upgrade().unwrap_or(compiled))
+    }
+
+    /// Calls `step` on the threads for views until it returns false, and returns the state. If the future is dropped,
+    /// the work ends with the current slice.
+    pub async fn repeat<S, F>(&self, clock: &Clock, mut state: S, mut step: F) -> Result<S>
+    where
+        S: Send + 'static,
+        F: FnMut(&mut S) -> Result<bool> + Send + 'static,
+    {
+        loop {
+            // The nodes of a simulation must not wait for those of another simulation.
+            let permit = if simulation::active() { None } else { self.threads.clone().acquire_owned().await.ok() };
+            let clock = clock.clone();
+            let slice = on_view_thread(move || {
+                let (_permit, until) = (permit, clock.now() + SLICE);
+                let mut has_more = step(&mut state)?;
+                while has_more && clock.now() < until {
+                    has_more = step(&mut state)?;
+                }
+                Ok((state, step, has_more))
+            });
+            let has_more;
+            (state, step, has_more) = slice.await?;
+            if !has_more {
+                return Ok(state);
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::mpsc;
+
+    use futures::FutureExt;
+
+    use super::*;
+
+    fn compiled(name: &str) -> Arc<Compiled> {
+        let text = format!("name = '{name}'\nkind = 'rekeyed'\n[[sources]]\ntable = 't'\npartition_by = 'user'");
+        Compiled::shared((text, Edition::NEWEST)).expect("a definition")
+    }
+
+    /// The test has one thread, as a small node has for its calls.
+    #[tokio::test]
+    async fn a_view_whose_work_hangs_blocks_neither_the_caller_nor_other_views() {
+        let (clock, slow) = (Clock::system(), compiled("slow"));
+        assert!(Arc::ptr_eq(&slow, &compiled("slow")));
+        let mut releases = Vec::new();
+        for _ in 0..2 * THREADS_MAX {
+            let (release, released) = mpsc::channel::<()>();
+            // The caller gives up, as a comparison does at its deadline.
+            assert!(slow.repeat(&clock, (), move |_| Ok(released.recv().is_ok())).now_or_never().is_none());
+            releases.push(release);
+        }
+        let count_to_three = |count: &mut u32| {
+            *count += 1;
+            Ok(*count < 3)
+        };
+        assert_eq!(compiled("other").repeat(&clock, 0, count_to_three).await, Ok(3));
+    }
 }

@@ -21,8 +21,8 @@ use super::verify::VERIFY_TIMEOUT;
 
 /// Rows read at once at full speed.
 const PAGE_ROWS: usize = 1_000;
-/// Rows read at once by a comparison that pauses between pages. The thread also serves requests, and small pages block
-/// it only briefly.
+/// Rows read at once by a comparison that pauses between pages. Small pages compete with requests for the processor
+/// only briefly.
 const GENTLE_PAGE_ROWS: usize = 200;
 /// Longest pause between two pages.
 const REST_MAX: Duration = Duration::from_secs(5);

@@ -10,9 +10,11 @@
 //! A row that differs is repaired only if it has not changed since the compared version ([`Repair`]). If view
 //! maintenance has changed it, the next comparison checks it.
 //!
-//! Memory: a large view is compared in several passes, each of which holds about [`PASS_BYTES`] of rows. A pass covers
-//! the tags whose hashes have the same remainder ([`Pass`]). Each pass compares the shards at the version that they
-//! have when the pass begins. It reads the sources only once, for all shards that are at the same position in them.
+//! Memory: a pass holds about [`PASS_BYTES`] of computed rows, and the next pass begins with the first row that did not
+//! fit ([`Pass`]). Each pass compares the shards at the version that they have when the pass begins. It reads the
+//! sources only once, for all shards that are at the same position in them. The first pass also compares a checksum of
+//! all rows that depend on one document. If that agrees, further passes need only the rows of groups. So a correct
+//! re-keyed view takes one pass, however large it is.
 //!
 //! The caller of [`VerifyAsk`] waits for the result, so the comparison runs at full speed; with `gently`, it is slower
 //! while clients send many requests. `scrub` compares automatically and slowly.
@@ -20,21 +22,24 @@
 //! While a range is still copying the initial state of a source, there is no version to compare at. The comparison then
 //! fails with `VIEW_BEHIND`.
 
-use std::collections::BTreeMap;
-use std::ops::Bound;
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::try_join_all;
+use tokio::sync::Semaphore;
 use trivet_base::catalog::TableEntry;
-use trivet_base::keyspace::{Watermark, tag};
-use trivet_base::runtime::{spawn_blocking, timeout};
+use trivet_base::keyspace::Watermark;
+use trivet_base::runtime::timeout;
 use trivet_base::types::{Error, ReadLevel, Reason, Result, ShardId, TableId, Timestamp};
+use trivet_projection::{Kind, Window};
 use trivet_shard::{PageRequest, Repair, Shard, ViewCommand};
 
 use super::bad_documents::BadDocument;
+use super::differences::Differences;
+use super::expected::Expected;
 use super::metrics;
+use super::projector::Compiled;
 use super::shards::ViewShards;
 use super::time_share::TimeShare;
 use crate::membership::Member;
@@ -44,7 +49,9 @@ use crate::router::Routing;
 /// Timeout of a comparison.
 pub const VERIFY_TIMEOUT: Duration = Duration::from_secs(600);
 /// Approximate size of the rows held in one pass, in bytes.
-const PASS_BYTES: u64 = 64 << 20;
+const PASS_BYTES: usize = 64 << 20;
+/// Maximum number of requested comparisons that run at a time. Others wait. `scrub` runs one more.
+const COMPARISONS_MAX: usize = 4;
 /// Bytes read at once.
 const PAGE_BYTES: usize = 1 << 20;
 /// Timeout for reading a page.
@@ -53,6 +60,8 @@ pub(super) const PAGE_TIMEOUT: Duration = Duration::from_secs(5);
 pub(super) const SAMPLES_MAX: usize = 20;
 /// Maximum number of rows that one command repairs.
 const REPAIR_ROWS: usize = 200;
+/// A command takes no more rows to repair once their values have this many bytes.
+const REPAIR_BYTES: usize = 1 << 20;
 
 /// Asks a node to compare shards of a view with the sources. The node must lead these shards.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
@@ -142,19 +151,20 @@ pub(super) struct Moment {
     pub sections: Vec<Watermark>,
 }
 
-/// The rows compared in one pass: those whose tag has a hash with the remainder `number` when divided by `of`, the
-/// number of passes.
-#[derive(Clone, Copy, Debug)]
+/// The rows compared in one pass.
 pub(super) struct Pass {
-    number: u32,
-    of: u32,
+    /// The encoded key at which the pass begins. Empty for the first pass.
+    pub start: Bytes,
+    /// Whether the pass leaves out the rows that depend on one document, because their checksum has agreed.
+    pub only_groups: bool,
+    /// The pass ends when its computed rows have this size.
+    pub bytes_max: usize,
 }
 
 impl Pass {
-    /// Whether a row of the view belongs to this pass. All rows of a tag belong to the same pass.
-    pub fn has(self, key: &[u8]) -> bool {
-        // Use the remainder: the high bits of the hash choose the shard, so they would give passes of unequal size.
-        self.of == 1 || crc32fast::hash(tag(key)) % self.of == self.number
+    /// Whether this is the first pass, which also computes the totals of the shards.
+    pub fn is_first(&self) -> bool {
+        self.start.is_empty()
     }
 }
 
@@ -170,12 +180,13 @@ pub struct Comparison {
     pub(super) member: Arc<Member>,
     pub(super) routing: Arc<Routing>,
     shards: Arc<ViewShards>,
+    running: Semaphore,
 }
 
 impl Comparison {
     /// Creates a `Comparison` that reads the sources through `routing`, whichever nodes host them.
     pub fn new(member: Arc<Member>, routing: Arc<Routing>, shards: Arc<ViewShards>) -> Comparison {
-        Comparison { member, routing, shards }
+        Comparison { member, routing, shards, running: Semaphore::new(COMPARISONS_MAX) }
     }
 
     /// Compares shards of a view that this node leads.
@@ -197,6 +208,9 @@ impl Comparison {
         };
         let shards = question.shards.into_iter().map(|shard| self.member.hosted(shard)).collect::<Result<Vec<_>>>()?;
         let on_difference = if question.repair { OnDifference::Repair } else { OnDifference::Report };
+        let _running = timeout(VERIFY_TIMEOUT, self.running.acquire()).await.ok_or_else(|| {
+            Error::new(Reason::DeadlineExceeded, "the node is busy with comparisons of views; try again later")
+        })?;
         if question.gently {
             let share = TimeShare::beside_clients(self.member.clock(), self.member.replicas());
             match self.verify_shards(&entry, &shards, on_difference, share).await {
@@ -216,28 +230,26 @@ impl Comparison {
         on_difference: OnDifference,
         mut share: TimeShare,
     ) -> Result<ViewCheck> {
-        let mut bytes = 0;
-        for shard in shards {
-            let state = shard.state();
-            bytes += self.member.engine().bytes_in(&state.start, &state.end)?;
-        }
-        let of = u32::try_from(1 + bytes / PASS_BYTES).unwrap_or(u32::MAX);
+        let compiled = Compiled::of(entry, &self.member.directory()).await?;
         let mut all = ViewCheck::default();
-        for number in 0..of {
-            all.add(self.compare(entry, shards, Pass { number, of }, on_difference, &mut share).await?);
+        let mut next = Some(Pass { start: Bytes::new(), only_groups: false, bytes_max: PASS_BYTES });
+        while let Some(pass) = next {
+            let (check, after) = self.compare((entry, &compiled), shards, pass, on_difference, &mut share).await?;
+            all.add(check);
+            next = after;
         }
         Ok(all)
     }
 
-    /// Compares the shards in one pass.
+    /// Compares the shards in one pass. Returns the result, and the next pass if one is needed.
     async fn compare(
         &self,
-        entry: &TableEntry,
+        (entry, compiled): (&TableEntry, &Compiled),
         shards: &[Arc<Shard>],
         pass: Pass,
         on_difference: OnDifference,
         share: &mut TimeShare,
-    ) -> Result<ViewCheck> {
+    ) -> Result<(ViewCheck, Option<Pass>)> {
         let deadline = self.member.clock().now() + ASK_TIMEOUT;
         try_join_all(shards.iter().map(|shard| shard.confirm(deadline))).await?;
         // Read all states at once, so that most ranges are at the same position.
@@ -251,83 +263,67 @@ impl Comparison {
                 sections: state.watermarks.sections(&state.start, &state.end),
             }
         });
-        let moments: Vec<Moment> = moments.collect();
-        let expected = self.expected(entry, &moments, pass, share).await?;
+        let mut moments: Vec<Moment> = moments.collect();
+        // The window yields its rows in the order of their keys.
+        moments.sort_by(|one, other| one.start.cmp(&other.start));
+        moments.dedup_by(|one, other| one.start == other.start);
+        let Expected { mut window, totals } = self.expected((entry, compiled), &moments, &pass, share).await?;
+        let end = window.end().cloned();
+        let (mut checks, mut singles_agree) = (Vec::new(), pass.is_first());
+        for (moment, totals) in moments.iter().zip(totals) {
+            let found = self.differences((entry, compiled), moment, window, &pass, on_difference, share).await?;
+            singles_agree &= found.singles == totals.singles;
+            let check =
+                ViewCheck { at: moment.at, unfit: totals.bad, unfit_samples: totals.bad_samples, ..found.check };
+            checks.push((check, totals.singles.rows + found.group_rows));
+            window = found.window;
+        }
+        let is_proven = singles_agree && compiled.projector.kind() == Kind::Rekeyed;
         let mut all = ViewCheck::default();
-        assert!(
-            expected.len() == moments.len(),
-            "rows were computed for {} of {} shards",
-            expected.len(),
-            moments.len()
-        );
-        for (moment, expected) in moments.iter().zip(&expected) {
-            let (mut check, wrong) = self.differences(entry, moment, &expected.rows, pass, share).await?;
-            check.unfit = expected.bad;
-            check.unfit_samples.clone_from(&expected.bad_samples);
-            if on_difference == OnDifference::Repair {
-                check.repaired = self.repair_rows(entry, moment, wrong).await?;
-            }
+        for (moment, (check, with_all_singles)) in moments.iter().zip(checks) {
+            // Later passes skip the rows that the checksum has covered, so this pass counts all of them.
+            let check = ViewCheck { rows: if singles_agree { with_all_singles } else { check.rows }, ..check };
             note(entry, moment, &check);
             all.add(check);
         }
-        // Free the many small allocations on another thread, because this one also serves requests.
-        let _ = spawn_blocking(move || drop(expected)).await;
-        Ok(all)
+        let only_groups = pass.only_groups || singles_agree;
+        Ok((all, end.filter(|_| !is_proven).map(|start| Pass { start, only_groups, ..pass })))
     }
 
-    /// Compares the rows of a shard with the expected ones in one pass. Returns the result, and for each row that
-    /// differs the encoded key and the correct value. The value is `None` if the row must not exist.
+    /// Compares the rows of a shard with those in the window, and repairs them page by page if requested.
     async fn differences(
         &self,
-        entry: &TableEntry,
+        (entry, compiled): (&TableEntry, &Compiled),
         moment: &Moment,
-        expected: &BTreeMap<Bytes, (Bytes, Bytes)>,
-        pass: Pass,
+        window: Window,
+        pass: &Pass,
+        on_difference: OnDifference,
         share: &mut TimeShare,
-    ) -> Result<(ViewCheck, Vec<(Bytes, Option<Bytes>)>)> {
-        let mut check = ViewCheck { rows: expected.len() as u64, at: moment.at, ..ViewCheck::default() };
-        let mut wrong: Vec<(Bytes, Option<Bytes>)> = Vec::new();
-        let mut note = |key: &Bytes, difference: Difference, value: Option<Bytes>| {
-            match difference {
-                Difference::Missing => check.missing += 1,
-                Difference::Invented => check.invented += 1,
-                Difference::Other => check.other += 1,
-            }
-            if check.samples.len() < SAMPLES_MAX {
-                check.samples.push((key.to_vec(), difference));
-            }
-            wrong.push((entry.layout.encode(key), value));
-        };
-        // Stored and expected rows are both in ascending order of encoded keys.
-        let mut ahead: Bound<Bytes> = Bound::Unbounded;
-        let mut from = Some(moment.start.clone());
+    ) -> Result<Differences> {
+        // The first pass reads the whole shard for its checksum.
+        let end = window.end().filter(|_| !pass.is_first()).map_or(&moment.end, |end| end.min(&moment.end)).clone();
+        let mut from = Some((&moment.start).max(&pass.start).clone()).filter(|start| *start < end);
+        let mut found = Differences::new(entry.layout.clone(), window, pass);
         while let Some(start) = from {
-            let request = page_request(start, moment.end.clone(), moment.at, share.page_rows());
+            let request = page_request(start, end.clone(), moment.at, share.page_rows());
             let began = self.member.clock().now();
             let epoch = moment.shard.state().epoch;
             let page = moment.shard.scan(epoch, request, began + PAGE_TIMEOUT).await?.body;
             from = page.next;
-            for (encoded, version) in page.rows {
-                let key = entry.layout.decode(&encoded)?;
-                if !pass.has(&key) {
-                    continue;
-                }
-                let missing = expected.range::<Bytes, _>((ahead.as_ref(), Bound::Excluded(&encoded)));
-                missing.for_each(|(_, (key, value))| note(key, Difference::Missing, Some(value.clone())));
-                match expected.get(&encoded) {
-                    Some((_, value)) if version.value.as_ref() == Some(value) => {}
-                    Some((_, value)) => note(&key, Difference::Other, Some(value.clone())),
-                    None => note(&key, Difference::Invented, None),
-                }
-                ahead = Bound::Excluded(encoded);
+            let (mut rows, last_before) = (page.rows.into_iter(), from.is_none().then(|| end.clone()));
+            let step = move |found: &mut Differences| match (rows.next(), &last_before) {
+                (Some((key, version)), _) => found.add_stored(key, version.value).map(|()| true),
+                (None, Some(end)) => found.add_missing_before(end).map(|()| false),
+                (None, None) => Ok(false),
+            };
+            found = compiled.repeat(self.member.clock(), found, step).await?;
+            let wrong = std::mem::take(&mut found.wrong);
+            if on_difference == OnDifference::Repair {
+                found.check.repaired += self.repair_rows(entry, moment, wrong).await?;
             }
             share.rest(self.member.replicas()).await?;
         }
-        let missing = expected.range::<Bytes, _>((ahead.as_ref(), Bound::Unbounded));
-        missing.for_each(|(_, (key, value))| note(key, Difference::Missing, Some(value.clone())));
-        let (differing, listed) = (check.differing(), wrong.len() as u64);
-        assert!(differing == listed, "{differing} rows of a view differ, but {listed} are listed for repair");
-        Ok((check, wrong))
+        Ok(found)
     }
 
     /// Repairs rows in groups, with one command for each group. Returns the number of rows in the groups that were
@@ -338,8 +334,15 @@ impl Comparison {
         moment: &Moment,
         wrong: Vec<(Bytes, Option<Bytes>)>,
     ) -> Result<u64> {
-        let mut repaired = 0;
-        for rows in wrong.chunks(REPAIR_ROWS) {
+        let (mut repaired, mut left) = (0, &wrong[..]);
+        while !left.is_empty() {
+            let mut bytes = 0;
+            let full = left.iter().take(REPAIR_ROWS).position(|(_, value)| {
+                bytes += value.as_ref().map_or(0, Bytes::len);
+                bytes >= REPAIR_BYTES
+            });
+            let rows;
+            (rows, left) = left.split_at(full.map_or(left.len().min(REPAIR_ROWS), |last| last + 1));
             let command = ViewCommand::Repair(Repair { seen: moment.at, rows: rows.to_vec() });
             // Rows that have changed meanwhile stay as they are. The next comparison checks them.
             if self.shards.send(entry, &rows[0].0, &command).await? {

@@ -38,8 +38,8 @@ use trivet_base::catalog::TableEntry;
 use trivet_base::keyspace::{Layout, Part};
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{random_u64, sleep, sleep_until, yield_now};
-use trivet_base::types::{Error, Position, Reason, Result, Step, TableId, Timestamp};
-use trivet_projection::{BadDocuments, Projector};
+use trivet_base::types::{Epoch, Error, Position, Reason, Result, Step, TableId, Timestamp};
+use trivet_projection::BadDocuments;
 use trivet_shard::{Reset, Shard, ViewCommand, ViewUpdate};
 
 use super::bad_documents::{STOPPED_WAIT, Stops};
@@ -47,11 +47,12 @@ use super::feed::{Feed, Lost, join};
 use super::lag::Progress;
 use super::meter::Asked;
 use super::page::{Changed, Page};
-use super::projector::projector_of;
+use super::projector::Compiled;
 use super::shards::ViewShards;
 use super::throttle::Throttle;
 use super::{ChangeViewAsk, faults, metrics};
 use crate::membership::Member;
+use crate::peers::ask::ASK_TIMEOUT;
 
 /// Longest time that a step waits for changes. After it, the worker checks whether shards have changed. It also asks
 /// the view for positions again: the worker of another source shard may have reset a range, and no change in this
@@ -87,9 +88,11 @@ pub(super) struct Worker {
     pub(super) table: TableId,
     pub(super) layout: Layout,
     pub(super) shard: Arc<Shard>,
-    pub(super) projector: Arc<Projector>,
+    pub(super) compiled: Arc<Compiled>,
     /// Whether the view stops at bad documents.
     pub(super) stops: bool,
+    /// The view contains the values that expire after this time; none if it is [`Timestamp::MAX`].
+    pub(super) expiring_after: Timestamp,
     /// The position of the slowest feed.
     progress: Progress,
     pace: Throttle,
@@ -104,13 +107,15 @@ pub(super) async fn run(
     progress: Progress,
 ) {
     let member = maintenance.member.clone();
+    // Keeps the definition compiled between two rounds.
+    let mut _in_use = None;
     loop {
         let Some(entry) = member.directory().table(view).cloned() else { return };
         let Some(table) = entry.descriptor.view.as_ref().and_then(|view| view.sources.get(source)) else { return };
         let table = *table;
         let Some(layout) = member.directory().table(table).map(|table| table.layout.clone()) else { return };
-        let (projector, stops) = match projector_of(&entry, &member.directory()) {
-            Ok((definition, _, projector)) => (Arc::new(projector), definition.on_bad_document == BadDocuments::Stop),
+        let compiled = match Compiled::of(&entry, &member.directory()).await {
+            Ok(compiled) => compiled,
             Err(error) => {
                 tracing::error!(view = entry.descriptor.name, %error, "this node cannot use the definition of a view: replace the view by one with a valid definition");
                 // If the definition or the edition changes, `workers` replaces this worker.
@@ -118,6 +123,18 @@ pub(super) async fn run(
                 continue;
             }
         };
+        _in_use = Some(compiled.clone());
+        // If a merge changes this time, it also changes the epoch, and the work begins again.
+        let epoch = shard.state().epoch;
+        let expiring_after = match compiled.edition.has_expiring_rows() {
+            true => shard.keep_expired(member.clock().now() + ASK_TIMEOUT).await,
+            false => Ok(Timestamp::MAX),
+        };
+        let Ok(expiring_after) = expiring_after else {
+            sleep(RETRY_WAIT).await;
+            continue;
+        };
+        let stops = compiled.definition.on_bad_document == BadDocuments::Stop;
         let (maintenance, shard, progress) = (maintenance.clone(), shard.clone(), progress.clone());
         let pace = Throttle::new(member.clock().now(), Asked::of(&shard));
         let worker = Worker {
@@ -127,12 +144,13 @@ pub(super) async fn run(
             table,
             layout,
             shard: shard.clone(),
-            projector,
+            compiled,
             stops,
+            expiring_after,
             progress,
             pace,
         };
-        let ended = worker.work().await;
+        let ended = worker.work(epoch).await;
         if !shard.is_leader() {
             // The new leader of the shard starts a worker of its own.
             return;
@@ -176,7 +194,7 @@ struct Event {
 impl Worker {
     /// Runs the feeds. Returns when the view, its shards or the source shard have changed, or with an error that
     /// affects all feeds.
-    async fn work(&self) -> Result<()> {
+    async fn work(&self, epoch: Epoch) -> Result<()> {
         let state = self.shard.state();
         let source = (state.start.clone(), state.end.clone());
         let mut running: FuturesUnordered<BoxFuture<'_, Result<Event>>> = FuturesUnordered::new();
@@ -188,7 +206,7 @@ impl Worker {
             let same_view = self.maintenance.member.directory().table(self.entry.descriptor.id).is_some_and(|now| {
                 now.shards == self.entry.shards && now.descriptor.view == self.entry.descriptor.view
             });
-            if !same_view || self.shard.state().epoch != state.epoch || !self.shard.is_leader() {
+            if !same_view || self.shard.state().epoch != epoch || !self.shard.is_leader() {
                 return Ok(());
             }
             join(&mut ready);
@@ -362,15 +380,13 @@ impl Worker {
         }
         let newest = self.shard.state().last_timestamp;
         let now = self.maintenance.member.clock().now();
-        let gait = self.pace.gait(now, Asked::of(&self.shard), &feed.position, newest);
+        let mut gait = self.pace.gait(now, Asked::of(&self.shard), &feed.position, newest);
         if let (Some(last), None, false) = (feed.read, until, feed.far) {
             // This feed has caught up. Let changes collect, unless a reader waits for them.
             self.shard.awaited().since(last, gait.gathers_until(last, feed.views.len())).await;
         }
         let began = self.maintenance.member.clock().now();
-        let (changes, to) = self.page(&feed, gait.limits, until).await?;
-        let count = changes.len();
-        let is_full = gait.is_full(count, changes.iter().map(Changed::bytes).sum());
+        let (mut changes, mut to) = self.page(&feed, gait.limits, until).await?;
         if changes.is_empty() && to == feed.position {
             if until.is_some() {
                 // The previous leader of the source shard has already sent these changes to other ranges, but this
@@ -386,7 +402,15 @@ impl Worker {
             event.ready.extend(rest);
             return Ok(event);
         }
-        let Page { effects, bad } = self.project(changes, feed.views.clone()).await?;
+        let (effects, bad, count, is_full) = loop {
+            let count = changes.len();
+            let is_full = gait.is_full(count, changes.iter().map(Changed::bytes).sum());
+            let Page { effects, bad, fitting } = self.project(changes, feed.views.clone()).await?;
+            let Some(fitting) = fitting else { break (effects, bad, count, is_full) };
+            // Each round has fewer changes, and a single change always fits.
+            gait.limits.changes_max = fitting;
+            (changes, to) = self.page(&feed, gait.limits, until).await?;
+        };
         self.stop_at(bad).await?;
         let sent = feed.views.iter().zip(effects).map(|(view, effects)| {
             let mut update = ViewUpdate {

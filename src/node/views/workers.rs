@@ -1,5 +1,5 @@
 //! Runs the view workers of this node. There is one for each pair of a source shard that the node leads and a view
-//! derived from that source.
+//! derived from that source. Also runs the tasks that delete expired rows of these shards (`expiry`).
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -10,21 +10,25 @@ use trivet_base::runtime::{Task, sleep, spawn};
 use trivet_base::types::{Edition, Problem, ShardId, TableId};
 use trivet_shard::Shard;
 
+use super::expiry::Deleters;
 use super::lag::{Lags, Progress};
 use super::metrics;
 use super::projector::edition_of;
 use super::worker::{self, Maintenance};
+use crate::replicas::Fitness;
 
 /// Interval at which the node checks which workers it needs.
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 
 /// Starts and stops workers until the node stops. Keeps the `problems` of their views up to date.
-pub async fn run(maintenance: Arc<Maintenance>, problems: Arc<Mutex<Vec<Problem>>>) {
+pub async fn run(maintenance: Arc<Maintenance>, fitness: Arc<Fitness>, problems: Arc<Mutex<Vec<Problem>>>) {
     let member = &maintenance.member;
     let mut workers: HashMap<(TableId, ShardId), Worker> = HashMap::new();
     let mut lags = Lags::default();
+    let mut deleters = Deleters::default();
     loop {
         arrange(&maintenance, &mut workers);
+        deleters.arrange(member, &fitness);
         let progress = workers.iter().map(|((view, _), worker)| (*view, &worker.replica, &worker.progress));
         *problems.lock() = lags.measure(member, &maintenance.stops, progress);
         let mut changes = member.directory_changes();
@@ -35,6 +39,7 @@ pub async fn run(maintenance: Arc<Maintenance>, problems: Arc<Mutex<Vec<Problem>
         }
     }
     workers.into_values().for_each(|worker| worker.task.abort());
+    deleters.stop();
 }
 
 /// A running worker.

@@ -16,7 +16,7 @@ use serde_json::json;
 use trivet_base::access::{Need, Right};
 use trivet_base::types::{Error, Kind, Reason, Result};
 use trivet_control::{Control, LOGIN_LASTS};
-use trivet_node::security::{Gatekeeper, Permit};
+use trivet_node::security::{Gatekeeper, Permit, TrustedProxies};
 use trivet_wire::access::LoginRequest;
 
 use super::listener::Visitor;
@@ -35,6 +35,8 @@ pub(super) struct Guard {
     pub(super) tls: bool,
     /// The host names under which the console answers without TLS.
     pub(super) hosts: Vec<String>,
+    /// The proxies that may name their callers.
+    pub(super) proxies: TrustedProxies,
     /// Set once a node with TLS has started. The references are weak, so that the port does not keep the node alive.
     pub(super) node: OnceLock<(Weak<Gatekeeper>, Weak<Control>)>,
 }
@@ -74,10 +76,15 @@ pub(super) fn guarded(routes: Router, guard: Arc<Guard>) -> Router {
 
 async fn check(
     State(guard): State<Arc<Guard>>,
-    ConnectInfo(visitor): ConnectInfo<Visitor>,
-    request: Request,
+    ConnectInfo(mut visitor): ConnectInfo<Visitor>,
+    mut request: Request,
     next: Next,
 ) -> Result<Response, Refusal> {
+    let forwarded_for = request.headers().get_all(TrustedProxies::HEADER).iter().map(HeaderValue::as_bytes);
+    if let Some(caller) = guard.proxies.caller(&visitor.0, forwarded_for) {
+        visitor = Visitor(Arc::new(caller));
+    }
+    request.extensions_mut().insert(ConnectInfo(visitor.clone()));
     let path = request.uri().path();
     if path.starts_with("/api/") && !visitor.0.tls {
         guard.check_host(request.headers())?;

@@ -4,8 +4,13 @@
 //! block nor wait: probes are frequent, and a probe that hangs is worse than one that fails.
 
 use std::sync::Arc;
+use std::time::Duration;
 
-use parking_lot::RwLock;
+use parking_lot::{Mutex, RwLock};
+use trivet_base::runtime::Instant;
+
+/// The time within which a load balancer checks twice. The slowest common interval is 30 seconds.
+const TWO_PROBES_WITHIN: Duration = Duration::from_secs(70);
 
 type Test = dyn Fn() -> Result<(), String> + Send + Sync;
 type Named = Vec<(&'static str, Arc<Test>)>;
@@ -58,9 +63,40 @@ impl Checks {
     }
 }
 
+/// The times of the last two readiness probes that have passed. All clones share them.
+///
+/// A script that waits for a node ends at the first probe that passes. Only a load balancer or an orchestrator asks
+/// again.
+#[derive(Clone, Default)]
+pub struct Probes(Arc<Mutex<[Option<Instant>; 2]>>);
+
+impl Probes {
+    /// Records a probe that has passed.
+    pub fn note(&self, now: Instant) {
+        let mut times = self.0.lock();
+        *times = [times[1], Some(now)];
+    }
+
+    /// Whether probes arrive regularly.
+    pub fn are_regular(&self, now: Instant) -> bool {
+        self.0.lock()[0].is_some_and(|earlier| now.saturating_duration_since(earlier) <= TWO_PROBES_WITHIN)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_repeated_and_recent_probes_are_regular() {
+        let (probes, start) = (Probes::default(), trivet_base::runtime::Clock::system().now());
+        let at = |seconds| start + Duration::from_secs(seconds);
+        probes.note(at(0));
+        assert!(!probes.are_regular(at(1)));
+        probes.note(at(30));
+        assert!(probes.are_regular(at(60)));
+        assert!(!probes.are_regular(at(71)));
+    }
 
     #[test]
     fn a_node_is_healthy_only_if_all_checks_pass() {

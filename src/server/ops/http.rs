@@ -19,13 +19,13 @@ use serde_json::{Map, Value, json};
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
 use tower::ServiceExt;
-use trivet_base::runtime::{self, Task};
+use trivet_base::runtime::{self, Clock, Task};
 use trivet_control::Control;
-use trivet_node::security::{Certificates, Gatekeeper};
+use trivet_node::security::{Certificates, Gatekeeper, TrustedProxies};
 
 use super::guard::{Guard, guarded};
 use super::listener::{Bounded, Visitor};
-use super::{Checks, Recorder};
+use super::{Checks, Probes, Recorder};
 
 /// How long the port waits for responses in flight when it closes.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
@@ -47,6 +47,17 @@ pub struct Endpoints {
     pub hosts: Vec<String>,
 }
 
+/// The parts of the HTTP port that serve load balancers.
+#[derive(Clone)]
+pub struct Balancing {
+    /// The checks of /readyz?level=any: whether the node can answer reads from its own replicas.
+    pub ready_for_any: Checks,
+    /// Records the probes of /readyz that pass.
+    pub probes: Probes,
+    /// The proxies that may name their callers.
+    pub proxies: TrustedProxies,
+}
+
 /// A running HTTP port.
 pub struct Http {
     address: SocketAddr,
@@ -62,13 +73,21 @@ type Pages = Arc<OnceLock<Router>>;
 impl Http {
     /// Serves HTTP on this listener until [`Http::close`] is called.
     pub fn serve(listener: TcpListener, endpoints: Endpoints) -> io::Result<Http> {
+        let ready_for_any = endpoints.ready.clone();
+        let balancing = Balancing { ready_for_any, probes: Probes::default(), proxies: TrustedProxies::default() };
+        Http::serve_with(listener, endpoints, balancing)
+    }
+
+    /// Like [`Http::serve`], for a node that may be behind a load balancer.
+    pub fn serve_with(listener: TcpListener, endpoints: Endpoints, balancing: Balancing) -> io::Result<Http> {
         let address = listener.local_addr()?;
         let closing = CancellationToken::new();
         let signal = closing.clone().cancelled_owned();
         let bounded = Bounded::new(listener, endpoints.certificates.clone());
         let (pages, tls) = (Pages::default(), endpoints.certificates.is_some());
-        let guard = Arc::new(Guard { tls, hosts: endpoints.hosts.clone(), node: OnceLock::new() });
-        let routes = guarded(router(endpoints, pages.clone()), guard.clone());
+        let (hosts, proxies) = (endpoints.hosts.clone(), balancing.proxies.clone());
+        let guard = Arc::new(Guard { tls, hosts, proxies, node: OnceLock::new() });
+        let routes = guarded(router(endpoints, balancing, pages.clone()), guard.clone());
         let serve = axum::serve(bounded, routes.into_make_service_with_connect_info::<Visitor>())
             .with_graceful_shutdown(signal);
         let served = runtime::spawn(async move {
@@ -108,14 +127,14 @@ async fn not_found() -> Response {
     (StatusCode::NOT_FOUND, "not found; see / for the valid paths\n").into_response()
 }
 
-fn router(endpoints: Endpoints, pages: Pages) -> Router {
+fn router(endpoints: Endpoints, balancing: Balancing, pages: Pages) -> Router {
     Router::new()
         .route("/", get(page))
         .route("/metrics", get(metrics))
         .route("/livez", get(|State(e): State<Arc<Endpoints>>, RawQuery(query)| async move { health(&e.live, query) }))
         .route(
             "/readyz",
-            get(|State(e): State<Arc<Endpoints>>, RawQuery(query)| async move { health(&e.ready, query) }),
+            get(|State(e): State<Arc<Endpoints>>, RawQuery(query)| async move { readiness(&e.ready, &balancing, query) }),
         )
         .fallback(|request: Request| async move {
             match pages.get() {
@@ -135,6 +154,7 @@ async fn page(State(endpoints): State<Arc<Endpoints>>, headers: HeaderMap) -> Re
          /metrics          Prometheus metrics\n\
          /livez            200 if the process works, else 503\n\
          /readyz           200 if the node is ready for requests, else 503\n\
+         /readyz?level=any 200 if the node can answer reads at the level any, also without a quorum\n\
          /livez?verbose    result of every check, as JSON (also /readyz?verbose)\n\n\
          A browser shows the console here. Data and administration are served over gRPC on another port.\n",
         endpoints.title
@@ -145,6 +165,15 @@ async fn page(State(endpoints): State<Arc<Endpoints>>, headers: HeaderMap) -> Re
 async fn metrics(State(endpoints): State<Arc<Endpoints>>) -> Response {
     // `version` is the version of the Prometheus text format.
     ([(header::CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")], endpoints.recorder.render()).into_response()
+}
+
+fn readiness(ready: &Checks, balancing: &Balancing, query: Option<String>) -> Response {
+    let for_any = query.as_ref().is_some_and(|query| query.split('&').any(|word| word == "level=any"));
+    let response = health(if for_any { &balancing.ready_for_any } else { ready }, query);
+    if response.status().is_success() {
+        balancing.probes.note(Clock::system().now());
+    }
+    response
 }
 
 fn health(checks: &Checks, query: Option<String>) -> Response {
@@ -226,12 +255,30 @@ mod tests {
         assert!(page.starts_with("trivet node 7\n"), "{page}");
         let paths: Vec<_> =
             page.lines().filter_map(|line| line.split_whitespace().next()).filter(|w| w.starts_with('/')).collect();
-        assert_eq!(paths.len(), 4);
+        assert_eq!(paths.len(), 5);
         for path in paths {
             assert_eq!(ask(&http, path).await.0, 200, "{path}");
         }
         assert!(ask(&http, "/metrics").await.1.contains("process_resident_memory_bytes"));
         assert_eq!(ask(&http, "/nothing").await.0, 404);
+        http.close().await;
+    }
+
+    #[tokio::test]
+    async fn idle_connections_do_not_block_a_probe() {
+        let (http, _) = start().await;
+        let mut idle = Vec::new();
+        for _ in 0..crate::ops::listener::CONNECTIONS_MAX {
+            let mut stream = TcpStream::connect(http.address()).await.expect("it listens");
+            stream.write_all(b"GET /livez HTTP/1.1\r\nhost: x\r\n\r\n").await.expect("it reads");
+            stream.read_u8().await.expect("it answers");
+            idle.push(stream);
+        }
+        let probed = runtime::timeout(Duration::from_secs(30), async {
+            assert_eq!(ask(&http, "/livez").await.0, 200);
+            idle[0].read_to_end(&mut Vec::new()).await.expect("the connection that was idle longest ends");
+        });
+        assert!(probed.await.is_some());
         http.close().await;
     }
 

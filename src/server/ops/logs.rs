@@ -8,7 +8,7 @@ use std::io;
 
 use serde::{Deserialize, Serialize};
 use tracing_subscriber::EnvFilter;
-use tracing_subscriber::filter::ParseError;
+use tracing_subscriber::filter::LevelFilter;
 use tracing_subscriber::fmt::MakeWriter;
 
 use super::log_targets::{PublicPaths, translate};
@@ -35,21 +35,36 @@ const QUIET: &str = "h2=warn,hyper=warn,tonic=warn,tower=warn,openraft=error,ope
 
 /// Checks a log level or filter. Returns what is wrong with it.
 pub fn check(level: &str) -> Result<(), String> {
-    filter(level).map(|_| ()).map_err(|error| format!("`{level}` is not a log level or filter: {error}"))
+    filter(level).map(|_| ())
 }
 
 /// Starts to send the log of this process to standard error. Only the first call has an effect, so several nodes in one
 /// test process share one log.
 pub fn install(level: &str, format: Format) -> Result<(), String> {
-    let filter = filter(level).map_err(|error| format!("`{level}` is not a log level or filter: {error}"))?;
+    let filter = filter(level)?;
     // After the first call, tracing rejects the new subscriber and keeps the first one, as intended.
     let _ = tracing::subscriber::set_global_default(subscriber(filter, format, io::stderr));
+    if let Some(word) = level.split(',').find(|part| is_mistyped(part)) {
+        tracing::warn!("`{word}` is not a log level, so the level is info: write error, warn or info, or MODULE=LEVEL");
+    }
     Ok(())
 }
 
-fn filter(level: &str) -> Result<EnvFilter, ParseError> {
+/// Whether a part of a filter is a word that names neither a level nor a module. The parser would take it for a module,
+/// and turn all other logging off.
+fn is_mistyped(part: &str) -> bool {
+    let word = part.trim();
+    let is_module = word.starts_with("trivet") || QUIET.split([',', '=']).any(|known| known == word);
+    word.chars().all(char::is_alphanumeric) && word.parse::<LevelFilter>().is_err() && !is_module
+}
+
+/// A mistyped level counts as `info`. It is no error, because a node that started with it must still start after an
+/// upgrade.
+fn filter(level: &str) -> Result<EnvFilter, String> {
+    let parts: Vec<&str> = level.split(',').map(|part| if is_mistyped(part) { "info" } else { part }).collect();
     // A later directive overrides an earlier one, so the configured level comes last.
-    EnvFilter::builder().parse(format!("{QUIET},{}", translate(level)))
+    let parsed = EnvFilter::builder().parse(format!("{QUIET},{}", translate(&parts.join(","))));
+    parsed.map_err(|error| format!("`{level}` is not a log level or filter: {error}"))
 }
 
 fn subscriber<W>(filter: EnvFilter, format: Format, writer: W) -> Box<dyn tracing::Subscriber + Send + Sync>
@@ -57,6 +72,8 @@ where
     W: for<'a> MakeWriter<'a> + Send + Sync + 'static,
 {
     let lines = tracing_subscriber::fmt().with_env_filter(filter).with_writer(writer).with_ansi(false);
+    // The report of a failed write would go to the same closed pipe, and panic.
+    let lines = lines.log_internal_errors(false);
     match format {
         Format::Text => Box::new(lines.map_event_format(PublicPaths).finish()),
         Format::Json => {
@@ -117,6 +134,11 @@ mod tests {
         assert!(text.contains("broken") && !text.contains("on purpose"), "{text}");
         assert!(!logged("warn", Format::Text).contains("it is up"));
         assert!(logged("info,h2=info", Format::Text).contains("chatter"));
+        assert_eq!(
+            ["bogus", " warning", "WARN", "openraft", "trivet::raft"].map(is_mistyped),
+            [true, true, false, false, false]
+        );
+        assert!(logged("bogus", Format::Text).contains("it is up"));
     }
 
     #[test]

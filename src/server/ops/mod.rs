@@ -22,8 +22,9 @@ mod process;
 mod recorder;
 
 pub use declare::declare;
-pub use health::{Checks, Finding};
-pub use http::{Endpoints, Http};
+pub use health::{Checks, Finding, Probes};
+pub use http::{Balancing, Endpoints, Http};
+pub(crate) use process::memory_limit;
 pub use process::{ProcessorTime, processor_time};
 pub use recorder::Recorder;
 

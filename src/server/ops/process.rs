@@ -1,12 +1,21 @@
-//! CPU time of this process and of the machine, from /proc.
+//! CPU time of this process and of the machine, from /proc, and the limits of the process's cgroup.
+
+mod cgroup;
+mod meter;
 
 use std::fs;
+
+use parking_lot::Mutex;
+
+use cgroup::Groups;
+use meter::Meter;
 
 /// Clock ticks per second in /proc (USER_HZ). It is 100 on every Linux platform that Trivet supports.
 const TICKS_PER_SECOND: f64 = 100.0;
 
 /// Processor time over all cores, in milliseconds. `used_ms` counts from the start of this process, `idle_ms` and
-/// `all_ms` from the start of the machine.
+/// `all_ms` from the start of the machine. Under a processor quota, the quota takes the place of the machine, and a
+/// quota below one core counts as one slow core.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ProcessorTime {
     /// Cores of the machine.
@@ -21,9 +30,17 @@ pub struct ProcessorTime {
 
 /// Reads the current processor time; `None` if the system does not report it.
 pub fn processor_time() -> Option<ProcessorTime> {
+    static METER: Mutex<Meter> = Mutex::new(Meter::new());
+    // Lock first, so that the meter gets the readings in their order.
+    let mut meter = METER.lock();
     let machine = machine_time(&fs::read_to_string("/proc/stat").ok()?)?;
     let used_ms = (cpu_seconds(&fs::read_to_string("/proc/self/stat").ok()?)? * 1_000.0) as u64;
-    Some(ProcessorTime { used_ms, ..machine })
+    Some(meter.read(ProcessorTime { used_ms, ..machine }, Groups::own().and_then(|groups| groups.quota())))
+}
+
+/// The memory that the cgroup of this process allows, in bytes; `None` without a limit.
+pub fn memory_limit() -> Option<u64> {
+    Groups::own()?.memory_bytes()
 }
 
 /// Returns the user and system time of a process in seconds, from its /proc/PID/stat.

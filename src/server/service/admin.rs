@@ -13,7 +13,8 @@ use tonic::metadata::MetadataMap;
 use tonic::{Request, Response, Status};
 use trivet_base::catalog::NodeState;
 use trivet_base::runtime::timeout_at;
-use trivet_base::types::{Error, NodeId, Reason, Result, ShardId};
+use trivet_base::types::{Error, Limits, NodeId, Reason, Result, ShardId};
+use trivet_client::queue::{LEASES_TABLE, table_of_queue};
 use trivet_control::Control;
 use trivet_wire::admin::{NewTable, NewView, SplitPoint};
 use trivet_wire::proto::v1::{self, cluster_server, table_server, view_server};
@@ -23,7 +24,7 @@ use super::deadline::{self, Effect};
 use super::edge::Edge;
 use super::guard::visible::Visible;
 use super::metrics::Method;
-use super::parts::{SizeLimit, first_items};
+use super::parts::{SizeLimit, distinct, first_items};
 
 /// Timeout of calls without a deadline. It is longer than for data calls, because creating a table takes until all its
 /// shards have leaders.
@@ -83,6 +84,12 @@ fn whole<A: Message>(answer: A, size_limit: SizeLimit) -> Result<A> {
     size_limit.check(answer.encoded_len(), LIST_TABLES).map(|()| answer)
 }
 
+/// Spells out the ids in the error of a call about a shard or a node. The caller has named the shard by its number, and
+/// may have no right to see its table.
+fn plainly<A>(result: Result<A>) -> Result<A> {
+    result.map_err(|error| error.with_ids_in_words(|shard| format!("shard {}", shard.0)))
+}
+
 impl Edge {
     /// Executes one administrative call. Refuses it if too many calls are in progress, limits its time and counts it.
     pub(super) async fn administer<T, A>(
@@ -115,7 +122,8 @@ impl Edge {
             let Some((_, control)) = self.entry_point().node() else {
                 return Err(Error::new(Reason::NotReady, "there is no node behind this port"));
             };
-            timeout_at(by, work(control)).await.unwrap_or_else(|| Err(effect.too_late(UNANSWERED, UNCONFIRMED)))
+            let too_late = || Err(control.explain_timeout(effect.too_late(UNANSWERED, UNCONFIRMED)));
+            timeout_at(by, work(control)).await.unwrap_or_else(too_late)
         }
         .await;
         self.answered(Method::Administration, started);
@@ -126,13 +134,25 @@ impl Edge {
     }
 }
 
+/// Returns the requested default time to live, unless the table holds a queue or the leases. Their rows depend on each
+/// other, so none may expire by itself.
+fn default_ttl(table: &str, ttl_ms: Option<u64>) -> Result<Option<u64>> {
+    if ttl_ms.is_some_and(|ttl_ms| ttl_ms > 0) && (table == LEASES_TABLE || table.starts_with(&table_of_queue(""))) {
+        let text = format!("{table} holds jobs or leases, which a default time to live would damage: leave it out");
+        return Err(Error::invalid(text));
+    }
+    Ok(ttl_ms)
+}
+
 #[tonic::async_trait]
 impl table_server::Table for Table {
     async fn create(&self, request: Request<v1::CreateTableRequest>) -> Result<Response<v1::TableInfo>, Status> {
         let (metadata, _, message) = request.into_parts();
         let edge = &self.edge;
         edge.administer(&metadata, Effect::Change, async |control| {
-            control.create_table(NewTable::decode(message, edge.limits())?).await
+            message.read_replica_zone.as_deref().map_or(Ok(()), Limits::check_zone)?;
+            let ttl_ms = default_ttl(&message.name, message.default_ttl_ms)?;
+            control.create_table_with_ttl(NewTable::decode(message, edge.limits())?, ttl_ms).await
         })
         .await
     }
@@ -149,7 +169,13 @@ impl table_server::Table for Table {
 
     async fn alter(&self, request: Request<v1::AlterTableRequest>) -> Result<Response<v1::TableInfo>, Status> {
         let (metadata, _, message) = request.into_parts();
-        self.edge.administer(&metadata, Effect::Change, async |control| control.alter_table(message.into()).await).await
+        self.edge
+            .administer(&metadata, Effect::Change, async |control| {
+                message.read_replica_zone.as_deref().map_or(Ok(()), Limits::check_zone)?;
+                let ttl_ms = default_ttl(message.new_name.as_ref().unwrap_or(&message.name), message.default_ttl_ms)?;
+                control.alter_table_with_ttl(message.into(), ttl_ms).await
+            })
+            .await
     }
 
     async fn truncate(&self, request: Request<v1::TruncateTableRequest>) -> Result<Response<v1::TableInfo>, Status> {
@@ -295,13 +321,15 @@ impl cluster_server::Cluster for Cluster {
     ) -> Result<Response<v1::ShardInfo>, Status> {
         let (metadata, _, question) = request.into_parts();
         let shard = ShardId(question.shard);
-        self.edge.administer(&metadata, Effect::None, async |control| control.describe_shard(shard).await).await
+        self.edge
+            .administer(&metadata, Effect::None, async |control| plainly(control.describe_shard(shard).await))
+            .await
     }
 
     async fn checksum(&self, request: Request<v1::ChecksumRequest>) -> Result<Response<v1::ChecksumResponse>, Status> {
         let (metadata, _, question) = request.into_parts();
         let shard = ShardId(question.shard);
-        self.edge.administer(&metadata, Effect::None, async |control| control.checksum(shard).await).await
+        self.edge.administer(&metadata, Effect::None, async |control| plainly(control.checksum(shard).await)).await
     }
 
     async fn transfer_leader(
@@ -312,7 +340,7 @@ impl cluster_server::Cluster for Cluster {
         let (shard, to) = (ShardId(message.shard), NodeId(message.to_node));
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
-                control.transfer_leader(shard, to).await.map(|()| v1::TransferLeaderResponse {})
+                plainly(control.transfer_leader(shard, to).await).map(|()| v1::TransferLeaderResponse {})
             })
             .await
     }
@@ -324,7 +352,9 @@ impl cluster_server::Cluster for Cluster {
         let (metadata, _, message) = request.into_parts();
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
-                control.split_shard(ShardId(message.shard), SplitPoint::decode(message.at)?, message.dry_run).await
+                plainly(
+                    control.split_shard(ShardId(message.shard), SplitPoint::decode(message.at)?, message.dry_run).await,
+                )
             })
             .await
     }
@@ -336,8 +366,9 @@ impl cluster_server::Cluster for Cluster {
         let (metadata, _, message) = request.into_parts();
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
-                let shard =
-                    control.merge_shards(ShardId(message.left), ShardId(message.right), message.dry_run).await?;
+                let shard = plainly(
+                    control.merge_shards(ShardId(message.left), ShardId(message.right), message.dry_run).await,
+                )?;
                 Ok(v1::MergeShardsResponse { shard: Some(shard.into()) })
             })
             .await
@@ -373,7 +404,7 @@ impl cluster_server::Cluster for Cluster {
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
                 let state = NodeState::named(&message.standing)?;
-                control.set_node_state(node, state, message.dry_run).await?;
+                plainly(control.set_node_state(node, state, message.dry_run).await)?;
                 Ok(Visible::to(&extensions).balance(control.balance(Some((node, state))).await?))
             })
             .await
@@ -386,7 +417,8 @@ impl cluster_server::Cluster for Cluster {
         let (metadata, _, message) = request.into_parts();
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
-                control.decommission(NodeId(message.node), message.dry_run).await.map(|()| v1::DecommissionResponse {})
+                plainly(control.decommission(NodeId(message.node), message.dry_run).await)
+                    .map(|()| v1::DecommissionResponse {})
             })
             .await
     }
@@ -400,7 +432,8 @@ impl cluster_server::Cluster for Cluster {
         &self,
         request: Request<v1::HoldHistoryRequest>,
     ) -> Result<Response<v1::HoldHistoryResponse>, Status> {
-        let (metadata, _, message) = request.into_parts();
+        let (metadata, _, mut message) = request.into_parts();
+        message.tables = distinct(message.tables);
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
                 control.hold_history(message.into()).await.map(|()| v1::HoldHistoryResponse {})
@@ -416,7 +449,7 @@ impl cluster_server::Cluster for Cluster {
         let (shard, from, to) = (ShardId(message.shard), NodeId(message.from_node), NodeId(message.to_node));
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
-                let shard = control.move_shard(shard, from, to, message.dry_run).await?;
+                let shard = plainly(control.move_shard(shard, from, to, message.dry_run).await)?;
                 Ok(v1::MoveShardResponse { shard: Some(shard.into()) })
             })
             .await

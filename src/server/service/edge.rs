@@ -210,6 +210,7 @@ pub fn stopping_error() -> Error {
 fn request_id(request: &Request) -> Option<RequestId> {
     match request {
         Request::Write(write) => write.request,
+        Request::Transact(transaction) => transaction.request,
         _ => None,
     }
 }

@@ -2,18 +2,23 @@
 
 use std::io;
 use std::net::SocketAddr;
+use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
+use tonic::body::Body;
+use tonic::codegen::http;
 use tonic::service::{Routes, RoutesBuilder};
 use tonic::transport::Server;
 use tonic_health::ServingStatus;
 use tonic_health::pb::health_server::HealthServer;
 use tonic_health::server::{HealthReporter, HealthService};
+use tower::util::MapRequestLayer;
 use trivet_base::runtime::{self, Clock, Instant, Task};
 use trivet_base::types::Limits;
 use trivet_node::PeerService;
+use trivet_node::security::TrustedProxies;
 use trivet_wire as wire;
 use trivet_wire::proto::orders::v1::orders_server::OrdersServer;
 use trivet_wire::proto::queue::v1::leases_server::LeasesServer;
@@ -23,6 +28,7 @@ use trivet_wire::proto::{DESCRIPTORS, v1};
 use super::addressed::Addressed;
 use super::admin::{Cluster, Table, View};
 use super::auth::Auth;
+use super::backup::Backup;
 use super::edge::Edge;
 use super::entry_point::EntryPoint;
 use super::explain::{self, Explained};
@@ -31,6 +37,7 @@ use super::kv::Kv;
 use super::library::Library;
 use super::listen::{self, Connections};
 use super::orders::Orders;
+use super::parts::Caller;
 use super::queue::Queues;
 use super::queue_gauges;
 use super::rule::Rule;
@@ -38,6 +45,10 @@ use super::rule::Rule;
 /// Maximum number of concurrent unary calls and streams on one connection. Further ones wait at the client. A client
 /// that does not pipeline its calls can need several hundred.
 const STREAMS_PER_CONNECTION_MAX: u32 = 1_024;
+/// Maximum number of calls on one connection that were cancelled before the node could accept them. Beyond it, the
+/// HTTP/2 library closes the connection with all its other calls. While a node pauses, calls with short deadlines
+/// expire and new ones take their places, so the limit is above that of concurrent calls.
+const CANCELLED_STREAMS_MAX: usize = 4 * STREAMS_PER_CONNECTION_MAX as usize;
 /// HTTP/2 flow-control windows: how many bytes a client may send on a stream and on a connection before the node has
 /// read them. They are large enough that a pipelined stream does not have to wait, and they limit the memory that a
 /// connection can use.
@@ -56,8 +67,18 @@ const MESSAGE_OVERHEAD_BYTES: usize = 1 << 20;
 /// How long connections may take to end after they were aborted.
 const ABORT_TIMEOUT: Duration = Duration::from_secs(1);
 
+/// How long a closing port waits for handshakes before it asks all connections to end.
+const HANDSHAKES_TIMEOUT: Duration = Duration::from_millis(500);
+/// How long a stopping node serves connections that it has asked to end, and how often it looks whether they have.
+const LEAVE_TIMEOUT: Duration = Duration::from_secs(2);
+const LEAVE_STEP: Duration = Duration::from_millis(5);
+/// The methods whose streams end only when the node stops.
+const ENDLESS_METHODS: [&str; 2] = ["/trivet.v1.Kv/Pipeline", "/trivet.internal.Peer/Frames"];
+
+/// The health name that says whether the node can answer reads at the level `any`.
+const HEALTH_OF_ANY: &str = "trivet.level.any";
 /// The names under which health is reported: one for each service, and the empty name for the whole server.
-const HEALTH_NAMES: [&str; 10] = [
+const HEALTH_NAMES: [&str; 11] = [
     "",
     "trivet.v1.Kv",
     "trivet.v1.Table",
@@ -65,10 +86,20 @@ const HEALTH_NAMES: [&str; 10] = [
     "trivet.v1.Cluster",
     "trivet.v1.Rule",
     "trivet.v1.Auth",
+    "trivet.v1.Backup",
     "trivet.orders.v1.Orders",
     "trivet.queue.v1.Queue",
     "trivet.queue.v1.Leases",
 ];
+
+/// The parts of the gRPC port that serve load balancers.
+#[derive(Clone)]
+pub struct GrpcOptions {
+    /// The proxies that may name their callers.
+    pub proxies: TrustedProxies,
+    /// Called for each call of grpc.health.v1.
+    pub on_health_check: Arc<dyn Fn() + Send + Sync>,
+}
 
 /// The open gRPC port.
 pub struct Grpc {
@@ -90,6 +121,18 @@ impl Grpc {
         limits: Limits,
         clock: Clock,
     ) -> io::Result<Grpc> {
+        let options = GrpcOptions { proxies: TrustedProxies::default(), on_health_check: Arc::new(|| ()) };
+        Grpc::serve_with(listener, entry_point, limits, clock, options).await
+    }
+
+    /// Like [`Grpc::serve`], for a node that may be behind a load balancer.
+    pub async fn serve_with(
+        listener: TcpListener,
+        entry_point: EntryPoint,
+        limits: Limits,
+        clock: Clock,
+        options: GrpcOptions,
+    ) -> io::Result<Grpc> {
         let address = listener.local_addr()?;
         let edge = Edge::new(entry_point, limits, clock.clone());
         let health = HealthReporter::new();
@@ -110,8 +153,15 @@ impl Grpc {
             let library = library.clone();
             async move { library.edge().stopping().run_until_cancelled(queue_gauges::report(&library)).await }
         });
-        let router = server().add_routes(routes(&edge, &library, &health)?);
-        let signal = closing.clone().cancelled_owned();
+        let open = connections.clone();
+        let arrival = MapRequestLayer::new(move |request: http::Request<Body>| arrive(request, &open, &options));
+        let router = server().layer(arrival).add_routes(routes(&edge, &library, &health)?);
+        // The server also ends when `incoming` does, which is after the last handshake.
+        let closed = closing.clone().cancelled_owned();
+        let signal = async move {
+            closed.await;
+            runtime::sleep(HANDSHAKES_TIMEOUT).await;
+        };
         let served = runtime::spawn(async move {
             if let Err(error) = router.serve_with_incoming_shutdown(incoming, signal).await {
                 tracing::error!(%error, "the gRPC port has closed because of an error");
@@ -130,11 +180,25 @@ impl Grpc {
     /// Sets whether grpc.health.v1 reports this node as serving.
     pub async fn set_serving(&self, serving: bool) {
         set_health(&self.health, serving).await;
+        self.health().set_serving_any(serving).await;
     }
 
     /// A handle to set what grpc.health.v1 reports.
     pub fn health(&self) -> Health {
         Health { reporter: self.health.clone() }
+    }
+
+    /// Closes the listening socket, sends GOAWAY on all connections, and serves their calls until they have ended, but
+    /// only for a short time. gRPC clients and proxies then send new calls to other nodes, and no call fails. The
+    /// streams of other nodes and of Rust clients continue.
+    pub async fn stop_accepting(&self) {
+        self.closing.cancel();
+        runtime::timeout(LEAVE_TIMEOUT, async {
+            while !self.connections.have_left() {
+                runtime::sleep(LEAVE_STEP).await;
+            }
+        })
+        .await;
     }
 
     /// Refuses new calls and waits for those in flight, at most until `deadline`. Returns whether all calls were
@@ -170,18 +234,44 @@ impl Health {
     pub async fn set_serving(&self, serving: bool) {
         set_health(&self.reporter, serving).await;
     }
+
+    /// Sets whether this node is reported as serving reads at the level `any`.
+    pub async fn set_serving_any(&self, serving: bool) {
+        self.reporter.set_service_status(HEALTH_OF_ANY, status(serving)).await;
+    }
+}
+
+fn status(serving: bool) -> ServingStatus {
+    if serving { ServingStatus::Serving } else { ServingStatus::NotServing }
+}
+
+/// Looks at each request before it is routed. Replaces the address of a trusted proxy by that of its caller.
+fn arrive(request: http::Request<Body>, connections: &Connections, options: &GrpcOptions) -> http::Request<Body> {
+    let (mut parts, body) = request.into_parts();
+    if let Some(caller) = parts.extensions.get_mut::<Caller>() {
+        match parts.uri.path() {
+            "/grpc.health.v1.Health/Check" => (options.on_health_check)(),
+            path if ENDLESS_METHODS.contains(&path) => connections.note_endless_stream(&caller.peer),
+            _ => {}
+        }
+        let forwarded_for = parts.headers.get_all(TrustedProxies::HEADER).iter().map(http::HeaderValue::as_bytes);
+        if let Some(peer) = options.proxies.caller(&caller.peer, forwarded_for) {
+            caller.peer = Arc::new(peer);
+        }
+    }
+    http::Request::from_parts(parts, body)
 }
 
 async fn set_health(reporter: &HealthReporter, serving: bool) {
-    let status = if serving { ServingStatus::Serving } else { ServingStatus::NotServing };
     for name in HEALTH_NAMES {
-        reporter.set_service_status(name, status).await;
+        reporter.set_service_status(name, status(serving)).await;
     }
 }
 
 fn server() -> Server {
     Server::builder()
         .max_concurrent_streams(STREAMS_PER_CONNECTION_MAX)
+        .http2_max_pending_accept_reset_streams(Some(CANCELLED_STREAMS_MAX))
         .initial_stream_window_size(STREAM_WINDOW_BYTES)
         .initial_connection_window_size(CONNECTION_WINDOW_BYTES)
         .max_frame_size(FRAME_BYTES_MAX)
@@ -238,6 +328,7 @@ fn routes(edge: &Edge, library: &Library, health: &HealthReporter) -> io::Result
     let mut routes = core_services(edge);
     routes
         .add_service(bounded!(edge, v1::auth_server::AuthServer::new(Auth(edge.clone()))))
+        .add_service(bounded!(edge, v1::backup_server::BackupServer::new(Backup(edge.clone()))))
         .add_service(bounded!(edge, OrdersServer::new(Orders(library.clone()))))
         .add_service(bounded!(edge, QueueServer::new(Queues(library.clone()))))
         .add_service(bounded!(edge, LeasesServer::new(Queues(library.clone()))))
@@ -252,278 +343,4 @@ fn routes(edge: &Edge, library: &Library, health: &HealthReporter) -> io::Result
 }
 
 #[cfg(test)]
-mod tests {
-    use std::sync::Arc;
-
-    use futures::StreamExt;
-    use tokio::io::{AsyncReadExt, AsyncWriteExt};
-    use tokio::net::TcpStream;
-    use tonic::transport::Channel;
-    use tonic::{Code, Request};
-    use tonic_health::pb::HealthCheckRequest;
-    use tonic_health::pb::health_client::HealthClient;
-    use tonic_types::StatusExt;
-    use trivet_base::types::Reason;
-    use trivet_wire::error_of_status;
-    use trivet_wire::proto::v1::kv_client::KvClient;
-
-    use super::*;
-    use crate::service::testing::{self, Gate, ROWS};
-
-    async fn open(entry_point: EntryPoint) -> (Grpc, Channel) {
-        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
-        let grpc = Grpc::serve(listener, entry_point, Limits::default(), Clock::system()).await.expect("it serves");
-        let channel = Channel::from_shared(format!("http://{}", grpc.address())).expect("an address");
-        let channel = channel.connect().await.expect("it accepts");
-        (grpc, channel)
-    }
-
-    async fn gated() -> (Grpc, KvClient<Channel>, Arc<Gate>) {
-        let (entry_point, gate) = testing::gated_node();
-        let (grpc, channel) = open(entry_point).await;
-        (grpc, KvClient::new(channel), gate)
-    }
-
-    fn get(key: &str) -> v1::GetRequest {
-        v1::GetRequest { table: "t".into(), key: key.to_owned().into(), level: None }
-    }
-
-    fn soon() -> Instant {
-        Clock::system().now() + Duration::from_secs(5)
-    }
-
-    #[tokio::test]
-    async fn unary_calls_are_answered_or_refused_with_a_reason() {
-        let (grpc, channel) = open(testing::echo_node()).await;
-        let mut kv = KvClient::new(channel).max_encoding_message_size(64 << 20);
-        let answer = kv.get(get("k")).await.expect("an answer").into_inner();
-        assert_eq!(answer.found.expect("a value").value, "k");
-        assert_eq!(answer.header.expect("a header").node, 1);
-        let put = |value: usize| v1::PutRequest {
-            table: "t".into(),
-            key: "k".into(),
-            value: vec![0; value].into(),
-            ..Default::default()
-        };
-        assert!(kv.put(put(1 << 20)).await.expect("an answer").into_inner().applied);
-
-        let reason = |status: tonic::Status| error_of_status(&status, true).reason;
-        assert_eq!(reason(kv.get(get("")).await.expect_err("refused")), Reason::EmptyKey);
-        assert_eq!(reason(kv.put(put((1 << 20) + 1)).await.expect_err("refused")), Reason::ValueTooLarge);
-        let flood = kv.put(put(20 << 20)).await.expect_err("too long");
-        assert_eq!((flood.code(), reason(flood)), (Code::InvalidArgument, Reason::BatchTooLarge));
-        assert!(kv.get(get("k")).await.is_ok(), "the connection still works");
-        grpc.close(soon()).await;
-    }
-
-    #[tokio::test]
-    async fn messages_refused_by_the_grpc_library_get_an_error_with_a_trivet_reason() {
-        let (grpc, channel) = open(testing::echo_node()).await;
-        // Sends a message of the wrong type to a method.
-        let send = async |path: &'static str| {
-            let mut client = tonic::client::Grpc::new(channel.clone());
-            client.ready().await.expect("open");
-            let codec = tonic_prost::ProstCodec::<v1::RequestId, v1::GetResponse>::default();
-            let message = v1::RequestId { client: 1, ..Default::default() };
-            let path = path.parse().expect("a path");
-            client.unary(Request::new(message), path, codec).await.expect_err("refused")
-        };
-        // The first field of a `GetRequest` is a string, but here it is a number.
-        let malformed = send("/trivet.v1.Kv/Get").await;
-        let no_method = send("/trivet.v1.Kv/Explode").await;
-        let no_service = send("/other.Service/Call").await;
-        for (status, code) in
-            [(&malformed, Code::InvalidArgument), (&no_method, Code::Unimplemented), (&no_service, Code::Unimplemented)]
-        {
-            assert_eq!(status.code(), code, "{status:?}");
-            let info = status.get_details_error_info().expect("an ErrorInfo");
-            assert_eq!((info.reason.as_str(), info.domain.as_str()), ("INVALID_REQUEST", "trivet"));
-            assert!(!status.message().is_empty());
-        }
-        assert!(malformed.message().contains("cannot be read"), "{malformed:?}");
-
-        let mut kv = KvClient::new(channel);
-        let (sender, receiver) = futures::channel::mpsc::unbounded();
-        let mut answers = kv.pipeline(receiver).await.expect("a stream").into_inner();
-        let flood = v1::GetRequest { key: vec![0; 2 * wire::REQUEST_BYTES_MAX].into(), ..get("k") };
-        let call = v1::Call { id: 1, call: Some(v1::call::Call::Get(flood)), ..Default::default() };
-        sender.unbounded_send(v1::PipelineRequest { calls: vec![call] }).expect("open");
-        let flood = answers.message().await.expect_err("too long");
-        assert_eq!(error_of_status(&flood, true).reason, Reason::BatchTooLarge, "{flood:?}");
-        grpc.close(soon()).await;
-    }
-
-    #[tokio::test]
-    async fn a_scan_stream_returns_all_rows_up_to_the_row_limit() {
-        let (grpc, channel) = open(testing::echo_node()).await;
-        let mut kv = KvClient::new(channel);
-        let mut rows = async |limit: u64| {
-            let question = v1::ScanRequest { table: "t".into(), limit, ..Default::default() };
-            let mut pages = kv.scan(question).await.expect("pages").into_inner();
-            let (mut keys, mut last) = (Vec::new(), None);
-            while let Some(page) = pages.message().await.expect("no failure") {
-                keys.extend(page.rows.into_iter().map(|row| String::from_utf8_lossy(&row.key).into_owned()));
-                last = page.cursor;
-            }
-            (keys, last)
-        };
-        let all: Vec<_> = (0..ROWS).map(|n| n.to_string()).collect();
-        assert_eq!(rows(0).await, (all.clone(), None));
-        assert_eq!(rows(99).await, (all.clone(), None));
-        assert_eq!(rows(4).await, (all[..4].to_vec(), Some("4".into())), "the scan can continue from the cursor");
-        let unnamed = kv.scan(v1::ScanRequest::default()).await.expect_err("no table");
-        assert_eq!(unnamed.code(), Code::InvalidArgument);
-        grpc.close(soon()).await;
-    }
-
-    #[tokio::test]
-    async fn the_server_ends_a_call_before_its_client_times_out() {
-        let (grpc, mut kv, _gate) = gated().await;
-        let mut patient = Request::new(get("slow"));
-        patient.set_timeout(Duration::from_millis(200));
-        let status = kv.get(patient).await.expect_err("the gate stays closed");
-        assert_eq!(
-            error_of_status(&status, true).reason,
-            Reason::DeadlineExceeded,
-            "the response comes before the client's own timeout"
-        );
-        grpc.close(soon()).await;
-    }
-
-    #[tokio::test]
-    async fn the_grpc_port_serves_health_checks_and_reflection() {
-        let (grpc, channel) = open(testing::echo_node()).await;
-        let mut health = HealthClient::new(channel.clone());
-        for (serving, expected) in [(None, 2), (Some(true), 1), (Some(false), 2)] {
-            if let Some(serving) = serving {
-                grpc.set_serving(serving).await;
-            }
-            for service in ["", "trivet.v1.Kv", "trivet.v1.View", "trivet.v1.Cluster", "trivet.orders.v1.Orders"] {
-                let question = HealthCheckRequest { service: service.into() };
-                let answer = health.check(question).await.expect("known").into_inner();
-                assert_eq!(answer.status, expected, "{service}");
-            }
-        }
-        macro_rules! services {
-            ($version:ident) => {{
-                use tonic_reflection::pb::$version as pb;
-                let mut client = pb::server_reflection_client::ServerReflectionClient::new(channel.clone());
-                let question = pb::ServerReflectionRequest {
-                    host: String::new(),
-                    message_request: Some(pb::server_reflection_request::MessageRequest::ListServices(String::new())),
-                };
-                let answers = client.server_reflection_info(futures::stream::iter([question])).await.expect("served");
-                let answer = answers.into_inner().message().await.expect("no failure").expect("an answer");
-                let Some(pb::server_reflection_response::MessageResponse::ListServicesResponse(list)) =
-                    answer.message_response
-                else {
-                    panic!("a list")
-                };
-                list.service.into_iter().map(|service| service.name).collect::<Vec<_>>()
-            }};
-        }
-        for names in [services!(v1), services!(v1alpha)] {
-            let ours =
-                ["trivet.v1.Kv", "trivet.v1.Table", "trivet.v1.View", "trivet.v1.Cluster", "trivet.orders.v1.Orders"];
-            for name in ours.into_iter().chain(["grpc.health.v1.Health"]) {
-                assert!(names.iter().any(|listed| listed == name), "{name} is missing in {names:?}");
-            }
-            assert!(!names.iter().any(|listed| listed.contains("internal")), "{names:?}");
-        }
-        grpc.close(soon()).await;
-    }
-
-    #[tokio::test]
-    async fn invalid_connections_do_not_affect_other_clients() {
-        let (grpc, channel) = open(testing::echo_node()).await;
-        let mut stranger = TcpStream::connect(grpc.address()).await.expect("it listens");
-        stranger.write_all(b"GET /metrics HTTP/1.1\r\nhost: x\r\n\r\n").await.expect("it reads");
-        let mut received = String::new();
-        stranger.read_to_string(&mut received).await.expect("text");
-        assert!(received.starts_with("HTTP/1.1 400 "), "{received}");
-        // This connection starts correctly and then sends garbage.
-        let mut garbler = TcpStream::connect(grpc.address()).await.expect("it listens");
-        garbler.write_all(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n").await.expect("it reads");
-        garbler.write_all(&[0xab; 9_000]).await.expect("it reads");
-        let mut rest = Vec::new();
-        let _ = garbler.read_to_end(&mut rest).await;
-        assert!(KvClient::new(channel).get(get("k")).await.is_ok());
-        grpc.close(soon()).await;
-    }
-
-    #[tokio::test]
-    async fn a_client_that_sends_an_authority_with_several_addresses_is_served() {
-        let (grpc, _) = open(testing::echo_node()).await;
-        let mut client = TcpStream::connect(grpc.address()).await.expect("it listens");
-        // The preface, an empty SETTINGS frame, and a HEADERS frame with a call to the path `/`, which also ends the
-        // stream.
-        let mut block = vec![0x83, 0x86, 0x84, 0x41, 17];
-        block.extend_from_slice(b"10.0.0.1:1,b.c:22");
-        let mut hello = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0".to_vec();
-        hello.extend_from_slice(&[0, 0, block.len() as u8, 1, 5, 0, 0, 0, 1]);
-        hello.extend_from_slice(&block);
-        client.write_all(&hello).await.expect("it reads");
-        let answered = loop {
-            let mut head = [0; 9];
-            client.read_exact(&mut head).await.expect("a frame");
-            let mut payload = vec![0; usize::from(head[1]) << 8 | usize::from(head[2])];
-            client.read_exact(&mut payload).await.expect("all of it");
-            // The first frame of the stream is either the headers of a response or a reset.
-            if head[5..] == [0, 0, 0, 1] {
-                break head[3];
-            }
-        };
-        assert_eq!(answered, 1);
-        grpc.close(soon()).await;
-    }
-
-    #[tokio::test]
-    async fn a_pipelined_stream_may_answer_out_of_order_and_ends_when_the_client_closes_it() {
-        let (grpc, mut kv, gate) = gated().await;
-        let (sender, receiver) = futures::channel::mpsc::unbounded();
-        let mut answers = kv.pipeline(receiver).await.expect("a stream").into_inner();
-        let call = |id, key: &str| v1::Call { id, call: Some(v1::call::Call::Get(get(key))), ..Default::default() };
-        let send = |calls| sender.unbounded_send(v1::PipelineRequest { calls }).expect("open");
-        send(vec![call(1, "slow"), call(2, "quick")]);
-        assert_eq!(answers.message().await.expect("no failure").expect("an answer").answers[0].id, 2);
-        gate.open();
-        assert_eq!(answers.message().await.expect("no failure").expect("an answer").answers[0].id, 1);
-        drop(sender);
-        assert!(answers.message().await.expect("a clean end").is_none());
-        grpc.close(soon()).await;
-    }
-
-    #[tokio::test]
-    async fn draining_completes_calls_in_flight_and_refuses_new_ones() {
-        let (grpc, kv, gate) = gated().await;
-        let mut caller = kv.clone();
-        let slow = runtime::spawn(async move { caller.get(get("slow")).await });
-        gate.entered().await;
-        let address = grpc.address();
-        let mut other = kv.clone();
-        let drained = runtime::spawn(async move { (grpc.drain(soon()).await, grpc) });
-        tokio::task::yield_now().await;
-        let refused = other.get(get("quick")).await.expect_err("stopping");
-        assert_eq!(error_of_status(&refused, false).reason, Reason::NotReady);
-        gate.open();
-        let (all, grpc) = drained.await.expect("no panic");
-        assert!(all);
-        assert!(slow.await.expect("no panic").is_ok());
-        grpc.close(soon()).await;
-        assert!(TcpStream::connect(address).await.is_err());
-    }
-
-    #[tokio::test]
-    async fn closing_the_server_aborts_connections_that_are_still_open_at_the_deadline() {
-        let (grpc, mut kv, gate) = gated().await;
-        let (sender, receiver) = futures::channel::mpsc::unbounded();
-        let mut answers = kv.pipeline(receiver).await.expect("a stream").into_inner();
-        let call = v1::Call { id: 1, call: Some(v1::call::Call::Get(get("slow"))), ..Default::default() };
-        sender.unbounded_send(v1::PipelineRequest { calls: vec![call] }).expect("open");
-        gate.entered().await;
-        let began = Clock::system().now();
-        grpc.close(began + Duration::from_millis(50)).await;
-        assert!(Clock::system().now() - began < Duration::from_secs(2));
-        assert!(answers.next().await.is_none_or(|answer| answer.is_err()));
-    }
-}
+mod tests;

@@ -1,7 +1,7 @@
-//! How important a unary call or a stream is, from its gRPC metadata.
+//! What the gRPC metadata of a unary call or a stream says: how important the call is, and what its caller has seen.
 
 use tonic::metadata::MetadataMap;
-use trivet_base::types::{Class, Error, Rank, Result, percent_decoded};
+use trivet_base::types::{Class, Error, Limits, Rank, Result, Timestamp, percent_decoded};
 use trivet_wire::{CLASS_HEADER, USER_HEADER};
 
 use super::edge::Edge;
@@ -12,22 +12,30 @@ pub struct Importance {
     pub class: Option<Class>,
     /// The end user, if the caller names one.
     pub user: Option<String>,
+    /// The newest version that the caller has seen; zero if it names none.
+    seen: Timestamp,
 }
 
 impl Importance {
     /// Reads the metadata of a call.
     ///
-    /// Errors: `INVALID_REQUEST` for an unknown class, or if a value is not ASCII text.
+    /// Errors: `INVALID_REQUEST` for an unknown class, a user that is too long, or if a value is not ASCII text.
     pub fn of(metadata: &MetadataMap) -> Result<Importance> {
         let class = text(metadata, CLASS_HEADER)?.map(str::parse).transpose()?;
         let decoded = |user: &str| percent_decoded(user.as_bytes()).and_then(|bytes| String::from_utf8(bytes).ok());
         let invalid = || Error::invalid(format!("the metadata `{USER_HEADER}` is not percent-encoded text"));
         let user = text(metadata, USER_HEADER)?.map(|user| decoded(user).ok_or_else(invalid)).transpose()?;
-        Ok(Importance { class, user })
+        user.as_deref().map_or(Ok(()), Limits::check_user)?;
+        let name = Timestamp::SEEN_HEADER;
+        let no_version = |_| Error::invalid(format!("the metadata `{name}` must be a version, in decimal digits"));
+        let seen = text(metadata, name)?.map(str::parse).transpose().map_err(no_version)?;
+        Ok(Importance { class, user, seen: Timestamp(seen.unwrap_or_default()) })
     }
 
-    /// The rank of the call. `default` is its class if the caller names none.
+    /// The rank of the call. `default` is its class if the caller names none. The node also notes what the caller
+    /// has seen, before the call runs.
     pub fn rank(&self, edge: &Edge, default: Class) -> Rank {
+        edge.clock().observe(self.seen);
         edge.rank_of(self.class.unwrap_or(default), self.user.as_deref())
     }
 }
@@ -41,7 +49,7 @@ fn text<'a>(metadata: &'a MetadataMap, name: &str) -> Result<Option<&'a str>> {
 #[cfg(test)]
 mod tests {
     use trivet_base::runtime::Clock;
-    use trivet_base::types::{Limits, Reason};
+    use trivet_base::types::Reason;
 
     use super::*;
     use crate::service::testing;

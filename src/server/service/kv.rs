@@ -17,14 +17,14 @@ use trivet_base::types::{
 use trivet_node::router::Context;
 use trivet_node::security::Permit;
 use trivet_wire::proto::v1::{self, kv_server};
-use trivet_wire::{Question, error_of_status, to_status};
+use trivet_wire::{Question, error_of_status, name_failed_operation, to_status};
 
 use super::edge::{Edge, stopping_error};
 use super::follow::Follower;
 use super::importance::Importance;
-use super::measure::{SentBy, trace_of};
+use super::measure::{SentBy, TraceContext, trace_of};
 use super::metrics::Method;
-use super::parts::{ASK_FOR_LESS, Caller, SizeLimit};
+use super::parts::{ASK_FOR_LESS, Caller, Recheck, SizeLimit, distinct};
 use super::pipeline::pipeline;
 use super::steering::{Asker, Steered};
 use super::{deadline, snapshot};
@@ -77,9 +77,10 @@ impl Kv {
         if let Some(permit) = Caller::permit(&extensions) {
             permit.allow(&table, &question).await.map_err(|error| self.refused(&error))?;
         }
+        let recheck = Recheck::of(Caller::permit(&extensions).as_ref(), &question);
         let asker = Asker { user: user.as_deref(), address: Caller::address(&extensions) };
-        let steered = self.edge.steer_and_wait(&table, Verb::of(&question), asker, rank, deadline).await;
-        let Steered { rank, fallback, .. } = steered.map_err(|error| to_status(&error))?;
+        let steered = self.edge.steer_request(&table, &question, asker, rank, deadline).await;
+        let Steered { rank, fallback, .. } = steered.map_err(|error| to_status(&error))?.delayed().await;
         let context = Context::new(deadline, rank);
         let answered = match self.edge.processor().admit(rank) {
             Ok(_admitted) => match older {
@@ -102,6 +103,10 @@ impl Kv {
             self.edge.hold_back(error, rank, deadline).await;
         }
         self.edge.answered(method, started);
+        let answered = match recheck {
+            Some(recheck) => recheck.allow(&table, answered).await,
+            None => answered,
+        };
         let answer = A::try_from(answered.map_err(|error| to_status(&error))?).map_err(|error| self.refused(&error))?;
         size_limit.check(answer.encoded_len(), ASK_FOR_LESS).map_err(|error| self.refused(&error))?;
         Ok(Response::new(answer))
@@ -116,7 +121,10 @@ impl Kv {
 #[tonic::async_trait]
 impl kv_server::Kv for Kv {
     async fn get(&self, request: Request<v1::GetRequest>) -> Result<Response<v1::GetResponse>, Status> {
-        self.unary(Method::Get, request).await
+        let unless_version = request.get_ref().unless_version;
+        let mut response: Response<v1::GetResponse> = self.unary(Method::Get, request).await?;
+        response.get_mut().omit_known_value(unless_version);
+        Ok(response)
     }
 
     async fn batch_get(&self, request: Request<v1::BatchGetRequest>) -> Result<Response<v1::BatchGetResponse>, Status> {
@@ -175,10 +183,20 @@ impl kv_server::Kv for Kv {
     }
 
     async fn batch(&self, request: Request<v1::WriteRequest>) -> Result<Response<v1::WriteResponse>, Status> {
-        self.unary(Method::Batch, request).await
+        let conditions = request.get_ref().conditions.len();
+        self.unary(Method::Batch, request).await.map(|response| with_failed_operation(response, conditions))
+    }
+
+    async fn transact(&self, request: Request<v1::TransactRequest>) -> Result<Response<v1::WriteResponse>, Status> {
+        let conditions = request.get_ref().conditions.len();
+        self.unary(Method::Transact, request).await.map(|response| with_failed_operation(response, conditions))
     }
 
     async fn scan_page(&self, request: Request<v1::ScanRequest>) -> Result<Response<v1::ScanResponse>, Status> {
+        self.unary(Method::ScanPage, request).await
+    }
+
+    async fn lookup(&self, request: Request<v1::LookupRequest>) -> Result<Response<v1::LookupResponse>, Status> {
         self.unary(Method::ScanPage, request).await
     }
 
@@ -194,7 +212,7 @@ impl kv_server::Kv for Kv {
     async fn snapshot(&self, request: Request<v1::SnapshotRequest>) -> Result<Response<v1::SnapshotResponse>, Status> {
         let started = self.edge.clock().now();
         let until = started + deadline::granted(deadline::asked(request.metadata()));
-        let chosen = snapshot::choose(&self.edge, &request.into_inner().tables, until).await;
+        let chosen = snapshot::choose(&self.edge, &distinct(request.into_inner().tables), until).await;
         self.edge.answered(Method::Snapshot, started);
         let version = chosen.map_err(|error| self.refused(&error))?.0;
         Ok(Response::new(v1::SnapshotResponse { version }))
@@ -255,7 +273,31 @@ impl kv_server::Kv for Kv {
     ) -> Result<Response<Self::PipelineStream>, Status> {
         Caller::opens_stream(request.extensions());
         let caller = request.extensions().get::<Caller>().cloned();
-        Ok(Response::new(Box::pin(pipeline(self.edge.clone(), caller, request.into_inner()))))
+        let importance = Importance::of(request.metadata()).map_err(|error| self.refused(&error))?;
+        let edge = self.edge.clone();
+        let calls = stream::TryStreamExt::map_ok(request.into_inner(), move |mut request| {
+            request.calls.iter_mut().for_each(|call| impose(&importance, &edge, call));
+            request
+        });
+        Ok(Response::new(Box::pin(pipeline(self.edge.clone(), caller, calls))))
+    }
+}
+
+/// Completes the response to a write that had this number of conditions.
+fn with_failed_operation(mut response: Response<v1::WriteResponse>, conditions: usize) -> Response<v1::WriteResponse> {
+    name_failed_operation(response.get_mut(), conditions as u32);
+    response
+}
+
+/// Applies the metadata of a pipelined stream to one of its calls. A gateway sets the metadata, so it overrides what
+/// the client has written into the call.
+fn impose(importance: &Importance, edge: &Edge, call: &mut v1::Call) {
+    if let Some(user) = &importance.user {
+        call.user.clone_from(user);
+    }
+    let own_class = Rank::from_number(call.rank).filter(|rank| *rank != Rank::TOP).map(Rank::class);
+    if let Some(class) = importance.class.or(own_class.filter(|_| importance.user.is_some())) {
+        call.rank = edge.rank_of(class, Some(&*call.user).filter(|user| !user.is_empty())).number().into();
     }
 }
 
@@ -278,7 +320,7 @@ struct Pages {
     /// How important the scan is.
     rank: Rank,
     /// The trace context that the caller sent.
-    trace: Option<types::TraceParent>,
+    trace: TraceContext,
     /// Whether the first page has been requested.
     begun: bool,
     over: bool,
@@ -326,7 +368,7 @@ impl Pages {
         let _admitted = if is_first { Some(self.edge.processor().admit(rank)?) } else { None };
         let work = Box::pin(self.edge.call(Method::Scan, &self.table, request, self.timeout(), rank));
         let response =
-            self.edge.measure(Method::Scan, self.edge.clock().now(), SentBy::Client, self.trace, work).await?;
+            self.edge.measure(Method::Scan, self.edge.clock().now(), SentBy::Client, self.trace.clone(), work).await?;
         let page = v1::ScanResponse::try_from(response)?;
         self.scan.cursor.clone_from(&page.cursor);
         self.wanted = self.wanted.map(|wanted| wanted.saturating_sub(page.count));
@@ -339,6 +381,7 @@ impl Pages {
         loop {
             let asker = Asker { user: self.user.as_deref(), address: self.address };
             let (now, timeout) = (self.edge.clock().now(), self.timeout());
+            let rules_change = self.edge.rules_change();
             let wait = match self.edge.steer_and_wait(&self.table, Verb::Scan, asker, self.rank, now + timeout).await {
                 Ok(steered) => return Ok(steered.rank),
                 Err(Error { reason: Reason::RateLimited, retry_after: Some(wait), .. }) if self.begun => wait,
@@ -349,7 +392,7 @@ impl Pages {
                 let text = "a rule limits these calls, and the next page would come after the deadline";
                 return Err(Error::new(Reason::RateLimited, text).with_retry_after(wait));
             }
-            let waited = self.edge.stopping().run_until_cancelled(runtime::sleep(wait)).await;
+            let waited = self.edge.stopping().run_until_cancelled(runtime::timeout(wait, rules_change)).await;
             waited.ok_or_else(stopping_error)?;
         }
     }

@@ -44,6 +44,7 @@ pub struct Library {
 
 struct Connected {
     client: Client,
+    orders: Orders,
     queues: Cache<String, Queue>,
 }
 
@@ -82,7 +83,8 @@ impl Library {
         let (endpoints, options) =
             ([self.endpoint.to_string()], Options { deadline: CONNECT_MAX, tls, ..Options::default() });
         let client = Box::pin(Client::connect_with(&endpoints, options, self.edge.clock().clone())).await?;
-        Ok(connected.insert(Arc::new(Connected { client, queues: Cache::new(QUEUES_MAX) })).clone())
+        let orders = Orders::with_clock(client.clone(), self.edge.clock().clone());
+        Ok(connected.insert(Arc::new(Connected { client, orders, queues: Cache::new(QUEUES_MAX) })).clone())
     }
 
     /// Drops the client's connection to this node's own port. Otherwise the closing port would wait for that
@@ -105,7 +107,7 @@ impl Library {
         let started = self.edge.clock().now();
         let timeout = deadline::granted(deadline::asked(&metadata));
         let default = match method {
-            Method::CreateOrder | Method::Transition => Class::Critical,
+            Method::CreateOrder | Method::Checkout | Method::Transition => Class::Critical,
             _ => Class::Normal,
         };
         let mut rank = Rank::TOP;
@@ -134,7 +136,8 @@ impl Library {
 impl Call {
     /// The orders.
     pub async fn orders(&self) -> Result<Orders> {
-        Ok(Orders::with_clock(self.client().await?, self.library.edge.clock().clone()).within(self.timeout))
+        let Importance { class, user, .. } = &self.importance;
+        Ok(self.library.connected().await?.orders.called_by(*class, user.as_deref()).within(self.timeout))
     }
 
     /// The leases.
@@ -144,11 +147,12 @@ impl Call {
 
     /// A queue.
     pub async fn queue(&self, name: &str) -> Result<Queue> {
-        let Importance { class, user } = &self.importance;
+        let Importance { class, user, .. } = &self.importance;
         Ok(self.library.queue(name).await?.called_by(*class, user.as_deref()).within(self.timeout))
     }
 
-    async fn client(&self) -> Result<Client> {
+    /// The client. It has its own timeout.
+    pub async fn client(&self) -> Result<Client> {
         Ok(self.library.connected().await?.client.called_by(self.importance.class, self.importance.user.as_deref()))
     }
 }

@@ -10,8 +10,8 @@
 //!
 //! At most [`CONNECTIONS_MAX`] connections are open. Further ones wait in the kernel's queue.
 //!
-//! When the port closes, it waits until its connections have ended. [`Connections::abort`] ends those that take too
-//! long.
+//! When the port closes, it still serves the connections in the kernel's queue, because their callers may have sent
+//! a request. It then waits until its connections have ended. [`Connections::abort`] ends those that take too long.
 
 use std::collections::HashMap;
 use std::io;
@@ -68,6 +68,8 @@ pub struct Connections {
 struct Open {
     next: u64,
     switches: HashMap<u64, Arc<Switch>>,
+    /// Alive while the port listens, or a connection has not finished its handshake.
+    arrivals: Option<mpsc::WeakSender<io::Result<Connection>>>,
 }
 
 /// Lets [`Connections::abort`] end one connection.
@@ -77,6 +79,8 @@ struct Switch {
     peer: Arc<Peer>,
     /// Whether the connection had no right to stay open at the last check. If it never had one, it has no streams.
     barred: AtomicBool,
+    /// Whether the connection has carried a stream of a node or of a Rust client. Such streams never end by themselves.
+    has_endless_stream: AtomicBool,
 }
 
 impl Switch {
@@ -95,6 +99,20 @@ impl Connections {
     /// Aborts all open connections.
     pub fn abort(&self) {
         self.switches().iter().for_each(|switch| switch.abort());
+    }
+
+    /// Records that the connection of this peer carries a stream that does not end by itself.
+    pub fn note_endless_stream(&self, peer: &Arc<Peer>) {
+        if let Some(switch) = self.open.lock().switches.values().find(|switch| Arc::ptr_eq(&switch.peer, peer)) {
+            switch.has_endless_stream.store(true, Ordering::Relaxed);
+        }
+    }
+
+    /// Whether the port is closed, and only connections with endless streams are left.
+    pub fn have_left(&self) -> bool {
+        let open = self.open.lock();
+        open.arrivals.as_ref().is_none_or(|arrivals| arrivals.strong_count() == 0)
+            && open.switches.values().all(|switch| switch.has_endless_stream.load(Ordering::Relaxed))
     }
 
     /// Aborts each connection when its certificate lapses, or when the cluster forbids plaintext. Never returns.
@@ -122,6 +140,7 @@ impl Connections {
             reader: AtomicWaker::new(),
             peer: peer.into(),
             barred: barred.into(),
+            has_endless_stream: false.into(),
         });
         let mut open = self.open.lock();
         let id = open.next;
@@ -144,17 +163,19 @@ pub fn accept(
 ) -> ReceiverStream<io::Result<Connection>> {
     // Passes the accepted connections to the server. The server takes them at once, so a capacity of one is enough.
     let (sender, receiver) = mpsc::channel(1);
+    connections.open.lock().arrivals = Some(sender.downgrade());
     let strangers = Arc::new(RefusalLog { clock, logged: Mutex::new(None) });
     runtime::spawn(async move {
         let places = Arc::new(Semaphore::new(CONNECTIONS_MAX));
+        let greet = |stream, peer, place| {
+            let greeting = NewConnection { stream, peer, place, strangers: strangers.clone() };
+            runtime::spawn(greeting.run(connections.clone(), sender.clone()));
+        };
         let accept = async {
             loop {
                 let place = places.clone().acquire_owned().await.expect("the semaphore is never closed");
                 match listener.accept().await {
-                    Ok((stream, peer)) => {
-                        let greeting = NewConnection { stream, peer, place, strangers: strangers.clone() };
-                        runtime::spawn(greeting.run(connections.clone(), sender.clone()));
-                    }
+                    Ok((stream, peer)) => greet(stream, peer, place),
                     Err(_) => runtime::sleep(ACCEPT_PAUSE).await,
                 }
             }
@@ -163,6 +184,16 @@ pub fn accept(
             () = accept => {}
             () = connections.watch() => {}
             () = closing.cancelled() => {}
+        }
+        // Closing the socket resets the connections in its queue, so empty the queue right before.
+        let Ok(listener) = listener.into_std() else { return };
+        let next = || places.clone().try_acquire_owned().ok().and_then(|place| Some((listener.accept().ok()?, place)));
+        let queued: Vec<_> = std::iter::from_fn(next).collect();
+        drop(listener);
+        for ((stream, peer), place) in queued {
+            if let Ok(stream) = stream.set_nonblocking(true).and_then(|()| TcpStream::from_std(stream)) {
+                greet(stream, peer, place);
+            }
         }
     });
     ReceiverStream::new(receiver)

@@ -22,8 +22,9 @@
 //! `queue` have the same port, but reach the tables through a client, as applications do (`library`). The port also
 //! serves grpc.health.v1, reflection, and the traffic between nodes, which the module `node` handles.
 //!
-//! To stop the service, first call [`Grpc::drain`], which refuses new calls and waits for those in flight. Then call
-//! [`Grpc::close`], which ends the connections.
+//! To stop the service, first call [`Grpc::stop_accepting`], which moves callers to other nodes without an error. Then
+//! call [`Grpc::drain`], which refuses new calls and waits for those in flight, and [`Grpc::close`], which ends the
+//! connections.
 //!
 //! Routing and retries are not done here, but by the node and the client.
 
@@ -31,6 +32,7 @@ mod addressed;
 mod admin;
 mod auth;
 mod authority;
+mod backup;
 mod coalescing;
 mod deadline;
 mod edge;
@@ -63,4 +65,4 @@ pub use deadline::{DEFAULT as DEADLINE_DEFAULT, MAX as DEADLINE_MAX};
 pub use entry_point::EntryPoint;
 #[doc(hidden)]
 pub use former_names::*;
-pub use grpc::{Grpc, Health, services};
+pub use grpc::{Grpc, GrpcOptions, Health, services};

@@ -4,7 +4,9 @@
 
 use tonic::{Request, Response, Status};
 use trivet_base::types::{Answer, Error, Result};
-use trivet_client::orders::{self, ArchiveParams, ListParams, NewOrder, ReadParams, TransitionParams};
+use trivet_client::orders::{
+    self, ArchiveParams, Checkout, ListParams, NewOrder, OwnFields, ReadParams, TransitionParams,
+};
 use trivet_wire::proto::orders::v1::{self, orders_server};
 
 use super::deadline::Effect;
@@ -42,8 +44,14 @@ impl orders_server::Orders for Orders {
         &self,
         request: Request<v1::CreateOrderRequest>,
     ) -> Result<Response<v1::CreateOrderResponse>, Status> {
-        let work = async |orders: orders::Orders, new: NewOrder| orders.create(&new).await;
+        let fields = OwnFields::try_from(request.get_ref());
+        let work = |orders: orders::Orders, new: NewOrder| async move { orders.create_with(&new, &fields?).await };
         self.call(Method::CreateOrder, Effect::Change, request, work).await
+    }
+
+    async fn checkout(&self, request: Request<v1::CheckoutRequest>) -> Result<Response<v1::CheckoutResponse>, Status> {
+        let work = async |orders: orders::Orders, checkout: Checkout| orders.checkout(&checkout).await;
+        self.call(Method::Checkout, Effect::Change, request, work).await
     }
 
     async fn transition(
@@ -71,7 +79,13 @@ impl orders_server::Orders for Orders {
         &self,
         request: Request<v1::UserStatsRequest>,
     ) -> Result<Response<v1::UserStatsResponse>, Status> {
-        let work = async |orders: orders::Orders, params: ReadParams| orders.user_stats(&params.id, params.level).await;
+        let with_archived = request.get_ref().with_archived;
+        let work = move |orders: orders::Orders, ReadParams { id, level }: ReadParams| async move {
+            match with_archived {
+                true => orders.user_stats_with_archived(&id, level).await,
+                false => orders.user_stats(&id, level).await,
+            }
+        };
         self.call(Method::UserStats, Effect::None, request, work).await
     }
 

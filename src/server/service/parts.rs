@@ -12,12 +12,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use bytes::Bytes;
+use futures::future::{BoxFuture, Either};
 use prost::Message;
 use tonic::Extensions;
-use trivet_base::types::{Answer, Error, Limits, Page, Read, Request, Response, Result, Versioned};
-use trivet_node::router::Context;
+use trivet_base::types::{Answer, Error, Limits, Page, Read, Reason, Request, Response, Result, Versioned};
+use trivet_node::router::{ANSWER_BYTES_MAX, Context};
 use trivet_node::security::{Peer, Permit};
-use trivet_wire as wire;
 
 use super::edge::Edge;
 
@@ -26,9 +26,6 @@ const CLIENT_BYTES_MAX: usize = 4 << 20;
 /// Upper limit of what a message needs for one value besides the value itself, in bytes: version, response header and
 /// lengths.
 const AROUND_VALUE_BYTES: usize = 128;
-/// A response larger than this is replaced by an error. The limit is below that of a message, because a message can
-/// contain several responses.
-pub const ANSWER_BYTES_MAX: usize = wire::RESPONSE_BYTES_MAX - (2 << 20);
 
 /// Advice for callers whose response is too long.
 pub const ASK_FOR_LESS: &str =
@@ -68,6 +65,25 @@ impl Caller {
     }
 }
 
+/// A call that waits for changes. Its caller may lose its rights during the wait, so they are checked again after it.
+pub struct Recheck(Box<(Arc<Permit>, Request)>);
+
+impl Recheck {
+    /// `None` if the request does not wait for changes, or the node checks no rights.
+    pub fn of(permit: Option<&Arc<Permit>>, request: &Request) -> Option<Recheck> {
+        let permit = permit.filter(|_| matches!(request, Request::Changes(_)))?;
+        Some(Recheck(Box::new((permit.clone(), request.clone()))))
+    }
+
+    /// Returns the response if the caller may still read it. The future is boxed, because few calls need it.
+    pub fn allow(self, table: &str, response: Result<Response>) -> BoxFuture<'_, Result<Response>> {
+        Box::pin(async move {
+            let (permit, request) = *self.0;
+            permit.allow(table, &request).await.and(response)
+        })
+    }
+}
+
 /// The limit on the size of a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SizeLimit {
@@ -104,31 +120,46 @@ impl SizeLimit {
     }
 
     /// Executes a request. Returns a partial response only if the caller accepts that.
-    pub async fn ask(&self, edge: &Edge, table: &str, request: Request, context: Context) -> Result<Response> {
-        match request {
+    ///
+    /// This is not an `async fn`, whose future would keep further copies of the arguments.
+    pub fn ask<'a>(
+        &'a self,
+        edge: &'a Edge,
+        table: &'a str,
+        request: Request,
+        context: Context,
+    ) -> impl Future<Output = Result<Response>> + 'a {
+        let in_parts: BoxFuture<'a, Result<Response>> = match request {
             Request::Read(read) if self.partial && read.keys.len() > 1 => {
-                Box::pin(self.first_values(edge, table, read, context)).await
+                Box::pin(self.first_values(edge, table, read, context))
             }
             // The node returns the history in pages, but this caller needs all of it in one response.
-            Request::History { .. } if !self.partial => {
-                Box::pin(self.whole_history(edge, table, request, context)).await
-            }
-            request => edge.answer(table, request, context).await,
-        }
+            Request::History { .. } if !self.partial => Box::pin(self.whole_history(edge, table, request, context)),
+            request => return Either::Left(edge.answer(table, request, context)),
+        };
+        Either::Right(in_parts)
     }
 
     /// Returns the values of the first keys, as many as fit. Reads the keys in groups and stops when the response is
     /// full, so that few values are read in vain. A group is so small that its response always fits in one message.
     async fn first_values(&self, edge: &Edge, table: &str, read: Read, context: Context) -> Result<Response> {
         let value_bytes_max = edge.limits().value_bytes_max.max(1);
-        let together_max = (ANSWER_BYTES_MAX / value_bytes_max).max(1);
+        let mut together_max = (ANSWER_BYTES_MAX / value_bytes_max).max(1);
         let mut together = (self.bytes_max / value_bytes_max).clamp(1, together_max);
         let (mut values, mut bytes) = (Vec::new(), 0);
         while values.len() < read.keys.len() {
             let end = read.keys.len().min(values.len() + together);
             let group = Read { keys: read.keys[values.len()..end].to_vec(), ..read.clone() };
-            let Response::Values(answers) = edge.answer(table, Request::Read(group), context).await? else {
-                return Err(Error::internal("the response to a read has the wrong type"));
+            let answers = match edge.answer(table, Request::Read(group), context).await {
+                Ok(Response::Values(answers)) => answers,
+                Ok(_) => return Err(Error::internal("the response to a read has the wrong type")),
+                // The group was too long: a merged document of a view can be larger than the limit on values.
+                Err(error) if error.reason == Reason::InvalidRequest && end > values.len() + 1 => {
+                    together_max = (end - values.len()) / 2;
+                    together = together_max;
+                    continue;
+                }
+                Err(error) => return Err(error),
             };
             for answer in answers {
                 bytes += size(&answer);
@@ -170,6 +201,13 @@ impl SizeLimit {
 
 fn size(answer: &Answer<Option<Versioned>>) -> usize {
     AROUND_VALUE_BYTES + answer.body.as_ref().map_or(0, |found| found.value.len())
+}
+
+/// Removes repeated names. A request can repeat a table's name a million times, and each name costs a search.
+pub fn distinct(mut names: Vec<String>) -> Vec<String> {
+    names.sort_unstable();
+    names.dedup();
+    names
 }
 
 /// Returns the first items, as many as fit, and whether more follow. Fails if not all items fit and the caller does not

@@ -37,7 +37,7 @@ use tokio_util::sync::WaitForCancellationFutureOwned;
 use tonic::Status;
 use trivet_base::limits::Window;
 use trivet_base::runtime::{self, Instant, Wait, waiting};
-use trivet_base::types::{Class, Verb};
+use trivet_base::types::{Class, Timestamp};
 use trivet_node::router;
 use trivet_node::security::Permit;
 use trivet_wire::proto::v1::{self, Answer, Call, PipelineRequest, PipelineResponse};
@@ -47,7 +47,7 @@ use super::deadline;
 use super::edge::{Edge, stopping_error};
 use super::measure::SentBy;
 use super::metrics::Method;
-use super::parts::{ASK_FOR_LESS, Caller, SizeLimit};
+use super::parts::{ASK_FOR_LESS, Caller, Recheck, SizeLimit};
 use super::steering::{Asker, Steered};
 
 /// Maximum number of calls in progress on one stream. This is enough for hundreds of concurrent callers. A higher limit
@@ -155,11 +155,17 @@ async fn serve_call(started: Started) -> Finished {
             return Finished { done: Done::Rules, size, method: None, at };
         }
     };
+    let conditions = match &call.call {
+        Some(v1::call::Call::Write(write)) => write.conditions.len() as u32,
+        Some(v1::call::Call::Transact(transaction)) => transaction.conditions.len() as u32,
+        _ => 0,
+    };
     // Taken apart, because the future would otherwise keep the whole call.
     let IncomingCall {
         id,
         question,
         single,
+        unless_version,
         partial,
         patience: timeout,
         forwarded,
@@ -174,6 +180,7 @@ async fn serve_call(started: Started) -> Finished {
             let method = Method::of(&request);
             let deadline = at + deadline::granted(timeout);
             let rank = rank.unwrap_or_else(|| edge.processor().any_rank(Class::of(&request)));
+            let recheck = Recheck::of(permit.as_ref().filter(|_| !forwarded), &request);
             // The future does not keep the values of this block while the call runs.
             let steered = {
                 let (permit, user) = (permit, user);
@@ -193,7 +200,7 @@ async fn serve_call(started: Started) -> Finished {
                     Ok(Steered::unchanged(rank))
                 } else {
                     let asker = Asker { user: Some(&*user).filter(|user| !user.is_empty()), address };
-                    edge.steer(&table, Verb::of(&request), asker, rank, deadline)
+                    edge.steer_request(&table, &request, asker, rank, deadline).await
                 }
             };
             let result = match steered {
@@ -226,14 +233,23 @@ async fn serve_call(started: Started) -> Finished {
                 }
                 Err(error) => Err(error),
             };
-            (Some(method), result)
+            match recheck {
+                Some(recheck) => (Some(method), recheck.allow(&table, result).await),
+                None => (Some(method), result),
+            }
         }
         Err(error) => {
             edge.meters().failed(&error);
             (None, Err(error))
         }
     };
-    Finished { done: Done::Answer(wire::answer(id, single, result)), size, method, at }
+    let mut answer = wire::answer(id, single, result);
+    match &mut answer.answer {
+        Some(v1::answer::Answer::Write(response)) => wire::name_failed_operation(response, conditions),
+        Some(v1::answer::Answer::Get(response)) => response.omit_known_value(unless_version),
+        _ => {}
+    }
+    Finished { done: Done::Answer(answer), size, method, at }
 }
 
 enum Stop {
@@ -370,6 +386,8 @@ where
             match incoming.poll_next_unpin(cx) {
                 Poll::Ready(Some(Ok(request))) => {
                     let now = self.edge.clock().now();
+                    let seen = request.calls.iter().map(|call| call.seen).max().unwrap_or_default();
+                    self.edge.clock().observe(Timestamp(seen));
                     self.waiting.extend(request.calls.into_iter().map(|call| (call, now)));
                 }
                 Poll::Ready(Some(Err(status))) => {
@@ -509,7 +527,7 @@ mod tests {
     use crate::service::testing;
 
     fn get(id: u64, key: &str) -> Call {
-        let get = GetRequest { table: "t".into(), key: key.to_owned().into(), level: None };
+        let get = GetRequest { table: "t".into(), key: key.to_owned().into(), ..Default::default() };
         Call { id, call: Some(call::Call::Get(get)), ..Call::default() }
     }
 

@@ -1,18 +1,32 @@
 //! `trivet.queue.v1`: converts the messages of the services `Queue` and `Leases`, and calls the module `queue`.
 
+use std::pin::pin;
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use tonic::{Request, Response, Status};
-use trivet_base::types::{Error, Reason, Result};
-use trivet_client::queue::{ATTEMPTS_DEFAULT, Acquired, Counts, DEAD_PAGE_MAX, LEASE_DEFAULT, NewJob, Receipt, Take};
+use trivet_base::access::{Keys, Need, Right};
+use trivet_base::runtime::timeout;
+use trivet_base::types::{self, Error, Reason, Result, TRANSACTION_OPERATIONS_MAX};
+use trivet_client::queue::{
+    ATTEMPTS_DEFAULT, Acquired, Counts, DEAD_PAGE_MAX, KEY_BYTES_MAX, LEASE_DEFAULT, LEASES_TABLE, NewJob, Receipt,
+    Take, table_of_queue,
+};
+use trivet_node::security::Permit;
 use trivet_wire::proto::queue::v1::{self, leases_server, queue_server};
+use trivet_wire::proto::v1::WriteResponse;
+use trivet_wire::{Question, name_failed_operation};
 
 use super::deadline::Effect;
 use super::library::{Call, Library};
 use super::metrics::Method;
+use super::parts::Caller;
 use super::queue_gauges::COUNTED_MAX;
+
+/// Interval at which a waiting call checks the rights of its caller.
+const RIGHTS_CHECK_EVERY: Duration = Duration::from_millis(100);
 
 type Answered<A> = Result<Response<A>, Status>;
 /// The work of a call, without its type. So the compiler generates `Library::call` once for each type of response.
@@ -43,23 +57,70 @@ impl Queues {
     }
 }
 
+fn new_job(asked: v1::PutRequest) -> NewJob {
+    let attempts = if asked.attempts_max == 0 { ATTEMPTS_DEFAULT } else { asked.attempts_max };
+    NewJob::new(asked.key, asked.body).after(Duration::from_millis(asked.delay_ms)).attempts(attempts)
+}
+
+/// Requires the rights of `Put` for each job, and records the jobs of audited queues.
+async fn allow_jobs(permit: &Permit, jobs: &[v1::PutRequest]) -> Result<()> {
+    for job in jobs {
+        let table = table_of_queue(&job.queue);
+        for right in [Right::Write, Right::Read] {
+            permit.check(|caller| caller.require(Need::Table(right, &table, Keys::ALL)))?;
+        }
+        if permit.audits(&table) {
+            let key: String = job.key.chars().take(KEY_BYTES_MAX).collect();
+            permit.record("write", serde_json::json!({ "table": table, "keys": [key] })).await?;
+        }
+    }
+    Ok(())
+}
+
 #[tonic::async_trait]
 impl queue_server::Queue for Queues {
     async fn put(&self, request: Request<v1::PutRequest>) -> Answered<v1::PutResponse> {
         self.call(Method::QueuePut, request, |call, asked| async move {
-            let attempts = if asked.attempts_max == 0 { ATTEMPTS_DEFAULT } else { asked.attempts_max };
-            let new =
-                NewJob::new(asked.key, asked.body).after(Duration::from_millis(asked.delay_ms)).attempts(attempts);
-            Ok(v1::PutResponse { created: call.queue(&asked.queue).await?.put(new).await? })
+            let queue = call.queue(&asked.queue).await?;
+            Ok(v1::PutResponse { created: queue.put(new_job(asked)).await? })
+        })
+        .await
+    }
+
+    async fn put_in_transaction(&self, request: Request<v1::PutInTransactionRequest>) -> Answered<WriteResponse> {
+        let (permit, limits) = (Caller::permit(request.extensions()), *self.0.edge().limits());
+        self.call(Method::QueuePut, request, |call, asked| async move {
+            let (table, decoded) = asked.transaction.unwrap_or_default().decode(&limits)?;
+            if asked.jobs.len() > TRANSACTION_OPERATIONS_MAX {
+                return Err(Error::new(Reason::BatchTooLarge, "the transaction has too many jobs: split it"));
+            }
+            if let Some(permit) = &permit {
+                allow_jobs(permit, &asked.jobs).await?;
+                permit.allow(&table, &decoded).await?;
+            }
+            let types::Request::Transact(transaction) = decoded else {
+                return Err(Error::internal("a transaction was decoded as a request of a different type"));
+            };
+            let mut jobs = Vec::new();
+            for job in asked.jobs {
+                jobs.push((call.queue(&job.queue).await?, new_job(job)));
+            }
+            let conditions = transaction.conditions.len() as u32;
+            let answer = call.client().await?.commit_with_jobs(transaction, &jobs).await?;
+            let mut response = WriteResponse::try_from(types::Response::Written(answer))?;
+            name_failed_operation(&mut response, conditions);
+            Ok(response)
         })
         .await
     }
 
     async fn take(&self, request: Request<v1::TakeRequest>) -> Answered<v1::TakeResponse> {
+        let permit = Caller::permit(request.extensions());
         self.call(Method::QueueTake, request, |call, asked| async move {
             let limit = asked.limit.max(1) as usize;
             let take = Take { limit, lease: lease(asked.lease_ms), wait: wait(&call, asked.wait_ms) };
-            let jobs = self.until_stop(call.queue(&asked.queue).await?.take(&take)).await?;
+            let (queue, table) = (call.queue(&asked.queue).await?, table_of_queue(&asked.queue));
+            let jobs = while_allowed(permit, &table, Keys::ALL, self.until_stop(queue.take(&take))).await?;
             Ok(v1::TakeResponse { jobs: jobs.into_iter().map(Into::into).collect() })
         })
         .await
@@ -133,9 +194,11 @@ impl queue_server::Queue for Queues {
 #[tonic::async_trait]
 impl leases_server::Leases for Queues {
     async fn acquire(&self, request: Request<v1::AcquireRequest>) -> Answered<v1::AcquireResponse> {
+        let permit = Caller::permit(request.extensions());
         self.call(Method::Lease, request, |call, asked| async move {
             let (leases, lasts, wait) = (call.leases().await?, lease(asked.lease_ms), wait(&call, asked.wait_ms));
-            Ok(match self.until_stop(leases.acquire(&asked.name, &asked.holder, lasts, wait)).await? {
+            let acquired = self.until_stop(leases.acquire(&asked.name, &asked.holder, lasts, wait));
+            Ok(match while_allowed(permit, LEASES_TABLE, Keys::Under(asked.name.as_bytes()), acquired).await? {
                 Acquired::Granted(lease) => v1::AcquireResponse { granted: true, lease: Some(lease.into()) },
                 Acquired::Busy(lease) => v1::AcquireResponse { granted: false, lease: Some(lease.into()) },
             })
@@ -155,6 +218,29 @@ impl leases_server::Leases for Queues {
             Ok(v1::ReleaseResponse { released: call.leases().await?.release(&asked.name, asked.token).await? })
         })
         .await
+    }
+}
+
+/// Ends a waiting call when its caller loses the right to read and write these keys. The call must not wait on, because
+/// it would take a job or a lease from other callers.
+async fn while_allowed<T>(
+    permit: Option<Arc<Permit>>,
+    table: &str,
+    keys: Keys<'_>,
+    waiting: impl Future<Output = Result<T>>,
+) -> Result<T> {
+    let Some(permit) = permit else { return waiting.await };
+    let mut waiting = pin!(waiting);
+    loop {
+        let ended = timeout(RIGHTS_CHECK_EVERY, &mut waiting).await;
+        permit.check(|caller| {
+            [Right::Write, Right::Read]
+                .into_iter()
+                .try_for_each(|right| caller.require(Need::Table(right, table, keys)))
+        })?;
+        if let Some(result) = ended {
+            return result;
+        }
     }
 }
 

@@ -26,6 +26,10 @@ struct Reads<'a> {
 }
 
 impl SnapshotReads for Reads<'_> {
+    fn present(&self) -> Timestamp {
+        self.edge.clock().stamp()
+    }
+
     fn tables(&self) -> Vec<SnapshotTable> {
         let Some((node, _)) = self.edge.entry_point().node() else { return Vec::new() };
         let table = |entry: &std::sync::Arc<trivet_base::catalog::TableEntry>| SnapshotTable {
@@ -41,8 +45,13 @@ impl SnapshotReads for Reads<'_> {
         let (edge, table) = (self.edge, table.to_owned());
         let wrong_type = || Error::internal("the response to a read has the wrong type");
         async move {
-            let read = Request::Read(Read { keys: vec![key], level, any_replica: false });
+            let read = Request::Read(Read { keys: vec![key.clone()], level, any_replica: false });
             let context = Context::new(until, Rank::TOP);
+            if let (ReadLevel::Linearizable, Some((node, _))) = (level, edge.entry_point().node()) {
+                // The read comes first, because it names the cause if the shard is down.
+                edge.answer(&table, read.clone(), context).await?;
+                node.router().await_transactions(&table, &key, until).await?;
+            }
             match edge.answer(&table, read, context).await? {
                 Response::Values(mut values) => values.pop().map(|value| value.header).ok_or_else(wrong_type),
                 _ => Err(wrong_type()),

@@ -3,9 +3,11 @@
 use std::net::IpAddr;
 use std::time::Duration;
 
+use futures::future::Either;
 use trivet_base::runtime;
 use trivet_base::runtime::Instant;
-use trivet_base::types::{Facts, Rank, Result, Verb};
+use trivet_base::types::{Facts, Rank, Request, Result, Transaction, Verb};
+use trivet_node::rules::Verdict;
 
 use super::edge::Edge;
 
@@ -34,21 +36,92 @@ impl Steered {
     pub const fn unchanged(rank: Rank) -> Self {
         Self { rank, fallback: false, wait: Duration::ZERO }
     }
+
+    /// Delays the call if a rule requires that.
+    pub async fn delayed(self) -> Self {
+        if !self.wait.is_zero() {
+            Box::pin(runtime::sleep(self.wait)).await;
+        }
+        self
+    }
 }
 
 impl Edge {
     /// Applies the rules to a call: refuses it, or determines how to execute it.
     ///
     /// Errors: `REFUSED_BY_RULE`, `RATE_LIMITED`.
-    pub fn steer(&self, table: &str, verb: Verb, asker: Asker<'_>, rank: Rank, deadline: Instant) -> Result<Steered> {
+    pub async fn steer(
+        &self,
+        table: &str,
+        verb: Verb,
+        asker: Asker<'_>,
+        rank: Rank,
+        deadline: Instant,
+    ) -> Result<Steered> {
         let Some(rules) = self.rules() else { return Ok(Steered::unchanged(rank)) };
         let call = Facts { table, verb, user: asker.user, class: rank.class(), address: asker.address };
-        let verdict = rules.judge(&call, deadline).inspect_err(|error| self.meters().failed(error))?;
+        let verdict = if rules.counts_exactly(&call) {
+            // Boxed, because the future of every call would otherwise have space for this rare one.
+            Box::pin(rules.judge_exactly(&call, deadline)).await
+        } else {
+            rules.judge(&call, deadline)
+        };
+        self.steered(verdict, asker, rank)
+    }
+
+    /// Like [`Edge::steer`], for a request. The rules of all tables of a transaction apply to it.
+    pub fn steer_request<'a>(
+        &'a self,
+        table: &'a str,
+        request: &'a Request,
+        asker: Asker<'a>,
+        rank: Rank,
+        deadline: Instant,
+    ) -> impl Future<Output = Result<Steered>> + 'a {
+        match request {
+            Request::Transact(transaction) => {
+                Either::Right(Box::pin(self.steer_transaction(transaction, asker, rank, deadline)))
+            }
+            _ => Either::Left(self.steer(table, Verb::of(request), asker, rank, deadline)),
+        }
+    }
+
+    async fn steer_transaction(
+        &self,
+        transaction: &Transaction,
+        asker: Asker<'_>,
+        rank: Rank,
+        deadline: Instant,
+    ) -> Result<Steered> {
+        let Some(rules) = self.rules() else { return Ok(Steered::unchanged(rank)) };
+        let mut parts = Vec::new();
+        for (table, verb) in transaction.tables() {
+            parts.push(Facts { table, verb, user: asker.user, class: rank.class(), address: asker.address });
+        }
+        let verdict = rules.judge_parts(&parts, deadline).await;
+        self.steered(verdict, asker, rank)
+    }
+
+    fn steered(&self, verdict: Result<Verdict>, asker: Asker<'_>, rank: Rank) -> Result<Steered> {
+        let verdict = verdict.inspect_err(|error| self.meters().failed(error))?;
         let rank = match verdict.class.filter(|class| *class != rank.class()) {
             Some(class) => self.rank_of(class, asker.user),
             None => rank,
         };
         Ok(Steered { rank, fallback: verdict.fallback, wait: verdict.wait })
+    }
+
+    /// Returns a future that ends when the rules change after this call.
+    pub fn rules_change(&self) -> impl Future<Output = ()> + Send + use<> {
+        let changes = self.rules().map(|rules| rules.changes());
+        async move {
+            if let Some(mut changes) = changes
+                && changes.changed().await.is_ok()
+            {
+                return;
+            }
+            std::future::pending::<()>().await;
+        }
     }
 
     /// Like [`Edge::steer`], and then delays the call if a rule requires that.
@@ -60,10 +133,6 @@ impl Edge {
         rank: Rank,
         deadline: Instant,
     ) -> Result<Steered> {
-        let steered = self.steer(table, verb, asker, rank, deadline)?;
-        if !steered.wait.is_zero() {
-            Box::pin(runtime::sleep(steered.wait)).await;
-        }
-        Ok(steered)
+        Ok(self.steer(table, verb, asker, rank, deadline).await?.delayed().await)
     }
 }

@@ -42,6 +42,7 @@ fn echo(request: Request, value: Option<&Bytes>) -> Response {
             };
             Response::Values(read.keys.into_iter().map(found).collect())
         }
+        Request::Transact(_) => echo(Request::Write(Default::default()), value),
         Request::Write(write) => {
             let integers = write.operations.iter().map(|_| None).collect();
             let body = Outcome { applied: true, timestamp: Timestamp(10), integers, observed: None };
@@ -56,7 +57,7 @@ fn echo(request: Request, value: Option<&Bytes>) -> Response {
             let cursor = (to < ROWS).then(|| Bytes::from(to.to_string()));
             Response::Page(Answer {
                 header: header(),
-                body: Page { rows: (from..to).map(row).collect(), count: to - from, cursor },
+                body: Page { rows: (from..to).map(row).collect(), count: to - from, cursor, view_keys: None },
             })
         }
         Request::Changes(_) => Response::Changes(Answer { header: header(), body: ChangesPage::default() }),

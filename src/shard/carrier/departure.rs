@@ -10,8 +10,8 @@ use trivet_base::types::{Epoch, Result, ShardId};
 use trivet_storage::{self as storage, Batch, Engine, Family, Reader};
 use trivet_wire::proto::internal as log;
 
-use crate::command::Leaver;
 use crate::owners;
+use crate::proposal::Leaver;
 use crate::record::Record;
 use crate::splitting::{Home, initial_state};
 use crate::state::State;
@@ -89,7 +89,7 @@ impl Departure {
         let State { start, end, .. } = &self.state;
         engine.horizons().clear(start, end);
         let mut batch = Batch::new();
-        for (start, end) in side::content(start, end) {
+        for (start, end) in side::stored(start, end) {
             batch.delete_range(Family::Data, start, end);
         }
         batch.delete(Family::Data, side::departure(self.shard));

@@ -7,15 +7,17 @@ use parking_lot::{Mutex, MutexGuard};
 use trivet_base::keyspace::side;
 use trivet_base::runtime::Instant;
 use trivet_base::runtime::planted::{self, Bug};
-use trivet_base::types::{Epoch, Error, Outcome, Outcomes, Reason, Result, ShardId};
+use trivet_base::types::{Epoch, Error, Outcome, Outcomes, Reason, Result, ShardId, TableId};
 use trivet_storage::{self as storage, Batch, Engine, Family};
 
 use super::departure::Departure;
-use crate::command::{Exchange, Piece, Proposal};
+use crate::command::Command;
 use crate::ledger::{Ledger, Work};
+use crate::proposal::{Exchange, Piece, Proposal};
 use crate::shared::Shared;
 use crate::splitting::{ReplicaEvent, initial_state};
 use crate::state::State;
+use crate::transactions::{Joints, Neighbours, TransactionStep};
 use crate::{merging, owners};
 
 /// The log of a carrier that has had guests is removed up to this index. So a new member begins with a snapshot, and
@@ -29,16 +31,25 @@ pub struct Guests {
     carrier: ShardId,
     /// The state machine holds the lock while it applies entries.
     ledgers: Mutex<Ledgers>,
+    /// Locked after `ledgers`.
+    joints: Mutex<Joints>,
 }
 
 impl Guests {
     /// Recovers the guests from storage.
-    pub(crate) fn load(engine: &dyn Engine, carrier: ShardId) -> storage::Result<Guests> {
+    pub(crate) fn load(engine: &dyn Engine, carrier: ShardId, joint_at: u64) -> storage::Result<Guests> {
         let mut ledgers = Ledgers::new();
         for (shard, state) in owners::guests(engine, side::guests_of(carrier))? {
-            ledgers.entry(shard).or_insert(Ledger::new(shard, state)).publish_horizon(engine);
+            ledgers.entry(shard).or_insert(Ledger::new(shard, state.with_pending(engine)?)).publish_horizon(engine);
         }
-        Ok(Guests { carrier, ledgers: Mutex::new(ledgers) })
+        Ok(Guests { carrier, ledgers: Mutex::new(ledgers), joints: Mutex::new(Joints::since(joint_at)) })
+    }
+
+    /// A log index after which no joint transaction concerns this shard of a dropped table. `None` while the shard is
+    /// a guest.
+    pub(crate) fn last_joint(&self, shard: ShardId, table: TableId) -> Option<u64> {
+        let ledgers = self.ledgers.lock();
+        (!ledgers.contains_key(&shard)).then(|| self.joints.lock().last_of(table))
     }
 
     /// The guests, each with the state that it shares with its readers.
@@ -53,7 +64,12 @@ impl Guests {
 
     /// Begins to apply entries.
     pub(crate) fn begin(&self) -> Applying<'_> {
-        Applying { carrier: self.carrier, ledgers: self.ledgers.lock(), touched: Vec::new() }
+        Applying {
+            carrier: self.carrier,
+            ledgers: self.ledgers.lock(),
+            joints: self.joints.lock(),
+            touched: Vec::new(),
+        }
     }
 
     /// Turns the guests that `goes` accepts into departures whose data the node removes. No snapshot of the carrier
@@ -88,11 +104,20 @@ impl Guests {
     }
 
     /// Publishes the guests of an installed snapshot.
-    pub(crate) fn replace(&self, installed: Vec<(ShardId, State)>, engine: &dyn Engine, now: Instant) {
+    pub(crate) fn replace(
+        &self,
+        installed: Vec<(ShardId, State)>,
+        joint_at: u64,
+        engine: &dyn Engine,
+        now: Instant,
+    ) -> storage::Result<()> {
         let mut ledgers = self.ledgers.lock();
+        *self.joints.lock() = Joints::since(joint_at);
         for (shard, state) in installed {
+            let state = state.with_pending(engine)?;
             ledgers.entry(shard).or_insert_with(|| Ledger::new(shard, state.clone())).replace(state, engine, now);
         }
+        Ok(())
     }
 }
 
@@ -100,6 +125,7 @@ impl Guests {
 pub(crate) struct Applying<'a> {
     carrier: ShardId,
     ledgers: MutexGuard<'a, Ledgers>,
+    joints: MutexGuard<'a, Joints>,
     /// The guests that the entries concern.
     touched: Vec<ShardId>,
 }
@@ -119,12 +145,13 @@ impl Applying<'_> {
         for piece in &proposal.pieces {
             self.apply_piece(piece, position, work, outcomes)?;
         }
+        carrier.state.joint_at = self.joints.last;
         if proposal.passed.is_some() {
             // A recovery from a lost quorum has written this entry, for all guests.
             let passed = Proposal { passed: proposal.passed, ..Proposal::default() };
             for ledger in self.ledgers.values_mut() {
                 self.touched.extend(ledger.open().then_some(ledger.shard));
-                ledger.apply(&passed, position, work, outcomes)?;
+                ledger.apply(&passed, position, None, work, outcomes)?;
             }
         }
         if let Some(exchange) = &proposal.exchange {
@@ -159,9 +186,27 @@ impl Applying<'_> {
             return Ok(());
         };
         self.touched.extend(ledger.open().then_some(piece.shard));
-        ledger.apply(&piece.proposal, position, work, outcomes)?;
-        if piece.proposal.commands.is_empty() {
+        let Piece { shard, proposal, .. } = piece;
+        let is_joint = |command: &Command| matches!(command.step.as_deref(), Some(TransactionStep::Joint { .. }));
+        if proposal.commands.iter().any(is_joint) {
+            let mut own = self.ledgers.remove(shard).expect("the guest was found above");
+            let (ledgers, touched, joints) = (&mut *self.ledgers, &mut self.touched, &mut *self.joints);
+            let mut neighbours = Neighbours { ledgers, touched, joints, index: position.0 };
+            let applied = own.apply(proposal, position, Some(&mut neighbours), work, outcomes);
+            self.ledgers.insert(*shard, own);
+            return applied;
+        }
+        ledger.apply(proposal, position, None, work, outcomes)?;
+        if proposal.commands.is_empty() {
             outcomes.push(Ok(ledger.done()));
+        }
+        // Other shards may still ask for its commit records.
+        if proposal.retire && ledger.state.pending.decisions().next().is_none() {
+            ledger.shared.end();
+            let state = ledger.state.clone();
+            Departure { shard: *shard, carrier: self.carrier, state, leaver: None }.put(&mut work.batch);
+            self.ledgers.remove(shard);
+            work.events.push(ReplicaEvent::Guests);
         }
         Ok(())
     }
@@ -181,7 +226,7 @@ impl Applying<'_> {
             };
             record.entomb(&mut work.batch);
             work.recent.forget_until(state.issued_max_ms);
-            let epoch = Epoch(exchange.sealed.0 + 1);
+            let (epoch, state) = (Epoch(exchange.sealed.0 + 1), state.with_pending(work.engine)?);
             let mut ledger = Ledger::new(shard, State { epoch, sealed_for: None, divided_at: 0, mark: None, ..state });
             ledger.open();
             self.touched.push(shard);

@@ -16,8 +16,9 @@
 //!   that is added later begins with a snapshot.
 //! - Each group of a shard has a generation of its own and new replica ids. A node creates the replica of a new group
 //!   only after the replica of the former group has stopped (`departure`).
-//! - A node removes the guests of a dropped table without an entry, as it removes replicas. So this needs neither a
-//!   quorum nor free disk space. The replicas of a carrier may differ in such guests, which no client can read.
+//! - An entry ends the guests of a dropped table, because a transaction over several guests must find the same guests
+//!   on every replica. A node removes them without an entry only if no such transaction can lie ahead in the log. The
+//!   replicas of a carrier may then differ in these guests, which no client can read.
 
 mod departure;
 mod guests;

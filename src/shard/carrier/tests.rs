@@ -13,8 +13,9 @@ use trivet_raft::{Entry, Machine};
 use trivet_storage::{self as storage, Engine, Lookup, Memory, Tier, mvcc};
 
 use super::Departure;
-use crate::command::{ChildReplica, Command, Exchange, Leaver, Piece, Proposal, Seal};
+use crate::command::Command;
 use crate::machine::ShardMachine;
+use crate::proposal::{ChildReplica, Exchange, Leaver, Piece, Proposal, Seal};
 use crate::{Home, Record, State, other_owner, survivors};
 
 const CARRIER: ShardId = ShardId(9);
@@ -56,7 +57,11 @@ fn increments(shard: u32, epoch: Epoch, requests: &[u64]) -> Proposal {
     let command = |&sequence: &u64| {
         let operation = Operation { key: layout(shard).encode(b"n"), action: Action::Increment { delta: 1 } };
         let request = Some(RequestId { client: 1, sequence, issued_ms: NOW_MS });
-        Command { epoch, write: Write { request, operations: vec![operation], ..Write::default() }, view: None }
+        Command {
+            epoch,
+            write: Write { request, operations: vec![operation], ..Write::default() },
+            ..Command::default()
+        }
     };
     let commands = requests.iter().map(command).collect();
     Proposal { stamped: Timestamp::from_millis(NOW_MS), commands, ..Proposal::default() }

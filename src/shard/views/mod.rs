@@ -34,8 +34,8 @@ use trivet_base::types::{Outcome, Partitioning, Position, TableId, Timestamp};
 use trivet_storage as storage;
 use trivet_storage::mvcc::Version;
 
-use super::evaluate::Scratch;
 use super::outcomes::Verdict;
+use super::scratch::Scratch;
 use super::state::State;
 
 /// Rows removed by one [`Reset`].

@@ -11,8 +11,9 @@ use trivet_raft::{Entry, Machine};
 use trivet_storage::{Engine, Memory};
 
 use super::*;
-use crate::command::{Command, Proposal};
+use crate::command::Command;
 use crate::machine::ShardMachine;
+use crate::proposal::Proposal;
 use crate::splitting::Home;
 
 const NOW_MS: u64 = 1_700_000_000_000;
@@ -56,7 +57,8 @@ impl View {
 
     fn apply(&mut self, commands: Vec<ViewCommand>) -> Outcomes {
         self.index += 1;
-        let command = |view| Command { epoch: Epoch(1), write: Default::default(), view: Some(view) };
+        let command =
+            |view| Command { epoch: Epoch(1), write: Default::default(), view: Some(view), ..Command::default() };
         let commands = commands.into_iter().map(command).collect();
         let proposal = Proposal { stamped: Timestamp::from_millis(NOW_MS), commands, ..Proposal::default() };
         let entry = Entry { index: self.index, payload: Some(proposal.encode()), members_at: 0 };

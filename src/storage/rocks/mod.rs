@@ -352,8 +352,8 @@ impl Engine for Rocks {
             sweep::sweep(self, self.horizons(), start, end)?;
         }
         self.compact_range(Family::Data, Some((start, end)))?;
-        let (start, end) = side::outcome_range(start, end);
-        self.compact_range(Family::Data, Some((&start[..], &end[..])))
+        let beside = [side::outcome_range(start, end), side::pending_range(start, end)];
+        beside.iter().try_for_each(|(start, end)| self.compact_range(Family::Data, Some((&start[..], &end[..]))))
     }
 
     fn erase(&self, batch: Batch) -> Result<()> {

@@ -117,8 +117,8 @@ impl Rocks {
     }
 
     fn rewrite_data(&self, unowned: &Ranges, urgent: bool) -> Result<bool> {
-        let beside = unowned.iter().map(|(start, end)| side::outcome_range(start, end));
-        let ranges: Ranges = unowned.iter().cloned().chain(beside).filter(|(start, end)| start < end).collect();
+        let stored = unowned.iter().flat_map(|(start, end)| side::stored(start, end));
+        let ranges: Ranges = stored.filter(|(start, end)| start < end).collect();
         let garbage = self.file_bytes(Family::Data, &ranges);
         let files = self.files_rewritten(&ranges)?;
         if !is_worth(garbage, files, urgent) {

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use proptest::collection::vec;
 use proptest::prelude::*;
+use rocksdb::perf::{PerfContext, PerfMetric, PerfStatsLevel, set_perf_stats};
 use trivet_base::keyspace::version;
 use trivet_base::types::Timestamp;
 
@@ -147,4 +148,31 @@ fn the_changes_of_one_key_may_be_spread_over_several_pages() {
         let replaced = change.replaced.as_ref().expect("the history has it");
         assert_eq!(replaced.timestamp, change.version.timestamp.previous());
     }
+}
+
+#[test]
+fn a_search_for_changes_steps_over_unchanged_rows_and_ends_its_page_among_large_values() {
+    const VALUE_BYTES: usize = 16 << 10;
+    let directory = tempfile::tempdir().unwrap();
+    let store = open(&directory.path().join("s")).unwrap();
+    let rows = changes::VISITED_BYTES_MAX / VALUE_BYTES + 100;
+    let mut batch = Batch::new();
+    for number in 0..rows {
+        let version = Version { timestamp: Timestamp(1), value: Some(vec![1; VALUE_BYTES].into()), expires_ms: None };
+        batch.put(Family::Data, version::key(&encoded(&number.to_be_bytes()), Timestamp(1)), version.encode());
+    }
+    store.write(batch).unwrap();
+    let (start, end) = (encoded(b""), encoded(b"\xff"));
+    store.compact(&start, &end).unwrap();
+    let limits = PageLimits { changes_max: 10, bytes_max: 1_000 };
+    let interval = Interval { after: Timestamp(1), upto: Timestamp(9) };
+    set_perf_stats(PerfStatsLevel::EnableCount);
+    let mut perf = PerfContext::default();
+    perf.reset();
+    let first = changes::page(&*store, (&start, &end), interval, false, limits).unwrap();
+    let seeks = perf.metric(PerfMetric::SeekChildSeekCount);
+    set_perf_stats(PerfStatsLevel::Disable);
+    assert!((1..10).contains(&seeks), "{seeks} seeks");
+    let next = first.next.expect("there is more");
+    assert_eq!(changes::page(&*store, (&start, &next), interval, false, limits).unwrap(), changes::Page::default());
 }

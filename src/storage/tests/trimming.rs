@@ -10,7 +10,7 @@ use trivet_base::types::{RequestId, ShardId, Timestamp};
 
 use super::{Engine, Family, Rocks, cases, crash_copy, dump_all, encoded, open};
 use crate::mvcc::{self, ScanLimits, Version};
-use crate::{Batch, Memory};
+use crate::{Batch, Horizon, Memory};
 
 const ALL: (&[u8], &[u8]) = (b"", &[0xFF; 16]);
 
@@ -44,6 +44,24 @@ fn left(engine: &dyn Engine) -> Vec<String> {
 fn trim(engine: &dyn Engine, horizon_ms: u64) {
     engine.horizons().set(&encoded(b""), &encoded(&[0xFE]), Timestamp::from_millis(horizon_ms), horizon_ms);
     engine.compact(ALL.0, ALL.1).unwrap();
+}
+
+#[test]
+fn compaction_keeps_the_expired_values_that_views_need_until_they_are_deleted() {
+    let directory = tempfile::tempdir().unwrap();
+    let engines: [Arc<dyn Engine>; 2] = [open(directory.path()).unwrap(), Memory::new().unwrap()];
+    for engine in engines {
+        for (key, expires_ms) in [(b'a', 4), (b'b', 5), (b'c', 5), (b'd', 5)] {
+            put(&*engine, key, &Version { expires_ms: Some(expires_ms), ..value(2, "v") });
+        }
+        put(&*engine, b'c', &deletion(9));
+        put(&*engine, b'd', &deletion(11));
+        let (history, keeps_expired_after) = (Timestamp::from_millis(10), Some(Timestamp::from_millis(4)));
+        let horizon = Horizon { history, outcomes_before_ms: 0, keeps_expired_after };
+        engine.horizons().set_horizon(&encoded(b""), &encoded(&[0xFE]), horizon);
+        engine.compact(ALL.0, ALL.1).unwrap();
+        assert_eq!(left(&*engine), ["b@2", "d@11", "d@2"]);
+    }
 }
 
 #[test]

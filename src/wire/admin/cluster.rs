@@ -1,6 +1,6 @@
 //! Nodes, the topology that clients use for routing, and the status of the cluster.
 
-use trivet_base::types::{ClusterId, Error, Incarnation, NodeId, Problem, Result};
+use trivet_base::types::{ClusterId, Error, Incarnation, Level, NodeId, Problem, ProblemCode, Result};
 
 use super::tables::{ShardDetails, TableDetails};
 use crate::proto::v1;
@@ -76,6 +76,8 @@ pub struct Topology {
     pub nodes: Vec<NodeDetails>,
     /// The tables that serve requests.
     pub tables: Vec<TableDetails>,
+    /// The feature level of the cluster. Nodes of 0.3.0 and older always say [`Level::FIRST`].
+    pub level: Level,
 }
 
 impl From<Topology> for v1::TopologyResponse {
@@ -87,6 +89,7 @@ impl From<Topology> for v1::TopologyResponse {
             tables: topology.tables.into_iter().map(Into::into).collect(),
             // The service adds them.
             rules: None,
+            level: topology.level.0,
         }
     }
 }
@@ -98,6 +101,7 @@ impl TryFrom<v1::TopologyResponse> for Topology {
         Ok(Topology {
             cluster: ClusterId(topology.cluster),
             revision: topology.revision,
+            level: Level(topology.level),
             nodes: topology.nodes.into_iter().map(Into::into).collect(),
             tables: topology.tables.into_iter().map(TryInto::try_into).collect::<Result<_>>()?,
         })
@@ -125,6 +129,14 @@ pub struct ClusterStatus {
     pub tables: Vec<TableDetails>,
     /// The system table's shard.
     pub system: Option<ShardDetails>,
+}
+
+impl ClusterStatus {
+    /// Whether the cluster is healthy and all new replicas are complete. A replica that is only being moved or added
+    /// leaves the cluster healthy.
+    pub fn is_complete(&self) -> bool {
+        self.healthy && self.findings.iter().all(|problem| problem.code != ProblemCode::ReplicaJoining.as_str())
+    }
 }
 
 impl From<ClusterStatus> for v1::StatusResponse {
@@ -197,6 +209,7 @@ mod tests {
             read_replicas: 2,
             read_replica_zone: Some("east".to_owned()),
             history_ms: 9,
+            default_ttl_ms: None,
             state: TableState::Ready,
             view: None,
         };
@@ -214,6 +227,7 @@ mod tests {
         };
         let grouped = Partitioning::Range { group_delimiter: Some(":".to_owned()) };
         Topology {
+            level: Level::NEWEST,
             cluster: ClusterId(5),
             revision: 6,
             nodes: vec![node],

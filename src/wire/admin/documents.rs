@@ -18,6 +18,8 @@ pub struct ViewDocuments {
     /// Number of bad documents that the view would accept after a rebuild. The view rejects them because it still
     /// follows the rules of an older release.
     pub unfit_until_rebuilt: u64,
+    /// Number of other documents for which `where` would have another result after a rebuild.
+    pub changed_by_rebuild: u64,
     /// Fields that the definition names, but no document of the source has.
     pub lacking: Vec<LackingField>,
     /// Sources whose documents are all excluded by the definition's `where`.
@@ -74,6 +76,7 @@ impl From<ViewDocuments> for v1::ViewDocuments {
             belonging: found.belonging,
             unfit: found.unfit.into_iter().map(bad).collect(),
             unfit_until_rebuilt: found.unfit_until_rebuilt,
+            changed_by_rebuild: found.changed_by_rebuild,
             lacking: found.lacking.into_iter().map(lacking).collect(),
             left_out: found.left_out,
         }
@@ -99,6 +102,7 @@ impl From<v1::ViewDocuments> for ViewDocuments {
             belonging: found.belonging,
             unfit: found.unfit.into_iter().map(bad).collect(),
             unfit_until_rebuilt: found.unfit_until_rebuilt,
+            changed_by_rebuild: found.changed_by_rebuild,
             lacking: found.lacking.into_iter().map(lacking).collect(),
             left_out: found.left_out,
         }
@@ -123,6 +127,7 @@ mod tests {
             belonging: 4,
             unfit: vec![BadDocumentGroup { table, why: "no user".to_owned(), documents: 5, key }],
             unfit_until_rebuilt: 1,
+            changed_by_rebuild: 2,
             lacking: vec![lacking("usr", Some("user")), lacking("x", None)],
             left_out: vec!["returns".to_owned()],
         };

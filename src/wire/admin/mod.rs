@@ -1,13 +1,14 @@
 //! Plain forms of administrative data: tables to create (`table_requests`), tables and shards (`tables`), nodes,
 //! topology and cluster status (`cluster`), checksums (`checksums`), splits (`splits`), balance (`balance`), feature
-//! levels and history holds (`levels`), rules (`rules`), slow calls and table loads (`monitoring`), and
-//! views (`views`, `documents`).
+//! levels and history holds (`levels`), rules (`rules`), slow calls and table loads (`monitoring`),
+//! views (`views`, `documents`), and what backups and restores need (`backup`).
 //!
 //! Servers fill these types from the catalog and from their replicas. Clients use them for routing and for reports. On
 //! the wire, a shard lists its members, but not their incarnations (the ids of their data directories). So the
 //! descriptor from [`ShardDetails::descriptor`] is only valid for routing: its incarnations are zero, and it has no
 //! initial members.
 
+mod backup;
 mod balance;
 mod checksums;
 mod cluster;
@@ -21,6 +22,7 @@ mod table_requests;
 mod tables;
 mod views;
 
+pub use backup::{AccessEntry, Renaming};
 pub use balance::{BalanceReport, NodeShare};
 pub use checksums::{ChecksumReport, Content, ReplicaChecksum};
 pub use cluster::{ClusterStatus, NodeDetails, Topology};

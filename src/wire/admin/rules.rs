@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use trivet_base::types::RuleSet;
+use trivet_base::types::{Rule, RuleSet};
 
 use crate::proto::v1;
 
@@ -19,18 +19,37 @@ pub struct RulesChange {
     pub dry_run: bool,
 }
 
-/// Turns a rule on or off.
+/// Turns a rule on or off. The fields of the rule that this does not name stay as they are.
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct RuleSwitch {
     /// The name of the rule.
     pub name: String,
     /// Whether to turn it on.
     pub on: bool,
-    /// How many users of a thousand the rule is for. `None`: all.
+    /// How many users of a thousand the rule is for. `None`: as many as before, or all for a new rule.
     pub share_per_mille: Option<u16>,
-    /// How long the rule stays on or off. A rule that is on ends afterwards; one that is off is on again. `None`: for
-    /// ever.
+    /// How long the rule stays on or off. A rule that is on ends afterwards; one that is off is on again. `None`: the
+    /// rule keeps its end. [`Duration::MAX`] removes the end.
     pub lasts: Option<Duration>,
+}
+
+impl RuleSwitch {
+    /// The rule after this switch, at this wall time.
+    pub fn applied_to(&self, mut rule: Rule, now_ms: u64) -> Rule {
+        // The switch would have no effect on a rule that has ended. But turning a ban off must not bring it back later.
+        if rule.has_ended(now_ms) && (self.on || !rule.has_effect()) {
+            rule.until_ms = None;
+        }
+        rule.share_per_mille = self.share_per_mille.unwrap_or(rule.share_per_mille);
+        let end = self.lasts.map(|lasts| now_ms.saturating_add(u64::try_from(lasts.as_millis()).unwrap_or(u64::MAX)));
+        (rule.on, rule.off_until_ms, rule.until_ms) = match (self.on, end) {
+            (on, None) => (on, None, rule.until_ms),
+            (on, Some(u64::MAX)) => (on, None, None),
+            (true, end) => (true, None, end),
+            (false, end) => (true, end, rule.until_ms),
+        };
+        rule
+    }
 }
 
 /// The rules after a change, or what they would do.
@@ -116,8 +135,6 @@ impl From<v1::ApplyRulesResponse> for RulesReport {
 
 #[cfg(test)]
 mod tests {
-    use trivet_base::types::Rule;
-
     use super::*;
 
     #[test]
@@ -142,5 +159,30 @@ mod tests {
         let forecasts = vec![RuleForecast { name: "b".into(), calls: 9, refused: 4 }];
         let report = RulesReport { rules: set, forecasts };
         assert_eq!(RulesReport::from(v1::ApplyRulesResponse::from(report.clone())), report);
+    }
+
+    #[test]
+    fn a_switch_changes_only_the_fields_that_it_names() {
+        let ms = |ms| Some(Duration::from_millis(ms));
+        let ban = r#"{"share_per_mille":100,"refuse":true,"until_ms":500}"#;
+        let ended = r#"{"refuse":true,"until_ms":50}"#;
+        for (before, on, share_per_mille, lasts, after) in [
+            (ban, false, None, ms(9), r#"{"share_per_mille":100,"refuse":true,"off_until_ms":109,"until_ms":500}"#),
+            (ban, false, None, None, r#"{"on":false,"share_per_mille":100,"refuse":true,"until_ms":500}"#),
+            (ban, true, None, None, ban),
+            (ban, true, Some(1_000), None, r#"{"refuse":true,"until_ms":500}"#),
+            (ban, true, None, ms(9), r#"{"share_per_mille":100,"refuse":true,"until_ms":109}"#),
+            (ban, true, None, Some(Duration::MAX), r#"{"share_per_mille":100,"refuse":true}"#),
+            (ended, false, None, ms(9), r#"{"refuse":true,"off_until_ms":109,"until_ms":50}"#),
+            (ended, true, None, None, r#"{"refuse":true}"#),
+            (r#"{"until_ms":50}"#, false, None, None, r#"{"on":false}"#),
+            (r#"{"until_ms":500}"#, false, None, Some(Duration::MAX), r#"{"on":false}"#),
+            (r#"{"off_until_ms":500}"#, true, None, None, "{}"),
+            (r#"{"on":false}"#, false, None, ms(9), r#"{"off_until_ms":109}"#),
+        ] {
+            let switch = RuleSwitch { name: "a".into(), on, share_per_mille, lasts };
+            let rule = switch.applied_to(serde_json::from_str(before).expect("a rule"), 100);
+            assert_eq!(serde_json::to_string(&rule).expect("JSON"), after, "{before} with {switch:?}");
+        }
     }
 }

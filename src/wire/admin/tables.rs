@@ -174,6 +174,7 @@ impl From<TableDetails> for v1::TableInfo {
             read_replicas: details.table.read_replicas,
             read_replica_zone: details.table.read_replica_zone,
             history_ms: details.table.history_ms,
+            default_ttl_ms: details.table.default_ttl_ms,
             shards: details.shards.into_iter().map(Into::into).collect(),
             view: details.table.view.is_some(),
             desired_replication: details.table.desired_replication,
@@ -194,6 +195,7 @@ impl TryFrom<v1::TableInfo> for TableDetails {
             read_replicas: info.read_replicas,
             read_replica_zone: info.read_replica_zone,
             history_ms: info.history_ms,
+            default_ttl_ms: info.default_ttl_ms,
             state: TableState::Ready,
             view: info.view.then(routing_view_descriptor),
         };

@@ -333,6 +333,7 @@ mod tests {
             read_replicas: 0,
             read_replica_zone: None,
             history_ms: 60_000,
+            default_ttl_ms: None,
             state: TableState::Ready,
             view: Some(routing_view_descriptor()),
         };

@@ -118,6 +118,11 @@ async fn the_manifests_match_the_schemas_and_select_only_the_nodes() {
     assert_eq!(&objects.spec("PodDisruptionBudget", "trivet")["selector"]["matchLabels"], labels);
     assert_eq!(&objects.spec("Service", "trivet")["selector"], labels);
     assert_eq!(&objects.spec("Service", &text(&set["serviceName"]))["selector"], labels);
+    assert_eq!(set["updateStrategy"]["type"], "OnDelete");
+    let manual = fs::read_to_string(crate::harness::root().join("docs/operate/deploy.md")).expect("the manual");
+    let dialled: Vec<&str> = manual.split('`').filter_map(|code| code.strip_suffix(".svc:7401")).collect();
+    let names = texts(&objects.spec("Certificate", "trivet-node")["dnsNames"]);
+    assert!(!dialled.is_empty() && dialled.iter().all(|name| names.contains(&format!("{name}.svc"))), "{dialled:?}");
     let job = &objects.spec("CronJob", "trivet-backup")["jobTemplate"]["spec"];
     assert_ne!(&job["template"]["metadata"]["labels"], labels);
 }

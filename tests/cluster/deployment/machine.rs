@@ -60,8 +60,8 @@ impl Machine {
             let (volume, rest) = mounted.unwrap_or_else(|| panic!("{word} is on no volume"));
             return format!("{}{rest}", self.volume(volume).display());
         }
-        let Some((host, port)) = word.split_once(':') else { return word.to_owned() };
-        let own = ["0.0.0.0", "localhost"].contains(&host).then_some(&container.number);
+        let Some((host, port)) = word.rsplit_once(':') else { return word.to_owned() };
+        let own = ["0.0.0.0", "[::]", "localhost"].contains(&host).then_some(&container.number);
         let number = own.or(self.hosts.get(host)).unwrap_or_else(|| panic!("no container has the name {host}"));
         format!("127.0.0.{number}:{}", self.ports[port])
     }

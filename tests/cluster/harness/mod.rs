@@ -219,8 +219,9 @@ impl Cluster {
                 Ok(answer) => {
                     let answer = answer.into_inner();
                     let alive = answer.nodes.iter().filter(|node| node.alive).count();
-                    if !answer.healthy || alive < running.len() {
-                        return Some(format!("node {id} sees {alive} nodes alive: {:?}", answer.problems));
+                    let joining = answer.findings.iter().find(|problem| problem.code == "REPLICA_JOINING");
+                    if !answer.healthy || joining.is_some() || alive < running.len() {
+                        return Some(format!("node {id} sees {alive} nodes alive: {:?} {joining:?}", answer.problems));
                     }
                 }
             }

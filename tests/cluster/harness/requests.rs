@@ -20,7 +20,7 @@ pub fn fresh_id() -> RequestId {
 }
 
 pub fn get(table: &str, key: impl AsRef<[u8]>) -> GetRequest {
-    GetRequest { table: table.to_owned(), key: bytes(key), level: None }
+    GetRequest { table: table.to_owned(), key: bytes(key), ..Default::default() }
 }
 
 /// A read at level `any`: the contacted node returns what it has, however old.

@@ -62,6 +62,11 @@ impl Shim {
 
     /// Sets the node's wall clock this many hours ahead of the machine's.
     pub fn shift_clock(&self, hours: i64) {
-        self.write_at(Shim::CLOCK_OFFSET_AT, &(hours * 3_600_000_000_000).to_ne_bytes());
+        self.shift_clock_ms(hours * 3_600_000);
+    }
+
+    /// Sets the node's wall clock this many milliseconds ahead of the machine's.
+    pub fn shift_clock_ms(&self, millis: i64) {
+        self.write_at(Shim::CLOCK_OFFSET_AT, &(millis * 1_000_000).to_ne_bytes());
     }
 }

@@ -1,5 +1,6 @@
 //! Renewed, expired, foreign and mismatched certificates.
 
+use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::process::Command;
 use std::sync::Arc;
 
@@ -159,4 +160,80 @@ async fn rsa_certificates_from_openssl_work_with_an_intermediate_authority() {
         cluster.write(&format!("{name}/tls.key"), &cluster.read(&format!("{name}.key")));
     }
     cluster.start().refuses("--cert web table list", 7, "there is no user web");
+}
+
+/// Creates `DIRECTORY/NAME.crt` and `.key` with openssl. The options follow the name of the curve.
+fn issue(cluster: &Secured, directory: &str, name: &str, options: &str) {
+    std::fs::create_dir_all(cluster.path(directory)).expect("a directory");
+    let line = format!(
+        "req -x509 -config /dev/null -nodes -keyout {name}.key -out {name}.crt -newkey ec \
+         -pkeyopt ec_paramgen_curve:{options}"
+    );
+    finish(Command::new("openssl").current_dir(cluster.path(directory)).args(line.split(' '))).ok();
+}
+
+const AUTHORITY: &str = "-addext basicConstraints=critical,CA:TRUE";
+const LEAF: &str = "-subj /CN=node -days 90 -CA ca.crt -CAkey ca.key -addext subjectAltName=DNS:node.trivet";
+
+#[tokio::test(flavor = "multi_thread")]
+async fn unsupported_certificates_and_authorities_are_explained() {
+    if Command::new("openssl").arg("version").output().is_err() {
+        return println!("skipped: certificates from openssl, which is not installed");
+    }
+    let cluster = Secured::prepare(Cluster::unstarted(1));
+    for (directory, authority, leaf, words) in [
+        ("key", "P-256", format!("P-521 {LEAF}"), "the type or size of the key is not supported"),
+        ("signer", "P-521", format!("P-256 {LEAF}"), "has an unsupported signature"),
+        ("hash", "P-384", format!("P-256 {LEAF} -sha512"), "has an unsupported signature"),
+        ("leaf", "P-256", format!("P-256 {LEAF} {AUTHORITY}"), "is that of an authority"),
+    ] {
+        issue(&cluster, directory, "ca", &format!("{authority} -subj /CN=authority {AUTHORITY}"));
+        issue(&cluster, directory, "tls", &leaf);
+        cluster.refuses(&format!("serve --id 1 --data none --check-config --tls {directory}"), 2, words);
+    }
+    issue(&cluster, "repeats", "ca", &format!("P-256 -subj /DC=test/DC=shop/CN=authority {AUTHORITY}"));
+    cluster.refuses("cert node --ca repeats --out useless", 1, "repeats a part");
+    assert_eq!(cluster.read("useless/tls.crt"), "");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_warns_of_the_authority_in_use_and_its_console_can_have_a_certificate_of_its_own() {
+    if ["openssl", "curl"].iter().any(|program| Command::new(program).arg("--help").output().is_err()) {
+        return println!("skipped: certificates from openssl (they need openssl and curl)");
+    }
+    let mut cluster = Secured::prepare(Cluster::unstarted(1));
+    issue(&cluster, "tls", "ca", &format!("P-256 -days 5 -subj /CN=old {AUTHORITY}"));
+    issue(&cluster, "tls", "tls", &format!("P-256 {LEAF}"));
+    cluster.write("tls/ca.crt", &(cluster.read("tls/ca.crt") + &cluster.read("ca/ca.crt")));
+    issue(&cluster, "public", "ca", &format!("P-256 -subj /CN=public {AUTHORITY}"));
+    let names = LEAF.replace("node.trivet", "console.test -addext extendedKeyUsage=serverAuth");
+    issue(&cluster, "public", "tls", &format!("P-256 {names}"));
+    let setting = format!("tls.console_dir={}", cluster.path("public"));
+    cluster.0.node_mut(1).settings.push(setting);
+    let cluster = cluster.start();
+    cluster.status_shows("the authority of the certificate in", true).await;
+    cluster.refuses("table list", 7, "trust the ca.crt of the cluster (give --ca FILE)");
+    cluster.refuses("--ca tls table list", 7, "run `trivet login`");
+
+    let port = cluster.0.node(1).http;
+    for (host, authority) in [("console.test", "public/ca.crt"), ("node.trivet", "tls/ca.crt")] {
+        let mut curl = Command::new("curl");
+        curl.args(["--noproxy", "*", "--cacert", &cluster.path(authority)]);
+        curl.args(["--resolve", &format!("{host}:{port}:127.0.0.1"), &format!("https://{host}:{port}/livez")]);
+        assert_eq!(finish(&mut curl).ok(), "ok\n");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_renewed_key_stays_readable_for_its_owner_and_group() {
+    let cluster = Secured::prepare(Cluster::unstarted(1));
+    let (path, old) = (cluster.path("tls/tls.key"), cluster.read("tls/tls.key"));
+    // Only root can give the file to another user.
+    let _ = std::os::unix::fs::chown(&path, Some(65_534), Some(65_534));
+    std::fs::set_permissions(&path, PermissionsExt::from_mode(0o640)).expect("a mode");
+    let access = || std::fs::metadata(&path).map(|file| (file.uid(), file.gid(), file.mode())).expect("a key");
+    let before = access();
+    cluster.run("cert node --ca ca --out tls --force").ok();
+    assert_ne!(cluster.read("tls/tls.key"), old);
+    assert_eq!(access(), before);
 }

@@ -1,7 +1,14 @@
 //! Logins, revocations, and what a caller can see.
 
+use std::time::Duration;
+
+use futures::StreamExt;
+use trivet::queue::NewJob;
 use trivet::types::Reason;
-use trivet::wire::proto::v1::{ChangesRequest, kv_client::KvClient};
+use trivet::wire::proto::queue::v1::{
+    AcquireRequest, TakeRequest, leases_client::LeasesClient, queue_client::QueueClient,
+};
+use trivet::wire::proto::v1::{Call, ChangesRequest, PipelineRequest, answer, call, kv_client::KvClient};
 
 use super::{PASSWORD, Secured};
 use crate::harness::{Cluster, Node, eventually};
@@ -119,4 +126,48 @@ async fn only_a_caller_that_may_read_sees_a_hot_key() {
         assert_eq!(notes.await.contains("private-key"), shown);
     }
     reading.abort();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_waiting_call_returns_nothing_that_was_written_after_its_token_was_revoked() {
+    let cluster = Secured::of(1);
+    cluster.admin("table create t --hash --shards 1");
+    let owner = cluster.client(&cluster.token("owner", "admin")).await;
+    let after = owner.table("t").put("k", "old").await.expect("written").body.timestamp.0;
+    owner.queue("q").expect("a name").put(NewJob::new("first", "old")).await.expect("put");
+    let channel = cluster.channel(1, &cluster.token("app", "admin")).await;
+    owner.leases().acquire("l", "owner", Duration::from_secs(600), Duration::ZERO).await.expect("free");
+    let mut leases = LeasesClient::new(channel.clone());
+    let acquire = AcquireRequest { name: "l".into(), holder: "app".into(), ..Default::default() };
+    assert!(!leases.acquire(acquire.clone()).await.expect("allowed").into_inner().granted);
+    let acquired = tokio::spawn(async move { leases.acquire(AcquireRequest { wait_ms: 30_000, ..acquire }).await });
+    let (mut kv, mut queue) = (KvClient::new(channel.clone()), QueueClient::new(channel));
+    let take = TakeRequest { queue: "q".into(), wait_ms: 30_000, ..Default::default() };
+    let changes = ChangesRequest { table: "t".into(), after: Some(after), wait_ms: 30_000, ..Default::default() };
+
+    let call = Call { call: Some(call::Call::Changes(changes.clone())), deadline_ms: 30_000, ..Call::default() };
+    let pipelined = kv.pipeline(futures::stream::iter([PipelineRequest { calls: vec![call] }])).await.expect("allowed");
+    assert_eq!(queue.take(take.clone()).await.expect("allowed").into_inner().jobs.len(), 1);
+    let page = tokio::spawn(async move { kv.changes_page(changes).await });
+    let taken = tokio::spawn(async move { queue.take(take).await });
+    cluster.admin("token revoke app");
+    owner.table("t").put("k", "new").await.expect("written");
+
+    assert_eq!(page.await.expect("ended").expect_err("revoked").code(), tonic::Code::Unauthenticated);
+    assert_eq!(taken.await.expect("ended").expect_err("revoked").code(), tonic::Code::Unauthenticated);
+    assert_eq!(acquired.await.expect("ended").expect_err("revoked").code(), tonic::Code::Unauthenticated);
+    let responses: Vec<_> = pipelined.into_inner().collect().await;
+    let answers: Vec<_> = responses.into_iter().flat_map(|response| response.expect("no failure").answers).collect();
+    let is_refused =
+        matches!(&answers[0].answer, Some(answer::Answer::Failure(why)) if why.reason == "UNAUTHENTICATED");
+    assert!(is_refused, "{answers:?}");
+}
+
+#[test]
+fn a_node_that_cannot_read_the_newest_catalog_does_not_call_a_view_unknown() {
+    let mut cluster = Secured::of(2);
+    cluster.refuses("--cert tls view verify new", 3, "there is no");
+    cluster.0.kill(2);
+    let ended = cluster.run("--cert tls view verify new --deadline 2s");
+    assert!(ended.code != 0 && !ended.said().contains("there is no"), "{ended:?}");
 }

@@ -1,6 +1,7 @@
 //! Clusters with TLS and authentication, and a harness for them.
 
 mod audit;
+mod backups;
 mod capture;
 mod certificates;
 mod identities;

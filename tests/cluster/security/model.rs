@@ -113,8 +113,22 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
     add(auth, "Change", with!(AccessChange { change: access_change::Change::DropUser("x".into()) }), "users");
     add(auth, "Callers", vec![], "monitor");
 
+    let backup = "trivet.v1.Backup";
+    add(backup, "Limits Rename", vec![], "identity");
+    for (old, new) in [("t2", "t3"), ("x", "t3"), ("t2", "x")] {
+        let needs = format!("schema {old}, read {old}, write {old}, schema {new}, read {new}, write {new}");
+        let table = TableRenaming { name: old.into(), id: 999, new_name: new.into(), restart_history: false };
+        add(backup, "Rename", with!(RenameTablesRequest { tables: [table] }), &needs);
+    }
+    add(backup, "ExportAccess ImportAccess", vec![], "users");
+
     let (shop, both) = ("trivet.orders.v1.Orders", "read orders, read orders_archive");
     add(shop, "CreateOrder", vec![], &format!("{both}, write orders, read order_keys, write order_keys"));
+    let changed = ["orders", "order_keys", "product_stock", "user_balances", "queue.order_timeouts"];
+    let needs = changed.map(|table| format!("read {table}, write {table}")).join(", ");
+    add(shop, "Checkout", vec![], &format!("{both}, {needs}"));
+    let archived = with!(orders::UserStatsRequest { with_archived: true });
+    add(shop, "UserStats", archived, "read orders_by_user, read orders_archive_by_user");
     add(shop, "Transition", vec![], &format!("{both}, write orders"));
     add(shop, "GetOrder", with!(orders::GetOrderRequest { order_id: "o" }), both);
     add(shop, "ListUserOrders", vec![], "read orders_by_user");
@@ -130,6 +144,13 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
             job.clone(),
             &format!("{read}, write queue.{name}"),
         );
+        // The job has no key, so nothing is put.
+        let never = Condition { key: "eu/1".into(), test: Some(condition::Test::IfVersion(1)) };
+        let conditions = vec![TableCondition { table: "t".into(), condition: Some(never) }];
+        let jobs = vec![queue::PutRequest { queue: name.into(), ..Default::default() }];
+        let transaction = Some(TransactRequest { conditions, ..Default::default() });
+        let with_job = queue::PutInTransactionRequest { transaction, jobs }.encode_to_vec();
+        add("trivet.queue.v1.Queue", "PutInTransaction", with_job, &format!("{read}, write queue.{name}, read t eu/1"));
         add("trivet.queue.v1.Queue", "Get Count ListDead", job, &read);
     }
     for name in ["eu/1", "us/1"] {
@@ -168,12 +189,30 @@ fn rows(mut add: impl FnMut(&str, Vec<u8>, &str)) {
         let tested = batch("t", vec![if_absent(key)], vec![set("eu/2", "1")]);
         add("Batch", tested.encode_to_vec(), &format!("{read}, write t eu/2"));
         add("Pipeline", piped(call::Call::Write(tested), false), &format!("{read}, write t eu/2"));
+        // The key lies in the second table of the transaction.
+        let on = |table: &str, operation| TableOperation { table: table.into(), operation: Some(operation) };
+        let first = || on("h", set("eu/2", "1"));
+        let transaction = |conditions, operations| TransactRequest { request: None, conditions, operations };
+        let writing = transaction(vec![], vec![first(), on("t", set(key, "1"))]);
+        add("Transact", writing.encode_to_vec(), &format!("write h eu/2, {write}"));
+        let condition = TableCondition { table: "t".into(), condition: Some(if_absent(key)) };
+        let testing = call::Call::Transact(transaction(vec![condition], vec![first()]));
+        add("Pipeline", piped(testing, false), &format!("write h eu/2, {read}"));
+        let adding = Operation { key: key.into(), action: Some(operation::Action::Add(Add::default())) };
+        let adding = transaction(vec![], vec![first(), on("t", adding)]);
+        add("Transact", adding.encode_to_vec(), &format!("write h eu/2, {both}"));
         add("Pipeline", piped(call::Call::Get(get("t", key)), false), &read);
     }
     add("Pipeline", piped(call::Call::Get(get("t", "eu/1")), true), "node");
     add("Get", get("system", "cluster").encode_to_vec(), "monitor");
     add("Snapshot", vec![], "identity");
     add("Snapshot", with!(SnapshotRequest { tables: ["t".into(), "h".into()] }), "see t, see h");
+
+    for (user, needs) in [("eu-1", "read v {eu"), ("us-1", "read v")] {
+        let lookup = LookupRequest { table: "v".into(), partition: vec![user.into()], ..LookupRequest::default() };
+        add("Lookup", lookup.encode_to_vec(), needs);
+        add("Pipeline", piped(call::Call::Lookup(lookup), false), needs);
+    }
 
     use scan_request::Bounds::{Prefix, Range, Tag};
     let range = |from: &'static str, to: Option<&'static str>| {

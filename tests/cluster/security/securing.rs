@@ -26,7 +26,7 @@ async fn an_open_cluster_is_secured_under_load_and_no_call_fails() {
         cluster.0.healthy().await;
     }
     cluster.status_shows("AUTH_NOT_ENFORCED", true).await;
-    cluster.refuses("token create backdoor --role admin", 7, "needs an identity");
+    cluster.refuses("token create backdoor --role admin", 7, "of a node (run `trivet login`, or give --cert DIR)");
     cluster.admin("role create app --table u --allow read,write");
     let secure = Load::through(cluster.client(&cluster.token("checkout", "app")).await, "u", 4).await;
     assert!(cluster.admin("auth callers").contains("/trivet.v1.Kv/Pipeline"));
@@ -40,7 +40,7 @@ async fn an_open_cluster_is_secured_under_load_and_no_call_fails() {
 
     cluster.admin("auth enforce");
     let refusal = forgotten.get("k").await.expect_err("an open connection is refused too");
-    assert_eq!(refusal.to_string(), "UNAUTHENTICATED: this node accepts TLS only: give --ca FILE");
+    assert!(refusal.to_string().starts_with("UNAUTHENTICATED: this node accepts TLS only: connect"), "{refusal}");
     cluster.refuses("--ca ca get t k", 7, "needs an identity");
 
     // A node cannot leave the enforcement by a restart, and a node with an empty disk learns of it.

@@ -185,7 +185,8 @@ fn bounds_of(choices: u8, one: &[u8], two: &[u8]) -> ScanBounds {
 /// Whether a scan must return a key. This is a second implementation, which does not use ranges of encoded keys.
 fn wanted(layout: &Layout, bounds: &ScanBounds, key: &[u8]) -> bool {
     match bounds {
-        ScanBounds::All => true,
+        ScanBounds::All | ScanBounds::Stored => true,
+        ScanBounds::Lookup(_) => false,
         ScanBounds::Prefix(prefix) => key.starts_with(prefix),
         ScanBounds::Range(from, to) => {
             from.as_ref().is_none_or(|from| key >= &from[..]) && to.as_ref().is_none_or(|to| key < &to[..])

@@ -45,6 +45,7 @@ fn check(data: &[u8]) {
         8 => question::<v1::WriteRequest>(bytes, &limits),
         9 => question::<v1::ScanRequest>(bytes, &limits),
         10 => question::<v1::HistoryRequest>(bytes, &limits),
+        11 => question::<v1::TransactRequest>(bytes, &limits),
         20 => answer(bytes, flag),
         21 => unary::<v1::GetResponse>(bytes),
         22 => unary::<v1::BatchGetResponse>(bytes),
@@ -153,6 +154,19 @@ fn within(request: &Request, limits: &Limits) {
             }
             assert!(bytes <= limits.batch_bytes_max);
         }
+        Request::Transact(transaction) => {
+            assert!((1..=limits.batch_operations_max.min(256)).contains(&transaction.keys().count()));
+            assert!(transaction.request.is_none_or(|id| id.issued_ms > 0));
+            let tests = transaction.conditions.iter().map(|(_, condition)| condition.test.bytes());
+            let actions = transaction.operations.iter().map(|(_, operation)| operation.action.bytes());
+            let mut bytes = 0;
+            for ((table, of), value_bytes) in transaction.keys().zip(actions.chain(tests)) {
+                key(of);
+                assert!(!table.is_empty() && value_bytes <= limits.value_bytes_max);
+                bytes += of.len() + value_bytes;
+            }
+            assert!(bytes <= limits.batch_bytes_max);
+        }
         Request::Scan(scan) => {
             assert!((1..=limits.page_rows_max).contains(&scan.rows_max));
             assert!(scan.cursor.as_ref().is_none_or(|cursor| !cursor.is_empty()));
@@ -174,7 +188,7 @@ fn within(request: &Request, limits: &Limits) {
 /// The keys in the bounds of a scan.
 fn bounds(bounds: &ScanBounds) -> Vec<&Bytes> {
     match bounds {
-        ScanBounds::All => vec![],
+        ScanBounds::All | ScanBounds::Stored | ScanBounds::Lookup(_) => vec![],
         ScanBounds::Tag(one) | ScanBounds::Prefix(one) => vec![one],
         ScanBounds::Range(from, to) => from.iter().chain(to).collect(),
     }

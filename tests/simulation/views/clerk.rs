@@ -18,9 +18,19 @@ use trivet::types::{
     ScanRequest, Timestamp, Token, Versioned,
 };
 
-use super::{BY_USER, Fate, PAGES, PROFILES, STATS, Seen, Shared, ViewPlan, ViewRead, Writing, table_of, user_key};
+use super::extra::{self, Extra};
+use super::{
+    BY_USER, Fate, PAGES, PROFILES, STATS, STOCK, Seen, Shared, ViewPlan, ViewRead, Writing, table_of, user_key,
+};
 use crate::entropy::Random;
 use crate::run::Report;
+
+/// One of this many orders has a time to live.
+const EXPIRING_ONE_IN: usize = 6;
+/// Shortest time to live.
+const TTL_MIN: Duration = Duration::from_millis(5);
+/// Longest time to live.
+const TTL_MAX: Duration = Duration::from_secs(2);
 
 /// A running client that writes orders and profiles, and reads their views.
 pub struct Clerk {
@@ -67,6 +77,9 @@ impl Clerk {
 
     /// Composes the document with number `w`.
     fn compose(&mut self, key: &Bytes, w: usize) -> String {
+        if table_of(key) == STOCK {
+            return w.to_string();
+        }
         let user = self.user();
         self.concerned.push(user.clone());
         if table_of(key) == PROFILES {
@@ -78,10 +91,14 @@ impl Clerk {
         }
         let (placed, cents) = (self.random.within(1, 9_999), self.random.within(1, 9_999_999));
         let state = *self.random.pick(&["awaiting_payment", "paid", "paid", "shipped", "shipped", "test"]);
+        let items = match self.plan.extra() {
+            Some(Extra::Items { .. } | Extra::Sales { .. }) => format!(r#","items":{}"#, extra::items(placed, cents)),
+            _ => String::new(),
+        };
         match self.random.below(25) {
             0 => format!(r#"{{"placed":{placed},"state":"{state}","w":{w}}}"#),
             _ => format!(
-                r#"{{"user":"{user}","placed":{placed},"amount":{}.{:02},"state":"{state}","w":{w}}}"#,
+                r#"{{"user":"{user}","placed":{placed},"amount":{}.{:02},"state":"{state}","w":{w}{items}}}"#,
                 cents / 100,
                 cents % 100
             ),
@@ -91,6 +108,7 @@ impl Clerk {
     async fn write(&mut self) {
         let key = Bytes::from(match self.random.below(5) {
             0 => format!("p{}", self.random.below(self.plan.users)),
+            1 if self.plan.has_stock() => format!("s{}", self.random.below(self.plan.users)),
             _ => format!("o{}", self.random.below(self.plan.orders)),
         });
         let deletes = self.random.per_mille(200);
@@ -109,6 +127,10 @@ impl Clerk {
         };
         let table = self.client.table(table_of(&key));
         let answer = match document {
+            Some(document) if self.expires(&key, place) => {
+                self.report.count("orders written with a time to live");
+                table.put_ttl(key.clone(), document, self.random.span(TTL_MIN, TTL_MAX)).await
+            }
             Some(document) => table.put(key.clone(), document).await,
             None => table.delete(key.clone()).await,
         };
@@ -123,6 +145,13 @@ impl Clerk {
         };
         self.report.event(format_args!("document {place} -> {fate:?}"));
         self.book.lock().writes[place].fate = fate;
+    }
+
+    /// Whether write number `w` gets a time to live. A row that expires before the views begin is never deleted, so
+    /// none gets one until a view has answered a read with a guarantee.
+    fn expires(&self, key: &Bytes, w: usize) -> bool {
+        let is_built = || self.book.lock().looks.iter().any(|look| look.level != ReadLevel::Any);
+        w.is_multiple_of(EXPIRING_ONE_IN) && table_of(key) != PROFILES && is_built()
     }
 
     /// Chooses the user whose data to read.

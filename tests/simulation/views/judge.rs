@@ -35,7 +35,8 @@ pub fn judge(book: &ClerkHistory, versions: &Versions, report: &Report) -> Resul
 /// The write that made a document.
 fn maker<'a>(book: &'a ClerkHistory, document: &[u8]) -> Option<&'a Writing> {
     let document: Value = serde_json::from_slice(document).ok()?;
-    book.writes.get(usize::try_from(document.get("w")?.as_u64()?).ok()?)
+    // A counter is the number of its write.
+    book.writes.get(usize::try_from(document.get("w").unwrap_or(&document).as_u64()?).ok()?)
 }
 
 /// Every version must be explained by a write, and every acknowledged write must be in the history.

@@ -5,6 +5,7 @@
 //! before the first write or while clients write. These clients, the clerks ([`clerk`]), write orders and profiles,
 //! assign them to other users and delete them. They read the lists, totals and pages of users at every level. The
 //! nemesis splits, merges and moves shards of all these tables.
+//! Two thirds of these seeds have a fourth view ([`extra`]).
 //!
 //! Meanwhile, no watermark may move back ([`marks`]). After the last write every replica of a view must hold exactly
 //! the rows that a naive evaluation of its sources gives, including the hidden rows that only view maintenance uses
@@ -12,6 +13,7 @@
 //! the sources: every row was correct at some time, and none is older than allowed or stated.
 
 pub mod clerk;
+pub mod extra;
 pub mod judge;
 pub mod marks;
 pub mod naive;
@@ -25,6 +27,7 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 use trivet::types::{ReadLevel, Reason, Timestamp};
 
+use self::extra::{EXTRA, Extra};
 use super::entropy::Random;
 
 /// The source table with orders.
@@ -37,8 +40,11 @@ pub const BY_USER: &str = "orders_by_user";
 pub const STATS: &str = "user_stats";
 /// The view with a page of each user: the first profile and the first order.
 pub const PAGES: &str = "user_pages";
-/// All sources and views.
-pub const TABLES: [&str; 5] = [ORDERS, PROFILES, BY_USER, STATS, PAGES];
+/// The source table with counters. Only seeds with [`Extra::Stock`] have it.
+pub const STOCK: &str = "stock";
+
+/// All sources and views that a seed can have.
+pub const TABLES: [&str; 7] = [ORDERS, PROFILES, BY_USER, STATS, PAGES, EXTRA, STOCK];
 
 /// The choices about views that the seed determines.
 #[derive(Clone, Debug)]
@@ -71,14 +77,38 @@ impl ViewPlan {
         })
     }
 
-    /// The keys of all orders and profiles.
-    pub fn keys(&self) -> impl Iterator<Item = Bytes> {
-        let orders = (0..self.orders).map(|number| Bytes::from(format!("o{number}")));
-        orders.chain((0..self.users).map(|number| Bytes::from(format!("p{number}"))))
+    /// The kind of the fourth view, if there is one. It follows from the numbers of orders and users.
+    pub fn extra(&self) -> Option<Extra> {
+        let distinct = self.users == 3;
+        match self.orders % 4 {
+            1 => Some(Extra::Items { distinct }),
+            2 => Some(Extra::Sales { distinct }),
+            3 => Some(Extra::Stock),
+            _ => None,
+        }
     }
 
-    /// Names and definitions of the views, one of each kind.
-    pub fn definitions(&self) -> [(&'static str, String); 3] {
+    /// Whether there is a table with counters.
+    pub fn has_stock(&self) -> bool {
+        self.extra() == Some(Extra::Stock)
+    }
+
+    /// The sources and views of this seed.
+    pub fn tables(&self) -> Vec<&'static str> {
+        let further = self.extra().map(|_| EXTRA).into_iter().chain(self.has_stock().then_some(STOCK));
+        [ORDERS, PROFILES, BY_USER, STATS, PAGES].into_iter().chain(further).collect()
+    }
+
+    /// The keys of all orders, profiles and counters.
+    pub fn keys(&self) -> impl Iterator<Item = Bytes> {
+        let counts = [('o', self.orders), ('p', self.users), ('s', if self.has_stock() { self.users } else { 0 })];
+        counts
+            .into_iter()
+            .flat_map(|(sign, count)| (0..count).map(move |number| Bytes::from(format!("{sign}{number}"))))
+    }
+
+    /// Names and definitions of the views.
+    pub fn definitions(&self) -> Vec<(&'static str, String)> {
         let shards = self.shards.1;
         let policy = if self.stops { "stop" } else { "skip" };
         let by_user = format!(
@@ -97,7 +127,9 @@ impl ViewPlan {
                 {{"table":"{ORDERS}","as":"first","where":"doc.state != 'test'","partition_by":"user",
                 "include":["placed","w"]}}]}}"#
         );
-        [(BY_USER, by_user), (STATS, stats), (PAGES, pages)]
+        let head = format!("name = '{EXTRA}'\nshards = {shards}\non_bad_document = '{policy}'\n");
+        let extra = self.extra().map(|extra| (EXTRA, head + &extra.definition()));
+        [(BY_USER, by_user), (STATS, stats), (PAGES, pages)].into_iter().chain(extra).collect()
     }
 }
 
@@ -108,7 +140,11 @@ pub fn user_key(user: &str) -> Bytes {
 
 /// The source table of a key from [`ViewPlan::keys`].
 pub fn table_of(key: &Bytes) -> &'static str {
-    if key.starts_with(b"p") { PROFILES } else { ORDERS }
+    match key.first() {
+        Some(b'p') => PROFILES,
+        Some(b's') => STOCK,
+        _ => ORDERS,
+    }
 }
 
 /// Outcome of a write.

@@ -80,15 +80,15 @@ pub fn order(document: &[u8]) -> Option<Order> {
     Some(Order { user, placed: document.get("placed")?.as_u64()?, cents, w: document.get("w")?.as_u64()? })
 }
 
-/// Whether a document is bad: the views should contain it, but it names no user.
+/// Whether a document is bad: the views should contain it, but it names no user. Counters are never bad.
 pub fn is_bad(document: &[u8]) -> bool {
     let Ok(document) = serde_json::from_slice::<Value>(document) else { return true };
     let left_out = document.get("state").is_some_and(|state| state == "test");
-    !left_out && document.get("user").is_none()
+    !left_out && !document.is_number() && document.get("user").is_none()
 }
 
 /// Encodes a positive integer as hex digits that sort like numbers: type, sign, position of the point, digits, end.
-fn ordering(number: u64, descending: bool) -> String {
+pub fn ordering(number: u64, descending: bool) -> String {
     let digits = number.to_string();
     let mut bytes = vec![0x30, 3, 0x80, 0, 0, u8::try_from(digits.len()).expect("few digits")];
     bytes.extend(digits.trim_end_matches('0').bytes().map(|digit| digit - b'0' + 1));

@@ -14,8 +14,9 @@ use trivet::types::{Kind, Reason, ScanBounds, TableId};
 use trivet::wire::admin::{NewTable, NewView};
 
 use super::clerk::Clerk;
+use super::extra::EXTRA;
 use super::{
-    BY_USER, ClerkHistory, ORDERS, PAGES, PROFILES, STATS, Shared, Versions, ViewPlan, judge, naive, table_of,
+    BY_USER, ClerkHistory, ORDERS, PAGES, PROFILES, STATS, STOCK, Shared, Versions, ViewPlan, judge, naive, table_of,
 };
 use crate::cluster::Cluster;
 use crate::entropy::Random;
@@ -96,7 +97,9 @@ impl Clerks {
 
 /// Creates the sources of the views.
 pub async fn create_sources(client: &Client, plan: &ViewPlan) -> Result<(), String> {
-    for (name, shards) in [(ORDERS, plan.shards.0), (PROFILES, 1)] {
+    for (name, shards) in
+        [(ORDERS, plan.shards.0), (PROFILES, 1)].into_iter().chain(plan.has_stock().then_some((STOCK, 1)))
+    {
         while let Err(error) = client.admin().create_table(NewTable::hash(name, shards)).await {
             match error.kind() {
                 _ if error.reason == Reason::TableExists => break,
@@ -141,12 +144,23 @@ async fn serve_again(client: &Client) {
     }
 }
 
-/// Reads the history of every order and profile.
+/// Reads the history of every order and profile, once those with a time to live are deleted.
 async fn all_versions(client: &Client, plan: &ViewPlan) -> Result<Versions, String> {
     let mut versions = Versions::new();
     for key in plan.keys() {
-        let page = client.table(table_of(&key)).history(key.clone(), None, VERSIONS_MAX).await;
-        let page = page.map_err(|error| format!("no history of {key:?}: {error}"))?;
+        let mut attempts = 0;
+        let page = loop {
+            let page = client.table(table_of(&key)).history(key.clone(), None, VERSIONS_MAX).await;
+            let page = page.map_err(|error| format!("no history of {key:?}: {error}"))?;
+            if page.body.rows.first().is_none_or(|newest| newest.expires_ms.is_none()) {
+                break page;
+            }
+            attempts += 1;
+            if AGAIN * attempts > SETTLED_WITHIN {
+                return Err(format!("{key:?} has a time to live, but is not deleted: {:?}", page.body.rows[0]));
+            }
+            sleep(AGAIN).await;
+        };
         let found = page.body.rows.into_iter().map(|row| (row.timestamp, row.value));
         versions.insert(key, found.collect());
     }
@@ -182,19 +196,24 @@ struct Wanted {
     bad: usize,
 }
 
-fn wanted(versions: &Versions) -> BTreeMap<&'static str, Wanted> {
+fn wanted(plan: &ViewPlan, versions: &Versions) -> BTreeMap<&'static str, Wanted> {
     let now = now(versions);
     let bad = |tables: &[&str]| {
         let of_them = now.iter().filter(|(key, document)| tables.contains(&table_of(key)) && naive::is_bad(document));
         of_them.count()
     };
     let wanted = |rows, tables| Wanted { rows, bad: bad(tables) };
+    let extra = plan
+        .extra()
+        .map(|extra| Wanted { rows: extra.rows(&now), bad: if plan.has_stock() { 0 } else { bad(&[ORDERS]) } });
     [
         (BY_USER, wanted(naive::by_user(&now), &[ORDERS])),
         (STATS, wanted(naive::stats(&now), &[ORDERS])),
         (PAGES, wanted(naive::pages(&now), &[ORDERS, PROFILES])),
     ]
-    .into()
+    .into_iter()
+    .chain(extra.map(|extra| (EXTRA, extra)))
+    .collect()
 }
 
 /// Describes the first replica of a view that differs from the expected content; `None` if all match.
@@ -241,8 +260,9 @@ async fn agree(
 ) -> Result<(), String> {
     for (name, Wanted { rows, bad }) in wanted {
         let mut seen = naive::Rows::new();
-        for user in naive::users(plan) {
-            let scan = client.table(*name).scan(ScanBounds::Tag(user.into()));
+        let of_users = naive::users(plan).into_iter().map(|user| ScanBounds::Tag(user.into()));
+        for bounds in if *name == EXTRA { vec![ScanBounds::All] } else { of_users.collect() } {
+            let scan = client.table(*name).scan(bounds);
             let found =
                 scan.collect().await.map_err(|error| format!("a healed view {name} refuses a read: {error}"))?;
             seen.extend(found.into_iter().map(|row| (row.key, row.value.unwrap_or_default())));
@@ -279,7 +299,7 @@ pub async fn settle(
     let (asking, asked, task_report) = (client.clone(), plan.clone(), report.clone());
     let versions = scope.spawn(async move { versions_in_the_end(&asking, &asked, &task_report).await });
     let versions = versions.await.map_err(|error| error.to_string())??;
-    let wanted = wanted(&versions);
+    let wanted = wanted(plan, &versions);
     let until = report.micros() + u64::try_from(SETTLED_WITHIN.as_micros()).expect("small");
     while let Some(unsettled) = unsettled(cluster, &wanted, report) {
         if report.micros() >= until {

@@ -1,8 +1,10 @@
-//! Changes the name and the settings of a table or view.
+//! Changes the names and the settings of tables and views.
 
-use super::tables::{READ_REPLICAS_MAX, REPLICATION_MAX, unknown_table};
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::tables::{READ_REPLICAS_MAX, REPLICATION_MAX, default_ttl, restart_history, unknown_table};
 use super::{Draft, Write};
-use crate::catalog::directory::Directory;
+use crate::catalog::directory::{Directory, TableEntry};
 use crate::catalog::rows::RowKey;
 use crate::types::{Error, Reason, Result, TableDescriptor, TableId, ViewDescriptor, check_table_name};
 
@@ -15,10 +17,26 @@ pub struct Alteration {
     pub replication: Option<u32>,
     /// How long replaced versions stay readable, in milliseconds.
     pub history_ms: Option<u64>,
+    /// Time to live, in milliseconds, of later writes that name none. 0 removes it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub default_ttl_ms: Option<u64>,
     /// Read replicas per shard. The balancer adds or removes them.
     pub read_replicas: Option<u32>,
     /// The preferred zone of new read replicas. Empty: no preference.
     pub read_replica_zone: Option<String>,
+}
+
+/// The new name of one table or view.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct Renaming {
+    /// The current name.
+    pub name: String,
+    /// The id of the table that the sender expects under this name.
+    pub id: TableId,
+    /// The new name.
+    pub new_name: String,
+    /// Whether reads as of earlier moments are refused from now on, because the table did not have its new name then.
+    pub restart_history: bool,
 }
 
 /// Changes a table or view. Returns its new descriptor, and the write if anything changes. If a table gets another name,
@@ -31,12 +49,8 @@ pub fn alter_table(
     name: &str,
     request: &Alteration,
 ) -> Result<(TableDescriptor, Option<Write>)> {
-    let entry = directory.table_by_name(name).ok_or_else(|| unknown_table(name))?;
-    let mut table = entry.descriptor.clone();
-    if table.id == TableId::SYSTEM {
-        let text = "the system table holds the state of the cluster and cannot be altered";
-        return Err(Error::new(Reason::ReadOnlyTable, text));
-    }
+    let former = alterable(directory, name)?;
+    let mut table = former.clone();
     if let Some(voters) = request.replication {
         if voters == 0 || voters > REPLICATION_MAX {
             return Err(Error::invalid(format!("a shard has 1 to {REPLICATION_MAX} voters, not {voters}")));
@@ -67,49 +81,110 @@ pub fn alter_table(
         table.read_replica_zone = Some(zone.clone()).filter(|zone| !zone.is_empty());
     }
     table.history_ms = request.history_ms.unwrap_or(table.history_ms);
+    if request.default_ttl_ms.is_some() {
+        table.default_ttl_ms = default_ttl(directory, request.default_ttl_ms, table.view.is_some())?;
+    }
     let mut draft = Draft::new(directory);
     if let Some(new) = request.name.as_deref().filter(|new| *new != name) {
-        rename(&mut draft, &mut table, new)?;
+        table = rename(&mut draft, vec![(table, new)])?.remove(0);
     }
-    if table == entry.descriptor {
+    if table == former {
         return Ok((table, None));
     }
     draft.put(&RowKey::Table(table.id), &table);
     Ok((table, Some(draft.finish()?)))
 }
 
-fn rename(draft: &mut Draft<'_>, table: &mut TableDescriptor, new: &str) -> Result<()> {
-    check_table_name(new)?;
+/// Renames tables and views in one write. One may get the name that another gives up. The definitions of views change
+/// with the names of their sources. Returns `None` if no name changes.
+///
+/// Errors: those of [`alter_table`]; `UNKNOWN_TABLE` also if a name belongs to a table with another id.
+pub fn rename_tables(directory: &Directory, renamings: &[Renaming]) -> Result<Option<Write>> {
+    let mut tables = Vec::with_capacity(renamings.len());
+    for Renaming { name, id, new_name, .. } in renamings.iter().filter(|renaming| renaming.name != renaming.new_name) {
+        check_table_name(name)?;
+        let table = alterable(directory, name)?;
+        if table.id != *id {
+            let text = format!("{name} is another table by now: it was dropped, truncated or renamed meanwhile");
+            return Err(Error::new(Reason::UnknownTable, text));
+        }
+        tables.push((table, new_name.as_str()));
+    }
+    let mut draft = Draft::new(directory);
+    for table in rename(&mut draft, tables)? {
+        draft.put(&RowKey::Table(table.id), &table);
+    }
+    for renaming in renamings.iter().filter(|it| it.restart_history && it.name != it.new_name) {
+        restart_history(&mut draft, renaming.id);
+    }
+    if draft.is_empty() { Ok(None) } else { draft.finish().map(Some) }
+}
+
+/// The descriptor of a table or view that may be changed.
+fn alterable(directory: &Directory, name: &str) -> Result<TableDescriptor> {
+    let entry = directory.table_by_name(name).ok_or_else(|| unknown_table(name))?;
+    if entry.descriptor.id == TableId::SYSTEM {
+        let text = "the system table holds the state of the cluster and cannot be altered";
+        return Err(Error::new(Reason::ReadOnlyTable, text));
+    }
+    Ok(entry.descriptor.clone())
+}
+
+/// Gives each table its new name. Writes the rows of the names, and those of other views whose definitions change.
+/// Returns the new descriptors of the tables, which the caller writes.
+fn rename(draft: &mut Draft<'_>, tables: Vec<(TableDescriptor, &str)>) -> Result<Vec<TableDescriptor>> {
     let directory = draft.directory;
-    if directory.name_is_taken(new) {
-        return Err(Error::new(Reason::TableExists, format!("there is a table {new} already")));
+    let names: BTreeMap<String, &str> = tables.iter().map(|(table, new)| (table.name.clone(), *new)).collect();
+    let new_names: BTreeSet<&str> = names.values().copied().collect();
+    if new_names.len() < tables.len() {
+        return Err(Error::invalid("a table or a new name occurs twice: give each table one name of its own"));
     }
     let replaces = |entry: &TableDescriptor| entry.view.as_ref().and_then(|view| view.replaces);
-    if replaces(table).is_some() || directory.tables().any(|other| replaces(&other.descriptor) == Some(table.id)) {
-        let text = format!("{} is being replaced: wait until the new view is ready", table.name);
-        return Err(Error::new(Reason::TableInUse, text));
+    for (table, new) in &tables {
+        check_table_name(new)?;
+        if directory.name_is_taken(new) && !names.contains_key(*new) {
+            return Err(Error::new(Reason::TableExists, format!("there is a table {new} already")));
+        }
+        if replaces(table).is_some() || directory.tables().any(|other| replaces(&other.descriptor) == Some(table.id)) {
+            let text = format!("{} is being replaced: wait until the new view is ready", table.name);
+            return Err(Error::new(Reason::TableInUse, text));
+        }
     }
-    let old = std::mem::replace(&mut table.name, new.to_owned());
+    let ids: BTreeSet<TableId> = tables.iter().map(|(table, _)| table.id).collect();
+    for TableEntry { descriptor, .. } in directory.tables().map(|entry| &**entry) {
+        let is_derived = descriptor.view.iter().flat_map(|view| &view.sources).any(|source| ids.contains(source));
+        if is_derived && !ids.contains(&descriptor.id) {
+            draft.put(&RowKey::Table(descriptor.id), &with_names(descriptor.clone(), &names)?);
+        }
+    }
+    for old in names.keys().filter(|old| !new_names.contains(old.as_str())) {
+        draft.delete(&RowKey::TableName(old.clone()));
+    }
+    for (table, new) in &tables {
+        draft.put(&RowKey::TableName((*new).to_owned()), &table.id);
+    }
+    tables.into_iter().map(|(table, _)| with_names(table, &names)).collect()
+}
+
+/// Replaces the old names in a descriptor by the new ones: its own, and for a view those of its sources.
+fn with_names(mut table: TableDescriptor, names: &BTreeMap<String, &str>) -> Result<TableDescriptor> {
+    let own = names.get(&table.name).copied();
     if let Some(view) = &mut table.view {
         let mut definition = definition_of(view)?;
-        definition["name"] = new.into();
-        view.definition = definition.to_string();
-    }
-    for derived in directory.tables() {
-        let mut descriptor = derived.descriptor.clone();
-        let Some(view) = descriptor.view.as_mut().filter(|view| view.sources.contains(&table.id)) else { continue };
-        let mut definition = definition_of(view)?;
+        if let Some(own) = own {
+            definition["name"] = own.into();
+        }
         for source in definition["sources"].as_array_mut().into_iter().flatten() {
-            if source["table"] == old.as_str() {
+            if let Some(new) = source["table"].as_str().and_then(|old| names.get(old).copied()) {
                 source["table"] = new.into();
             }
         }
         view.definition = definition.to_string();
-        draft.put(&RowKey::Table(descriptor.id), &descriptor);
     }
-    draft.delete(&RowKey::TableName(old));
-    draft.put(&RowKey::TableName(new.to_owned()), &table.id);
-    Ok(())
+    if let Some(own) = own {
+        own.clone_into(&mut table.name);
+    }
+    Ok(table)
 }
 
 /// The definition of a view, which is stored as canonical JSON. The order of its fields is kept.

@@ -33,7 +33,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::Bytes;
 
 pub use access::{change_access, enforce_from_the_start};
-pub use alter::{Alteration, alter_table};
+pub use alter::{Alteration, Renaming, alter_table, rename_tables};
 pub use carriers::{JOINING_MAX, begin_joining, begin_leaving, create_carrier, finish_exchange, remove_carrier};
 pub use copies::{REPLICATION_DEFAULT, add_replica, note_desired, remove_replica};
 #[doc(hidden)]
@@ -51,7 +51,7 @@ pub use rules::set_rules;
 pub use splits::{begin_split, finish_split};
 pub use tables::{
     Creation, NewTable, REMOVALS_MAX, REPLICATION_MAX, SHARDS_MAX, change_view, create_table, drop_table, finish_drop,
-    mark_ready, name_of_next, replace_former_view, unknown_table, view_named,
+    mark_ready, name_of_next, replace_former_view, require_default_ttl, unknown_table, view_named,
 };
 
 use super::directory::Directory;
@@ -149,7 +149,7 @@ impl<'a> Draft<'a> {
 pub fn rows_of(write: &Write) -> impl Iterator<Item = (Bytes, Bytes)> {
     write.operations.iter().filter_map(|operation| match &operation.action {
         Action::Put { value, .. } => Some((operation.key.clone(), value.clone())),
-        Action::Delete | Action::Increment { .. } | Action::Rollback { .. } => None,
+        _ => None,
     })
 }
 

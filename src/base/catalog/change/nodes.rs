@@ -80,6 +80,7 @@ pub fn bootstrap_cluster(cluster: ClusterId, created_ms: u64, founders: &[NodeRo
         read_replicas: 0,
         read_replica_zone: None,
         history_ms: SYSTEM_HISTORY_MS,
+        default_ttl_ms: None,
         state: TableState::Ready,
         view: None,
     };
@@ -215,8 +216,9 @@ pub fn remove_node(
         return Err(Error::new(Reason::Conflict, why));
     }
     if held > 0 {
+        let replicas = if held == 1 { "replica" } else { "replicas" };
         return Err(Error::invalid(format!(
-            "{node} still has {held} replicas: drain it first (`trivet node drain {}`)",
+            "node {0} still has {held} {replicas}: drain it first (`trivet node drain {0}`)",
             node.0
         )));
     }

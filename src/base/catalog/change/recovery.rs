@@ -17,7 +17,7 @@ use super::nodes::SYSTEM_VOTERS_MAX;
 use super::{Draft, Write};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::{Counter, RecoveredReplica, RecoveredShard, RecoveryRow, RowKey};
-use crate::types::{Epoch, ReplicaDescriptor, ReplicaId, ReplicaRole, Result, ShardDescriptor, ShardId};
+use crate::types::{Epoch, ReplicaDescriptor, ReplicaId, ReplicaRole, Result, ShardDescriptor, ShardId, TableId};
 
 /// Records a recovery. `None` if this one, or a later one, is recorded already.
 pub fn note_recovery(directory: &Directory, recovery: &RecoveryRow) -> Result<Option<Write>> {
@@ -27,7 +27,11 @@ pub fn note_recovery(directory: &Directory, recovery: &RecoveryRow) -> Result<Op
     }
     let row = before.map_or_else(|| recovery.clone(), |before| recovery.after(before));
     let mut draft = Draft::new(directory);
-    let least = row.next_ids;
+    let mut least = row.next_ids;
+    // Plans of 0.3.0 took the reserved table id of carriers for an allocated one.
+    if least.table > u64::from(TableId::RESERVED) {
+        least.table = 0;
+    }
     for (counter, least) in
         [(Counter::Table, least.table), (Counter::Shard, least.shard), (Counter::Replica, least.replica)]
     {

@@ -6,11 +6,11 @@ use bytes::Bytes;
 
 use super::{Draft, Write};
 use crate::catalog::directory::{Directory, TableEntry};
-use crate::catalog::rows::{Counter, RowKey};
+use crate::catalog::rows::{Counter, HistoryRow, RowKey, encode_row};
 use crate::keyspace::Layout;
 use crate::types::{
-    Error, NodeId, Partitioning, Reason, ReplicaDescriptor, ReplicaId, ReplicaRole, Result, ShardDescriptor, ShardId,
-    TableDescriptor, TableId, TableState, ViewDescriptor, check_table_name,
+    Action, Error, Level, NodeId, Operation, Partitioning, Reason, ReplicaDescriptor, ReplicaId, ReplicaRole, Result,
+    ShardDescriptor, ShardId, TableDescriptor, TableId, TableState, Timestamp, ViewDescriptor, check_table_name,
 };
 
 /// Maximum number of shards of a new table.
@@ -26,6 +26,10 @@ pub const READ_REPLICAS_MAX: u32 = 16;
 
 /// Maximum number of shard rows deleted by one write. Each takes a condition and an operation.
 pub const REMOVALS_MAX: usize = super::CHANGE_MAX / 4;
+
+/// A recovery by 0.3.0 could set the next table id beyond the reserved ones. The ids then continue here, far above all
+/// that a cluster has used.
+const REPAIRED_TABLE_ID: u64 = 1 << 31;
 
 /// A request for a new table.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,6 +52,8 @@ pub struct NewTable {
     pub read_replica_zone: Option<String>,
     /// How long replaced versions stay readable, in milliseconds.
     pub history_ms: u64,
+    /// Time to live, in milliseconds, of writes that name none. 0 means the same as `None`.
+    pub default_ttl_ms: Option<u64>,
     /// For a view: its definition and sources. A view is a hash table.
     pub view: Option<ViewDescriptor>,
     /// Whether the new table takes the place of the one with the same name, which is dropped in the same write.
@@ -63,6 +69,20 @@ pub struct Creation {
     pub shards: Vec<ShardDescriptor>,
     /// The write that creates the table.
     pub write: Write,
+}
+
+impl Creation {
+    /// Also records that the history of the table begins `now`.
+    pub fn dated(mut self, now: Timestamp) -> Creation {
+        let action = Action::Put { value: encode_row(&HistoryRow { created: now }), ttl_ms: None };
+        self.write.operations.push(Operation { key: RowKey::History(self.table.id).encode(), action });
+        self
+    }
+}
+
+/// Records that a table takes the place of another one. Its name then has no history before this change.
+pub(super) fn restart_history(draft: &mut Draft<'_>, table: TableId) {
+    draft.put(&RowKey::History(table), &HistoryRow { created: draft.directory.created(table) });
 }
 
 /// Creates a table with its shards and their desired replicas. For each shard, `place` chooses `replication` distinct
@@ -103,6 +123,9 @@ pub fn create_table(
     if let Some(view) = &request.view {
         rely_on_sources(&mut draft, view)?;
     }
+    if directory.next_id(Counter::Table) > u64::from(TableId::RESERVED) {
+        draft.counters.insert(Counter::Table, REPAIRED_TABLE_ID);
+    }
     let id = u32::try_from(draft.take(Counter::Table)).ok().filter(|&id| id < TableId::RESERVED);
     let table = TableDescriptor {
         id: TableId(id.ok_or_else(|| Error::internal("all table ids are used up"))?),
@@ -113,6 +136,7 @@ pub fn create_table(
         read_replicas: request.read_replicas,
         read_replica_zone: request.read_replica_zone.clone(),
         history_ms: request.history_ms,
+        default_ttl_ms: default_ttl(directory, request.default_ttl_ms, request.view.is_some())?,
         state: TableState::Ready,
         view: request.view.clone(),
     };
@@ -138,6 +162,21 @@ pub fn create_table(
         shards.push(shard);
     }
     Ok(Creation { table, shards, write: draft.finish()? })
+}
+
+/// Refuses a default time to live while the cluster may contain nodes that would ignore it.
+pub fn require_default_ttl(directory: &Directory) -> Result<()> {
+    directory.level().level.require(Level::TRANSACTIONS, "tables with a default time to live")
+}
+
+/// Checks a requested default time to live, and returns what the descriptor stores. 0 stands for none.
+pub(super) fn default_ttl(directory: &Directory, ttl_ms: Option<u64>, is_view: bool) -> Result<Option<u64>> {
+    let Some(ttl_ms) = ttl_ms.filter(|&ttl_ms| ttl_ms > 0) else { return Ok(None) };
+    if is_view {
+        return Err(Error::invalid("a view has no time to live of its own: set it on the view's sources"));
+    }
+    require_default_ttl(directory)?;
+    Ok(Some(ttl_ms))
 }
 
 /// Checks the sources of a view: they must be tables that serve requests, and not views. So views cannot form a cycle,
@@ -207,6 +246,7 @@ pub fn replace_former_view(directory: &Directory, next: TableId) -> Result<(Stri
         }
         draft.delete(&RowKey::TableName(descriptor.name.clone()));
         draft.put(&RowKey::TableName(wanted.clone()), &next);
+        restart_history(&mut draft, next);
         descriptor.name = wanted;
     }
     draft.put(&RowKey::Table(next), &descriptor);
@@ -329,6 +369,9 @@ pub fn finish_drop(directory: &Directory, table: TableId) -> Result<Write> {
         draft.rely_on(&RowKey::Table(table));
     } else {
         draft.delete(&RowKey::Table(table));
+        if directory.version(&RowKey::History(table)).is_some() {
+            draft.delete(&RowKey::History(table));
+        }
     }
     draft.finish()
 }

@@ -88,6 +88,7 @@ fn table(name: &str, shards: u32, replication: u32) -> NewTable {
         read_replicas: 0,
         read_replica_zone: None,
         history_ms: 3_600_000,
+        default_ttl_ms: None,
         view: None,
         empties: false,
     }
@@ -234,6 +235,7 @@ impl goldenscript::Runner for Script {
                     name: args.take_key("name").map(str::to_owned),
                     replication: number(args.take_key("replication"))?.map(|voters: u64| voters as u32),
                     history_ms: number(args.take_key("history"))?,
+                    default_ttl_ms: None,
                     read_replicas: number(args.take_key("read_replicas"))?.map(|readers: u64| readers as u32),
                     read_replica_zone: args.take_key("zone").map(str::to_owned),
                 };
@@ -682,4 +684,65 @@ proptest! {
             }
         }
     }
+}
+
+#[test]
+fn tables_exchange_their_names_in_one_write_and_views_keep_their_sources() {
+    let mut model = founded(1);
+    let create = |model: &mut Model, request: NewTable| {
+        let directory = model.directory();
+        let created = create_table(&directory, &request, around(&directory, 1)).expect("a table");
+        model.write(&created.write).expect("applied");
+        created.table.id
+    };
+    let (a, b) = (create(&mut model, table("a", 1, 1)), create(&mut model, table("b", 1, 1)));
+    let definition = |name: &str, first: &str, second: &str| {
+        serde_json::json!({"name": name, "sources": [{"table": first}, {"table": second}]}).to_string()
+    };
+    let [v, _] = ["v", "w"].map(|name| {
+        let definition = definition(name, "a", "b");
+        let view = crate::types::ViewDescriptor { definition, sources: vec![a, b], ..Default::default() };
+        create(&mut model, NewTable { view: Some(view), ..table(name, 1, 1) })
+    });
+    let rename = |model: &Model, tables: &[(&str, crate::types::TableId, &str)]| {
+        let tables = tables.iter().map(|&(name, id, new)| Renaming {
+            name: name.into(),
+            id,
+            new_name: new.into(),
+            restart_history: false,
+        });
+        rename_tables(&model.directory(), &tables.collect::<Vec<_>>())
+    };
+    assert_eq!(reason(rename(&model, &[("a", a, "b")])), Reason::TableExists);
+    assert_eq!(reason(rename(&model, &[("a", b, "c")])), Reason::UnknownTable, "another table has the name");
+    assert_eq!(reason(rename(&model, &[("a", a, "c"), ("b", b, "c")])), Reason::InvalidRequest);
+    assert_eq!(reason(rename(&model, &[("a", a, "c"), ("a", a, "d")])), Reason::InvalidRequest);
+    assert_eq!(reason(rename(&model, &[("a", a, "b"), ("b", b, "b")])), Reason::TableExists);
+    assert_eq!(rename(&model, &[("a", a, "a")]), Ok(None));
+
+    let write = rename(&model, &[("a", a, "b"), ("b", b, "a"), ("v", v, "x")]).expect("possible").expect("a write");
+    model.write(&write).expect("applied");
+    assert!(model.write(&write).is_none(), "it takes effect once");
+    let directory = model.directory();
+    assert_eq!(["a", "b", "v", "x"].map(|name| directory.named(name)), [Some(b), Some(a), None, Some(v)]);
+    for name in ["x", "w"] {
+        let view = view_named(&directory, name).expect("a view").descriptor.view.clone().expect("a view");
+        assert_eq!((view.definition, view.sources), (definition(name, "b", "a"), vec![a, b]));
+    }
+}
+
+#[test]
+fn table_ids_continue_after_a_recovery_has_set_their_counter_beyond_the_reserved_ones() {
+    let mut model = founded(1);
+    let directory = model.directory();
+    let mut draft = Draft::new(&directory);
+    draft.counters.insert(Counter::Table, u64::from(TableId::CARRIERS.0) + 1);
+    model.write(&draft.finish().expect("a write")).expect("written");
+    let ids = ["a", "b"].map(|name| {
+        let directory = model.directory();
+        let created = create_table(&directory, &table(name, 1, 1), around(&directory, 1)).expect("an id is free");
+        model.write(&created.write).expect("written");
+        created.table.id.0
+    });
+    assert_eq!(ids, [1 << 31, (1 << 31) + 1]);
 }

@@ -30,8 +30,9 @@ const LOOK_EVERY: Duration = Duration::from_millis(250);
 /// Runs a flash sale, and proves that it made exactly one order for each item. Exits with 6 if it did not.
 ///
 /// Each buyer reads the stock from a near cache, gets recommendations unless the rule `recommendations` is off, and tries
-/// to reserve an item. Workers turn the reservations into orders through a queue. The sale uses the table `sale`, the
-/// queue `sale` and the tables of `trivet order setup`. Its orders stay there.
+/// to check out an item. The sale uses the table `sale` and the tables of `trivet order setup --checkout`. Its orders
+/// stay there, unpaid. Below feature level 3, buyers reserve items, and workers create the orders through the
+/// queue `sale`.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet bench sale --buyers 5000 --items 500 --time 10s")]
 pub struct Args {
@@ -87,8 +88,9 @@ async fn sell(shop: &Arc<Shop>, args: &Args) -> Ended<()> {
     };
     arrivals.try_for_each_concurrent(VISITS_MAX, visit).await?;
 
+    let Some(queue) = &shop.queue else { return Ok(()) };
     let (mut open, mut since) = (shop.board.open_orders(), clock.now());
-    while (open > 0 || shop.queue.is_empty().await != Ok(true)) && clock.now() < since + STALLED_MAX {
+    while (open > 0 || queue.is_empty().await != Ok(true)) && clock.now() < since + STALLED_MAX {
         sleep(LOOK_EVERY).await;
         if std::mem::replace(&mut open, shop.board.open_orders()) != open {
             since = clock.now();

@@ -5,7 +5,7 @@ use trivet_base::types::{Result, ScanBounds};
 use trivet_client::Table;
 use trivet_client::orders::schema::ORDERS;
 
-use super::shop::{Shop, stock_key};
+use super::shop::Shop;
 use crate::bench::queue::insist;
 
 /// The state after a sale. Each list names buyers, sorted.
@@ -21,7 +21,7 @@ pub struct Proof {
 
 /// Reads the stock, the reservations, and every row of the table of orders.
 pub async fn collect(shop: &Shop, items: u32) -> Result<Proof> {
-    let stock = insist(|| shop.table.get(stock_key(&shop.item))).await?.body;
+    let stock = insist(|| shop.stock.0.get(shop.stock.1.clone())).await?.body;
     let stock = stock.and_then(|row| std::str::from_utf8(&row.value).ok()?.parse().ok());
     let of_reservation = |value: &[u8]| Some(value.escape_ascii().to_string());
     let of_order = |value: &[u8]| {
@@ -30,7 +30,15 @@ pub async fn collect(shop: &Shop, items: u32) -> Result<Proof> {
             .then(|| order["user_id"].as_str().unwrap_or_default().to_owned())
     };
     let (reserved, all_orders) = (ScanBounds::Prefix(shop.reservations().into()), shop.client.table(ORDERS));
-    let reservations = insist(|| buyers(&shop.table, reserved.clone(), &of_reservation)).await?;
+    // An unpaid checkout has a row beside its order, which lists the items that it has taken.
+    let of_checkout = |value: &[u8]| {
+        let taken: Value = serde_json::from_slice(value).ok()?;
+        (taken["products"][&shop.item] == 1).then(|| taken["user_id"].as_str().unwrap_or_default().to_owned())
+    };
+    let reservations = match shop.queue {
+        Some(_) => insist(|| buyers(&shop.table, reserved.clone(), &of_reservation)).await?,
+        None => insist(|| buyers(&all_orders, ScanBounds::All, &of_checkout)).await?,
+    };
     let orders = insist(|| buyers(&all_orders, ScanBounds::All, &of_order)).await?;
     Ok(Proof { items, stock, winners: shop.board.winners(), reservations, orders })
 }

@@ -1,14 +1,18 @@
 //! Tests every promise of the module `orders` on an in-memory node, and interrupts calls at every write.
 
 mod archiving;
+mod checking_out;
 mod creating;
+mod importing;
+mod model;
 mod moving;
 mod reading;
 mod store;
 
 use store::{Fault, NOW_MS, Store, refused};
 
-use super::{Amount, Created, Item, Move, Moved, NewOrder, Status, Submission, TransitionParams};
+use super::schema::{PRODUCT_STOCK, USER_BALANCES};
+use super::{Amount, CheckedOut, Checkout, Created, Item, Move, Moved, NewOrder, Status, Submission, TransitionParams};
 use trivet_base::types::Result;
 
 /// A submission with this request id and business key.
@@ -32,12 +36,43 @@ fn other_content(request_id: &str, business_key: &str) -> NewOrder {
     new
 }
 
+/// A checkout of these products and quantities by user 42. It debits 12.50.
+fn checkout(request_id: &str, business_key: &str, items: &[(&str, u32)]) -> Checkout {
+    let mut new = new_order(request_id, business_key);
+    let item = |&(id, quantity): &(&str, u32)| Item { product_id: id.to_owned(), quantity, price: None };
+    new.submission.items = items.iter().map(item).collect();
+    Checkout { debit: new.submission.amount, ..Checkout::of(new) }
+}
+
 fn step(order_id: &str, to: Status, request_id: &str) -> TransitionParams {
     let step = Move { to, who: "shop".into(), note: "a test".into(), request_id: request_id.to_owned() };
     TransitionParams { order_id: order_id.to_owned(), step, if_version: None }
 }
 
 impl Store {
+    /// Starts a node with transactions, a stock of the products `a` and `b`, and a balance of user 42.
+    async fn shop([a, b, balance]: [i64; 3]) -> Store {
+        let store = Store::with_transactions().await;
+        store.direct(|tables| {
+            tables.put(PRODUCT_STOCK, "a", a.to_string());
+            tables.put(PRODUCT_STOCK, "b", b.to_string());
+            tables.put(USER_BALANCES, "42", balance.to_string());
+        });
+        store
+    }
+
+    /// The current values of the numbers that [`Store::shop`] has written.
+    fn counts(&self) -> [i64; 3] {
+        [(PRODUCT_STOCK, "a"), (PRODUCT_STOCK, "b"), (USER_BALANCES, "42")].map(|(table, key)| {
+            let value = self.direct(|tables| tables.get(table, key.as_bytes())).expect("a row");
+            String::from_utf8_lossy(&value).parse().expect("a number")
+        })
+    }
+
+    async fn checkout(&self, checkout: &Checkout) -> Result<CheckedOut> {
+        self.orders.checkout(checkout).await.map(|answer| answer.body)
+    }
+
     async fn create(&self, new: &NewOrder) -> Result<Created> {
         self.orders.create(new).await.map(|answer| answer.body)
     }

@@ -8,15 +8,15 @@ use parking_lot::Mutex;
 use trivet_base::keyspace::{Layout, ScanCursor, tag};
 use trivet_base::runtime::{Clock, ManualClock};
 use trivet_base::types::{
-    Action, Answer, ClusterId, Epoch, Error, Header, Incarnation, Limits, NodeId, Observed, Outcome, Page,
+    Action, Answer, ClusterId, Epoch, Error, Header, Incarnation, Level, Limits, NodeId, Observed, Outcome, Page,
     Partitioning, Reason, ReplicaId, Request, Response, Result, Row, ScanBounds, ScanRequest, ShardId, TableDescriptor,
-    TableId, TableState, Test, Timestamp, Versioned, Write,
+    TableId, TableState, Test, Timestamp, Transaction, Versioned, Write,
 };
 use trivet_wire::admin::{NodeDetails, ReplicaDetails, ShardDetails, TableDetails, Topology};
 
 use crate::fake::{Act, FakeNode, Seen, header};
-use crate::orders::schema::{ORDERS_BY_USER, PRODUCTS, TABLES, USER_STATS};
-use crate::orders::{Order, Orders};
+use crate::orders::schema::{ARCHIVE_BY_USER, CHECKOUT_TABLES, ORDERS_BY_USER, PRODUCTS, TABLES, USER_STATS};
+use crate::orders::{Order, Orders, Status};
 use crate::{Client, Options};
 
 /// Wall time at which the clocks of the tests start, in milliseconds since 1970.
@@ -74,16 +74,36 @@ impl Store {
         Store::with(&[&TABLES[..], &[ORDERS_BY_USER, USER_STATS, PRODUCTS]].concat()).await
     }
 
-    /// Starts a node with these tables.
+    /// Starts a node at the feature level of transactions, with the tables of checkouts and the queue `mails`.
+    pub(super) async fn with_transactions() -> Store {
+        let more = [ORDERS_BY_USER, ARCHIVE_BY_USER, "queue.mails"];
+        Store::at(Level::TRANSACTIONS, &[&TABLES[..], &CHECKOUT_TABLES, &more].concat()).await
+    }
+
+    /// Starts a node with these tables, at the first feature level.
     pub(super) async fn with(tables: &[&str]) -> Store {
+        Store::at(Level::FIRST, tables).await
+    }
+
+    /// Connects another client to the same tables. It knows no transactions, so it submits orders as 0.3.0 does.
+    pub(super) async fn without_transactions(&self) -> Store {
+        Store::connect(self.state.clone(), Level::FIRST).await
+    }
+
+    async fn at(level: Level, tables: &[&str]) -> Store {
         let state = Arc::new(Mutex::new(State {
             now_ms: NOW_MS,
             names: tables.iter().map(|&name| name.to_owned()).collect(),
             ..State::default()
         }));
-        let shared = state.clone();
+        Store::connect(state, level).await
+    }
+
+    async fn connect(state: Arc<Mutex<State>>, level: Level) -> Store {
+        let (shared, names) = (state.clone(), state.lock().names.clone());
+        let tables: Vec<&str> = names.iter().map(String::as_str).collect();
         let node = FakeNode::start(move |seen| shared.lock().answer(seen));
-        node.set_topology(topology(&node.address, tables));
+        node.set_topology(Topology { level, ..topology(&node.address, &tables) });
         let (clock, hand) = Clock::manual(NOW_MS);
         let client = Client::connect_with(std::slice::from_ref(&node.address), Options::default(), clock.clone());
         let client = client.await.expect("connected");
@@ -101,6 +121,11 @@ impl Store {
     pub(super) fn fail(&self, nth: usize, fault: Fault) {
         let mut state = self.state.lock();
         state.fault = Some((state.writes + nth, fault));
+    }
+
+    /// Lets no further write fail.
+    pub(super) fn heal(&self) {
+        self.state.lock().fault = None;
     }
 
     /// Number of writes received.
@@ -154,6 +179,15 @@ impl Direct<'_> {
         live.map(|key| String::from_utf8_lossy(&key).into_owned()).collect()
     }
 
+    /// Changes the status of a live order as a client of 0.3.0 does: it drops own fields, and writes no other row.
+    pub(super) fn move_as_released(&mut self, id: &str, to: Status) {
+        let order = self.order(id).and_then(|order| order.moved(&super::step(id, to, "old").step, NOW_MS).ok());
+        if let Some(order) = order {
+            let order = Order { fields: Default::default(), ..order };
+            self.put("orders", id.to_owned(), serde_json::to_vec(&order).expect("JSON"));
+        }
+    }
+
     /// Returns an order that is not archived.
     pub(super) fn order(&mut self, id: &str) -> Option<Order> {
         let value = self.get("orders", id.as_bytes())?;
@@ -191,13 +225,14 @@ impl State {
                 };
                 Ok(Response::Values(read.keys.iter().map(found).collect()))
             }
-            Request::Write(write) => return self.write(&seen.table, write),
+            Request::Write(write) => return self.write(&on_one_shard(&seen.table, write)),
+            Request::Transact(transaction) => return self.write(transaction),
             Request::Scan(scan) => self.scan(&seen.table, scan).map(Response::Page),
             _ => Err(Error::invalid("orders send no other kind of request")),
         })
     }
 
-    fn write(&mut self, table: &str, write: &Write) -> Act {
+    fn write(&mut self, write: &Transaction) -> Act {
         let number = self.writes;
         if let Some((_, work)) = self.intruder.take_if(|(at, _)| *at == number) {
             work(self);
@@ -206,14 +241,6 @@ impl State {
         if write.request.is_none_or(|id| id.issued_ms + REQUEST_RETENTION_MS < self.now_ms) {
             return Act::Answer(Err(Error::new(Reason::RequestExpired, "too old")));
         }
-        let tags: Vec<&[u8]> = write
-            .operations
-            .iter()
-            .map(|operation| &operation.key)
-            .chain(write.conditions.iter().map(|condition| &condition.key))
-            .map(|key| tag(key))
-            .collect();
-        assert!(tags.windows(2).all(|pair| pair[0] == pair[1]), "all keys of a batch must have the same tag");
         // The client does not retry after an internal error. So the caller sees the same as after a crash at this
         // point.
         let lost = || Act::Answer(Err(Error::internal("the test made this write fail")));
@@ -221,7 +248,7 @@ impl State {
         if fault == Some(Fault::Lost) {
             return lost();
         }
-        let outcome = self.evaluate(table, write);
+        let outcome = self.evaluate(write);
         self.now_ms += std::mem::take(&mut self.jump_ms);
         match fault {
             Some(_) => lost(),
@@ -229,29 +256,46 @@ impl State {
         }
     }
 
-    fn evaluate(&mut self, table: &str, write: &Write) -> Outcome {
-        for (condition, number) in write.conditions.iter().zip(0..) {
+    fn evaluate(&mut self, write: &Transaction) -> Outcome {
+        for ((table, condition), number) in write.conditions.iter().zip(0..) {
             let current = self.live(table, &condition.key);
             let holds = match &condition.test {
                 Test::Absent => current.is_none(),
                 Test::Present => current.is_some(),
                 Test::Version(version) => current.as_ref().is_some_and(|cell| cell.timestamp == *version),
                 Test::Value(value) => current.as_ref().is_some_and(|cell| cell.value == *value),
+                Test::Field(test) => panic!("orders never use {test:?}"),
             };
             if !holds {
                 let observed = Some(Observed { condition: number, current: current.map(versioned) });
                 return Outcome { applied: false, timestamp: Timestamp(self.last), integers: vec![], observed };
             }
         }
-        for operation in &write.operations {
+        for ((table, operation), number) in write.operations.iter().zip(write.conditions.len() as u32..) {
+            let current = self.live(table, &operation.key);
+            if matches!(operation.action, Action::Add { delta, min: Some(min), .. } if integer(&current) + delta < min)
+            {
+                let observed = Some(Observed { condition: number, current: current.map(versioned) });
+                return Outcome { applied: false, timestamp: Timestamp(self.last), integers: vec![], observed };
+            }
+        }
+        let before = self.last;
+        for (table, operation) in &write.operations {
+            // All rows of one write get the same version.
+            self.last = before;
             match &operation.action {
                 Action::Put { value, ttl_ms } => self.put(table, operation.key.clone(), value.clone(), *ttl_ms),
                 Action::Delete => {
                     self.table(table).remove(&operation.key);
                 }
+                Action::Add { delta, .. } => {
+                    let sum = integer(&self.live(table, &operation.key)) + delta;
+                    self.put(table, operation.key.clone(), sum.to_string().into(), None);
+                }
                 other => panic!("orders never use {other:?}"),
             }
         }
+        self.last = before + 1;
         Outcome { applied: true, timestamp: Timestamp(self.last), integers: vec![], observed: None }
     }
 
@@ -263,7 +307,9 @@ impl State {
         let within = |key: &Bytes| match &scan.bounds {
             ScanBounds::All => true,
             ScanBounds::Tag(wanted) => tag(key) == wanted,
-            _ => panic!("orders never scan {:?}", scan.bounds),
+            ScanBounds::Lookup(_) | ScanBounds::Stored => panic!("this store cannot scan {:?}", scan.bounds),
+            ScanBounds::Prefix(prefix) => key.starts_with(prefix),
+            ScanBounds::Range(from, to) => from.iter().all(|from| key >= from) && to.iter().all(|to| key < to),
         };
         let from = match &scan.cursor {
             Some(cursor) => ScanCursor::decode(cursor, &layout, &scan.bounds, scan.reverse)?.next,
@@ -283,8 +329,23 @@ impl State {
             bytes += cell.value.len();
             rows.push(Row { key, timestamp: cell.timestamp, value: Some(cell.value), expires_ms: cell.expires_ms });
         }
-        Ok(Answer { header: self.header(), body: Page { count: rows.len() as u64, rows, cursor } })
+        Ok(Answer { header: self.header(), body: Page { count: rows.len() as u64, rows, cursor, view_keys: None } })
     }
+}
+
+/// A batch as a transaction.
+fn on_one_shard(table: &str, write: &Write) -> Transaction {
+    let tags: Vec<&[u8]> = write.keys().map(|key| tag(key)).collect();
+    assert!(tags.windows(2).all(|pair| pair[0] == pair[1]), "all keys of a batch must have the same tag");
+    Transaction {
+        request: write.request,
+        conditions: write.conditions.iter().map(|condition| (table.to_owned(), condition.clone())).collect(),
+        operations: write.operations.iter().map(|operation| (table.to_owned(), operation.clone())).collect(),
+    }
+}
+
+fn integer(cell: &Option<Cell>) -> i64 {
+    cell.as_ref().map_or(0, |cell| String::from_utf8_lossy(&cell.value).parse().expect("a number"))
 }
 
 fn versioned(cell: Cell) -> Versioned {
@@ -305,7 +366,7 @@ fn topology(address: &str, tables: &[&str]) -> Topology {
         version: String::new(),
     };
     let tables = tables.iter().zip(0..).map(|(name, number)| table(name, number)).collect();
-    Topology { cluster: ClusterId(1), revision: 1, nodes: vec![node], tables }
+    Topology { cluster: ClusterId(1), revision: 1, nodes: vec![node], tables, level: Default::default() }
 }
 
 fn descriptor(name: &str, number: usize) -> TableDescriptor {
@@ -318,6 +379,7 @@ fn descriptor(name: &str, number: usize) -> TableDescriptor {
         read_replicas: 0,
         read_replica_zone: None,
         history_ms: 0,
+        default_ttl_ms: None,
         state: TableState::Ready,
         view: None,
     }

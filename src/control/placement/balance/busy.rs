@@ -1,9 +1,9 @@
 //! Simulates clients that send as many requests as the cluster can answer. The tests check by how much the throughput
 //! of a busy table grows when its shards are split and spread as planned.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use super::processors::{Processors, work};
+use super::processors::{Processors, halvings, work};
 use super::simulation::Cluster;
 use super::*;
 
@@ -11,6 +11,16 @@ use super::*;
 const PER_CORE: f64 = 10_000.0;
 /// Maximum number of splits in a run. No run needs as many, unless splitting does not end.
 const SPLITS_MAX: usize = 100;
+
+/// The state of a table after the balancer has spread its shards.
+#[derive(Clone, Copy, Debug)]
+struct Stage {
+    shards: usize,
+    /// Number of nodes that lead a shard.
+    leaders: usize,
+    /// Requests per second.
+    answered: f64,
+}
 
 /// The machines of the nodes, and the cost of requests.
 #[derive(Clone, Copy)]
@@ -65,10 +75,9 @@ impl Machines {
         }
     }
 
-    /// Begins with a table of one shard. As long as a shard has too much work, splits the busiest of these shards and
-    /// spreads the leaderships. Returns for each step the number of shards and the requests per second that they
-    /// answer.
-    fn run(&self) -> Result<Vec<(usize, f64)>, String> {
+    /// Begins with a table of one shard. As long as a shard has too much work, divides the busiest of these shards and
+    /// spreads the parts. Returns the state at the start and after each of these decisions.
+    fn run(&self) -> Result<Vec<Stage>, String> {
         let mut cluster = Cluster::default();
         for node in 1..=self.nodes {
             cluster.add_node(node, "z", 1, false);
@@ -91,18 +100,20 @@ impl Machines {
                 }
                 cluster.run()?;
             }
-            seen.push((parts.len(), answered));
+            let leaders: BTreeSet<_> = cluster.picture.shards.iter().map(|shard| shard.leader).collect();
+            seen.push(Stage { shards: parts.len(), leaders: leaders.len(), answered });
             let work = work(&cluster.picture);
             let due = cluster.picture.shards.iter().filter(|shard| work[&shard.shard].is_too_much);
             let Some(hottest) = due.max_by_key(|shard| (shard.load, shard.shard)).cloned() else { return Ok(seen) };
-            let child = ShardId(parts.len() as u64 + 1);
-            let half = parts[&hottest.shard] / 2.0;
-            parts.extend([(hottest.shard, half), (child, half)]);
-            let mut replicas = Vec::new();
-            for replica in &hottest.replicas {
-                replicas.push(cluster.replica(replica.node, replica.voter));
+            let pieces = 1 << halvings(&cluster.picture, hottest.load);
+            let piece = parts[&hottest.shard] / f64::from(pieces);
+            parts.insert(hottest.shard, piece);
+            for _ in 1..pieces {
+                let child = ShardId(parts.len() as u64 + 1);
+                parts.insert(child, piece);
+                let replicas = hottest.replicas.iter().map(|one| cluster.replica(one.node, one.voter)).collect();
+                cluster.picture.shards.push(ShardEntry { shard: child, replicas, ..hottest.clone() });
             }
-            cluster.picture.shards.push(ShardEntry { shard: child, replicas, ..hottest });
         }
         Err(format!("splitting does not end: {seen:?}"))
     }
@@ -112,7 +123,7 @@ impl Machines {
 fn growth(place: Machines) -> (usize, f64) {
     let seen = place.run().unwrap_or_else(|fault| panic!("{fault}"));
     let (first, last) = (seen[0], seen[seen.len() - 1]);
-    (last.0, last.1 / first.1)
+    (last.shards, last.answered / first.answered)
 }
 
 #[test]
@@ -143,4 +154,19 @@ fn no_shard_is_split_if_all_nodes_share_the_cores_of_one_machine() {
     assert_eq!(growth(Machines { following: 0.4, ..shared }), (1, 1.0));
     assert_eq!(growth(Machines { following: 0.4, threads: 1.0, ..shared }), (1, 1.0));
     assert_eq!(growth(Machines { following: 0.4, cores: 4.0, threads: 4.0, ..shared }), (1, 1.0));
+}
+
+#[test]
+fn one_decision_lets_all_nodes_lead_a_part_of_a_busy_table() {
+    // A node with a quota reports it as a machine with one core.
+    let quotas = |nodes: u64, following| Machines { nodes, machines: nodes, cores: 1.0, following, ..READS };
+    for (nodes, following) in [3, 4, 5, 7, 9, 12, 16].into_iter().flat_map(|nodes| [(nodes, 0.0), (nodes, 0.25)]) {
+        let seen = quotas(nodes, following).run().unwrap_or_else(|fault| panic!("{fault}"));
+        assert_eq!(seen[1].leaders as u64, nodes, "{seen:?}");
+        let (times, possible) = (seen[1].answered / seen[0].answered, nodes as f64 / (1.0 + 2.0 * following));
+        assert!(times > 0.6 * possible, "{nodes} nodes, {possible} times are possible: {seen:?}");
+        assert!(seen[seen.len() - 1].shards as u64 <= 5 * nodes, "{nodes} nodes: {seen:?}");
+    }
+    let seen = quotas(60, 0.0).run().unwrap_or_else(|fault| panic!("{fault}"));
+    assert!(seen[1].leaders >= 16, "a large cluster spreads parts that exceed its fair shares: {seen:?}");
 }

@@ -3,10 +3,10 @@
 //!
 //! The leader of a shard serves its requests. A follower applies its writes, which counts as a quarter of the leader's
 //! load. Each node has two limits. The upper one is `1 + load_tolerance` times its fair share, and the lower one is
-//! half as far above the fair share. A node above its upper limit is relieved until it is below its lower limit. No
-//! step of this module, `even` or `leadership` gives a node so much load that it exceeds its lower limit. So the total
-//! load above the lower limits only decreases. And because there are two limits, load that varies around one of them
-//! does not cause moves back and forth.
+//! about half as far above the fair share. A node above its upper limit is relieved until it is below its lower limit.
+//! No step of this module, `even` or `leadership` gives a node so much load that it exceeds its lower limit. So the
+//! total load above the lower limits only decreases. And because there are two limits, load that varies around one of
+//! them does not cause moves back and forth.
 //!
 //! A shard with more load than its node's excess over the fair share is never moved, because that would only move the
 //! problem. Instead, other shards leave the node.
@@ -38,9 +38,16 @@ impl Model<'_> {
         } else {
             self.total_load as f64 * capacity as f64 / self.serving_capacity as f64
         };
-        let least = self.bounds.load_min.saturating_mul(LEADING);
+        // Some node has to lead the heaviest shard. In a large cluster that is more than any fair share, and without
+        // this floor no node could take a shard from a leader that has no processor time left.
+        let heaviest = if self.nodes[node].reports_work { self.heaviest } else { 0 };
+        let least = self.bounds.load_min.max(heaviest).saturating_mul(LEADING);
         let line = |part: f64| ((fair * (1.0 + self.bounds.load_tolerance * part)) as u64).max(least);
-        Lines { fair: fair as u64, lower: line(0.5), upper: line(1.0) }
+        // With few shards for each node, one leadership is more than the usual distance to the lower limit. A node
+        // that leads too few could then never take one.
+        let one_more = fair as u64 + (LEADING - FOLLOWING) * heaviest;
+        let lower = if heaviest > 0 { one_more.min(line(0.75)).max(line(0.5)) } else { line(0.5) };
+        Lines { fair: fair as u64, lower, upper: line(1.0) }
     }
 
     /// The part of a node's load above its lower limit.
@@ -135,7 +142,7 @@ fn move_away(model: &mut Model<'_>, node: usize) -> bool {
         };
         let crowd = |at: usize| model.crowd(shard, replica, model.nodes[at].zone);
         let to = (0..model.nodes.len())
-            .filter(|&to| model.nodes[to].is_evened() && !model.holds(shard, to))
+            .filter(|&to| model.nodes[to].is_evened() && model.nodes[to].can_lead() && !model.holds(shard, to))
             .filter(|&to| crowd(to) <= crowd(node) && model.bears_replica(to, load, true))
             .min_by_key(|&to| {
                 // Nodes that would then hold too many replicas of the table come last.
@@ -169,12 +176,12 @@ fn report(model: &mut Model<'_>, node: usize) {
     }
     let (load, fair) = (model.nodes[node].load, model.lines(node).fair.max(1));
     model.stuck.push(format!(
-        "{} serves {}.{} times its fair share of requests, and {} alone makes {} percent of them, so moving it would \
-         only move the load: split it, or look for one hot key",
-        model.nodes[node].id,
+        "node {} serves {}.{} times its fair share of requests, and shard {} alone makes {} percent of them, so moving \
+         it would only move the load: split it, or look for one hot key",
+        model.nodes[node].id.0,
         load / fair,
         load % fair * 10 / fair,
-        shard.id,
+        shard.id.0,
         shard.load * LEADING * 100 / load.max(1),
     ));
 }

@@ -49,12 +49,14 @@ mod simulation;
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeSet;
 use std::fmt;
 
 use model::Model;
 use trivet_base::types::{NodeId, ReplicaId, ShardId};
 
 pub use picture::{Inventory, Moving, NodeEntry, NodeState, ReplicaEntry, ShardEntry};
+pub(crate) use processors::halvings;
 pub use processors::{Processors, WORTH_SPLITTING, Work, work};
 
 /// How much may move at once, and which differences are tolerated.
@@ -264,9 +266,23 @@ impl Plan {
     }
 }
 
+/// The nodes that respond, but would refuse or return what they are given.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Faults {
+    /// Nodes with a full disk. They get neither replicas nor leaderships.
+    pub full: BTreeSet<NodeId>,
+    /// Nodes with a stalled disk or a wrong clock. They get no leaderships.
+    pub not_leading: BTreeSet<NodeId>,
+}
+
 /// Decides on the next steps.
 pub fn plan(picture: &Inventory, bounds: &Bounds) -> Plan {
-    let mut model = Model::new(picture, bounds);
+    plan_around(&Faults::default(), picture, bounds)
+}
+
+/// Like [`plan`], for a cluster in which some nodes have faults.
+pub(crate) fn plan_around(faults: &Faults, picture: &Inventory, bounds: &Bounds) -> Plan {
+    let mut model = Model::with_faults(faults, picture, bounds);
     let nodes = parts(&model);
     // If a need has to wait, the weaker needs up to `spread_replicas` are skipped. Otherwise their moves could use up
     // the limits, or move the very replicas that the stronger need will move.

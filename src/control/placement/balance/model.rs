@@ -10,7 +10,7 @@ use trivet_base::types::{NodeId, ReplicaId, ShardId, TableId};
 
 use super::load::{FOLLOWING, LEADING};
 use super::shares::{self, Band, Sharer, Whole};
-use super::{Bounds, Inventory, Moving, NodeEntry, NodeState, Step, Why};
+use super::{Bounds, Faults, Inventory, Moving, NodeEntry, NodeState, Step, Why};
 use crate::placement::CAPACITY_MAX;
 
 /// A node and what it holds.
@@ -20,6 +20,10 @@ pub struct Node {
     pub capacity: u64,
     pub state: NodeState,
     pub reachable: bool,
+    /// The node's disk is full.
+    pub is_full: bool,
+    /// The node would transfer any leadership away.
+    pub refuses_to_lead: bool,
     /// The operator has requested that the node's replicas move away.
     pub leaves: bool,
     pub spare: bool,
@@ -42,13 +46,13 @@ pub struct Node {
 impl Node {
     /// Whether new replicas may be placed here.
     pub fn can_take(&self) -> bool {
-        self.stays() && self.reachable
+        self.stays() && self.reachable && !self.is_full
     }
 
     /// Whether replicas move to and from this node just to spread them evenly. Replicas on other nodes either stay
     /// where they are or have to leave anyway.
     pub fn is_evened(&self) -> bool {
-        self.stays() && self.reachable && !self.spare
+        self.can_take() && !self.spare
     }
 
     /// Whether replicas on this node may stay.
@@ -58,7 +62,7 @@ impl Node {
 
     /// Whether the node may lead shards.
     pub fn can_lead(&self) -> bool {
-        self.can_take()
+        self.can_take() && !self.refuses_to_lead
     }
 }
 
@@ -136,6 +140,8 @@ pub struct Model<'a> {
     pub stuck: Vec<String>,
     /// The sum of the loads of all nodes.
     pub total_load: u64,
+    /// The highest load of one shard, in requests per second.
+    pub heaviest: u64,
     /// The capacity of the nodes that share the load.
     pub serving_capacity: u64,
     /// Number of shards that are moving.
@@ -146,8 +152,14 @@ pub struct Model<'a> {
 }
 
 impl<'a> Model<'a> {
-    /// Builds the model of an inventory.
+    /// Builds the model of an inventory whose nodes have no faults.
+    #[cfg(test)]
     pub fn new(picture: &Inventory, bounds: &'a Bounds) -> Model<'a> {
+        Model::with_faults(&Faults::default(), picture, bounds)
+    }
+
+    /// Builds the model of an inventory.
+    pub fn with_faults(faults: &Faults, picture: &Inventory, bounds: &'a Bounds) -> Model<'a> {
         let mut model = Model {
             bounds,
             nodes: Vec::new(),
@@ -160,20 +172,22 @@ impl<'a> Model<'a> {
             steps: Vec::new(),
             stuck: Vec::new(),
             total_load: 0,
+            heaviest: 0,
             serving_capacity: 0,
             moving: 0,
             moving_at: Vec::new(),
             transfers: 0,
         };
-        let positions = model.read_nodes(picture);
+        let positions = model.read_nodes(picture, faults);
         model.read_shards(picture, &positions);
         model.total_load = model.nodes.iter().map(|node| node.load).sum();
+        model.heaviest = model.shards.iter().map(|shard| shard.load).max().unwrap_or(0);
         model.serving_capacity = model.nodes.iter().filter(|node| model.serves(node)).map(|node| node.capacity).sum();
         model.share_out();
         model
     }
 
-    fn read_nodes(&mut self, picture: &Inventory) -> BTreeMap<NodeId, usize> {
+    fn read_nodes(&mut self, picture: &Inventory, faults: &Faults) -> BTreeMap<NodeId, usize> {
         let mut zones: BTreeMap<&str, usize> = picture.nodes.iter().map(|node| (node.zone.as_str(), 0)).collect();
         for (number, zone) in zones.values_mut().enumerate() {
             *zone = number;
@@ -201,6 +215,8 @@ impl<'a> Model<'a> {
                     Some(node) => node.standing,
                 },
                 reachable: node.is_some_and(|node| node.reachable && node.standing != NodeState::Lost),
+                is_full: faults.full.contains(&id),
+                refuses_to_lead: faults.not_leading.contains(&id),
                 leaves: node
                     .is_none_or(|node| node.leaves || node.standing == NodeState::Draining || node.capacity == 0),
                 spare: node.is_some_and(|node| node.spare),

@@ -3,12 +3,12 @@
 //!
 //! The processor time that a node has left is limited by its own threads and by the idle part of its machine, which
 //! other processes use too. So if all nodes share one busy machine, they have equally little time left, and no shard is
-//! split.
+//! split. A node with a processor quota reports the quota as its machine.
 
 use std::collections::HashMap;
 
 use super::load::{FOLLOWING, LEADING};
-use super::{Inventory, NodeState};
+use super::{Inventory, NodeEntry, NodeState};
 use trivet_base::types::{NodeId, ShardId};
 pub use trivet_node::Work;
 
@@ -24,6 +24,10 @@ const CORE: u64 = 1_000;
 /// If a shard's log keeps a whole core busy, a split helps only if some node, even the leader's own, has this much time
 /// left, in thousandths of what it can use.
 const IDLE: u64 = 500;
+/// The load is divided into about this many parts for each node. With fewer, the parts cannot be spread evenly.
+const PARTS_PER_NODE: f64 = 2.0;
+/// One decision divides a shard into at most 2 to the power of this number of parts.
+const HALVINGS_MAX: u32 = 5;
 
 /// The [`Work::weight`] from which a shard is worth a split.
 pub const WORTH_SPLITTING: u64 = 1_000;
@@ -65,9 +69,7 @@ pub fn work(picture: &Inventory) -> HashMap<ShardId, Work> {
         let processors = of(leader)?;
         let whole = loads.get(&leader).copied().filter(|&whole| whole > 0)?;
         let cores = processors.used * LEADING * load / whole;
-        let mut left_anywhere = (picture.nodes.iter())
-            .filter(|node| node.reachable && node.standing == NodeState::Serving && !node.spare)
-            .filter_map(|node| Some(node.processors?.left()));
+        let mut left_anywhere = serving(picture).filter_map(|node| Some(node.processors?.left()));
         let left = processors.left();
         let helps = |there: u64| (left < SHORT && there >= left + MORE) || (cores >= CORE && there >= IDLE);
         let weight = cores * WORTH_SPLITTING / processors.worth();
@@ -75,6 +77,18 @@ pub fn work(picture: &Inventory) -> HashMap<ShardId, Work> {
     };
     let known = picture.shards.iter().filter_map(|shard| Some((shard.shard, work(shard.leader?, shard.load)?)));
     known.collect()
+}
+
+/// How often a shard with this load and too much work is halved, so that all nodes can get an even part of it. Halving
+/// it only once for each measurement would take minutes, and would stop too early: a small part is never worth a split.
+pub fn halvings(picture: &Inventory, load: u64) -> u32 {
+    let all: f64 = picture.shards.iter().map(|shard| shard.load as f64).sum();
+    let parts = PARTS_PER_NODE * serving(picture).count() as f64 * load as f64 / all.max(1.0);
+    (parts.max(1.0).log2().round() as u32).clamp(1, HALVINGS_MAX)
+}
+
+fn serving(picture: &Inventory) -> impl Iterator<Item = &NodeEntry> {
+    picture.nodes.iter().filter(|node| node.reachable && node.standing == NodeState::Serving && !node.spare)
 }
 
 #[cfg(test)]

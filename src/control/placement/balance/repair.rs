@@ -60,12 +60,12 @@ impl Trouble {
         troubles.entry(key).or_insert(Trouble { first: shard, count: 0 }).count += 1;
     }
 
-    /// "s5 has", or "s5 and 3 other shards have".
+    /// "shard 5 has", or "shard 5 and 3 other shards have".
     fn have(&self) -> String {
         match self.count {
-            1 => format!("{} has", self.first),
-            2 => format!("{} and another shard have", self.first),
-            more => format!("{} and {} other shards have", self.first, more - 1),
+            1 => format!("shard {} has", self.first.0),
+            2 => format!("shard {} and another shard have", self.first.0),
+            more => format!("shard {} and {} other shards have", self.first.0, more - 1),
         }
     }
 }
@@ -116,7 +116,7 @@ fn replace(model: &mut Model<'_>, node_state: NodeState, why: Why) -> bool {
     }
     model.held_back |= waits;
     for (lost, trouble) in no_quorum {
-        let lost: Vec<String> = lost.iter().map(NodeId::to_string).collect();
+        let lost: Vec<String> = lost.iter().map(|node| format!("node {}", node.0)).collect();
         model.stuck.push(format!(
             "{} no quorum without {}, so no replica can be replaced: bring one of these nodes back",
             trouble.have(),
@@ -127,8 +127,9 @@ fn replace(model: &mut Model<'_>, node_state: NodeState, why: Why) -> bool {
         let state = if node_state == NodeState::Lost { "is lost" } else { "drains" };
         let what = if trouble.count == 1 { "a replica" } else { "replicas" };
         model.stuck.push(format!(
-            "{} {what} on {node}, which {state}, and no node can take {}: add a node",
+            "{} {what} on node {}, which {state}, and no node can take {}: add a node",
             trouble.have(),
+            node.0,
             if trouble.count == 1 { "it" } else { "them" },
         ));
     }
@@ -153,7 +154,7 @@ fn may_go(model: &Model<'_>, shard: usize, replica: usize) -> bool {
 
 enum Refuge {
     Node(usize),
-    /// A node can take the replica, but not now: it has reached its limit of moves, or is silent.
+    /// A node can take the replica, but not now: it has reached its limit of moves, is silent, or has a full disk.
     Later,
     Nowhere,
 }
@@ -166,7 +167,7 @@ fn refuge(model: &Model<'_>, shard: usize, replica: usize) -> Refuge {
         (0..model.nodes.len()).filter(|&node| model.nodes[node].can_take()).filter(free).collect();
     let crowd = |node: usize| model.crowd(shard, replica, model.nodes[node].zone);
     let Some(least) = candidates.iter().map(|&node| crowd(node)).min() else {
-        let silent = |node: &usize| model.nodes[*node].stays() && !model.nodes[*node].reachable;
+        let silent = |node: &usize| model.nodes[*node].stays() && !model.nodes[*node].can_take();
         let later = (0..model.nodes.len()).filter(silent).any(|node| free(&node));
         return if later { Refuge::Later } else { Refuge::Nowhere };
     };

@@ -70,7 +70,7 @@ fn a_shard_without_a_quorum_is_reported_and_not_moved() {
     assert_eq!(
         plan.stuck,
         [format!(
-            "s1 has no quorum without n{} and n{}, so no replica can be replaced: bring one of these nodes back",
+            "shard 1 has no quorum without node {} and node {}, so no replica can be replaced: bring one of these nodes back",
             names[0], names[1]
         )]
     );
@@ -124,6 +124,28 @@ fn an_unbalanced_cluster_is_not_reported_as_balanced_if_moves_are_disabled() {
     cluster.add_node(4, "z", 1, false);
     let plan = plan(&cluster.picture, &cluster.bounds);
     assert_eq!((plan.steps.len(), plan.settled), (0, false));
+}
+
+#[test]
+fn a_node_with_a_fault_gets_no_leaderships_and_one_with_a_full_disk_no_replicas() {
+    let mut cluster = cluster(3, &["z"], 12, 3);
+    cluster.picture.shards.iter_mut().for_each(|shard| shard.leader = Some(NodeId(1)));
+    cluster.add_node(4, "z", 1, false);
+    let targets = |faults: Faults| {
+        let (mut leaders, mut replicas) = (BTreeSet::new(), BTreeSet::new());
+        for step in plan_around(&faults, &cluster.picture, &cluster.bounds).steps {
+            match step {
+                Step::Transfer { to, .. } => leaders.insert(to.0),
+                Step::Move { to, .. } => replicas.insert(to.0),
+                other => panic!("{other}"),
+            };
+        }
+        (Vec::from_iter(leaders), Vec::from_iter(replicas))
+    };
+    let nodes = || BTreeSet::from([NodeId(3), NodeId(4)]);
+    assert_eq!(targets(Faults::default()), (vec![2, 3], vec![4]));
+    assert_eq!(targets(Faults { not_leading: nodes(), ..Faults::default() }), (vec![2], vec![4]));
+    assert_eq!(targets(Faults { full: nodes(), ..Faults::default() }), (vec![2], vec![]));
 }
 
 #[test]

@@ -70,6 +70,7 @@ fn table() -> TableDescriptor {
         read_replicas: 0,
         read_replica_zone: None,
         history_ms: 0,
+        default_ttl_ms: None,
         state: TableState::Ready,
         view: None,
     }

@@ -7,7 +7,8 @@ use prost::Message;
 use trivet_base::access::Right::{self, Backup, Cluster, Monitor, Read, Schema, Users, Write};
 use trivet_base::access::{Keys, Need, Principal};
 use trivet_base::catalog::Directory;
-use trivet_base::types::{Error, Result};
+use trivet_base::types::{Error, Result, percent_encoded};
+use trivet_client::orders::schema::{ARCHIVE_BY_USER, CHECKOUT_TABLES, PRODUCT_STOCK, USER_BALANCES};
 use trivet_client::orders::schema::{ORDER_KEYS, ORDERS, ORDERS_ARCHIVE, ORDERS_BY_USER, PRODUCTS, USER_STATS};
 use trivet_client::queue::{LEASES_TABLE, table_of_queue};
 use trivet_projection::Definition;
@@ -55,12 +56,14 @@ const METHODS: &[(&str, Decision)] = &[
     ("/trivet.v1.Kv/Put", Decision::Rows),
     ("/trivet.v1.Kv/BatchGet", Decision::Rows),
     ("/trivet.v1.Kv/Batch", Decision::Rows),
+    ("/trivet.v1.Kv/Transact", Decision::Rows),
     ("/trivet.v1.Kv/Delete", Decision::Rows),
     ("/trivet.v1.Kv/Increment", Decision::Rows),
     ("/trivet.v1.Kv/IncrementAtLeast", Decision::Rows),
     ("/trivet.v1.Kv/CompareAndSwap", Decision::Rows),
     ("/trivet.v1.Kv/Scan", Decision::Rows),
     ("/trivet.v1.Kv/ScanPage", Decision::Rows),
+    ("/trivet.v1.Kv/Lookup", Decision::Rows),
     ("/trivet.v1.Kv/History", Decision::Rows),
     ("/trivet.v1.Kv/Rollback", Decision::Rows),
     ("/trivet.v1.Kv/Changes", Decision::Rows),
@@ -106,15 +109,28 @@ const METHODS: &[(&str, Decision)] = &[
     ("/trivet.v1.Auth/List", by!((), |scope, ()| scope.looks(Need::Cluster(Users)))),
     ("/trivet.v1.Auth/Change", by!(v1::AccessChange, change_access)),
     ("/trivet.v1.Auth/Callers", MONITOR),
+    ("/trivet.v1.Backup/Limits", Decision::Identity),
+    ("/trivet.v1.Backup/Rename", by!(v1::RenameTablesRequest, rename_tables)),
+    // The export changes nothing, but it reveals hashes, so the audit log records it.
+    ("/trivet.v1.Backup/ExportAccess", by!(v1::ExportAccessRequest, |scope, asked| scope.changes(Users, &asked))),
+    ("/trivet.v1.Backup/ImportAccess", by!(v1::ImportAccessRequest, import_access)),
     // The next three services reach their tables with the node's certificate, so the guard checks these tables.
     ("/trivet.orders.v1.Orders/CreateOrder", by!(orders::CreateOrderRequest, create_order)),
+    ("/trivet.orders.v1.Orders/Checkout", by!(orders::CheckoutRequest, checkout)),
     ("/trivet.orders.v1.Orders/Transition", by!(orders::TransitionRequest, transition)),
     ("/trivet.orders.v1.Orders/GetOrder", by!((), |scope, ()| scope.reads(&[ORDERS, ORDERS_ARCHIVE]))),
-    ("/trivet.orders.v1.Orders/ListUserOrders", by!((), |scope, ()| scope.reads(&[ORDERS_BY_USER]))),
-    ("/trivet.orders.v1.Orders/UserStats", by!((), |scope, ()| scope.reads(&[USER_STATS]))),
-    ("/trivet.orders.v1.Orders/GetProduct", by!((), |scope, ()| scope.reads(&[PRODUCTS]))),
+    (
+        "/trivet.orders.v1.Orders/ListUserOrders",
+        by!(orders::ListUserOrdersRequest, |scope, asked| scope.reads_tag(ORDERS_BY_USER, &asked.user_id)),
+    ),
+    ("/trivet.orders.v1.Orders/UserStats", by!(orders::UserStatsRequest, user_stats)),
+    (
+        "/trivet.orders.v1.Orders/GetProduct",
+        by!(orders::GetProductRequest, |scope, asked| scope.reads_tag(PRODUCTS, &asked.product_id)),
+    ),
     ("/trivet.orders.v1.Orders/Archive", by!((), |scope, ()| scope.writes(&[ORDERS, ORDERS_ARCHIVE], Keys::ALL, ""))),
     ("/trivet.queue.v1.Queue/Put", by!(queue::PutRequest, |scope, job| scope.queues(&job.queue, &job.key))),
+    ("/trivet.queue.v1.Queue/PutInTransaction", Decision::Rows),
     ("/trivet.queue.v1.Queue/Take", by!(queue::TakeRequest, |scope, asked| scope.queues(&asked.queue, ""))),
     ("/trivet.queue.v1.Queue/Ack", by!(queue::AckRequest, |scope, job| scope.queues(&job.queue, &job.key))),
     ("/trivet.queue.v1.Queue/Fail", by!(queue::FailRequest, |scope, job| scope.queues(&job.queue, &job.key))),
@@ -169,6 +185,12 @@ impl Scope<'_> {
             .try_fold(None, |_, table| self.looks(Need::Table(Read, self.directory.granted_name(table), Keys::ALL)))
     }
 
+    /// Requires the right to read the rows that a view has for one value of its `partition_by`.
+    fn reads_tag(&self, view: &str, value: &str) -> Checked {
+        let prefix = format!("{{{}}}", percent_encoded(value.as_bytes()));
+        self.looks(Need::Table(Read, self.directory.granted_name(view), Keys::Under(prefix.as_bytes())))
+    }
+
     /// Requires the rights to read and write. If a table is audited, the record names `subject`, never a value.
     fn writes(&self, tables: &[&str], keys: Keys<'_>, subject: &str) -> Checked {
         for table in tables {
@@ -210,9 +232,28 @@ fn alter_table(scope: &Scope<'_>, request: v1::AlterTableRequest) -> Checked {
     scope.defines(&request.name, &request)
 }
 
+/// Each new name needs the same rights as in [`alter_table`].
+fn rename_tables(scope: &Scope<'_>, request: v1::RenameTablesRequest) -> Checked {
+    for v1::TableRenaming { name, new_name, .. } in request.tables.iter().cloned() {
+        alter_table(scope, v1::AlterTableRequest { name, new_name: Some(new_name), ..Default::default() })?;
+    }
+    Ok(Some(format!("{request:?}")))
+}
+
+/// The record of an import has no hash.
+fn import_access(scope: &Scope<'_>, mut request: v1::ImportAccessRequest) -> Checked {
+    use v1::import_access_request::Entry;
+    match &mut request.entry {
+        Some(Entry::User(user)) => user.password_hash = user.password_hash.take().map(|_| "(hidden)".into()),
+        Some(Entry::Token(token)) => token.hash = "(hidden)".into(),
+        None => {}
+    }
+    scope.changes(Users, &request)
+}
+
 /// A view copies its sources.
 fn create_view(scope: &Scope<'_>, request: v1::CreateViewRequest) -> Checked {
-    let definition = Definition::parse(&request.definition)?;
+    let definition = Definition::parse_without_expressions(&request.definition)?;
     scope.reads(&definition.source_tables())?;
     scope.defines(&definition.name, &request)
 }
@@ -246,7 +287,26 @@ fn create_order(scope: &Scope<'_>, request: orders::CreateOrderRequest) -> Check
     scope.reads(&[ORDERS_ARCHIVE]).map(|_| recorded)
 }
 
+fn checkout(scope: &Scope<'_>, request: orders::CheckoutRequest) -> Checked {
+    let queues: Vec<String> = request.jobs.iter().map(|job| table_of_queue(&job.queue)).collect();
+    let tables = [ORDERS, ORDER_KEYS].into_iter().chain(CHECKOUT_TABLES).chain(queues.iter().map(String::as_str));
+    let recorded =
+        scope.writes(&tables.collect::<Vec<_>>(), Keys::ALL, &request.order.unwrap_or_default().business_key)?;
+    scope.reads(&[ORDERS_ARCHIVE]).map(|_| recorded)
+}
+
+fn user_stats(scope: &Scope<'_>, request: orders::UserStatsRequest) -> Checked {
+    let views: &[&str] = if request.with_archived { &[ORDERS_BY_USER, ARCHIVE_BY_USER] } else { &[USER_STATS] };
+    views.iter().try_fold(None, |_, view| scope.reads_tag(view, &request.user_id))
+}
+
+/// The request does not say whether a checkout has made the order. So every cancellation needs the rights to return stock
+/// and money, if the cluster has these tables.
 fn transition(scope: &Scope<'_>, request: orders::TransitionRequest) -> Checked {
-    let recorded = scope.writes(&[ORDERS], Keys::ALL, &request.order_id)?;
+    let mut tables = vec![ORDERS];
+    if request.to() == orders::OrderStatus::Cancelled {
+        tables.extend([PRODUCT_STOCK, USER_BALANCES].into_iter().filter(|name| scope.directory.name_is_taken(name)));
+    }
+    let recorded = scope.writes(&tables, Keys::ALL, &request.order_id)?;
     scope.reads(&[ORDERS_ARCHIVE]).map(|_| recorded)
 }

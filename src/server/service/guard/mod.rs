@@ -33,6 +33,8 @@ const OPEN_BYTES_MAX: usize = 4 << 10;
 const MESSAGE_BYTES_MAX: usize = 2 << 20;
 /// How long a caller may take to send a message that the guard reads.
 const MESSAGE_TIMEOUT: Duration = Duration::from_secs(30);
+/// How long the guard waits for the newest catalog before it refuses a call that names an unknown table.
+const CATALOG_TIMEOUT: Duration = Duration::from_secs(10);
 
 #[derive(Clone)]
 struct Guard {
@@ -68,8 +70,19 @@ impl Guard {
             Decision::Identity | Decision::Rows => permit.admit().await?,
             Decision::Message(check) => {
                 permit.admit().await?;
-                let (message, directory) = (message(&mut request, MESSAGE_BYTES_MAX).await?, self.node.directory());
-                change = permit.check(|caller| check(&Scope { caller, directory: &directory }, message))?;
+                let message = message(&mut request, MESSAGE_BYTES_MAX).await?;
+                let checked = || {
+                    let directory = self.node.directory();
+                    permit.check(|caller| check(&Scope { caller, directory: &directory }, message.clone()))
+                };
+                change = match checked() {
+                    // The catalog cache may be outdated, or still empty after a restart.
+                    Err(error) if error.reason == Reason::UnknownTable => {
+                        self.node.member().catch_up_with_catalog(self.node.clock().now() + CATALOG_TIMEOUT).await?;
+                        checked()?
+                    }
+                    first => first?,
+                };
             }
         }
         let Some(change) = change else { return Ok(next.run(request).await) };

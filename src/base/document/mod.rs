@@ -1,0 +1,37 @@
+//! Patches of JSON documents, and tests of their fields.
+//!
+//! Every replica runs this code when it applies a log entry. So its results, limits and error messages are part of the
+//! log's format and must never change. For the same reason it has its own JSON scanner: an update of a library must not
+//! change which documents are valid. Error messages are stored with the outcome of a request and quote no user data.
+//!
+//! A document is a JSON object in UTF-8. A patch copies all bytes that it does not change, so the other fields keep
+//! their order, digits, escapes and white space. If an object has a name twice, the last one counts, as in views.
+//!
+//! A path is a list of steps with dots between them, such as `address.city`. In a list, a step is an index from 0. A
+//! backslash makes the next dot or backslash a part of the name.
+//!
+//! The time is linear in the size of the document: it is scanned once to check it, and once for each level that a
+//! path enters.
+
+mod compare;
+mod number;
+mod patch;
+mod path;
+mod scan;
+#[cfg(test)]
+mod tests;
+mod tree;
+
+pub use compare::{check_test, holds};
+pub use patch::{check_changes, patched};
+
+/// Maximum number of changes in one patch.
+pub const CHANGES_MAX: usize = 128;
+/// Maximum number of objects and lists that are nested in a document, including the document itself.
+pub const DEPTH_MAX: usize = 128;
+/// Maximum number of steps of a path.
+pub const STEPS_MAX: usize = 16;
+/// Longest path, in bytes.
+pub const PATH_BYTES_MAX: usize = 1_024;
+/// Maximum number of digits of the two numbers of an addition and of their sum, all with equally many decimal places.
+pub const DIGITS_MAX: u32 = 38;

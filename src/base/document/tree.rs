@@ -1,0 +1,144 @@
+//! A document as a tree that keeps every byte. Only the objects and lists on a path are split into their members.
+
+use std::borrow::Cow;
+
+use super::{DEPTH_MAX, path, scan};
+
+/// A valid JSON value.
+pub enum Node<'a> {
+    /// The value as written, without white space around it.
+    Written(Cow<'a, [u8]>),
+    /// An object or a list that a path has entered.
+    Open(Container<'a>),
+}
+
+/// An object or a list.
+pub struct Container<'a> {
+    is_object: bool,
+    members: Vec<Member<'a>>,
+    /// The white space before the closing bracket.
+    end: &'a [u8],
+}
+
+/// A field of an object, or an element of a list.
+struct Member<'a> {
+    /// The decoded name; empty in a list.
+    name: Cow<'a, [u8]>,
+    /// All bytes between the preceding comma or bracket and the value.
+    before: Cow<'a, [u8]>,
+    value: Node<'a>,
+    /// The white space before the following comma.
+    after: &'a [u8],
+}
+
+impl<'a> Node<'a> {
+    /// The root of a document; `None` if the bytes are no JSON object, or are nested too deeply.
+    pub fn document(json: &'a [u8]) -> Option<Node<'a>> {
+        let value = scan::single_value(json, DEPTH_MAX).filter(|value| value.starts_with(b"{"))?;
+        Some(Node::Written(Cow::Borrowed(value)))
+    }
+
+    /// The members of an object or a list; `None` for any other value.
+    pub fn open(&mut self) -> Option<&mut Container<'a>> {
+        // Only sums are owned, and they have no members.
+        if let Node::Written(Cow::Borrowed(json)) = *self {
+            *self = Node::Open(Container::split(json)?);
+        }
+        match self {
+            Node::Open(container) => Some(container),
+            Node::Written(_) => None,
+        }
+    }
+
+    /// The value at a path, if there is one.
+    pub fn find(&mut self, steps: &[String]) -> Option<&mut Node<'a>> {
+        steps.iter().try_fold(self, |node, step| node.open()?.member(step))
+    }
+
+    /// Appends the JSON text.
+    pub fn write(&self, out: &mut Vec<u8>) {
+        let container = match self {
+            Node::Written(json) => return out.extend_from_slice(json),
+            Node::Open(container) => container,
+        };
+        out.push(if container.is_object { b'{' } else { b'[' });
+        for (index, member) in container.members.iter().enumerate() {
+            out.extend_from_slice(&member.before);
+            member.value.write(out);
+            if index + 1 < container.members.len() {
+                out.extend_from_slice(member.after);
+                out.push(b',');
+            }
+        }
+        out.extend_from_slice(container.end);
+        out.push(if container.is_object { b'}' } else { b']' });
+    }
+}
+
+impl<'a> Container<'a> {
+    fn split(json: &'a [u8]) -> Option<Container<'a>> {
+        let is_object = json.starts_with(b"{");
+        if !is_object && !json.starts_with(b"[") {
+            return None;
+        }
+        let close = json.len() - 1;
+        let (mut members, mut start) = (Vec::new(), 1);
+        if scan::blank_end(json, start) == close {
+            return Some(Container { is_object, members, end: json.get(start..close)? });
+        }
+        loop {
+            let mut at = scan::blank_end(json, start);
+            let mut name = Cow::default();
+            if is_object {
+                let name_end = scan::string_end(json, at)?;
+                name = scan::decode_string(json.get(at..name_end)?);
+                at = scan::colon_end(json, name_end)?;
+            }
+            let value_end = scan::value_end(json, at, DEPTH_MAX)?;
+            let next = scan::blank_end(json, value_end);
+            let (before, blank) = (Cow::Borrowed(json.get(start..at)?), json.get(value_end..next)?);
+            let value = Node::Written(Cow::Borrowed(json.get(at..value_end)?));
+            if next == close {
+                members.push(Member { name, before, value, after: &[] });
+                return Some(Container { is_object, members, end: blank });
+            }
+            members.push(Member { name, before, value, after: blank });
+            start = next + 1;
+        }
+    }
+
+    fn position(&self, step: &str) -> Option<usize> {
+        if self.is_object {
+            self.members.iter().rposition(|member| *member.name == *step.as_bytes())
+        } else {
+            path::index(step).filter(|&index| index < self.members.len())
+        }
+    }
+
+    fn member(&mut self, step: &str) -> Option<&mut Node<'a>> {
+        let position = self.position(step)?;
+        self.members.get_mut(position).map(|member| &mut member.value)
+    }
+
+    /// The member that a step names. An object that lacks it gets a last field with the value `initial`. `None` if a
+    /// list lacks it.
+    pub fn member_or(&mut self, step: &str, initial: &'static [u8]) -> Option<&mut Node<'a>> {
+        let position = self.position(step).unwrap_or(self.members.len());
+        if self.is_object && position == self.members.len() {
+            let mut before = scan::encode_string(step);
+            before.push(b':');
+            let (name, value) = (Cow::Owned(step.as_bytes().to_vec()), Node::Written(Cow::Borrowed(initial)));
+            self.members.push(Member { name, before: Cow::Owned(before), value, after: &[] });
+        }
+        self.members.get_mut(position).map(|member| &mut member.value)
+    }
+
+    /// Removes an element of a list, or all fields of an object that have this name.
+    pub fn remove(&mut self, step: &str) {
+        if self.is_object {
+            self.members.retain(|member| *member.name != *step.as_bytes());
+        } else if let Some(position) = self.position(step) {
+            self.members.remove(position);
+        }
+    }
+}

@@ -1,0 +1,123 @@
+//! `trivet order checkout`, and `trivet order expire`, which runs the timeouts of checkouts.
+
+use std::time::Duration;
+
+use serde_json::json;
+use trivet_base::runtime::sleep;
+use trivet_base::types::{Answer, Kind};
+use trivet_client::orders::schema::TIMEOUTS;
+use trivet_client::orders::{Amount, CheckedOut, Checkout, CheckoutJob, Expired, Orders};
+
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::global::Global;
+use crate::common::{text, time};
+
+/// How long one call waits for a timeout that is due.
+const WAIT: Duration = Duration::from_secs(60);
+/// Pause after a call that has failed during an outage.
+const PAUSE: Duration = Duration::from_secs(1);
+
+/// Takes the stock of all items, creates an order and puts its jobs, together or not at all.
+///
+/// This happens once for each business key. If a product is short or the balance is too low, nothing changes and the
+/// command exits with 3. A cancellation returns the stock and the debit. Run `trivet order setup --checkout` first, and
+/// keep `trivet order expire` running.
+#[derive(Clone, Debug, clap::Args)]
+#[command(
+    after_help = "Examples:\n  trivet order checkout --user 42 --key cart-17 --amount 12.50 --item p-1:2\n  trivet order checkout --user 42 --key cart-18 --amount 20 --item p-1 --item p-2 --debit 5 --job mails"
+)]
+pub struct Args {
+    #[command(flatten)]
+    order: super::Create,
+    /// Take this amount from the user's row in user_balances, which counts hundredths
+    #[arg(long, value_name = "AMOUNT", value_parser = super::parse_amount, allow_negative_numbers = true)]
+    debit: Option<Amount>,
+    /// After this time, `trivet order expire` cancels the order unless it is paid
+    #[arg(long, value_name = "DURATION", default_value = "30m", value_parser = time::parse_duration)]
+    pay_within: Duration,
+    /// Put a job into this queue, with the order id as its key; may be repeated
+    #[arg(long = "job", value_name = "QUEUE[=BODY]")]
+    jobs: Vec<String>,
+}
+
+/// Cancels checkouts that were not paid in time, and returns their stock and debit.
+///
+/// Nodes do not do this by themselves. The command runs until it is stopped, and prints a line for each order that it
+/// changes. It can run on several machines, and can be killed at any time.
+#[derive(Clone, Debug, clap::Args)]
+#[command(after_help = "Examples:\n  trivet order expire\n  trivet order expire --once")]
+pub struct Expire {
+    /// End when no timeout is due; exits with 1 if one has failed
+    #[arg(long)]
+    once: bool,
+}
+
+/// Runs `order checkout`.
+pub async fn run(args: Args, global: &Global) -> Ended {
+    let (order, fields) = args.order.into_order();
+    let job = |text: &String| {
+        let (queue, body) = text.split_once('=').unwrap_or((text.as_str(), ""));
+        CheckoutJob { queue: queue.to_owned(), body: body.to_owned().into(), delay: Duration::ZERO }
+    };
+    let (debit, jobs) = (args.debit.unwrap_or_default(), args.jobs.iter().map(job).collect());
+    let checkout = Checkout { order, fields, debit, pay_within: args.pay_within, jobs };
+    let result = super::connect(global).await?.checkout(&checkout).await;
+    let Answer { header, body } = super::with_request(result, &checkout.order.request_id)?;
+    let (cause, details) = match body {
+        CheckedOut::Ordered(created) => return super::say_created(&Answer { header, body: *created }, global),
+        CheckedOut::Short { product_id, wanted, available } => (
+            format!("{} is short: {wanted} wanted, {available} in stock", text::show(product_id.as_bytes())),
+            json!({"shortage": {"product_id": product_id, "wanted": wanted, "available": available}}),
+        ),
+        CheckedOut::BalanceTooLow { available } => {
+            let (sign, size) = (if available < 0 { "-" } else { "" }, available.unsigned_abs());
+            let balance = format!("{sign}{}.{:02}", size / 100, size % 100);
+            (format!("the balance is too low: {debit} wanted, {balance} left"), json!({"low_balance": available}))
+        }
+    };
+    if global.json() {
+        say!("{details}");
+    }
+    Err(Stop { exit: Exit::NotFound, message: format!("{cause}; nothing has changed") })
+}
+
+/// Runs `order expire`.
+pub async fn expire(args: Expire, global: &Global) -> Ended {
+    let client = global.connect().await?;
+    if !client.queue(TIMEOUTS)?.exists().await? {
+        let message = format!("there is no queue {TIMEOUTS}: run `trivet order setup --checkout` first");
+        return Err(Stop { exit: Exit::NotFound, message });
+    }
+    let (orders, mut exit) = (Orders::new(client), Exit::Ok);
+    loop {
+        let handled = match orders.expire(if args.once { Duration::ZERO } else { WAIT }).await {
+            Err(error) if !args.once && error.kind() != Kind::Invalid => {
+                eprintln!("trivet: cannot take timeouts, and will retry: {error}");
+                sleep(PAUSE).await;
+                continue;
+            }
+            handled => handled?,
+        };
+        if args.once && handled.is_empty() {
+            return Ok(exit);
+        }
+        for (order_id, expired) in handled {
+            let shown = text::show(order_id.as_bytes());
+            let (result, said) = match expired {
+                Expired::Cancelled => ("cancelled", format!("cancelled {shown}: not paid in time")),
+                Expired::Returned => ("returned", format!("returned the stock of {shown}, which was cancelled")),
+                Expired::Unchanged => continue,
+                Expired::Failed(error) => {
+                    eprintln!("trivet: the timeout of {shown} has failed, and is repeated later: {error}");
+                    exit = Exit::Error;
+                    continue;
+                }
+            };
+            if global.json() {
+                say!("{}", json!({"order_id": order_id, "result": result}));
+            } else {
+                say!("{said}");
+            }
+        }
+    }
+}

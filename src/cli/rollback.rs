@@ -1,0 +1,161 @@
+//! The command `rollback`: of one key, or of a tag, a prefix or a whole table.
+
+use bytes::Bytes;
+use serde_json::{Value, json};
+use trivet_base::types::{ReadLevel, Row, ScanBounds, Timestamp, Versioned};
+use trivet_client::{Difference, Rollback, RollbackReport, Table};
+
+use super::data::VALUE_WIDTH;
+use super::render;
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::global::Global;
+use crate::common::{output, text, time};
+
+/// Restores an earlier state of a key, a tag or a whole table by writing new versions.
+///
+/// Keys that were created since then are deleted, and deleted keys return. A tag changes atomically if its changes fit
+/// into one batch; otherwise each key changes on its own. With --tag, --prefix or --all, a key that is written after its
+/// comparison keeps its value, and the command exits with 3. After an interruption, run the same command again.
+#[derive(Clone, Debug, clap::Args)]
+#[command(group = clap::ArgGroup::new("keys").required(true))]
+#[command(
+    override_usage = "trivet rollback [OPTIONS] --to <VERSION|TIME> <TABLE> <KEY|--tag TAG|--prefix PREFIX|--all>"
+)]
+#[command(after_help = "\
+Examples:
+  trivet history orders o-1
+  trivet rollback orders o-1 --to 115928374655 --dry-run
+  trivet rollback carts --tag user:42 --to 2026-01-31T12:00:00Z
+  trivet rollback prices --all --to 2026-01-31T12:00:00Z --dry-run")]
+pub struct Args {
+    /// Name of the table
+    table: String,
+    /// The key
+    #[arg(group = "keys")]
+    key: Option<String>,
+    /// All keys with this tag (range tables: in this group)
+    #[arg(long, value_name = "TAG", group = "keys")]
+    tag: Option<String>,
+    /// All keys that start with this prefix
+    #[arg(long, value_name = "PREFIX", group = "keys")]
+    prefix: Option<String>,
+    /// All keys of the table
+    #[arg(long, group = "keys")]
+    all: bool,
+    /// The version or time to restore
+    #[arg(long, value_name = "VERSION|TIME", value_parser = time::parse_version_or_time)]
+    to: Timestamp,
+    /// Show the current and the restored state; change nothing
+    #[arg(long)]
+    dry_run: bool,
+    /// The key, tag or prefix is given as hex digits
+    #[arg(long)]
+    hex: bool,
+}
+
+/// Runs `rollback`.
+pub async fn run(args: Args, global: &Global) -> Ended {
+    let bytes = |given: &str| text::argument(given, args.hex).map_err(Stop::usage);
+    let bounds = match (&args.key, &args.tag, &args.prefix) {
+        (Some(key), ..) => {
+            let key = bytes(key)?;
+            return one_key(&global.connect().await?.table(&*args.table), key, &args, global).await;
+        }
+        (None, Some(tag), _) => ScanBounds::Tag(bytes(tag)?),
+        (None, None, Some(prefix)) => ScanBounds::Prefix(bytes(prefix)?),
+        (None, None, None) if args.all => ScanBounds::All,
+        (None, None, None) => return Err(Stop::usage("name a key, or give --tag, --prefix or --all")),
+    };
+    let table = global.connect_for_bulk().await?.table(&*args.table);
+    let rollback = table.plan_rollback(bounds, args.to).await?;
+    if args.dry_run {
+        return preview(rollback, global).await;
+    }
+    let report = rollback.apply().await.map_err(|error| {
+        let stop = Stop::from(error);
+        let advice = "some keys may be rolled back already: remove the cause, and run the same command again";
+        Stop { message: format!("{}\n{advice}", stop.message), ..stop }
+    })?;
+    show(&report, global)
+}
+
+async fn one_key(table: &Table, key: Bytes, args: &Args, global: &Global) -> Ended {
+    if !args.dry_run {
+        return super::data::show(&table.rollback(key, args.to).await?, "rolled back, version", global);
+    }
+    let now = table.get(key.clone()).await?;
+    let then = table.at(ReadLevel::AsOf(args.to)).get(key.clone()).await?;
+    if global.json() {
+        say!("{}", json!({"now": render::get_json(&key, &now), "would_become": render::get_json(&key, &then)}));
+    } else {
+        let shown = |found: &Option<Versioned>| match found {
+            Some(found) => format!("{} (version {})", text::show(&found.value), found.timestamp),
+            None => "absent".to_owned(),
+        };
+        say!("now:          {}\nwould become: {}\nnothing changed (--dry-run)", shown(&now.body), shown(&then.body));
+    }
+    Ok(Exit::Ok)
+}
+
+/// Prints each difference as soon as it is found.
+async fn preview(mut rollback: Rollback, global: &Global) -> Ended {
+    let (mut restored, mut deleted) = (0_u64, 0_u64);
+    while let Some(difference) = rollback.next_difference().await? {
+        *(if difference.then.is_some() { &mut restored } else { &mut deleted }) += 1;
+        let line = if global.json() { difference_json(difference).to_string() } else { difference_line(&difference) };
+        output::stream(&(line + "\n"))?;
+    }
+    if !global.json() {
+        let (restored, deleted) = (text::count(restored, "key"), text::count(deleted, "key"));
+        say!(
+            "would restore {restored} and delete {deleted}, {}; nothing changed (--dry-run)",
+            how(rollback.is_atomic())
+        );
+    }
+    Ok(Exit::Ok)
+}
+
+fn difference_line(Difference { key, now, then }: &Difference) -> String {
+    let shown = |found: &Versioned| {
+        let expiry = found.expires_ms.map(|end| format!(" until {}", time::show_time_ms(end)));
+        text::show_within(&found.value, Some(VALUE_WIDTH)) + &expiry.unwrap_or_default()
+    };
+    let (key, now) = (text::show(key), now.as_ref().map_or("absent".to_owned(), shown));
+    match then {
+        Some(then) => format!("restore  {key}  {}  (now {now})", shown(then)),
+        None => format!("delete   {key}  (now {now})"),
+    }
+}
+
+fn difference_json(Difference { key, now, then }: Difference) -> Value {
+    let row = |Versioned { timestamp, value, expires_ms }| {
+        render::row_json(&Row { key: key.clone(), timestamp, value: Some(value), expires_ms })
+    };
+    json!({"now": now.map(row), "would_become": then.map(row)})
+}
+
+fn how(is_atomic: bool) -> &'static str {
+    if is_atomic { "atomically" } else { "each on its own (not atomically)" }
+}
+
+fn show(report: &RollbackReport, global: &Global) -> Ended {
+    let RollbackReport { restored, deleted, conflicts, atomic, .. } = *report;
+    if global.json() {
+        say!("{}", json!({"restored": restored, "deleted": deleted, "conflicts": conflicts, "atomic": atomic}));
+    } else if restored + deleted > 0 {
+        say!("restored {} and deleted {}, {}", text::count(restored, "key"), text::count(deleted, "key"), how(atomic));
+    } else {
+        say!("{}", if conflicts == 0 { "nothing changed: no key differs" } else { "nothing changed" });
+    }
+    if conflicts == 0 {
+        return Ok(Exit::Ok);
+    }
+    let keys: Vec<String> = report.conflict_keys.iter().map(|key| text::show(key)).collect();
+    let message = format!(
+        "{} changed during the rollback and kept the new state ({}{}): stop the writers, and run it again",
+        text::count(conflicts, "key"),
+        keys.join(", "),
+        if conflicts > keys.len() as u64 { ", …" } else { "" },
+    );
+    Err(Stop { exit: Exit::NotFound, message })
+}

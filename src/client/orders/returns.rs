@@ -1,0 +1,133 @@
+//! Returns what a checkout has taken, once, when its order is cancelled or is not paid in time.
+//!
+//! The row `{ORDER ID}/taken` of the table `orders` lists the pieces and the debit. It exists from the checkout until
+//! the order leaves `awaiting_payment`:
+//!
+//! - A payment deletes it in the batch that changes the status.
+//! - A cancellation deletes it in the transaction that changes the status and returns the stock. The transaction
+//!   requires that the row is unchanged, so it takes effect once.
+//! - A client of 0.3.0 changes only the status. The order's timeout later finds the row, and finishes that step. This is
+//!   why each checkout has a timeout, and why the list is not in the order's document: such a client would drop it.
+//!
+//! `cancelled` is final and only follows `awaiting_payment`, so an order that was paid never returns anything.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use futures::future::join_all;
+use serde::{Deserialize, Serialize};
+use trivet_base::runtime::random_u64;
+use trivet_base::types::{Action, Error, Operation, ReadLevel, Reason, Result, Test, Transaction, Versioned};
+
+use super::document::{self, Move, Submission};
+use super::schema::{ORDERS, PRODUCT_STOCK, TIMEOUTS, USER_BALANCES};
+use super::{Amount, Orders, Status, TransitionParams, checkout_hint, keys};
+use crate::queue::{Job, Queue, TAKE_MAX, Take};
+
+/// The name of the timeout in traces.
+const WHO: &str = "timeout";
+
+/// What a checkout takes.
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct Taken {
+    /// The number of pieces, by product id.
+    pub(super) products: BTreeMap<String, u64>,
+    user_id: String,
+    debit: Amount,
+}
+
+impl Taken {
+    pub(super) fn of(submission: &Submission, debit: Amount) -> Taken {
+        let mut products = BTreeMap::new();
+        for item in &submission.items {
+            *products.entry(item.product_id.clone()).or_default() += u64::from(item.quantity);
+        }
+        Taken { products, user_id: submission.user_id.clone(), debit }
+    }
+
+    /// The operations that take the pieces of each product, and then the debit.
+    pub(super) fn taking(&self) -> impl Iterator<Item = (String, Operation)> {
+        self.additions(-1, Some(0))
+    }
+
+    fn additions(&self, sign: i64, min: Option<i64>) -> impl Iterator<Item = (String, Operation)> {
+        let pieces = self.products.iter().map(|(id, &count)| (PRODUCT_STOCK, id, count));
+        let money = (USER_BALANCES, &self.user_id, self.debit.hundredths());
+        pieces.chain([money]).filter(|(_, _, count)| *count > 0).map(move |(table, id, count)| {
+            let delta = sign * i64::try_from(count).unwrap_or(i64::MAX);
+            let action = Action::Add { delta, min, max: None, ttl_ms: None };
+            (table.to_owned(), Operation { key: id.clone().into(), action })
+        })
+    }
+}
+
+/// Extends a transaction, so that it returns what `row` lists and deletes the row.
+pub(super) fn returning(transaction: Transaction, order_id: &str, row: &Versioned) -> Result<Transaction> {
+    let (taken, key): (Taken, _) = (document::decode(ORDERS, &row.value)?, keys::taken(order_id));
+    let mut transaction =
+        transaction.when(ORDERS, key.clone(), Test::Version(row.timestamp)).then(ORDERS, key, Action::Delete);
+    transaction.operations.extend(taken.additions(1, None));
+    Ok(transaction)
+}
+
+/// What [`Orders::expire`] has done with an order whose time to pay has ended.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Expired {
+    /// The order was unpaid. It is now cancelled, and its stock and debit are returned.
+    Cancelled,
+    /// A client of 0.3.0 had cancelled the order. Its stock and debit are now returned.
+    Returned,
+    /// The order was paid, or has already returned its stock.
+    Unchanged,
+    /// The attempt has failed. The queue repeats it later.
+    Failed(Error),
+}
+
+impl Orders {
+    /// Handles some of the checkouts whose time to pay has ended, and returns their order ids. Waits up to `wait` for the
+    /// first. Call it in a loop, in any number of processes: nodes do not run timeouts by themselves.
+    pub async fn expire(&self, wait: Duration) -> Result<Vec<(String, Expired)>> {
+        let queue = self.queue(TIMEOUTS)?.existing();
+        let jobs = queue.take(&Take { limit: TAKE_MAX, wait, ..Take::default() }).await?;
+        Ok(join_all(jobs.into_iter().map(|job| self.run_timeout(&queue, job))).await)
+    }
+
+    async fn run_timeout(&self, queue: &Queue, job: Job) -> (String, Expired) {
+        let expired = self.time_out(&job.key).await.unwrap_or_else(|error| Expired::Failed(checkout_hint(error)));
+        let reported = match &expired {
+            Expired::Failed(error) => queue.fail(&job.receipt(), &error.to_string(), None).await,
+            _ => queue.ack(&job.receipt()).await,
+        };
+        if let Err(error) = reported {
+            tracing::debug!(%error, "the result of a timeout was not recorded, so the timeout runs again");
+        }
+        (job.key, expired)
+    }
+
+    /// The row that lists what an order has taken, unless the order has kept or returned that.
+    pub(super) async fn taken(&self, order_id: &str) -> Result<Option<Versioned>> {
+        Ok(self.table(ORDERS).get_with(keys::taken(order_id), ReadLevel::Linearizable).await?.body)
+    }
+
+    /// Ends the time to pay of an order. A repeat has no second effect.
+    async fn time_out(&self, order_id: &str) -> Result<Expired> {
+        let Some(row) = self.taken(order_id).await? else { return Ok(Expired::Unchanged) };
+        let mut status = self.get(order_id, ReadLevel::Linearizable).await?.body.order.status;
+        if status == Status::AwaitingPayment {
+            let (note, request_id) = ("not paid in time".to_owned(), format!("{WHO}-{:016x}", random_u64()));
+            let step = Move { to: Status::Cancelled, who: WHO.to_owned(), note, request_id };
+            let params = TransitionParams { order_id: order_id.to_owned(), step, if_version: None };
+            let Err(error) = self.transition(&params).await else { return Ok(Expired::Cancelled) };
+            status = self.get(order_id, ReadLevel::Linearizable).await?.body.order.status;
+            if error.reason != Reason::PreconditionFailed || status == Status::AwaitingPayment {
+                return Err(error);
+            }
+        }
+        if status != Status::Cancelled {
+            self.table(ORDERS).delete(keys::taken(order_id)).await?;
+            return Ok(Expired::Unchanged);
+        }
+        let outcome = self.commit(returning(Transaction::default(), order_id, &row)?, &[]).await?.body;
+        Ok(if outcome.applied { Expired::Returned } else { Expired::Unchanged })
+    }
+}

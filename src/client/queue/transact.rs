@@ -1,0 +1,166 @@
+//! Puts jobs as a part of a transaction.
+//!
+//! A job is scheduled on the condition that the floor of its lane is unchanged (`head`). If a floor has moved, nothing
+//! was applied, and the client sends the transaction again with the new floor. That is another request, so it needs
+//! another id.
+//!
+//! If the caller provides the id, each attempt follows from this id and the outcomes of the earlier attempts alone: the
+//! time is that of the id, and all floors begin at 0. Shards store these outcomes. So a repeat of the whole call sends
+//! the same attempts, and ends at the one that was applied.
+
+use std::collections::BTreeSet;
+
+use futures::FutureExt;
+use trivet_base::runtime::Instant;
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::types::{Answer, Error, Outcome, Reason, RequestId, Result, Transaction, Write};
+
+use super::handle::Queue;
+use super::head::Floor;
+use super::job::{Job, NewJob};
+use super::rows::{self, Lane};
+use super::table::{CONFLICTS_MAX, contended};
+use crate::Client;
+
+/// The ids of two attempts differ by this odd number in `client`. No other client is likely to have such a number.
+const ID_STEP: u64 = 0x9e37_79b9_7f4a_7c15;
+
+/// A lane that gets jobs, and the floor that the next attempt assumes.
+struct Assumed<'a> {
+    queue: &'a Queue,
+    lane: Lane,
+    floor: Floor,
+}
+
+/// The jobs of a transaction.
+struct Plan<'a> {
+    /// Each job with the index of its lane in `lanes`.
+    jobs: Vec<(Job, usize)>,
+    lanes: Vec<Assumed<'a>>,
+}
+
+impl Client {
+    /// Like [`Client::commit`], and puts these jobs if and only if the transaction is applied. A missing queue is created
+    /// first, whatever the outcome.
+    ///
+    /// In the outcome, the jobs count as further operations after those of the transaction. If a queue already knows the
+    /// key of a job, nothing is applied and [`Transaction::failed`] names this operation. For the limit of 256 operations
+    /// and conditions, a job counts up to four times.
+    pub async fn commit_with_jobs(
+        &self,
+        transaction: Transaction,
+        jobs: &[(Queue, NewJob)],
+    ) -> Result<Answer<Outcome>> {
+        self.commit_with_jobs_until(transaction, jobs, self.clock().now() + self.deadline()).await
+    }
+
+    /// Like [`Client::commit_with_jobs`], with this deadline.
+    pub(crate) async fn commit_with_jobs_until(
+        &self,
+        transaction: Transaction,
+        jobs: &[(Queue, NewJob)],
+        deadline: Instant,
+    ) -> Result<Answer<Outcome>> {
+        if jobs.is_empty() {
+            return self.commit_until(transaction, deadline).await;
+        }
+        let mut id = transaction.request.unwrap_or_else(|| self.core.request_id());
+        let mut plan = Plan::new(jobs, id.issued_ms, transaction.request.is_some())?;
+        // An outcome reveals only one floor.
+        for _ in 0..plan.lanes.len() + CONFLICTS_MAX {
+            let attempt = || self.commit_until(plan.attempt(&transaction, id), deadline);
+            let mut answer = match attempt().await {
+                // A node reports all other faults of a transaction first, so a refused one creates no queue.
+                Err(error) if error.reason == Reason::UnknownTable => {
+                    self.create_queues(&transaction, &plan, deadline).boxed().await?;
+                    attempt().await?
+                }
+                answer => answer?,
+            };
+            if plan.settle(&transaction, &mut answer.body)? {
+                return Ok(answer);
+            }
+            id.client = id.client.wrapping_add(ID_STEP);
+        }
+        Err(contended())
+    }
+
+    /// Creates the missing queues of a plan, if all tables of the caller's transaction exist.
+    async fn create_queues(&self, transaction: &Transaction, plan: &Plan<'_>, deadline: Instant) -> Result<()> {
+        let left = || deadline.saturating_duration_since(self.clock().now());
+        for table in BTreeSet::from_iter(transaction.keys().map(|(table, _)| table)) {
+            self.admin().within(left()).table(table).await?;
+        }
+        for Assumed { queue, lane, .. } in &plan.lanes {
+            let rows = queue.rows.within(left());
+            rows.creating(|| rows.get(lane.key("floor", ""))).await?;
+        }
+        Ok(())
+    }
+}
+
+impl<'a> Plan<'a> {
+    /// Checks the jobs. A plan that `is_repeatable` ignores the floors that the handles of the queues know.
+    fn new(jobs: &'a [(Queue, NewJob)], now_ms: u64, is_repeatable: bool) -> Result<Plan<'a>> {
+        let mut plan = Plan { jobs: Vec::new(), lanes: Vec::new() };
+        for (queue, new) in jobs {
+            let job = new.clone().checked(now_ms.min(rows::NEVER_MS))?;
+            let lane = Lane::of(&job.key);
+            let is_same = |known: &Assumed<'_>| known.lane == lane && known.table() == queue.rows.table.name();
+            let at = plan.lanes.iter().position(is_same).unwrap_or(plan.lanes.len());
+            if at == plan.lanes.len() {
+                let floor = if is_repeatable { Floor(0) } else { queue.floor(lane) };
+                plan.lanes.push(Assumed { queue, lane, floor });
+            }
+            if plan.jobs.iter().any(|(other, of)| *of == at && other.key == job.key) {
+                let text = format!("the transaction puts the job '{}' twice: give each job its own key", job.key);
+                return Err(Error::invalid(text));
+            }
+            plan.jobs.push((job, at));
+        }
+        Ok(plan)
+    }
+
+    /// The caller's transaction with the jobs. Its conditions are: the caller's, one for each job, one for each lane.
+    fn attempt(&self, transaction: &Transaction, id: RequestId) -> Transaction {
+        let mut whole = Transaction { request: Some(id), ..transaction.clone() };
+        for (job, at) in &self.jobs {
+            let assumed = &self.lanes[*at];
+            let due_ms = if planted::is(Bug::JobBeforeHead) { job.due_ms } else { job.due_ms.max(assumed.floor.0) };
+            let mut write = Write::default();
+            rows::step(&mut write, None, &Job { due_ms, ..job.clone() });
+            assert!(write.conditions.len() == 1, "the put of a job has {} conditions", write.conditions.len());
+            whole.conditions.extend(write.conditions.into_iter().map(|part| (assumed.table().to_owned(), part)));
+            whole.operations.extend(write.operations.into_iter().map(|part| (assumed.table().to_owned(), part)));
+        }
+        let floors = self.lanes.iter().map(|assumed| (assumed.table().to_owned(), assumed.floor.holds(assumed.lane)));
+        whole.conditions.extend(floors);
+        whole
+    }
+
+    /// Converts the outcome of an attempt to the indexes of the caller's transaction. If a floor has moved, learns it
+    /// and returns false instead.
+    fn settle(&mut self, transaction: &Transaction, outcome: &mut Outcome) -> Result<bool> {
+        outcome.integers.truncate(transaction.operations.len());
+        let Some(observed) = &mut outcome.observed else { return Ok(true) };
+        let (jobs, lanes) = (self.jobs.len(), self.lanes.len());
+        match (observed.condition as usize).checked_sub(transaction.conditions.len()) {
+            None => {}
+            Some(job) if job < jobs => observed.condition += transaction.operations.len() as u32,
+            Some(added) if added < jobs + lanes => {
+                let assumed = &mut self.lanes[added - jobs];
+                assumed.floor = Floor::decode(assumed.lane, observed.current.as_ref())?;
+                assumed.queue.learn_floor(assumed.lane, assumed.floor);
+                return Ok(false);
+            }
+            Some(_) => observed.condition -= (jobs + lanes) as u32,
+        }
+        Ok(true)
+    }
+}
+
+impl Assumed<'_> {
+    fn table(&self) -> &str {
+        self.queue.rows.table.name()
+    }
+}

@@ -1,0 +1,67 @@
+//! Refuses requests for a moment before the history of a table.
+//!
+//! A table that was truncated, restored or created again is a new table under an old name. Its shards know no earlier
+//! versions, so they would answer that there were no rows. The catalog says when the table began (`HistoryRow`).
+//!
+//! A moment in the first millisecond of 1970, such as version 0, means "the beginning" and is never refused.
+
+use trivet_base::catalog::{RowKey, TableEntry};
+use trivet_base::types::{Error, ReadLevel, Reason, Result, TableId, Timestamp};
+use trivet_shard::Shard;
+
+use super::entry_point::Router;
+
+impl Router {
+    /// When a table was created. Zero if that is not known, or if the creator's clock was far ahead.
+    pub(super) fn created(&self, table: TableId) -> Timestamp {
+        let created = self.member.directory().created(table);
+        if self.member.clock().is_near(created) { created } else { Timestamp::ZERO }
+    }
+
+    /// Checks the level of a read of this shard, like [`Router::check_moment`].
+    pub(super) fn check_level(&self, entry: &TableEntry, shard: &Shard, level: ReadLevel) -> Result<()> {
+        let ReadLevel::AsOf(at) = level else { return Ok(()) };
+        self.check_moment(entry, shard.state().last_timestamp, at)
+    }
+
+    /// `newest` is the last timestamp of the shard.
+    ///
+    /// Errors: `HISTORY_TRIMMED` if the name of the table stood for another table at this moment, or for none.
+    pub(super) fn check_moment(&self, entry: &TableEntry, newest: Timestamp, at: Timestamp) -> Result<()> {
+        let table = entry.descriptor.id;
+        // A table that has replaced another one was filled before that. Its present state stays readable by the version
+        // that responses name.
+        let in_place = self.member.directory().version(&RowKey::History(table)).unwrap_or_default();
+        let in_place = Some(in_place).filter(|&version| self.member.clock().is_near(version)).unwrap_or_default();
+        let begins = in_place.min(newest).max(self.created(table));
+        if !is_before(at, begins) {
+            return Ok(());
+        }
+        let name = &entry.descriptor.name;
+        let text = format!(
+            "{name} was created, emptied, restored or rebuilt at version {begins}, and {at} is earlier: choose a later \
+             moment, or restore a backup"
+        );
+        Err(Error::new(Reason::HistoryTrimmed, text))
+    }
+
+    /// Checks the position of a follower. An earlier one stems from a former table of this name, or from another cluster.
+    ///
+    /// Errors: `CURSOR_TRIMMED`.
+    pub(super) fn check_position(&self, entry: &TableEntry, after: Timestamp) -> Result<()> {
+        let created = self.created(entry.descriptor.id);
+        if !is_before(after, created) {
+            return Ok(());
+        }
+        let name = &entry.descriptor.name;
+        let text = format!(
+            "{name} was created, emptied, restored or rebuilt at version {created}, and has no changes from {after} until \
+             then: read all rows again and follow from there, or follow after version 0, which returns all its rows"
+        );
+        Err(Error::new(Reason::CursorTrimmed, text))
+    }
+}
+
+fn is_before(at: Timestamp, begins: Timestamp) -> bool {
+    at.millis() > 0 && at < begins
+}

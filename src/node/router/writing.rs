@@ -1,0 +1,173 @@
+//! Routes batches and transactions to the leader of the shard that owns their first key.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use trivet_base::catalog::TableEntry;
+use trivet_base::runtime::{Instant, sleep};
+use trivet_base::types::{
+    Action, Answer, Condition, Error, Level, Operation, Outcome, Reason, Request, Response, Result, Role,
+    ShardDescriptor, TableId, Timestamp, Transaction, Write,
+};
+use trivet_shard::{Command, Served, Shard, WriteSettings};
+
+use super::entry_point::{Router, mismatched};
+use super::newest::newest_of_shards;
+use super::routing::{Context, RoutePolicy, Routed};
+
+/// Pause before a shard is asked again whether its transactions have ended.
+const ASK_AGAIN: Duration = Duration::from_millis(20);
+
+impl Router {
+    pub(super) async fn write(
+        &self,
+        entry: &Arc<TableEntry>,
+        write: Write,
+        context: Context,
+    ) -> Result<Answer<Outcome>> {
+        check_writable(entry)?;
+        if write.level() > Level::FIRST {
+            let feature = "patches, conditions on fields, bounds and changes of a time to live";
+            self.member.directory().level().level.require(write.level(), feature)?;
+        }
+        let layout = &entry.layout;
+        let first = write.keys().next().ok_or_else(empty)?;
+        let atom = layout.atom(first);
+        if write.keys().skip(1).any(|key| layout.atom(key) != atom) {
+            return Err(Error::new(
+                Reason::CrossShard,
+                "the keys of a batch must share a tag (hash tables: {tag}) or a group (range tables with a delimiter), \
+                 so that they stay in one shard; other keys need a transaction",
+            ));
+        }
+        let anchor = layout.encode(first);
+        let write = &write;
+        let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| async move {
+            self.fitness.refuse_write(&shard)?;
+            shard.admit(context.rank)?;
+            let mut command = Command::of(descriptor.epoch, write.clone());
+            for condition in &mut command.write.conditions {
+                condition.key = layout.encode(&condition.key);
+            }
+            for operation in &mut command.write.operations {
+                operation.key = layout.encode(&operation.key);
+                self.admit(entry, &operation.action, || shard.state().last_timestamp, &mut command.settings)?;
+            }
+            shard.commit(command, context.deadline).await
+        };
+        let remote = || Request::Write(write.clone());
+        let policy = RoutePolicy { any_replica: false, repeatable: write.request.is_some(), only_anchor: true };
+        self.written(self.routing.route_with(entry, &anchor, policy, context, local, remote).await?)
+    }
+
+    /// Runs a transaction whose first key lies in the table `entry`.
+    pub(super) async fn transact(
+        &self,
+        entry: &Arc<TableEntry>,
+        transaction: Transaction,
+        context: Context,
+    ) -> Result<Answer<Outcome>> {
+        self.member.directory().level().level.require(Level::TRANSACTIONS, "transactions")?;
+        let (name, _) = transaction.anchor().ok_or_else(empty)?;
+        if name != entry.descriptor.name {
+            return Err(Error::invalid("the call of a transaction must name the table of its first key"));
+        }
+        // A client creates a missing queue after `UNKNOWN_TABLE`, so that error comes last.
+        let (mut tables, mut unknown) = (vec![entry.clone()], None);
+        for (name, _) in transaction.keys() {
+            if tables.iter().all(|known| known.descriptor.name != name) {
+                match self.table(name, context.deadline).await {
+                    Ok(entry) => tables.push(entry),
+                    Err(error) if error.reason == Reason::UnknownTable => unknown = unknown.or(Some(error)),
+                    Err(error) => return Err(error),
+                }
+            }
+        }
+        tables.iter().try_for_each(|entry| check_writable(entry))?;
+        unknown.map_or(Ok(()), Err)?;
+        let table = |name: &str| tables.iter().find(|known| known.descriptor.name == name).unwrap_or(entry);
+        let mut command = Command::default();
+        command.write.request = transaction.request;
+        for (name, Condition { key, test }) in &transaction.conditions {
+            command.write.conditions.push(Condition { key: table(name).layout.encode(key), test: test.clone() });
+        }
+        for (name, Operation { key, action }) in &transaction.operations {
+            self.admit(table(name), action, || Timestamp::MAX, &mut command.settings)?;
+            command.write.operations.push(Operation { key: table(name).layout.encode(key), action: action.clone() });
+        }
+        let command = &command;
+        let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| async move {
+            let body = self.transactions.run(&shard, command, context.rank, context.deadline).await?;
+            let as_of = shard.state().last_timestamp.max(body.timestamp);
+            Ok(Served { body, role: Role::Leader, as_of, age: Some(Duration::ZERO), epoch: descriptor.epoch })
+        };
+        let remote = || Request::Transact(transaction.clone());
+        let anchor = command.write.keys().next().ok_or_else(empty)?;
+        let policy = RoutePolicy { any_replica: false, repeatable: transaction.request.is_some(), only_anchor: true };
+        self.written(self.routing.route_with(entry, anchor, policy, context, local, remote).await?)
+    }
+
+    /// Checks an operation on a table, and adds what its shard must know to `settings`. `newest` is as for
+    /// [`Router::check_moment`].
+    fn admit(
+        &self,
+        entry: &TableEntry,
+        action: &Action,
+        newest: impl Fn() -> Timestamp,
+        settings: &mut WriteSettings,
+    ) -> Result<()> {
+        let default_ttl = entry.descriptor.default_ttl_ms.map(|ttl_ms| (entry.descriptor.id, ttl_ms));
+        if let Some(default_ttl) = default_ttl.filter(|new| !settings.default_ttls.contains(new)) {
+            settings.default_ttls.push(default_ttl);
+        }
+        match action {
+            Action::Rollback { to } => self.check_moment(entry, newest(), *to)?,
+            Action::Patch { .. } => settings.value_bytes_max = self.limits.value_bytes_max,
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn written(&self, routed: Routed<Outcome>) -> Result<Answer<Outcome>> {
+        match routed {
+            Routed::Here(served, descriptor) => {
+                Ok(Answer { header: self.header(&served, &descriptor), body: served.body })
+            }
+            Routed::There(Response::Written(answer)) => Ok(answer),
+            Routed::There(_) => Err(mismatched()),
+        }
+    }
+
+    /// Waits until the transactions have ended that are prepared in the shard of a key. The shard's newest version then
+    /// covers every acknowledged transaction.
+    pub async fn await_transactions(&self, table: &str, key: &Bytes, deadline: Instant) -> Result<()> {
+        while self.member.directory().level().level >= Level::TRANSACTIONS {
+            let entry = self.table(table, deadline).await?;
+            let shard = entry.shards.locate(&entry.layout.encode(key));
+            match newest_of_shards(&self.member, std::iter::once(shard), false).await {
+                Err(_) if self.member.clock().now() + 2 * ASK_AGAIN < deadline => sleep(ASK_AGAIN).await,
+                ended => return ended.map(|_| ()),
+            }
+        }
+        Ok(())
+    }
+}
+
+fn empty() -> Error {
+    Error::new(Reason::BatchTooLarge, "a batch needs at least one operation or condition")
+}
+
+fn check_writable(entry: &TableEntry) -> Result<()> {
+    if entry.descriptor.id == TableId::SYSTEM {
+        return Err(Error::new(
+            Reason::ReadOnlyTable,
+            "the system table cannot be written directly: use the commands `trivet table`, `node` and `shard`",
+        ));
+    }
+    if entry.descriptor.view.is_some() {
+        let text = format!("{} is a view: write to the tables that it is derived from", entry.descriptor.name);
+        return Err(Error::new(Reason::ReadOnlyTable, text));
+    }
+    Ok(())
+}

@@ -1,0 +1,205 @@
+//! Counts the calls of small limits exactly, whichever nodes receive them.
+//!
+//! A hash of the rule and the user or address ranks all nodes. The first two nodes that respond are the *counters* of
+//! that limit. A call is admitted if both admit it, one after the other, so the first one orders concurrent calls.
+//!
+//! The limit holds as long as one of the two has seen all calls of the period. So one node may be down or restart. If
+//! both have missed calls, as on the small side of a partition, they admit up to the whole limit again. A call never
+//! fails because a node is down.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use quick_cache::unsync::Cache;
+use trivet_base::runtime::{Instant, sleep, spawn};
+use trivet_base::types::{Error, NodeId, Reason, Result};
+
+use super::tally::{Claim, Decision, Tally};
+use crate::membership::Member;
+use crate::peers::ask::Question;
+
+/// Number of nodes that count each call.
+const COUNTERS: usize = 2;
+/// Longest wait for the answer of a node. A client abandons an attempt after a second.
+const ANSWER_MAX: Duration = Duration::from_millis(400);
+/// Interval between checks whether a skipped node responds again.
+const PROBE_EVERY: Duration = Duration::from_secs(1);
+/// Longest time for which a node repeats a refusal without asking the counters. This shields them from a flood.
+const REFUSAL_KEPT_MAX: Duration = Duration::from_secs(1);
+/// Maximum number of refusals that a node keeps.
+const REFUSALS_MAX: usize = 4_096;
+
+/// A request to a counter.
+#[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum CountAsk {
+    /// Decide about this call.
+    Take(Claim),
+    /// Forget this call.
+    Release(Claim),
+    /// Only respond.
+    Probe,
+}
+
+impl Question for CountAsk {
+    const KIND: &'static str = "count";
+    type Answer = Decision;
+}
+
+/// Why a node is not asked.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Skipped {
+    /// It does not respond.
+    Silent,
+    /// Its release does not know the request.
+    OlderRelease,
+}
+
+impl Skipped {
+    fn after(error: &Error) -> Skipped {
+        if error.reason == Reason::InvalidRequest { Skipped::OlderRelease } else { Skipped::Silent }
+    }
+}
+
+/// The last refusal of a limit.
+#[derive(Clone, Copy)]
+struct Refusal {
+    claim: Claim,
+    at: Instant,
+    retry_after: Duration,
+}
+
+/// The exact limits of a node.
+pub struct ExactLimits {
+    member: Arc<Member>,
+    tally: Tally,
+    /// Each of these nodes has one task that probes it.
+    skipped: Mutex<BTreeMap<NodeId, Skipped>>,
+    refusals: Mutex<Cache<u64, Refusal>>,
+}
+
+impl ExactLimits {
+    /// No call has been counted yet.
+    pub fn new(member: Arc<Member>) -> Arc<ExactLimits> {
+        let refusals = Mutex::new(Cache::new(REFUSALS_MAX));
+        Arc::new(ExactLimits { member, tally: Tally::default(), skipped: Mutex::default(), refusals })
+    }
+
+    /// Whether all nodes count exactly, as far as this one knows. Nodes of older releases only compare their counts,
+    /// so all others must do the same.
+    pub fn are_supported(&self) -> bool {
+        !self.skipped.lock().values().any(|skipped| *skipped == Skipped::OlderRelease)
+    }
+
+    /// Answers a node, which may be this one.
+    pub fn answer(&self, question: CountAsk) -> Decision {
+        match question {
+            CountAsk::Take(claim) => return self.tally.take(&claim, self.member.clock().now()),
+            CountAsk::Release(claim) => self.tally.release(&claim),
+            CountAsk::Probe => {}
+        }
+        Ok(Duration::ZERO)
+    }
+
+    /// Decides about a call.
+    pub async fn take(self: &Arc<Self>, claim: Claim) -> Decision {
+        if let Some(retry_after) = self.recent_refusal(&claim) {
+            return Err(retry_after);
+        }
+        // The task continues if the caller gives up. Otherwise callers with short deadlines would never find out that a
+        // node is silent.
+        let decided = spawn(self.clone().ask_counters(claim)).await;
+        decided.unwrap_or(Err(PROBE_EVERY))
+    }
+
+    fn recent_refusal(&self, claim: &Claim) -> Option<Duration> {
+        let refusal = *self.refusals.lock().get(&claim.key)?;
+        let age = self.member.clock().now().saturating_duration_since(refusal.at);
+        let is_alike = Claim { call: claim.call, ..refusal.claim } == *claim;
+        (is_alike && age < refusal.retry_after.min(REFUSAL_KEPT_MAX)).then(|| refusal.retry_after - age)
+    }
+
+    async fn ask_counters(self: Arc<Self>, claim: Claim) -> Decision {
+        let (mut admitted, mut longest) = (Vec::new(), Duration::ZERO);
+        let nodes = ranked(claim.key, self.member.directory().nodes().map(|row| row.id));
+        for node in nodes {
+            match self.ask(node, CountAsk::Take(claim)).await {
+                None => {}
+                Some(Ok(wait)) => {
+                    admitted.push(node);
+                    longest = longest.max(wait);
+                }
+                Some(Err(retry_after)) => {
+                    for node in admitted {
+                        self.ask(node, CountAsk::Release(claim)).await;
+                    }
+                    let refusal = Refusal { claim, at: self.member.clock().now(), retry_after };
+                    self.refusals.lock().insert(claim.key, refusal);
+                    return Err(retry_after);
+                }
+            }
+            if admitted.len() == COUNTERS {
+                break;
+            }
+        }
+        Ok(longest)
+    }
+
+    /// The answer of a node. `None` if the node is skipped.
+    async fn ask(self: &Arc<Self>, node: NodeId, question: CountAsk) -> Option<Decision> {
+        if node == self.member.id() {
+            return Some(self.answer(question));
+        }
+        if self.skipped.lock().contains_key(&node) {
+            return None;
+        }
+        let answer = self.send(node, question).await;
+        if let Err(error) = &answer
+            && self.skipped.lock().insert(node, Skipped::after(error)).is_none()
+        {
+            let limits = self.clone();
+            spawn(async move { limits.member.life().run_until_stopping(limits.probe(node)).await });
+        }
+        answer.ok()
+    }
+
+    async fn send(&self, node: NodeId, question: CountAsk) -> Result<Decision> {
+        self.member.peers().ask_often(node, &question, ANSWER_MAX).await
+    }
+
+    /// Skips a node until it responds or leaves the cluster.
+    async fn probe(&self, node: NodeId) {
+        while self.member.directory().node(node).is_some() {
+            let Err(error) = self.send(node, CountAsk::Probe).await else { break };
+            self.skipped.lock().insert(node, Skipped::after(&error));
+            sleep(PROBE_EVERY).await;
+        }
+        self.skipped.lock().remove(&node);
+    }
+}
+
+/// The nodes in the order in which they count the calls of a limit (rendezvous hashing). A node that joins or leaves
+/// does not change the order of the others.
+fn ranked(key: u64, nodes: impl Iterator<Item = NodeId>) -> Vec<NodeId> {
+    let mut nodes: Vec<NodeId> = nodes.collect();
+    nodes.sort_by_cached_key(|node| super::active::hash_of(&(key, node.0)));
+    nodes
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn limits_are_spread_over_the_nodes_and_a_new_node_replaces_at_most_one_counter() {
+        let mut first = [0; 3];
+        for key in 0..3_000 {
+            let (three, four) = (ranked(key, (0..3).map(NodeId)), ranked(key, (0..4).rev().map(NodeId)));
+            first[three[0].0 as usize] += 1;
+            assert!(four[..COUNTERS].contains(&three[0]), "{three:?} and {four:?}");
+        }
+        assert!(first.iter().all(|limits| (850..1_150).contains(limits)), "{first:?}");
+    }
+}

@@ -1,0 +1,158 @@
+//! Remembers when each call of a small limit was admitted, so that the limit holds in every window of its period.
+
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use quick_cache::Weighter;
+use quick_cache::unsync::Cache;
+use trivet_base::runtime::Instant;
+
+/// The largest limit that is counted exactly.
+pub const EXACT_CALLS_MAX: u32 = 100;
+/// Maximum number of calls that a node remembers for all limits. The least used limits are forgotten first.
+const CALLS_MAX: u64 = 1 << 20;
+/// The memory of one limit without its calls, as a number of calls.
+const LIMIT_WEIGHT: u64 = 4;
+/// Number of limits that the cache is prepared for.
+const LIMITS_EXPECTED: usize = 65_536;
+
+/// A call that needs a place within a small limit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct Claim {
+    /// Identifies the rule, its period, and the user or address.
+    pub key: u64,
+    /// A random number that identifies the call.
+    pub call: u64,
+    /// Number of calls that are allowed in a period.
+    pub allowed: u32,
+    /// The period.
+    pub period: Duration,
+    /// If calls are executed at equal intervals: the longest time for which this one can be delayed.
+    pub wait_max: Option<Duration>,
+}
+
+/// How long an admitted call must wait, or if the call is refused, when to try again.
+pub type Decision = Result<Duration, Duration>;
+
+/// The admitted calls of one limit with the times of their execution, oldest first.
+type Calls = Vec<(u64, Instant)>;
+
+#[derive(Clone)]
+struct ByCalls;
+
+impl Weighter<u64, Calls> for ByCalls {
+    fn weight(&self, _: &u64, calls: &Calls) -> u64 {
+        LIMIT_WEIGHT + calls.capacity() as u64
+    }
+}
+
+/// The calls that this node has admitted, for itself and for other nodes.
+pub struct Tally(Mutex<Cache<u64, Calls, ByCalls>>);
+
+impl Default for Tally {
+    fn default() -> Tally {
+        Tally(Mutex::new(Cache::with_weighter(LIMITS_EXPECTED, CALLS_MAX, ByCalls)))
+    }
+}
+
+impl Tally {
+    /// Decides about a call, and remembers it if it is admitted.
+    pub fn take(&self, claim: &Claim, now: Instant) -> Decision {
+        let mut limits = self.0.lock();
+        let none = Calls::new();
+        let calls = limits.get(&claim.key).unwrap_or(&none);
+        let allowed = claim.allowed.max(1);
+        // The call is due when the window no longer contains `allowed` calls, or one interval after the last call.
+        let (back, distance) = match claim.wait_max {
+            None => (allowed as usize, claim.period),
+            Some(_) => (1, claim.period / allowed),
+        };
+        let earlier = calls.len().checked_sub(back).map(|at| calls[at].1);
+        let wait = earlier.map_or(Duration::ZERO, |earlier| (earlier + distance).saturating_duration_since(now));
+        let wait_max = claim.wait_max.unwrap_or_default();
+        if wait > wait_max {
+            return Err(wait - wait_max);
+        }
+        let recent = calls.iter().skip(calls.len().saturating_sub(EXACT_CALLS_MAX as usize - 1));
+        let recent = recent.filter(|(_, at)| *at + claim.period > now).copied();
+        let calls: Calls = recent.chain([(claim.call, now + wait)]).collect();
+        // Only an insertion makes the cache check its size.
+        limits.insert(claim.key, calls);
+        Ok(wait)
+    }
+
+    /// Forgets a call that another node has refused.
+    pub fn release(&self, claim: &Claim) {
+        if let Some(mut calls) = self.0.lock().peek_mut(&claim.key) {
+            calls.retain(|(call, _)| *call != claim.call);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use trivet_base::runtime::Clock;
+
+    use super::*;
+    use crate::rules::active::hash_of;
+
+    const MINUTE: Duration = Duration::from_secs(60);
+
+    fn claim(call: u64, allowed: u32) -> Claim {
+        Claim { key: 7, call, allowed, period: MINUTE, wait_max: None }
+    }
+
+    /// The limit changes between the calls, too.
+    #[test]
+    fn a_call_is_admitted_exactly_if_the_last_period_has_fewer_calls_than_the_limit() {
+        for seed in 0..20_u64 {
+            let (tally, mut now) = (Tally::default(), Clock::system().now());
+            let mut admitted: Vec<Instant> = Vec::new();
+            for call in 0..200 {
+                let drawn = hash_of(&(seed, call));
+                let allowed = 1 + (drawn >> 32) as u32 % 7;
+                now += Duration::from_secs(drawn % 20);
+                let within = |then: Instant| admitted.iter().filter(|at| **at + MINUTE > then).count();
+                let is_free = |then: Instant| within(then) < allowed as usize;
+                match tally.take(&claim(call, allowed), now) {
+                    Ok(wait) => {
+                        assert!(is_free(now) && wait.is_zero(), "seed {seed}, call {call}");
+                        admitted.push(now);
+                    }
+                    Err(wait) => {
+                        let is_first = is_free(now + wait) && !is_free(now + wait - Duration::from_millis(1));
+                        assert!(is_first, "seed {seed}, call {call}");
+                    }
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn a_released_call_does_not_count() {
+        let (tally, now) = (Tally::default(), Clock::system().now());
+        assert!(tally.take(&claim(1, 1), now).is_ok());
+        tally.release(&claim(2, 1));
+        assert_eq!(tally.take(&claim(3, 1), now), Err(MINUTE));
+        tally.release(&claim(1, 1));
+        assert!(tally.take(&claim(4, 1), now).is_ok());
+    }
+
+    #[test]
+    fn delayed_calls_keep_the_interval_of_the_current_limit() {
+        let (tally, now, ms) = (Tally::default(), Clock::system().now(), Duration::from_millis);
+        let take = |allowed, at| tally.take(&Claim { wait_max: Some(ms(500)), ..claim(0, allowed) }, now + ms(at));
+        assert_eq!([take(1, 0), take(1, 700)], [Ok(ms(0)), Err(ms(58_800))]);
+        assert_eq!([take(60, 700), take(60, 700)], [Ok(ms(300)), Err(ms(800))]);
+    }
+
+    #[test]
+    fn the_number_of_remembered_calls_is_limited() {
+        let (tally, now) = (Tally::default(), Clock::system().now());
+        for key in 0..CALLS_MAX / LIMIT_WEIGHT {
+            assert!(tally.take(&Claim { key, ..claim(0, 1) }, now).is_ok());
+        }
+        let limits = tally.0.lock();
+        assert!(limits.len() as u64 <= CALLS_MAX / (LIMIT_WEIGHT + 1), "{} limits", limits.len());
+    }
+}

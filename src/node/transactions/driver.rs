@@ -1,0 +1,204 @@
+//! Runs a transaction on the node that leads the shard of its first key.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::future::join_all;
+use tokio::sync::oneshot;
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::runtime::{Instant, Wait, random_u64, sleep, spawn, waiting};
+use trivet_base::types::{Error, Kind, Outcome, Rank, Reason, Result, ShardDescriptor, Timestamp};
+use trivet_shard::transactions::{Ballot, Coordinating, Decide, Decided, TransactionStep, Vote, check_clocks};
+use trivet_shard::{Command, Shard};
+
+use super::plan::{self, Part};
+use super::{Transactions, metrics};
+
+/// The first and the longest pause after a conflict. Each pause is random, up to twice as long as the one before.
+const CONFLICT_PAUSE: (Duration, Duration) = (Duration::from_millis(1), Duration::from_millis(32));
+/// How long one call repeats attempts after conflicts. A node that has forwarded it waits a little longer.
+const CONFLICTS_FOR: Duration = Duration::from_secs(1);
+/// Timeout of the votes of one attempt.
+const VOTES_TIMEOUT: Duration = Duration::from_millis(1_200);
+
+/// The shards of a transaction, each with its keys. The first one is the coordinator.
+type Shards = Vec<(Arc<ShardDescriptor>, Vec<Bytes>)>;
+
+/// What the driver of an attempt knows about its end.
+enum End {
+    Committed(Timestamp),
+    Aborted,
+    Unknown,
+}
+
+impl Transactions {
+    /// Commits a transaction on encoded keys. `shard` is the local replica of the shard that owns the first key.
+    ///
+    /// Errors: those of a write; `KEY_LOCKED` if other transactions were in the way for a second; `CLOCKS_APART`.
+    pub async fn run(
+        self: &Arc<Self>,
+        shard: &Arc<Shard>,
+        whole: &Command,
+        rank: Rank,
+        deadline: Instant,
+    ) -> Result<Outcome> {
+        let clock = self.member.clock();
+        let (since, until, mut pause) = (clock.stamp(), deadline.min(clock.now() + CONFLICTS_FOR), CONFLICT_PAUSE.0);
+        loop {
+            let error = match self.attempt(shard, whole, (since, rank), deadline).await {
+                Err(error) if matches!(error.reason, Reason::KeyLocked | Reason::Conflict) => error,
+                ended => return ended,
+            };
+            ::metrics::counter!(metrics::CONFLICTS).increment(1);
+            if clock.now() + 2 * pause >= until {
+                return Err(Error::new(Reason::KeyLocked, error.message));
+            }
+            sleep(Duration::from_micros(random_u64() % pause.as_micros() as u64)).await;
+            pause = CONFLICT_PAUSE.1.min(2 * pause);
+        }
+    }
+
+    async fn attempt(
+        self: &Arc<Self>,
+        shard: &Arc<Shard>,
+        whole: &Command,
+        (since, rank): (Timestamp, Rank),
+        deadline: Instant,
+    ) -> Result<Outcome> {
+        if !shard.is_leader() {
+            return Err(shard.not_leader());
+        }
+        self.fitness.refuse_write(shard)?;
+        shard.admit(rank)?;
+        let shards = plan::by_shard(&self.member.directory(), whole.write.keys())?;
+        let Some(((first, _), others)) = shards.split_first().filter(|((first, _), _)| first.id == shard.id()) else {
+            return Err(Error::new(Reason::WrongEpoch, "the shards of the transaction have changed; try again"));
+        };
+        let count = |path: &'static str| ::metrics::counter!(metrics::TRANSACTIONS, "path" => path).increment(1);
+        if others.is_empty() {
+            let served = shard.commit(Command { epoch: first.epoch, ..whole.clone() }, deadline).await?;
+            count("shard");
+            return Ok(served.body);
+        }
+        if let Some(guests) = self.guests_beside(shard, others) {
+            for (guest, (_, keys)) in guests.iter().zip(others) {
+                guest.admit(rank)?;
+                guest.load().count(&keys[0]);
+                guest.await_unlocked(&whole.write, None, deadline).await?;
+            }
+            let (others, now) = (guests.iter().map(|guest| guest.id()).collect(), self.member.clock().stamp());
+            let step = Some(Box::new(TransactionStep::Joint { others, now }));
+            return shard.transact(Command { step, ..whole.clone() }, deadline).await.inspect(|_| count("carrier"));
+        }
+        // The attempt holds no locks yet, so it may wait for any other.
+        shard.await_unlocked(&whole.write, None, deadline).await?;
+        self.in_two_phases(shard, whole, shards, since, deadline).await.inspect(|_| count("phases"))
+    }
+
+    /// The local replicas of the other shards, if they are all guests of the same carrier as `shard`.
+    fn guests_beside(&self, shard: &Shard, others: &[(Arc<ShardDescriptor>, Vec<Bytes>)]) -> Option<Vec<Arc<Shard>>> {
+        let carrier = shard.carrier()?;
+        let is_beside = |guest: &Arc<Shard>| guest.carrier() == Some(carrier) && !guest.has_ended();
+        others.iter().map(|(other, _)| self.member.replicas().get(other.id).filter(is_beside)).collect()
+    }
+
+    /// Runs one attempt in a task of its own, which ends its locks after the answer, and even if the caller has left.
+    async fn in_two_phases(
+        self: &Arc<Self>,
+        shard: &Arc<Shard>,
+        whole: &Command,
+        shards: Shards,
+        since: Timestamp,
+        deadline: Instant,
+    ) -> Result<Outcome> {
+        let coordinating = shard.coordinate(shards[0].1[0].clone())?;
+        // A node keeps the replica of a dropped table only for the attempts that it knows. So look again.
+        plan::locate(&self.member.directory(), &coordinating.attempt.anchor)?;
+        let (answer, answered) = oneshot::channel();
+        let (this, shard, whole) = (self.clone(), shard.clone(), whole.clone());
+        spawn(async move {
+            let parts = shards.into_iter().map(|(shard, _)| plan::part(shard, &whole.write)).collect();
+            let mut locked = Vec::new();
+            let decided = this.decide(&shard, (&whole, parts), (&coordinating, since), &mut locked, deadline).await;
+            let end = match &decided {
+                Ok(Decided { outcome, is_committed: true }) => End::Committed(outcome.timestamp),
+                Err(error) if error.kind().leaves_open() => End::Unknown,
+                Ok(_) | Err(_) => End::Aborted,
+            };
+            let _ = answer.send(decided.map(|decided| decided.outcome));
+            let attempt = coordinating.attempt.clone();
+            // What fails here is left to the sweepers.
+            let _ = match end {
+                End::Committed(at) => this.deliver(&shard, attempt, at, &locked).await,
+                End::Aborted => this.finish(&attempt, None, &locked).await,
+                End::Unknown => {
+                    drop(coordinating);
+                    this.resolve(&attempt, &locked).await
+                }
+            };
+        });
+        waiting(Wait::Replication, answered).await.unwrap_or_else(|_| {
+            let text = "the node stopped while the transaction was in flight; repeat it with the same request id";
+            Err(Error::new(Reason::ResultUndetermined, text))
+        })
+    }
+
+    /// Prepares the other shards, and lets the coordinator decide. Adds the keys that may be locked to `locked`.
+    async fn decide(
+        &self,
+        shard: &Shard,
+        (whole, mut parts): (&Command, Vec<Part>),
+        (Coordinating { attempt, .. }, since): (&Coordinating, Timestamp),
+        locked: &mut Vec<Bytes>,
+        deadline: Instant,
+    ) -> Result<Decided> {
+        let clock = self.member.clock();
+        let command = |write, step| Command { write, settings: whole.settings.clone(), ..Command::of_step(step) };
+        let mut own = parts.remove(0);
+        let until = deadline.min(clock.now() + VOTES_TIMEOUT);
+        let prepare =
+            |part: &Part| command(part.write.clone(), TransactionStep::Prepare { attempt: attempt.clone(), since });
+        let answers = join_all(parts.iter().map(|part| self.send(&part.shard, prepare(part), until))).await;
+
+        let (mut ballot, mut missing, mut oldest) = (Ballot::empty(), None, shard.state().last_timestamp);
+        for (part, answer) in parts.iter().zip(answers) {
+            if answer.as_ref().map_or_else(|error| error.kind().leaves_open(), |outcome| outcome.applied) {
+                locked.extend(part.write.keys().cloned());
+            }
+            match Vote::of(answer, &part.places) {
+                Ok(vote) => {
+                    oldest = vote.verdict.as_ref().map_or(oldest, |outcome| oldest.min(outcome.timestamp));
+                    ballot = ballot.and(vote);
+                }
+                Err(_) if planted::is(Bug::CommitWithoutVote) => {}
+                Err(error) => missing = Some(self.without_vote(error, &part.shard)),
+            }
+        }
+        if let Some(error) = missing {
+            return Err(error);
+        }
+        let newest = ballot.verdict.as_ref().map_or(Timestamp::ZERO, |outcome| outcome.timestamp);
+        check_clocks(newest.max(shard.state().last_timestamp), oldest, clock.stamp())?;
+        own.write.request = whole.write.request;
+        let decide = Decide {
+            attempt: attempt.clone(),
+            since,
+            fingerprint: whole.fingerprint(),
+            places: own.places,
+            ballot,
+            locked: locked.clone(),
+            forget: Vec::new(),
+        };
+        shard.transact(command(own.write, TransactionStep::Decide(decide)), deadline).await.map(Decided::of)
+    }
+
+    /// The error of an attempt in which a shard has not voted. The attempt cannot commit, so its result is certain.
+    fn without_vote(&self, error: Error, shard: &ShardDescriptor) -> Error {
+        match error.kind() {
+            Kind::BackOff | Kind::Refresh => Error { leader: None, ..error },
+            _ if error.reason == Reason::DiskFull => error,
+            _ => self.member.explain_outage(Error { leader: None, ..self.member.no_leader(shard) }, shard, &[]),
+        }
+    }
+}

@@ -1,0 +1,28 @@
+//! Names of the metrics of transactions.
+
+/// Counter: transactions that this node has coordinated, by `path`.
+pub const TRANSACTIONS: &str = "trivet_transactions_total";
+/// Counter: attempts that met a lock or took too long, and were repeated.
+pub const CONFLICTS: &str = "trivet_transaction_conflicts_total";
+/// Counter: attempts that a shard has ended in place of their coordinator.
+pub const RESOLVED: &str = "trivet_transactions_resolved_total";
+
+/// Registers the help texts.
+pub fn describe() {
+    metrics::describe_counter!(
+        TRANSACTIONS,
+        "Transactions that this node has coordinated: within one shard (shard), in one entry of a carrier (carrier), or \
+         in two phases (phases)"
+    );
+    for path in ["shard", "carrier", "phases"] {
+        metrics::counter!(TRANSACTIONS, "path" => path).increment(0);
+    }
+    metrics::describe_counter!(
+        CONFLICTS,
+        "Attempts of transactions that met a lock or took too long, and were repeated"
+    );
+    metrics::describe_counter!(
+        RESOLVED,
+        "Attempts of transactions that a shard has ended because their coordinator did not"
+    );
+}

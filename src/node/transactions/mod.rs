@@ -1,0 +1,44 @@
+//! Drives transactions over several shards. `shard::transactions` describes the protocol and applies its steps.
+//!
+//! - `plan` divides a transaction among its shards.
+//! - `driver` runs it on the node that leads the shard of its first key: as a plain write, as one command of a carrier,
+//!   or in two phases.
+//! - `steps` sends a step to the leader of a shard, and ends attempts.
+//! - `sweeper` ends the attempts that their drivers have left behind, and reports those that it cannot end.
+//!
+//! Clients send a transaction whole and never hold a lock. The logs contain everything that is needed to end an
+//! attempt, so any driver may disappear at any time.
+
+mod driver;
+pub mod metrics;
+mod plan;
+mod steps;
+mod sweeper;
+
+use std::sync::Arc;
+
+use parking_lot::Mutex;
+pub use sweeper::HostsKeyAsk;
+
+use crate::membership::Member;
+use crate::replicas::Fitness;
+
+/// The transactions of one node.
+pub struct Transactions {
+    member: Arc<Member>,
+    fitness: Arc<Fitness>,
+    /// A sentence about the transaction that has held its locks longest, if that is too long.
+    stuck: Mutex<Option<String>>,
+}
+
+impl Transactions {
+    /// Creates the `Transactions` of a node. [`Transactions::sweep`] must run beside them.
+    pub fn new(member: Arc<Member>, fitness: Arc<Fitness>) -> Arc<Transactions> {
+        Arc::new(Transactions { member, fitness, stuck: Mutex::default() })
+    }
+
+    /// A sentence about a transaction that cannot end, which names the shard to repair.
+    pub fn stuck(&self) -> Option<String> {
+        self.stuck.lock().clone()
+    }
+}

@@ -1,0 +1,164 @@
+//! Ends the attempts that their drivers have left behind, and reports those that cannot end.
+//!
+//! The leader of a shard resolves the locks, and delivers the commit records, that it has seen for a while.
+//!
+//! A dropped table can no longer answer for its attempts. So each of its replicas delivers its commit records itself,
+//! and is removed only afterwards. Once no node stores the coordinator's key, every remaining lock may be released.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::future::{BoxFuture, FutureExt, try_join_all};
+use futures::stream::{FuturesUnordered, StreamExt};
+use trivet_base::runtime::{Instant, sleep};
+use trivet_base::types::{Error, Reason, Result, ShardId};
+use trivet_shard::transactions::{Attempt, TransactionStep};
+use trivet_shard::{Command, Shard, other_owner};
+
+use super::{Transactions, metrics, plan};
+use crate::peers::ask::{ASK_TIMEOUT, Question};
+
+/// Interval between two rounds.
+const SWEEP_EVERY: Duration = Duration::from_millis(250);
+/// How long an attempt is left to its driver.
+const LEFT_AFTER: Duration = Duration::from_millis(500);
+/// A transaction that holds its locks for this long is reported.
+const STUCK_AFTER: Duration = Duration::from_secs(5);
+/// Maximum number of attempts that the sweeper works on at a time.
+const CHORES_MAX: usize = 1_024;
+
+/// Asks a node whether it still stores an encoded key of a dropped table.
+#[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
+pub struct HostsKeyAsk {
+    key: Vec<u8>,
+}
+
+impl Question for HostsKeyAsk {
+    const KIND: &'static str = "hosts_key";
+    type Answer = bool;
+}
+
+/// An attempt in a shard, by its nonce. Without a nonce: the shard's delivered commit records.
+type Subject = (ShardId, Option<u64>);
+/// Work on one subject, which it returns.
+type Chore<'a> = BoxFuture<'a, Subject>;
+
+/// What the sweeper remembers between its rounds.
+#[derive(Default)]
+struct Sweeper<'a> {
+    /// When it first saw each attempt that has not ended.
+    first_seen: BTreeMap<Subject, Instant>,
+    busy: BTreeSet<Subject>,
+    chores: FuturesUnordered<Chore<'a>>,
+}
+
+impl<'a> Sweeper<'a> {
+    fn start(&mut self, subject: Subject, work: impl Future<Output = Result<()>> + Send + 'a) {
+        if self.busy.len() < CHORES_MAX && self.busy.insert(subject) {
+            // After a failure, the next round starts the work again.
+            self.chores.push(work.map(move |_| subject).boxed());
+        }
+    }
+}
+
+impl Transactions {
+    /// Sweeps for ever.
+    pub async fn sweep(&self) {
+        let mut sweeper = Sweeper::default();
+        loop {
+            let mut pause = std::pin::pin!(sleep(SWEEP_EVERY));
+            loop {
+                tokio::select! {
+                    biased;
+                    () = &mut pause => break,
+                    Some(done) = sweeper.chores.next() => drop(sweeper.busy.remove(&done)),
+                }
+            }
+            self.round(&mut sweeper);
+        }
+    }
+
+    fn round<'a>(&'a self, sweeper: &mut Sweeper<'a>) {
+        let (now, before, mut stuck) = (self.member.clock().now(), std::mem::take(&mut sweeper.first_seen), None);
+        let age = |sweeper: &mut Sweeper<'_>, subject: Subject| {
+            let since = *sweeper.first_seen.entry(subject).or_insert(before.get(&subject).copied().unwrap_or(now));
+            now.saturating_duration_since(since)
+        };
+        for shard in self.member.replicas().of_tables() {
+            let state = shard.state();
+            if state.pending.is_empty() {
+                continue;
+            }
+            let (leads, is_dropped) = (shard.is_leader(), self.member.directory().is_dropped(state.table));
+            let mut locks: BTreeMap<&Attempt, Vec<Bytes>> = BTreeMap::new();
+            for (key, lock) in state.pending.locks().filter(|_| !is_dropped) {
+                locks.entry(&lock.attempt).or_default().push(key.clone());
+            }
+            for (attempt, keys) in locks {
+                let (subject, attempt) = ((shard.id(), Some(attempt.nonce)), attempt.clone());
+                let held = age(sweeper, subject);
+                if leads && held >= STUCK_AFTER && stuck.as_ref().is_none_or(|(longest, _)| held > *longest) {
+                    stuck = Some((held, self.describe(&shard, &attempt, held)));
+                }
+                if leads && held >= LEFT_AFTER {
+                    let count = |(): &()| ::metrics::counter!(metrics::RESOLVED).increment(1);
+                    sweeper.start(subject, async move { self.resolve(&attempt, &keys).await.inspect(count) });
+                }
+            }
+            let delivered = shard.delivered();
+            for decision in state.pending.decisions().filter(|decision| !delivered.contains(&decision.attempt)) {
+                let subject = (shard.id(), Some(decision.attempt.nonce));
+                let is_due = (age(sweeper, subject) >= LEFT_AFTER && leads) || is_dropped;
+                if is_due && !shard.coordinates(&decision.attempt) {
+                    let (shard, left) = (shard.clone(), decision.clone());
+                    sweeper.start(subject, async move {
+                        self.deliver(&shard, left.attempt, left.version, &left.locked).await
+                    });
+                }
+            }
+            if leads && !delivered.is_empty() {
+                let forget = Command::of_step(TransactionStep::Forget(delivered.into_iter().collect()));
+                let shard = shard.clone();
+                sweeper.start((shard.id(), None), async move {
+                    shard.transact(forget, now + ASK_TIMEOUT).await.map(|_| ())
+                });
+            }
+        }
+        *self.stuck.lock() = stuck.map(|(_, sentence)| sentence);
+    }
+
+    /// Says which shard a lock waits for.
+    fn describe(&self, shard: &Arc<Shard>, attempt: &Attempt, held: Duration) -> String {
+        let directory = self.member.directory();
+        let name = |table| directory.descriptor(table).map_or("a dropped table", |row| row.name.as_str());
+        let cause = match plan::locate(&directory, &attempt.anchor) {
+            Ok(coordinator) => format!("shard {} of {}, which must answer", coordinator.id.0, name(coordinator.table)),
+            Err(_) => "a dropped table, which every node must remove first".to_owned(),
+        };
+        format!(
+            "transaction {:016x} has locked keys of {} for {} s; it waits for {cause}",
+            attempt.nonce,
+            name(shard.state().table),
+            held.as_secs()
+        )
+    }
+
+    /// Checks that no node stores this encoded key of a dropped table any more.
+    pub(super) async fn check_gone(&self, key: &Bytes) -> Result<()> {
+        let nodes: Vec<_> = self.member.directory().nodes().map(|row| row.id).collect();
+        let question = HostsKeyAsk { key: key.to_vec() };
+        let hosts = try_join_all(nodes.into_iter().map(|node| self.member.peers().ask(node, &question))).await?;
+        if hosts.contains(&true) {
+            return Err(Error::new(Reason::Conflict, "a node still stores the dropped table of a transaction"));
+        }
+        Ok(())
+    }
+
+    /// Answers a [`HostsKeyAsk`].
+    pub fn hosts_key(&self, HostsKeyAsk { key }: HostsKeyAsk) -> Result<bool> {
+        let (start, end) = (Bytes::from(key.clone()), Bytes::from([&key[..], &[0]].concat()));
+        Ok(other_owner(&**self.member.engine(), ShardId::SYSTEM, &start, &end)?.is_some())
+    }
+}

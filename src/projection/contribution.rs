@@ -1,0 +1,280 @@
+//! Computes what one document contributes to a view: its tags, and its rows and sums under each of them.
+
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use trivet_base::types::{self, Edition, percent_encoded};
+
+use super::average::counted;
+use super::decimal::Decimal;
+use super::definition::{Definition, Function, Kind};
+use super::document::{Document, Scalar, scalar_of};
+use super::elements::{Element, Fields, counter_document, counter_of};
+use super::filter::{Filter, Run};
+use super::key::{self, VIEW_KEY_BYTES_MAX};
+use super::order::ordering;
+use super::source::{PartitionValue, Source};
+
+/// An error says why a document is bad. It names fields and contains no values.
+type Result<T> = std::result::Result<T, String>;
+
+/// The contribution of one document to the rows with one tag.
+pub struct Contribution {
+    /// The tag.
+    pub tag: Bytes,
+    /// The rows that depend on this document alone. Each consists of the part of its key after the tag, and its value.
+    pub(crate) rows: Vec<(Bytes, Bytes)>,
+    /// How many documents or elements it adds to the count of a group.
+    pub(crate) count: i64,
+    pub(crate) sums: Vec<Decimal>,
+}
+
+/// A compiled source.
+pub(crate) struct Contributor {
+    declared: Source,
+    /// The position of the source in the definition.
+    number: usize,
+    /// `/NUMBER` if the view has several sources, otherwise empty.
+    number_in_keys: String,
+    kind: Kind,
+    edition: Edition,
+    functions: Vec<Function>,
+    filter: Option<Filter>,
+    /// The name of each value of the tag, and its expression unless it is a field.
+    partition: Vec<(String, Option<Filter>)>,
+}
+
+/// A row of the source.
+struct Input<'a> {
+    key: &'a [u8],
+    /// The value that a row of the view has without `include`.
+    value: &'a [u8],
+    /// The document that paths and expressions read.
+    document: &'a [u8],
+    fields: Fields<'a>,
+}
+
+impl Contributor {
+    /// Compiles source number `number` of a definition.
+    pub fn new(definition: &Definition, number: usize, edition: Edition) -> types::Result<Contributor> {
+        let declared = definition.sources[number].clone();
+        let compile = |text: &str, is_partition| Filter::compile_for(text, declared.usage(is_partition), edition);
+        let mut partition = Vec::new();
+        for value in declared.partition().iter() {
+            partition.push(match value {
+                PartitionValue::Field(path) => (path.clone(), None),
+                PartitionValue::Computed { name, expression } => (name.clone(), Some(compile(expression, true)?)),
+            });
+        }
+        let filter = declared.filter.as_deref().map(|text| compile(text, false)).transpose()?;
+        Ok(Contributor {
+            number,
+            number_in_keys: if definition.sources.len() > 1 { format!("/{number}") } else { String::new() },
+            kind: definition.kind,
+            edition,
+            functions: definition.functions()?.into_iter().map(|aggregate| aggregate.function).collect(),
+            filter,
+            partition,
+            declared,
+        })
+    }
+
+    /// Whether the tag is one field of the whole document, which [`Self::plain_tag`] reads.
+    pub fn has_plain_tag(&self) -> bool {
+        self.declared.has_plain_tag()
+    }
+
+    /// The tag that the field `partition_by` gives, whether or not the document belongs to the view.
+    pub fn plain_tag(&self, value: &[u8]) -> Option<String> {
+        let text = key::text_of(scalar_of(Document::parse(value).ok()?.raw(&self.declared.partition_by)?)?)?;
+        Some(key::tag_of_text(&text))
+    }
+
+    /// The contributions of a source row, in the order of their tags. Empty if it does not belong to the view.
+    pub fn contributions(&self, key: &[u8], value: &[u8]) -> Result<Vec<Contribution>> {
+        if !self.declared.counter {
+            return self.of_document(key, value, value);
+        }
+        match counter_of(value) {
+            Some(counter) => {
+                self.of_document(key, counter.to_string().as_bytes(), counter_document(counter).as_bytes())
+            }
+            // `where` can exclude the other rows of a table by their keys.
+            None if self.filter.as_ref().is_some_and(|filter| filter.passes(key, b"{}") == Ok(false)) => Ok(Vec::new()),
+            None => Err("it is not a counter (a decimal integer of 64 bits)".to_owned()),
+        }
+    }
+
+    fn of_document<'a>(&'a self, key: &'a [u8], value: &'a [u8], document: &'a [u8]) -> Result<Vec<Contribution>> {
+        let input = Input { key, value, document, fields: Fields::parse(document, self.declared.for_each.as_deref())? };
+        let by_tag = self.elements_by_tag(&input)?;
+        let mut all = Vec::with_capacity(by_tag.len());
+        for (tag, elements) in by_tag {
+            let count = if self.declared.distinct { 1 } else { elements.len() as i64 };
+            let mut part = Contribution { tag: tag.into(), rows: Vec::new(), count, sums: Vec::new() };
+            // The key of a group's hidden row of totals must not be too long either.
+            check_key(&part.tag, &key::totals())?;
+            match self.kind {
+                Kind::Rekeyed => self.add_visible_rows(&mut part, &input, &elements)?,
+                Kind::Aggregate => self.add_aggregates(&mut part, &input, &elements)?,
+                Kind::Merged => {
+                    let rest = [&key::members_of_part(self.number)[..], key].concat();
+                    part.add_row(&input, rest, self.row(&input, &elements))?;
+                }
+            }
+            all.push(part);
+        }
+        Ok(all)
+    }
+
+    /// The elements that pass `where`, by their tags.
+    fn elements_by_tag<'a>(&'a self, input: &Input<'a>) -> Result<BTreeMap<String, Vec<Element<'a>>>> {
+        let mut by_tag: BTreeMap<String, Vec<Element<'a>>> = BTreeMap::new();
+        let run = |filter: &'a Filter| filter.run_on(input.key, input.document);
+        let mut condition = None;
+        match &self.filter {
+            Some(filter) if filter.uses_item() => condition = Some(run(filter)?),
+            Some(filter) if !filter.passes(input.key, input.document)? => return Ok(by_tag),
+            _ => {}
+        }
+        let elements = input.fields.elements()?;
+        let runs = self.partition.iter().map(|(_, expression)| expression.as_ref().map(run).transpose());
+        let mut runs: Vec<Option<Run<'a>>> = runs.collect::<Result<_>>()?;
+        for element in elements {
+            if let Some(condition) = &mut condition
+                && !condition.passes(element.raw)?
+            {
+                continue;
+            }
+            let mut values: Vec<Cow<'a, str>> = Vec::with_capacity(runs.len());
+            for ((name, _), run) in self.partition.iter().zip(&mut runs) {
+                values.push(match run {
+                    Some(run) => Cow::Owned(run.text(name, element.raw)?),
+                    None => key::text_of(input.fields.scalar(name, &element)?)
+                        .ok_or_else(|| format!("the field {name} is missing or empty"))?,
+                });
+            }
+            let tag = key::tag_of_values(&values.iter().map(|value| &**value).collect::<Vec<&str>>());
+            input.fields.produce(tag.len())?;
+            by_tag.entry(tag).or_default().push(element);
+        }
+        Ok(by_tag)
+    }
+
+    /// The value of the row for these elements: for all of them with `distinct`, otherwise for the first.
+    fn row<'a>(&'a self, input: &Input<'a>, elements: &[Element<'a>]) -> Bytes {
+        match &self.declared.include {
+            None => Bytes::copy_from_slice(input.value),
+            Some(paths) if self.declared.distinct => input.fields.including_all(paths, elements).into(),
+            Some(paths) => input.fields.including(paths, &elements[0]).into(),
+        }
+    }
+
+    fn add_visible_rows<'a>(
+        &'a self,
+        part: &mut Contribution,
+        input: &Input<'a>,
+        elements: &[Element<'a>],
+    ) -> Result<()> {
+        for together in elements.chunks(if self.declared.distinct { elements.len() } else { 1 }) {
+            let mut rest = String::new();
+            for order in &self.declared.order_by {
+                rest.push(':');
+                let scalar = input.fields.scalar(&order.path, &together[0])?;
+                rest.push_str(&order_of(&scalar, order.descending, &order.path)?);
+            }
+            rest.push_str(&format!("{}/{}", self.number_in_keys, percent_encoded(input.key)));
+            if self.declared.has_row_per_element() {
+                rest.push_str(&format!("/{:03}", together[0].index));
+            }
+            part.add_row(input, rest.into_bytes(), self.row(input, together))?;
+        }
+        Ok(())
+    }
+
+    fn add_aggregates<'a>(
+        &'a self,
+        part: &mut Contribution,
+        input: &Input<'a>,
+        elements: &[Element<'a>],
+    ) -> Result<()> {
+        for (place, function) in self.functions.iter().enumerate() {
+            let Some(path) = function.path() else { continue };
+            let counts_once = self.declared.distinct && input.fields.in_element(path).is_none();
+            let elements = if counts_once { &elements[..1] } else { elements };
+            if matches!(function, Function::Sum(_) | Function::Avg(_)) {
+                let (sum, values) = self.sum(input, path, elements)?;
+                part.sums.push(sum);
+                if matches!(function, Function::Avg(_)) {
+                    part.sums.push(counted(values));
+                }
+            } else if let Some((order, raw)) = extreme(input, path, elements, matches!(function, Function::Max(_)))? {
+                // The elements of a document come and go together, so only its own extreme can become the group's.
+                let (members, number) = (key::members_of(place), self.number_in_keys.as_bytes());
+                let rest = [&members[..], order.as_bytes(), number, b"/", input.key].concat();
+                part.add_row(input, rest, Bytes::copy_from_slice(raw.as_bytes()))?;
+            }
+        }
+        Ok(())
+    }
+
+    /// The sum of a field, and the number of elements that have it.
+    fn sum<'a>(&self, input: &Input<'a>, path: &'a str, elements: &[Element<'a>]) -> Result<(Decimal, usize)> {
+        let (mut sum, mut values) = (Decimal::default(), 0);
+        for element in elements {
+            let addend = match input.fields.scalar(path, element)? {
+                Scalar::Nothing => continue,
+                Scalar::Number(text) if self.edition.is_first() => Decimal::parse(text)
+                    .ok_or_else(|| format!("the field {path} is too large to be added up, or has too many decimals"))?,
+                Scalar::Number(text) => {
+                    Decimal::nearest(text).ok_or_else(|| format!("the field {path} is too large to be added up"))?
+                }
+                _ => return Err(format!("the field {path} is not a number")),
+            };
+            (sum, values) = (sum.plus(addend), values + 1);
+        }
+        Ok((sum, values))
+    }
+}
+
+impl Contribution {
+    fn add_row(&mut self, input: &Input<'_>, rest: Vec<u8>, value: Bytes) -> Result<()> {
+        check_key(&self.tag, &rest)?;
+        input.fields.produce(self.tag.len() + rest.len() + value.len())?;
+        self.rows.push((rest.into(), value));
+        Ok(())
+    }
+}
+
+fn check_key(tag: &[u8], rest: &[u8]) -> Result<()> {
+    if tag.len() + 2 + rest.len() > VIEW_KEY_BYTES_MAX {
+        return Err(format!("the key of its row in the view would be longer than {VIEW_KEY_BYTES_MAX} bytes"));
+    }
+    Ok(())
+}
+
+/// The least or the greatest value of a field: its encoding for keys, and its text. The first of equal values counts.
+fn extreme<'a>(
+    input: &Input<'a>,
+    path: &'a str,
+    elements: &[Element<'a>],
+    greatest: bool,
+) -> Result<Option<(String, &'a str)>> {
+    let mut found: Option<(String, &'a str)> = None;
+    for element in elements {
+        let scalar = input.fields.scalar(path, element)?;
+        if scalar == Scalar::Nothing {
+            continue;
+        }
+        let order = order_of(&scalar, false, path)?;
+        if found.as_ref().is_none_or(|(known, _)| if greatest { order > *known } else { order < *known }) {
+            found = Some((order, input.fields.raw(path, element).unwrap_or("null")));
+        }
+    }
+    Ok(found)
+}
+
+fn order_of(scalar: &Scalar<'_>, descending: bool, path: &str) -> Result<String> {
+    ordering(scalar, descending).ok_or_else(|| format!("the field {path} has too many digits to order rows by it"))
+}

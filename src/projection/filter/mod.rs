@@ -1,0 +1,242 @@
+//! `where`: a CEL expression over a document (<https://cel.dev>), true for the documents that belong to the view.
+//! Expressions in `partition_by` work the same way, and give a value of the tag.
+//!
+//! Expressions come from users, are stored in the catalog and run on the nodes that hold the sources. All nodes must
+//! get the same result for a document. The crate `cel` parses and evaluates them. [`Filter::compile`] replaces some of
+//! its functions, depending on the view's edition:
+//!
+//! | part | job | editions |
+//! |---|---|---|
+//! | `syntax` | parses, and limits the size and the depth | all |
+//! | `checks` | refuses a new view whose expression fails for every document | all |
+//! | `numbers` | decimal arithmetic on numbers of any kind | from the second |
+//! | `patterns` | compiles each regular expression once; from the third edition on, reads it as RE2 does | all |
+//! | `times` | times in UTC, and durations as CEL specifies them | from the third |
+//! | `cost` | limits the steps of one evaluation | from the third |
+//! | `tags` | the functions that only `partition_by` has | all |
+//!
+//! `run` evaluates an expression for a document.
+//! `evaluation` holds the state of one evaluation, and `selection` parses the fields that an expression needs.
+
+mod checks;
+mod cost;
+mod evaluation;
+mod numbers;
+mod patterns;
+mod run;
+mod selection;
+mod syntax;
+mod tags;
+#[cfg(test)]
+mod tests;
+mod times;
+
+use std::collections::{BTreeSet, HashSet};
+use std::sync::{Arc, LazyLock};
+
+use cel::common::ast::{Expr, IdedExpr, LiteralValue, operators};
+use cel::{Env, Value};
+use trivet_base::types::{Edition, Error, Result};
+
+use self::checks::TIMES;
+pub use self::checks::{check_functions, check_literals};
+use self::evaluation::EVALUATION;
+use self::patterns::Patterns;
+pub use self::run::Run;
+use self::selection::select;
+use self::syntax::{Uses, parse, parse_with_uses, parts};
+
+/// Replaces the names of [`TIMES`] in the first edition. No function has this name, so the call fails as unknown.
+const UNKNOWN: &str = "no function";
+
+/// The functions that expressions can call.
+static ENVIRONMENT: LazyLock<Arc<Env>> = LazyLock::new(|| {
+    let mut environment = Env::stdlib();
+    numbers::declare(&mut environment);
+    patterns::declare(&mut environment);
+    times::declare(&mut environment);
+    cost::declare(&mut environment);
+    tags::declare(&mut environment);
+    Arc::new(environment)
+});
+
+/// How a definition uses an expression. The default is a `where` without `for_each`.
+#[derive(Clone, Copy, Default)]
+pub struct Usage {
+    /// Whether the expression is in `partition_by`, and not in `where`.
+    pub is_partition: bool,
+    /// Whether its source has `for_each`, so that the variable `item` exists.
+    pub has_item: bool,
+}
+
+impl Usage {
+    fn place(self) -> &'static str {
+        if self.is_partition { "`partition_by`" } else { "`where`" }
+    }
+
+    /// Makes an error of the parser or of the checks, which speak of `where`, name the place of this expression.
+    pub fn locate(self, error: Error) -> Error {
+        Error::new(error.reason, error.message.replacen("`where`", self.place(), 1))
+    }
+
+    fn parse(self, expression: &str) -> Result<(IdedExpr, Uses)> {
+        let (expression, uses) = parse_with_uses(expression).map_err(|error| self.locate(error))?;
+        if uses.item && !self.has_item {
+            let text = format!("{} uses the name 'item', which only a source with for_each has", self.place());
+            return Err(Error::invalid(text));
+        }
+        Ok((expression, uses))
+    }
+}
+
+/// A compiled expression.
+pub struct Filter {
+    expression: IdedExpr,
+    usage: Usage,
+    uses: Uses,
+    /// Fields that the expression selects. An error may name a missing field only if it is one of these, because any
+    /// other name may be a user value.
+    fields: HashSet<String>,
+    /// The fields that the expression reads as `doc.name`. `None` if it needs the whole document, as `size(doc)` does.
+    selected: Option<Vec<String>>,
+    /// The compiled patterns. `None` if the expression calls no function that needs an `Evaluation`.
+    patterns: Option<Arc<Patterns>>,
+}
+
+impl Filter {
+    /// Compiles a `where` of a source without `for_each`.
+    #[cfg(test)]
+    pub fn compile(expression: &str, edition: Edition) -> Result<Filter> {
+        Filter::compile_for(expression, Usage::default(), edition)
+    }
+
+    /// Compiles an expression; an error says what is wrong with it.
+    pub fn compile_for(expression: &str, usage: Usage, edition: Edition) -> Result<Filter> {
+        let (mut expression, uses) = usage.parse(expression)?;
+        let mut fields = HashSet::new();
+        let (mut selected, mut reads) = (Vec::new(), 0);
+        let is_document = |part: &Expr| matches!(part, Expr::Ident(name) if name == "doc");
+        parts(&mut expression, &mut |part| {
+            reads += usize::from(is_document(part));
+            if let Expr::Select(select) = part {
+                fields.insert(select.field.clone());
+                if is_document(&select.operand.expr) {
+                    selected.push(select.field.clone());
+                }
+            }
+            Ok(())
+        })?;
+        if edition >= Edition::Third {
+            cost::count_steps(&mut expression)?;
+        }
+        let (mut patterns, mut has_state) = (Patterns::new(edition), false);
+        parts(&mut expression, &mut |part| {
+            has_state |= matches!(part, Expr::Ident(name) if name == EVALUATION);
+            let Expr::Call(call) = part else { return Ok(()) };
+            if usage.is_partition {
+                tags::replace(call)?;
+            }
+            patterns.replace(call);
+            if edition >= Edition::Third {
+                times::replace(call);
+            }
+            if edition.is_first() {
+                if TIMES.contains(&call.func_name.as_str()) {
+                    call.func_name = UNKNOWN.to_owned();
+                }
+            } else if let Some(name) = numbers::replace(&call.func_name, edition) {
+                call.func_name = name.to_owned();
+            }
+            Ok(())
+        })?;
+        let selected = (selected.len() == reads).then_some(selected);
+        Ok(Filter { expression, usage, uses, fields, selected, patterns: has_state.then(|| Arc::new(patterns)) })
+    }
+
+    /// Checks the syntax of an expression, without compiling it.
+    pub fn check_syntax(expression: &str, usage: Usage) -> Result<()> {
+        let (mut expression, _) = usage.parse(expression)?;
+        parts(&mut expression, &mut |part| match part {
+            Expr::Call(call) if usage.is_partition => tags::replace(call),
+            _ => Ok(()),
+        })
+    }
+
+    /// The fields of the document that an expression needs, except those that it tests with `has`.
+    pub fn fields(expression: &str) -> Result<BTreeSet<String>> {
+        let (mut needed, mut asked_for) = (BTreeSet::new(), BTreeSet::new());
+        parts(&mut parse(expression)?, &mut |part| {
+            if let Some((path, is_asked_for)) = path_of(part) {
+                (if is_asked_for { &mut asked_for } else { &mut needed }).insert(path);
+            }
+            Ok(())
+        })?;
+        let is_within = |path: &str, other: &str| path.strip_prefix(other).is_some_and(|rest| rest.starts_with('.'));
+        let whole = needed.iter().filter(|path| !needed.iter().any(|longer| is_within(longer, path)));
+        let sure = whole.filter(|path| !asked_for.iter().any(|asked| asked == *path || is_within(path, asked)));
+        Ok(sure.cloned().collect())
+    }
+
+    /// Whether the result depends on the element of the list in `for_each`.
+    pub fn uses_item(&self) -> bool {
+        self.uses.item
+    }
+
+    /// Whether a document belongs to the view; an error if the expression cannot be evaluated for it. The expression
+    /// must not use `item`.
+    pub fn passes(&self, key: &[u8], value: &[u8]) -> std::result::Result<bool, String> {
+        self.run_on(key, value)?.passes("")
+    }
+
+    /// Reads a document, to evaluate the expression for its elements.
+    pub fn run_on(&self, key: &[u8], value: &[u8]) -> std::result::Result<Run<'_>, String> {
+        Run::new(self, key, value)
+    }
+
+    /// Parses the part of a document that the expression needs. Converting a field to CEL values costs more than most
+    /// expressions.
+    fn read(&self, value: &[u8]) -> Option<serde_json::Value> {
+        let selected = self.selected.as_ref().and_then(|names| select(value, names));
+        selected.or_else(|| serde_json::from_slice(value).ok())
+    }
+}
+
+/// Converts a document to CEL values. Integers become `int`, like those in an expression, so that `doc.n + 1` can be
+/// evaluated. Only integers that are too large for `int` become `uint`.
+fn value_of(json: serde_json::Value) -> Value {
+    use serde_json::Value as Json;
+    match json {
+        Json::Null => Value::Null,
+        Json::Bool(value) => Value::Bool(value),
+        Json::Number(number) => match (number.as_i64(), number.as_u64()) {
+            (Some(number), _) => Value::Int(number),
+            (None, Some(number)) => Value::UInt(number),
+            (None, None) => Value::Float(number.as_f64().unwrap_or(f64::NAN)),
+        },
+        Json::String(text) => Value::from(text),
+        Json::Array(items) => Value::from(items.into_iter().map(value_of).collect::<Vec<_>>()),
+        Json::Object(fields) => {
+            let fields = fields.into_iter().map(|(name, value)| (name, value_of(value)));
+            Value::from(fields.collect::<std::collections::HashMap<_, _>>())
+        }
+    }
+}
+
+/// If this part of an expression is a field of the document: the field's path, and whether the expression only tests
+/// that the field exists.
+fn path_of(part: &Expr) -> Option<(String, bool)> {
+    let within = |operand: &IdedExpr, field: &str| match &operand.expr {
+        Expr::Ident(name) if name == "doc" => Some(field.to_owned()),
+        operand => path_of(operand).map(|(path, _)| format!("{path}.{field}")),
+    };
+    match part {
+        Expr::Select(select) => Some((within(&select.operand, &select.field)?, select.test)),
+        Expr::Call(call) if call.func_name == operators::INDEX => match &call.args[..] {
+            [operand, IdedExpr { expr: Expr::Literal(LiteralValue::String(field)), .. }] => {
+                Some((within(operand, field.inner())?, false))
+            }
+            _ => None,
+        },
+        _ => None,
+    }
+}

@@ -1,0 +1,110 @@
+//! The functions that only expressions in `partition_by` have: `date`, and `split` and `substring` on a text.
+
+use cel::common::ast::{CallExpr, IdedExpr};
+use cel::common::types::{CelInt, CelList, CelString, CelTimestamp};
+use cel::common::value::{CowVal, Val};
+use cel::{Env, ExecutionError};
+use chrono::{DateTime, Datelike, FixedOffset, Utc};
+use trivet_base::types::{Error, Result};
+
+use super::evaluation::{Evaluated, Evaluation, declare_function};
+use super::syntax::literal_text;
+
+/// The names by which expressions call the functions, and by which errors name them.
+pub const NAMES: [&str; 3] = ["date", "split", "substring"];
+/// The steps of `split` for each byte of its text. Each byte can become an item of the list.
+const SPLIT_STEPS: u64 = 8;
+
+const DATE: &str = "date in UTC";
+const DATE_AT: &str = "date at an offset";
+const SPLIT: &str = "split a text";
+const SUBSTRING: &str = "part of a text";
+
+/// Declares the functions, under names that no expression can contain.
+pub fn declare(env: &mut Env) {
+    declare_function(env, DATE, 1, date);
+    declare_function(env, DATE_AT, 2, date);
+    declare_function(env, SPLIT, 3, split);
+    declare_function(env, SUBSTRING, 3, substring);
+}
+
+/// If this call names one of the functions, makes it call the declared one. Fails if its arguments do not fit.
+pub fn replace(call: &mut CallExpr) -> Result<()> {
+    let has_offset = || call.args.get(1).and_then(literal_text).and_then(offset_of).is_some();
+    let name = match (call.func_name.as_str(), call.target.is_some(), call.args.len()) {
+        ("date", false, 1) => DATE,
+        ("date", false, 2) if has_offset() => DATE_AT,
+        ("split", true, 1) => SPLIT,
+        ("substring", true, 2) => SUBSTRING,
+        (name, ..) if NAMES.contains(&name) => {
+            return Err(Error::invalid(format!(
+                "`partition_by` calls {name} with other arguments than it takes: write date(TIME), \
+                 date(TIME, '+02:00'), TEXT.split(SEPARATOR) or TEXT.substring(START, END)"
+            )));
+        }
+        _ => return Ok(()),
+    };
+    name.clone_into(&mut call.func_name);
+    if let Some(target) = call.target.take() {
+        call.args.insert(0, *target);
+    }
+    if name == SPLIT {
+        call.args.push(IdedExpr { id: 0, expr: Evaluation::argument() });
+    }
+    Ok(())
+}
+
+/// Parses `UTC`, or an offset from it such as `+02:00`.
+fn offset_of(zone: &str) -> Option<FixedOffset> {
+    let offset = if zone == "UTC" { "+00:00" } else { zone };
+    DateTime::parse_from_rfc3339(&format!("2000-01-01T00:00:00{offset}")).ok().map(|time| *time.offset())
+}
+
+fn text_of<'a>(value: &'a CowVal<'_, '_>) -> Option<&'a str> {
+    value.downcast_ref::<CelString>().map(|text| text.inner())
+}
+
+/// A timestamp, a text in RFC 3339, or milliseconds since 1970.
+fn time_of(value: &CowVal<'_, '_>) -> Option<DateTime<Utc>> {
+    if let Some(millis) = value.downcast_ref::<CelInt>() {
+        return DateTime::from_timestamp_millis(*millis.inner());
+    }
+    if let Some(text) = text_of(value) {
+        return DateTime::parse_from_rfc3339(text).ok().map(|time| time.to_utc());
+    }
+    value.downcast_ref::<CelTimestamp>().map(|time| time.inner().to_utc())
+}
+
+fn date<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
+    let offset = offset_of(values.get(1).and_then(|zone| text_of(zone)).unwrap_or("UTC"));
+    let time = time_of(&values[0]).filter(|time| (1..9999).contains(&time.year()));
+    let (Some(time), Some(offset)) = (time, offset) else { return Err(refused("date")) };
+    let local = time.with_timezone(&offset);
+    Ok(CowVal::owned(CelString::from(format!("{:04}-{:02}-{:02}", local.year(), local.month(), local.day()))))
+}
+
+fn split<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
+    let separator = text_of(&values[1]).filter(|separator| !separator.is_empty());
+    let (Some(text), Some(separator)) = (text_of(&values[0]), separator) else { return Err(refused("split")) };
+    Evaluation::of(&values).spend(|| SPLIT_STEPS * text.len() as u64)?;
+    let boxed = |piece: &str| Box::new(CelString::from(piece.to_owned())) as Box<dyn Val + 'v>;
+    Ok(CowVal::owned(CelList::from(text.split(separator).map(boxed).collect::<Vec<_>>())))
+}
+
+/// The characters from a start position up to, but without, an end position.
+fn substring<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
+    let cut = || {
+        let text = text_of(&values[0])?;
+        let offset = |argument: usize| {
+            let position = usize::try_from(*values[argument].downcast_ref::<CelInt>()?.inner()).ok()?;
+            text.char_indices().map(|(offset, _)| offset).chain([text.len()]).nth(position)
+        };
+        text.get(offset(1)?..offset(2)?).map(str::to_owned)
+    };
+    let part = cut().ok_or_else(|| refused("substring"))?;
+    Ok(CowVal::owned(CelString::from(part)))
+}
+
+fn refused(function: &str) -> ExecutionError {
+    ExecutionError::function_error(function, "an argument does not fit")
+}

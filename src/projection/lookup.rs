@@ -1,0 +1,401 @@
+//! Lookups: translates conditions on values into a range of keys, and decodes the keys that the range contains.
+//!
+//! The keys of a partition sort like the values of their `order_by` fields (`key`, `order`). So equal values for the
+//! first fields are a prefix of the key, and bounds on the next field are a range under this prefix. All editions write
+//! keys alike.
+
+use bytes::Bytes;
+use serde_json::value::RawValue;
+use trivet_base::types::{Comparison, Error, FieldTest, Lookup, Reason, Result, ViewKey, percent_decoded};
+
+use super::definition::{Definition, Kind};
+use super::document::{Scalar, scalar_of};
+use super::excerpt::shortened;
+use super::key::VIEW_KEY_BYTES_MAX;
+use super::order::{ordering, write_json};
+use super::source::OrderBy;
+
+/// Sorts after every byte that can follow a tag or an encoded value in a visible key.
+const PAST: &str = "~";
+/// Bytes reserved for the `order_by` values of one row.
+const VALUES_BYTES_USUAL: usize = 48;
+
+/// The parts of a definition that determine the keys of a view.
+#[derive(Debug)]
+pub struct KeyFormat {
+    kind: Kind,
+    /// The names of the partition's values.
+    labels: Vec<String>,
+    sources: Vec<SourceFormat>,
+    /// The number of leading `order_by` fields that all sources have, in the same direction.
+    common: usize,
+}
+
+#[derive(Debug)]
+struct SourceFormat {
+    order_by: Vec<OrderBy>,
+    /// Each path of `order_by` as the name of a JSON field, with its colon.
+    names: Vec<String>,
+    has_elements: bool,
+}
+
+impl KeyFormat {
+    /// Takes the format from a definition.
+    pub fn of(definition: &Definition) -> KeyFormat {
+        let name = |order: &OrderBy| format!("{}:", serde_json::Value::from(order.path.as_str()));
+        let sources = definition.sources.iter().map(|source| SourceFormat {
+            order_by: source.order_by.clone(),
+            names: source.order_by.iter().map(name).collect(),
+            has_elements: source.has_row_per_element(),
+        });
+        let sources: Vec<SourceFormat> = sources.collect();
+        let first = sources.first().map_or(&[][..], |source| &source.order_by);
+        let is_common = |(place, order): &(usize, &OrderBy)| {
+            let is_alike = |other: &OrderBy| other.descending == order.descending;
+            sources.iter().all(|source| source.order_by.get(*place).is_some_and(is_alike))
+        };
+        let common = first.iter().enumerate().take_while(is_common).count();
+        let labels = definition.labels().into_iter().map(str::to_owned).collect();
+        KeyFormat { kind: definition.kind, labels, sources, common }
+    }
+
+    /// The keys `[start, end)` of the rows that a lookup in the view `name` selects.
+    ///
+    /// Errors: `INVALID_REQUEST` if the keys of the view cannot answer the lookup.
+    pub fn range(&self, name: &str, lookup: &Lookup) -> Result<(Bytes, Bytes)> {
+        if lookup.partition.len() != self.labels.len() || lookup.partition.iter().any(String::is_empty) {
+            let labels = self.labels.join(", ");
+            return Err(Error::invalid(format!(
+                "{name} is partitioned by {labels}: give one value for each of them, and no empty one"
+            )));
+        }
+        let mut placed = Vec::with_capacity(lookup.conditions.len());
+        for test in &lookup.conditions {
+            placed.push((self.place_of(&test.path).ok_or_else(|| self.not_ordered_by(name, &test.path))?, test));
+        }
+        placed.sort_by_key(|(place, _)| *place);
+        let mut prefix = format!("{{{}}}", lookup.tag());
+        let (mut range, mut equal) = (None, 0);
+        for tests in placed.chunk_by(|one, other| one.0 == other.0) {
+            let (place, test) = tests[0];
+            if place != equal {
+                return Err(Error::invalid(format!(
+                    "{name} is ordered by {}: a condition on {} needs one value for {}, as in {2} = VALUE",
+                    self.fields(),
+                    test.path,
+                    self.sources[0].order_by[equal].path,
+                )));
+            }
+            let descending = self.sources[0].order_by[place].descending;
+            prefix.push(':');
+            if tests.len() == 1 && test.comparison == Comparison::Equal {
+                prefix.push_str(&encoded_operand(test, descending)?);
+                equal += 1;
+            } else {
+                range = Some(ends(tests, descending)?);
+            }
+        }
+        // The hidden rows of a group follow its visible row.
+        let all = || (String::new(), if self.kind == Kind::Rekeyed { PAST } else { "\0" }.to_owned());
+        let (start, end) = range.unwrap_or_else(all);
+        if prefix.len() + start.len().max(end.len()) > VIEW_KEY_BYTES_MAX {
+            let text = format!("the values are too long: a key of a view has at most {VIEW_KEY_BYTES_MAX} bytes");
+            return Err(Error::invalid(text));
+        }
+        Ok(([&*prefix, &*start].concat().into(), (prefix + &end).into()))
+    }
+
+    /// The place of a field in `order_by`. Sources may have different names for the field at one place.
+    fn place_of(&self, path: &str) -> Option<usize> {
+        (0..self.common).find(|&place| self.sources.iter().any(|source| source.order_by[place].path == path))
+    }
+
+    fn fields(&self) -> String {
+        let paths: Vec<&str> = self.sources[0].order_by[..self.common].iter().map(|order| &*order.path).collect();
+        paths.join(", ")
+    }
+
+    fn not_ordered_by(&self, name: &str, path: &str) -> Error {
+        let is_named = self.sources.iter().flat_map(|source| &source.order_by).any(|order| order.path == path);
+        let path = shortened(path);
+        Error::invalid(match (self.kind, self.common) {
+            (Kind::Rekeyed, _) if is_named => format!(
+                "the sources of {name} do not order their rows alike up to {path}: give all of them the same number \
+                 of order_by fields, in the same directions"
+            ),
+            (Kind::Rekeyed, 0) => {
+                format!("no field orders the rows of {name}: to select by {path}, create a view with it in order_by")
+            }
+            (Kind::Rekeyed, _) => format!(
+                "{name} is ordered by {}, not by {path}: use these fields, or create a view with {path} in order_by",
+                self.fields()
+            ),
+            _ => format!("{name} has one row for each partition: leave out the condition on {path}"),
+        })
+    }
+
+    /// Decodes the keys of visible rows.
+    ///
+    /// Errors: `CORRUPTION` if the definition cannot have produced a key.
+    pub fn decode<'a>(&self, keys: impl ExactSizeIterator<Item = &'a Bytes>) -> Result<Vec<ViewKey>> {
+        // All rows of a page share one buffer for their values.
+        let mut values = Vec::with_capacity(keys.len() * VALUES_BYTES_USUAL);
+        let (mut decoded, mut ends) = (Vec::with_capacity(keys.len()), Vec::with_capacity(keys.len()));
+        for key in keys {
+            decoded.push(self.decode_one(key, &mut values).ok_or_else(|| {
+                let text = "a key of the view does not fit its definition: run `trivet view verify --repair`";
+                Error::new(Reason::Corruption, text)
+            })?);
+            ends.push(values.len());
+        }
+        let (values, mut start) = (Bytes::from(values), 0);
+        for (key, end) in decoded.iter_mut().zip(ends) {
+            key.order_by = values.slice(start..end);
+            start = end;
+        }
+        Ok(decoded)
+    }
+
+    /// Decodes a key, except for its `order_by` values, which it appends to `values`.
+    fn decode_one(&self, key: &Bytes, values: &mut Vec<u8>) -> Option<ViewKey> {
+        if self.kind != Kind::Rekeyed {
+            values.extend_from_slice(b"{}");
+            return Some(ViewKey::default());
+        }
+        let number = |digits: &[u8]| std::str::from_utf8(digits).ok()?.parse::<u32>().ok();
+        let after_tag = key.iter().position(|&byte| byte == b'}')? + 1;
+        let mut parts = key[after_tag..].split(|&byte| byte == b'/');
+        let mut order = parts.next()?.split(|&byte| byte == b':').skip(1);
+        let source = if self.sources.len() > 1 { number(parts.next()?)? } else { 0 };
+        let format = self.sources.get(source as usize)?;
+        values.push(b'{');
+        for (place, (name, field)) in format.names.iter().zip(&format.order_by).enumerate() {
+            if place > 0 {
+                values.push(b',');
+            }
+            values.extend_from_slice(name.as_bytes());
+            write_json(order.next()?, field.descending, values)?;
+        }
+        values.push(b'}');
+        let stored = parts.next()?;
+        let source_key = if stored.contains(&b'%') { percent_decoded(stored)?.into() } else { key.slice_ref(stored) };
+        let element = if format.has_elements { Some(number(parts.next()?)?) } else { None };
+        Some(ViewKey { order_by: Bytes::new(), source, source_key, element })
+    }
+}
+
+/// The start and the end, after their common prefix, of the keys within the bounds on one field.
+fn ends(tests: &[(usize, &FieldTest)], descending: bool) -> Result<(String, String)> {
+    let (mut start, mut end) = (None, None);
+    // The first hex digit of an encoded value says its type.
+    let mut kind: Option<String> = None;
+    for (_, test) in tests {
+        let refuse = |why: &str| Err(Error::invalid(format!("the conditions on {} {why}", test.path)));
+        let (is_lower, is_included) = match test.comparison {
+            Comparison::Greater => (true, false),
+            Comparison::GreaterOrEqual => (true, true),
+            Comparison::Less => (false, false),
+            Comparison::LessOrEqual => (false, true),
+            Comparison::Equal => return refuse("give a value and more: give one value, or bounds"),
+            Comparison::NotEqual | Comparison::Present | Comparison::Absent => {
+                return refuse("cannot be looked up: use =, <, <=, > or >=, and = null for a missing field");
+            }
+        };
+        let mut bound = encoded_operand(test, descending)?;
+        if test.operand.trim_ascii() == b"null" {
+            return refuse("have null as a bound: use a text, a number, true or false");
+        }
+        if *kind.get_or_insert_with(|| bound[..1].to_owned()) != bound[..1] {
+            return refuse("have bounds of different types: use two texts or two numbers");
+        }
+        let is_start = is_lower != descending;
+        if is_start != is_included {
+            bound.push_str(PAST);
+        }
+        let side = if is_start { &mut start } else { &mut end };
+        if side.replace(bound).is_some() {
+            return refuse("have two bounds on the same side: leave one out");
+        }
+    }
+    let kind = kind.unwrap_or_default();
+    Ok((start.unwrap_or_else(|| kind.clone()), end.unwrap_or_else(|| kind + PAST)))
+}
+
+/// The operand of a condition, as keys contain it.
+fn encoded_operand(test: &FieldTest, descending: bool) -> Result<String> {
+    let refuse = |why: &str| Error::invalid(format!("the value for {} {why}", test.path));
+    let raw = serde_json::from_slice::<&RawValue>(&test.operand).ok();
+    let scalar: Scalar<'_> = raw
+        .and_then(|raw| scalar_of(raw.get()))
+        .ok_or_else(|| refuse("must be JSON: a text in double quotes, a number, true, false or null"))?;
+    ordering(&scalar, descending).ok_or_else(|| refuse("has too many digits"))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cmp::Ordering;
+
+    use proptest::collection::vec;
+    use proptest::prelude::*;
+    use proptest::sample::select;
+    use serde_json::{Value, json};
+    use trivet_base::types::Edition;
+
+    use super::*;
+    use crate::key::under;
+    use crate::{Projector, RowChange};
+
+    const FIELDS: [&str; 3] = ["a", "b", "c"];
+
+    fn definition(kind: &str, sources: &[Value]) -> Definition {
+        Definition::parse(&json!({"name": "v", "kind": kind, "sources": sources}).to_string()).expect("a definition")
+    }
+
+    fn ordered_by(table: &str, order_by: &[&str]) -> Value {
+        json!({"table": table, "partition_by": "user", "order_by": order_by})
+    }
+
+    /// The keys of the rows that a document adds to a view.
+    fn keys_of(projector: &Projector, source: usize, key: &[u8], document: &Value) -> Vec<Bytes> {
+        let effects = projector.effects(source, key, None, Some(document.to_string().as_bytes())).effects;
+        let keys = effects.into_iter().filter_map(|effect| match effect.change {
+            RowChange::Put { rest, .. } => Some(under(&effect.tag, &rest)),
+            _ => None,
+        });
+        keys.collect()
+    }
+
+    fn scalar() -> impl Strategy<Value = Value> {
+        let numbers = vec![json!(-20), json!(-0.5), json!(0), json!(0.025), json!(2), json!(2.5), json!(200)];
+        let others = vec![json!(null), json!(false), json!(true), json!(""), json!("a"), json!("a\0"), json!("a\"ü")];
+        prop_oneof![select(numbers), select(others)]
+    }
+
+    /// The order of two values of the same type.
+    fn compare(one: &Value, other: &Value) -> Option<Ordering> {
+        match (one, other) {
+            (Value::Null, Value::Null) => Some(Ordering::Equal),
+            (Value::Bool(one), Value::Bool(other)) => Some(one.cmp(other)),
+            (Value::String(one), Value::String(other)) => Some(one.cmp(other)),
+            _ => one.as_f64()?.partial_cmp(&other.as_f64()?),
+        }
+    }
+
+    fn sort_order(one: &Value, other: &Value) -> Ordering {
+        let rank = |value: &Value| [value.is_string(), value.is_number(), value.is_boolean()];
+        compare(one, other).unwrap_or_else(|| rank(one).cmp(&rank(other)))
+    }
+
+    fn holds(test: &FieldTest, document: &Value) -> bool {
+        let operand: Value = serde_json::from_slice(&test.operand).expect("JSON");
+        compare(&document[&test.path], &operand).is_some_and(|order| match test.comparison {
+            Comparison::Less => order.is_lt(),
+            Comparison::LessOrEqual => order.is_le(),
+            Comparison::Greater => order.is_gt(),
+            Comparison::GreaterOrEqual => order.is_ge(),
+            _ => order.is_eq(),
+        })
+    }
+
+    proptest! {
+        #[test]
+        fn a_lookup_finds_what_filtering_and_sorting_the_documents_finds(
+            descending in any::<[bool; 3]>(),
+            edition in select(vec![Edition::First, Edition::Second, Edition::NEWEST]),
+            rows in vec((select(vec!["u", "u v"]), [scalar(), scalar(), scalar()]), 1..60),
+            equal in 0..3_usize,
+            lower in prop::option::of((scalar(), any::<bool>())),
+            upper in prop::option::of((scalar(), any::<bool>())),
+        ) {
+            let order_by = [0, 1, 2].map(|at| format!("{}{}", if descending[at] { "-" } else { "" }, FIELDS[at]));
+            let definition = definition("rekeyed", &[ordered_by("t", &order_by.each_ref().map(String::as_str))]);
+            let (projector, format) = (Projector::new(&definition, edition)?, KeyFormat::of(&definition));
+            let documents = rows.iter().enumerate().map(|(number, (user, values))| {
+                // Half of the documents share the values that the lookup asks for.
+                let value = |at: usize| if at < equal && number % 2 == 0 { &rows[0].1[at] } else { &values[at] };
+                (format!("k/{number:02}"), json!({"user": user, "a": value(0), "b": value(1), "c": value(2)}))
+            });
+            let documents: Vec<(String, Value)> = documents.collect();
+
+            let mut lookup = Lookup::of([rows[0].0]);
+            let lower = lower.filter(|(value, _)| !value.is_null());
+            let fits = |value: &Value| lower.as_ref().is_none_or(|(other, _)| compare(value, other).is_some());
+            lookup = match upper.filter(|(value, _)| !value.is_null() && fits(value)) {
+                Some((value, true)) => lookup.at_most(FIELDS[equal], value),
+                Some((value, false)) => lookup.below(FIELDS[equal], value),
+                None => lookup,
+            };
+            lookup = match lower {
+                Some((value, true)) => lookup.at_least(FIELDS[equal], value),
+                Some((value, false)) => lookup.above(FIELDS[equal], value),
+                None => lookup,
+            };
+            for (field, value) in FIELDS.into_iter().zip(&rows[0].1).take(equal) {
+                lookup = lookup.equal(field, value.clone());
+            }
+
+            let mut expected: Vec<&(String, Value)> = documents.iter().collect();
+            expected.retain(|(_, document)| {
+                document["user"] == rows[0].0 && lookup.conditions.iter().all(|test| holds(test, document))
+            });
+            expected.sort_by(|(_, one), (_, other)| {
+                let orders = FIELDS.into_iter().zip(descending).map(|(field, descending)| {
+                    let order = sort_order(&one[field], &other[field]);
+                    if descending { order.reverse() } else { order }
+                });
+                orders.fold(Ordering::Equal, Ordering::then)
+            });
+            let expected = expected.into_iter().map(|(key, document)| ViewKey {
+                order_by: json!({"a": document["a"], "b": document["b"], "c": document["c"]}).to_string().into(),
+                source_key: key.clone().into(),
+                ..ViewKey::default()
+            });
+
+            let (start, end) = format.range("v", &lookup)?;
+            let keys = documents.iter().flat_map(|(key, document)| keys_of(&projector, 0, key.as_bytes(), document));
+            let mut keys: Vec<Bytes> = keys.filter(|key| start <= *key && *key < end).collect();
+            keys.sort();
+            prop_assert_eq!(format.decode(keys.iter())?, expected.collect::<Vec<_>>());
+        }
+    }
+
+    #[test]
+    fn a_lookup_decodes_the_source_and_the_element_under_a_tag_of_several_values() {
+        let source = |table: &str, field: &str| json!({"table": table, "for_each": "items", "partition_by": ["items.shop", "day"], "order_by": [field]});
+        let definition = definition("rekeyed", &[source("t", "at"), source("s", "time")]);
+        let projector = Projector::new(&definition, Edition::NEWEST).expect("a definition");
+        let document = json!({"day": "mon day", "time": 7, "items": [{"shop": "x"}, {"shop": r"a,\b"}]});
+        let format = KeyFormat::of(&definition);
+        let (start, end) = format.range("v", &Lookup::of([r"a,\b", "mon day"]).at_least("at", 7)).expect("a range");
+        let mut keys = keys_of(&projector, 1, b"o/1\xFF", &document);
+        keys.retain(|key| start <= *key && *key < end);
+        let source_key = Bytes::from_static(b"o/1\xFF");
+        let expected = ViewKey { order_by: r#"{"time":7}"#.into(), source: 1, source_key, element: Some(1) };
+        assert_eq!(format.decode(keys.iter()), Ok(vec![expected]));
+    }
+
+    #[test]
+    fn a_lookup_that_the_keys_cannot_answer_is_refused_with_the_cause() {
+        let format = KeyFormat::of(&definition("rekeyed", &[ordered_by("t", &["a", "-b"])]));
+        let user = || Lookup::of(["u"]);
+        for (lookup, cause) in [
+            (user().above("price", 1), "v is ordered by a, b, not by price"),
+            (user().above("b", 1), "needs one value for a"),
+            (user().above("a", 1).equal("b", 1), "needs one value for a"),
+            (user().above("a", 1).at_least("a", 2), "two bounds on the same side"),
+            (user().above("a", 1).below("a", "z"), "different types"),
+            (user().equal("a", 1).below("a", 2), "give one value, or bounds"),
+            (user().above("a", Value::Null), "null as a bound"),
+            (user().equal("a", json!([1])), "must be JSON"),
+            (user().equal("a", "x".repeat(3_000)), "too long"),
+            (Lookup::of(["u", "v"]), "partitioned by user"),
+            (Lookup::of([""]), "no empty one"),
+        ] {
+            let error = format.range("v", &lookup).expect_err(cause);
+            assert!(error.message.contains(cause), "{error}");
+        }
+        let unlike = definition("rekeyed", &[ordered_by("t", &["a"]), ordered_by("s", &["-a"])]);
+        let error = KeyFormat::of(&unlike).range("v", &user().equal("a", 1)).expect_err("two directions");
+        assert!(error.message.contains("do not order their rows alike"), "{error}");
+    }
+}

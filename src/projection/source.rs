@@ -1,0 +1,222 @@
+//! The sources in a definition, and the forms in which `partition_by` can be written.
+
+use std::borrow::Cow;
+
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::filter::Usage;
+
+/// Maximum number of values in `partition_by`.
+pub const PARTITION_VALUES_MAX: usize = 8;
+
+/// A table that a view is derived from.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "Written", into = "Written")]
+pub struct Source {
+    /// The source table's name.
+    pub table: String,
+    /// Whether the table's values are counters. The view reads a counter as the document `{"value": NUMBER}`.
+    pub counter: bool,
+    /// A CEL expression that is true for the documents of the view.
+    pub filter: Option<String>,
+    /// A list in the document. Each of its elements contributes to the view, and paths through it lead to the element.
+    pub for_each: Option<String>,
+    /// Whether the elements of one document that have the same tag contribute together, as one document.
+    pub distinct: bool,
+    /// The field whose value is the tag of the rows. Rows with the same tag are in the same shard. If there are
+    /// `partition_values`, this is the path or the name of the first one.
+    pub partition_by: String,
+    /// The values of the tag, unless it is just one field. [`Source::partition`] covers both cases.
+    pub partition_values: Vec<PartitionValue>,
+    /// The fields that order the rows of one tag; a leading `-` means descending. Only for re-keyed views.
+    pub order_by: Vec<OrderBy>,
+    /// The fields that rows contain; `None` means the whole document.
+    pub include: Option<Vec<String>>,
+    /// The name of the part that this source adds to a merged document.
+    pub part: Option<String>,
+}
+
+/// One of the values that make up a tag.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum PartitionValue {
+    /// The field at this path.
+    Field(String),
+    /// The result of an expression.
+    Computed {
+        /// The value's name in the rows of groups.
+        name: String,
+        /// A CEL expression.
+        expression: String,
+    },
+}
+
+/// A field that orders rows.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(into = "String", from = "String")]
+pub struct OrderBy {
+    /// The field.
+    pub path: String,
+    /// Whether the greatest value comes first.
+    pub descending: bool,
+}
+
+impl From<String> for OrderBy {
+    fn from(text: String) -> OrderBy {
+        match text.strip_prefix('-') {
+            Some(path) => OrderBy { path: path.to_owned(), descending: true },
+            None => OrderBy { path: text, descending: false },
+        }
+    }
+}
+
+impl From<OrderBy> for String {
+    fn from(order: OrderBy) -> String {
+        format!("{}{}", if order.descending { "-" } else { "" }, order.path)
+    }
+}
+
+impl Source {
+    /// The values that make up the tag, in their order.
+    pub fn partition(&self) -> Cow<'_, [PartitionValue]> {
+        match self.partition_values.is_empty() {
+            true => Cow::Owned(vec![PartitionValue::Field(self.partition_by.clone())]),
+            false => Cow::Borrowed(&self.partition_values[..]),
+        }
+    }
+
+    /// Whether a re-keyed view has a row for each element of a list. Its key ends with the element's index.
+    pub fn has_row_per_element(&self) -> bool {
+        self.for_each.is_some() && !self.distinct
+    }
+
+    /// Whether the tag is one field of the whole document.
+    pub(crate) fn has_plain_tag(&self) -> bool {
+        !self.counter && self.for_each.is_none() && self.partition_values.is_empty()
+    }
+
+    /// How this source uses the expression in `where`, or one in `partition_by`.
+    pub(crate) fn usage(&self, is_partition: bool) -> Usage {
+        Usage { is_partition, has_item: self.for_each.is_some() }
+    }
+
+    /// The expressions in `where` and `partition_by`.
+    pub(crate) fn expressions(&self) -> impl Iterator<Item = (&str, Usage)> {
+        let computed = self.partition_values.iter().filter_map(|value| match value {
+            PartitionValue::Field(_) => None,
+            PartitionValue::Computed { expression, .. } => Some((expression.as_str(), self.usage(true))),
+        });
+        self.filter.as_deref().map(|filter| (filter, self.usage(false))).into_iter().chain(computed)
+    }
+}
+
+impl PartitionValue {
+    /// The path of the field, or the name of the expression.
+    pub fn name(&self) -> &str {
+        match self {
+            PartitionValue::Field(name) | PartitionValue::Computed { name, .. } => name,
+        }
+    }
+
+    /// The value's name in the rows of groups.
+    pub fn label(&self) -> &str {
+        match self {
+            PartitionValue::Field(path) => last_step(path),
+            PartitionValue::Computed { name, .. } => name,
+        }
+    }
+
+    fn read(written: Value) -> Option<PartitionValue> {
+        match written {
+            Value::String(path) => Some(PartitionValue::Field(path)),
+            Value::Object(named) if named.len() == 1 => {
+                let (name, expression) = named.into_iter().next()?;
+                Some(PartitionValue::Computed { name, expression: expression.as_str()?.to_owned() })
+            }
+            _ => None,
+        }
+    }
+
+    fn written(&self) -> Value {
+        match self {
+            PartitionValue::Field(path) => Value::String(path.clone()),
+            PartitionValue::Computed { name, expression } => {
+                Value::Object([(name.clone(), Value::String(expression.clone()))].into_iter().collect())
+            }
+        }
+    }
+}
+
+/// The name of the innermost field of a path.
+pub fn last_step(path: &str) -> &str {
+    path.rsplit('.').next().unwrap_or(path)
+}
+
+/// A source as a definition contains it. Unused fields are left out, so older releases can read what they know.
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields, expecting = "a source")]
+struct Written {
+    table: String,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    counter: bool,
+    #[serde(default, rename = "where", skip_serializing_if = "Option::is_none")]
+    filter: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    for_each: Option<String>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    distinct: bool,
+    partition_by: Value,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    order_by: Vec<OrderBy>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    include: Option<Vec<String>>,
+    #[serde(default, rename = "as", skip_serializing_if = "Option::is_none")]
+    part: Option<String>,
+}
+
+impl TryFrom<Written> for Source {
+    type Error = String;
+
+    fn try_from(written: Written) -> Result<Source, String> {
+        let Written { table, counter, filter, for_each, distinct, partition_by, order_by, include, part } = written;
+        let listed = match partition_by {
+            Value::Array(listed) => listed,
+            one => vec![one],
+        };
+        let values: Option<Vec<PartitionValue>> = listed.into_iter().map(PartitionValue::read).collect();
+        let values = values.filter(|values| (1..=PARTITION_VALUES_MAX).contains(&values.len()));
+        let mut partition_values = values.ok_or_else(|| {
+            format!(
+                "partition_by takes a field like \"user.id\", a named expression like {{ id = \"key\" }}, or a list \
+                 of 1 to {PARTITION_VALUES_MAX} of these"
+            )
+        })?;
+        let partition_by = partition_values[0].name().to_owned();
+        if matches!(partition_values[..], [PartitionValue::Field(_)]) {
+            partition_values.clear();
+        }
+        Ok(Source {
+            table,
+            counter,
+            filter,
+            for_each,
+            distinct,
+            partition_by,
+            partition_values,
+            order_by,
+            include,
+            part,
+        })
+    }
+}
+
+impl From<Source> for Written {
+    fn from(source: Source) -> Written {
+        let partition_by = match &source.partition()[..] {
+            [one] => one.written(),
+            several => Value::Array(several.iter().map(PartitionValue::written).collect()),
+        };
+        let Source { table, counter, filter, for_each, distinct, order_by, include, part, .. } = source;
+        Written { table, counter, filter, for_each, distinct, partition_by, order_by, include, part }
+    }
+}

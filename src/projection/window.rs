@@ -1,0 +1,259 @@
+//! Computes the rows of a view in one range of keys, within a limit on memory.
+//!
+//! A [`Window`] begins at a key and has no end at first. When its rows exceed the limit, it drops the last ones and
+//! ends before them. The next window begins there, and needs all documents again. A row that is in the window at the
+//! end was in it all the time, so it has seen all its documents.
+//!
+//! Each key is computed on its own, so a window can end among the rows of one tag. The row of a group needs only its
+//! totals and the members that it shows, however many documents the group has.
+
+use std::collections::BTreeMap;
+use std::hash::{DefaultHasher, Hash, Hasher};
+
+use bytes::Bytes;
+use trivet_base::keyspace::Layout;
+use trivet_base::types::Result;
+
+use super::apply::apply;
+use super::contribution::Contribution;
+use super::decimal::Decimal;
+use super::definition::Kind;
+use super::effect::Effect;
+use super::key;
+use super::projector::Projector;
+use super::recompute::Rows;
+
+/// Memory of a row besides its keys and its value, in bytes: its place in the tree, and the rounding of allocations.
+const ROW_BYTES: usize = 192;
+
+/// A checksum of rows that does not depend on their order. It is comparable only within one process.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct RowSum {
+    /// Number of rows.
+    pub rows: u64,
+    sum: u128,
+}
+
+impl RowSum {
+    /// Adds a row.
+    pub fn add(&mut self, key: &[u8], value: &[u8]) {
+        let mut hasher = DefaultHasher::new();
+        (key, value).hash(&mut hasher);
+        self.rows += 1;
+        self.sum += u128::from(hasher.finish());
+    }
+}
+
+/// Whether a key belongs to a row that depends on all documents of its tag: the row of an aggregate or a merged
+/// document, or the totals. Every other row depends on one document.
+pub fn is_of_group(key: &[u8]) -> bool {
+    let rest = key.iter().position(|&byte| byte == b'}').map(|close| &key[close + 1..]);
+    rest.is_some_and(|rest| rest.is_empty() || rest == key::totals())
+}
+
+/// The rows of a view from one encoded key on, as many as fit.
+pub struct Window {
+    projector: Projector,
+    layout: Layout,
+    member_sets: Vec<(Vec<u8>, bool)>,
+    start: Bytes,
+    end: Option<Bytes>,
+    only_groups: bool,
+    /// By encoded key.
+    rows: BTreeMap<Bytes, Row>,
+    bytes: usize,
+    bytes_max: usize,
+}
+
+enum Row {
+    Single(Bytes),
+    Group(Box<Group>),
+}
+
+/// What a row needs to know about all documents of its tag.
+struct Group {
+    tag: Bytes,
+    count: i64,
+    sums: Vec<Decimal>,
+    /// For each set of members: the key after the tag and the value of the member that the row shows. Empty for the
+    /// row of totals.
+    shown: Vec<Option<(Bytes, Bytes)>>,
+}
+
+impl Row {
+    fn bytes(&self) -> usize {
+        match self {
+            Row::Single(value) => value.len(),
+            Row::Group(group) => {
+                let members = group.shown.iter().flatten().map(|(rest, value)| rest.len() + value.len());
+                let lists = size_of_val(&group.sums[..]) + size_of_val(&group.shown[..]);
+                size_of::<Group>() + group.tag.len() + lists + members.sum::<usize>()
+            }
+        }
+    }
+}
+
+impl Window {
+    /// An empty window that begins at an encoded key. It holds about `bytes_max` bytes, but at least one row. With
+    /// `only_groups`, it leaves out the rows that depend on one document.
+    pub fn new(projector: Projector, layout: Layout, start: Bytes, only_groups: bool, bytes_max: usize) -> Window {
+        let member_sets = projector.member_sets();
+        let rows = BTreeMap::new();
+        Window { projector, layout, member_sets, start, end: None, only_groups, rows, bytes: 0, bytes_max }
+    }
+
+    /// The encoded key before which the window ends; `None` if it has dropped no row.
+    pub fn end(&self) -> Option<&Bytes> {
+        self.end.as_ref()
+    }
+
+    /// Whether rows with this tag can be in the window. If not, their documents need not be added.
+    pub fn covers(&self, tag: &[u8]) -> bool {
+        let key = |rest: &[u8]| self.layout.encode(&key::under(tag, rest));
+        self.end.as_ref().is_none_or(|end| key(b"") < *end) && self.start < key(b"\xff")
+    }
+
+    /// Adds a contribution of a document. Adds the rows that depend on it alone to `sum`, even if they lie outside the
+    /// window.
+    pub fn add(&mut self, part: &Contribution, mut sum: Option<&mut RowSum>) {
+        for (rest, value) in &part.rows {
+            let key = key::under(&part.tag, rest);
+            if let Some(sum) = &mut sum {
+                sum.add(&key, value);
+            }
+            if !self.only_groups {
+                self.change(&key, |_| Row::Single(value.clone()));
+            }
+        }
+        if self.projector.kind() != Kind::Rekeyed {
+            self.add_to_group(part, b"");
+        }
+        if self.projector.kind() == Kind::Aggregate {
+            self.add_to_group(part, &key::totals());
+        }
+    }
+
+    fn add_to_group(&mut self, part: &Contribution, rest: &[u8]) {
+        let sets = if rest.is_empty() { &self.member_sets[..] } else { &[] };
+        let offered: Vec<_> = (sets.iter())
+            .map(|(prefix, last)| (part.rows.iter().find(|(rest, _)| rest.starts_with(prefix)), *last))
+            .collect();
+        self.change(&key::under(&part.tag, rest), |row| {
+            let mut group = match row {
+                Some(Row::Group(group)) => group,
+                _ => {
+                    let (sums, shown) = (vec![Decimal::default(); part.sums.len()], vec![None; offered.len()]);
+                    Box::new(Group { tag: part.tag.clone(), count: 0, sums, shown })
+                }
+            };
+            group.count += part.count;
+            group.sums.iter_mut().zip(&part.sums).for_each(|(sum, more)| *sum = sum.plus(*more));
+            for (shown, (member, last)) in group.shown.iter_mut().zip(offered) {
+                if let Some(member) = member
+                    && shown.as_ref().is_none_or(|shown| (member.0 > shown.0) == last)
+                {
+                    *shown = Some(member.clone());
+                }
+            }
+            Row::Group(group)
+        });
+    }
+
+    /// Changes a row if it lies in the window, and then drops rows until the others fit.
+    fn change(&mut self, key: &[u8], change: impl FnOnce(Option<Row>) -> Row) {
+        let key = self.layout.encode(key);
+        if key < self.start || self.end.as_ref().is_some_and(|end| key >= *end) {
+            return;
+        }
+        let bytes = |key: &Bytes, row: &Row| ROW_BYTES + key.len() + row.bytes();
+        let before = self.rows.remove(&key);
+        self.bytes -= before.as_ref().map_or(0, |row| bytes(&key, row));
+        let after = change(before);
+        self.bytes += bytes(&key, &after);
+        self.rows.insert(key, after);
+        while self.bytes > self.bytes_max
+            && self.rows.len() > 1
+            && let Some((key, row)) = self.rows.pop_last()
+        {
+            self.bytes -= bytes(&key, &row);
+            self.end = Some(key);
+        }
+    }
+
+    /// Removes the first row if it lies before this encoded key, and returns its encoded key and its value. Call this
+    /// only after all documents were added.
+    pub fn take_before(&mut self, before: &[u8]) -> Result<Option<(Bytes, Bytes)>> {
+        let Some(first) = self.rows.first_entry().filter(|first| &first.key()[..] < before) else { return Ok(None) };
+        let (encoded, group) = match first.remove_entry() {
+            (encoded, Row::Single(value)) => return Ok(Some((encoded, value))),
+            (encoded, Row::Group(group)) => (encoded, group),
+        };
+        let Group { tag, count, sums, shown } = *group;
+        let members = Rows(shown.into_iter().flatten().map(|(rest, value)| (key::under(&tag, &rest), value)).collect());
+        let rows = apply(&[Effect { tag, change: self.projector.group_change(count, sums) }], &members)?;
+        let key = self.layout.decode(&encoded)?;
+        let value = rows.into_iter().find(|(written, _)| *written == key).and_then(|(_, value)| value);
+        Ok(Some((encoded, value.expect("a group with a document has all its rows"))))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use trivet_base::types::{Edition, Partitioning, TableId};
+
+    use super::*;
+    use crate::{Definition, Recompute};
+
+    const SOURCE: &str = "[[sources]]\ntable = 't'\npartition_by = 'user'\nwhere = 'doc.n != 3'";
+    const ELEMENTS: &str =
+        "[[sources]]\ntable = 't'\nfor_each = 'list'\npartition_by = ['user', 'list']\nwhere = 'item != 3'";
+
+    /// The naive model is `Recompute`, which holds all rows at once.
+    #[test]
+    fn successive_windows_stay_within_their_memory_and_together_hold_all_rows() {
+        let layout = Layout { table: TableId(7), partitioning: Partitioning::Hash };
+        let aggregates = "[aggregates]\nn = 'count'\nsum = 'sum(n)'\nleast = 'min(n)'\nmost = 'max(text)'\n\
+                          mean = 'avg(n)'";
+        let kinds = [("rekeyed", "order_by = ['-n']"), ("aggregate", aggregates), ("merged", "as = 'part'")];
+        for (source, (kind, rest)) in kinds.into_iter().flat_map(|kind| [(SOURCE, kind), (ELEMENTS, kind)]) {
+            let definition = Definition::parse(&format!("name = 'v'\nkind = '{kind}'\n{source}\n{rest}")).expect(kind);
+            let projector = Projector::new(&definition, Edition::NEWEST).expect(kind);
+            for (users, bytes_max, only_groups) in
+                [(1, 3_000, false), (9, 1, false), (9, 3_000, true), (30, 9_000, false)]
+            {
+                let document = |number: u64| {
+                    let (user, n, text) = (number * 7 % users, number * 31 % 17, "x".repeat(number as usize * 13 % 90));
+                    let list = [number % 2, number % 4];
+                    let document = format!(r#"{{"user":{user},"n":{n},"text":"{text}","list":{list:?}}}"#);
+                    (format!("k{}", number * 37 % 61), document)
+                };
+                let documents: Vec<_> = (0..if source == SOURCE { 61 } else { 23 }).map(document).collect();
+                let mut model = Recompute::new(&definition, Edition::NEWEST).expect(kind);
+                documents.iter().for_each(|(key, value)| model.add(0, key.as_bytes(), value.as_bytes()).expect(kind));
+                let mut expected = model.rows().expect(kind);
+                let mut expected_sum = RowSum::default();
+                expected.iter().filter(|(key, _)| !is_of_group(key)).for_each(|(key, row)| expected_sum.add(key, row));
+                expected.retain(|key, _| !only_groups || is_of_group(key));
+
+                let (mut found, mut sum, mut next) = (BTreeMap::new(), RowSum::default(), Some(Bytes::new()));
+                while let Some(start) = next {
+                    let is_first = start.is_empty();
+                    let mut window = Window::new(projector.clone(), layout.clone(), start, only_groups, bytes_max);
+                    for (key, value) in &documents {
+                        if is_first || projector.may_have_tag(0, value.as_bytes(), |tag| window.covers(tag)) {
+                            for part in projector.contributions(0, key.as_bytes(), value.as_bytes()).expect(kind) {
+                                window.add(&part, is_first.then_some(&mut sum));
+                            }
+                        }
+                        assert!(window.bytes <= bytes_max || window.rows.len() == 1);
+                    }
+                    next = window.end().cloned();
+                    while let Some((key, value)) = window.take_before(b"\xff").expect(kind) {
+                        assert_eq!(found.insert(layout.decode(&key).expect("a key"), value), None);
+                    }
+                }
+                assert_eq!((found, sum), (expected, expected_sum), "{kind}, {users} users, {bytes_max} bytes");
+            }
+        }
+    }
+}

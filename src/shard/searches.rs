@@ -1,0 +1,150 @@
+//! Searches of the stored versions for changes, which outlive the requests that started them.
+//!
+//! A search can take longer than its consumer waits for a page. The consumer then repeats the request with the same
+//! position. So each search runs as a task, and the shard remembers it. The repeated request finds the running search
+//! or its result, and no work is lost or done twice.
+//!
+//! A result is a valid page for its position for as long as the history reaches back to that position. The caller
+//! checks this.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::FutureExt;
+use futures::future::{BoxFuture, Shared};
+use parking_lot::Mutex;
+use tokio_util::task::AbortOnDropHandle;
+use trivet_base::runtime::{Instant, Pool, spawn};
+use trivet_base::types::{Epoch, Error, Position, Result, Timestamp};
+use trivet_storage::changes::PageLimits;
+
+use super::changes::{FollowRequest, ShardChanges};
+
+/// The threads of all searches of a node. A search keeps a core busy, so more threads would only slow down the calls.
+static THREADS: Pool = Pool::new(2);
+/// Maximum number of searches that one shard remembers. Each consumer that catches up needs one.
+const SEARCHES_MAX: usize = 16;
+/// A search is forgotten if no request has asked for it for this long.
+const UNUSED_MAX: Duration = Duration::from_secs(30);
+
+/// A running search, or its result. The search is cancelled when the last clone is dropped.
+pub(super) type Search = Shared<BoxFuture<'static, Result<ShardChanges>>>;
+
+/// What a consumer follows: all of a request except for its position.
+#[derive(Clone, PartialEq, Eq)]
+pub(super) struct Subject {
+    epoch: Epoch,
+    range: (Bytes, Bytes),
+    with_replaced: bool,
+    limits: PageLimits,
+    until: Option<Timestamp>,
+}
+
+impl Subject {
+    pub fn of(epoch: Epoch, request: &FollowRequest) -> Subject {
+        let FollowRequest { start, end, with_replaced, limits, until, position: _, with_progress: _ } = request.clone();
+        Subject { epoch, range: (start, end), with_replaced, limits, until }
+    }
+}
+
+struct Remembered {
+    subject: Subject,
+    /// The position that the consumer sent, and the position from which the search continues. There are no changes
+    /// between them, so the result is a page for both.
+    positions: [Position; 2],
+    search: Search,
+    used: Instant,
+}
+
+/// The searches of one shard, the least recently used first.
+#[derive(Default)]
+pub(super) struct Searches(Mutex<Vec<Remembered>>);
+
+impl Searches {
+    /// The search whose result is the page after `position`, if there is one and it has not failed.
+    pub fn find(&self, subject: &Subject, position: &Position, now: Instant) -> Option<Search> {
+        let mut all = self.0.lock();
+        all.retain(|known| match known.search.peek() {
+            None => true,
+            // A consumer that sends the position at the end of a page has received this page.
+            Some(Ok(page)) => known.subject != *subject || page.position != *position,
+            Some(Err(_)) => false,
+        });
+        let at = all.iter().position(|known| known.subject == *subject && known.positions.contains(position))?;
+        let found = Remembered { used: now, ..all.remove(at) };
+        let search = found.search.clone();
+        all.push(found);
+        Some(search)
+    }
+
+    /// Starts a search, and remembers it for requests with either of these positions.
+    pub fn start(
+        &self,
+        subject: &Subject,
+        positions: [Position; 2],
+        now: Instant,
+        work: impl FnOnce() -> Result<ShardChanges> + Send + 'static,
+    ) -> Search {
+        let task = AbortOnDropHandle::new(spawn(THREADS.run(work)));
+        let failed =
+            || Error::internal("a search for changes did not finish: the node is stopping or has failed; see its log");
+        let search = async move { task.await.ok().flatten().ok_or_else(failed)? }.boxed().shared();
+        let mut all = self.0.lock();
+        if all.len() >= SEARCHES_MAX {
+            all.remove(0);
+        }
+        all.push(Remembered { subject: subject.clone(), positions, search: search.clone(), used: now });
+        search
+    }
+
+    /// Forgets the searches of consumers that have left.
+    pub fn forget_unused(&self, now: Instant) {
+        self.0.lock().retain(|known| now.saturating_duration_since(known.used) < UNUSED_MAX);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use trivet_base::runtime::Clock;
+
+    use super::*;
+
+    fn at(after: u64) -> Position {
+        Position::after(Timestamp(after))
+    }
+
+    fn subject(epoch: u64) -> Subject {
+        let limits = PageLimits { changes_max: 1, bytes_max: 1 };
+        Subject { epoch: Epoch(epoch), range: Default::default(), with_replaced: false, limits, until: None }
+    }
+
+    fn page(after: u64) -> Result<ShardChanges> {
+        Ok(ShardChanges { changes: Vec::new(), position: at(after) })
+    }
+
+    #[tokio::test]
+    async fn a_repeated_request_gets_the_result_of_the_search_that_it_abandoned() {
+        let (searches, now) = (Searches::default(), Clock::system().now());
+        drop(searches.start(&subject(1), [at(1), at(2)], now, || page(3)));
+        assert!(searches.find(&subject(2), &at(1), now).is_none());
+        for position in [at(1), at(2), at(1)] {
+            assert_eq!(searches.find(&subject(1), &position, now).expect("remembered").await, page(3));
+        }
+        assert!(searches.find(&subject(1), &at(3), now).is_none());
+        assert!(searches.0.lock().is_empty(), "the page has arrived");
+    }
+
+    #[tokio::test]
+    async fn a_shard_forgets_failed_unused_and_surplus_searches() {
+        let (searches, now) = (Searches::default(), Clock::system().now());
+        let failed = searches.start(&subject(1), [at(1), at(1)], now, || Err(Error::internal("the disk failed")));
+        assert!(failed.await.is_err() && searches.find(&subject(1), &at(1), now).is_none());
+        for after in 0..=SEARCHES_MAX as u64 {
+            drop(searches.start(&subject(1), [at(after), at(after)], now, || page(99)));
+        }
+        assert!(searches.find(&subject(1), &at(0), now).is_none());
+        assert!(searches.find(&subject(1), &at(1), now + UNUSED_MAX / 2).is_some());
+        searches.forget_unused(now + UNUSED_MAX);
+        assert_eq!(searches.0.lock().len(), 1);
+    }
+}

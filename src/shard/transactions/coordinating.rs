@@ -1,0 +1,103 @@
+//! What a leader knows about its transactions outside the log, and how it proposes their steps.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use parking_lot::Mutex;
+use trivet_base::runtime::{Instant, random_u64};
+use trivet_base::types::{Error, Outcome, Reason, Result};
+
+use super::steps::{Attempt, TransactionStep};
+use crate::command::Command;
+use crate::handle::{OVERLOADED_RETRY, Shard};
+
+/// Maximum number of attempts that one replica coordinates at a time.
+const ATTEMPTS_MAX: usize = 4_096;
+
+/// The attempts of which a replica knows more than its log.
+#[derive(Default)]
+pub(crate) struct Coordination {
+    /// The nonces of the attempts that this node drives.
+    running: Mutex<BTreeSet<u64>>,
+    /// Committed attempts that all shards have finished.
+    delivered: Mutex<BTreeSet<Attempt>>,
+}
+
+/// An attempt that this node drives, until the value is dropped.
+pub struct Coordinating {
+    shard: Arc<Shard>,
+    /// The attempt.
+    pub attempt: Attempt,
+}
+
+impl Drop for Coordinating {
+    fn drop(&mut self) {
+        self.shard.coordination.running.lock().remove(&self.attempt.nonce);
+    }
+}
+
+impl Shard {
+    /// Begins an attempt of a transaction whose first encoded key belongs to this shard.
+    pub fn coordinate(self: &Arc<Self>, anchor: bytes::Bytes) -> Result<Coordinating> {
+        let begun = self.clock.stamp().max(self.state().pending.voided.next());
+        let attempt = Attempt { anchor, begun, nonce: random_u64() };
+        let mut running = self.coordination.running.lock();
+        if running.len() >= ATTEMPTS_MAX {
+            let text = "too many transactions wait for this shard; slow down";
+            return Err(Error::new(Reason::Overloaded, text).with_retry_after(OVERLOADED_RETRY));
+        }
+        running.insert(attempt.nonce);
+        Ok(Coordinating { shard: self.clone(), attempt })
+    }
+
+    /// Whether this node still drives the attempt.
+    pub fn coordinates(&self, attempt: &Attempt) -> bool {
+        self.coordination.running.lock().contains(&attempt.nonce)
+    }
+
+    /// Notes that all shards have finished a committed attempt. A later command removes its commit record.
+    pub fn note_delivered(&self, attempt: Attempt) {
+        self.coordination.delivered.lock().insert(attempt);
+    }
+
+    /// The delivered attempts that still have commit records.
+    pub fn delivered(&self) -> BTreeSet<Attempt> {
+        let (state, mut delivered) = (self.state(), self.coordination.delivered.lock());
+        delivered.retain(|attempt| state.pending.decision(attempt).is_some());
+        delivered.clone()
+    }
+
+    /// Whether another shard may still need to learn of a commit from this replica. It must not be removed until then.
+    pub fn owes_decisions(&self) -> bool {
+        let is_running = !self.coordination.running.lock().is_empty();
+        is_running || self.state().pending.decisions().count() > self.delivered().len()
+    }
+
+    /// Commits one step of a transaction. The command's keys must belong to the shard, whatever its epoch is.
+    ///
+    /// Errors: as for [`Shard::write`]; `KEY_LOCKED`; `CONFLICT` if an attempt cannot commit, or if it cannot be
+    /// resolved because it is still running.
+    pub async fn transact(&self, mut command: Command, deadline: Instant) -> Result<Outcome> {
+        self.check_writable()?;
+        command.epoch = self.epoch();
+        let since = match command.step.as_deref_mut() {
+            Some(TransactionStep::Prepare { since, .. }) => Some(*since),
+            Some(TransactionStep::Decide(decide)) => {
+                decide.forget = std::mem::take(&mut *self.coordination.delivered.lock()).into_iter().collect();
+                Some(decide.since)
+            }
+            Some(TransactionStep::Resolve(attempt)) => {
+                if let Some(decision) = self.state().pending.decision(attempt) {
+                    return Ok(Outcome { applied: true, timestamp: decision.version, ..Outcome::default() });
+                }
+                if self.coordinates(attempt) {
+                    return Err(Error::new(Reason::Conflict, "the transaction is still running"));
+                }
+                None
+            }
+            _ => None,
+        };
+        let (kind, bytes) = self.make_ready(&mut command, since, deadline).await?;
+        self.enqueue(kind, bytes, deadline).await
+    }
+}

@@ -1,0 +1,112 @@
+//! Applies a transaction whose shards are all guests of one carrier, as one command of the carrier's log.
+//!
+//! The effect on each guest then depends on all of them. So every replica must have the same guests at each log
+//! position, and the guests of a dropped table end by an entry too (`carrier`).
+
+use std::collections::BTreeMap;
+
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::types::{ShardId, TableId, Timestamp};
+use trivet_storage as storage;
+
+use super::steps::check_clocks;
+use crate::command::Command;
+use crate::evaluate::evaluate;
+use crate::ledger::{Ledger, Work};
+use crate::outcomes::{Record, Verdict};
+
+/// Maximum number of tables that [`Joints`] tells apart.
+const TABLES_MAX: usize = 4_096;
+
+/// For each table: the last log index at which a joint transaction has concerned it, or a later one.
+#[derive(Debug, Default)]
+pub(crate) struct Joints {
+    by_table: BTreeMap<TableId, u64>,
+    /// The index for all other tables.
+    floor: u64,
+    /// The greatest of all indexes.
+    pub last: u64,
+}
+
+impl Joints {
+    /// What a replica knows if the last joint transaction of any table was at this index.
+    pub fn since(last: u64) -> Joints {
+        Joints { by_table: BTreeMap::new(), floor: last, last }
+    }
+
+    pub fn last_of(&self, table: TableId) -> u64 {
+        self.by_table.get(&table).copied().unwrap_or(self.floor)
+    }
+
+    fn note(&mut self, table: TableId, index: u64) {
+        if self.by_table.len() >= TABLES_MAX {
+            *self = Joints::since(self.last);
+        }
+        self.by_table.insert(table, index);
+        self.last = index;
+    }
+}
+
+/// The other guests of the carrier, while one guest applies its piece.
+pub(crate) struct Neighbours<'a> {
+    pub ledgers: &'a mut BTreeMap<ShardId, Ledger>,
+    /// The guests that the entries concern.
+    pub touched: &'a mut Vec<ShardId>,
+    pub joints: &'a mut Joints,
+    /// The log index of the entry.
+    pub index: u64,
+}
+
+impl Ledger {
+    /// Applies a joint transaction whose first key belongs to this guest. The command is admitted.
+    pub(crate) fn apply_joint(
+        &mut self,
+        command: &Command,
+        (others, now): (&[ShardId], Timestamp),
+        stamped: Timestamp,
+        neighbours: &mut Neighbours<'_>,
+        work: &mut Work<'_>,
+    ) -> storage::Result<Verdict> {
+        let (write, fingerprint) = (&command.write, command.fingerprint());
+        let Some(anchor) = write.keys().next() else { return Ok(Err(self.wrong_epoch())) };
+        if let Some(first) = self.recall(anchor, write.request, fingerprint, work)? {
+            return Ok(first);
+        }
+        let refusal = self.wrong_epoch();
+        let mut all: Vec<&mut Ledger> = vec![self];
+        if let (Some(first), Some(last)) = (others.iter().min(), others.iter().max()) {
+            let near = neighbours.ledgers.range_mut(first..=last);
+            all.extend(near.filter(|(id, _)| others.contains(id)).map(|(_, ledger)| ledger));
+        }
+        let owner = |all: &[&mut Ledger], key: &[u8]| all.iter().position(|ledger| ledger.state.owns(key));
+        if all.len() != others.len() + 1 || write.keys().any(|key| owner(&all, key).is_none()) {
+            return Ok(Err(refusal));
+        }
+        let times = || all.iter().map(|ledger| ledger.state.last_timestamp);
+        let (oldest, newest) = (times().min().unwrap_or_default(), times().max().unwrap_or_default());
+        let unlocked = all.iter().try_for_each(|ledger| ledger.state.pending.check_unlocked(write));
+        if let Err(refusal) = unlocked.and_then(|()| check_clocks(newest, oldest, now)) {
+            return Ok(Err(refusal));
+        }
+
+        let version = stamped.max(newest.next());
+        let horizon = |key: &[u8]| owner(&all, key).map_or(Timestamp::ZERO, |at| all[at].state.horizon);
+        let evaluated = evaluate(write, &command.settings, version, &horizon, &mut work.scratch)?;
+        let mut shares = vec![Vec::new(); all.len()];
+        for (key, written) in evaluated.versions {
+            let at = owner(&all, &key).expect("each key of the write has an owner");
+            shares[at].push((key, written));
+        }
+        for (number, (ledger, mut versions)) in all.iter_mut().zip(shares).enumerate() {
+            neighbours.touched.extend(ledger.open().then_some(ledger.shard));
+            neighbours.joints.note(ledger.state.table, neighbours.index);
+            let is_torn = number > 0 && planted::is(Bug::TornJoint);
+            let at = ledger.advance(if is_torn { Timestamp::from_millis(version.millis() + 50) } else { version });
+            versions.iter_mut().for_each(|(_, written)| written.timestamp = at);
+            ledger.keep(at, versions, None, work);
+        }
+        let record = Record { fingerprint, decided: version, verdict: evaluated.verdict.clone() };
+        all[0].remember(anchor, write.request, record, false, work);
+        Ok(evaluated.verdict)
+    }
+}

@@ -1,0 +1,110 @@
+//! Moments: snapshots name the present and are causal, and a table answers only for the time in which it existed.
+
+use std::time::Duration;
+
+use trivet::types::{ReadLevel, Reason, ScanBounds, Timestamp};
+use trivet::wire::proto::v1::ChangesRequest;
+
+use crate::harness::{Cluster, Shim, eventually, now_ms, put, refused};
+use crate::load::connect;
+
+#[tokio::test(flavor = "multi_thread")]
+async fn snapshots_name_the_present_and_new_tables_refuse_earlier_moments_and_cursors() {
+    let cluster = Cluster::with_table(1).await;
+    let client = connect(&cluster).await;
+    let table = client.table("t");
+    let before_ms = now_ms();
+    let empty = client.snapshot(&["t"]).await.unwrap();
+    assert!(empty.millis() >= before_ms, "{empty:?}");
+    assert!(client.snapshot(&["t"]).await.unwrap().millis() > empty.millis());
+    table.put("k", "25").await.unwrap();
+    let full = client.snapshot(&["t"]).await.unwrap();
+    let now = ChangesRequest { table: "t".into(), ..ChangesRequest::default() };
+    let cursor = cluster.kv(1).changes_page(now.clone()).await.unwrap().into_inner().cursor;
+
+    // History follows a table to its new name.
+    cluster.trivet(&["table", "rename", "t", "u"]).ok();
+    assert_eq!(cluster.trivet(&["get", "u", "k", "--as-of", &full.to_string()]).ok().trim(), "25");
+    cluster.trivet(&["table", "rename", "u", "t"]).ok();
+
+    cluster.trivet(&["table", "truncate", "t", "--yes"]).ok();
+    let table = connect(&cluster).await.table("t");
+    // Clients of 0.3.0 take the newest version in a response for a snapshot.
+    let newest = table.get_with("k", ReadLevel::Linearizable).await.unwrap().header.as_of;
+    assert_eq!(table.at(ReadLevel::AsOf(newest)).get("k").await.unwrap().body, None);
+    table.put("k", "7").await.unwrap();
+    let at = full.to_string();
+    for (command, reason) in [
+        (&["get", "t", "k", "--as-of", &at][..], "HISTORY_TRIMMED"),
+        (&["export", "t", "--as-of", &at], "HISTORY_TRIMMED"),
+        (&["rollback", "t", "k", "--to", &at], "HISTORY_TRIMMED"),
+        (&["watch", "t", "--after", &at, "--limit", "1"], "CURSOR_TRIMMED"),
+    ] {
+        let said = cluster.trivet(command).said();
+        assert!(said.contains(reason) && said.contains("emptied"), "{command:?}: {said}");
+    }
+    assert_eq!(cluster.trivet(&["get", "t", "k"]).ok().trim(), "7");
+    assert!(cluster.trivet(&["watch", "t", "--after", "0", "--limit", "1"]).ok().contains('7'));
+    let mut followed = table.changes(ScanBounds::All).after(full).follow();
+    assert_eq!(followed.next_page().await.unwrap_err().reason, Reason::CursorTrimmed);
+
+    // The first table of another cluster has the same id.
+    let other = Cluster::with_table(1).await;
+    refused(other.kv(1).changes_page(ChangesRequest { cursor, ..now }).await, "CURSOR_TRIMMED");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_write_gets_a_later_version_than_its_causes_although_a_clock_is_ahead() {
+    let mut cluster = Cluster::of_nodes(3, |node| {
+        node.settings.push("carriers.gather_after_ms=0".into());
+    });
+    let Some(shim) = Shim::of_node(&mut cluster, 1) else { return };
+    for id in cluster.ids() {
+        cluster.start(id);
+    }
+    cluster.healthy().await;
+    shim.shift_clock_ms(300);
+    cluster.trivet(&["cluster", "pause"]).ok();
+    for (table, leader) in [("causes", 1), ("effects", 2)] {
+        cluster.create_hash_table(table, 1).await;
+        cluster.transfer(table, "k", leader).await;
+    }
+    let client = connect(&cluster).await;
+    for _ in 0..20 {
+        let cause = client.table("causes").put("k", "v").await.unwrap().body.timestamp;
+        let effect = client.table("effects").put("k", "v").await.unwrap().body.timestamp;
+        assert!(cause < effect, "{cause:?} {effect:?}");
+    }
+    // Other clients name what they have seen. A version from the far future has no effect.
+    for (ahead_ms, is_followed) in [(900, true), (3_600_000, false)] {
+        let seen = Timestamp::from_millis(now_ms() + ahead_ms).0;
+        let mut request = tonic::Request::new(put("effects", "k", "v"));
+        request.metadata_mut().insert("trivet-seen", seen.into());
+        let version = cluster.kv(3).put(request).await.unwrap().into_inner().version;
+        assert_eq!(version > seen, is_followed);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn pages_of_changes_that_do_not_wait_still_get_through_a_large_table() {
+    const ROWS: usize = 40;
+    let cluster = Cluster::of(1).await;
+    cluster.create_hash_table("t", 1).await;
+    let table = connect(&cluster).await.table("t").within(Duration::from_secs(60));
+    for number in 0..ROWS {
+        table.put(number.to_string(), vec![b'v'; 1_000_000]).await.unwrap();
+    }
+    let after = table.put("before", "v").await.unwrap().body.timestamp.0;
+    table.put("changed", "v").await.unwrap();
+    let first = ChangesRequest { table: "t".into(), after: Some(after), ..ChangesRequest::default() };
+    let request = std::sync::Mutex::new(first);
+    let keys = eventually("the change arrives", || async {
+        let asked = request.lock().unwrap().clone();
+        let page = cluster.kv(1).changes_page(asked.clone()).await.unwrap().into_inner();
+        *request.lock().unwrap() = ChangesRequest { cursor: page.cursor, after: None, ..asked };
+        let keys: Vec<_> = page.changes.into_iter().map(|change| change.key).collect();
+        if keys.is_empty() { Err("none yet") } else { Ok(keys) }
+    })
+    .await;
+    assert_eq!(keys, ["changed"]);
+}
