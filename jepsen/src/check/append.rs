@@ -1,4 +1,4 @@
-//! Checks batches and snapshots of keys with the same tag, which are in one shard. List-append transactions must be
+//! Checks transactions and snapshots, within one shard or over several tables. List-append transactions must be
 //! strictly serializable, and a snapshot must show each transaction completely or not at all.
 //!
 //! `adya`, an implementation of Elle, checks the transactions (`txn`). Each list shows the order of all appends to it,
@@ -180,14 +180,14 @@ fn snapshots(history: &History) -> Verdict {
                 .find(|(key, element)| lists.get(key).is_some_and(|list| !list.contains(element)));
             if let Some((key, other)) = missing {
                 found(
-                    format!("a snapshot shows {element} but not {other} in {key}, which the same batch appended"),
+                    format!("a snapshot shows {element} but not {other} in {key}, which one transaction appended"),
                     vec![writer, place],
                 );
             }
         }
     }
     if findings.is_empty() {
-        Verdict::Valid { summary: format!("{looked_at} snapshots show only whole batches") }
+        Verdict::Valid { summary: format!("{looked_at} snapshots show only whole transactions") }
     } else {
         findings.truncate(EACH_MAX);
         Verdict::Invalid { findings }
@@ -325,6 +325,30 @@ mod tests {
             let named = named(check(&history(&[whole(), reader(), snapshot.at(40, 50)])));
             assert!(named.contains(&operations), "{name}: {named:?}");
         }
+    }
+
+    #[test]
+    fn the_checker_reports_anomalies_between_transactions_over_tables_and_plain_calls() {
+        let both = |end| txn(json!([["append", "a/x", 1], ["append", "b/y", 2]])).at(0, end);
+        let read = |key: &str, list: Value| txn(json!([["r", key, list]]));
+        let last = |y: Value| txn(json!([["r", "a/x", [1]], ["r", "b/y", y]])).at(900, 910);
+        let plain_write = txn(json!([["r", "b/y", []], ["append", "b/y", 3]])).at(10, 20);
+        let checked = txn(json!([["r", "a/x", []], ["r", "b/y", []], ["append", "a/x", 1]])).at(30, 40);
+        let bad = [
+            // One table shows the transaction, and afterwards the other does not.
+            vec![both(100), read("a/x", json!([1])).at(10, 20), read("b/y", json!([])).at(30, 40), last(json!([2]))],
+            // A plain write has overwritten a prepared one.
+            vec![both(100), plain_write.clone(), last(json!([3]))],
+            // A transaction has committed, although its condition in the other table had failed.
+            vec![plain_write, checked, last(json!([3]))],
+            // One shard has applied a transaction that was refused.
+            vec![both(100).fail("CLOCKS_APART"), last(json!([]))],
+        ];
+        for (number, lines) in bad.iter().enumerate() {
+            assert!(matches!(check(&history(lines)), Verdict::Invalid { .. }), "history {number}");
+        }
+        let good = [both(100), read("b/y", json!([])).at(10, 20), read("a/x", json!([1])).at(30, 40), last(json!([2]))];
+        assert!(check(&history(&good)).is_valid());
     }
 
     #[test]

@@ -1,17 +1,25 @@
 //! Checks transfers between the accounts of a bank: the total is constant, no balance is negative, and no acknowledged
 //! transfer is lost.
 //!
-//! Every scan that shows accounts shows all of them, with the total that the bank was opened with. A scan may be empty
-//! if it has the level `any`, or if it reads as of a version before the opening. A linearizable scan (`read`) shows
-//! both accounts of every transfer that was acknowledged before the scan began, each at the version of the transfer or
-//! a later one.
+//! A *scan* is any operation that shows the accounts ([`SCANS`]).
+//!
+//! - Every scan that shows accounts shows all of them, with the total that the bank was opened with. A scan may be
+//!   empty if it has the level `any`, or if it reads as of a version before the opening.
+//! - A `read` or a `snapshot` shows both accounts of every transfer that was acknowledged before it began, each at the
+//!   version of the transfer or a later one.
+//! - A scan as of a version shows every transfer up to that version and no later one, and equals all other scans as of
+//!   that version.
+//! - Every version of an account comes from a transfer that did not fail, and no transfer creates two.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
 use super::{Finding, Verdict};
-use crate::history::{History, Operation};
+use crate::history::{History, Kind, Operation};
+
+/// The operations that show the accounts.
+const SCANS: [&str; 6] = ["read", "snapshot", "any", "as-of", "followed", "restored"];
 
 /// How a bank was opened.
 struct Opened {
@@ -22,7 +30,7 @@ struct Opened {
     version: Option<u64>,
 }
 
-/// Checks the operations `open`, `transfer`, `read`, `any` and `as-of`.
+/// Checks the operations `open` and `transfer`, and all scans.
 pub fn check(history: &History) -> Verdict {
     let mut banks: BTreeMap<&str, Opened> = BTreeMap::new();
     for (_, operation) in history.oks("open") {
@@ -35,26 +43,28 @@ pub fn check(history: &History) -> Verdict {
         banks.entry(&operation.key).or_insert(opened);
     }
     let mut findings = Vec::new();
-    let mut scans = 0;
+    let mut checked = 0;
     for (place, operation) in history.operations.iter().enumerate() {
-        if !matches!(operation.f.as_str(), "read" | "any" | "as-of") || !operation.is_ok() {
+        if !SCANS.contains(&operation.f.as_str()) || !operation.is_ok() {
             continue;
         }
         let Some(bank) = banks.get(operation.key.as_str()) else { continue };
-        scans += 1;
+        checked += 1;
         if let Some(what) = wrong(operation, bank) {
             findings.push(Finding { what, key: operation.key.clone(), operations: vec![place] });
         }
     }
-    for bank in banks.keys() {
+    for (bank, opened) in &banks {
         forgotten(history, bank, &mut findings);
+        moments(history, bank, &mut findings);
+        unexplained(history, bank, opened, &mut findings);
     }
     if !findings.is_empty() {
         Verdict::Invalid { findings }
-    } else if scans == 0 {
+    } else if checked == 0 {
         Verdict::Unknown { why: "no bank was scanned".into() }
     } else {
-        Verdict::Valid { summary: format!("{scans} scans of {} banks show the right total", banks.len()) }
+        Verdict::Valid { summary: format!("{checked} scans of {} banks show the right total", banks.len()) }
     }
 }
 
@@ -64,7 +74,8 @@ fn wrong(operation: &Operation, bank: &Opened) -> Option<String> {
         return Some("a scan returned something other than accounts".into());
     };
     let may_be_empty = match operation.f.as_str() {
-        "read" => operation.start <= bank.acknowledged,
+        "read" | "snapshot" => operation.start <= bank.acknowledged,
+        "followed" | "restored" => false,
         "as-of" => match (operation.number("at"), bank.version) {
             (Some(at), Some(opened)) => at < opened,
             _ => true,
@@ -86,17 +97,95 @@ fn wrong(operation: &Operation, bank: &Opened) -> Option<String> {
     (total != bank.total).then(|| format!("a scan shows a total of {total} instead of {}", bank.total))
 }
 
-/// Finds acknowledged transfers that a later linearizable scan does not show.
+/// The answered scans of a bank, each with its index.
+fn scans<'a>(history: &'a History, bank: &'a str) -> impl Iterator<Item = (usize, &'a Operation)> {
+    let operations = history.operations.iter().enumerate();
+    operations.filter(move |(_, scan)| scan.is_ok() && scan.key == bank && SCANS.contains(&scan.f.as_str()))
+}
+
+/// The version of each account in a scan.
+fn versions(scan: &Operation) -> impl Iterator<Item = (&str, u64)> {
+    let versions = scan.extra.get("versions").and_then(Value::as_object).into_iter().flatten();
+    versions.filter_map(|(account, version)| Some((account.as_str(), version.as_u64()?)))
+}
+
+/// The accounts of a transfer.
+fn sides(transfer: &Operation) -> impl Iterator<Item = String> {
+    ["from", "to"].into_iter().filter_map(|side| Some(format!("a{}", transfer.input.get(side)?.as_u64()?)))
+}
+
+/// For each account, the versions of its acknowledged transfers, each with the index of the transfer.
+fn acknowledged_versions(history: &History, bank: &str) -> BTreeMap<String, BTreeMap<u64, usize>> {
+    let mut accounts: BTreeMap<String, BTreeMap<u64, usize>> = BTreeMap::new();
+    for (place, transfer) in history.oks("transfer").filter(|(_, transfer)| transfer.key == bank) {
+        for account in sides(transfer) {
+            accounts.entry(account).or_default().extend(transfer.version().map(|version| (version, place)));
+        }
+    }
+    accounts
+}
+
+/// Finds scans as of a version that do not show the state at that version.
+fn moments(history: &History, bank: &str, findings: &mut Vec<Finding>) {
+    let accounts = acknowledged_versions(history, bank);
+    let mut found = |what: String, operations| findings.push(Finding { what, key: bank.to_owned(), operations });
+    let mut first_scans: BTreeMap<u64, usize> = BTreeMap::new();
+    for (place, scan) in scans(history, bank) {
+        let Some(at) = scan.number("at") else { continue };
+        let first = *first_scans.entry(at).or_insert(place);
+        if history.operations[first].output != scan.output {
+            found(format!("two scans as of version {at} show different balances"), vec![first, place]);
+        }
+        for (account, shown) in versions(scan) {
+            let what = || format!("a scan as of version {at} shows account {account} at version {shown}");
+            match accounts.get(account).and_then(|versions| versions.range(..=at).next_back()) {
+                _ if shown > at => found(what(), vec![place]),
+                Some((&newest, &transfer)) if shown < newest => {
+                    found(format!("{}, but a transfer wrote version {newest}", what()), vec![transfer, place]);
+                }
+                _ => {}
+            }
+        }
+    }
+}
+
+/// Finds accounts with more versions than transfers: a transfer took effect twice, or although it had failed.
+fn unexplained(history: &History, bank: &str, opened: &Opened, findings: &mut Vec<Finding>) {
+    let accounts = acknowledged_versions(history, bank);
+    let unknown =
+        history.all("transfer").filter(|(_, transfer)| transfer.key == bank && transfer.outcome == Kind::Info);
+    let unknown: Vec<String> = unknown.flat_map(|(_, transfer)| sides(transfer)).collect();
+    // For each account, the versions that no answer has named, and the first scan that shows each.
+    let mut others: BTreeMap<&str, (BTreeSet<u64>, Vec<usize>)> = BTreeMap::new();
+    for (place, scan) in scans(history, bank) {
+        for (account, shown) in versions(scan).filter(|&(_, shown)| opened.version != Some(shown)) {
+            if !accounts.get(account).is_some_and(|versions| versions.contains_key(&shown)) {
+                let (versions, places) = others.entry(account).or_default();
+                places.extend(versions.insert(shown).then_some(place));
+            }
+        }
+    }
+    for (account, (versions, operations)) in others {
+        let possible = unknown.iter().filter(|side| *side == account).count() + usize::from(opened.version.is_none());
+        if versions.len() > possible {
+            let what = format!(
+                "account {account} has {} versions that no answer has named, but {possible} writes of unknown outcome",
+                versions.len()
+            );
+            findings.push(Finding { what, key: bank.to_owned(), operations });
+        }
+    }
+}
+
+/// Finds acknowledged transfers that a later `read` or `snapshot` does not show.
 fn forgotten(history: &History, bank: &str, findings: &mut Vec<Finding>) {
     // The acknowledged transfers of each account, sorted by end time. There is one entry for each transfer: its end
     // time, the newest version that was acknowledged by then, and the transfer that wrote this version.
     let mut accounts: BTreeMap<String, Vec<(u64, u64, usize)>> = BTreeMap::new();
     for (place, operation) in history.oks("transfer").filter(|(_, operation)| operation.key == bank) {
         let (Some(end), Some(version)) = (operation.end, operation.version()) else { continue };
-        for side in ["from", "to"] {
-            if let Some(number) = operation.input.get(side).and_then(Value::as_u64) {
-                accounts.entry(format!("a{number}")).or_default().push((end, version, place));
-            }
+        for account in sides(operation) {
+            accounts.entry(account).or_default().push((end, version, place));
         }
     }
     for acknowledged in accounts.values_mut() {
@@ -109,13 +198,12 @@ fn forgotten(history: &History, bank: &str, findings: &mut Vec<Finding>) {
             (entry.1, entry.2) = best;
         }
     }
-    for (place, operation) in history.oks("read").filter(|(_, operation)| operation.key == bank) {
-        let Some(versions) = operation.extra.get("versions").and_then(Value::as_object) else { continue };
-        for (account, shown) in versions {
+    for (place, operation) in scans(history, bank).filter(|(_, scan)| scan.f == "read" || scan.f == "snapshot") {
+        for (account, shown) in versions(operation) {
             let Some(acknowledged) = accounts.get(account) else { continue };
             let count = acknowledged.partition_point(|(end, ..)| *end < operation.start);
             let Some(&(_, newest, transfer)) = count.checked_sub(1).map(|last| &acknowledged[last]) else { continue };
-            if shown.as_u64().is_some_and(|shown| shown < newest) {
+            if shown < newest {
                 findings.push(Finding {
                     what: format!(
                         "a scan shows account {account} at version {shown}, but version {newest} had been acknowledged"
@@ -180,6 +268,42 @@ mod tests {
             let lines = [open(), transfer(20).at(11, 20), scan.at(30, 40)];
             assert!(named(check(&history(&lines))).contains(&operations), "{name}");
         }
+    }
+
+    /// A scan as of a version, with the balance and the version of each account.
+    fn scan_at(f: &'static str, at: u64, (a0, a1): ((i64, u64), (i64, u64))) -> Line {
+        let line = scan(f, json!({"a0": a0.0, "a1": a1.0})).extra("at", at).at(30, 40);
+        line.extra("versions", json!({"a0": a0.1, "a1": a1.1}))
+    }
+
+    #[test]
+    fn the_checker_reports_torn_and_missing_transfers_in_snapshots_followers_and_backups() {
+        let (before, after, torn) = (((20, 10), (20, 10)), ((15, 20), (25, 20)), ((15, 20), (20, 10)));
+        let restored = |a0: i64, a1: i64| scan("restored", json!({"a0": a0, "a1": a1})).extra("at", 25).at(50, 60);
+        let verdict = |scans: &[Line]| check(&history(&[&[open(), transfer(20).at(11, 20)][..], scans].concat()));
+        let good = [scan_at("snapshot", 25, after), scan_at("followed", 20, after), restored(15, 25)];
+        assert!(verdict(&good).is_valid(), "{:?}", verdict(&good));
+        let bad: Vec<(&str, Vec<Line>, Vec<usize>)> = vec![
+            ("torn snapshot", vec![scan_at("snapshot", 25, torn)], vec![2]),
+            ("torn at a follower", vec![scan_at("followed", 20, torn)], vec![2]),
+            ("torn backup", vec![restored(15, 20)], vec![2]),
+            ("empty backup", vec![scan("restored", json!({})).at(30, 40)], vec![2]),
+            ("old snapshot", vec![scan_at("snapshot", 15, before)], vec![1, 2]),
+            ("skipped by a follower", vec![scan_at("followed", 25, before)], vec![1, 2]),
+            ("from the future", vec![scan_at("as-of", 15, after)], vec![2]),
+            ("missing in a backup", vec![scan_at("as-of", 25, after), restored(20, 20)], vec![2, 3]),
+            ("applied twice", vec![scan_at("followed", 21, ((10, 21), (30, 21)))], vec![2]),
+        ];
+        for (name, scans, operations) in bad {
+            assert!(named(verdict(&scans)).contains(&operations), "{name}");
+        }
+    }
+
+    #[test]
+    fn a_transfer_may_take_effect_if_its_outcome_is_unknown_but_not_if_it_was_refused() {
+        let verdict = |ended: Line| check(&history(&[open(), ended, scan_at("followed", 20, ((15, 20), (25, 20)))]));
+        assert!(verdict(transfer(20).info("RESULT_UNDETERMINED").at(11, 20)).is_valid());
+        assert_eq!(named(verdict(transfer(20).fail("CLOCKS_APART").at(11, 20))), [[2], [2]]);
     }
 
     #[test]

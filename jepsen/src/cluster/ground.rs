@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use anyhow::{Context, Result, bail, ensure};
 
+use super::access::Certificate;
 use super::node::NodeConfig;
 use super::record::Record;
 use crate::disk::image::Image;
@@ -31,6 +32,8 @@ pub struct Needs {
     pub proxies: bool,
     /// The binary of an earlier release.
     pub older: bool,
+    /// Certificates: nodes and clients use TLS.
+    pub tls: bool,
 }
 
 impl Needs {
@@ -42,6 +45,7 @@ impl Needs {
             shim: self.shim || other.shim,
             proxies: self.proxies || other.proxies,
             older: self.older || other.older,
+            tls: self.tls || other.tls,
         }
     }
 }
@@ -99,6 +103,8 @@ impl Machine {
         let number = self.clusters.fetch_add(1, Ordering::Relaxed);
         // A rolling upgrade begins with a cluster of the earlier release.
         let older = self.older.as_ref().filter(|_| wants.older);
+        let create = || Certificate::create(&self.binary, &self.record.directory.join(format!("c{number}-tls")));
+        let certificate = wants.tls.then(create).transpose()?;
         let mut proxies = Vec::new();
         let mut nodes = Vec::new();
         for id in 1..=count {
@@ -147,6 +153,7 @@ impl Machine {
                 image,
                 log: logs.join(format!("n{id}.log")),
                 shim,
+                certificate: certificate.clone(),
             }));
         }
         if let Some(net) = &self.net {

@@ -8,9 +8,11 @@
 //! With root, every node has its own network namespace and, if a fault needs it, its own file system ([`crate::net`],
 //! [`crate::disk`]). Without root, nodes are processes on loopback ports, with plain directories.
 
+mod access;
 mod ground;
 pub mod node;
 pub mod record;
+mod scraper;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -24,8 +26,10 @@ use tokio::time::Instant;
 use trivet::client::Connection;
 use trivet::runtime::Clock;
 
+pub use access::Access;
 pub use ground::{Machine, Needs};
 use node::{Entry, Node, NodeConfig};
+pub use scraper::Scraper;
 
 use crate::history::Stopwatch;
 use crate::net::Net;
@@ -64,6 +68,8 @@ pub struct Cluster {
     pub fixed: Vec<Arc<NodeConfig>>,
     /// The proxies between the clients and the nodes: one for each node, or none.
     pub proxies: Vec<Proxy>,
+    /// How clients reach the cluster.
+    pub access: Access,
     connections: Vec<Connection>,
     /// Ensures that only one node at a time lacks data. A nemesis holds this lock from before it removes a node's data
     /// until the node has all of its data again. Rolling restarts hold it too.
@@ -92,8 +98,9 @@ impl Cluster {
             Arc::new(Mutex::new(Node::new(fixed.clone(), entry.clone(), ground.record.clone())))
         };
         let nodes: Vec<_> = fixed.iter().map(made).collect();
-        let connection = |node: &Arc<NodeConfig>| Connection::new(node.advertise.to_string(), Clock::system());
-        let connections = fixed.iter().map(connection).collect();
+        let endpoints = fixed.iter().map(|node| node.advertise.to_string()).collect();
+        let access = Access { endpoints, certificate: fixed[0].certificate.clone() };
+        let connections = access.connections(&Clock::system());
         for node in &nodes {
             node.lock().await.start()?;
         }
@@ -102,6 +109,7 @@ impl Cluster {
             nodes,
             fixed,
             proxies,
+            access,
             connections,
             replacing: Mutex::new(()),
             exits: std::sync::Mutex::default(),
@@ -124,11 +132,6 @@ impl Cluster {
     /// The properties of a node that never change.
     pub fn fixed(&self, id: u64) -> &Arc<NodeConfig> {
         &self.fixed[place(id)]
-    }
-
-    /// The addresses that clients use: host:port of each node.
-    pub fn endpoints(&self) -> Vec<String> {
-        self.fixed.iter().map(|node| node.advertise.to_string()).collect()
     }
 
     /// The network between the nodes. Returns an error if the nodes have no network namespaces.
@@ -182,7 +185,7 @@ impl Cluster {
                 Err(error) => return Some(format!("node {}: {error}", node.id)),
                 Ok(status) => {
                     let alive = status.nodes.iter().filter(|node| node.alive).count();
-                    if !status.healthy || alive < self.fixed.len() {
+                    if !status.is_complete() || alive < self.fixed.len() {
                         let problems = status.problems.join("; ");
                         return Some(format!("node {} sees {alive} live nodes and reports: {problems}", node.id));
                     }

@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, ensure};
 use rustix::process::{Pid, Signal, kill_process};
 
+use super::access::Certificate;
 use super::record::Record;
 use crate::disk::image::Image;
 use crate::disk::shim::Shim;
@@ -52,6 +53,8 @@ pub struct NodeConfig {
     pub log: PathBuf,
     /// The shim that is preloaded into the node, if any: the library and the control file.
     pub shim: Option<(PathBuf, Shim)>,
+    /// The certificate, if the node uses TLS.
+    pub certificate: Option<Certificate>,
 }
 
 impl NodeConfig {
@@ -158,6 +161,9 @@ impl Node {
         if fixed.other.is_none() {
             // Shards join their carriers again between two faults. Earlier releases do not know this key.
             command.args(["--set", "carriers.gather_after_ms=100"]);
+        }
+        if let Some(certificate) = &fixed.certificate {
+            command.env("TRIVET_TLS_DIR", &certificate.directory);
         }
         match &self.entry {
             Entry::Founder(peers) => command.args(["--found", peers]),

@@ -12,7 +12,7 @@ use futures::future::BoxFuture;
 use rand::RngExt;
 use rand::rngs::SmallRng;
 use rand::seq::IndexedRandom;
-use trivet::client::{Client, Options};
+use trivet::client::Options;
 use trivet::types::Reason;
 
 use super::{Misbehaved, Nemesis, Stage, Struck, up, wipe};
@@ -196,7 +196,7 @@ impl Damage {
         }
         // To compute the checksums, the node reads all its data. So it notices the damage if it still needs the damaged
         // file.
-        let client = Client::connect(&stage.cluster.endpoints(), Options::default()).await?;
+        let client = stage.cluster.access.client(Options::default()).await?;
         let mut refused = Vec::new();
         for table in client.admin().tables().await? {
             for shard in table.shards {

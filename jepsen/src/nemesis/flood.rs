@@ -48,7 +48,7 @@ impl Nemesis for Flood {
             ]);
             command.args(["--rate", RATE, "--concurrency", CALLS_MAX, "--class", "bulk", "--deadline", "1s"]);
             command.args(["--warm-up", "0s", "--time", &time, "-o", "json"]);
-            command.env("TRIVET_ENDPOINTS", stage.cluster.endpoints().join(","));
+            command.envs(stage.cluster.access.environment());
             command.stdin(Stdio::null()).kill_on_drop(true);
             let from_ns = stage.clock.now_ns();
             let ended = tokio::time::timeout(lasts + END_WITHIN, command.output()).await;

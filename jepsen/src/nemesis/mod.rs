@@ -47,7 +47,7 @@ use crate::history::Stopwatch;
 /// limit is this many times the number of tables, but always within [`SHARDS_OF_ALL`]. At the limit, a shard is split
 /// only after two others were merged.
 const SHARDS_OF_A_TABLE: usize = 8;
-const SHARDS_OF_ALL: std::ops::RangeInclusive<usize> = 40..=72;
+const SHARDS_OF_ALL: std::ops::RangeInclusive<usize> = 40..=80;
 /// Timeout of a request to one node.
 const ASK_WITHIN: Duration = Duration::from_secs(5);
 

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use trivet::client::{Client, Options};
 
-use crate::cluster::{Cluster, HEALTHY_WITHIN};
+use crate::cluster::{Access, Cluster, HEALTHY_WITHIN};
 use crate::history::History;
 use crate::nemesis::Nemesis;
 
@@ -20,9 +20,10 @@ const SHOWN: usize = 3;
 /// entry is the name of a history (`None` for all) and the name of the operation. Most of them read a table or a view
 /// page by page, `load` writes its rows one by one, and `verify` checks a view shard by shard. The steps of a queue
 /// repeat their writes after conflicts.
-const MANY_CALLS: [(Option<&str>, &str); 9] = [
+const MANY_CALLS: [(Option<&str>, &str); 10] = [
     (None, "scan"),
     (None, "final"),
+    (Some("bank-tables"), "backup"),
     (Some("queue"), "ack"),
     (Some("queue"), "put"),
     (Some("queue"), "take"),
@@ -98,11 +99,11 @@ pub(super) fn deadlines(history: &History) -> Vec<String> {
 }
 
 /// I3: all replicas of a shard have the same content at the same applied position.
-pub(super) async fn checksums(endpoints: &[String]) -> Vec<String> {
+pub(super) async fn checksums(access: &Access) -> Vec<String> {
     let deadline = tokio::time::Instant::now() + HEALTHY_WITHIN;
     let mut problems = vec!["I3: no node has listed the shards".to_owned()];
     while tokio::time::Instant::now() < deadline {
-        problems = match Client::connect(endpoints, Options::default()).await {
+        problems = match access.client(Options::default()).await {
             Ok(client) => unequal(&client).await,
             Err(error) => vec![format!("I3: {error}")],
         };

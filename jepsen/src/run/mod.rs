@@ -9,12 +9,13 @@
 //!
 //! A run passes if the checker of each workload accepts its history, if the invariants of all runs hold
 //! ([`invariants`]), and if the run is not *vacuous*. A run is vacuous if it tested too little: a history has too few
-//! operations, or a nemesis struck too rarely or without operations in flight. A vacuous run fails, and so does a run
-//! that a checker cannot decide.
+//! operations, a nemesis struck too rarely or without operations in flight, or transactions did not take both
+//! [`paths`]. A vacuous run fails, and so does a run that a checker cannot decide.
 //!
 //! A [`plan`] lists runs to make one after the other. The [`table`] has one row for each run.
 
 mod invariants;
+mod paths;
 mod plan;
 mod pulse;
 mod stages;
@@ -27,6 +28,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
 use clap::Args;
+use trivet::types::Level;
 
 use crate::cluster::{Machine, Needs};
 use crate::nemesis::{self, Nemesis};
@@ -84,6 +86,9 @@ pub struct Arguments {
     /// Path of the binary of an earlier release, for the nemesis rolling-upgrade
     #[arg(long, value_name = "FILE")]
     older: Option<PathBuf>,
+    /// Let nodes and clients use TLS; with --all, every third run does
+    #[arg(long, conflicts_with = "all")]
+    tls: bool,
     /// Target rate of all workloads together, in operations per second
     #[arg(long, default_value_t = 435.0)]
     rate: f64,
@@ -173,7 +178,7 @@ fn planned(arguments: &Arguments) -> Vec<plan::Planned> {
         return plan::runs(arguments.long);
     }
     let names = if arguments.nemesis.is_empty() { vec!["kill".to_owned()] } else { arguments.nemesis.clone() };
-    let run = plan::Planned { nemeses: names, seconds: arguments.time };
+    let run = plan::Planned { nemeses: names, seconds: arguments.time, tls: arguments.tls };
     (0..arguments.seeds).map(|_| run.clone()).collect()
 }
 
@@ -225,10 +230,18 @@ async fn all_runs(arguments: &Arguments, ground: &Arc<Machine>) -> Result<bool> 
             (Some(history), _) => history.join(&name),
             (None, _) => arguments.results.join(format!("{}-{}-{name}", std::process::id(), number + 1)),
         };
-        let wants = nemeses.iter().fold(Needs::default(), |wants, nemesis| wants.and(nemesis.wants()));
+        let wants = nemeses
+            .iter()
+            .fold(Needs { tls: planned.tls, ..Needs::default() }, |wants, nemesis| wants.and(nemesis.wants()));
+        let mut workloads = workloads(&arguments.workload)?;
+        // A rolling upgrade does not raise the feature level of the earlier release.
+        if wants.older && arguments.workload.is_empty() {
+            eprintln!("skipped: the workloads that need a newer feature level than the first");
+            workloads.retain(|workload| workload.level() == Level::FIRST);
+        }
         let mut run = Run {
             name,
-            workloads: workloads(&arguments.workload)?,
+            workloads,
             nemeses,
             wants,
             nodes,

@@ -7,6 +7,8 @@ pub(super) struct Planned {
     pub nemeses: Vec<String>,
     /// Duration of the faults, in seconds.
     pub seconds: u64,
+    /// Whether nodes and clients use TLS.
+    pub tls: bool,
 }
 
 /// Duration of the faults in a short run, in seconds. CI has eleven minutes for all eight runs, and each of them
@@ -14,6 +16,9 @@ pub(super) struct Planned {
 const SHORT_SECONDS: u64 = 50;
 /// Duration of the faults in a long run, in seconds. This is enough for twenty strikes of each nemesis.
 const LONG_SECONDS: u64 = 300;
+
+/// The first run of a plan uses TLS, and so does each run this many after it.
+const TLS_EVERY: usize = 3;
 
 /// The short plan, with every family of nemeses.
 const SHORT: [&str; 8] = [
@@ -61,7 +66,13 @@ const LONG: [&str; 27] = [
 /// The runs of `--all`.
 pub(super) fn runs(long: bool) -> Vec<Planned> {
     let (names, seconds) = if long { (LONG.as_slice(), LONG_SECONDS) } else { (SHORT.as_slice(), SHORT_SECONDS) };
-    names.iter().map(|names| Planned { nemeses: names.split(',').map(str::to_owned).collect(), seconds }).collect()
+    let planned = |(number, names): (usize, &&str)| Planned {
+        nemeses: names.split(',').map(str::to_owned).collect(),
+        seconds,
+        // A node whose clock is hours behind rightly refuses certificates that are minutes old.
+        tls: number.is_multiple_of(TLS_EVERY) && !names.contains("clock"),
+    };
+    names.iter().enumerate().map(planned).collect()
 }
 
 #[cfg(test)]

@@ -14,6 +14,7 @@ use tokio::task::JoinHandle;
 use trivet::client::{Client, Options};
 use trivet::wire::admin::NewTable;
 
+use crate::cluster::Access;
 use crate::history::Stopwatch;
 
 /// Name of the pulse's table.
@@ -73,9 +74,9 @@ pub(super) fn table() -> NewTable {
 
 impl Pulse {
     /// Starts the writes. The table must exist.
-    pub(super) async fn start(endpoints: &[String], clock: Stopwatch) -> Result<Pulse> {
+    pub(super) async fn start(access: &Access, clock: Stopwatch) -> Result<Pulse> {
         let options = Options { deadline: TIMEOUT, ..Options::default() };
-        let client = Client::connect(endpoints, options).await.context("the pulse cannot connect")?;
+        let client = access.client(options).await.context("the pulse cannot connect")?;
         let mut keys = BTreeMap::new();
         for number in 0..KEYS_MAX {
             let key = format!("beat-{number}");

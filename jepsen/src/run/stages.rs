@@ -6,20 +6,23 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
+use futures::future::join_all;
 use rand::RngExt;
 use rand::SeedableRng;
 use rand::rngs::SmallRng;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio::time::Instant;
-use trivet::client::{Client, Options};
+use trivet::client::Options;
+use trivet::types::Level;
 use trivet::wire::admin::NewView;
 
 use super::invariants::{self, RECOVERED_WITHIN};
+use super::paths::Paths;
 use super::pulse::{self, Pulse};
 use super::table::Row;
 use crate::check::Verdict;
-use crate::cluster::{Cluster, HEALTHY_WITHIN, Machine, Needs};
+use crate::cluster::{Access, Cluster, HEALTHY_WITHIN, Machine, Needs, Scraper};
 use crate::history::{FaultSpan, History, Kind, Recorder, Stopwatch, write_faults};
 use crate::nemesis::{Misbehaved, Nemesis, Prevented, Stage, Struck};
 use crate::report::{self, Judged};
@@ -79,13 +82,15 @@ pub(super) async fn make(run: Run, ground: &Arc<Machine>) -> Result<Row> {
     let directory = run.directory.canonicalize()?;
     let clock = Stopwatch::start();
     let cluster = Cluster::found(ground.clone(), run.nodes, run.wants, &directory, clock).await?;
-    let endpoints = cluster.endpoints();
-    create_tables(&endpoints, &run.workloads).await?;
+    create_tables(&cluster.access, &run.workloads).await?;
     let (stop, stopped) = watch::channel(false);
     let contexts = contexts(&run, &cluster, clock, &directory, &stopped)?;
-    let pulse = Pulse::start(&endpoints, clock).await?;
+    let pulse = Pulse::start(&cluster.access, clock).await?;
+    let transacts = run.workloads.iter().any(|workload| workload.level() >= Level::TRANSACTIONS);
+    let scraper = if transacts { Some(Scraper::of(cluster.clone()).await?) } else { None };
+    let paths = scraper.map(|scraper| tokio::spawn(Paths::count(scraper, stopped.clone())));
     let working = begin(&run.workloads, &contexts);
-    say(clock, &format!("{} nodes, {} workloads", endpoints.len(), run.workloads.len()));
+    say(clock, &format!("{} nodes, {} workloads", run.nodes, run.workloads.len()));
 
     tokio::time::sleep(QUIET_START).await;
     let struck = strike(&run, &cluster, clock).await;
@@ -108,9 +113,14 @@ pub(super) async fn make(run: Run, ground: &Arc<Machine>) -> Result<Row> {
     stop.send_replace(true);
     problems.extend(end(working).await);
     let shown = pulse.end(healed_ns).await;
+    if let Some(paths) = paths {
+        let paths = paths.await?;
+        say(clock, &paths.to_string());
+        problems.extend(paths.shortfalls(run.nodes));
+    }
     say(clock, "final reads through every node");
     problems.extend(finish(&run.workloads, &contexts).await);
-    problems.extend(invariants::checksums(&endpoints).await);
+    problems.extend(invariants::checksums(&cluster.access).await);
     problems.extend(invariants::exits(&cluster));
     cluster.close().await;
     problems.extend(invariants::logs(&cluster, &run.nemeses));
@@ -183,8 +193,8 @@ fn say(clock: Stopwatch, what: &str) {
     eprintln!("  {:6.1} s  {what}", clock.now_ns() as f64 / 1e9);
 }
 
-async fn create_tables(endpoints: &[String], workloads: &[Arc<dyn Workload>]) -> Result<()> {
-    let client = Client::connect(endpoints, Options::default()).await?;
+async fn create_tables(access: &Access, workloads: &[Arc<dyn Workload>]) -> Result<()> {
+    let client = access.client(Options::default()).await?;
     let tables = workloads.iter().flat_map(|workload| workload.tables());
     for table in tables.chain([pulse::table()]) {
         let name = table.name.clone();
@@ -203,15 +213,17 @@ fn contexts(
     directory: &std::path::Path,
     stop: &watch::Receiver<bool>,
 ) -> Result<Vec<Context>> {
-    let rate = run.rate / run.workloads.len().max(1) as f64;
+    let shares: f64 = run.workloads.iter().map(|workload| workload.share()).sum();
     let context = |(number, workload): (usize, &Arc<dyn Workload>)| {
         Ok(Context {
-            nodes: cluster.endpoints(),
+            cluster: cluster.access.clone(),
+            binary: cluster.ground.binary.clone(),
+            directory: directory.to_owned(),
             history: Recorder::to_file(directory, workload.name(), clock)?,
             seed: run.seed.wrapping_mul(31).wrapping_add(number as u64),
             stop: stop.clone(),
             clock,
-            rate,
+            rate: run.rate * workload.share() / shares,
         })
     };
     run.workloads.iter().enumerate().map(context).collect()
@@ -243,10 +255,13 @@ async fn end(working: Vec<Working>) -> Vec<String> {
     problems
 }
 
+/// Makes the final reads of all workloads at the same time, and returns their problems.
 async fn finish(workloads: &[Arc<dyn Workload>], contexts: &[Context]) -> Vec<String> {
+    let reads = (workloads.iter().zip(contexts))
+        .map(|(workload, context)| tokio::time::timeout(END_WITHIN, workload.finish(context.clone())));
     let mut problems = Vec::new();
-    for (workload, context) in workloads.iter().zip(contexts) {
-        match tokio::time::timeout(END_WITHIN, workload.finish(context.clone())).await {
+    for (workload, ended) in workloads.iter().zip(join_all(reads).await) {
+        match ended {
             Ok(Ok(())) => {}
             Ok(Err(error)) => problems.push(format!("I2: {}: the final reads failed: {error:#}", workload.name())),
             Err(_) => problems.push(format!("I2: {}: the final reads did not end in time", workload.name())),

@@ -18,7 +18,7 @@ use trivet::queue::Queue;
 use trivet::runtime::Clock;
 use trivet::types::{
     Answer, ChangesPage, ChangesRequest, Error, Kind, Outcome, Page, Read, ReadLevel, Reason, Request, RequestId,
-    Response, ScanBounds, ScanRequest, Versioned, Write,
+    Response, ScanBounds, ScanRequest, Transaction, Versioned, Write,
 };
 
 use super::Context;
@@ -88,25 +88,25 @@ impl TableAccess {
         let deadline = clock.now() + CONNECT;
         let options = Options { deadline: TIMEOUT, near_cache_bytes: NEAR_BYTES, ..Options::default() };
         let client = loop {
-            match Client::connect(&context.nodes, options.clone()).await {
+            match context.cluster.client(options.clone()).await {
                 Ok(client) => break client,
                 Err(error) if clock.now() >= deadline => return Err(error).context("no node responds"),
                 Err(_) => tokio::time::sleep(PAUSE).await,
             }
         };
-        let connections = context.nodes.iter().map(|node| Connection::new(node.as_str(), clock.clone())).collect();
+        let connections = context.cluster.connections(&clock);
         let ids = Arc::new(Ids { client: trivet::runtime::random_u64(), sequence: AtomicU64::new(1) });
         Ok(TableAccess { table: table.into(), routing: client.table(table), client, connections, ids, clock })
     }
 
     /// Access through the routing client.
     pub fn routing(&self) -> Access {
-        self.access(Way::Routing(self.routing.clone()))
+        self.access(Way::Routing(self.client.clone(), Box::new(self.routing.clone())))
     }
 
     /// Access through the routing client, which reads from the replicas that `read_from` selects.
     pub fn reading_from(&self, read_from: ReadFrom) -> Access {
-        self.access(Way::Routing(self.routing.read_from(read_from)))
+        self.access(Way::Routing(self.client.clone(), Box::new(self.routing.read_from(read_from))))
     }
 
     /// Access through a client that is bound to this node.
@@ -127,6 +127,11 @@ impl TableAccess {
     /// A new handle to a queue, through the routing client.
     pub fn queue(&self, name: &str) -> Result<Queue, Error> {
         self.client.queue(name)
+    }
+
+    /// The routing client itself.
+    pub fn client(&self) -> &Client {
+        &self.client
     }
 
     /// The table's name.
@@ -156,7 +161,7 @@ impl TableAccess {
 
 #[derive(Clone)]
 enum Way {
-    Routing(Table),
+    Routing(Client, Box<Table>),
     Bound(Connection),
 }
 
@@ -177,6 +182,15 @@ impl Access {
         Access { any_replica: true, ..self }
     }
 
+    /// Access to another table, through the same client.
+    pub fn of_table(&self, table: &str) -> Access {
+        let way = match &self.way {
+            Way::Routing(client, _) => Way::Routing(client.clone(), Box::new(client.table(table))),
+            Way::Bound(connection) => Way::Bound(connection.clone()),
+        };
+        Access { way, table: table.into(), ..self.clone() }
+    }
+
     /// Returns a new and unique request id, issued now.
     pub fn request_id(&self) -> RequestId {
         let sequence = self.ids.sequence.fetch_add(1, Ordering::Relaxed);
@@ -186,7 +200,18 @@ impl Access {
     /// Sends a write, with a new request id if it has none.
     pub async fn write(&self, mut write: Write) -> Result<Answer<Outcome>, Lost> {
         write.request.get_or_insert_with(|| self.request_id());
-        match self.ask(&Request::Write(write)).await {
+        self.written(&Request::Write(write)).await
+    }
+
+    /// Sends a transaction over any tables, with a new request id if it has none.
+    pub async fn commit(&self, mut transaction: Transaction) -> Result<Answer<Outcome>, Lost> {
+        transaction.request.get_or_insert_with(|| self.request_id());
+        let access = self.of_table(transaction.require_anchor().map_err(Lost::of_write)?.0);
+        access.written(&Request::Transact(transaction)).await
+    }
+
+    async fn written(&self, request: &Request) -> Result<Answer<Outcome>, Lost> {
+        match self.ask(request).await {
             Ok(Response::Written(answer)) => Ok(answer),
             Ok(_) => Err(Lost::of_write(Error::internal("the response is not that of a write"))),
             Err(error) => Err(Lost::of_write(error)),
@@ -202,7 +227,7 @@ impl Access {
     /// Reads one key as the last of several concurrent callers. For the routing client, the key is then hot, and the
     /// answer comes from a shared read.
     pub async fn read_in_crowd(&self, key: &str, level: ReadLevel) -> Result<Answer<Option<Versioned>>, Lost> {
-        let callers = if matches!(self.way, Way::Routing(_)) { CROWD } else { 1 };
+        let callers = if matches!(self.way, Way::Routing(..)) { CROWD } else { 1 };
         let mut answers = futures::future::join_all((0..callers).map(|_| self.read(key.to_owned(), level))).await;
         answers.pop().expect("a crowd has a caller")
     }
@@ -237,7 +262,7 @@ impl Access {
 
     async fn ask(&self, request: &Request) -> Result<Response, Error> {
         match &self.way {
-            Way::Routing(table) => route(table, request).await,
+            Way::Routing(client, table) => route(client, table, request).await,
             Way::Bound(connection) => self.insist(connection, request).await,
         }
     }
@@ -245,7 +270,7 @@ impl Access {
     /// Repeats a request at one node until the node answers, refuses it for good, or the deadline has passed.
     async fn insist(&self, connection: &Connection, request: &Request) -> Result<Response, Error> {
         let deadline = self.clock.now() + TIMEOUT;
-        let write = matches!(request, Request::Write(_));
+        let write = matches!(request, Request::Write(_) | Request::Transact(_));
         let mut unknown = false;
         loop {
             let until = deadline.min(self.clock.now() + ATTEMPT);
@@ -304,7 +329,7 @@ impl Attempt<'_> {
 }
 
 /// Sends a request through the methods of the routing client.
-async fn route(table: &Table, request: &Request) -> Result<Response, Error> {
+async fn route(client: &Client, table: &Table, request: &Request) -> Result<Response, Error> {
     match request {
         Request::Read(read) => match read.keys.as_slice() {
             [key] => Ok(Response::Values(vec![table.get_with(key.clone(), read.level).await?])),
@@ -315,6 +340,7 @@ async fn route(table: &Table, request: &Request) -> Result<Response, Error> {
         Request::History { key, before, rows_max } => {
             Ok(Response::Page(table.history(key.clone(), *before, *rows_max).await?))
         }
+        Request::Transact(transaction) => Ok(Response::Written(client.commit(transaction.clone()).await?)),
         Request::Changes(_) => Err(Error::internal("the routing client cannot request a single page of changes")),
     }
 }

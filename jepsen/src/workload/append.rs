@@ -22,7 +22,7 @@ use trivet::wire::admin::NewTable;
 
 use super::access::{Access, TableAccess};
 use super::worker::{Worker, drive, lose, made, provenance, until_read, with};
-use super::{Context, Floors, Workload};
+use super::{Context, Floors, HALF_SHARE, Workload};
 use crate::check::{Verdict, append, refusals};
 use crate::history::{History, Process};
 
@@ -53,6 +53,10 @@ impl Workload for Appends {
 
     fn promise(&self) -> &'static str {
         "batches of a tag are strictly serializable, and every snapshot shows them completely or not at all"
+    }
+
+    fn share(&self) -> f64 {
+        HALF_SHARE
     }
 
     fn tables(&self) -> Vec<NewTable> {
@@ -111,7 +115,7 @@ impl Workload for Appends {
 
     fn floors(&self, short: bool) -> Floors {
         let times = if short { 1 } else { 3 };
-        Floors { ok: vec![("txn", 500 * times), ("snapshot", 100 * times)], info_share_max: 0.2 }
+        Floors { ok: vec![("txn", 200 * times), ("snapshot", 40 * times)], info_share_max: 0.2 }
     }
 }
 
@@ -125,7 +129,7 @@ fn name(tag: &str, key: usize) -> String {
 
 /// Decodes a stored list. If the value is not a list, returns an element that no client has appended, so that the
 /// checker reports it.
-fn list(stored: &[u8]) -> Vec<i64> {
+pub(super) fn list(stored: &[u8]) -> Vec<i64> {
     serde_json::from_slice(stored).unwrap_or_else(|_| vec![-1])
 }
 

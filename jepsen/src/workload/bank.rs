@@ -19,7 +19,7 @@ use trivet::wire::admin::NewTable;
 
 use super::access::{Access, TableAccess};
 use super::worker::{Worker, drive, lose, made, provenance, until_read, with};
-use super::{Context, Floors, Workload};
+use super::{Context, Floors, HALF_SHARE, Workload};
 use crate::check::{Verdict, bank, refusals};
 use crate::history::{Extra, History, Process};
 
@@ -45,6 +45,10 @@ impl Workload for Bank {
 
     fn promise(&self) -> &'static str {
         "every scan of a tag, now or as of a version, at any replica, shows the same total and no account in debt"
+    }
+
+    fn share(&self) -> f64 {
+        HALF_SHARE
     }
 
     fn tables(&self) -> Vec<NewTable> {
@@ -133,7 +137,7 @@ impl Workload for Bank {
 
     fn floors(&self, short: bool) -> Floors {
         let times = if short { 1 } else { 3 };
-        let ok = vec![("transfer", 300), ("read", 150), ("any", 80), ("as-of", 80)];
+        let ok = vec![("transfer", 120), ("read", 60), ("any", 30), ("as-of", 30)];
         Floors { ok: ok.into_iter().map(|(f, least)| (f, least * times)).collect(), info_share_max: 0.2 }
     }
 }
@@ -142,7 +146,8 @@ fn account(bank: &str, number: usize) -> Bytes {
     format!("{{{bank}}}a{number}").into()
 }
 
-fn put(balance: i64) -> Action {
+/// The action that sets a balance.
+pub(super) fn put(balance: i64) -> Action {
     Action::Put { value: balance.to_string().into(), ttl_ms: None }
 }
 
@@ -168,7 +173,7 @@ async fn open(process: &mut Process, access: &Access, bank: &str) -> bool {
 
 /// Decodes a balance. If the value is not a number, returns a large debt, which no account may have, so that the
 /// checker reports it.
-fn balance(value: &[u8]) -> i64 {
+pub(super) fn balance(value: &[u8]) -> i64 {
     std::str::from_utf8(value).ok().and_then(|text| text.parse().ok()).unwrap_or(i64::MIN / 16)
 }
 

@@ -24,27 +24,35 @@ mod queue;
 mod register;
 mod scan;
 mod set;
+mod transactions;
 mod ttl;
 mod views;
 pub mod worker;
 
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use tokio::sync::watch;
+use trivet::types::Level;
 use trivet::wire::admin::NewTable;
 
 use crate::check::Verdict;
+use crate::cluster::Access;
 use crate::history::{History, Kind, Recorder, Stopwatch};
 
-/// Address of a node for clients: `host:port`.
-pub type Endpoint = String;
+/// The share of the rate for `bank`, `append` and their forms over several shards.
+const HALF_SHARE: f64 = 0.5;
 
 /// The cluster and settings available to a workload.
 #[derive(Clone)]
 pub struct Context {
-    /// All nodes of the cluster.
-    pub nodes: Vec<Endpoint>,
+    /// How clients reach the cluster.
+    pub cluster: Access,
+    /// Path of the binary under test.
+    pub binary: PathBuf,
+    /// The directory of the run. It is kept if the run fails.
+    pub directory: PathBuf,
     /// The history that the workload writes.
     pub history: Arc<Recorder>,
     /// The seed of everything random in the workload.
@@ -64,6 +72,16 @@ pub trait Workload: Send + Sync {
 
     /// The guarantee that the workload checks, in one sentence.
     fn promise(&self) -> &'static str;
+
+    /// The feature level that the cluster must have.
+    fn level(&self) -> Level {
+        Level::FIRST
+    }
+
+    /// The workload's weight when the rate of a run is divided among its workloads.
+    fn share(&self) -> f64 {
+        1.0
+    }
 
     /// The tables to create before the workload starts.
     fn tables(&self) -> Vec<NewTable>;
@@ -126,7 +144,9 @@ pub fn all() -> Vec<Box<dyn Workload>> {
         Box::new(counter::Counters),
         Box::new(set::Sets),
         Box::new(append::Appends),
+        Box::new(transactions::append::AppendsOverShards),
         Box::new(bank::Bank),
+        Box::new(transactions::bank::BankOverTables),
         Box::new(scan::Scans),
         Box::new(ttl::Lives),
         Box::new(past::Past),
