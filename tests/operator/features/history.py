@@ -1,0 +1,162 @@
+"""The past: snapshots and noted times, reads as of these moments, the versions of a key, and rollback."""
+
+import time
+from dataclasses import dataclass, replace
+from random import Random
+
+import clock
+from catalog import Catalog
+from clock import Window
+from day import Day, Moment, Reason, Skip, Step, expect, judge, may, must, pick
+from shell import POLL_SECONDS, Fault, Variable
+
+from features.rows import draw_key, draw_target, is_absent_key, read, record_deletion
+from features.tables import Table, draw_table, existing
+
+
+def past(day: Day, name: str, moment: Moment) -> tuple[Table, list[Reason]]:
+    """The table at a moment, and the reasons to refuse a read of it. Call this after the command has ended."""
+    table, catalog = existing(day, name), moment.state[Catalog]
+    reasons = may(table.may_have_trimmed(moment.window, clock.now()), "the history is too short", "HISTORY_TRIMMED")
+    if then := catalog.find(table):
+        return then, reasons
+    # "No rows" is a true answer only if no other table had rows under this name.
+    predecessor = catalog.all(Table).get(name)
+    lasting = predecessor and any(row.expiry is None for row in predecessor.rows().values())
+    reasons += (must if lasting else may)(True, "the table is newer than the moment", "HISTORY_TRIMMED")
+    return Table(table.partitioning, table.history_ms), reasons
+
+
+def draw_moment(day: Day, random: Random) -> str:
+    """The label of a moment."""
+    return pick(random, day.moments)
+
+
+@dataclass(frozen=True)
+class NoteTime(Step):
+    """Looks at the clock."""
+
+    label: str
+    weight = 3
+    opening = 1
+
+    @classmethod
+    def draw(cls, day: Day, random: Random) -> Step:
+        return cls(day.label())
+
+    def run(self, day: Day) -> bool:
+        now = clock.now()
+        time.sleep(POLL_SECONDS)
+        day.shell.transcript.append(f"{self.label}=$(date -u +%FT%T.%3NZ)")
+        argument = Variable(clock.show(now), f"${self.label}")
+        day.moments[self.label] = Moment(argument, Window(now, now), day.stored.frozen())
+        return True
+
+
+@dataclass(frozen=True)
+class Snapshot(Step):
+    """Takes a snapshot of all tables. It names the present, however long ago the last write was."""
+
+    label: str
+    weight = 2
+    reads_only = True
+
+    @classmethod
+    def draw(cls, day: Day, random: Random) -> Step:
+        return cls(day.label())
+
+    def run(self, day: Day) -> bool:
+        if not day.stored[Catalog].all(Table):
+            raise Skip
+        answer = day.demand("snapshot")
+        snapshot = answer.json()
+        version = day.shell.remember(self.label, snapshot["version"], ".[0].version")
+        day.moments[self.label] = Moment(version, answer.window, day.stored.frozen())
+        if clock.parse(snapshot["time"]) not in answer.window.later(0):
+            detail = f"{snapshot['time']} at {clock.show(answer.window.end)}"
+            raise Fault("`snapshot` does not name the present", detail)
+        return True
+
+
+@dataclass(frozen=True)
+class ReadPast(Step):
+    """Reads with `--as-of`."""
+
+    command: str
+    table: str
+    key: str
+    moment: str
+    weight = 5
+    reads_only = True
+
+    @classmethod
+    def draw(cls, day: Day, random: Random) -> Step:
+        command, name = random.choice(("get", "scan", "export")), draw_table(day, random)
+        return cls(command, name, draw_key(day, random, name), draw_moment(day, random))
+
+    def run(self, day: Day) -> bool:
+        moment, key = day.moment(self.moment), self.key if self.command == "get" else None
+        existing(day, self.table)
+        answer = read(day, self.command, self.table, key, "--as-of", moment.argument)
+        then, reasons = past(day, self.table, moment)
+        if not judge(replace(answer, exit_code=0) if is_absent_key(answer) else answer, reasons):
+            return False
+        then.compare(answer, moment.window, key)
+        return True
+
+
+@dataclass(frozen=True)
+class History(Step):
+    """Lists the versions of a key."""
+
+    table: str
+    key: str
+    reads_only = True
+
+    @classmethod
+    def draw(cls, day: Day, random: Random) -> Step:
+        name = draw_table(day, random)
+        return cls(name, draw_key(day, random, name))
+
+    def run(self, day: Day) -> bool:
+        table = existing(day, self.table)
+        versions = [version for version in reversed(table.versions) if version.key == self.key]
+        # A short history loses the oldest versions. A restore leaves out a row that has expired.
+        incomplete = table.shortest_history_ms < clock.HOUR or any(version.expiry for version in versions[-1:])
+        answer = day.attempt(
+            ["history", self.table, self.key], may(not versions or incomplete, "it has no versions", 3)
+        )
+        if not answer:
+            return False
+        found, expected = [line.get("value") for line in answer.lines()], [version.value for version in versions]
+        expect(found, expected[: len(found)] if incomplete else expected, "`history` lists wrong versions")
+        return True
+
+
+@dataclass(frozen=True)
+class Rollback(Step):
+    """Writes the old state of a key as a new version, with the old expiry."""
+
+    table: str
+    key: str
+    moment: str
+    weight = 2
+
+    @classmethod
+    def draw(cls, day: Day, random: Random) -> Step:
+        name = draw_target(day, random)
+        return cls(name, draw_key(day, random, name), draw_moment(day, random))
+
+    def run(self, day: Day) -> bool:
+        moment, table = day.moment(self.moment), existing(day, self.table)
+        row = past(day, self.table, moment)[0].rows().get(self.key)
+        day.shell.wait_for([row.expiry] if row else [])
+        answer = day.shell.run("rollback", self.table, self.key, "--to", moment.argument)
+        if not judge(answer, past(day, self.table, moment)[1]):
+            return False
+        if row and not (row.expiry and row.expiry.is_before(answer.window)):
+            table.versions.append(row)
+        else:
+            record_deletion(day, self.table, self.key, answer)
+        table.compare(read(day, "get", self.table, self.key), only_key=self.key)
+        return True

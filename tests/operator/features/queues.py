@@ -1,0 +1,251 @@
+"""Queues: put, take, acknowledge, fail, cancel, revive, count and work. Each step first waits for short timers."""
+
+import copy
+from collections import Counter
+from dataclasses import dataclass, field
+from random import Random
+
+import clock
+from catalog import Catalog, Entry
+from clock import HOUR, Window
+from day import Day, Skip, Step, expect, may, must, option, pick
+from shell import Fault, Variable
+
+NAMES = ("mails", "bills")
+KEYS = ("j1", "j2", "j3", "j4")
+SHORT_MS = 200
+# The body of a job is the number of jobs that follow it, each put by the one before.
+WORKER = (
+    'n=$(cat); echo "$TRIVET_JOB_KEY"; '
+    '[ $n = 0 ] || trivet queue put $0 "$TRIVET_JOB_KEY+" $((n - 1)) --deadline 1m >&2'
+)
+
+
+@dataclass
+class Job:
+    """A job. `due` is the end of its delay or its lease."""
+
+    body: int
+    attempts_max: int
+    due: Window | None = None
+    state: str = "waiting"
+    attempts: int = 0
+    tokens: list[str] = field(default_factory=list)
+
+    def is_due(self) -> bool:
+        """Whether the next `take` looks at the job."""
+        return self.state in ("waiting", "leased") and not (self.due and self.due.start > clock.now())
+
+    def counted_as(self) -> str:
+        """Its column in `queue show`."""
+        return "ready" if self.is_due() else "delayed" if self.state == "waiting" else self.state
+
+    def is_used_up(self) -> bool:
+        """Whether the lease of its last attempt has ended. The job is a dead letter once a worker has noticed that."""
+        return self.is_due() and self.attempts == self.attempts_max
+
+
+class Queue(Entry):
+    """The jobs of a queue by key, also those that have ended."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.jobs: dict[str, Job] = {}
+
+    def restored(self, new_sources: dict[int, int], took_ms: int) -> list[Entry]:
+        queue = Queue()
+        queue.jobs = copy.deepcopy(self.jobs)
+        for job in queue.jobs.values():
+            job.tokens.clear()
+        return [queue]
+
+    def check(self, day: Day, name: str) -> None:
+        day.shell.wait_for([job.due for job in self.jobs.values()])
+        counts = Counter(job.counted_as() for job in self.jobs.values())
+        (shown,) = day.demand("queue", "show", name.removeprefix("queue.")).json()
+        columns = ("ready", "leased", "delayed", "dead")
+        expect(
+            [shown[column] for column in columns], [counts[column] for column in columns], "a queue has wrong counts"
+        )
+
+    def due(self) -> list[str]:
+        """The keys of the jobs that a worker gets. Like the worker, this turns used-up jobs into dead letters."""
+        for job in self.jobs.values():
+            if job.is_used_up():
+                job.state = "dead"
+        return sorted(key for key, job in self.jobs.items() if job.is_due())
+
+
+def find(day: Day, name: str) -> Queue | None:
+    """The queue with this name, once its short delays and leases have ended."""
+    queue = day.stored[Catalog].all(Queue).get(f"queue.{name}")
+    if queue:
+        day.shell.wait_for([job.due for job in queue.jobs.values()])
+    return queue
+
+
+def draw_queue(day: Day, random: Random) -> str:
+    """Mostly the name of a queue."""
+    return day.stored[Catalog].draw(random, Queue, NAMES).removeprefix("queue.")
+
+
+@dataclass(frozen=True)
+class PutJob(Step):
+    """Adds a job, unless the queue knows its key."""
+
+    queue: str
+    key: str
+    body: int = 0
+    after_ms: int = 0
+    attempts: int = 2
+    weight = 3
+
+    @classmethod
+    def draw(cls, day: Day, random: Random) -> Step:
+        after_ms, body = random.choice((0, 0, 0, 0, SHORT_MS, HOUR)), random.choice((0, 0, 1, 12))
+        return cls(random.choices(NAMES, (4, 1))[0], random.choice(KEYS), body, after_ms, random.randint(1, 2))
+
+    def run(self, day: Day) -> bool:
+        queue = find(day, self.queue) or Queue()
+        words = ["queue", "put", self.queue, self.key, str(self.body), "--attempts", str(self.attempts)]
+        answer = day.demand(*words, *option("--after", self.after_ms and clock.duration(self.after_ms)))
+        expect(answer.json()["created"], self.key not in queue.jobs, "`queue put` misjudges whether it knows the key")
+        due = answer.window.later(self.after_ms) if self.after_ms else None
+        queue.jobs.setdefault(self.key, Job(self.body, self.attempts, due))
+        day.stored[Catalog].entries[f"queue.{self.queue}"] = queue
+        return True
+
+
+@dataclass(frozen=True)
+class TakeJobs(Step):
+    """Leases all due jobs. A mistyped name creates no queue."""
+
+    queue: str
+    lease_ms: int = HOUR
+    weight = 4
+
+    @classmethod
+    def draw(cls, day: Day, random: Random) -> Step:
+        return cls(draw_queue(day, random), random.choice((SHORT_MS, HOUR)))
+
+    def run(self, day: Day) -> bool:
+        queue = find(day, self.queue) or Queue()
+        used_up = any(job.is_used_up() for job in queue.jobs.values())
+        due = queue.due()
+        took = bool(due)
+        while due:
+            # One call may return only some of the due jobs. A short lease could end before the next call.
+            lease_ms = self.lease_ms if len(due) == 1 and not used_up else HOUR
+            answer = day.demand("queue", "take", self.queue, "--limit", "64", "--lease", clock.duration(lease_ms))
+            for taken in answer.json():
+                if taken["key"] not in due:
+                    raise Fault("`queue take` returns a job that is not due", str(taken))
+                due.remove(taken["key"])
+                job = queue.jobs[taken["key"]]
+                job.state, job.attempts, job.due = "leased", job.attempts + 1, answer.window.later(lease_ms)
+                found = (taken["body"], taken["attempts"])
+                expect(found, (str(job.body), job.attempts), "`queue take` returns a wrong job")
+                job.tokens.append(Variable(taken["token"], f"TOKEN_OF_DELIVERY_{len(job.tokens) + 1}"))
+        if used_up or not took:
+            # Only a call that finds nothing has visited all lanes.
+            day.attempt(["queue", "take", self.queue], must(True, "no job is due", 3))
+            day.stored[Catalog].check_names(day)
+        return took
+
+
+@dataclass(frozen=True)
+class FinishJob(Step):
+    """Acknowledges or fails a leased job, with the token of its last delivery or of the one before."""
+
+    queue: str
+    key: str
+    verb: str = "ack"
+    stale: bool = False
+    weight = 8
+
+    @classmethod
+    def draw(cls, day: Day, random: Random) -> Step:
+        queues = day.stored[Catalog].all(Queue).items()
+        leased = (
+            (name, key, job) for name, queue in queues for key, job in queue.jobs.items() if job.state == "leased"
+        )
+        name, key, job = pick(random, leased)
+        stale = len(job.tokens) > 1 and random.random() < 0.5
+        return cls(name.removeprefix("queue."), key, random.choice(("ack", "fail")), stale)
+
+    def run(self, day: Day) -> bool:
+        job = (find(day, self.queue) or Queue()).jobs.get(self.key)
+        if not job or job.state != "leased" or len(job.tokens) <= self.stale:
+            raise Skip
+        words = ["queue", self.verb, self.queue, self.key, job.tokens[-1 - self.stale]]
+        words += option("--retry-after", self.verb == "fail" and clock.duration(SHORT_MS))
+        reasons = must(self.stale, "the token is stale", "PRECONDITION_FAILED")
+        answer = day.attempt(words, reasons + may(job.is_due(), "the lease has ended", "PRECONDITION_FAILED"))
+        if not answer:
+            return False
+        job.state = "done" if self.verb == "ack" else "dead" if job.attempts == job.attempts_max else "waiting"
+        job.due = answer.window.later(SHORT_MS) if job.state == "waiting" else None
+        expect(answer.json()["state"], job.state, f"`queue {self.verb}` leaves a job in a wrong state")
+        return True
+
+
+@dataclass(frozen=True)
+class CancelOrReviveJob(Step):
+    """Cancels a job, or revives a dead letter."""
+
+    queue: str
+    key: str
+    verb: str
+    weight = 1.5
+
+    @classmethod
+    def draw(cls, day: Day, random: Random) -> Step:
+        name, key = draw_queue(day, random), random.choice(KEYS)
+        job = day.stored[Catalog].all(Queue).get(f"queue.{name}", Queue()).jobs.get(key)
+        return cls(
+            name, key, "revive" if job and job.state == "dead" else random.choice(("cancel", "cancel", "revive"))
+        )
+
+    def run(self, day: Day) -> bool:
+        job = (find(day, self.queue) or Queue()).jobs.get(self.key)
+        reasons = must(not job, "the job does not exist", 3)
+        if job and self.verb == "revive":
+            reasons += must(job.state != "dead", "the job is no dead letter", "PRECONDITION_FAILED")
+        elif job:
+            reasons += must(job.state == "done", "the job is done", "PRECONDITION_FAILED")
+        if not day.attempt(["queue", self.verb, self.queue, self.key], reasons) or not job:
+            return False
+        job.state, job.attempts, job.due = "waiting" if self.verb == "revive" else "cancelled", 0, None
+        return True
+
+
+@dataclass(frozen=True)
+class WorkUntilEmpty(Step):
+    """Runs a worker whose jobs put further jobs."""
+
+    queue: str
+    concurrency: int = 1
+
+    @classmethod
+    def draw(cls, day: Day, random: Random) -> Step:
+        return cls(draw_queue(day, random), random.choice((1, 4)))
+
+    def run(self, day: Day) -> bool:
+        queue = find(day, self.queue)
+        # The worker would wait for long delays and leases.
+        if not queue or any(job.counted_as() in ("leased", "delayed") for job in queue.jobs.values()):
+            raise Skip
+        words = ["queue", "work", self.queue, "--until-empty", "--lease", "1h"]
+        words += option("--concurrency", self.concurrency > 1 and self.concurrency)
+        answer = day.demand(*words, "--", "sh", "-c", WORKER, self.queue)
+        worked = []
+        while due := queue.due():
+            for key in due:
+                job = queue.jobs[key]
+                job.state, job.due = "done", None
+                worked.append(key)
+                if job.body:
+                    queue.jobs.setdefault(f"{key}+", Job(job.body - 1, attempts_max=16))
+        expect(sorted(answer.output.split()), sorted(worked), "`queue work --until-empty` does not run each job once")
+        queue.check(day, self.queue)
+        return True
