@@ -39,6 +39,10 @@ class Entry:
         """Whether its background work cannot finish before the operator acts."""
         return False
 
+    def may_be_stuck(self, catalog: "Catalog") -> bool:
+        """Like `is_stuck`, but also true if the cause ends by itself."""
+        return False
+
     def restored(self, new_sources: dict[int, int], took_ms: int) -> list["Entry"]:
         """What a restore may make of it. `new_sources` has the new identities of those sources that exist."""
         raise NotImplementedError

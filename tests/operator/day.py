@@ -124,6 +124,7 @@ class Day:
         self.moments: dict[str, Moment] = {}
         # Faults after which the model still matches the cluster.
         self.harmless: list[Fault] = []
+        self.step_began_ms = 0
         self._labels = itertools.count(1)
 
     def label(self) -> str:
@@ -135,6 +136,10 @@ class Day:
         if label not in self.moments:
             raise Skip
         return self.moments[label]
+
+    def has_level_3(self) -> bool:
+        """Whether new clusters of the binary have feature level 3."""
+        return self.shell.supports("incr", "--max")
 
     def attempt(self, words: Iterable[str], reasons: Iterable[Reason]) -> Answer | None:
         """Runs a command, and judges its exit code. Returns nothing if it was rightly refused."""

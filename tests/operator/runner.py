@@ -9,6 +9,7 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from random import Random
 
+import clock
 from day import Day, Skip, Step
 from local_cluster import Cluster
 from shell import Fault, Shell
@@ -128,6 +129,7 @@ def run_day(settings: Settings, nodes: int, steps: Callable[[Day], Iterable[Step
 
 def run_step(day: Day, step: Step) -> str:
     """Runs a step, waits for its background work, and returns its outcome."""
+    day.step_began_ms = clock.now()
     try:
         outcome = "done" if step.run(day) else "refused"
     except Skip:

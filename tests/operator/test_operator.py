@@ -1,17 +1,23 @@
 """Tests of the model itself: it notices wrong answers, and shrinks a day to the steps that matter."""
 
+import itertools
+import json
 import os
 import tempfile
 import unittest
 from collections import Counter
 from pathlib import Path
 
+import clock
 import report
+from catalog import Catalog
 from clock import Window
 from day import judge, may, must
-from features.history import NoteTime
-from features.rows import Delete, Put, Read
-from features.tables import CreateTable, Table, Version
+from features.history import History, NoteTime, Rollback, compare_history
+from features.rows import Delete, Put, Read, Wait
+from features.tables import CreateTable, Table, TruncateTable, Version
+from features.views import CreateView, Definition, DropView, ReadView
+from features.watches import ContinueWatch, Follower, StartWatch
 from runner import Finding, Script, Settings, replay
 from shell import Answer, Fault
 from shrink import shrink
@@ -49,6 +55,94 @@ class Judging(unittest.TestCase):
         self.assertIn("no step of tables succeeded", report.vacuous(Counter({("Put", "done"): 1_000})))
 
 
+def change(at, value=None):
+    return {"key": "k", "version": str(at), "time": clock.show(at)} | ({"value": value} if value else {})
+
+
+def printed(lines, at=0):
+    return answer(output="\n".join(map(json.dumps, lines)), at=at)
+
+
+def watch(table, changes, start=0, received=()):
+    follower = Follower("stock", table.identity, Window(start, start), set(received), [])
+    follower.receive(table, printed(changes), len(changes))
+
+
+def history(table, changes):
+    compare_history(table, "k", changes[::-1])
+
+
+class ExpiredRows(unittest.TestCase):
+    OLD, DELETION, NEW = change(700, "old"), change(2_000), change(3_000, "new")
+
+    def table(self, view_ms=1):
+        table = Table("hash", clock.HOUR)
+        table.versions = [Version("k", "old", Window(1_000, 1_100)), Version("k", "new")]
+        table.deletions.allowed_from_ms = view_ms
+        return table
+
+    def test_only_one_deletion_may_follow_an_expiry_and_only_with_a_view(self):
+        old, deletion, new = self.OLD, self.DELETION, self.NEW
+        for read in (watch, history):
+            read(self.table(), [old, new])
+            read(self.table(), [old, deletion, new])
+            for view_ms, changes in (
+                (None, [old, deletion, new]),
+                (2_500, [old, deletion, new]),
+                (1, [old, change(900), new]),
+                (1, [old, deletion, deletion, new]),
+                (1, [old, deletion, change(2_100), new]),
+                (1, [old, new, change(4_000)]),
+                (1, [deletion, new]),
+            ):
+                self.assertRaises(Fault, read, self.table(view_ms), changes)
+
+    def test_all_answers_agree_on_a_deletion(self):
+        courses = ([self.OLD, self.NEW], [self.OLD, self.DELETION, self.NEW], [self.OLD, change(2_100), self.NEW])
+        for first, second in itertools.product((watch, history), repeat=2):
+            for one, other in itertools.permutations(courses, 2):
+                table = self.table()
+                first(table, one)
+                second(table, one)
+                self.assertRaises(Fault, second, table, other)
+
+    def test_a_watch_receives_a_deletion_only_if_it_starts_before_it(self):
+        table = self.table()
+        watch(table, [self.NEW], 2_500, [0])
+        watch(table, [self.DELETION, self.NEW], 1_500, [0])
+        self.assertRaises(Fault, watch, table, [self.NEW], 1_500, [0])
+        self.assertRaises(Fault, watch, table, [self.DELETION], 2_500, [0])
+
+    def test_a_deletion_by_the_operator_is_another_change(self):
+        table = self.table()
+        table.versions[1] = Version("k", None, number="3000")
+        self.assertRaises(Fault, history, table, [self.OLD, self.DELETION])
+        for read in (watch, history):
+            read(table, [self.OLD, self.DELETION, change(3_000)])
+
+    def test_a_view_has_a_row_at_least_until_its_expiry_and_at_most_until_its_deletion(self):
+        table, catalog, document = self.table(), Catalog(), '{"user": "ana"}'
+        table.versions, catalog.entries = [Version("k", document, Window(1_000, 1_100))], {"stock": table}
+        view = Definition("rekeyed", (table.identity,), "user", "", "skip")
+        rows = [{"key": "{ana}/k", "value": document}]
+        self.assertRaises(Fault, view.compare, catalog, printed([], 800))
+        self.assertTrue(view.compare(catalog, printed(rows, 800)))
+        self.assertFalse(view.compare(catalog, printed(rows, 3_000)))
+        self.assertTrue(view.compare(catalog, printed([], 3_000)))
+        history(table, [change(700, document), self.DELETION])
+        self.assertRaises(Fault, view.compare, catalog, printed(rows, 3_000))
+
+    def test_the_binary_agrees_before_during_and_after_a_view(self):
+        expire = [Put("carts", "k1", '{"user":"ana"}', 300), ReadView("by_user"), Wait(400)]
+        read = [ContinueWatch("w1"), History("carts", "k1"), ReadView("by_user")]
+        steps = [CreateTable("carts"), *expire, NoteTime("t1"), CreateView("by_user", ["carts"])]
+        steps += [StartWatch("w1", "carts", "t1"), *expire, Delete("carts", "k1"), *read]
+        steps += [*expire, Rollback("carts", "k1", "t1"), *read, DropView("by_user"), *expire, *read]
+        steps += [TruncateTable("carts"), *expire, History("carts", "k1")]
+        settings = Settings(Path(os.environ["TRIVET_BINARY"]).absolute(), 120, long=False, keep_going=False)
+        self.assertEqual(replay(settings, Script(1, steps)).findings, {})
+
+
 class Shrinking(unittest.TestCase):
     def test_only_the_steps_and_options_that_cause_the_fault_remain(self):
         def fails(script):
@@ -78,4 +172,5 @@ class WrongBinaries(unittest.TestCase):
         self.assertEqual(self.faults("*' put '*) exit 1"), ["`put` is refused without a reason (exit code 1)"])
 
     def test_a_binary_that_only_pretends_to_delete_fails(self):
-        self.assertEqual(self.faults("*' del '*) echo '{}'; exit 0"), ["`scan` returns wrong rows"])
+        case = """*' del '*) echo '{"version": "1"}'; exit 0"""
+        self.assertEqual(self.faults(case), ["`scan` returns wrong rows"])

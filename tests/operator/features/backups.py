@@ -314,6 +314,6 @@ class VerifyBackups(Step):
             catalog = newest.moment.state[Catalog]
             for entry in (catalog.entries[name] for name in newest.names):
                 lacks_source = any(catalog.name_of(source) not in newest.names for source in entry.sources())
-                reasons += may(lacks_source or entry.is_stuck(catalog), "a view cannot be built", VIEW_NOT_READY)
+                reasons += may(lacks_source or entry.may_be_stuck(catalog), "a view cannot be built", VIEW_NOT_READY)
         words = ["backup", "verify", self.place, *key_options(day, place), *option("--restore", self.drill)]
         return bool(day.attempt(words, reasons))

@@ -23,7 +23,7 @@ from features.tables import Table, Version, draw_table, existing
 
 def require(day: Day) -> None:
     """Skips a step if the binary is older than the commands of this file."""
-    if not day.shell.supports("incr", "--max"):
+    if not day.has_level_3():
         raise Skip
 
 

@@ -3,11 +3,12 @@
 import time
 from dataclasses import dataclass, replace
 from random import Random
+from typing import Any
 
 import clock
 from catalog import Catalog
 from clock import Window
-from day import Day, Moment, Reason, Skip, Step, expect, judge, may, must, pick
+from day import Day, Moment, Reason, Skip, Step, judge, may, must, pick
 from shell import POLL_SECONDS, Fault, Variable
 
 from features.rows import draw_key, draw_target, is_absent_key, read, record_deletion
@@ -25,6 +26,56 @@ def past(day: Day, name: str, moment: Moment) -> tuple[Table, list[Reason]]:
     lasting = predecessor and any(row.expiry is None for row in predecessor.rows().values())
     reasons += (must if lasting else may)(True, "the table is newer than the moment", "HISTORY_TRIMMED")
     return Table(table.partitioning, table.history_ms), reasons
+
+
+def compare_history(table: Table, key: str, lines: list[Any]) -> None:
+    """Compares the output of `history` with the versions of a key, and records the deletions of expired rows."""
+    versions = [(index, version) for index, version in enumerate(table.versions) if version.key == key][::-1]
+    detail = f"expected {[version.value for _, version in versions]}, found {[line.get('value') for line in lines]}"
+    wrong, left = Fault("`history` lists wrong versions", detail[:600]), list(lines)
+    for index, version in versions:
+        is_deleted = bool(left) and table.deletions.accept(index, version.expiry, left[0])
+        if is_deleted:
+            del left[0]
+        if not left:
+            may_be_left_out = index < table.restored_count and version.is_short_lived()
+            # A short history loses the oldest versions.
+            if table.shortest_history_ms < clock.HOUR or (may_be_left_out and not table.deletions.seen.get(index)):
+                return
+            raise wrong
+        line = left.pop(0)
+        if line.get("value") != version.value or version.number not in (None, line["version"]):
+            raise wrong
+        # The newest version can still get its deletion.
+        if not is_deleted and (index != versions[0][0] or index in table.deletions.seen):
+            table.deletions.record(index, None)
+    if left:
+        raise wrong
+
+
+def read_history(day: Day, name: str, key: str) -> bool:
+    """Runs and checks `history`. Returns false if the key rightly has no versions."""
+    answer = day.attempt(["history", name, key], may(True, "it has no versions", 3))
+    compare_history(existing(day, name), key, answer.lines() if answer else [])
+    return answer is not None
+
+
+def await_deletions(day: Day, name: str) -> None:
+    """Waits until `history` shows the deletions that the table owes for its expired rows."""
+    table = existing(day, name)
+
+    def due() -> list[str]:
+        return [row.key for row in table.undeleted().values() if table.deletions.is_due(row.expiry)]
+
+    def are_deleted() -> bool:
+        for key in due():
+            read_history(day, name, key)
+        return not due()
+
+    # A short history can lose a deletion before the model has seen it.
+    if table.shortest_history_ms >= clock.HOUR:
+        with day.shell.quietly():
+            day.eventually(are_deleted, "the source of a view never deletes an expired row")
 
 
 def draw_moment(day: Day, random: Random) -> str:
@@ -119,18 +170,8 @@ class History(Step):
         return cls(name, draw_key(day, random, name))
 
     def run(self, day: Day) -> bool:
-        table = existing(day, self.table)
-        versions = [version for version in reversed(table.versions) if version.key == self.key]
-        # A short history loses the oldest versions. A restore leaves out a row that has expired.
-        incomplete = table.shortest_history_ms < clock.HOUR or any(version.expiry for version in versions[-1:])
-        answer = day.attempt(
-            ["history", self.table, self.key], may(not versions or incomplete, "it has no versions", 3)
-        )
-        if not answer:
-            return False
-        found, expected = [line.get("value") for line in answer.lines()], [version.value for version in versions]
-        expect(found, expected[: len(found)] if incomplete else expected, "`history` lists wrong versions")
-        return True
+        await_deletions(day, self.table)
+        return read_history(day, self.table, self.key)
 
 
 @dataclass(frozen=True)

@@ -334,7 +334,9 @@ class Restore(Step):
         is_stuck = any(catalog.entries[name].is_stuck(catalog) for name in restored)
         views = [name for name, choices in plan.choices.items() if any(choice.sources() for choice in choices)]
         lacks_view = any(self.new_name(name) not in restored for name in views)
-        if (answer.exit_code == VIEW_NOT_READY) != is_stuck and (is_stuck or not lacks_view):
+        may_fail = lacks_view or any(catalog.entries[name].may_be_stuck(catalog) for name in restored)
+        has_failed = answer.exit_code == VIEW_NOT_READY
+        if (has_failed and not may_fail) or (is_stuck and not has_failed):
             day.harmless.append(Fault("`restore` misreports whether its views are ready", answer.message()))
         tables = catalog.all(Table)
         if all(name in tables for name in summary["tables"]):

@@ -64,7 +64,7 @@ def record_deletion(day: Day, name: str, key: str, answer: Answer) -> None:
             newest = [line["version"] for line in day.shell.run("history", name, key, "--limit", "1").lines()]
         if not newest or newest != [answer.json()["version"]]:
             return
-    table.versions.append(Version(key, None))
+    table.versions.append(Version(key, None, number=answer.json()["version"]))
 
 
 @dataclass(frozen=True)

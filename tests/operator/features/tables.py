@@ -1,13 +1,14 @@
 """Tables: create, alter, rename, truncate and drop. The model of a table is the list of all its versions."""
 
 import copy
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from random import Random
 
 import clock
 from catalog import Catalog, Entry
 from clock import HOUR, SECOND, Window
 from day import Day, Reason, Skip, Step, expect, must, option, pick
+from expiry import ExpiryDeletions
 from shell import Answer, Fault
 
 # Steps write to this table only while it is empty.
@@ -25,6 +26,12 @@ class Version:
     key: str
     value: str | None
     expiry: Window | None = None
+    # The product's version of a deletion by key. It distinguishes this write from the deletion of an expired row.
+    number: str | None = field(default=None, compare=False)
+
+    def is_short_lived(self) -> bool:
+        """Whether it has expired or expires soon. All other versions outlast the day."""
+        return self.expiry is not None and self.expiry.start < clock.now() + clock.SOON_MS
 
 
 class Table(Entry):
@@ -36,10 +43,14 @@ class Table(Entry):
         self.shortest_history_ms = history_ms
         self.default_ttl_ms = 0
         self.versions: list[Version] = []
+        # The first versions come from a restore, which leaves out those that have expired.
+        self.restored_count = 0
+        self.deletions = ExpiryDeletions()
 
     def frozen(self) -> "Table":
         table = copy.copy(self)
         table.versions = list(self.versions)
+        table.deletions = replace(self.deletions, seen=dict(self.deletions.seen))
         return table
 
     def emptied(self) -> "Table":
@@ -62,6 +73,12 @@ class Table(Entry):
         newest = {version.key: version for version in self.versions}
         return {key: version for key, version in newest.items() if version.value is not None}
 
+    def undeleted(self) -> dict[int, Version]:
+        """The rows by their index, without those whose deletion after their expiry is known."""
+        newest = {version.key: index for index, version in enumerate(self.versions)}
+        rows = ((index, self.versions[index]) for index in newest.values() if not self.deletions.seen.get(index))
+        return {index: row for index, row in rows if row.value is not None}
+
     def may_have_trimmed(self, moment: Window, now: int) -> bool:
         """Whether the moment can lie before the history window."""
         return moment.start - clock.SLACK_MS < now - self.shortest_history_ms
@@ -72,6 +89,7 @@ class Table(Entry):
             # A restore may write the time that is left, which then starts a little later.
             expiry = row.expiry and Window(row.expiry.start, row.expiry.end + took_ms)
             table.versions.append(replace(row, expiry=expiry))
+        table.restored_count = len(table.versions)
         return [table]
 
     def check(self, day: Day, name: str) -> None:

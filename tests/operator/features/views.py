@@ -1,8 +1,9 @@
 """Views: create, replace, rebuild, pause, stop at a bad document, rename and drop. The model recomputes every row."""
 
+import itertools
 import json
 from collections import defaultdict
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from dataclasses import dataclass, replace
 from random import Random
 from typing import Any
@@ -10,10 +11,10 @@ from typing import Any
 import clock
 from catalog import Catalog, Entry, listing
 from day import Day, Reason, Skip, Step, expect, judge, may, must, option, pick
-from shell import Answer
+from shell import Answer, Fault
 
 from features.history import draw_moment
-from features.tables import Table, draw_table
+from features.tables import Table, Version, draw_table
 
 NAMES = ("by_user", "totals", "pages")
 # Each condition in CEL and in Python. A missing field makes the document bad.
@@ -26,6 +27,9 @@ CONDITIONS: dict[str, Callable[[Any], bool]] = {
 # A read of a view that cannot catch up waits this long.
 SHORT_DEADLINE = "200ms"
 
+# The number of a source, and a key.
+SourceKey = tuple[int, str]
+
 
 @dataclass(frozen=True)
 class Definition:
@@ -36,6 +40,8 @@ class Definition:
     field: str
     condition: str
     on_bad_document: str
+    # Below feature level 3, a view leaves out all rows with a time to live.
+    has_expiring_rows: bool = True
 
     def document(self, name: str, catalog: Catalog) -> dict[str, Any]:
         """The definition as `view create` reads it."""
@@ -47,12 +53,25 @@ class Definition:
         settings = {"name": name, "kind": self.kind, "shards": 2, "on_bad_document": self.on_bad_document}
         return settings | {"sources": sources} | aggregates
 
-    def documents(self, catalog: Catalog) -> tuple[list[tuple[int, str, Any]], int]:
-        """The source number, key and content of each document that belongs to the view, and the number of bad ones."""
+    def tables(self, catalog: Catalog) -> list[Table]:
+        """The sources."""
+        return [catalog.all(Table)[str(catalog.name_of(source))] for source in self.sources]
+
+    def short_lived(self, catalog: Catalog) -> dict[SourceKey, Version]:
+        """The rows that expire soon or have expired. They stay in the view until their source deletes them."""
+        tables = enumerate(self.tables(catalog) if self.has_expiring_rows else [])
+        rows = ((number, row) for number, table in tables for row in table.undeleted().values())
+        return {(number, row.key): row for number, row in rows if row.is_short_lived()}
+
+    def documents(self, catalog: Catalog, kept: Collection[SourceKey] = ()) -> tuple[list[tuple[int, str, Any]], int]:
+        """The source number, key and content of each document that belongs to the view, and the number of bad ones.
+
+        A short-lived row counts only if it is in `kept`.
+        """
         good, bad = [], 0
-        for number, source in enumerate(self.sources):
-            for key, row in sorted(catalog.all(Table)[str(catalog.name_of(source))].rows().items()):
-                if row.expiry:
+        for number, table in enumerate(self.tables(catalog)):
+            for key, row in sorted(table.rows().items()):
+                if (row.expiry and not self.has_expiring_rows) or (row.is_short_lived() and (number, key) not in kept):
                     continue
                 document = json.loads(str(row.value))
                 try:
@@ -65,14 +84,14 @@ class Definition:
                     bad += 1
         return [(number, key, document) for number, key, document in good if self.field in document], bad
 
-    def is_stopped(self, catalog: Catalog) -> bool:
+    def is_stopped(self, catalog: Catalog, kept: Collection[SourceKey] = ()) -> bool:
         """Whether a bad document stops the view."""
-        return self.on_bad_document == "stop" and self.documents(catalog)[1] > 0
+        return self.on_bad_document == "stop" and self.documents(catalog, kept)[1] > 0
 
-    def rows(self, catalog: Catalog) -> dict[str, Any]:
+    def rows(self, catalog: Catalog, kept: Collection[SourceKey] = ()) -> dict[str, Any]:
         """The rows of the view."""
         rows: dict[str, Any] = defaultdict(dict)
-        for number, key, document in self.documents(catalog)[0]:
+        for number, key, document in self.documents(catalog, kept)[0]:
             tag = f"{{{document[self.field]}}}"
             if self.kind == "rekeyed":
                 rows[f"{tag}/{key}"] = document
@@ -82,6 +101,19 @@ class Definition:
                 count, total = rows[tag].get("rows", 0) + 1, rows[tag].get("total", 0) + document["amount"]
                 rows[tag] = {self.field: str(document[self.field]), "rows": count, "total": total}
         return dict(rows)
+
+    def compare(self, catalog: Catalog, answer: Answer) -> bool:
+        """Compares a scan with the model. Returns false if it is right only with rows that can have expired."""
+        found = {line["key"]: json.loads(line["value"]) for line in answer.lines()}
+        short_lived = self.short_lived(catalog)
+        alive = {key for key, row in short_lived.items() if row.expiry and answer.window.is_before(row.expiry)}
+        uncertain = sorted(short_lived.keys() - alive)
+        for count in range(len(uncertain) + 1):
+            if any(found == self.rows(catalog, {*alive, *kept}) for kept in itertools.combinations(uncertain, count)):
+                return count == 0
+        expected = self.rows(catalog, alive)
+        key = min(key for key in found.keys() | expected.keys() if found.get(key) != expected.get(key))
+        raise Fault("a view has wrong rows", f"{key}: expected {expected.get(key)}, found {found.get(key)}"[:600])
 
 
 class View(Entry):
@@ -93,20 +125,27 @@ class View(Entry):
         self.ready = False
         self.paused = False
 
+    def definitions(self) -> list[Definition]:
+        """The definition, and its replacement if there is one."""
+        return [self.definition, self.following] if self.following else [self.definition]
+
     def sources(self) -> list[int]:
-        return [*self.definition.sources, *(self.following.sources if self.following else ())]
+        return [source for definition in self.definitions() for source in definition.sources]
 
     def listed_as(self, name: str) -> list[str]:
         return [name, f"{name}.next"] if self.following else [name]
 
     def is_stuck(self, catalog: Catalog) -> bool:
-        return self.definition.is_stopped(catalog) or bool(self.following and self.following.is_stopped(catalog))
+        return any(definition.is_stopped(catalog) for definition in self.definitions())
+
+    def may_be_stuck(self, catalog: Catalog) -> bool:
+        return any(definition.is_stopped(catalog, definition.short_lived(catalog)) for definition in self.definitions())
 
     def restored(self, new_sources: dict[int, int], took_ms: int) -> list[Entry]:
         definitions = [
             replace(definition, sources=tuple(new_sources[source] for source in definition.sources))
-            for definition in (self.definition, self.following)
-            if definition and all(source in new_sources for source in definition.sources)
+            for definition in self.definitions()
+            if all(source in new_sources for source in definition.sources)
         ]
         # A restore may leave out a replacement that was in progress, finish it, or continue it.
         views: list[Entry] = [View(definition) for definition in definitions]
@@ -114,6 +153,9 @@ class View(Entry):
 
     def settle(self, day: Day, name: str) -> None:
         catalog = day.stored[Catalog]
+        for definition in self.definitions():
+            for table in definition.tables(catalog) if definition.has_expiring_rows else []:
+                table.deletions.allowed_from_ms = table.deletions.allowed_from_ms or day.step_began_ms
         if self.following and not self.following.is_stopped(catalog):
             day.eventually(lambda: f"{name}.next" not in listing(day), "a replacement of a view never takes over")
             self.definition, self.following, self.ready = self.following, None, True
@@ -121,6 +163,9 @@ class View(Entry):
         if not self.ready and not self.definition.is_stopped(catalog):
             day.eventually(lambda: describe(day, name)["state"] == "READY", "a view never becomes READY")
             self.ready = True
+        if self.ready and self.definition.has_expiring_rows:
+            for table in self.definition.tables(catalog):
+                table.deletions.required_from_ms = table.deletions.required_from_ms or clock.now()
 
     def check(self, day: Day, name: str) -> None:
         catalog = day.stored[Catalog]
@@ -135,23 +180,24 @@ class View(Entry):
         if self.paused or self.definition.is_stopped(catalog):
             behind = may(True, "the view is paused or stopped", 4)
             answer = day.attempt(["scan", name, "--deadline", SHORT_DEADLINE], behind)
-            if not answer:
-                return False
-        else:
-            answers: list[Answer] = []
-
-            def has_caught_up() -> bool:
-                answers.append(day.shell.run("scan", name))
-                return answers[-1].reason() != "VIEW_BEHIND"
-
-            day.eventually(has_caught_up, "a view stays behind its sources")
-            answer = answers[-1]
-            judge(answer, [])
-        found = {line["key"]: json.loads(line["value"]) for line in answer.lines()}
-        expected = self.definition.rows(catalog)
-        for key in sorted(found.keys() | expected.keys()):
-            expect((key, found.get(key)), (key, expected.get(key)), "a view has wrong rows")
+            if answer:
+                self.definition.compare(catalog, answer)
+            return answer is not None
+        day.eventually(lambda: self.definition.compare(catalog, scan(day, name)), "a view keeps an expired row")
         return True
+
+
+def scan(day: Day, name: str) -> Answer:
+    """All rows of a view, once it has caught up."""
+    answers: list[Answer] = []
+
+    def has_caught_up() -> bool:
+        answers.append(day.shell.run("scan", name))
+        return answers[-1].reason() != "VIEW_BEHIND"
+
+    day.eventually(has_caught_up, "a view stays behind its sources")
+    judge(answers[-1], [])
+    return answers[-1]
 
 
 def describe(day: Day, name: str) -> Any:
@@ -207,7 +253,7 @@ class CreateView(Step):
         if any(name not in catalog.all(Table) for name in self.tables):
             raise Skip
         sources = tuple(catalog.entries[name].identity for name in self.tables)
-        definition = Definition(self.kind, sources, self.field, self.condition, self.on_bad_document)
+        definition = Definition(self.kind, sources, self.field, self.condition, self.on_bad_document, day.has_level_3())
         old = existing(day, self.name) if self.replace else None
         reasons = replacement(day, self.name) if old else catalog.taken(self.name)
         file = day.shell.write("view.json", json.dumps(definition.document(self.name, catalog)))

@@ -1,8 +1,9 @@
 """Watches: from a moment, and continued from a cursor or a checkpoint file. Each change arrives once, and in order."""
 
 from collections import defaultdict, deque
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from random import Random
+from typing import Any
 
 import clock
 from catalog import Catalog
@@ -10,7 +11,7 @@ from clock import Window
 from day import Day, Part, Reason, Skip, Step, judge, may, must, option, pick
 from shell import Answer, Fault
 
-from features.history import draw_moment
+from features.history import await_deletions, draw_moment
 from features.tables import Table, Version, draw_table, existing
 
 REFUSALS = ("CURSOR_TRIMMED", "INVALID_CURSOR", "WRONG_CLUSTER")
@@ -28,10 +29,31 @@ class Follower:
     received: set[int]
     # The options that make `watch` continue.
     options: list[str]
+    # The indexes of the expired versions whose deletions it has received.
+    received_deletions: set[int] = field(default_factory=set)
 
     def pending(self, table: Table) -> list[int]:
         """The indexes of the versions that it must still receive."""
         return [index for index in range(len(table.versions)) if index not in self.received]
+
+    def pending_count(self, table: Table) -> int:
+        """The number of changes that it is certain to receive. Unknown deletions of expired rows can add to them."""
+        known = (index for index, deletion in table.deletions.seen.items() if deletion)
+        return len(self.pending(table)) + sum(self.awaits_deletion(table, index) for index in known)
+
+    def awaits_deletion(self, table: Table, index: int) -> bool:
+        """Whether it must still receive the deletion of this version after its expiry, if there is one."""
+        known = table.deletions.seen.get(index)
+        time_ms = known.time_ms if known else table.deletions.earliest_ms(table.versions[index].expiry)
+        return time_ms is not None and time_ms > self.position.later(0).end and index not in self.received_deletions
+
+    def accept_deletion(self, table: Table, index: int, change: Any) -> bool:
+        """Records a change if it can be the deletion of this version after its expiry. Returns whether it can."""
+        is_new = index not in self.received_deletions and clock.parse(change["time"]) >= self.position.later(0).start
+        if not is_new or not table.deletions.accept(index, table.versions[index].expiry, change):
+            return False
+        self.received_deletions.add(index)
+        return True
 
     def receive(self, table: Table, answer: Answer, count: int) -> None:
         """Checks that an answer has the next `count` changes. Their order matters only within a key."""
@@ -39,12 +61,17 @@ class Follower:
         for index in self.pending(table):
             by_key[table.versions[index].key].append(index)
         changes = [line for line in answer.lines() if "key" in line]
+        last = {table.versions[index].key: index for index in sorted(self.received)}
         for change in changes:
-            waiting = by_key[change["key"]]
-            expected: Version | None = table.versions[waiting[0]] if waiting else None
-            if expected is None or expected.value != change.get("value"):
+            waiting, previous = by_key[change["key"]], last.get(change["key"])
+            expected = table.versions[waiting[0]] if waiting else None
+            if expected and expected.value == change.get("value") and expected.number in (None, change["version"]):
+                if previous is not None and self.awaits_deletion(table, previous):
+                    table.deletions.record(previous, None)
+                last[expected.key] = waiting.popleft()
+                self.received.add(last[expected.key])
+            elif previous is None or not self.accept_deletion(table, previous, change):
                 raise Fault("`watch` repeats, skips or invents a change", f"expected {expected}, found {change}"[:400])
-            self.received.add(waiting.popleft())
         if len(changes) != count:
             raise Fault("`watch` ignores its limit", f"expected {count} changes, found {len(changes)}")
 
@@ -70,8 +97,10 @@ def ensure_change(day: Day, name: str, table: Table, *, needed: bool) -> None:
 def follow(day: Day, name: str, follower: Follower, limit: int) -> bool:
     """Runs `watch` for at most `limit` changes, or for all that are pending."""
     table = existing(day, follower.table)
-    ensure_change(day, follower.table, table, needed=not follower.pending(table))
-    count = min(limit or len(table.versions), len(follower.pending(table)))
+    await_deletions(day, follower.table)
+    ensure_change(day, follower.table, table, needed=not follower.pending_count(table))
+    pending = follower.pending_count(table)
+    count = min(limit or pending, pending)
     answer = day.shell.run("watch", follower.table, *follower.options, "--limit", str(count))
     # After a fault or a refusal, the follower's position is unknown.
     followers = day.kept[Followers].named
@@ -85,6 +114,9 @@ def follow(day: Day, name: str, follower: Follower, limit: int) -> bool:
             raise Fault("`watch --cursors` prints no cursor after its last change", str(last)[:200])
         follower.options = ["--cursors", "--resume", day.shell.remember(name, last["cursor"], ".[-1].cursor")]
     followers[name] = follower
+    if not limit and follower.pending_count(table):
+        # Unknown deletions of expired rows have used up a part of the count.
+        return follow(day, name, follower, limit)
     return True
 
 
