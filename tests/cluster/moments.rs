@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use trivet::types::{ReadLevel, Reason, ScanBounds, Timestamp};
-use trivet::wire::proto::v1::ChangesRequest;
+use trivet::wire::proto::v1::{ChangesRequest, SnapshotRequest};
 
 use crate::harness::{Cluster, Shim, eventually, now_ms, put, refused};
 use crate::load::connect;
@@ -51,6 +51,31 @@ async fn snapshots_name_the_present_and_new_tables_refuse_earlier_moments_and_cu
     // The first table of another cluster has the same id.
     let other = Cluster::with_table(1).await;
     refused(other.kv(1).changes_page(ChangesRequest { cursor, ..now }).await, "CURSOR_TRIMMED");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_with_an_outdated_catalog_neither_denies_a_table_nor_leaves_it_out_of_a_snapshot() {
+    let mut cluster = Cluster::of(3).await;
+    cluster.kill(3);
+    eventually("a table without node 3", || async {
+        let created = cluster.trivet(&["table", "create", "t", "--hash"]).said();
+        if created.contains("TABLE_EXISTS") { Ok(()) } else { Err(created) }
+    })
+    .await;
+    cluster.kill(1);
+    cluster.kill(2);
+    cluster.start(3);
+    for tables in [vec!["t".to_owned()], Vec::new()] {
+        eventually("an answer of node 3", || async {
+            let mut request = tonic::Request::new(SnapshotRequest { tables: tables.clone() });
+            request.set_timeout(Duration::from_secs(2));
+            let status = cluster.kv(3).snapshot(request).await.expect_err("the node cannot know the tables");
+            assert_ne!(status.code(), tonic::Code::NotFound, "{status}");
+            // Only the node's own errors have details.
+            if status.details().is_empty() { Err(status) } else { Ok(()) }
+        })
+        .await;
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -17,6 +17,12 @@ const RENEWAL_MAX: Duration = Duration::from_millis(200);
 
 /// Chooses a version for these tables, or for all tables if there are no names.
 pub async fn choose(edge: &Edge, tables: &[String], until: Instant) -> Result<Timestamp> {
+    // The catalog cache may lack a table, and is empty after a restart.
+    if let Some((node, _)) = edge.entry_point().node()
+        && (tables.is_empty() || tables.iter().any(|name| node.directory().table_by_name(name).is_none()))
+    {
+        node.member().catch_up_with_catalog(until).await?;
+    }
     snapshot::choose(&Reads { edge }, tables, edge.clock(), until).await
 }
 
