@@ -11,7 +11,7 @@ use trivet_base::runtime::Instant;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Error, Outcome, Outcomes, Reason, RequestId, ShardId, Timestamp};
 use trivet_storage::mvcc::{Origin, Version};
-use trivet_storage::{self as storage, Batch, Engine, Family, Lookup, Tier};
+use trivet_storage::{self as storage, Batch, Engine, Family};
 
 use super::command::Command;
 use super::evaluate::{Evaluated, evaluate};
@@ -117,16 +117,9 @@ impl Ledger {
     /// The outcome record of a request, from memory or from storage. `None` if the request is new.
     fn find_record(&self, place: &OutcomeKey, work: &Work<'_>) -> storage::Result<Option<Record>> {
         match work.recent.find(place) {
-            Recent::Seen(record) => return Ok(Some(record.clone())),
-            Recent::Unseen => return Ok(None),
-            Recent::Unknown => {}
-        }
-        let (anchor, request) = place;
-        let key = side::outcome(anchor, request);
-        match work.engine.get(Family::Data, &key, Tier::Disk)? {
-            Lookup::Found(bytes) => Record::decode(bytes).map(Some).map_err(storage::Error::from),
-            Lookup::Missing => outcomes::carried(work.engine, place, self.state.carried_until),
-            Lookup::NeedsDisk => unreachable!("a read of the disk tier always finds the answer"),
+            Recent::Seen(record) => Ok(Some(record.clone())),
+            Recent::Unseen => Ok(None),
+            Recent::Unknown => outcomes::stored(work.engine, place, self.state.carried_until),
         }
     }
 

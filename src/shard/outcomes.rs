@@ -23,9 +23,10 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use prost::Message;
+use trivet_base::keyspace::side;
 use trivet_base::types::{Action, Error, Observed, Outcome, Reason, RequestId, Result, Timestamp, Versioned, Write};
 use trivet_storage::mvcc::{self, Origin};
-use trivet_storage::{self as storage, Reader};
+use trivet_storage::{self as storage, Family, Lookup, Reader, Tier};
 use trivet_wire::proto::internal as log;
 
 use super::state::REQUEST_RETENTION_MS;
@@ -157,6 +158,16 @@ pub fn answerable_from(horizon: Timestamp, carried_until: Timestamp, requests_fr
         return requests_from_ms;
     }
     horizon.millis().saturating_add(CARRIED_EARLY_MS + 1)
+}
+
+/// Finds the outcome of a request in its record or its version. Reads the disk.
+pub fn stored(reader: &dyn Reader, place: &OutcomeKey, carried_until: Timestamp) -> storage::Result<Option<Record>> {
+    let (anchor, request) = place;
+    match reader.get(Family::Data, &side::outcome(anchor, request), Tier::Disk)? {
+        Lookup::Found(bytes) => Record::decode(bytes).map(Some).map_err(storage::Error::from),
+        Lookup::Missing => carried(reader, place, carried_until),
+        Lookup::NeedsDisk => unreachable!("a read of the disk tier always finds the answer"),
+    }
 }
 
 /// Finds the version that carries the outcome of a request, and makes a record from it. Reads the disk.

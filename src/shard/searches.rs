@@ -41,6 +41,7 @@ pub(super) struct Subject {
 }
 
 impl Subject {
+    /// The subject of a request for changes.
     pub fn of(epoch: Epoch, request: &FollowRequest) -> Subject {
         let FollowRequest { start, end, with_replaced, limits, until, position: _, with_progress: _ } = request.clone();
         Subject { epoch, range: (start, end), with_replaced, limits, until }

@@ -349,6 +349,9 @@ async fn transactions_stay_whole_when_their_coordinator_is_killed_or_a_table_is_
     let (mut cluster, client) = three_tables().await;
     let (coordinator, shard) = cluster.leader("solo", "k").await;
     let counting = Counting::start(&client, &["solo", "a", "b"], "killed");
+    let repeated = Transaction { request: own_id(1), ..Transaction::default() };
+    let repeated = repeated.then("a", "repeated", add(1)).then("solo", "repeated", add(1));
+    let first = client.commit(repeated.clone()).await.expect("an outcome").body;
     // A kill can fall between two rounds of the callers, when none holds a lock.
     let mut stuck = None;
     for _ in 0..KILLS_MAX {
@@ -361,6 +364,7 @@ async fn transactions_stay_whole_when_their_coordinator_is_killed_or_a_table_is_
             stuck = findings.into_iter().find(|problem| problem.code == "TRANSACTION_STUCK");
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
+        assert_eq!(client.commit(repeated.clone()).await.expect("a repeat needs only its first table").body, first);
         cluster.start(coordinator);
         if stuck.is_some() {
             break;

@@ -43,6 +43,24 @@ impl Transactions {
         rank: Rank,
         deadline: Instant,
     ) -> Result<Outcome> {
+        let is_obstacle = |error: &Error| match error.reason {
+            Reason::KeyLocked | Reason::ClocksApart => true,
+            _ => matches!(error.kind(), Kind::Unavailable | Kind::Redirect) && shard.is_leader(),
+        };
+        match self.attempt_after_conflicts(shard, whole, rank, deadline).await {
+            // A repeat gets its first answer even if the other shards cannot take part now.
+            Err(error) if is_obstacle(&error) => Box::pin(shard.first_answer(whole)).await.unwrap_or(Err(error)),
+            ended => ended,
+        }
+    }
+
+    async fn attempt_after_conflicts(
+        self: &Arc<Self>,
+        shard: &Arc<Shard>,
+        whole: &Command,
+        rank: Rank,
+        deadline: Instant,
+    ) -> Result<Outcome> {
         let clock = self.member.clock();
         let (since, until, mut pause) = (clock.stamp(), deadline.min(clock.now() + CONFLICTS_FOR), CONFLICT_PAUSE.0);
         loop {

@@ -4,12 +4,13 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use trivet_base::runtime::{Instant, random_u64};
+use trivet_base::runtime::{Instant, random_u64, spawn_blocking};
 use trivet_base::types::{Error, Outcome, Reason, Result};
 
 use super::steps::{Attempt, TransactionStep};
 use crate::command::Command;
 use crate::handle::{OVERLOADED_RETRY, Shard};
+use crate::outcomes;
 
 /// Maximum number of attempts that one replica coordinates at a time.
 const ATTEMPTS_MAX: usize = 4_096;
@@ -71,6 +72,15 @@ impl Shard {
     pub fn owes_decisions(&self) -> bool {
         let is_running = !self.coordination.running.lock().is_empty();
         is_running || self.state().pending.decisions().count() > self.delivered().len()
+    }
+
+    /// The first answer to a transaction, if this replica has stored one. `None` does not prove that there is none,
+    /// because the replica may lag.
+    pub async fn first_answer(&self, whole: &Command) -> Option<Result<Outcome>> {
+        let place = (whole.write.keys().next()?.clone(), whole.write.request?);
+        let (engine, carried_until) = (self.engine.clone(), self.state().carried_until);
+        let stored = spawn_blocking(move || outcomes::stored(&*engine, &place, carried_until)).await.ok()?;
+        stored.ok()?.map(|record| record.answer(whole.fingerprint()))
     }
 
     /// Commits one step of a transaction. The command's keys must belong to the shard, whatever its epoch is.

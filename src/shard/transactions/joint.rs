@@ -34,6 +34,7 @@ impl Joints {
         Joints { by_table: BTreeMap::new(), floor: last, last }
     }
 
+    /// A log index after which no joint transaction has involved the table.
     pub fn last_of(&self, table: TableId) -> u64 {
         self.by_table.get(&table).copied().unwrap_or(self.floor)
     }
