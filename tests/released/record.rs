@@ -71,7 +71,9 @@ pub fn still_offered(file: &str, offered: &BTreeSet<String>) {
 /// Recorded lines that this build does not offer.
 fn missing(recorded: &str, offered: &BTreeSet<String>) -> Vec<String> {
     assert!(recorded.lines().next().is_some(), "an empty record");
-    recorded.lines().filter(|line| !offered.contains(*line)).map(str::to_owned).collect()
+    // A required argument `<KEY>` may become an optional one, `[KEY]`.
+    let is_offered = |line: &str| offered.contains(line) || offered.contains(&line.replace('<', "[").replace('>', "]"));
+    recorded.lines().filter(|line| !is_offered(line)).map(str::to_owned).collect()
 }
 
 #[test]
@@ -84,4 +86,10 @@ fn the_comparison_with_a_release_accepts_additions_and_reports_removals() {
     let offered = BTreeSet::from(["get --level VALUE".to_owned(), "get --new".to_owned()]);
     assert!(missing("get --level VALUE\n", &offered).is_empty());
     assert_eq!(missing("get --level VALUE\nget --raw\n", &offered), ["get --raw"]);
+}
+
+#[test]
+fn an_argument_may_become_optional_but_not_required() {
+    let offered = BTreeSet::from(["get [KEY]".to_owned(), "put <VALUE>".to_owned()]);
+    assert_eq!(missing("get <KEY>\nput [VALUE]\n", &offered), ["put [VALUE]"]);
 }
