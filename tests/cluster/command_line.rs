@@ -37,6 +37,8 @@ async fn commands_escape_text_bound_their_input_and_survive_closed_pipes() {
         "a\x1b\n",
         "a pipe gets the value"
     );
+    let at_terminal = sh(r#"script -qec '"$T" get t raw' /dev/null </dev/null"#).ok();
+    assert!(!at_terminal.contains('\x1b') && at_terminal.contains("1b"), "{at_terminal:?}");
 
     assert_eq!(sh("$T put t -1 -5 >/dev/null && $T incr t -1 -2").ok(), "-7\n");
     assert_eq!(sh("$T cas t -1 -9 --expect -8").out, "not swapped: the value is -7, not -8\n");

@@ -9,10 +9,11 @@ use crate::harness::{binary_path, finish};
 #[test]
 fn each_benchmark_script_prints_its_result_table() {
     let binary = binary_path().display().to_string();
-    let scripts: [(&str, &[&str], &str, usize); 11] = [
+    let scripts: [(&str, &[&str], &str, usize); 12] = [
         ("backups", &["--rows", "400", "--rounds", "1", "--seconds", "1"], " a backup | ", 2),
         ("backups", &["--rows", "400", "--rounds", "1", "--changes"], "| ratio | ", 2),
         ("cost", &[&binary, "--rounds", "1", "--seconds", "1"], " | nodes | ", 3),
+        ("cost", &[&binary, "--rounds", "1", "--orders", "100"], "| order create | ", 1),
         ("failover", &["--kills", "1", "--shards", "4", "--clients", "4"], "| 1 | 4 | ", 1),
         ("hot", &["--rounds", "1", "--seconds", "1", "--callers", "64", "--cores", "0"], "shared, first", 3),
         ("idle", &["--groups", "8", "--seconds", "1"], " | 9 | ", 3),

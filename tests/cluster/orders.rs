@@ -376,7 +376,14 @@ async fn order_commands_import_orders_finish_under_a_limit_and_notice_wrong_view
         assert_eq!(created.code == 0, writes == 3, "{created:?}");
     }
 
-    run("table rename orders orders_old").ok();
+    for (period, is_listed) in
+        [("--since 2020-01-01", true), ("--until 2020-01-01", false), ("--since 2200-01-01", false)]
+    {
+        assert_eq!(run(&format!("order list ana {period}")).ok().contains("awaiting_payment"), is_listed, "{period}");
+    }
+
+    let renamed = run("table rename orders orders_old");
+    assert!(renamed.code == 0 && renamed.err.contains("user_stats"), "{renamed:?}");
     for line in ["order setup", "order setup --dry-run", "order stats u7"] {
         let refused = run(line);
         assert!(refused.code != 0 && refused.err.contains("user_stats is derived from orders_old"), "{refused:?}");

@@ -18,7 +18,7 @@ async fn views_give_the_answers_of_sqlite_on_the_demo_orders() {
     let mut script = Command::new("python3");
     script.arg(root().join("tests/cluster/view_kinds/test_sqlite.py")).arg(EVERY);
     let said = finish(script.env("TRIVET_BIN", binary_path()).env("TRIVET_ENDPOINTS", cluster.node(1).address())).ok();
-    assert_eq!(said.matches("rows equal SQLite's").count(), 5, "{said}");
+    assert_eq!(said.matches("rows equal SQLite's").count(), 7, "{said}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

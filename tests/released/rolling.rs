@@ -68,6 +68,25 @@ async fn roll(released: &Path) {
     clerk.finish().await;
     load.finish().await.assert_flawless(300);
     equal(&cluster, &current).await;
+    pay_and_cancel_checkouts(&cluster, released).await;
+}
+
+/// The released client pays one checkout and cancels another. Their timeouts return only the stock of the second.
+async fn pay_and_cancel_checkouts(cluster: &Cluster, released: &Path) {
+    cluster.trivet(&["order", "setup", "--shards", "2", "--checkout"]).ok();
+    cluster.trivet(&["incr", "product_stock", "tea", "10"]).ok();
+    for (status, item) in [("paid", "tea:1"), ("cancelled", "tea:2")] {
+        let checkout = ["order", "checkout", "--user", "dora", "--amount", "1", "--pay-within", "1s"];
+        let created = cluster.trivet(&[&checkout[..], &["--key", status, "--item", item]].concat()).ok();
+        let order = created.split(' ').nth(1).expect("an order id");
+        say(cluster, released, &["order", "transition", order, status, "--who", "till"]);
+    }
+    eventually("the stock of the cancelled order returns", || async {
+        cluster.trivet(&["order", "expire", "--once"]).ok();
+        let stock = cluster.trivet(&["get", "product_stock", "tea"]).ok();
+        if stock.trim() == "9" { Ok(()) } else { Err(stock) }
+    })
+    .await;
 }
 
 /// Changes all nodes to the current binary and raises the feature level from `level`, that of the release.

@@ -5,7 +5,7 @@
 
 It takes every EVERY-th order (default: all), and creates tables and views whose names begin with `sql_`.
 A demo order has one item. So each order also gets a list `discs`, with one element for each of its CDs and made-up
-merchants. After the views are built, some orders change or disappear, so the answers also cover view maintenance.
+merchants. After the views are built, some orders change, expire or are deleted, so the answers also cover view maintenance.
 """
 
 import gzip
@@ -14,6 +14,7 @@ import os
 import sqlite3
 import subprocess
 import sys
+import time
 from decimal import ROUND_HALF_UP, Decimal, getcontext
 from pathlib import Path
 
@@ -83,6 +84,16 @@ def store(db, orders, salt):
     trivet("import", "sql_orders", "-", "--key", "{order_id}", text="\n".join(lines))
 
 
+def expire(db, order_id):
+    """Gives an order a short time to live, and waits until its shard has deleted it."""
+    trivet("expire", "sql_orders", order_id, "50ms")
+    db.execute("DELETE FROM orders WHERE id = ?", [order_id])
+    deadline = time.monotonic() + 60
+    while "value" in json.loads(trivet("history", "sql_orders", order_id, "-o", "json").splitlines()[0]):
+        assert time.monotonic() < deadline, f"{order_id} was not deleted"
+        time.sleep(0.05)
+
+
 def answers(db):
     """For each view: its answer and SQLite's."""
     yield (
@@ -100,6 +111,20 @@ def answers(db):
             "SELECT merchant, id, count(*), sum(cents) FROM discs GROUP BY 1, 2 ORDER BY merchant, created DESC, id"
         ).fetchall(),
     )
+    times = [created for (created,) in db.execute("SELECT DISTINCT created FROM discs WHERE merchant = 'm1' ORDER BY 1")]
+    since, until = times[len(times) // 4], times[len(times) // 2]
+    period = ("--where", f"created_ms >= {since}", "--where", f"created_ms < {until}")
+    for flags, order in (((), "created DESC, id"), (("--reverse",), "created, id DESC")):
+        lines = trivet("lookup", "sql_merchant_orders", "m1", *period, *flags, "-o", "json").splitlines()
+        yield (
+            "sql_merchant_orders",
+            [(row["order_by"]["created_ms"], row["source_key"]) for row in map(json.loads, lines)],
+            db.execute(
+                "SELECT DISTINCT created, id FROM discs WHERE merchant = 'm1' AND created >= ? AND created < ? "
+                f"ORDER BY {order}",
+                (since, until),
+            ).fetchall(),
+        )
     products = db.execute(
         """SELECT json_extract(value, '$.product_id'), count(*), sum(json_extract(value, '$.quantity')),
                   max(json_extract(value, '$.quantity')), sum(CAST(round(json_extract(doc, '$.amount') * 100) AS INT))
@@ -150,6 +175,10 @@ def main():
     for order in orders[:3]:
         trivet("del", "sql_orders", order["order_id"])
         db.execute("DELETE FROM orders WHERE id = ?", [order["order_id"]])
+    for order in orders[3:6]:
+        expire(db, order["order_id"])
+    for order in orders[6:9]:
+        trivet("expire", "sql_orders", order["order_id"], "1h")
     failed = False
     for view, found, expected in answers(db):
         if found and found == expected:
