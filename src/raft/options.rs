@@ -128,7 +128,8 @@ impl Options {
             enable_pre_vote: Some(true),
             // A leader without responses from a quorum stops sending, so that its followers can elect another one.
             quorum_loss_probe_interval: Some(2 * millis(election_max)),
-            // A log that lost entries is a fault, which must be reported and never repaired silently.
+            // A leader must not silently repair a log that lost entries. openraft reports the loss only in debug
+            // builds, so the storage checks its own mark of the synced log at each start.
             allow_log_reversion: Some(false),
             // A leader sends entries to its followers before its own log is durable. So a restarted leader may lack
             // entries that its followers have committed. If it resumed its term without an election, it would give
