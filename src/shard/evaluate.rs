@@ -163,6 +163,7 @@ impl Evaluation<'_, '_> {
                 let then = self.scratch.newest(key, *to, horizon).map_err(Stop::Storage)?;
                 let then = live(then, timestamp.millis().max(to.millis()));
                 let expires_ms = then.as_ref().and_then(|then| then.expires_ms);
+                self.rely_until(expires_ms);
                 self.replace(key, Version { timestamp, value: then.map(|then| then.value), expires_ms }, false);
             }
             Action::Patch { changes } => {
@@ -226,8 +227,13 @@ impl Evaluation<'_, '_> {
     fn current(&mut self, key: &Bytes) -> Result<Option<Versioned>, Stop> {
         let current = live(self.newest(key)?, self.timestamp.millis());
         let expires_ms = current.as_ref().and_then(|found| found.expires_ms).filter(|_| !self.new_ttls.contains(key));
-        self.valid_until_ms = self.valid_until_ms.into_iter().chain(expires_ms).min();
+        self.rely_until(expires_ms);
         Ok(current)
+    }
+
+    /// Notes that the command would have another effect from this expiry on.
+    fn rely_until(&mut self, expires_ms: Option<u64>) {
+        self.valid_until_ms = self.valid_until_ms.into_iter().chain(expires_ms).min();
     }
 
     /// Stages a value with this time to live, or else with the default of its table.
@@ -353,6 +359,12 @@ mod tests {
             let found = (evaluated.versions[0].1.expires_ms, !evaluated.new_ttls.is_empty());
             assert_eq!(found, (expires_ms, is_new), "{actions:?}");
         }
+    }
+
+    #[test]
+    fn a_rollback_is_valid_only_until_the_restored_value_expires() {
+        let rollback = Action::Rollback { to: Timestamp(1) };
+        assert_eq!(after(Some("1"), &WriteSettings::default(), vec![rollback]).valid_until_ms, Some(500));
     }
 
     #[test]
