@@ -32,7 +32,8 @@ const WHO: &str = "timeout";
 pub(super) struct Taken {
     /// The number of pieces, by product id.
     pub(super) products: BTreeMap<String, u64>,
-    user_id: String,
+    /// Not called `user_id`, so that a view of orders by user cannot take this row for an order.
+    buyer: String,
     debit: Amount,
 }
 
@@ -42,7 +43,7 @@ impl Taken {
         for item in &submission.items {
             *products.entry(item.product_id.clone()).or_default() += u64::from(item.quantity);
         }
-        Taken { products, user_id: submission.user_id.clone(), debit }
+        Taken { products, buyer: submission.user_id.clone(), debit }
     }
 
     /// The operations that take the pieces of each product, and then the debit.
@@ -52,7 +53,7 @@ impl Taken {
 
     fn additions(&self, sign: i64, min: Option<i64>) -> impl Iterator<Item = (String, Operation)> {
         let pieces = self.products.iter().map(|(id, &count)| (PRODUCT_STOCK, id, count));
-        let money = (USER_BALANCES, &self.user_id, self.debit.hundredths());
+        let money = (USER_BALANCES, &self.buyer, self.debit.hundredths());
         pieces.chain([money]).filter(|(_, _, count)| *count > 0).map(move |(table, id, count)| {
             let delta = sign * i64::try_from(count).unwrap_or(i64::MAX);
             let action = Action::Add { delta, min, max: None, ttl_ms: None };
@@ -129,5 +130,18 @@ impl Orders {
         }
         let outcome = self.commit(returning(Transaction::default(), order_id, &row)?, &[]).await?.body;
         Ok(if outcome.applied { Expired::Returned } else { Expired::Unchanged })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_row_of_taken_stock_has_no_field_of_an_order() {
+        let taken = Taken { products: BTreeMap::new(), buyer: "u".into(), debit: Amount::default() };
+        let row: BTreeMap<String, serde_json::Value> =
+            serde_json::from_slice(&document::encode(&taken).expect("encoded")).expect("an object");
+        assert_eq!(Vec::from_iter(row.keys()), ["buyer", "debit", "products"]);
     }
 }
