@@ -94,7 +94,9 @@ impl Queue {
     async fn take_from_all(&self, mut portion: Portion) -> Result<Vec<Job>> {
         let mut jobs = Vec::new();
         for lane in self.timetable.rotation() {
-            match self.take_from(lane, portion).await {
+            match self.take_from_existing(lane, portion).await {
+                // All lanes of a missing queue are empty.
+                Err(error) if error.reason == Reason::UnknownTable => break,
                 Ok(more) => {
                     portion.jobs -= more.len();
                     portion.bytes = portion.bytes.saturating_sub(more.iter().map(|job| job.body.len()).sum());
@@ -113,13 +115,18 @@ impl Queue {
 
     /// Takes due jobs from one lane. Returns none only if the lane has none.
     pub(super) async fn take_from(&self, lane: Lane, portion: Portion) -> Result<Vec<Job>> {
+        match self.take_from_existing(lane, portion).await {
+            Err(error) if error.reason == Reason::UnknownTable => Ok(Vec::new()),
+            taken => taken,
+        }
+    }
+
+    /// Like [`Queue::take_from`], but fails with `UNKNOWN_TABLE` if the queue is missing.
+    async fn take_from_existing(&self, lane: Lane, portion: Portion) -> Result<Vec<Job>> {
         for _ in 0..CONFLICTS_MAX {
             let visit = || self.visit(lane, portion).boxed();
             let visited = if self.take_creates { self.rows.creating(visit).await } else { visit().await };
-            let Visit { jobs, has_more } = match visited {
-                Err(error) if error.reason == Reason::UnknownTable => return Ok(Vec::new()),
-                visited => visited?,
-            };
+            let Visit { jobs, has_more } = visited?;
             if !jobs.is_empty() || !has_more {
                 return Ok(jobs);
             }
