@@ -2,6 +2,7 @@
 
 use std::io::{self, IsTerminal};
 
+use bytes::Bytes;
 use serde_json::value::RawValue;
 use trivet_base::types::{Comparison, FieldTest, Lookup, ScanRequest, ViewRow};
 
@@ -31,7 +32,7 @@ pub struct Args {
     #[arg(required = true, allow_negative_numbers = true)]
     partition: Vec<String>,
     /// A condition such as 'status = paid' or 'amount < 10', with =, <, <=, > or >=; may be repeated. Put a text in
-    /// double quotes if it looks like a number, true, false or null
+    /// double quotes if it has spaces, or looks like a number, true, false or null
     #[arg(long = "where", value_name = "CONDITION", value_parser = parse_condition)]
     conditions: Vec<FieldTest>,
     /// Maximum number of rows
@@ -68,6 +69,10 @@ fn parse_condition(condition: &str) -> Result<FieldTest, String> {
     let is_whole = |value: &str| !path.trim().is_empty() && !value.is_empty() && !value.starts_with(['=', '<', '>']);
     let (comparison, value) = found.filter(|(_, value)| is_whole(value)).ok_or_else(refuse)?;
     let is_json = serde_json::from_str::<&RawValue>(value).is_ok();
+    // Such a value is more likely a mistake than a text, and would silently match nothing.
+    if !is_json && (value.starts_with(['\'', '"']) || [" ", "&&", "||"].iter().any(|sign| value.contains(sign))) {
+        return Err("put a text in double quotes, and give each condition its own --where".to_owned());
+    }
     let operand = if is_json { value.to_owned() } else { serde_json::Value::from(value).to_string() };
     Ok(FieldTest { path: path.trim().to_owned(), comparison, operand: operand.into() })
 }
@@ -76,6 +81,7 @@ fn parse_condition(condition: &str) -> Result<FieldTest, String> {
 pub async fn lookup(args: Args, global: &Global) -> Ended {
     let cursor = args.page.as_deref().map(text::unhex).transpose().map_err(Stop::usage)?;
     let view = args.reading.of(&global.connect().await?.table(&*args.view));
+    let has_text = args.conditions.iter().any(|condition| condition.operand.starts_with(b"\""));
     let mut scan = view.scan_with(ScanRequest {
         bounds: Lookup { partition: args.partition, conditions: args.conditions }.into(),
         reverse: args.reverse,
@@ -98,7 +104,10 @@ pub async fn lookup(args: Args, global: &Global) -> Ended {
         count += page.body.count;
         let rows: Vec<ViewRow> = page.body.into_view_rows().collect();
         if global.json() {
-            output::stream(&rows.iter().map(row_json).collect::<String>())?;
+            let next_page = |number| scan.cursor().filter(|_| number == rows.len() && Some(count) == args.limit);
+            output::stream(
+                &(1..).zip(&rows).map(|(number, row)| row_json(row, next_page(number))).collect::<String>(),
+            )?;
         } else if !rows.is_empty() {
             output::stream(&table(&rows, is_first, width))?;
         }
@@ -110,13 +119,13 @@ pub async fn lookup(args: Args, global: &Global) -> Ended {
     } else if let Some(cursor) = scan.cursor() {
         eprintln!("there may be more rows; continue with --page {}", text::hex(cursor));
     } else if count == 0 && !global.json() {
-        eprintln!("no rows");
+        eprintln!("no rows{}", if has_text { "; a text or a day matches no field that holds a number" } else { "" });
     }
     Ok(Exit::Ok)
 }
 
 /// A row as a line of JSON. The values of `order_by` keep all their digits.
-fn row_json(row: &ViewRow) -> String {
+fn row_json(row: &ViewRow, next_page: Option<&Bytes>) -> String {
     let mut object = serde_json::Map::new();
     if !row.key.source_key.is_empty() {
         object.insert("source".to_owned(), row.key.source.into());
@@ -127,6 +136,7 @@ fn row_json(row: &ViewRow) -> String {
     }
     object.insert("version".to_owned(), row.timestamp.to_string().into());
     text::insert(&mut object, "value", &row.value);
+    object.extend(next_page.map(|cursor| ("next_page".to_owned(), text::hex(cursor).into())));
     let others = serde_json::Value::from(object).to_string();
     format!("{{\"order_by\":{},{}\n", String::from_utf8_lossy(&row.key.order_by), &others[1..])
 }
@@ -158,7 +168,7 @@ mod tests {
                 Ok(FieldTest { path: path.into(), comparison, operand: operand.into() })
             );
         }
-        for wrong in ["amount", "= 1", "a =", "a != 1", "a => 1", "a <> 1"] {
+        for wrong in ["amount", "= 1", "a =", "a != 1", "a => 1", "a <> 1", "a == 'b'", "a = b and c > 1", "a=b&&c>1"] {
             assert!(parse_condition(wrong).is_err(), "{wrong}");
         }
     }

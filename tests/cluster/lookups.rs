@@ -86,6 +86,11 @@ async fn views_are_read_by_value_and_lose_their_rows_when_these_expire() {
     let command = ["lookup", "by_user", "ana b", "--where", "status=open", "--where", "at>4", "-o", "json"];
     let printed = cluster.trivet(&command).json();
     assert_eq!((&printed["order_by"], &printed["source_key"]), (&json!({"status": "open", "at": 8}), &json!("s/8")));
+    let command =
+        ["lookup", "by_user", "ana b", "--where", "status=paid", "--where", "at<7", "--limit", "1", "-o", "json"];
+    let first = cluster.trivet(&command).json();
+    let second = cluster.trivet(&[&command[..], &["--page", first["next_page"].as_str().expect("a token")]].concat());
+    assert_eq!((&first["source_key"], &second.json()["source_key"]), (&json!("s/6"), &json!("s/5")));
 
     // A row that expires while the views are paused and the source changes its leader.
     let short = Duration::from_millis(300);

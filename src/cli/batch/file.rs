@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use trivet_base::types::{Action, Answer, Failed, Observed, Outcome, Transaction, Write};
+use trivet_base::types::{Action, Answer, Error, Failed, Observed, Outcome, Reason, Transaction, Write};
 use trivet_client::queue::NewJob;
 
 use super::line::{Line, Part};
@@ -15,6 +15,8 @@ use crate::render;
 const FILE_BYTES_MAX: usize = 80 << 20;
 /// Maximum characters of a value in a report.
 const VALUE_WIDTH: usize = 100;
+/// Maximum number of lines that an error names.
+const SUSPECTS_MAX: usize = 8;
 
 /// The command that reads a file.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -90,6 +92,26 @@ impl File {
             conditions: self.transaction.conditions.iter().map(|(_, condition)| condition.clone()).collect(),
             operations: self.transaction.operations.iter().map(|(_, operation)| operation.clone()).collect(),
         }
+    }
+
+    /// Adds to an error which lines can have caused it. A shard does not say which operation it has refused.
+    pub fn explain(&self, error: Error) -> Stop {
+        let reason = error.reason;
+        let is_suspect = |action: &Action| match action {
+            Action::Increment { .. } | Action::Add { .. } => reason == Reason::NotAnInteger,
+            Action::Patch { .. } => reason == Reason::NotADocument,
+            _ => false,
+        };
+        let numbered = self.transaction.operations.iter().zip(&self.lines[self.transaction.conditions.len()..]);
+        let suspects = numbered.filter(|((_, operation), _)| is_suspect(&operation.action));
+        let suspects: Vec<String> = suspects.map(|(_, line)| line.to_string()).collect();
+        let mut stop = Stop::from(error);
+        if (1..=SUSPECTS_MAX).contains(&suspects.len()) {
+            stop.message += &format!("; see line {}", suspects.join(" or "));
+        } else if reason == Reason::BatchTooLarge && !self.jobs.is_empty() {
+            stop.message += "; each job counts up to four times";
+        }
+        stop
     }
 
     /// Prints the outcome, and returns the exit code.
@@ -171,9 +193,9 @@ mod tests {
             Test::Field(Box::new(FieldTest { path: path.into(), comparison, operand: operand.into() }))
         };
         let edits = [
+            ("b", FieldEdit::Remove),
             ("z", FieldEdit::Set("1.0".into())),
             ("a", FieldEdit::Set("\"x\"".into())),
-            ("b", FieldEdit::Remove),
             ("sold", FieldEdit::Add("2".into())),
         ];
         let changes = edits.into_iter().map(|(path, edit)| FieldChange { path: path.into(), edit }).collect();

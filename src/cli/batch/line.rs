@@ -226,13 +226,13 @@ impl Line {
         Ok(self.ttl.take().map(|ttl| time::parse_duration(&ttl)).transpose()?.map(|ttl| ttl.as_millis() as u64))
     }
 
-    /// The changes of a patch: first `set`, then `remove`, then `add`.
+    /// The changes of a patch: first `remove`, then `set`, then `add`, as in `trivet patch`.
     fn changes(&mut self) -> Result<Vec<FieldChange>, String> {
         let (set, add) = (self.set.take().unwrap_or_default(), self.add.take().unwrap_or_default());
         let set = set.0.into_iter().map(|(path, json)| (path, FieldEdit::Set(compact(&json))));
         let remove = self.remove.take().unwrap_or_default().into_iter().map(|path| (path, FieldEdit::Remove));
         let add = add.0.into_iter().map(|(path, number)| (path, FieldEdit::Add(number.get().to_owned())));
-        let changes: Vec<_> = set.chain(remove).chain(add).map(|(path, edit)| FieldChange { path, edit }).collect();
+        let changes: Vec<_> = remove.chain(set).chain(add).map(|(path, edit)| FieldChange { path, edit }).collect();
         if changes.is_empty() { Err("patch needs a field in set, remove or add".to_owned()) } else { Ok(changes) }
     }
 

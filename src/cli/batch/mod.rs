@@ -25,7 +25,7 @@ use crate::common::text;
 ///   {"put": KEY, "value": "V"}    or a JSON value; optionally "ttl": "30m"
 ///   {"delete": KEY}
 ///   {"increment": KEY, "by": 5}   optionally "min": 0, "max": 9, "ttl": "30m"
-///   {"patch": KEY, "set": {"a.b": 1}, "remove": ["c"], "add": {"d": 2.50}}
+///   {"patch": KEY, "remove": ["c"], "set": {"a.b": 1}, "add": {"d": 2.50}}
 ///   {"expire": KEY, "ttl": "30m"}   or "ttl": "never"
 ///   {"rollback": KEY, "to": "N"}
 ///
@@ -60,6 +60,6 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         say!("{conditions}, {operations}; nothing sent (--dry-run)");
         return Ok(Exit::Ok);
     }
-    let answer = global.connect().await?.table(&*args.table).batch(write).await?;
+    let answer = global.connect().await?.table(&*args.table).batch(write).await.map_err(|error| file.explain(error))?;
     file.report(&answer, global)
 }

@@ -6,7 +6,7 @@ use trivet_base::runtime::{Clock, random_u64};
 use trivet_base::types::{RequestId, Transaction};
 
 use super::file::{File, Form};
-use crate::common::exit::{Ended, Stop};
+use crate::common::exit::Ended;
 use crate::common::global::Global;
 
 /// Applies operations on any keys of any tables atomically
@@ -31,7 +31,7 @@ pub struct Args {
     /// Keys and values are given as hex digits
     #[arg(long)]
     hex: bool,
-    /// A repeat with this id has no second effect, for 15 minutes: the time in ms since 1970, '-', and any name
+    /// A repeat of the same file with this id has no second effect, for 15 minutes: the time in ms since 1970, '-', and any name
     #[arg(long, visible_alias = "request", value_name = "ID", value_parser = parse_id)]
     request_id: Option<Id>,
 }
@@ -75,7 +75,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     let transaction = Transaction { request: Some(id.request()), ..file.transaction.clone() };
     let answer = client.commit_with_jobs(transaction, &jobs).await.map_err(|error| {
         let is_open = error.kind().leaves_open();
-        let mut stop = Stop::from(error);
+        let mut stop = file.explain(error);
         if is_open {
             stop.message +=
                 &format!("; to find out, repeat the command with --request-id {}-{}", id.issued_ms, id.name);
