@@ -44,7 +44,12 @@ impl TraceService for Collector {
         &self,
         request: Request<ExportTraceServiceRequest>,
     ) -> Result<Response<ExportTraceServiceResponse>, Status> {
-        let scopes = request.into_inner().resource_spans.into_iter().flat_map(|resource| resource.scope_spans);
+        // Spans count only if they name their cluster and their scope.
+        let resources = request.into_inner().resource_spans.into_iter().filter(|spans| {
+            spans.resource.iter().flat_map(|resource| &resource.attributes).any(|pair| pair.key == "service.namespace")
+        });
+        let scopes = resources.flat_map(|resource| resource.scope_spans);
+        let scopes = scopes.filter(|spans| spans.scope.as_ref().is_some_and(|scope| scope.name == "trivet"));
         self.0.lock().extend(scopes.flat_map(|scope| scope.spans));
         Ok(Response::new(ExportTraceServiceResponse::default()))
     }
