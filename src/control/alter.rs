@@ -95,7 +95,7 @@ pub async fn truncate_table(node: &Node, name: &str, dry_run: bool) -> Result<Ta
     let entry = node.directory().table(former.table.id).cloned();
     let entry = entry.ok_or_else(|| change::unknown_table(name))?;
     if entry.descriptor.view.is_some() {
-        let text = format!("{name} is a view, whose rows follow from its sources: truncate the sources instead");
+        let text = format!("{name} is a view, whose rows follow from its sources: delete their rows, or drop the view");
         return Err(Error::invalid(text));
     }
     let TableDescriptor { partitioning, read_replicas, read_replica_zone, history_ms, .. } = entry.descriptor.clone();

@@ -6,7 +6,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::future::join_all;
 use trivet_base::catalog::change::{self, Creation, REPLICATION_DEFAULT};
-use trivet_base::catalog::{Directory, NodeState, TableEntry};
+use trivet_base::catalog::{Directory, HistoryRow, NodeState, TableEntry};
 use trivet_base::runtime::{Instant, sleep};
 use trivet_base::types::{
     Error, NodeId, Partitioning, Reason, Result, ShardDescriptor, ShardId, TableDescriptor, TableId, Timestamp,
@@ -241,7 +241,8 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, request: Crea
     }
     let created = writer
         .change(|directory| {
-            let Creation { table, shards, write } = build(directory)?.dated(node.member().clock().stamp());
+            let history = HistoryRow { created: node.member().clock().stamp(), replaces: request.empties };
+            let Creation { table, shards, write } = build(directory)?.dated(history);
             Ok(Some(((table, shards), write)))
         })
         .await?;

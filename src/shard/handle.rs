@@ -242,18 +242,20 @@ impl Shard {
     /// outcome is unknown, for example because the deadline passed while the write was in flight), and the errors of
     /// the state machine, such as `REQUEST_EXPIRED`.
     pub async fn write(&self, epoch: Epoch, write: Write, deadline: Instant) -> Result<Served<Outcome>> {
-        self.commit(Command::of(epoch, write), deadline).await
+        self.commit(&mut Command::of(epoch, write), deadline).await
     }
 
     /// Like [`Shard::write`], for a plain write with settings. It first waits for the locks on its keys.
-    pub async fn commit(&self, mut command: Command, deadline: Instant) -> Result<Served<Outcome>> {
+    ///
+    /// The call empties the command. It borrows it, because the future would hold an owned one twice.
+    pub async fn commit(&self, command: &mut Command, deadline: Instant) -> Result<Served<Outcome>> {
         self.check_writable()?;
         if planted::is(Bug::ConditionBeforeLog) {
             faults::evaluate_conditions_early(self, &mut command.write)?;
         }
         let epoch = command.epoch;
-        let (kind, bytes) = self.make_ready(&mut command, None, deadline).await?;
-        drop(command);
+        let (kind, bytes) = self.make_ready(command, None, deadline).await?;
+        command.write = Write::default();
         let outcome = self.enqueue(kind, bytes, deadline).await?;
         let as_of = self.shared.state.load().last_timestamp.max(outcome.timestamp);
         Ok(Served { body: outcome, role: Role::Leader, as_of, age: Some(Duration::ZERO), epoch })

@@ -72,7 +72,23 @@ async fn transactions_are_whole_and_take_effect_once_with_one_carrier_and_with_t
     }
     an_error_of_a_closure_never_follows_from_an_inconsistent_view(&client).await;
     the_command_line_and_grpc_put_jobs_and_name_what_failed(&cluster, &client).await;
+    a_repeat_is_refused_after_its_outcome_was_truncated(&cluster, &client).await;
     bad_transactions_change_nothing(&cluster, &client).await;
+}
+
+async fn a_repeat_is_refused_after_its_outcome_was_truncated(cluster: &Cluster, client: &Client) {
+    let both = Transaction::default().then("emptied", "k", add(1)).then("a", "kept", add(1));
+    // An id may be older than a table that replaces none.
+    let repeated = Transaction { request: own_id(3), ..both.clone() };
+    cluster.create_hash_table("emptied", 1).await;
+    client.commit(repeated.clone()).await.expect("an outcome");
+    cluster.trivet(&["table", "truncate", "emptied", "--yes"]).ok();
+    eventually("the node knows the new table", || async {
+        let answer = client.commit(repeated.clone()).await;
+        if answer.as_ref().is_err_and(|error| error.reason == Reason::RequestExpired) { Ok(()) } else { Err(answer) }
+    })
+    .await;
+    assert_eq!(client.commit(both).await.expect("a new request").body.integers, [Some(1), Some(2)]);
 }
 
 async fn a_transaction_takes_effect_once_or_not_at_all(cluster: &Cluster, client: &Client, other: &str) {
@@ -264,6 +280,9 @@ async fn bad_transactions_change_nothing(cluster: &Cluster, client: &Client) {
             assert_eq!(client.commit_with_jobs(transaction, &jobs).await.expect_err(words).reason, reason);
         }
     }
+    let file = "{\"table\": \"a\", \"delete\": \"k\"}\n{\"table\": \"solo\", \"increment\": \"word\"}";
+    let said = with_file(cluster, &["transact"], file).err;
+    assert!(said.contains("NOT_AN_INTEGER") && said.contains("see line 2"), "{said}");
     assert_eq!(client.admin().table("queue.never").await.expect_err("no queue").reason, Reason::UnknownTable);
     let reading = client.transact(|tx| async move { tx.get("by_user", "{u}k").await }).await;
     assert_eq!(reading.expect_err("a view").reason, Reason::ReadOnlyTable);

@@ -183,6 +183,11 @@ impl Directory {
         self.histories.get(&table).map_or(Timestamp::ZERO, |stored| stored.row.created)
     }
 
+    /// When a table took the place of another one, if it did.
+    pub fn replaced_at(&self, table: TableId) -> Option<Timestamp> {
+        self.histories.get(&table).filter(|stored| stored.row.replaces).map(|stored| stored.version)
+    }
+
     /// Looks up a table that serves requests by its id.
     pub fn table(&self, id: TableId) -> Option<&Arc<TableEntry>> {
         self.tables.get(&id)

@@ -238,6 +238,9 @@ impl LevelRow {
 pub struct HistoryRow {
     /// When the table was created. All its versions are later.
     pub created: Timestamp,
+    /// Whether the table has taken the place of another one: it was truncated, restored or rebuilt.
+    #[serde(default)]
+    pub replaces: bool,
 }
 
 /// History that is kept beyond the history windows of tables, because a backup still needs it.

@@ -21,10 +21,12 @@ pub const SEEN_AHEAD_MAX_MS: u64 = 1_000;
 pub(super) struct Seen(AtomicU64);
 
 impl Seen {
+    /// The greatest version that was noted.
     pub fn newest(&self) -> Timestamp {
         Timestamp(self.0.load(Ordering::Relaxed))
     }
 
+    /// Notes a version.
     pub fn note(&self, version: Timestamp) {
         self.0.fetch_max(version.0, Ordering::Relaxed);
     }

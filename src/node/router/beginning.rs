@@ -6,7 +6,7 @@
 //! A moment in the first millisecond of 1970, such as version 0, means "the beginning" and is never refused.
 
 use trivet_base::catalog::{RowKey, TableEntry};
-use trivet_base::types::{Error, ReadLevel, Reason, Result, TableId, Timestamp};
+use trivet_base::types::{Error, ReadLevel, Reason, RequestId, Result, TableId, Timestamp};
 use trivet_shard::Shard;
 
 use super::entry_point::Router;
@@ -43,6 +43,23 @@ impl Router {
              moment, or restore a backup"
         );
         Err(Error::new(Reason::HistoryTrimmed, text))
+    }
+
+    /// Checks the id of a transaction whose first key lies in this table. The outcome of an earlier request may have gone
+    /// with the former table, while its effects on other tables remain.
+    ///
+    /// Errors: `REQUEST_EXPIRED`.
+    pub(super) fn check_request(&self, entry: &TableEntry, request: RequestId) -> Result<()> {
+        let replaced = self.member.directory().replaced_at(entry.descriptor.id);
+        if replaced.is_none_or(|at| at.millis() <= request.issued_ms || !self.member.clock().is_near(at)) {
+            return Ok(());
+        }
+        let text = format!(
+            "{} was emptied or restored after the time in the request id, and knows no earlier outcomes: check in the \
+             other tables whether the transaction took effect, and use a new id if it did not",
+            entry.descriptor.name
+        );
+        Err(Error::new(Reason::RequestExpired, text))
     }
 
     /// Checks the position of a follower. An earlier one stems from a former table of this name, or from another cluster.

@@ -54,7 +54,7 @@ impl Router {
                 operation.key = layout.encode(&operation.key);
                 self.admit(entry, &operation.action, || shard.state().last_timestamp, &mut command.settings)?;
             }
-            shard.commit(command, context.deadline).await
+            shard.commit(&mut command, context.deadline).await
         };
         let remote = || Request::Write(write.clone());
         let policy = RoutePolicy { any_replica: false, repeatable: write.request.is_some(), only_anchor: true };
@@ -85,6 +85,9 @@ impl Router {
             }
         }
         tables.iter().try_for_each(|entry| check_writable(entry))?;
+        if let Some(request) = transaction.request.filter(|_| transaction.operations.iter().any(|(of, _)| of != name)) {
+            self.check_request(entry, request)?;
+        }
         unknown.map_or(Ok(()), Err)?;
         let table = |name: &str| tables.iter().find(|known| known.descriptor.name == name).unwrap_or(entry);
         let mut command = Command::default();
@@ -166,7 +169,10 @@ fn check_writable(entry: &TableEntry) -> Result<()> {
         ));
     }
     if entry.descriptor.view.is_some() {
-        let text = format!("{} is a view: write to the tables that it is derived from", entry.descriptor.name);
+        let text = format!(
+            "{} is a view, which writes and their conditions cannot name: use the tables that it is derived from",
+            entry.descriptor.name
+        );
         return Err(Error::new(Reason::ReadOnlyTable, text));
     }
     Ok(())

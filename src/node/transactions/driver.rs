@@ -95,7 +95,7 @@ impl Transactions {
         };
         let count = |path: &'static str| ::metrics::counter!(metrics::TRANSACTIONS, "path" => path).increment(1);
         if others.is_empty() {
-            let served = shard.commit(Command { epoch: first.epoch, ..whole.clone() }, deadline).await?;
+            let served = shard.commit(&mut Command { epoch: first.epoch, ..whole.clone() }, deadline).await?;
             count("shard");
             return Ok(served.body);
         }

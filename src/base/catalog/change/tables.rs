@@ -10,7 +10,7 @@ use crate::catalog::rows::{Counter, HistoryRow, RowKey, encode_row};
 use crate::keyspace::Layout;
 use crate::types::{
     Action, Error, Level, NodeId, Operation, Partitioning, Reason, ReplicaDescriptor, ReplicaId, ReplicaRole, Result,
-    ShardDescriptor, ShardId, TableDescriptor, TableId, TableState, Timestamp, ViewDescriptor, check_table_name,
+    ShardDescriptor, ShardId, TableDescriptor, TableId, TableState, ViewDescriptor, check_table_name,
 };
 
 /// Maximum number of shards of a new table.
@@ -72,9 +72,9 @@ pub struct Creation {
 }
 
 impl Creation {
-    /// Also records that the history of the table begins `now`.
-    pub fn dated(mut self, now: Timestamp) -> Creation {
-        let action = Action::Put { value: encode_row(&HistoryRow { created: now }), ttl_ms: None };
+    /// Also records where the history of the table begins.
+    pub fn dated(mut self, history: HistoryRow) -> Creation {
+        let action = Action::Put { value: encode_row(&history), ttl_ms: None };
         self.write.operations.push(Operation { key: RowKey::History(self.table.id).encode(), action });
         self
     }
@@ -82,7 +82,7 @@ impl Creation {
 
 /// Records that a table takes the place of another one. Its name then has no history before this change.
 pub(super) fn restart_history(draft: &mut Draft<'_>, table: TableId) {
-    draft.put(&RowKey::History(table), &HistoryRow { created: draft.directory.created(table) });
+    draft.put(&RowKey::History(table), &HistoryRow { created: draft.directory.created(table), replaces: true });
 }
 
 /// Creates a table with its shards and their desired replicas. For each shard, `place` chooses `replication` distinct
