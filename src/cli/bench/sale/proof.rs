@@ -33,7 +33,7 @@ pub async fn collect(shop: &Shop, items: u32) -> Result<Proof> {
     // An unpaid checkout has a row beside its order, which lists the items that it has taken.
     let of_checkout = |value: &[u8]| {
         let taken: Value = serde_json::from_slice(value).ok()?;
-        (taken["products"][&shop.item] == 1).then(|| taken["user_id"].as_str().unwrap_or_default().to_owned())
+        (taken["products"][&shop.item] == 1).then(|| taken["buyer"].as_str().unwrap_or_default().to_owned())
     };
     let reservations = match shop.queue {
         Some(_) => insist(|| buyers(&shop.table, reserved.clone(), &of_reservation)).await?,
