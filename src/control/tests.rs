@@ -237,7 +237,9 @@ impl House {
         let disk = Arc::new(Disk { memory, left: RwLock::new(writes.into()) });
         let runtime = Builder::new_multi_thread().worker_threads(1).enable_all().build().expect("a runtime");
         let processors = self.processors.get(&id).copied();
-        let split_observations = if processors.is_some() { 1 } else { Sizes::default().split_observations };
+        // With reports of processor time, only these make a shard hot, however fast a test reads.
+        let by_processors = Sizes { split_observations: 1, split_load: u64::MAX, ..Sizes::default() };
+        let sizes = if processors.is_some() { by_processors } else { Sizes::default() };
         let join_as = if self.spare == Some(id) { NodeState::Spare } else { NodeState::Serving };
         let options = NodeOptions {
             id: NodeId(id),
@@ -253,7 +255,7 @@ impl House {
             log: LogBounds::default(),
             limits: Limits::default(),
             replace_lost_after: REPLACE_LOST_AFTER,
-            sizes: Sizes { gather_after: self.gather_after, split_observations, ..Sizes::default() },
+            sizes: Sizes { gather_after: self.gather_after, ..sizes },
             scrub: ScrubOptions::default(),
             security: None,
             processors,
