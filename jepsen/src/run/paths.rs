@@ -16,7 +16,7 @@ const PATHS: [&str; 2] = ["carrier", "phases"];
 /// Least number of transactions on each path.
 const TAKEN_MIN: u64 = 5;
 /// With more nodes than this, the few shards of the workloads may all have different members, and so share no carrier.
-const SHARING_NODES_MAX: u64 = 4;
+const SHARING_NODES_MAX: u64 = 3;
 /// Pause between two readings of a node's metrics.
 const READ_EVERY: Duration = Duration::from_secs(2);
 
@@ -98,7 +98,7 @@ mod tests {
         }
         assert_eq!(sum, Paths([9, 3]));
         assert_eq!(sum.shortfalls(3), ["vacuous: 3 transactions took the path `phases`; needed: 5"]);
-        assert_eq!((Paths([0, 9]).shortfalls(4).len(), Paths([0, 9]).shortfalls(5).len()), (1, 0));
+        assert_eq!((Paths([0, 9]).shortfalls(3).len(), Paths([0, 9]).shortfalls(4).len()), (1, 0));
         assert_eq!(Paths::parse("HTTP/1.1 503 Service Unavailable"), None);
     }
 }
