@@ -33,7 +33,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use tokio::sync::oneshot;
 use trivet_base::runtime::planted::{self, Bug};
-use trivet_base::runtime::{Instant, Wait, spawn_blocking, timeout_at, waiting};
+use trivet_base::runtime::{Instant, SEEN_AHEAD_MAX_MS, Wait, sleep, spawn_blocking, timeout_at, waiting};
 use trivet_base::types::{Epoch, Error, ReadLevel, Reason, Result, Timestamp, Versioned};
 use trivet_storage::mvcc::{self, Version};
 use trivet_storage::{Lookup, Tier};
@@ -403,12 +403,26 @@ impl Shard {
             ReadLevel::Any => return Ok((span.resolved(state).max(state.horizon), now_ms)),
             _ => return Box::pin(self.after_locks(span, state, deadline)).await,
         };
-        let now = Timestamp::from_millis(now_ms.saturating_add(1)).previous();
-        within_history(at, state.horizon, now)?;
+        let now_ms = if at.millis() > now_ms { Box::pin(self.await_clock(at, deadline)).await? } else { now_ms };
+        within_history(at, state.horizon, Timestamp::from_millis(now_ms).end_of_millisecond())?;
         // Nothing may be written at or before `at` any more. Otherwise the same read could return something else later.
         Box::pin(self.pass(at, deadline)).await?;
         Box::pin(self.unlocked_until(span, at, deadline)).await?;
         Ok((at, at.millis()))
+    }
+
+    /// Waits for the time of a version that the leader of another shard may have issued, because its clock is ahead.
+    /// Returns the time that is reached. A version that is further ahead than clocks differ causes no wait.
+    async fn await_clock(&self, version: Timestamp, deadline: Instant) -> Result<u64> {
+        let now_ms = self.clock.wall_ms();
+        let ahead_ms = version.millis().saturating_sub(now_ms);
+        if ahead_ms > SEEN_AHEAD_MAX_MS {
+            return Ok(now_ms);
+        }
+        timeout_at(deadline, sleep(Duration::from_millis(ahead_ms))).await.map(|()| version.millis()).ok_or_else(|| {
+            let text = format!("version {version} is {ahead_ms} ms ahead of this node's clock: try again");
+            Error::new(Reason::DeadlineExceeded, text)
+        })
     }
 
     /// Makes sure that a value which has expired for this reader has also expired for all later readers, on every

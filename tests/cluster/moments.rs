@@ -100,6 +100,11 @@ async fn a_write_gets_a_later_version_than_its_causes_although_a_clock_is_ahead(
         let effect = client.table("effects").put("k", "v").await.unwrap().body.timestamp;
         assert!(cause < effect, "{cause:?} {effect:?}");
     }
+    // Every shard can be read at a version of the node whose clock is ahead, but not far in the future.
+    let cause = client.table("causes").put("k", "v").await.unwrap().body.timestamp;
+    assert!(client.table("effects").get_with("k", ReadLevel::AsOf(cause)).await.unwrap().body.is_some());
+    let later = ReadLevel::AsOf(Timestamp::from_millis(now_ms() + 60_000));
+    assert_eq!(client.table("effects").get_with("k", later).await.unwrap_err().reason, Reason::InvalidRequest);
     // Other clients name what they have seen. A version from the far future has no effect.
     for (ahead_ms, is_followed) in [(900, true), (3_600_000, false)] {
         let seen = Timestamp::from_millis(now_ms() + ahead_ms).0;
