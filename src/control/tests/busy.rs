@@ -1,9 +1,9 @@
 //! A node that has no processor time left, while the others are idle: its load must spread.
 
 use std::collections::BTreeSet;
-use std::sync::OnceLock;
 use std::time::{Duration, Instant};
 
+use parking_lot::Mutex;
 use trivet_base::types::{NodeId, Read, ReadLevel, Request};
 use trivet_node::{ProcessorTime, Processors};
 
@@ -12,14 +12,29 @@ use super::{House, Machine, NO_END, TIMEOUT};
 /// Number of keys that the tests read.
 const KEYS: usize = 500;
 
-/// For each test: the node that is busy, and since when. Until then, the nodes report nothing.
-static BUSY: [OnceLock<(u64, Instant)>; 2] = [const { OnceLock::new() }; 2];
+/// For each test: the nodes that were busy, one after the other, and since when. Until the first, the nodes report nothing.
+static BUSY: [Mutex<Vec<(u64, Instant)>>; 2] = [const { Mutex::new(Vec::new()) }; 2];
 
 fn read<const TEST: usize, const NODE: u64>() -> Option<ProcessorTime> {
-    let (busy, since) = BUSY[TEST].get()?;
-    let all_ms = since.elapsed().as_millis() as u64;
-    let used_ms = if *busy == NODE { all_ms } else { all_ms / 10 };
+    let (busy, now) = (BUSY[TEST].lock(), Instant::now());
+    let all_ms = (now - busy.first()?.1).as_millis() as u64;
+    let ends = busy.iter().skip(1).map(|&(_, since)| since).chain([now]);
+    let used = busy.iter().zip(ends).map(|(&(node, since), end)| (end - since) / if node == NODE { 1 } else { 10 });
+    let used_ms = used.sum::<Duration>().as_millis() as u64;
     Some(ProcessorTime { cores: 1, used_ms, idle_ms: all_ms - used_ms, all_ms })
+}
+
+/// Returns the number of nodes that lead shards. A node that leads all of them becomes the busy one, because an election
+/// moves the work.
+fn leaders_under_load<const TEST: usize>(house: &House) -> usize {
+    let leaders = leaders(house);
+    let mut busy = BUSY[TEST].lock();
+    if let (1, Some(&leader)) = (leaders.len(), leaders.first())
+        && busy.last().is_none_or(|&(node, _)| node != leader)
+    {
+        busy.push((leader, Instant::now()));
+    }
+    leaders.len()
 }
 
 /// A cluster with a table `t`, whose nodes report their processor time as `BUSY[TEST]` says.
@@ -61,15 +76,11 @@ fn the_guests_of_a_hot_carrier_spread_over_all_nodes() {
     let house = house::<0>(3, 6);
     let are_guests = || house.shards().iter().all(|shard| shard.carrier.is_some());
     read_until(&house, "one node leads all shards", || are_guests() && leaders(&house).len() == 1);
-    let leader = house.leader_of(house.shards()[0].id);
-    BUSY[0].set((leader, Instant::now())).expect("set once");
-    read_until(&house, "all nodes lead", || leaders(&house).len() == 3);
+    read_until(&house, "all nodes lead", || leaders_under_load::<0>(&house) == 3);
 }
 
 #[test]
 fn a_table_of_one_shard_spreads_over_all_nodes_when_its_leader_is_busy() {
     let house = house::<1>(4, 1);
-    let leader = house.leader_of(house.shards()[0].id);
-    BUSY[1].set((leader, Instant::now())).expect("set once");
-    read_until(&house, "all nodes lead", || house.shards().len() >= 8 && leaders(&house).len() == 4);
+    read_until(&house, "all nodes lead", || leaders_under_load::<1>(&house) == 4 && house.shards().len() >= 8);
 }
