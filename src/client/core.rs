@@ -54,6 +54,10 @@ pub(super) struct Core {
     refused: [Mutex<RetryBudget>; 3],
 }
 
+trivet_base::thread_safe!(
+    Core: topologies, options, clock, beginnings, near, hot, client, sequence, drawn, budget, refused
+);
+
 /// The node and shard that an attempt is sent to.
 struct Target {
     node: NodeId,

@@ -100,6 +100,8 @@ pub struct Control {
     duties: parking_lot::Mutex<Vec<Task<()>>>,
 }
 
+trivet_base::thread_safe!(Control: node, started, writer, balancer, duties);
+
 impl Answers for Control {
     fn answer<'a>(&'a self, kind: &'a str, body: Bytes) -> BoxFuture<'a, Result<Bytes>> {
         Box::pin(async move { answers::answer(&self.writer, &self.balancer, self.started, kind, &body).await })

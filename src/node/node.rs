@@ -47,6 +47,11 @@ pub struct Node {
     pub(super) admitting: Mutex<()>,
 }
 
+trivet_base::thread_safe!(
+    Node: options, member, gatekeeper, clocks, reach, host, handover, fitness, takeover, routing, freshness, router,
+    views, monitor, notices, rules, control, admitting
+);
+
 impl Node {
     /// Starts the node and returns at once. In the background, a new node becomes a member of its cluster. A member
     /// waits until the other nodes agree that its data directory is the newest, and then recovers its replicas.

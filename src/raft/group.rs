@@ -41,6 +41,8 @@ pub struct Group {
     pub(super) inner: Arc<Inner>,
 }
 
+trivet_base::thread_safe!(Group: inner);
+
 pub(super) struct Inner {
     pub(super) options: Options,
     pub(super) raft: Raft,

@@ -61,6 +61,10 @@ pub struct Shard {
     pub(super) covered: CoveredProofs,
 }
 
+trivet_base::thread_safe!(
+    Shard: id, part, line, shard_queue, shared, engine, clock, pins, searches, ahead, load, coordination, covered
+);
+
 /// The relation of a shard to the group that serves it.
 pub(super) enum Part {
     /// The group is the shard's own, of this generation.

@@ -23,6 +23,7 @@ mod seen;
 pub mod simulation;
 mod stopwatch;
 mod tasks;
+mod thread_safe;
 mod timekeeper;
 
 pub use clock::{Clock, ManualClock};

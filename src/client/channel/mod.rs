@@ -62,6 +62,8 @@ pub struct Connection {
     handle: Arc<Handle>,
 }
 
+trivet_base::thread_safe!(Connection: handle);
+
 /// The end user and the importance of a call.
 #[derive(Clone, Copy, Debug)]
 pub struct Caller<'a> {

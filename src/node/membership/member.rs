@@ -31,6 +31,10 @@ pub struct Member {
     life: Lifecycle,
 }
 
+trivet_base::thread_safe!(
+    Member: options, incarnation, identity, recovery, engine, peers, replicas, directory, directory_changed, life
+);
+
 impl Member {
     /// Loads the identity from the data directory, if it has one. `signs` receives a message whenever another node may
     /// have stopped or restarted.

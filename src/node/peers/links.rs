@@ -87,6 +87,10 @@ pub struct Peers {
     own_answers: OnceLock<Weak<dyn Answers>>,
 }
 
+trivet_base::thread_safe!(
+    Peers: me, address, clock, credentials, cluster, addresses, links, answered, kept, signs, own_answers
+);
+
 /// A reason to check whether a node is gone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sign {

@@ -66,6 +66,11 @@ pub struct Router {
     unknown_tables: Mutex<HashMap<String, Instant>>,
 }
 
+trivet_base::thread_safe!(
+    Router: member, routing, freshness, limits, key_formats, fitness, transactions, requests, reading_bytes,
+    unknown_tables
+);
+
 impl Router {
     /// Creates the router of a node. It refuses writes while the node is not fit to lead ([`Fitness`]).
     pub fn new(

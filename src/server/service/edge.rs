@@ -38,6 +38,8 @@ struct Shared {
     processor: Processor,
 }
 
+trivet_base::thread_safe!(Shared: entry_point, limits, clock, stopping, in_flight, idle, meters, processor);
+
 /// One of [`CALLS_MAX`] places for calls in progress. Dropping it frees the place.
 pub struct CallSlot<'a> {
     shared: &'a Shared,
