@@ -20,7 +20,9 @@ impl Source {
 }
 
 pub fn root() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2).expect("tests/tidy is in the repository").to_owned()
+    // Read at run time, because clones share the target directory, and another clone may have built this program.
+    let package = std::env::var_os("CARGO_MANIFEST_DIR").expect("cargo starts this test");
+    Path::new(&package).ancestors().nth(2).expect("tests/tidy is in the repository").to_owned()
 }
 
 /// Output of a cargo command in the repository.
