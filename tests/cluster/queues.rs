@@ -10,7 +10,7 @@ use trivet::runtime::Clock;
 use trivet::types::{Reason, Result, ScanBounds};
 use trivet::wire::proto::queue::v1::{self, queue_client::QueueClient};
 
-use crate::harness::{Cluster, HEALTHY_WITHIN, eventually, now_ms, refused, wait};
+use crate::harness::{Cluster, HEALTHY_WITHIN, eventually, finish, now_ms, refused, wait};
 
 const HOUR: Duration = Duration::from_secs(3_600);
 
@@ -255,6 +255,26 @@ async fn the_command_line_runs_a_command_for_each_job() {
     }
     run("queue put new k first").ok();
     assert_eq!(wait(early, HEALTHY_WITHIN).ok(), "first");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_worker_stops_if_its_command_signals_it_and_ends_at_once() {
+    let cluster = Cluster::of(1).await;
+    cluster.trivet(&["queue", "put", "q", "k"]).ok();
+    // The supervisor is suspended, so that it finds the signal and the end of the command together.
+    let file = cluster.root().join("pids");
+    let script = format!("kill -STOP $PPID; kill $PPID; echo $PPID $$ >{}", file.display());
+    let worker = cluster.spawn(&["queue", "work", "q", "--", "sh", "-c", &script]);
+    let supervisor = eventually("the command has ended", || async {
+        let pids = std::fs::read_to_string(&file).unwrap_or_default();
+        let (supervisor, command) = pids.trim().split_once(' ').unwrap_or_default();
+        let stat = std::fs::read_to_string(format!("/proc/{command}/stat")).unwrap_or_default();
+        if stat.contains(") Z ") { Ok(supervisor.to_owned()) } else { Err(pids.clone()) }
+    })
+    .await;
+    finish(std::process::Command::new("sh").args(["-c", &format!("kill -CONT {supervisor}")])).ok();
+    wait(worker, HEALTHY_WITHIN).ok();
+    assert_eq!(cluster.trivet(&["queue", "show", "q", "k", "-o", "json"]).json()["state"], "done");
 }
 
 #[tokio::test(flavor = "multi_thread")]

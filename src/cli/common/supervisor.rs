@@ -26,7 +26,7 @@ use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader, Lines};
 use tokio::net::UnixStream;
 use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::signal::unix::{SignalKind, signal};
-use trivet_base::runtime::sleep;
+use trivet_base::runtime::{sleep, timeout};
 
 use super::exit::{Ended, Exit, Stop};
 use super::signals::{Signals, is_request_to_end};
@@ -39,6 +39,10 @@ const DAEMON_TIMEOUT: Duration = Duration::from_secs(10);
 const SEARCH_EVERY: Duration = Duration::from_millis(200);
 /// Longest sleep. Timers do not count the time for which the machine is suspended.
 const SLEEP_MAX: Duration = Duration::from_secs(1);
+/// Wait for a signal that the process has already caught. The runtime delivers it only when it polls for events.
+const DELIVERY_TIMEOUT: Duration = Duration::from_millis(1);
+/// Maximum number of signals that are reported after the command has ended.
+const LATE_SIGNALS_MAX: usize = 16;
 
 /// A message from `trivet` to the supervisor.
 #[derive(Serialize, Deserialize)]
@@ -166,6 +170,11 @@ async fn supervise(line: &[OsString], link: &mut Link) -> Ended<End> {
             }
             () = sleep(pause) => {}
         }
+    }
+    // The command may have sent a signal just before it ended.
+    for _ in 0..LATE_SIGNALS_MAX {
+        let Some(signal) = timeout(DELIVERY_TIMEOUT, signals.next()).await else { break };
+        link.send(&Report::Signal(signal.as_raw())).await;
     }
     Ok(killed.or(tree.code.map(End::Exited)).unwrap_or(End::Killed))
 }
