@@ -22,11 +22,13 @@
 //! Only the leader can give this guarantee, by an entry in the log. Any other replica refuses such a read and names the
 //! leader.
 //!
-//! A sealed replica refuses all these reads. Separate methods read its last state, for clients that accept any age.
+//! A sealed replica refuses all these reads. The module `sealed` reads its last state, for clients that accept any age.
 //!
 //! `as_of` needs no proof, because timestamps in a shard only grow. Once a replica has applied a version from after the
 //! requested time, nothing can be written at or before that time any more, neither in this shard nor in the children of
 //! its splits.
+
+mod sealed;
 
 use std::time::Duration;
 
@@ -192,54 +194,6 @@ impl Shard {
             .await
             .map_err(|_| Error::internal("a scan did not finish: the node is stopping or has failed; see its log"))??;
         Ok((ShardPage { rows: scanned.rows, count: scanned.count, next: scanned.next }, scanned.ran_out_ms))
-    }
-
-    /// Whether the replica is sealed for a merge or for a carrier.
-    pub fn is_sealed(&self) -> bool {
-        self.shared.state.load().sealed_for.is_some()
-    }
-
-    /// Reads encoded keys from the last state of a sealed replica. The answer has no age, because another shard may
-    /// own the keys by now. `hold` is as for [`Shard::read_within`].
-    pub async fn read_sealed(
-        &self,
-        keys: &[Bytes],
-        hold: impl Fn(usize) -> Result<()>,
-    ) -> Result<Served<Vec<Option<Versioned>>>> {
-        let state = self.state();
-        if !keys.iter().all(|key| state.start <= *key && *key < state.end) {
-            return Err(self.wrong_epoch());
-        }
-        let now_ms = self.clock.wall_ms().max(state.last_timestamp.millis());
-        let at = Span::Keys(keys).resolved(&state).max(state.horizon);
-        let (mut values, mut bytes) = (Vec::with_capacity(keys.len()), 0);
-        for key in keys {
-            let version = waiting(Wait::Disk, Box::pin(self.read_from_disk(key.clone(), at))).await?;
-            let value = live(version, now_ms);
-            bytes += value.as_ref().map_or(0, |found| found.value.len());
-            hold(bytes)?;
-            values.push(value);
-        }
-        self.served_sealed(values, at, &state)
-    }
-
-    /// Like [`Shard::read_sealed`], for one page of a range.
-    pub async fn scan_sealed(&self, page: PageRequest) -> Result<Served<ShardPage>> {
-        let state = self.state();
-        if page.start < state.start || state.end < page.end {
-            return Err(self.wrong_epoch());
-        }
-        let now_ms = self.clock.wall_ms().max(state.last_timestamp.millis());
-        let at = state.resolved_within(&page.start, &page.end).max(state.horizon);
-        let (page, _) = self.scan_at(page, at, now_ms).await?;
-        self.served_sealed(page, at, &state)
-    }
-
-    fn served_sealed<T>(&self, body: T, at: Timestamp, state: &State) -> Result<Served<T>> {
-        if !self.still_there(ReadLevel::Any, at, state.epoch)? {
-            return Err(self.wrong_epoch());
-        }
-        Ok(self.served(body, at, None, state.epoch))
     }
 
     /// The versions of one encoded key, newest first, as far back as the history window reaches. Stops after `rows_max`
@@ -411,8 +365,8 @@ impl Shard {
         Ok((at, at.millis()))
     }
 
-    /// Waits for the time of a version that the leader of another shard may have issued, because its clock is ahead.
-    /// Returns the time that is reached. A version that is further ahead than clocks differ causes no wait.
+    /// Waits until this node's clock reaches `version`, and returns the time. Another leader's clock may be ahead by up
+    /// to [`SEEN_AHEAD_MAX_MS`]. For a later version, this returns at once, and the caller refuses the read.
     async fn await_clock(&self, version: Timestamp, deadline: Instant) -> Result<u64> {
         let now_ms = self.clock.wall_ms();
         let ahead_ms = version.millis().saturating_sub(now_ms);
