@@ -13,7 +13,7 @@ use crate::turns;
 /// Timeout of a request for a change, on the node that received it from the client. It allows for elections.
 pub const VERB_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long to wait for each node in [`gather`]. A client asks another node after two seconds.
-const GATHER_TIMEOUT: Duration = Duration::from_millis(1_500);
+pub const GATHER_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// Timeout of a request to a node that was silent lately and may be down.
 const SILENT_NODE_TIMEOUT: Duration = Duration::from_millis(300);
 

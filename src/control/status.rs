@@ -1,25 +1,23 @@
 //! The cluster's status: the reports of all nodes, combined, and the problems found in them.
 
 mod notes;
+mod reports;
 mod shards;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use trivet_base::runtime::timeout;
 use trivet_base::types::{NodeId, Problem, ProblemCode, Severity, ShardId, TableId};
-use trivet_node::{Node, NodeReport, ReportAsk, ShardReport};
+use trivet_node::{Node, ShardReport};
 use trivet_wire::admin::{ClusterStatus, NodeDetails, TableDetails, Topology};
 
 use crate::balance::balance;
 use crate::problems::{self, problems_in_catalog};
-use crate::requests::gather;
 use crate::tables::tables;
 use crate::{clocks, copies, holds, levels, recovery};
+use reports::Reports;
 use shards::ShardProblems;
-
-/// The reports of the nodes that respond.
-type Reports = BTreeMap<NodeId, NodeReport>;
 
 /// Timeout of the request for the balance, which the leader of shard 0 reports.
 const NOTES_TIMEOUT: Duration = Duration::from_secs(1);
@@ -55,12 +53,11 @@ fn nodes(node: &Node, alive: impl Fn(NodeId) -> bool) -> Vec<NodeDetails> {
 
 /// The current status, as the nodes report it.
 pub async fn status(node: &Node) -> ClusterStatus {
-    let directory = node.directory();
-    let ids: Vec<NodeId> = directory.nodes().map(|row| row.id).collect();
     // Without a leader of the catalog there is no balance report. The problems are reported all the same.
-    let ((reports, _), balance) = futures::join!(gather(node, &ReportAsk), timeout(NOTES_TIMEOUT, balance(node, None)));
+    let ((directory, reports), balance) =
+        futures::join!(reports::collect(node), timeout(NOTES_TIMEOUT, balance(node, None)));
+    let ids: Vec<NodeId> = directory.nodes().map(|row| row.id).collect();
     let balance = balance.and_then(Result::ok);
-    let reports: Reports = reports.into_iter().map(|report| (report.node, report)).collect();
     let mut findings = problems_in_catalog(node, &directory);
     for id in &ids {
         match reports.get(id) {

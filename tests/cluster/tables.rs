@@ -1,7 +1,9 @@
 //! Tables are created and dropped, all nodes agree on them, and any node serves any key.
 
+use std::cell::Cell;
+
 use serde_json::Value;
-use trivet::wire::proto::v1::{CreateTableRequest, DropTableRequest, ListTablesRequest, Partitioning};
+use trivet::wire::proto::v1::{CreateTableRequest, DropTableRequest, ListTablesRequest, Partitioning, StatusRequest};
 
 use crate::harness::{Cluster, eventually, get, put, refused};
 
@@ -160,6 +162,25 @@ async fn shard_leaders_are_spread_over_the_nodes_and_leadership_can_be_transferr
         cluster.transfer("t", "k", to).await;
         cluster.kv(to).put(put("t", "k", "v")).await.expect("the new leader serves");
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_status_reports_no_missing_leader_while_leaderships_are_transferred() {
+    let cluster = Cluster::with_table(3).await;
+    let transferring = Cell::new(true);
+    let transfer = async {
+        for to in cluster.ids().into_iter().cycle().take(30) {
+            cluster.transfer("t", "k", to).await;
+        }
+        transferring.set(false);
+    };
+    let observe = async {
+        while transferring.get() {
+            let status = cluster.cluster(1).status(StatusRequest {}).await.expect("a status").into_inner();
+            assert!(status.findings.iter().all(|problem| problem.code != "NO_LEADER"), "{:?}", status.problems);
+        }
+    };
+    tokio::join!(transfer, observe);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -1,0 +1,65 @@
+//! Collects the reports for the status. The nodes report at different moments, and a transfer of leadership takes some
+//! milliseconds. So one round can find no leader for a healthy shard, and further rounds tell this from an outage.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use trivet_base::catalog::Directory;
+use trivet_base::runtime::{sleep, timeout_at};
+use trivet_base::types::{NodeId, ShardDescriptor};
+use trivet_node::{Node, NodeReport, ReportAsk};
+
+use crate::copies::has_majority;
+use crate::requests::{GATHER_TIMEOUT, gather, led_by};
+
+/// The reports of the nodes that respond.
+pub type Reports = BTreeMap<NodeId, NodeReport>;
+
+/// Pause before the second round. It doubles with each further one.
+const FIRST_PAUSE: Duration = Duration::from_millis(20);
+
+/// The catalog, and the reports about its shards. A shard that has a majority lacks a leader in them only if no round
+/// found one within [`GATHER_TIMEOUT`].
+pub async fn collect(node: &Node) -> (Arc<Directory>, Reports) {
+    let deadline = node.clock().now() + GATHER_TIMEOUT;
+    let (mut directory, mut reports) = round(node).await;
+    let mut pause = FIRST_PAUSE;
+    while directory.shards().any(|shard| is_electing(shard, &reports)) {
+        let next = async {
+            sleep(pause).await;
+            round(node).await
+        };
+        let Some((newer_directory, mut newer)) = timeout_at(deadline, next).await else { break };
+        keep_leaders(&reports, &mut newer);
+        (directory, reports, pause) = (newer_directory, newer, pause * 2);
+    }
+    (directory, reports)
+}
+
+async fn round(node: &Node) -> (Arc<Directory>, Reports) {
+    let directory = node.directory();
+    let (reports, _) = gather(node, &ReportAsk).await;
+    (directory, reports.into_iter().map(|report| (report.node, report)).collect())
+}
+
+fn is_electing(shard: &ShardDescriptor, reports: &Reports) -> bool {
+    has_majority(shard, |node| reports.contains_key(&node)) && led_by(shard.id, reports).is_none()
+}
+
+/// Takes over the older report of each leader that has no successor yet. Otherwise every round of a busy balancer would
+/// miss another leader.
+fn keep_leaders(older: &Reports, newer: &mut Reports) {
+    for (node, report) in older {
+        for led in report.shards.iter().filter(|replica| replica.part == "leader") {
+            if led_by(led.shard, newer).is_some() {
+                continue;
+            }
+            let Some(shards) = newer.get_mut(node).map(|report| &mut report.shards) else { continue };
+            match shards.binary_search_by_key(&led.shard, |replica| replica.shard) {
+                Ok(at) if shards[at].failure.is_none() => shards[at] = led.clone(),
+                _ => {}
+            }
+        }
+    }
+}
