@@ -267,6 +267,7 @@ async fn bad_transactions_change_nothing(cluster: &Cluster, client: &Client) {
         (puts(4, 1 << 20), Reason::BatchTooLarge, "at most 4194304"),
         (good().then("by_user", "{u}k", put(1)), Reason::ReadOnlyTable, "view"),
         (good().when("by_user", "{u}k", Test::Absent), Reason::ReadOnlyTable, "view"),
+        (Transaction::default().when("by_user", "{u}k", Test::Absent), Reason::ReadOnlyTable, "view"),
         (good().then("system", "k", put(1)), Reason::ReadOnlyTable, "system"),
         (good().then("missing", "k", put(1)), Reason::UnknownTable, "missing"),
         (good().then("solo", "word", patch()), Reason::NotADocument, ""),
@@ -275,7 +276,7 @@ async fn bad_transactions_change_nothing(cluster: &Cluster, client: &Client) {
     ] {
         let error = client.commit(transaction.clone()).await.expect_err(words);
         assert!(error.reason == reason && error.message.contains(words), "{reason:?}: {error}");
-        if !reason.is_verdict() && !transaction.operations.is_empty() {
+        if !reason.is_verdict() && transaction.anchor().is_some() {
             let jobs = [(client.queue("never").expect("a name"), NewJob::new("job", ""))];
             assert_eq!(client.commit_with_jobs(transaction, &jobs).await.expect_err(words).reason, reason);
         }

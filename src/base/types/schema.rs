@@ -1,6 +1,6 @@
 //! Descriptors of tables, views, shards and replicas in the catalog.
 
-use super::{Edition, Epoch, Error, Incarnation, NodeId, ReplicaId, Result, ShardId, TableId};
+use super::{Edition, Epoch, Error, Incarnation, NodeId, Reason, ReplicaId, Result, ShardId, TableId};
 
 /// Longest table name, in bytes.
 pub const TABLE_NAME_BYTES_MAX: usize = 128;
@@ -280,6 +280,22 @@ impl TableDescriptor {
     /// Desired number of voters per shard, reached once there are enough nodes.
     pub fn desired_voters(&self) -> u32 {
         self.desired_replication.unwrap_or(self.replication)
+    }
+
+    /// Refuses a view or the system table, which writes and their conditions cannot name.
+    pub fn check_writable(&self) -> Result<()> {
+        let text = if self.id == TableId::SYSTEM {
+            "the system table cannot be written directly: use the commands `trivet table`, `node` and `shard`"
+                .to_owned()
+        } else if self.view.is_some() {
+            format!(
+                "{} is a view, which writes and their conditions cannot name: use the tables that it is derived from",
+                self.name
+            )
+        } else {
+            return Ok(());
+        };
+        Err(Error::new(Reason::ReadOnlyTable, text))
     }
 }
 

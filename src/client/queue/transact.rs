@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 use futures::FutureExt;
 use trivet_base::runtime::Instant;
 use trivet_base::runtime::planted::{self, Bug};
-use trivet_base::types::{Answer, Error, Outcome, Reason, RequestId, Result, Transaction, Write};
+use trivet_base::types::{Answer, Error, Level, Outcome, Reason, RequestId, Result, Transaction, Write};
 
 use super::handle::Queue;
 use super::head::Floor;
@@ -70,7 +70,7 @@ impl Client {
         for _ in 0..plan.lanes.len() + CONFLICTS_MAX {
             let attempt = || self.commit_until(plan.attempt(&transaction, id), deadline);
             let mut answer = match attempt().await {
-                // A node reports all other faults of a transaction first, so a refused one creates no queue.
+                // A node reports all other faults of a transaction first, unless the missing table has the first key.
                 Err(error) if error.reason == Reason::UnknownTable => {
                     self.create_queues(&transaction, &plan, deadline).boxed().await?;
                     attempt().await?
@@ -85,12 +85,13 @@ impl Client {
         Err(contended())
     }
 
-    /// Creates the missing queues of a plan, if all tables of the caller's transaction exist.
+    /// Creates the missing queues of a plan, if the cluster accepts a transaction on the caller's tables.
     async fn create_queues(&self, transaction: &Transaction, plan: &Plan<'_>, deadline: Instant) -> Result<()> {
         let left = || deadline.saturating_duration_since(self.clock().now());
         for table in BTreeSet::from_iter(transaction.keys().map(|(table, _)| table)) {
-            self.admin().within(left()).table(table).await?;
+            self.admin().within(left()).table(table).await?.table.check_writable()?;
         }
+        self.level().require(Level::TRANSACTIONS, "transactions")?;
         for Assumed { queue, lane, .. } in &plan.lanes {
             let rows = queue.rows.within(left());
             rows.creating(|| rows.get(lane.key("floor", ""))).await?;

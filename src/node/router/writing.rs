@@ -8,7 +8,7 @@ use trivet_base::catalog::TableEntry;
 use trivet_base::runtime::{Instant, sleep};
 use trivet_base::types::{
     Action, Answer, Condition, Error, Level, Operation, Outcome, Reason, Request, Response, Result, Role,
-    ShardDescriptor, TableId, Timestamp, Transaction, Write,
+    ShardDescriptor, Timestamp, Transaction, Write,
 };
 use trivet_shard::{Command, Served, Shard, WriteSettings};
 
@@ -26,7 +26,7 @@ impl Router {
         write: Write,
         context: Context,
     ) -> Result<Answer<Outcome>> {
-        check_writable(entry)?;
+        entry.descriptor.check_writable()?;
         if write.level() > Level::FIRST {
             let feature = "patches, conditions on fields, bounds and changes of a time to live";
             self.member.directory().level().level.require(write.level(), feature)?;
@@ -84,7 +84,7 @@ impl Router {
                 }
             }
         }
-        tables.iter().try_for_each(|entry| check_writable(entry))?;
+        tables.iter().try_for_each(|entry| entry.descriptor.check_writable())?;
         if let Some(request) = transaction.request.filter(|_| transaction.operations.iter().any(|(of, _)| of != name)) {
             self.check_request(entry, request)?;
         }
@@ -159,21 +159,4 @@ impl Router {
 
 fn empty() -> Error {
     Error::new(Reason::BatchTooLarge, "a batch needs at least one operation or condition")
-}
-
-fn check_writable(entry: &TableEntry) -> Result<()> {
-    if entry.descriptor.id == TableId::SYSTEM {
-        return Err(Error::new(
-            Reason::ReadOnlyTable,
-            "the system table cannot be written directly: use the commands `trivet table`, `node` and `shard`",
-        ));
-    }
-    if entry.descriptor.view.is_some() {
-        let text = format!(
-            "{} is a view, which writes and their conditions cannot name: use the tables that it is derived from",
-            entry.descriptor.name
-        );
-        return Err(Error::new(Reason::ReadOnlyTable, text));
-    }
-    Ok(())
 }
