@@ -1,5 +1,7 @@
 //! Reads certificates and keys from PEM files, and explains why a certificate is refused.
 
+use std::fs::File;
+use std::io::Read;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -17,6 +19,8 @@ pub const CERTIFICATE_FILE: &str = "tls.crt";
 /// The file with the private key.
 pub const KEY_FILE: &str = "tls.key";
 
+/// Maximum size of a file. A bundle of all public authorities has about 200 KiB.
+const FILE_BYTES_MAX: u64 = 4 << 20;
 /// The keys that the cryptography supports.
 const KEY_TYPES: &str = "ECDSA with P-256 or P-384, Ed25519, or RSA with 2048 to 4096 bits";
 
@@ -87,7 +91,11 @@ pub fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>> {
 
 /// Reads a file without the byte order mark that some editors add.
 fn read(path: &Path) -> Result<Vec<u8>> {
-    let bytes = std::fs::read(path).map_err(|error| unusable(path, error))?;
+    let mut bytes = Vec::new();
+    let read = File::open(path).and_then(|file| file.take(FILE_BYTES_MAX + 1).read_to_end(&mut bytes));
+    if read.map_err(|error| unusable(path, error))? as u64 > FILE_BYTES_MAX {
+        return Err(unusable(path, "it is larger than 4 MiB, so it holds no certificate or key: check the path"));
+    }
     Ok(bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&bytes).to_vec())
 }
 
@@ -137,4 +145,15 @@ fn path_flaw(name: &str) -> String {
         _ => return format!("is refused ({name})"),
     };
     text.to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_endless_file_is_refused() {
+        let error = certificates(Path::new("/dev/zero")).expect_err("no certificate");
+        assert!(error.message.contains("larger than 4 MiB"), "{error}");
+    }
 }

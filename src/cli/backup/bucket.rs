@@ -163,13 +163,9 @@ fn check(key: Key, variable: &str, value: &str) -> Result<(), String> {
 
 /// Reads the certificates of private authorities.
 fn authorities(file: &str) -> Result<Vec<Certificate>, String> {
-    let cannot = |why: String| format!("cannot use the certificates in {file} (AWS_CA_BUNDLE): {why}");
-    let pem = std::fs::read(file).map_err(|error| cannot(error.to_string()))?;
-    let certificates = Certificate::from_pem_bundle(&pem).map_err(|error| cannot(explain(&error)))?;
-    if certificates.is_empty() {
-        return Err(cannot("the file has no certificate in PEM form".to_owned()));
-    }
-    Ok(certificates)
+    let cannot = |why: String| format!("cannot use the certificates of AWS_CA_BUNDLE: {why}");
+    let found = trivet_wire::pem::certificates(file.as_ref()).map_err(|error| cannot(error.message))?;
+    found.iter().map(|der| Certificate::from_der(der).map_err(|error| cannot(explain(&error)))).collect()
 }
 
 /// The text of an error with all its causes, and the remedy if it is known.
