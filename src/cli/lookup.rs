@@ -118,8 +118,13 @@ pub async fn lookup(args: Args, global: &Global) -> Ended {
         say!("{count}");
     } else if let Some(cursor) = scan.cursor() {
         eprintln!("there may be more rows; continue with --page {}", text::hex(cursor));
-    } else if count == 0 && !global.json() {
-        eprintln!("no rows{}", if has_text { "; a text or a day matches no field that holds a number" } else { "" });
+    }
+    if count == 0 && scan.cursor().is_none() {
+        if has_text {
+            eprintln!("no rows; a text or a day matches no field that holds a number");
+        } else if !args.count && !global.json() {
+            eprintln!("no rows");
+        }
     }
     Ok(Exit::Ok)
 }

@@ -15,6 +15,7 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use trivet_base::runtime::{Clock, sleep};
 use trivet_base::types::{Epoch, Error, Kind, Reason, ShardId};
 use trivet_client::Client;
+use trivet_projection::Definition;
 use trivet_wire::admin::{DEFINITION_BYTES_MAX, NewView, TableDetails, ViewDetails, ViewState};
 
 use self::preview::Sample;
@@ -22,7 +23,7 @@ use super::render;
 use super::render::{Finding, PauseAction};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::{files, time};
+use crate::common::{files, text, time};
 
 /// Poll interval while waiting for a view. It is long because each poll queries all shards of the view and of its
 /// sources.
@@ -216,6 +217,12 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
 
 async fn create(args: &Create, global: &Global) -> Ended {
     let definition = files::read_text(Path::new(&args.file), DEFINITION_BYTES_MAX)?;
+    // The cluster reports the errors of an invalid definition.
+    if let Ok(parsed) = Definition::parse_without_expressions(&definition) {
+        for warning in parsed.warnings() {
+            eprintln!("warning: {}", text::show(warning.as_bytes()));
+        }
+    }
     let history_ms = args.history.map(|history| u64::try_from(history.as_millis()).unwrap_or(u64::MAX));
     let client = global.connect().await?;
     let request = NewView {
@@ -369,6 +376,14 @@ async fn verify(args: &Verify, global: &Global) -> Ended {
         say!("{}", render::verification_json(&args.name, &findings, left.as_deref()));
     } else {
         say_text!("{}", render::verification(&args.name, &findings, left.as_deref()));
+    }
+    // The result of the comparison is valid without the state, so an error here does not fail the command.
+    if client.admin().view(&args.name).await.is_ok_and(|view| view.state == ViewState::Paused) {
+        eprintln!(
+            "warning: view {0} is paused and was compared at the versions that it has applied; its sources may have \
+             newer changes, which `trivet view resume {0}` applies",
+            args.name
+        );
     }
     let differ = left.as_ref().unwrap_or(&findings).iter().any(|finding| finding.check.differing() > 0);
     Ok(if differ { Exit::Mismatch } else { Exit::Ok })

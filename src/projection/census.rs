@@ -7,7 +7,7 @@ use serde_json::Value;
 use trivet_base::types::{Edition, Result};
 
 use super::definition::{Definition, PATH_BYTES_MAX};
-use super::elements::{Fields, counter_document, counter_of};
+use super::elements::{Fields, counter_document, counter_of, path_inside};
 use super::filter::Filter;
 use super::projector::Projector;
 use super::source::{PartitionValue, Source};
@@ -37,6 +37,9 @@ pub struct Census {
     pub lacking: BTreeSet<String>,
     /// Names of fields that documents have.
     pub names: BTreeSet<String>,
+    /// The names of those fields that hold a list.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub lists: BTreeSet<String>,
 }
 
 /// Examines the documents of one source.
@@ -91,7 +94,7 @@ impl Surveyor {
         if census.documents <= REMEMBERED
             && let Ok(Value::Object(fields)) = serde_json::from_slice(value)
         {
-            remember(&mut census.names, "", &fields, list, DEPTH_MAX);
+            remember(census, "", &fields, list, DEPTH_MAX);
         }
     }
 
@@ -109,28 +112,31 @@ impl Surveyor {
 
 /// Remembers the paths of fields, also in the first element of the list in `for_each`.
 fn remember(
-    names: &mut BTreeSet<String>,
+    census: &mut Census,
     before: &str,
     fields: &serde_json::Map<String, Value>,
     list: Option<&str>,
     depth: usize,
 ) {
     for (name, value) in fields {
-        if names.len() >= NAMES_MAX {
+        if census.names.len() >= NAMES_MAX {
             return;
         }
-        // No definition can name a longer field.
-        if before.len() + name.len() > PATH_BYTES_MAX {
+        // No definition can name a longer field, or one with a dot in its name.
+        if before.len() + name.len() > PATH_BYTES_MAX || name.contains('.') {
             continue;
         }
         let path = format!("{before}{name}");
+        if value.is_array() {
+            census.lists.insert(path.clone());
+        }
         let value = if list == Some(path.as_str()) { value.get(0).unwrap_or(value) } else { value };
         if let Value::Object(inside) = value
             && depth > 1
         {
-            remember(names, &format!("{path}."), inside, list, depth - 1);
+            remember(census, &format!("{path}."), inside, list, depth - 1);
         }
-        names.insert(path);
+        census.names.insert(path);
     }
 }
 
@@ -155,6 +161,7 @@ impl Census {
         self.lacking.retain(|path| other.lacking.contains(path));
         let names = other.names.into_iter().filter(|name| name.len() <= PATH_BYTES_MAX);
         self.names.extend(names.take(NAMES_MAX.saturating_sub(self.names.len())));
+        self.lists.extend(other.lists.into_iter().filter(|list| self.names.contains(list)));
     }
 
     /// Whether the `where` of this source has excluded every document.
@@ -198,16 +205,22 @@ fn distance(one: &[char], other: &[char]) -> usize {
 
 impl Definition {
     /// Fields that the definition names but no document of the source has. Returns for each the source's index in the
-    /// definition, the field, and the field that was probably meant. `found` holds the findings about each source.
+    /// definition, the field, and what was probably meant: another field, or `for_each = "LIST"` if the path leads into
+    /// a list. `found` holds the findings about each source.
     pub fn lacking(&self, found: &[&Census]) -> Result<Vec<(usize, String, Option<String>)>> {
         let mut lacking = Vec::new();
         for (source, census) in found.iter().enumerate() {
             let own = self.own_fields_of(source)?;
+            let has_for_each = self.sources.get(source).is_some_and(|declared| declared.for_each.is_some());
             for field in &census.lacking {
                 // An aggregated field is not reported if another source has it.
                 let is_elsewhere = found.iter().any(|other| other.documents > 0 && !other.lacking.contains(field));
                 if census.documents > 0 && (own.contains(field) || !is_elsewhere) {
-                    lacking.push((source, field.clone(), census.nearest(field).map(str::to_owned)));
+                    let meant = match census.lists.iter().find(|list| path_inside(list, field).is_some()) {
+                        Some(list) if !has_for_each => Some(format!("for_each = \"{list}\"")),
+                        _ => census.nearest(field).map(str::to_owned),
+                    };
+                    lacking.push((source, field.clone(), meant));
                 }
             }
         }

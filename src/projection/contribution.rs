@@ -221,16 +221,21 @@ impl Contributor {
 
     /// The sum of a field, and the number of elements that have it.
     fn sum<'a>(&self, input: &Input<'a>, path: &'a str, elements: &[Element<'a>]) -> Result<(Decimal, usize)> {
+        let not_a_number = || format!("the field {path} is not a number");
         let (mut sum, mut values) = (Decimal::default(), 0);
         for element in elements {
-            let addend = match input.fields.scalar(path, element)? {
+            let scalar = input.fields.scalar(path, element).map_err(|why| match input.fields.raw(path, element) {
+                Some(raw) if raw.starts_with(['[', '{']) => not_a_number(),
+                _ => why,
+            })?;
+            let addend = match scalar {
                 Scalar::Nothing => continue,
                 Scalar::Number(text) if self.edition.is_first() => Decimal::parse(text)
                     .ok_or_else(|| format!("the field {path} is too large to be added up, or has too many decimals"))?,
                 Scalar::Number(text) => {
                     Decimal::nearest(text).ok_or_else(|| format!("the field {path} is too large to be added up"))?
                 }
-                _ => return Err(format!("the field {path} is not a number")),
+                _ => return Err(not_a_number()),
             };
             (sum, values) = (sum.plus(addend), values + 1);
         }

@@ -285,6 +285,21 @@ impl Definition {
         self.aggregates.iter().map(read).collect()
     }
 
+    /// A warning for each aggregate whose path looks like a calculation. A field can have such a name, so the
+    /// definition is valid.
+    pub fn warnings(&self) -> Vec<String> {
+        let is_calculation = |path: &&str| path.contains(['*', '/', '+', '%', '(']) || path.contains(" - ");
+        let warning = |aggregate: &Aggregate| {
+            let path = aggregate.function.path().filter(is_calculation)?;
+            Some(format!(
+                "the aggregate {} reads a field named '{path}': aggregates take the path of a field and compute \
+                 nothing; store the result, such as a product, in the document and name that field",
+                aggregate.name
+            ))
+        };
+        self.functions().unwrap_or_default().iter().filter_map(warning).collect()
+    }
+
     fn check(&self) -> Result<()> {
         check_table_name(&self.name)?;
         if self.shards == 0 || self.shards > SHARDS_MAX {

@@ -46,6 +46,11 @@ async fn views_are_read_by_value_and_lose_their_rows_when_these_expire() {
         std::fs::write(&file, definition).expect("a file is written");
         cluster.trivet(&["view", "create", &file.to_string_lossy(), "--wait"]).ok();
     }
+    let file = cluster.root().join("product.toml");
+    let product = TOTALS.replace("totals", "product").replace("max(at)", "sum(price * qty)");
+    std::fs::write(&file, product).expect("a file is written");
+    let planned = cluster.trivet(&["view", "create", &file.to_string_lossy(), "--dry-run"]);
+    assert!(planned.code == 0 && planned.err.contains("compute nothing"), "{planned:?}");
     let mut token = None;
     for at in 1..=8 {
         let status = if at % 4 == 0 { "open" } else { "paid" };
@@ -91,6 +96,19 @@ async fn views_are_read_by_value_and_lose_their_rows_when_these_expire() {
     let first = cluster.trivet(&command).json();
     let second = cluster.trivet(&[&command[..], &["--page", first["next_page"].as_str().expect("a token")]].concat());
     assert_eq!((&first["source_key"], &second.json()["source_key"]), (&json!("s/6"), &json!("s/5")));
+    for form in ["--count", "-ojson"] {
+        let none = cluster.trivet(&[
+            "lookup",
+            "by_user",
+            "ana b",
+            "--where",
+            "status=paid",
+            "--where",
+            "at>=2026-03-02",
+            form,
+        ]);
+        assert!(none.code == 0 && none.err.contains("matches no field that holds a number"), "{none:?}");
+    }
 
     // A row that expires while the views are paused and the source changes its leader.
     let short = Duration::from_millis(300);

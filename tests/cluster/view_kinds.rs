@@ -53,6 +53,8 @@ async fn a_view_of_long_lists_is_previewed_built_in_small_pages_and_maintained()
     client.table("t").put("b", large(2)).await.expect("written");
     client.table("t").put("c", json!({"list": vec![1; 1_001]}).to_string()).await.expect("written");
     client.table("t").put("long", r#"{"list":[2]}"#).await.expect("written");
+    let verified = cluster.trivet(&["view", "verify", "v"]);
+    assert!(verified.code == 0 && verified.err.contains("view v is paused"), "{verified:?}");
     cluster.trivet(&["view", "resume", "v"]).ok();
     for (tag, rows) in [("1", 0), ("2", 201)] {
         let found = client.table("v").scan(ScanBounds::Tag(tag.into())).collect().await.expect("readable");

@@ -135,6 +135,7 @@ impl Filter {
             let Expr::Call(call) = part else { return Ok(()) };
             if usage.is_partition {
                 tags::replace(call)?;
+                tags::require_exact(call);
             }
             patterns.replace(call);
             if edition >= Edition::Third {

@@ -54,7 +54,9 @@ impl<'a> Run<'a> {
             Value::Int(number) => number.to_string(),
             Value::UInt(number) => number.to_string(),
             // Adding zero turns -0 into 0.
-            Value::Float(number) if number.is_finite() => (number + 0.0).to_string(),
+            Value::Float(number) if tags::is_exact(*number) => (number + 0.0).to_string(),
+            // Different numbers would share the tag of the rounded one.
+            Value::Float(number) if number.is_finite() => return Err(tags::inexact_reason()),
             _ => {
                 return Err(format!(
                     "{name} in `partition_by` is empty, or neither a text nor a number nor true or false"
@@ -88,6 +90,14 @@ impl<'a> Run<'a> {
             Err(ExecutionError::FunctionError { function, .. }) if TIMES.contains(&function.as_str()) => {
                 Err(format!("{place} calls {function} with a value that is no valid {function}"))
             }
+            Err(ExecutionError::FunctionError { function, .. }) if function == tags::EXACT => {
+                Err(tags::inexact_reason())
+            }
+            Err(ExecutionError::FunctionError { function, .. }) if function == "date" => Err(format!(
+                "{place} calls date with a value that is no time in the years 1 to 9998: use whole milliseconds since \
+                 1970, a day such as 2026-03-02, or an RFC 3339 text with Z or an offset such as '+02:00' instead of \
+                 the name of a time zone"
+            )),
             Err(ExecutionError::FunctionError { function, .. }) if tags::NAMES.contains(&function.as_str()) => {
                 Err(format!("{place} calls {function} with a value of another type, or out of range"))
             }

@@ -1,20 +1,26 @@
 //! The functions that only expressions in `partition_by` have: `date`, and `split` and `substring` on a text.
 
 use cel::common::ast::{CallExpr, IdedExpr};
-use cel::common::types::{CelInt, CelList, CelString, CelTimestamp};
+use cel::common::types::{CelDouble, CelInt, CelList, CelString, CelTimestamp};
 use cel::common::value::{CowVal, Val};
 use cel::{Env, ExecutionError};
 use chrono::{DateTime, Datelike, FixedOffset, Utc};
 use trivet_base::types::{Error, Result};
 
 use super::evaluation::{Evaluated, Evaluation, declare_function};
-use super::syntax::literal_text;
+use super::syntax::{literal_text, wrap};
 
 /// The names by which expressions call the functions, and by which errors name them.
 pub const NAMES: [&str; 3] = ["date", "split", "substring"];
 /// The steps of `split` for each byte of its text. Each byte can become an item of the list.
 const SPLIT_STEPS: u64 = 8;
+/// The greatest floating-point number in a tag: 2^53. Above it, neighbouring whole numbers are rounded to one value.
+const EXACT_MAX: f64 = 9_007_199_254_740_992.0;
+/// The number of significant digits that every floating-point number keeps.
+const EXACT_DIGITS_MAX: usize = 15;
 
+/// The function that fails for a number that may have been rounded, and returns other values unchanged.
+pub const EXACT: &str = "exact number";
 const DATE: &str = "date in UTC";
 const DATE_AT: &str = "date at an offset";
 const SPLIT: &str = "split a text";
@@ -22,6 +28,7 @@ const SUBSTRING: &str = "part of a text";
 
 /// Declares the functions, under names that no expression can contain.
 pub fn declare(env: &mut Env) {
+    declare_function(env, EXACT, 1, exact);
     declare_function(env, DATE, 1, date);
     declare_function(env, DATE_AT, 2, date);
     declare_function(env, SPLIT, 3, split);
@@ -39,7 +46,8 @@ pub fn replace(call: &mut CallExpr) -> Result<()> {
         (name, ..) if NAMES.contains(&name) => {
             return Err(Error::invalid(format!(
                 "`partition_by` calls {name} with other arguments than it takes: write date(TIME), \
-                 date(TIME, '+02:00'), TEXT.split(SEPARATOR) or TEXT.substring(START, END)"
+                 date(TIME, '+02:00'), TEXT.split(SEPARATOR) or TEXT.substring(START, END); date needs an offset \
+                 instead of the name of a time zone"
             )));
         }
         _ => return Ok(()),
@@ -52,6 +60,33 @@ pub fn replace(call: &mut CallExpr) -> Result<()> {
         call.args.push(IdedExpr { id: 0, expr: Evaluation::argument() });
     }
     Ok(())
+}
+
+/// If this call converts a value to a text, makes it fail for a number that may have been rounded.
+pub fn require_exact(call: &mut CallExpr) {
+    if let ("string", [argument]) = (call.func_name.as_str(), &mut call.args[..]) {
+        wrap(argument, EXACT, []);
+    }
+}
+
+/// Whether a floating-point number is small and short enough for a tag.
+pub fn is_exact(number: f64) -> bool {
+    let digits = format!("{number:e}").bytes().take_while(|sign| *sign != b'e').filter(u8::is_ascii_digit).count();
+    number.abs() <= EXACT_MAX && digits <= EXACT_DIGITS_MAX
+}
+
+/// Why a document is bad if [`is_exact`] is false for one of its numbers.
+pub fn inexact_reason() -> String {
+    format!(
+        "an expression in `partition_by` cannot hold a number exactly: it is too large, or has more than \
+         {EXACT_DIGITS_MAX} significant digits; use the plain path of the field, which keeps all digits"
+    )
+}
+
+fn exact<'b, 'v>(mut values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
+    let value = values.swap_remove(0);
+    let is_rounded = value.downcast_ref::<CelDouble>().is_some_and(|number| !is_exact(*number.inner()));
+    if is_rounded { Err(refused(EXACT)) } else { Ok(value) }
 }
 
 /// Parses `UTC`, or an offset from it such as `+02:00`.
@@ -69,15 +104,28 @@ fn time_of(value: &CowVal<'_, '_>) -> Option<DateTime<Utc>> {
     if let Some(millis) = value.downcast_ref::<CelInt>() {
         return DateTime::from_timestamp_millis(*millis.inner());
     }
+    if let Some(millis) = value.downcast_ref::<CelDouble>() {
+        let millis: f64 = *millis.inner();
+        return DateTime::from_timestamp_millis(millis as i64).filter(|_| millis.fract() == 0.0);
+    }
     if let Some(text) = text_of(value) {
         return DateTime::parse_from_rfc3339(text).ok().map(|time| time.to_utc());
     }
     value.downcast_ref::<CelTimestamp>().map(|time| time.inner().to_utc())
 }
 
+/// The start in UTC of a plain day, such as `2026-03-02`.
+fn day_of(value: &CowVal<'_, '_>) -> Option<DateTime<Utc>> {
+    let day = text_of(value).filter(|text| text.len() == "YYYY-MM-DD".len())?;
+    DateTime::parse_from_rfc3339(&format!("{day}T00:00:00Z")).ok().map(|time| time.to_utc())
+}
+
 fn date<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
-    let offset = offset_of(values.get(1).and_then(|zone| text_of(zone)).unwrap_or("UTC"));
-    let time = time_of(&values[0]).filter(|time| (1..9999).contains(&time.year()));
+    let day = day_of(&values[0]);
+    // A plain day has no time, so an offset does not move it.
+    let zone = values.get(1).filter(|_| day.is_none());
+    let offset = offset_of(zone.and_then(|zone| text_of(zone)).unwrap_or("UTC"));
+    let time = day.or_else(|| time_of(&values[0])).filter(|time| (1..9999).contains(&time.year()));
     let (Some(time), Some(offset)) = (time, offset) else { return Err(refused("date")) };
     let local = time.with_timezone(&offset);
     Ok(CowVal::owned(CelString::from(format!("{:04}-{:02}-{:02}", local.year(), local.month(), local.day()))))

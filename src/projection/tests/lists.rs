@@ -250,6 +250,9 @@ fn expressions_give_tags_or_name_why_they_cannot() {
         ("date(doc.at)", "2026-03-01"),
         ("date(timestamp(doc.at)).substring(0, 7)", "2026-03"),
         ("date(-1)", "1969-12-31"),
+        ("date(1772409600000.0)", "2026-03-02"),
+        ("date('2026-03-02')", "2026-03-02"),
+        ("date('2026-03-02', '-05:00')", "2026-03-02"),
         ("doc.s.substring(1, 3)", "bc"),
         ("doc.n", "12.5"),
         ("doc.n * 2", "25"),
@@ -262,6 +265,8 @@ fn expressions_give_tags_or_name_why_they_cannot() {
         ("''", "is empty"),
         ("doc.none", "the field none, which `partition_by` needs, is missing"),
         ("date(doc.s)", "calls date"),
+        ("date(doc.n)", "whole milliseconds since 1970"),
+        ("date('2026-02-30')", "a day such as 2026-03-02"),
         ("date(9223372036854775807)", "calls date"),
         ("doc.s.substring(2, 4)", "calls substring"),
         ("doc.s.substring(2, 1)", "calls substring"),
@@ -312,6 +317,7 @@ fn errors_for_invalid_lists_and_partitions_name_the_cause() {
         ("rekeyed", "partition_by = { a = 'day(doc.at)' }", "`partition_by` calls day"),
         ("rekeyed", "partition_by = { a = \"date(doc.at, 'CET')\" }", "date(TIME, '+02:00')"),
         ("rekeyed", "partition_by = 'a'\nwhere = \"date(doc.at) == ''\"", "`where` calls date"),
+        ("rekeyed", "partition_by = { a = \"date(doc.at, 'Europe/Rome')\" }", "instead of the name of a time zone"),
         ("rekeyed", "partition_by = 'a'\nwhere = 'item > 1'", "only a source with for_each"),
         ("rekeyed", "partition_by = 'a'\ndistinct = true", "distinct belongs to"),
         ("rekeyed", "partition_by = 'a'\nfor_each = ''", "for_each names a field"),
@@ -346,6 +352,44 @@ fn only_definitions_that_older_releases_cannot_read_need_the_feature_level() {
         assert!(new.check_level(Level::CARRIERS).is_err_and(|error| error.message.contains("cluster upgrade")));
         assert_eq!(Definition::parse(&new.to_json()), Ok(new));
     }
+}
+
+#[test]
+fn a_number_that_an_expression_may_have_rounded_gives_no_tag() {
+    let of =
+        |partition: &str, id: &str| tag(&format!("partition_by = {partition}"), b"o", &format!(r#"{{"id":{id}}}"#));
+    for partition in ["{ shop = 'doc.id' }", "{ shop = 'string(doc.id)' }"] {
+        for id in ["18446744073709551617", "-1e20", "1234567890123456.78", "0.1234567890123456"] {
+            let why = of(partition, id).expect_err(id);
+            assert!(why.contains("use the plain path"), "{partition}, {id}: {why}");
+            assert_eq!(of("'id'", id), Ok(Some(id.to_owned())));
+        }
+        for id in ["18446744073709551615", "-12.5", "1234567890123.25"] {
+            assert_eq!(of(partition, id), Ok(Some(id.to_owned())), "{partition}");
+        }
+    }
+}
+
+#[test]
+fn an_aggregate_that_looks_like_a_calculation_gives_a_warning() {
+    for (path, count) in [("price * qty", 1), ("price*qty", 1), ("a - b", 1), ("unit-price", 0), ("net price", 0)] {
+        let rest = format!("partition_by = 'a'\n[aggregates]\nrows = 'count'\ntotal = 'sum({path})'");
+        assert_eq!(definition("aggregate", &rest).warnings().len(), count, "{path}");
+    }
+}
+
+#[test]
+fn hints_for_sums_over_lists_and_names_with_dots_name_a_usable_remedy() {
+    let examine = |path: &str| {
+        let totals = definition("aggregate", &format!("partition_by = 'u'\n[aggregates]\ntotal = 'sum({path})'"));
+        let mut preview = Preview::new(&totals, Edition::NEWEST).expect("compiled");
+        preview.add(0, b"o", br#"{"u":1,"a.b":3,"items":[{"p":1}]}"#);
+        let census = preview.censuses().remove(0);
+        (totals.lacking(&[&census]).expect("valid"), census.unfit.into_keys().collect::<Vec<_>>())
+    };
+    assert_eq!(examine("a.b").0, [(0, "a.b".to_owned(), None)]);
+    assert_eq!(examine("items.p").0, [(0, "items.p".to_owned(), Some(r#"for_each = "items""#.to_owned()))]);
+    assert_eq!(examine("items").1, ["the field items is not a number"]);
 }
 
 #[test]
