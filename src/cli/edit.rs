@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use trivet_base::document;
-use trivet_base::types::{Comparison, FieldChange, FieldEdit, FieldTest, Test, Timestamp};
+use trivet_base::types::{Comparison, FieldChange, FieldEdit, FieldTest, Reason, Test, Timestamp};
 
 use super::data::{VALUE_WIDTH, show};
 use crate::common::exit::{Ended, Exit, Stop};
@@ -42,7 +42,7 @@ pub struct Patch {
     #[arg(long, value_name = "PATH=JSON", group = "change", value_parser = parse_set)]
     set: Vec<FieldChange>,
     /// Remove a field
-    #[arg(long, value_name = "PATH", group = "change")]
+    #[arg(long, value_name = "PATH", group = "change", value_parser = parse_path)]
     remove: Vec<String>,
     /// Add a decimal number to a field exactly; a missing field counts as 0
     #[arg(long, value_name = "PATH=NUMBER", group = "change", value_parser = parse_add)]
@@ -51,10 +51,10 @@ pub struct Patch {
     #[arg(long = "if", value_name = "COMPARISON", value_parser = parse_comparison)]
     comparisons: Vec<FieldTest>,
     /// Only if the document has this field
-    #[arg(long, value_name = "PATH")]
+    #[arg(long, value_name = "PATH", value_parser = parse_path)]
     if_present: Vec<String>,
     /// Only if the document lacks this field
-    #[arg(long, value_name = "PATH")]
+    #[arg(long, value_name = "PATH", value_parser = parse_path)]
     if_absent: Vec<String>,
     /// Only if the key is at this version
     #[arg(long, value_name = "VERSION", value_parser = time::parse_version)]
@@ -62,6 +62,22 @@ pub struct Patch {
     /// The key is given as hex digits
     #[arg(long)]
     hex: bool,
+}
+
+/// Refuses the list indexes of other languages. They are valid field names, so a patch would silently miss the list.
+fn parse_path(path: &str) -> Result<String, String> {
+    let is_digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
+    let is_negative = |text: &str| text.strip_prefix('-').is_some_and(is_digits);
+    let mut bracketed = path.split('[').skip(1).filter_map(|rest| rest.split_once(']'));
+    let has_brackets = bracketed.any(|(index, _)| is_digits(index) || is_negative(index));
+    // An escaped dot does not end a step.
+    let has_negative = path.replace(r"\\", "_").replace(r"\.", "_").split('.').any(is_negative);
+    if has_brackets || has_negative {
+        let advice = "a list index follows a dot and counts from 0, such as items.0; for a field that has this name, \
+                      use a JSON line of `trivet batch`";
+        return Err(advice.to_owned());
+    }
+    Ok(path.to_owned())
 }
 
 fn parse_set(text: &str) -> Result<FieldChange, String> {
@@ -79,7 +95,7 @@ fn checked(path: &str, edit: FieldEdit) -> Result<FieldChange, String> {
     if path.ends_with(['+', '-', ':']) {
         return Err("expected only = after the field, such as --add stock=-1".to_owned());
     }
-    let change = FieldChange { path: path.trim().to_owned(), edit };
+    let change = FieldChange { path: parse_path(path.trim())?, edit };
     // The message begins with the number of the change, which means nothing here.
     let cause = |message: &str| message.split_once(": ").map_or(message, |(_, cause)| cause).to_owned();
     document::check_changes(std::slice::from_ref(&change)).map_err(|error| cause(&error.message))?;
@@ -90,7 +106,7 @@ fn parse_comparison(text: &str) -> Result<FieldTest, String> {
     let (path, rest) = text.split_at(text.find(['=', '!', '<', '>']).unwrap_or(text.len()));
     let found = OPERATORS.iter().find_map(|&(operator, comparison)| Some((comparison, rest.strip_prefix(operator)?)));
     let (comparison, operand) = found.ok_or("expected a field, an operator and a JSON value, such as 'stock>=2'")?;
-    let test = FieldTest { path: path.trim().to_owned(), comparison, operand: operand.trim().to_owned().into() };
+    let test = FieldTest { path: parse_path(path.trim())?, comparison, operand: operand.trim().to_owned().into() };
     document::check_test(&test).map_err(|error| error.message)?;
     Ok(test)
 }
@@ -121,7 +137,13 @@ pub async fn patch(args: Patch, global: &Global) -> Ended {
     }
     let fields = fields.into_iter().map(|field| Test::Field(Box::new(field)));
     let tests: Vec<Test> = fields.chain(args.expect_version.map(Test::Version)).collect();
-    let answer = global.connect().await?.table(&*args.table).patch(key, changes, tests.clone()).await?;
+    let answer = global.connect().await?.table(&*args.table).patch(key, changes, tests.clone()).await;
+    let answer = answer.map_err(|error| {
+        // Outcome records store this message, so it is the same in every build.
+        let is_absent = error.reason == Reason::NotADocument && error.message.contains("no document to patch");
+        let stop = Stop::from(error);
+        if is_absent { Stop { exit: Exit::NotFound, ..stop } } else { stop }
+    })?;
     let Some(observed) = answer.body.observed.as_ref().filter(|_| !global.json()) else {
         return show(&answer, "patched, version", global);
     };
@@ -192,6 +214,18 @@ pub async fn expire(args: Expire, global: &Global) -> Ended {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn list_indexes_in_brackets_or_below_zero_are_refused() {
+        for wrong in ["items[0]", "items[-1]", "a.items[12].b", "items.-1", "items.-1.b", r"a\\.-1"] {
+            assert!(parse_path(wrong).is_err_and(|error| error.contains("items.0")), "{wrong}");
+            assert!(parse_set(&format!("{wrong}=1")).is_err(), "{wrong}");
+            assert!(parse_comparison(&format!("{wrong} != 1")).is_err(), "{wrong}");
+        }
+        for right in ["items.0", "a[b]", "a[]", "a-1", "a.-b", r"a\.-1"] {
+            assert_eq!(parse_path(right).as_deref(), Ok(right));
+        }
+    }
 
     #[test]
     fn options_of_a_patch_are_split_at_their_first_operator() {

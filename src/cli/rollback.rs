@@ -2,7 +2,8 @@
 
 use bytes::Bytes;
 use serde_json::{Value, json};
-use trivet_base::types::{ReadLevel, Row, ScanBounds, Timestamp, Versioned};
+use trivet_base::runtime::Clock;
+use trivet_base::types::{Answer, ReadLevel, Row, ScanBounds, Timestamp, Versioned};
 use trivet_client::{Difference, Rollback, RollbackReport, Table};
 
 use super::data::VALUE_WIDTH;
@@ -10,6 +11,9 @@ use super::render;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::{output, text, time};
+
+/// Why a rollback deletes a key that had a value at the moment.
+const EXPIRED: &str = "the value of that moment has expired";
 
 /// Restores an earlier state of a key, a tag or a whole table by writing new versions.
 ///
@@ -43,7 +47,7 @@ pub struct Args {
     #[arg(long, group = "keys")]
     all: bool,
     /// The version or time to restore
-    #[arg(long, value_name = "VERSION|TIME", value_parser = time::parse_version_or_time)]
+    #[arg(long, value_name = "VERSION|TIME", value_parser = parse_moment)]
     to: Timestamp,
     /// Show the current and the restored state; change nothing
     #[arg(long)]
@@ -51,6 +55,16 @@ pub struct Args {
     /// The key, tag or prefix is given as hex digits
     #[arg(long)]
     hex: bool,
+}
+
+/// Refuses a year. As a version it lies before all writes, so the rollback would delete the keys.
+fn parse_moment(text: &str) -> Result<Timestamp, String> {
+    match time::parse_version_or_time(text)? {
+        Timestamp(year @ 1970..=2200) => Err(format!(
+            "{year} looks like a year, but a number is a version: write a time like {year}-01-31T12:00:00Z"
+        )),
+        moment => Ok(moment),
+    }
 }
 
 /// Runs `rollback`.
@@ -80,19 +94,32 @@ pub async fn run(args: Args, global: &Global) -> Ended {
 }
 
 async fn one_key(table: &Table, key: Bytes, args: &Args, global: &Global) -> Ended {
+    let past = table.at(ReadLevel::AsOf(args.to));
     if !args.dry_run {
-        return super::data::show(&table.rollback(key, args.to).await?, "rolled back, version", global);
+        let answer = table.rollback(key.clone(), args.to).await?;
+        let exit = super::data::show(&answer, "rolled back, version", global)?;
+        // The outcome does not say what was written. The rollback is complete, so a failed read only omits the note.
+        if !global.json()
+            && let Ok(then) = past.get(key.clone()).await
+            && Difference::new(key, None, then.body, answer.body.timestamp.millis()).expired
+        {
+            eprintln!("trivet: the key is absent now, because {EXPIRED}");
+        }
+        return Ok(exit);
     }
     let now = table.get(key.clone()).await?;
-    let then = table.at(ReadLevel::AsOf(args.to)).get(key.clone()).await?;
+    let Answer { header, body } = past.get(key.clone()).await?;
+    let Difference { then, expired, .. } = Difference::new(key.clone(), None, body, Clock::system().wall_ms());
     if global.json() {
-        say!("{}", json!({"now": render::get_json(&key, &now), "would_become": render::get_json(&key, &then)}));
+        let then = render::get_json(&key, &Answer { header, body: then });
+        say!("{}", json!({"now": render::get_json(&key, &now), "would_become": then, "expired": expired}));
     } else {
         let shown = |found: &Option<Versioned>| match found {
-            Some(found) => format!("{} (version {})", text::show(&found.value), found.timestamp),
+            Some(found) => format!("{} (version {}){}", text::show(&found.value), found.timestamp, until(found)),
             None => "absent".to_owned(),
         };
-        say!("now:          {}\nwould become: {}\nnothing changed (--dry-run)", shown(&now.body), shown(&then.body));
+        let then = if expired { format!("absent, because {EXPIRED}") } else { shown(&then) };
+        say!("now:          {}\nwould become: {then}\nnothing changed (--dry-run)", shown(&now.body));
     }
     Ok(Exit::Ok)
 }
@@ -115,23 +142,26 @@ async fn preview(mut rollback: Rollback, global: &Global) -> Ended {
     Ok(Exit::Ok)
 }
 
-fn difference_line(Difference { key, now, then }: &Difference) -> String {
-    let shown = |found: &Versioned| {
-        let expiry = found.expires_ms.map(|end| format!(" until {}", time::show_time_ms(end)));
-        text::show_within(&found.value, Some(VALUE_WIDTH)) + &expiry.unwrap_or_default()
-    };
+/// The words that follow a value with an expiry.
+fn until(found: &Versioned) -> String {
+    found.expires_ms.map(|end| format!(" until {}", time::show_time_ms(end))).unwrap_or_default()
+}
+
+fn difference_line(Difference { key, now, then, expired }: &Difference) -> String {
+    let shown = |found: &Versioned| text::show_within(&found.value, Some(VALUE_WIDTH)) + &until(found);
     let (key, now) = (text::show(key), now.as_ref().map_or("absent".to_owned(), shown));
     match then {
         Some(then) => format!("restore  {key}  {}  (now {now})", shown(then)),
+        None if *expired => format!("delete   {key}  (now {now}; {EXPIRED})"),
         None => format!("delete   {key}  (now {now})"),
     }
 }
 
-fn difference_json(Difference { key, now, then }: Difference) -> Value {
+fn difference_json(Difference { key, now, then, expired }: Difference) -> Value {
     let row = |Versioned { timestamp, value, expires_ms }| {
         render::row_json(&Row { key: key.clone(), timestamp, value: Some(value), expires_ms })
     };
-    json!({"now": now.map(row), "would_become": then.map(row)})
+    json!({"now": now.map(row), "would_become": then.map(row), "expired": expired})
 }
 
 fn how(is_atomic: bool) -> &'static str {

@@ -3,6 +3,7 @@
 use std::io::{self, IsTerminal};
 
 use bytes::Bytes;
+use trivet_base::keyspace;
 use trivet_base::types::{Row, ScanBounds, ScanRequest, Timestamp};
 
 use super::data::{OLDER, Reading};
@@ -111,6 +112,10 @@ impl Printer {
 /// Runs `scan`.
 pub async fn scan(args: Scan, global: &Global) -> Ended {
     let bounds = args.bounds.decode().map_err(Stop::usage)?;
+    let without_braces = match &bounds {
+        ScanBounds::Tag(tag) if keyspace::tag(tag) != &tag[..] => Some(text::show(keyspace::tag(tag))),
+        _ => None,
+    };
     let level = args.reading.level();
     let table = args.reading.of(&global.connect().await?.table(&*args.table));
     let mut printer = Printer::new(global, args.full, render::scan_table);
@@ -142,6 +147,9 @@ pub async fn scan(args: Scan, global: &Global) -> Ended {
         }
     } else if count == 0 && !global.json() {
         eprintln!("no rows");
+    }
+    if let Some(tag) = without_braces.filter(|_| count == 0) {
+        eprintln!("trivet: the braces are not part of a tag: leave them out, and write {tag}");
     }
     Ok(Exit::Ok)
 }

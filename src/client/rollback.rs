@@ -9,10 +9,10 @@ use std::collections::VecDeque;
 
 use bytes::Bytes;
 use futures::{StreamExt, stream};
-use trivet_base::keyspace::Layout;
+use trivet_base::keyspace::{self, Layout};
 use trivet_base::types::{
-    Action, Condition, Error, Limits, Operation, ReadLevel, Reason, Result, Row, ScanBounds, Test, Timestamp,
-    Versioned, Write,
+    Action, Condition, Error, Limits, Operation, Partitioning, ReadLevel, Reason, Result, Row, ScanBounds, Test,
+    Timestamp, Versioned, Write,
 };
 
 use super::{Admin, Scan, Table};
@@ -31,6 +31,16 @@ pub struct Difference {
     pub now: Option<Versioned>,
     /// The value to restore. `None` if the key was absent, or if that value has expired since.
     pub then: Option<Versioned>,
+    /// Whether the key had a value at the moment, and that value has expired since.
+    pub expired: bool,
+}
+
+impl Difference {
+    /// The effect of a rollback at the time `wall_ms` on a key that had the state `then` at the moment.
+    pub fn new(key: Bytes, now: Option<Versioned>, then: Option<Versioned>, wall_ms: u64) -> Difference {
+        let expired = then.as_ref().and_then(|then| then.expires_ms).is_some_and(|end| end <= wall_ms);
+        Difference { key, now, then: then.filter(|_| !expired), expired }
+    }
 }
 
 /// What a rollback has done.
@@ -80,13 +90,22 @@ impl Table {
     /// Prepares a rollback of the keys within the bounds to their state at `to`. Keys that were created since then will
     /// be deleted, and deleted ones will return.
     ///
-    /// Errors: `HISTORY_TRIMMED` if a shard's history does not reach back to `to`; `READ_ONLY_TABLE` for a view.
+    /// Errors: `HISTORY_TRIMMED` if a shard's history does not reach back to `to`; `READ_ONLY_TABLE` for a view;
+    /// `INVALID_REQUEST` for a tag that no key can have.
     pub async fn plan_rollback(&self, bounds: ScanBounds, to: Timestamp) -> Result<Rollback> {
         let admin = Admin::new(self.core.clone());
         let descriptor = admin.table(self.name()).await?.table;
         if descriptor.view.is_some() {
             let text = format!("{} is a view, whose rows follow from its sources: roll those back", self.name());
             return Err(Error::new(Reason::ReadOnlyTable, text));
+        }
+        // A group of a range table can contain braces.
+        if let ScanBounds::Tag(tag) = &bounds
+            && descriptor.partitioning == Partitioning::Hash
+            && keyspace::tag(tag) != &tag[..]
+        {
+            let inner = String::from_utf8_lossy(keyspace::tag(tag));
+            return Err(Error::invalid(format!("no key can have this tag: leave out the braces, and write {inner}")));
         }
         let table = self.strict();
         let past = table.at(ReadLevel::AsOf(to));
@@ -122,13 +141,12 @@ impl Rollback {
             {
                 continue;
             }
-            let wall_ms = self.table.core.clock.wall_ms();
-            let then = then.filter(|then| then.expires_ms.is_none_or(|end| end > wall_ms));
-            if now.is_some() || then.is_some() {
+            let found = Difference::new(key, now, then, self.table.core.clock.wall_ms());
+            if found.now.is_some() || found.then.is_some() {
                 self.parts = self.parts.saturating_add(2);
-                let bytes = 2 * key.len() + then.as_ref().map_or(0, |then| then.value.len());
+                let bytes = 2 * found.key.len() + found.then.as_ref().map_or(0, |then| then.value.len());
                 self.bytes = self.bytes.saturating_add(bytes);
-                return Ok(Some(Difference { key, now, then }));
+                return Ok(Some(found));
             }
         }
     }
@@ -144,7 +162,7 @@ impl Rollback {
     /// After an error, some keys may have changed. Plan and apply the same rollback again to complete it.
     pub async fn apply(mut self) -> Result<RollbackReport> {
         let (mut report, mut steps) = (RollbackReport::default(), Vec::new());
-        while let Some(Difference { key, now, then }) = self.next_difference().await? {
+        while let Some(Difference { key, now, then, .. }) = self.next_difference().await? {
             let test = now.map_or(Test::Absent, |now| Test::Version(now.timestamp));
             // The key is copied, because it would keep its whole page in memory.
             let condition = Condition { key: Bytes::copy_from_slice(&key), test };

@@ -59,7 +59,9 @@ async fn patches_bounded_counters_and_conditional_reads_work_and_bad_input_chang
         ("patch t doc --add price=-21 --if price>=21", 3, "expected price >= 21"),
         ("patch t doc --remove n --expect-version 1", 3, "expected version 1"),
         ("patch t none --remove n --if-absent n", 3, "the key does not exist"),
-        ("patch t none --set n=1", 1, "NOT_A_DOCUMENT"),
+        ("patch t none --set n=1", 3, "NOT_A_DOCUMENT"),
+        ("patch t doc --remove a[0]", 2, "items.0"),
+        ("patch t doc --remove n --if-absent a.-1", 2, "items.0"),
         ("patch t list --set n=1", 1, "not a JSON object"),
         ("patch t doc --set n=1 --add a=1", 1, "not a number"),
         ("patch t doc --set n=open", 2, "a text needs quotes"),
@@ -175,6 +177,9 @@ async fn a_table_or_a_tag_returns_to_a_moment_without_overwriting_later_writes()
         (format!("--all --to {to} --dry-run"), 0, "would restore 43 keys and delete 601 keys"),
         ("--all --to 2001-01-01T00:00:00Z".to_owned(), 1, "HISTORY_TRIMMED"),
         ("--all --to 2201-01-01T00:00:00Z".to_owned(), 1, "future"),
+        (format!("timed --to {to} --dry-run"), 0, ") until 2"),
+        (format!("--tag {{a}} --to {to}"), 1, "leave out the braces"),
+        ("k0 --to 2026".to_owned(), 2, "2026-01-31T12:00:00Z"),
         (format!("--to {to}"), 2, "required"),
         (format!("k1 --all --to {to}"), 2, "cannot be used with"),
     ] {
@@ -205,4 +210,18 @@ async fn a_table_or_a_tag_returns_to_a_moment_without_overwriting_later_writes()
     ends(&cluster, &format!("rollback t --all --to {to}"), 0, "restored 41 keys and deleted 2 keys, each on its own");
     assert_eq!(content(&table).await, then);
     ends(&cluster, &format!("rollback t --all --to {to}"), 0, "no key differs");
+    ends(&cluster, "scan t --tag {a}", 0, "braces are not part of a tag");
+
+    let to = table.put_ttl("{e}", "old", Duration::from_millis(1)).await.unwrap().body.timestamp;
+    while table.put("{e}", "live").await.unwrap().body.timestamp.millis() <= to.millis() {}
+    let preview = run(&cluster, &format!("rollback t {{e}} --to {to} --dry-run -o json")).json();
+    assert_eq!((&preview["would_become"]["found"], &preview["expired"]), (&json!(false), &json!(true)));
+    for (arguments, text) in [
+        ("{e} --dry-run", "would become: absent, because the value of that moment has expired"),
+        ("--tag e --dry-run", "delete   {e}  (now live; the value of that moment has expired)"),
+        ("{e}", "the key is absent now"),
+    ] {
+        ends(&cluster, &format!("rollback t {arguments} --to {to}"), 0, text);
+    }
+    assert_eq!(table.get("{e}").await.unwrap().body, None);
 }

@@ -160,10 +160,16 @@ impl File {
             },
         };
         let place = if table.is_empty() { String::new() } else { format!(" in {table}") };
-        let state = observed.current.as_ref().map_or("is absent".to_owned(), |current| {
-            let value = text::show_within(&current.value, Some(VALUE_WIDTH));
-            format!("has version {} and value {value}", current.timestamp)
-        });
+        // An operation sees the effects of the operations before it, which are never stored.
+        let mut earlier = operations.iter().take((observed.condition as usize).saturating_sub(conditions.len()));
+        let is_staged = earlier.any(|(name, operation)| name == table && operation.key == *key);
+        let shown = |value: &[u8]| text::show_within(value, Some(VALUE_WIDTH));
+        let state = match &observed.current {
+            None if is_staged => "would be absent after the earlier lines".to_owned(),
+            None => "is absent".to_owned(),
+            Some(current) if is_staged => format!("would have value {} after the earlier lines", shown(&current.value)),
+            Some(current) => format!("has version {} and value {}", current.timestamp, shown(&current.value)),
+        };
         Some((line, format!("{what}; {}{place} {state}", text::show(key))))
     }
 }
@@ -219,6 +225,21 @@ mod tests {
         assert_eq!(cause(5), (2, "the queue mails already knows this job".to_owned()));
         let error = File::parse(r#"{"delete":"k"}"#, Form::Transaction, false).err().expect("no table");
         assert!(error.contains("needs \"table\""), "{error}");
+    }
+
+    #[test]
+    fn a_value_that_earlier_lines_have_changed_is_reported_without_a_version() {
+        let input = r#"{"table":"y","increment":"s","by":-2,"min":0}
+{"table":"z","increment":"s","by":-2,"min":0}
+{"table":"z","increment":"s","by":-2,"min":0}
+{"table":"z","if":"s","present":true}
+"#;
+        let file = File::parse(input, Form::Transaction, false).expect("a transaction");
+        let current = Some(Versioned { timestamp: Timestamp(7), value: "1".into(), expires_ms: None });
+        let cause = |condition| file.cause(&Observed { condition, current: current.clone() }).expect("a part").1;
+        assert!(cause(0).ends_with("s in z has version 7 and value 1"));
+        assert!(cause(2).ends_with("s in z has version 7 and value 1"));
+        assert!(cause(3).ends_with("s in z would have value 1 after the earlier lines"));
     }
 
     #[test]

@@ -3,7 +3,7 @@
 //! A table that was truncated, restored or created again is a new table under an old name. Its shards know no earlier
 //! versions, so they would answer that there were no rows. The catalog says when the table began (`HistoryRow`).
 //!
-//! A moment in the first millisecond of 1970, such as version 0, means "the beginning" and is never refused.
+//! A moment in the first millisecond of 1970, such as version 0, means "the beginning" and passes this check.
 
 use trivet_base::catalog::{RowKey, TableEntry};
 use trivet_base::types::{Error, ReadLevel, Reason, RequestId, Result, TableId, Timestamp};

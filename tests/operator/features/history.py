@@ -8,7 +8,7 @@ from typing import Any
 import clock
 from catalog import Catalog
 from clock import Window
-from day import Day, Moment, Reason, Skip, Step, judge, may, must, pick
+from day import Day, Moment, Reason, Skip, Step, expect, judge, may, must, pick
 from shell import POLL_SECONDS, Fault, Variable
 
 from features.rows import draw_key, draw_target, is_absent_key, read, record_deletion
@@ -192,7 +192,14 @@ class Rollback(Step):
         moment, table = day.moment(self.moment), existing(day, self.table)
         row = past(day, self.table, moment)[0].rows().get(self.key)
         day.shell.wait_for([row.expiry] if row else [])
-        answer = day.shell.run("rollback", self.table, self.key, "--to", moment.argument)
+        words = ["rollback", self.table, self.key, "--to", moment.argument]
+        # The dry run of an older binary shows expired values.
+        if day.has_level_3():
+            preview = day.shell.run(*words, "--dry-run")
+            if judge(preview, past(day, self.table, moment)[1]):
+                returns = row is not None and not (row.expiry and row.expiry.is_before(preview.window))
+                expect(preview.json()["would_become"]["found"], returns, "`rollback --dry-run` shows a wrong state")
+        answer = day.shell.run(*words)
         if not judge(answer, past(day, self.table, moment)[1]):
             return False
         if row and not (row.expiry and row.expiry.is_before(answer.window)):
