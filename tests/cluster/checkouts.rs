@@ -251,4 +251,22 @@ async fn grpc_and_the_command_line_check_out_cancel_and_count_archived_orders() 
         assert_eq!((stats.orders, stats.spent.as_str()), expected);
     }
     assert_eq!(run("order stats ana --with-archived -o json").json()["spent"], "5.00");
+
+    for repeated in ["--field a=2", r#"--fields {"a":2}"#] {
+        let twice = buy(&format!("--key c --item tea --field a=1 {repeated}"));
+        assert!(twice.code == 2 && twice.err.contains("given twice"), "{twice:?}");
+    }
+    let first = buy(r#"--key c --item tea --debit 1 --fields {"ad":{"a":1,"b":2}} -o json"#).json();
+    let again = buy(r#"--key c --item tea --debit 1 --fields {"ad":{"b":2,"a":1}}"#).ok();
+    assert!(again.starts_with("submitted before as"), "{again}");
+
+    run("put product_stock cup many").ok();
+    run("put product_stock tea 1").ok();
+    let no_stock = buy("--key d --item cup --item tea");
+    assert!(no_stock.err.contains(r#"check the key "cup" of product_stock"#), "{no_stock:?}");
+    assert!(!no_stock.err.contains(r#""tea""#), "{no_stock:?}");
+    run("put user_balances ana much").ok();
+    let id = first["order"]["order_id"].as_str().expect("an id");
+    let no_balance = run(&format!("order transition {id} cancelled"));
+    assert!(no_balance.err.contains(r#"check the key "ana" of user_balances"#), "{no_balance:?}");
 }

@@ -176,7 +176,7 @@ impl Reason {
 pub struct Error {
     /// Why the request failed.
     pub reason: Reason,
-    /// One sentence that says what is wrong and what to do. It never contains user values.
+    /// One sentence that says what is wrong and what to do. It can name a key, but never contains a stored value.
     pub message: String,
     /// The node to ask instead, if known.
     pub leader: Option<NodeId>,

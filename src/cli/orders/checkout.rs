@@ -54,7 +54,7 @@ pub struct Expire {
 
 /// Runs `order checkout`.
 pub async fn run(args: Args, global: &Global) -> Ended {
-    let (order, fields) = args.order.into_order();
+    let (order, fields) = args.order.into_order()?;
     let job = |text: &String| {
         let (queue, body) = text.split_once('=').unwrap_or((text.as_str(), ""));
         CheckoutJob { queue: queue.to_owned(), body: body.to_owned().into(), delay: Duration::ZERO }

@@ -101,7 +101,7 @@ pub struct Create {
 }
 
 impl Create {
-    fn into_order(self) -> (NewOrder, OwnFields) {
+    fn into_order(self) -> Ended<(NewOrder, OwnFields)> {
         let submission = Submission {
             business_key: self.key,
             user_id: self.user,
@@ -109,9 +109,16 @@ impl Create {
             items: self.items,
             created_ms: self.created,
         };
-        let fields = self.fields.unwrap_or_default();
-        let fields = self.texts.iter().fold(fields, |fields, (name, text)| fields.with_text(name, text));
-        (NewOrder { request_id: request_id(self.request), submission }, fields)
+        let mut fields = self.fields.unwrap_or_default();
+        for (name, text) in &self.texts {
+            if fields.get(name).is_some() {
+                return Err(Stop::usage(format!(
+                    "the field {name:?} is given twice: name it once in --field or --fields"
+                )));
+            }
+            fields = fields.with_text(name, text);
+        }
+        Ok((NewOrder { request_id: request_id(self.request), submission }, fields))
     }
 }
 
@@ -264,7 +271,7 @@ fn with_request<T>(result: trivet_base::types::Result<T>, id: &str) -> Ended<T> 
 }
 
 async fn create(args: Create, global: &Global) -> Ended {
-    let (new, fields) = args.into_order();
+    let (new, fields) = args.into_order()?;
     let answer = with_request(connect(global).await?.create_with(&new, &fields).await, &new.request_id)?;
     say_created(&answer, global)
 }

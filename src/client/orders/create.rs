@@ -92,7 +92,7 @@ impl Reservation {
         let with_time = || Submission { created_ms: Some(self.created_ms), ..self.submission.clone() };
         match self.imported {
             true => self.submission == other.submission || with_time() == other.submission,
-            false => self.submission == other.submission && self.fields == other.fields,
+            false => self.submission == other.submission && self.fields.has_content(&other.fields),
         }
     }
 

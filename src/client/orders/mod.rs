@@ -73,9 +73,10 @@ pub use state::{EDGES, Status, Way, allowed};
 pub use totals::TOTALS_ORDERS_MAX;
 pub use transition::{Moved, TransitionParams};
 
+use bytes::Bytes;
 use parking_lot::Mutex;
 use trivet_base::runtime::Clock;
-use trivet_base::types::{Answer, Class, Error, Kind, Outcome, Reason, Result, Transaction};
+use trivet_base::types::{Answer, Class, Error, Kind, Outcome, ReadLevel, Reason, Result, Transaction};
 
 use crate::origin::Origin;
 use crate::queue::{NewJob, Queue};
@@ -83,6 +84,8 @@ use crate::{Client, Table};
 
 /// Maximum number of queues whose handles are kept.
 const QUEUES_MAX: usize = 64;
+/// Maximum number of stocks and balances that an error names.
+const COUNTERS_SHOWN_MAX: usize = 5;
 
 /// The orders of one cluster. Keep it or clone it: clones share what they have learned about queues.
 #[derive(Clone)]
@@ -145,8 +148,49 @@ impl Orders {
 
     async fn commit(&self, transaction: Transaction, jobs: &[(Queue, NewJob)]) -> Result<Answer<Outcome>> {
         let deadline = self.client.clock().now() + self.timeout.unwrap_or(self.client.deadline());
-        Box::pin(self.client.commit_with_jobs_until(transaction, jobs, deadline)).await
+        let counters = counters_of(&transaction);
+        match Box::pin(self.client.commit_with_jobs_until(transaction, jobs, deadline)).await {
+            Err(error) if error.reason == Reason::NotAnInteger && !counters.is_empty() => {
+                Err(Box::pin(self.name_counter(error, counters)).await)
+            }
+            result => result,
+        }
     }
+
+    /// Adds to a `NOT_AN_INTEGER` error the counter that holds no integer. A shard does not say which operation it has
+    /// refused, so this reads the counters. If it finds none, as after an overflow, it names the candidates.
+    async fn name_counter(&self, error: Error, mut counters: Vec<(&'static str, Bytes)>) -> Error {
+        let is_integer = |value: &[u8]| std::str::from_utf8(value).is_ok_and(|text| text.parse::<i64>().is_ok());
+        for (table, key) in counters.clone() {
+            let Ok(answer) = self.table(table).get_with(key.clone(), ReadLevel::Linearizable).await else { break };
+            if answer.body.is_some_and(|row| !is_integer(&row.value)) {
+                counters = vec![(table, key)];
+                break;
+            }
+        }
+        Error { message: format!("{}; check {}", error.message, counter_names(&counters)), ..error }
+    }
+}
+
+/// The tables and keys of the stocks and balances that a transaction changes.
+fn counters_of(transaction: &Transaction) -> Vec<(&'static str, Bytes)> {
+    let counters = transaction.operations.iter().filter_map(|(table, operation)| {
+        let known =
+            [schema::PRODUCT_STOCK, schema::USER_BALANCES].into_iter().find(|known| *known == table.as_str())?;
+        Some((known, operation.key.clone()))
+    });
+    counters.collect()
+}
+
+/// Names the first few counters for a message.
+fn counter_names(counters: &[(&'static str, Bytes)]) -> String {
+    let shown = counters.iter().take(COUNTERS_SHOWN_MAX);
+    let mut names: Vec<String> =
+        shown.map(|(table, key)| format!("the key {:?} of {table}", String::from_utf8_lossy(key))).collect();
+    if counters.len() > COUNTERS_SHOWN_MAX {
+        names.push(format!("{} more", counters.len() - COUNTERS_SHOWN_MAX));
+    }
+    names.join(" or ")
 }
 
 /// Extends the error for a missing table with the command that creates it.

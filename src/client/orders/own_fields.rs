@@ -61,6 +61,16 @@ impl OwnFields {
         self.0.insert(name, without_blanks(value.get()));
     }
 
+    /// Whether both have the same names and values. The order of the fields in an object does not count.
+    pub(super) fn has_content(&self, other: &OwnFields) -> bool {
+        self.0.keys().eq(other.0.keys())
+            && self
+                .0
+                .values()
+                .zip(other.0.values())
+                .all(|(a, b)| a == b || with_sorted_fields(a) == with_sorted_fields(b))
+    }
+
     /// Rejects fields that a new order cannot have.
     pub(super) fn check(&self) -> Result<()> {
         for name in self.0.keys() {
@@ -87,6 +97,38 @@ fn without_blanks(json: &str) -> String {
         in_string || !character.is_ascii_whitespace()
     };
     json.chars().filter(is_kept).collect()
+}
+
+/// Sorts the fields of all objects in a JSON text without blanks. It does not recurse, because the depth has no limit.
+fn with_sorted_fields(json: &str) -> String {
+    fn name_of(field: &str) -> Option<String> {
+        serde_json::Deserializer::from_str(field).into_iter::<String>().next()?.ok()
+    }
+    // For each open object or list: the text up to its opening bracket, and its complete members.
+    let mut open: Vec<(String, Vec<String>)> = Vec::new();
+    let (mut text, mut in_string, mut escaped) = (String::new(), false, false);
+    for character in json.chars() {
+        in_string ^= character == '"' && !escaped;
+        escaped = character == '\\' && !escaped;
+        if !in_string && matches!(character, ',' | '}' | ']') {
+            let Some((start, mut members)) = open.pop() else { return json.to_owned() };
+            members.push(std::mem::take(&mut text));
+            if character == ',' {
+                open.push((start, members));
+                continue;
+            }
+            if character == '}' {
+                members.sort_by_cached_key(|field| name_of(field));
+            }
+            text = start;
+            text.push_str(&members.join(","));
+        }
+        text.push(character);
+        if !in_string && matches!(character, '{' | '[') {
+            open.push((std::mem::take(&mut text), Vec::new()));
+        }
+    }
+    text
 }
 
 /// Writes the fields as one JSON object.
@@ -125,6 +167,16 @@ mod tests {
         for wrong in ["", "[]", "1", "{", "{\"a\":}"] {
             assert!(OwnFields::parse(wrong).is_err(), "{wrong}");
         }
+    }
+
+    #[test]
+    fn the_order_of_fields_is_not_content_but_digits_and_the_order_of_lists_are() {
+        let fields = |value: &str| OwnFields::parse(&format!(r#"{{"ad":{value}}}"#)).expect("an object");
+        let first = fields(r#"{"a":1.0,"b":[{"c":"},\"[","d":{}},2]}"#);
+        assert!(first.has_content(&fields(r#"{"b":[{"d":{},"c":"},\"["},2],"a":1.0}"#)));
+        assert!(!first.has_content(&fields(r#"{"a":1.00,"b":[{"c":"},\"[","d":{}},2]}"#)));
+        assert!(!first.has_content(&fields(r#"{"a":1.0,"b":[2,{"c":"},\"[","d":{}}]}"#)));
+        assert!(!first.has_content(&first.clone().with_text("more", "")));
     }
 
     #[test]
