@@ -22,6 +22,7 @@ async fn a_replaced_table_brings_all_its_views_along() {
     assert_eq!(planned["views"], serde_json::json!(["orders_by_user", "user_stats", "products"]));
     let before = run("snapshot orders").ok();
     let said = run(&replace).ok();
+    assert!(said.contains("backups contain it until you remove it"), "{said}");
     let past = run(&format!("scan orders --as-of {}", before.trim()));
     assert!(past.err.contains("HISTORY_TRIMMED"), "{past:?}");
 
@@ -71,8 +72,13 @@ async fn a_restore_names_a_newer_folder_without_a_manifest_and_finds_a_free_name
     }
     let newest = std::fs::read_dir(&place).unwrap().map(|entry| entry.unwrap().path()).max().unwrap();
     std::fs::remove_file(newest.join("manifest.json")).unwrap();
+    let checked = cluster.trivet(&["backup", "verify", at]);
+    let note = format!("{} has no manifest", newest.file_name().unwrap().to_string_lossy());
+    assert!(checked.code == 0 && checked.err.contains(&note), "{checked:?}");
     cluster.create_hash_table("t.replaced-1", 1).await;
+    cluster.create_hash_table("queue.late", 1).await;
     let restored = cluster.trivet(&["restore", at, "--replace"]);
+    assert!(restored.err.contains("stay as they are: queue late\n"), "{restored:?}");
     assert!(restored.code == 0 && restored.err.contains("its manifest was lost"), "{restored:?}");
     assert_eq!(cluster.trivet(&["get", "t", "k"]).ok().trim(), "old");
     assert_eq!(cluster.trivet(&["get", "t.replaced-2", "k"]).ok().trim(), "new");

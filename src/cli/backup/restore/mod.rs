@@ -293,7 +293,7 @@ fn say_result(plan: &Plan<'_>, restored: &Restored, seconds: f64) -> Ended<()> {
         say!("restored {access}");
     }
     if plan.names().any(|names| names.former.is_some()) {
-        say!("the former data is still there; remove it with:");
+        say!("the former data is still there, and backups contain it until you remove it with:");
     }
     for former in plan.views.iter().filter_map(|view| view.names.aside()) {
         say!("  trivet view drop {}", former.new_name);

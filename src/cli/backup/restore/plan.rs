@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use sha2::{Digest, Sha256};
 use trivet_base::types::{Partitioning, SHARDS_MAX, TABLE_NAME_BYTES_MAX, TableDescriptor, TableId, Timestamp};
+use trivet_client::queue::{LEASES_TABLE, table_of_queue};
 use trivet_wire::admin::{NewTable, NewView, Renaming, ViewDetails};
 
 use super::extras::Extras;
@@ -18,6 +19,8 @@ use crate::common::{text, time};
 const STAGING: &str = ".restoring-";
 /// Part of the name of a table or view that a restore has replaced.
 const REPLACED: &str = ".replaced-";
+/// Maximum number of names in the note about tables and queues that the backup lacks.
+const KEPT_SHOWN_MAX: usize = 10;
 /// Bytes of the digest in a staging name.
 const DIGEST_BYTES: usize = 5;
 /// Voters per shard if a request does not set a number.
@@ -134,7 +137,7 @@ impl<'a> Plan<'a> {
         for source in &state.tables {
             let is_meant = |name: &str| state.table(name).is_some_and(|meant| meant.name == source.name);
             let Some(name) = new_name(request, &source.name, is_meant) else { continue };
-            let is_leases = name == trivet_client::queue::LEASES_TABLE && request.tables.is_empty();
+            let is_leases = name == LEASES_TABLE && request.tables.is_empty();
             if is_leases && existing.contains_key(name) {
                 plan.notes.push(format!("{name} is left out, because running programs hold the cluster's leases"));
                 continue;
@@ -287,6 +290,11 @@ impl<'a> Plan<'a> {
         if request.tables.is_empty() {
             let unexpected = state.absent.iter().filter(|(name, _)| !request.without.contains(name));
             self.notes.extend(unexpected.map(|(_, why)| why.clone()));
+            if request.replace {
+                let is_stored = |table: &&TableDescriptor| table.view.is_none() && table.id != TableId::SYSTEM;
+                let names = existing.values().filter(is_stored).map(|table| table.name.as_str());
+                self.notes.extend(kept_note(names.filter(|name| state.tables.iter().all(|it| it.name != *name))));
+            }
         } else {
             let is_restored = |name: &str| self.names().any(|names| names.original == name);
             let is_left_out = |view: &&View| {
@@ -304,6 +312,24 @@ impl<'a> Plan<'a> {
             self.notes.push(format!("another restore has not finished {}: {advice}", others.join(", ")));
         }
     }
+}
+
+/// The note about these tables of the cluster, which the backup lacks. It omits the leases and the tables of restores.
+fn kept_note<'n>(tables: impl Iterator<Item = &'n str>) -> Option<String> {
+    let queue_prefix = table_of_queue("");
+    let mut kept: Vec<String> = tables
+        .filter(|name| *name != LEASES_TABLE && !is_staging(name) && !has_mark(name, REPLACED))
+        .map(|name| match name.strip_prefix(queue_prefix.as_str()) {
+            Some(queue) => format!("queue {queue}"),
+            None => format!("table {name}"),
+        })
+        .collect();
+    if kept.len() > KEPT_SHOWN_MAX {
+        let more = kept.len() - KEPT_SHOWN_MAX;
+        kept.truncate(KEPT_SHOWN_MAX);
+        kept.push(format!("and {more} more"));
+    }
+    (!kept.is_empty()).then(|| format!("the backup lacks these, so they stay as they are: {}", kept.join(", ")))
 }
 
 /// The name that a table or view gets, or `None` if it is not selected. `is_meant` recognizes its names.
@@ -373,4 +399,18 @@ pub fn new_table(settings: &Settings, shards: Option<u32>) -> Ended<NewTable> {
 /// cluster that is still too small for it.
 fn asked_voters(voters: u32) -> Option<u32> {
     Some(voters).filter(|&voters| voters != VOTERS_DEFAULT)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_note_about_kept_tables_is_bounded_and_omits_those_of_restores() {
+        assert_eq!(kept_note(["t.replaced-13", "t.restoring-0a", LEASES_TABLE].into_iter()), None);
+        let note = kept_note(["queue.late", "t"].into_iter()).expect("a note");
+        assert!(note.ends_with(": queue late, table t"), "{note}");
+        let note = kept_note(["t"; KEPT_SHOWN_MAX + 2].into_iter()).expect("a note");
+        assert!(note.matches("table t").count() == KEPT_SHOWN_MAX && note.ends_with("and 2 more"), "{note}");
+    }
 }

@@ -1,7 +1,7 @@
 //! A backup that succeeds can be restored, whatever has happened to its place.
 
 use std::collections::BTreeMap;
-use std::os::unix::fs::PermissionsExt;
+use std::os::unix::fs::{PermissionsExt, symlink};
 use std::time::Duration;
 
 use trivet_base::runtime::Clock;
@@ -61,7 +61,10 @@ async fn a_backup_takes_all_rows_if_any_part_of_its_chain_is_damaged() {
         client.admin().create_table(NewTable::hash(name, 1)).await.expect("created");
         client.table(name).put("k", name).await.expect("written");
     }
-    std::fs::create_dir_all(directory.path().join("lost+found/manifest.json")).expect("created");
+    // Only root can enter a real `lost+found`. A link to itself causes a read error for root too.
+    std::fs::create_dir(directory.path().join("lost+found")).expect("created");
+    symlink("manifest.json", directory.path().join("lost+found/manifest.json")).expect("created");
+    assert!(place.read("lost+found/manifest.json", MANIFEST_BYTES_MAX).await.is_err());
     for damage in 0..7 {
         let first = back_up(&client, &place, true).await;
         client.table("t").put(format!("k{damage}"), "v").await.expect("written");
@@ -95,6 +98,8 @@ async fn a_backup_takes_all_rows_if_any_part_of_its_chain_is_damaged() {
     let backups = Backups::load(&place).await.expect("loaded");
     assert_eq!((backups.damaged().len(), backups.unfinished().len()), (3, 1));
     assert!(backups.damaged().iter().all(|it| it.stop().exit == Exit::Mismatch && it.message.contains("another copy")));
+    let too_large = format!("bytes, not at most {MANIFEST_BYTES_MAX}");
+    assert!(backups.damaged().iter().any(|it| it.message.contains(&too_large)), "{:?}", backups.damaged());
     assert_eq!(notes(&backups).len(), 3 + 1 + 5, "damaged, without a manifest, and gaps");
     drop(client);
     cluster.stop().await;
