@@ -295,6 +295,7 @@ fn line_of(text: &str, offset: usize) -> usize {
 
 #[cfg(test)]
 mod tests {
+    use trivet_base::catalog::NodeState;
     use trivet_base::types::NodeId;
 
     use super::*;
@@ -333,12 +334,15 @@ mod tests {
             id: Some(4),
             data: Some("/d".into()),
             http: Some("flag:2".into()),
+            join: Some(vec!["flag:3".into()]),
+            spare: true,
             set: vec!["limits.page_rows_max=9".into()],
             ..Flags::default()
         };
         let config = Layers { file, environment, flags }.load().expect("a good configuration");
         assert_eq!((config.zone.as_str(), config.listen.as_str(), config.http.as_str()), ("file", "env:1", "flag:2"));
         assert_eq!((config.id, config.advertise.as_str()), (NodeId(4), "env:1"));
+        assert_eq!(config.join_as, NodeState::Spare);
         assert_eq!((config.timers.drain_ms, config.limits.page_rows_max), (7, 9));
         assert_eq!(config.log.format, crate::ops::logs::Format::Json);
         assert_eq!(config.block_cache_mb, Config::default().block_cache_mb);

@@ -38,6 +38,8 @@ async fn a_node_with_a_full_disk_transfers_its_leaderships_and_no_call_fails() {
         if so { Ok(()) } else { Err(format!("{code} {text} leads {leads} room {free_space}")) }
     })
     .await;
+    let (code, text) = http(cluster.node(3).http, "/readyz?level=any").await;
+    assert_eq!(code, 200, "reads at the level any need no free disk space: {text}");
     let seen = cluster.unhealthy().await.expect("a disk that is nearly full is a problem");
     assert!(seen.contains("node 3: the disk is nearly full"), "{seen}");
     crate::monitoring::reported(&cluster, trivet::types::ProblemCode::DiskFull).await;

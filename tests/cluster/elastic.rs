@@ -66,6 +66,14 @@ async fn a_cluster_grows_from_three_to_five_nodes_and_shrinks_again_under_load()
     // The directory of the decommissioned node cannot be used again.
     let refused = cluster.node(1).start_refused();
     assert!(refused.said().contains("was decommissioned"), "{}", refused.said());
+
+    // Each shard needs all three remaining nodes. The planner reports this only while no other step occupies the shard.
+    eventually("the command says why a third node cannot leave", || async {
+        let stuck = cluster.trivet(&["node", "decommission", "3", "--wait", "1s"]);
+        let cause = ["node 3 is not empty yet", "no node can take", "add a node"];
+        if stuck.code == 4 && cause.iter().all(|words| stuck.out.contains(words)) { Ok(()) } else { Err(stuck) }
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -94,6 +102,15 @@ async fn the_replicas_of_a_killed_node_are_rebuilt_on_other_nodes_after_a_timeou
     cluster.healthy().await;
     let client = connect(&cluster).await;
     client.table("t").put("after", "all").await.expect("it serves");
+
+    let spare = cluster.newcomer(5);
+    spare.settings.push("join_as=spare".to_owned());
+    spare.start();
+    eventually("the new node joins as a spare", || async {
+        let status = cluster.trivet(&["cluster", "status", "-o", "json"]);
+        if status.out.contains("node 5 is a spare without replicas") { Ok(()) } else { Err(status) }
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -1,15 +1,29 @@
 //! Tests that take minutes and show no guarantee. `tests/run` runs them only with `--long`, or when a filter names them.
 
+use std::path::Path;
 use std::process::Command;
 
 use crate::harness::{binary_path, finish};
+
+/// Whether this process can create a cgroup with a processor quota, in version 2 or in version 1.
+fn can_set_quotas() -> bool {
+    [("/sys/fs/cgroup", "cpu.max"), ("/sys/fs/cgroup/cpu", "cpu.cfs_quota_us")].into_iter().any(|(parent, quota)| {
+        let group = Path::new(parent).join(format!("trivet-probe-{}", std::process::id()));
+        if std::fs::create_dir(&group).is_err() {
+            return false;
+        }
+        let has_quota = group.join(quota).exists();
+        std::fs::remove_dir(&group).expect("an empty cgroup can be removed");
+        has_quota
+    })
+}
 
 /// Each script creates its own cluster on its own ports and removes it again. The test does not judge the measured
 /// times.
 #[test]
 fn each_benchmark_script_prints_its_result_table() {
     let binary = binary_path().display().to_string();
-    let scripts: [(&str, &[&str], &str, usize); 12] = [
+    let scripts: [(&str, &[&str], &str, usize); 14] = [
         ("backups", &["--rows", "400", "--rounds", "1", "--seconds", "1"], " a backup | ", 2),
         ("backups", &["--rows", "400", "--rounds", "1", "--changes"], "| ratio | ", 2),
         ("cost", &[&binary, "--rounds", "1", "--seconds", "1"], " | nodes | ", 3),
@@ -18,12 +32,18 @@ fn each_benchmark_script_prints_its_result_table() {
         ("hot", &["--rounds", "1", "--seconds", "1", "--callers", "64", "--cores", "0"], "shared, first", 3),
         ("idle", &["--groups", "8", "--seconds", "1"], " | 9 | ", 3),
         ("jobs", &["--jobs", "5000", "--kills", "1", "--takes", "2", "--lease", "2s"], "| lost jobs | 0 |", 1),
+        ("lookups", &["--rounds", "1", "--seconds", "1"], " times |", 2),
         ("pauses", &["--times", "1", "--keys", "400", "--rate", "50"], " | 1 | ", 7),
         ("profile", &["--shards", "2", "--rounds", "1", "--seconds", "1", "--callers", "8"], "| put | 2 | ", 3),
+        ("quota", &["--nodes", "1", "--cores", "1", "--rest", "0", "--seconds", "1", "--timeout", "40"], "| 1 | ", 1),
         ("switch", &["--clients", "2", "--switches", "2", "--seconds", "1"], "still off", 1),
         ("views", &["--rounds", "1", "--seconds", "1", "--orders", "400", "--rows", "2000"], " | 100% |", 1),
     ];
     for (name, arguments, row, rows) in scripts {
+        if name == "quota" && !can_set_quotas() {
+            println!("skipped: cluster/quota (it needs root and writable cgroups)");
+            continue;
+        }
         let path = crate::harness::root().join("cluster").join(name);
         let said = finish(Command::new(path).args(arguments).env("TRIVET_BIN", binary_path()));
         assert_eq!(said.code, 0, "{name}: {said:?}");

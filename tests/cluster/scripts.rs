@@ -9,6 +9,8 @@ use std::time::Duration;
 use crate::harness::{Finished, binary_path, finish, free_port};
 
 const ORDERS: &str = "69659";
+/// Sum of the quantities in the demo orders. Each order has one item, the product `cd`.
+const PIECES: &str = "167881";
 
 /// Base ports of three nodes, for gRPC and for HTTP, with free ports above them. They differ from the ports of a
 /// cluster that the user may run, from those of other tests, and from those that the kernel draws for outgoing
@@ -114,6 +116,9 @@ async fn the_startup_script_starts_a_cluster_and_loads_the_demo_data() {
     assert_eq!(up.code, 0, "{up:?}");
     assert!(up.out.lines().any(|line| line == ORDERS), "the script must count the orders: {up:?}");
     assert!(up.out.contains("ord-000024  completed  37.47"), "a user's orders are listed from the view: {up:?}");
+    let sold = [format!(r#""items":{ORDERS}"#), format!(r#""pieces":{PIECES}"#)];
+    let is_sold = |line: &str| line.contains("{cd}") && sold.iter().all(|field| line.contains(field.as_str()));
+    assert!(up.out.lines().any(is_sold), "the script must print the row of pieces_sold: {up:?}");
     let compared = format!("orders_by_user: {ORDERS} rows in 8 shards, all equal to its sources");
     assert!(up.out.contains(&compared), "the view is compared: {up:?}");
 
@@ -127,6 +132,11 @@ async fn the_startup_script_starts_a_cluster_and_loads_the_demo_data() {
     let sale = local.script("sale", &["--buyers", "3000", "--items", "1000", "--time", "6s"]);
     assert!(sale.code == 0 && sale.out.contains("kill -9 of node"), "{sale:?}");
     assert!(sale.out.contains("1000 reservations, 1000 orders, stock 0\nproven"), "{sale:?}");
+    // A sale without checkouts has the same proof, but keeps its stock in another table.
+    let first = format!("127.0.0.1:{}", local.bases.0 + 1);
+    let scan = ["scan", "product_stock", "-o", "json", "--deadline", "60s", "--endpoints", &first];
+    let stock = finish(crate::harness::binary().args(scan)).json();
+    assert_eq!(stock["value"], "0", "checkouts must have taken the stock: {stock}");
 
     let stopped = local.script("down", &[]);
     assert_eq!(stopped.code, 0, "{stopped:?}");
@@ -160,6 +170,22 @@ async fn the_debian_package_contains_a_node_that_runs_with_its_own_settings() {
     for file in ["man/man1/trivet-put.1.gz", "bash-completion/completions/trivet", "zsh/vendor-completions/_trivet"] {
         let path = tree.join("usr/share").join(file);
         assert!(std::fs::metadata(&path).is_ok_and(|file| file.len() > 100), "{}", path.display());
+    }
+
+    let depends = finish(Command::new("dpkg-deb").args(["--field", built.trim(), "Depends"])).ok();
+    assert!(depends.split(',').any(|name| name.trim() == "ca-certificates"), "backups to S3 need it: {depends}");
+    let postrm = finish(Command::new("dpkg-deb").args(["--info", built.trim(), "postrm"])).ok();
+    assert!(postrm.contains("systemctl daemon-reload"), "{postrm}");
+    for (file, key, word) in [
+        ("usr/lib/systemd/system/trivet.service", "StartLimitIntervalSec=", "0"),
+        ("usr/lib/systemd/system/trivet-backup.service", "After=", "trivet.service"),
+        ("usr/lib/systemd/system/trivet-backup.service", "Restart=", "on-failure"),
+        ("usr/lib/systemd/system/trivet-backup.service", "ExecStart=", "$OPTIONS"),
+        ("etc/trivet/backup.env", "OPTIONS=", "--keep"),
+    ] {
+        let text = std::fs::read_to_string(tree.join(file)).expect(file);
+        let mut words = text.lines().filter_map(|line| line.strip_prefix(key)).flat_map(str::split_whitespace);
+        assert!(words.any(|found| found == word), "{file} lacks {word} in {key}");
     }
 
     // The settings work unchanged, except that the test needs a directory and ports of its own.

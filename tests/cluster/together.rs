@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::harness::{Cluster, eventually, http};
+use crate::harness::{Cluster, Entry, eventually, http};
 
 /// Number of shards. Nodes that stop together must not transfer the leaderships of these shards.
 const SHARDS: u32 = 48;
@@ -43,6 +43,35 @@ async fn a_table_created_during_bootstrap_gets_all_its_replicas() {
     let made = cluster.trivet(&["table", "create", "t", "--hash", "--deadline", "30s"]);
     assert_eq!(made.code, 0, "{made:?}");
     assert!(made.out.contains("3 voters each"), "{made:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn nodes_that_wait_for_the_lowest_initial_member_name_a_remedy_that_works() {
+    let mut cluster = Cluster::unstarted(3);
+    let others = [2, 3];
+    others.into_iter().for_each(|id| cluster.start(id));
+    let remedy = "restart the other nodes with a --found list without node 1 and add it later with --join";
+    for port in others.map(|id| cluster.node(id).http) {
+        eventually("/readyz names the cause and the remedy", || async {
+            let (status, body) = http(port, "/readyz").await;
+            let is_explained = body.contains("node 1 has the lowest id in --found") && body.contains(remedy);
+            if status == 503 && is_explained { Ok(()) } else { Err(format!("{status}: {body}")) }
+        })
+        .await;
+    }
+
+    let list = others.map(|id| format!("{id}={}", cluster.node(id).address())).join(",");
+    for id in others {
+        cluster.stop(id);
+        cluster.node_mut(id).entry = Entry::Founder(list.clone());
+    }
+    others.into_iter().for_each(|id| cluster.start(id));
+    cluster.healthy().await;
+
+    let member = cluster.node(2).address();
+    cluster.node_mut(1).entry = Entry::Join(member);
+    cluster.start(1);
+    cluster.healthy().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

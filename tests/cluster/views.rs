@@ -492,6 +492,7 @@ async fn a_new_definition_of_a_view_replaces_the_old_one_atomically() {
     // A rebuild derives all rows again with the same definition. They must match the sources.
     assert_eq!(views[0].table.table.history_ms, 7_200_000, "the history window must differ from the default");
     let (before, definition) = (views[0].table.table.clone(), views[0].definition.clone());
+    let moment = cluster.trivet(&["snapshot", "orders"]).ok();
     cluster.trivet(&["view", "rebuild", "orders_by_user", "--dry-run"]).ok();
     cluster.trivet(&["view", "rebuild", "orders_by_user", "--wait=120s"]).ok();
     eventually("the rebuilt view has replaced the old one", || async {
@@ -502,6 +503,12 @@ async fn a_new_definition_of_a_view_replaces_the_old_one_atomically() {
     let after = client.admin().view("orders_by_user").await.expect("described");
     assert_eq!((after.definition, after.table.table.history_ms), (definition, before.history_ms));
     cluster.trivet(&["view", "verify", "orders_by_user"]).ok();
+    // A node serves the old view until its catalog shows the new one.
+    eventually("the rebuilt view refuses a moment before its rebuild", || async {
+        let past = cluster.trivet(&["scan", "orders_by_user", "--as-of", moment.trim()]);
+        if past.err.contains("HISTORY_TRIMMED") && past.err.contains("rebuilt at version") { Ok(()) } else { Err(past) }
+    })
+    .await;
     // A replacement with another definition also keeps the history window and the replication, unless the request
     // changes them.
     let request =

@@ -4,7 +4,7 @@ use trivet::types::Level;
 
 use crate::archive::Stored;
 use crate::binary::newest_binary;
-use crate::harness::{Cluster, binary_path};
+use crate::harness::{Cluster, binary_path, eventually};
 use crate::load::Load;
 use crate::record::{recording, releases};
 use crate::stored::ARCHIVE;
@@ -33,21 +33,58 @@ fn level(cluster: &Cluster) -> Level {
     serde_json::from_value(offered["level"].clone()).expect("a level")
 }
 
-/// Checks that a transaction and a patch in a batch are refused with the way out, and write nothing.
+/// Checks that the features of [`Level::TRANSACTIONS`] are refused with the way out, and write nothing.
 fn assert_refuses_transactions(cluster: &Cluster) {
+    let assert_refused = |command: &[&str]| {
+        let refused = cluster.trivet(command);
+        let names_remedy = refused.err.contains("run `trivet cluster upgrade` first");
+        assert!(refused.code == 1 && names_remedy, "{command:?}: {refused:?}");
+    };
+    assert_refused(&["table", "create", "too-early", "--hash", "--ttl", "1h"]);
     cluster.trivet(&["table", "create", "too-early", "--hash"]).ok();
+    assert_refused(&["table", "alter", "too-early", "--ttl", "1h"]);
     let path = cluster.root().join("too-early.jsonl");
     let file = path.to_str().expect("text");
     for (command, lines) in [
         (&["transact", file][..], r#"{"table": "too-early", "put": "k", "value": "{}"}"#),
+        (&["transact", file], r#"{"queue":"too-early","job":"a"}"#),
         (&["batch", "too-early", file], "{\"put\": \"k\", \"value\": {}}\n{\"patch\": \"k\", \"set\": {\"a\": 1}}"),
     ] {
         std::fs::write(&path, lines).expect("written");
-        let refused = cluster.trivet(command);
-        assert!(refused.code == 1 && refused.err.contains("run `trivet cluster upgrade` first"), "{refused:?}");
+        assert_refused(command);
     }
     assert_eq!(cluster.trivet(&["get", "too-early", "k"]).code, 3);
     cluster.trivet(&["table", "drop", "too-early", "--yes"]).ok();
+
+    // Without this table, a checkout reports the missing table instead of the level.
+    cluster.trivet(&["table", "create", "product_stock", "--hash"]).ok();
+    cluster.trivet(&["incr", "product_stock", "tea", "10"]).ok();
+    assert_refused(&["order", "checkout", "--user", "dora", "--key", "too-early", "--amount", "1", "--item", "tea:1"]);
+    assert_eq!(cluster.trivet(&["get", "product_stock", "tea"]).ok().trim(), "10");
+    cluster.trivet(&["table", "drop", "product_stock", "--yes"]).ok();
+
+    for queue in ["queue.too-early", "queue.order_timeouts"] {
+        let described = cluster.trivet(&["table", "describe", queue]);
+        assert_eq!(described.code, 3, "a refused transaction must not create {queue}: {described:?}");
+    }
+}
+
+/// Checks that the view `by_note` of a release leaves out a row with a time to live until the view is rebuilt.
+async fn assert_only_a_rebuild_adds_expiring_rows(cluster: &Cluster) {
+    // The keys share a shard, so a view that has applied the second write has also applied the first.
+    cluster.trivet(&["put", "plain", "{ttl}:1", r#"{"note":"ttl","amount":1}"#, "--ttl", "1h"]).ok();
+    cluster.trivet(&["put", "plain", "{ttl}:2", r#"{"note":"ttl","amount":10}"#]).ok();
+    let sum_becomes = async |expected: f64| {
+        eventually("the view has the expected sum", || async {
+            let found = cluster.trivet(&["get", "by_note", "{ttl}"]);
+            let row: serde_json::Value = serde_json::from_str(&found.out).unwrap_or_default();
+            if row["sum"].as_f64() == Some(expected) { Ok(()) } else { Err((expected, found)) }
+        })
+        .await;
+    };
+    sum_becomes(10.0).await;
+    cluster.trivet(&["view", "rebuild", "by_note", "--wait=120s"]).ok();
+    sum_becomes(11.0).await;
 }
 
 /// Raises the feature level from `from` to the newest one, which may be the same. A second attempt changes nothing.
@@ -98,6 +135,7 @@ async fn shards_of_the_first_release_gather_under_load_after_the_feature_level_i
     for view in ["by_note", "orders_by_user", "user_stats"] {
         cluster.trivet(&["view", "verify", view]).ok();
     }
+    assert_only_a_rebuild_adds_expiring_rows(cluster).await;
 }
 
 /// The mark alone protects the data from an older build. The test writes the mark that the next level will have.

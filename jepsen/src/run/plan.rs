@@ -94,4 +94,13 @@ mod tests {
             }
         }
     }
+
+    #[test]
+    fn each_plan_has_runs_with_and_without_tls() {
+        for long in [false, true] {
+            for tls in [false, true] {
+                assert!(runs(long).iter().any(|run| run.tls == tls), "long: {long}, tls: {tls}");
+            }
+        }
+    }
 }

@@ -125,6 +125,13 @@ async fn the_manifests_match_the_schemas_and_select_only_the_nodes() {
     assert!(!dialled.is_empty() && dialled.iter().all(|name| names.contains(&format!("{name}.svc"))), "{dialled:?}");
     let job = &objects.spec("CronJob", "trivet-backup")["jobTemplate"]["spec"];
     assert_ne!(&job["template"]["metadata"]["labels"], labels);
+
+    let arguments = |owner: &Value| texts(&owner["template"]["spec"]["containers"][0]["args"]).join(" ");
+    let (backup, serve) = (arguments(job), arguments(set));
+    assert!(backup.contains(" --keep "), "the backups would fill their volume: {backup}");
+    for flag in [r#"--listen "[::]:7401""#, r#"--http "[::]:7501""#] {
+        assert!(serve.contains(flag), "a pod may have only an IPv6 address: {serve}");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
