@@ -64,7 +64,7 @@ pub struct Patch {
     hex: bool,
 }
 
-/// Refuses the list indexes of other languages. They are valid field names, so a patch would silently miss the list.
+/// Refuses `items[0]` and `items.-1`. A patch would read them as field names, and leave the list unchanged.
 fn parse_path(path: &str) -> Result<String, String> {
     let is_digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     let is_negative = |text: &str| text.strip_prefix('-').is_some_and(is_digits);

@@ -99,7 +99,7 @@ impl Table {
             let text = format!("{} is a view, whose rows follow from its sources: roll those back", self.name());
             return Err(Error::new(Reason::ReadOnlyTable, text));
         }
-        // A group of a range table can contain braces.
+        // In a hash table no tag contains `{…}`, so this rollback would match no key. Range tables allow braces.
         if let ScanBounds::Tag(tag) = &bounds
             && descriptor.partitioning == Partitioning::Hash
             && keyspace::tag(tag) != &tag[..]

@@ -67,7 +67,7 @@ async fn a_cluster_grows_from_three_to_five_nodes_and_shrinks_again_under_load()
     let refused = cluster.node(1).start_refused();
     assert!(refused.said().contains("was decommissioned"), "{}", refused.said());
 
-    // Each shard needs all three remaining nodes. The planner reports this only while no other step occupies the shard.
+    // A third node cannot leave, because each shard has three replicas. The planner says so once no shard is moving.
     eventually("the command says why a third node cannot leave", || async {
         let stuck = cluster.trivet(&["node", "decommission", "3", "--wait", "1s"]);
         let cause = ["node 3 is not empty yet", "no node can take", "add a node"];

@@ -62,7 +62,7 @@ pub fn replace(call: &mut CallExpr) -> Result<()> {
     Ok(())
 }
 
-/// If this call converts a value to a text, makes it fail for a number that may have been rounded.
+/// Rewrites a call of `string(x)` so that it fails if `x` is a number that may have been rounded.
 pub fn require_exact(call: &mut CallExpr) {
     if let ("string", [argument]) = (call.func_name.as_str(), &mut call.args[..]) {
         wrap(argument, EXACT, []);
@@ -114,7 +114,7 @@ fn time_of(value: &CowVal<'_, '_>) -> Option<DateTime<Utc>> {
     value.downcast_ref::<CelTimestamp>().map(|time| time.inner().to_utc())
 }
 
-/// The start in UTC of a plain day, such as `2026-03-02`.
+/// Parses a date without a time, such as `2026-03-02`, as midnight UTC.
 fn day_of(value: &CowVal<'_, '_>) -> Option<DateTime<Utc>> {
     let day = text_of(value).filter(|text| text.len() == "YYYY-MM-DD".len())?;
     DateTime::parse_from_rfc3339(&format!("{day}T00:00:00Z")).ok().map(|time| time.to_utc())
