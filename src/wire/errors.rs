@@ -2,8 +2,9 @@
 //!
 //! A unary call fails with a `google.rpc.Status` that contains an `ErrorInfo {reason, domain: "trivet"}`. If another
 //! node should be tried, the metadata entry `leader` holds its id. If waiting helps, a `RetryInfo` says how long. A
-//! pipelined call fails with a `Failure` that has the same content. Programs should act on the reason. The gRPC code is
-//! for tools that do not know the reasons:
+//! pipelined call fails with a `Failure` that has the same content. The trailer `trivet-reason` repeats the reason for
+//! clients without the `google.rpc` definitions. Programs should act on the reason. The gRPC code is for tools that do
+//! not know the reasons:
 //!
 //! | what the caller does next | reasons | gRPC code |
 //! |---|---|---|
@@ -34,6 +35,7 @@ use std::borrow::Cow;
 use std::collections::HashMap;
 use std::time::Duration;
 
+use tonic::metadata::{MetadataMap, MetadataValue};
 use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt};
 use trivet_base::types::{Error, Kind, NodeId, Reason};
@@ -42,6 +44,8 @@ use super::proto::v1;
 
 /// `ErrorInfo.domain` of all Trivet errors.
 pub const DOMAIN: &str = "trivet";
+/// The trailer that holds the reason of an error as plain text.
+pub const REASON_TRAILER: &str = "trivet-reason";
 /// The key of `ErrorInfo.metadata` that holds the id of the node to try instead.
 const LEADER: &str = "leader";
 /// Suggested wait before a retry, if the error does not specify one. In about this time, a full queue drains.
@@ -109,6 +113,10 @@ fn advised_wait(error: &Error) -> Option<Duration> {
 
 /// Converts an error to a gRPC status.
 pub fn to_status(error: &Error) -> Status {
+    status_with_code(code(error.reason), error)
+}
+
+fn status_with_code(code: Code, error: &Error) -> Status {
     let mut metadata = HashMap::new();
     if let Some(leader) = error.leader {
         metadata.insert(LEADER.to_owned(), leader.0.to_string());
@@ -117,7 +125,9 @@ pub fn to_status(error: &Error) -> Status {
     if let Some(wait) = advised_wait(error) {
         details.set_retry_info(Some(wait));
     }
-    Status::with_error_details(code(error.reason), bounded(&error.message), details)
+    let mut trailers = MetadataMap::new();
+    trailers.insert(REASON_TRAILER, MetadataValue::from_static(error.reason.as_str()));
+    Status::with_error_details_and_metadata(code, bounded(&error.message), details, trailers)
 }
 
 /// Shortens a message to [`MESSAGE_BYTES_MAX`] by leaving out its middle.
@@ -147,18 +157,13 @@ pub fn explain(status: &Status) -> Option<Status> {
         }
         // Keep this code: clients in all languages use it to recognize a server that is too old for a method.
         Code::Unimplemented => {
-            let details = ErrorDetails::with_error_info(
-                Reason::InvalidRequest.as_str(),
-                DOMAIN,
-                HashMap::<String, String>::new(),
-            );
             let text = match status.message() {
                 "" => {
                     format!("{NO_SUCH_METHOD}: upgrade it if it is older than the client, or check the method's name")
                 }
                 text => clip(text).to_owned(),
             };
-            Some(Status::with_error_details(Code::Unimplemented, text, details))
+            Some(status_with_code(Code::Unimplemented, &Error::invalid(text)))
         }
         _ => None,
     }
@@ -314,6 +319,15 @@ mod tests {
         let headers = to_status(&error).into_http::<()>().into_parts().0.headers;
         let status = Status::from_header_map(&headers).expect("a status");
         assert_same(&error, &error_of_status(&status, true));
+    }
+
+    #[test]
+    fn every_status_names_its_reason_in_a_plain_trailer() {
+        let trailer = |status: Status| status.into_http::<()>().headers()[REASON_TRAILER].clone();
+        for error in samples() {
+            assert_eq!(trailer(to_status(&error)), error.reason.as_str());
+        }
+        assert_eq!(trailer(explain(&Status::unimplemented("")).expect("it gets a reason")), "INVALID_REQUEST");
     }
 
     #[test]

@@ -14,7 +14,7 @@ ONEOF = re.compile(r"oneof (\w+) \{")
 METHOD = re.compile(r"rpc (\w+)\((stream )?([\w.]+)\) returns \((stream )?([\w.]+)\);")
 FIELD = re.compile(r"(?:(optional|repeated) )?([\w.]+) (\w+) = (\d+);")
 VALUE = re.compile(r"(\w+) = (\d+);")
-IGNORED = re.compile(r"(import|reserved) .*;")
+IGNORED = re.compile(r"(import|option|reserved) .*;")
 
 
 @dataclass(frozen=True)
