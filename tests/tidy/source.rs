@@ -5,6 +5,21 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+/// The ends of the paths of directories that tools fill. `.gitignore` names them too.
+const GENERATED: &[&str] = &[
+    ".git",
+    ".mypy_cache",
+    ".pytest_cache",
+    ".ruff_cache",
+    "__pycache__",
+    "cluster/data",
+    "dist",
+    "node_modules",
+    "src/sdk/python/build",
+    "src/sdk/typescript/build",
+    "target",
+];
+
 /// A text file of the project.
 pub struct Source {
     /// Path relative to the repository root, with forward slashes.
@@ -62,9 +77,10 @@ fn walk(base: &Path, directory: &Path) -> Vec<String> {
     let mut found = Vec::new();
     for entry in fs::read_dir(directory).expect("a readable directory of the project").flatten() {
         let path = entry.path();
-        let name = entry.file_name();
         if path.is_dir() && !path.is_symlink() {
-            if name != ".git" && name != "target" && !path.ends_with("cluster/data") {
+            let is_generated = GENERATED.iter().any(|end| path.ends_with(end))
+                || path.extension().is_some_and(|extension| extension == "egg-info");
+            if !is_generated {
                 found.extend(walk(base, &path));
             }
         } else {
