@@ -9,8 +9,8 @@ use trivet_base::runtime::{self, Instant};
 use trivet_base::types::{Error, Kind, KnownOutage, NodeId, Reason, Result, RuleSet, ShardId};
 use trivet_wire::admin::{
     BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, RulesChange,
-    RulesReport, ShardDetails, SlowCalls, SplitPoint, SplitReport, TableChange, TableDetails, TableLoads, Topology,
-    ViewDetails, ViewVerification,
+    RulesReport, ShardDetails, SlowCalls, SlowFilter, SlowReport, SplitPoint, SplitReport, TableChange, TableDetails,
+    TableLoads, Topology, ViewDetails, ViewVerification,
 };
 use trivet_wire::proto::v1;
 
@@ -79,6 +79,15 @@ impl Admin {
     /// 1,000. Zero means no restriction, for both parameters.
     pub async fn slow_calls(&self, last: Duration, limit: u32) -> Result<SlowCalls> {
         self.ask(Some(QUESTION_MAX), |node, until| async move { node.slow_calls(last, limit, until).await }).await
+    }
+
+    /// Returns the slow calls of all nodes that match a filter, and their groups. A call has its caller, end user and
+    /// key if this client may read the whole table.
+    ///
+    /// Errors: `INVALID_REQUEST` for an unknown cause.
+    pub async fn slow_report(&self, filter: &SlowFilter) -> Result<SlowReport> {
+        filter.check()?;
+        self.ask(Some(QUESTION_MAX), |node, until| async move { node.slow_report(filter, until).await }).await
     }
 
     /// Returns rows, size and calls per second of every table and view.

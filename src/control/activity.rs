@@ -1,24 +1,28 @@
 //! Combines the slow calls and the table loads of all nodes. Neither needs a quorum.
 
-use std::cmp::Reverse;
 use std::time::Duration;
 
-use trivet_base::types::TableId;
+use trivet_base::types::{NodeId, TableId};
 use trivet_node::Node;
-use trivet_node::monitor::{LoadAsk, SLOW_CALLS_MAX, SlowAsk};
-use trivet_wire::admin::{SlowCalls, TableLoad, TableLoads};
+use trivet_node::monitor::{LoadAsk, SLOW_CALLS_MAX, SlowAsk, SlowEntriesAsk};
+use trivet_wire::admin::{SlowCalls, SlowEntry, SlowFilter, SlowReport, TableLoad, TableLoads};
 
 use crate::requests::gather;
 
 /// The newest slow calls of all nodes that ended within the `last` time.
 pub async fn slow_calls(node: &Node, last: Duration, limit: usize) -> SlowCalls {
+    let mut filter = SlowFilter::default();
+    filter.limit = u32::try_from(limit).unwrap_or(u32::MAX);
+    let (entries, missing) = slow_entries(node, last).await;
+    let SlowReport { calls, missing, .. } = SlowReport::of(entries, missing, &filter);
+    SlowCalls { calls: calls.into_iter().map(|entry| entry.call).collect(), missing }
+}
+
+/// The entries of all slow logs that ended within the `last` time, and the nodes that sent none.
+pub async fn slow_entries(node: &Node, last: Duration) -> (Vec<SlowEntry>, Vec<NodeId>) {
     let last = if last.is_zero() { Duration::MAX } else { last };
-    let limit = if limit == 0 { SLOW_CALLS_MAX } else { limit.min(SLOW_CALLS_MAX) };
-    let (answers, missing) = gather(node, &SlowAsk { last, limit }).await;
-    let mut calls: Vec<_> = answers.into_iter().flatten().collect();
-    calls.sort_by_key(|call| Reverse(call.time_ms));
-    calls.truncate(limit);
-    SlowCalls { calls, missing }
+    let (answers, missing) = gather(node, &SlowEntriesAsk(SlowAsk { last, limit: SLOW_CALLS_MAX })).await;
+    (answers.into_iter().flatten().collect(), missing)
 }
 
 /// Rows, size and calls per second of every table and view.

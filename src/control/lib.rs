@@ -79,8 +79,8 @@ use trivet_node::security::Permit;
 use trivet_wire::access::{AccessChange, AccessList, CallersResponse, IssuedToken, LoginRequest};
 use trivet_wire::admin::{
     AccessEntry, BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, Renaming,
-    RulesChange, RulesReport, ShardDetails, SlowCalls, SplitPoint, SplitReport, TableChange, TableDetails, TableLoads,
-    Topology, ViewDetails, ViewVerification,
+    RulesChange, RulesReport, ShardDetails, SlowCalls, SlowEntry, SplitPoint, SplitReport, TableChange, TableDetails,
+    TableLoads, Topology, ViewDetails, ViewVerification,
 };
 
 pub use access::LOGIN_LASTS;
@@ -426,6 +426,12 @@ impl Control {
     /// parameters; the result never has more than [`SLOW_CALLS_MAX`](trivet_node::monitor::SLOW_CALLS_MAX) calls.
     pub fn slow_calls(&self, last: Duration, limit: usize) -> BoxFuture<'_, SlowCalls> {
         Box::pin(activity::slow_calls(&self.node, last, limit))
+    }
+
+    /// The entries of all slow logs that ended within the `last` time, and the nodes that did not respond. Zero means
+    /// no restriction. The entries contain keys, so check the reader's rights.
+    pub fn slow_entries(&self, last: Duration) -> BoxFuture<'_, (Vec<SlowEntry>, Vec<NodeId>)> {
+        Box::pin(activity::slow_entries(&self.node, last))
     }
 
     /// Rows, size and calls per second of every table and view.

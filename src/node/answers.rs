@@ -10,7 +10,7 @@ use super::node::Node;
 use super::report::ReportAsk;
 use crate::membership::lineage::{self, StartAsk};
 use crate::membership::{LevelAsk, RevisionAsk, level};
-use crate::monitor::{LoadAsk, SlowAsk};
+use crate::monitor::{LoadAsk, SamplesAsk, SlowEntriesAsk};
 use crate::peers::Sign;
 use crate::peers::ask::{
     ASK_TIMEOUT, Answers, IdentityAnswer, Introduction, JoinAnswer, JoinAsk, Question, ShardAsk, decode, encode, reply,
@@ -108,7 +108,8 @@ impl Answers for Node {
                 Introduction::KIND => reply::<Introduction>(Ok(self.meet(decode(&body).ok()))),
                 StartAsk::KIND => reply::<StartAsk>(self.admit(&decode(&body)?)),
                 ReportAsk::KIND => reply::<ReportAsk>(Ok(self.report())),
-                SlowAsk::KIND => reply::<SlowAsk>(Ok(self.monitor().slow_calls(decode(&body)?))),
+                SlowEntriesAsk::KIND => reply::<SlowEntriesAsk>(Ok(self.monitor().slow_entries(decode(&body)?))),
+                SamplesAsk::KIND => reply::<SamplesAsk>(Ok(self.monitor().samples().of(decode(&body)?))),
                 LoadAsk::KIND => reply::<LoadAsk>(Ok(self.monitor().load().await)),
                 LevelAsk::KIND => reply::<LevelAsk>(level::answer(member, decode(&body)?)),
                 CallersAsk::KIND => reply::<CallersAsk>(Ok(self.gatekeeper().map(|keeper| keeper.callers()))),

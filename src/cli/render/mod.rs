@@ -23,7 +23,7 @@ pub use data::{
     change_json, change_line, get_json, header_json, history_table, not_applied, outcome_json, row_json, scan_table,
 };
 pub use documents::{json as documents_json, sample as sampled_documents};
-pub use monitoring::{missing_nodes, slow_call_json, slow_calls};
+pub use monitoring::{missing_nodes, slow_call_json, slow_calls, slow_group_json, slow_groups};
 pub use rules::{forecast_json, forecasts, rules, rules_json};
 pub use views::{Finding, verification, verification_json, view, view_json, view_pausing, view_progress, views};
 

@@ -10,8 +10,8 @@ use trivet_base::types::{
 };
 use trivet_wire::admin::{
     BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, RulesChange,
-    RulesReport, ShardDetails, SlowCalls, SplitPoint, SplitReport, TableChange, TableDetails, TableLoads, Topology,
-    ViewDetails, ViewVerification,
+    RulesReport, ShardDetails, SlowCalls, SlowEntry, SlowFilter, SlowReport, SplitPoint, SplitReport, TableChange,
+    TableDetails, TableLoads, Topology, ViewDetails, ViewVerification,
 };
 use trivet_wire::proto::v1::{
     self, call::Call, cluster_client::ClusterClient, kv_client::KvClient, rule_client::RuleClient,
@@ -120,8 +120,23 @@ impl Connection {
     /// Returns the latest slow calls of all nodes: see [`Admin::slow_calls`](crate::Admin::slow_calls).
     pub async fn slow_calls(&self, last: std::time::Duration, limit: u32, deadline: Instant) -> Result<SlowCalls> {
         let (channel, timeout) = self.channel(deadline).await?;
-        let question = v1::SlowCallsRequest { last_ms: u64::try_from(last.as_millis()).unwrap_or(u64::MAX), limit };
+        let last_ms = u64::try_from(last.as_millis()).unwrap_or(u64::MAX);
+        let question = v1::SlowCallsRequest { last_ms, limit, ..Default::default() };
         of_newer_build(cluster(channel).slow_calls(timed(question, timeout)).await).map(Into::into)
+    }
+
+    /// Returns the slow calls that match a filter: see [`Admin::slow_report`](crate::Admin::slow_report).
+    pub async fn slow_report(&self, filter: &SlowFilter, deadline: Instant) -> Result<SlowReport> {
+        let (channel, timeout) = self.channel(deadline).await?;
+        let question = v1::SlowCallsRequest::from(filter.clone());
+        let response = of_newer_build(cluster(channel).slow_calls(timed(question, timeout)).await)?;
+        if response.matching.is_some() {
+            return Ok(response.into());
+        }
+        // A node of release 0.3.0 neither filters nor groups.
+        let SlowCalls { calls, missing } = self.slow_calls(filter.last, 0, deadline).await?;
+        let entries = calls.into_iter().map(|call| SlowEntry::new(call, Default::default()));
+        Ok(SlowReport::of(entries.collect(), missing, filter))
     }
 
     /// Returns the load of every table and view.

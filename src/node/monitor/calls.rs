@@ -10,12 +10,14 @@ use std::time::Duration;
 use trivet_base::runtime::{Instant, Stopwatch, Wait, spawn};
 use trivet_base::types::{Problem, ProblemCode, Result, TraceParent};
 use trivet_storage::LogWriter;
-use trivet_wire::admin::SlowCall;
+use trivet_wire::admin::{SlowCall, SlowEntry};
 
 use super::otlp::{self, Collector};
 use super::rows::Rows;
+use super::samples::Samples;
 use super::slow::{SlowAsk, SlowLog};
-use super::tables::{NodeLoad, Tables};
+use super::subject::HasSubject;
+use super::tables::{NodeLoad, Rates, Tables};
 use super::traces::{Trace, Tracer};
 use crate::membership::Member;
 
@@ -68,13 +70,14 @@ pub struct Monitor {
     tables: Arc<Tables>,
     rows: Arc<Rows>,
     tracer: OnceLock<Tracer>,
+    samples: Samples,
 }
 
 impl Monitor {
     /// Creates a monitor. It logs and exports nothing before [`Monitor::start`].
     pub fn new(member: Arc<Member>, writer: LogWriter) -> Monitor {
-        let (slow, tables, rows, tracer) = Default::default();
-        Monitor { member, writer, slow_us: AtomicU64::new(u64::MAX), slow, tables, rows, tracer }
+        let (slow, tables, rows, tracer, samples) = Default::default();
+        Monitor { member, writer, slow_us: AtomicU64::new(u64::MAX), slow, tables, rows, tracer, samples }
     }
 
     /// Applies the settings and starts the background tasks, which end when the node stops. Call it once.
@@ -94,7 +97,23 @@ impl Monitor {
 
     /// The latest slow calls of this node, newest first.
     pub fn slow_calls(&self, question: SlowAsk) -> Vec<SlowCall> {
+        self.slow_entries(question).into_iter().map(|entry| entry.call).collect()
+    }
+
+    /// Like [`Monitor::slow_calls`], with the senders and keys of the calls.
+    pub fn slow_entries(&self, question: SlowAsk) -> Vec<SlowEntry> {
         self.slow.latest(question, self.member.clock().now())
+    }
+
+    /// The last hour of the main metrics of this node and of the others.
+    pub fn samples(&self) -> &Samples {
+        &self.samples
+    }
+
+    /// The calls that clients have sent to this node in the last five seconds, for all tables together.
+    pub fn rates(&self) -> Rates {
+        let add = |all: Rates, one: Rates| Rates { reads: all.reads + one.reads, writes: all.writes + one.writes };
+        self.tables.rates().into_values().fold(Rates::default(), add)
     }
 
     /// The calls that clients send to this node, and the sizes of the shards that it leads.
@@ -113,7 +132,7 @@ impl Monitor {
         Some(Problem::of_node(ProblemCode::DiskSlow, self.member.id(), &sentence))
     }
 
-    fn finish(&self, call: &mut Call, failure: Option<&'static str>) {
+    fn finish(&self, call: &mut Call<'_>, failure: Option<&'static str>) {
         let (took_us, counts) = (call.watch.took_us(), call.usage != Usage::Poll);
         // The node that has forwarded a call counts it.
         if let Some((table, _)) = call.watch.place().filter(|_| counts && !call.forwarded) {
@@ -126,7 +145,7 @@ impl Monitor {
     }
 
     #[cold]
-    fn keep(&self, call: &mut Call, failure: Option<&'static str>, slow: bool) {
+    fn keep(&self, call: &mut Call<'_>, failure: Option<&'static str>, slow: bool) {
         let (now, tracer) = (self.member.clock().now(), self.tracer.get());
         let logged = slow && self.slow.admits(now);
         if logged && tracer.is_some() && call.trace.is_none() {
@@ -136,16 +155,19 @@ impl Monitor {
         if !logged && span.is_none() {
             return;
         }
-        let record = self.describe(call, failure, now);
+        let mut subject = call.subject.map(HasSubject::subject).unwrap_or_default();
+        let record = self.describe(call, subject.table, failure, now);
         if logged {
-            self.slow.add(record.clone(), now);
+            // The rights on the table of the record decide who sees the key.
+            subject.key = subject.key.filter(|_| record.table.as_deref() == Some(subject.table));
+            self.slow.add(SlowEntry::new(record.clone(), subject.into()), now);
         }
         if let Some((tracer, Traced { trace, state })) = span {
             tracer.export(trace, state, record, self.member.clock());
         }
     }
 
-    fn describe(&self, call: &mut Call, failure: Option<&'static str>, now: Instant) -> SlowCall {
+    fn describe(&self, call: &mut Call<'_>, table: &str, failure: Option<&'static str>, now: Instant) -> SlowCall {
         let (watch, directory) = (&mut call.watch, self.member.directory());
         let took_us = watch.took_us();
         // A write waits for the disk and for the followers at the same time. The disk is charged while it is slow.
@@ -155,12 +177,15 @@ impl Monitor {
         let waits = Wait::ALL.into_iter().filter(|wait| watch.waited_us(*wait) > 0);
         let mut waits: Vec<_> = waits.map(|wait| (wait.as_str().to_owned(), watch.waited_us(wait))).collect();
         waits.sort_by_key(|(_, us)| Reverse(*us));
+        // A transaction is routed to several tables, and a call for orders or queues to none.
+        let named = directory.table_by_name(table).map(|entry| entry.descriptor.id);
+        let table = named.or(watch.place().map(|(table, _)| table));
         SlowCall {
             time_ms: self.member.clock().wall_ms(),
             node: self.member.id(),
             method: call.method.to_owned(),
-            table: watch.place().and_then(|(table, _)| Some(directory.table(table)?.descriptor.name.clone())),
-            shard: watch.place().map(|(_, shard)| shard),
+            table: table.and_then(|table| Some(directory.table(table)?.descriptor.name.clone())),
+            shard: watch.place().filter(|(routed, _)| Some(*routed) == table).map(|(_, shard)| shard),
             forwarded: call.forwarded,
             took_us,
             waits,
@@ -171,8 +196,9 @@ impl Monitor {
     }
 }
 
-struct Call {
+struct Call<'a> {
     watch: Stopwatch,
+    subject: Option<&'a dyn HasSubject>,
     method: &'static str,
     usage: Usage,
     forwarded: bool,
@@ -197,7 +223,7 @@ impl Traced {
 pub struct Measured<'a, F> {
     /// `None` once the measurement is recorded.
     monitor: Option<&'a Monitor>,
-    call: Call,
+    call: Call<'a>,
     work: F,
 }
 
@@ -209,9 +235,15 @@ impl<'a, F> Measured<'a, F> {
             Some(tracer) => tracer.begin(parent, !forwarded && usage != Usage::Poll),
             None => parent.map(Trace::passed_on),
         };
-        let call =
-            Call { watch: Stopwatch::since(at), method, usage, forwarded, trace: trace.map(Traced::new).map(Box::new) };
+        let trace = trace.map(Traced::new).map(Box::new);
+        let call = Call { watch: Stopwatch::since(at), subject: None, method, usage, forwarded, trace };
         Measured { monitor, call, work }
+    }
+
+    /// Names the table, the key and the sender of the call, for the slow log.
+    pub fn about(mut self, subject: &'a dyn HasSubject) -> Measured<'a, F> {
+        self.call.subject = Some(subject);
+        self
     }
 
     /// Adds the `tracestate` that came with the caller's trace context. The span of the call keeps it.

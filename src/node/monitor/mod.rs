@@ -5,9 +5,11 @@
 //! - `traces` selects the calls that become spans, and `otlp` sends these to a collector.
 //! - `tables` counts the calls of each table, and `busiest` shows the counts as metrics.
 //!
-//! A call that is neither slow nor sampled allocates nothing here and takes no lock. No measurement contains a key.
+//! A call that is neither slow nor sampled allocates nothing here and takes no lock. Its key and its sender (`subject`)
+//! are kept only in the memory of the slow log, never in the node's log, a span or a metric.
 //!
 //! `rows` estimates the rows of shards on request. `notices` holds the problems that higher modules find in this node.
+//! `samples` keeps the last hour of the main metrics for the charts of the console.
 //!
 //! Out of scope: combining the observations of all nodes (`control`).
 
@@ -17,7 +19,9 @@ pub mod metrics;
 mod notices;
 mod otlp;
 mod rows;
+mod samples;
 mod slow;
+mod subject;
 mod tables;
 mod traces;
 
@@ -25,5 +29,7 @@ pub use calls::{Arrival, Measured, Monitor, MonitorOptions, Usage};
 pub use notices::Notices;
 pub use otlp::Collector;
 pub use rows::ShardSize;
-pub use slow::{SLOW_CALLS_MAX, SlowAsk};
+pub use samples::{Bucket, SAMPLE_EVERY_MS, SAMPLES_KEPT_MS, Sample, Samples, SamplesAsk};
+pub use slow::{SLOW_CALLS_MAX, SlowAsk, SlowEntriesAsk};
+pub use subject::{HasSubject, Subject};
 pub use tables::{LoadAsk, NodeLoad, Rates};

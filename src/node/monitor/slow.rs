@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use trivet_base::runtime::Instant;
-use trivet_wire::admin::SlowCall;
+use trivet_wire::admin::{SlowCall, SlowEntry};
 
 use super::metrics;
 use crate::peers::ask::Question;
@@ -29,12 +29,21 @@ impl Question for SlowAsk {
     type Answer = Vec<SlowCall>;
 }
 
+/// Like [`SlowAsk`], with the senders and keys of the calls. A node of release 0.3.0 answers it without them.
+#[derive(Clone, Copy, Debug, serde::Serialize)]
+pub struct SlowEntriesAsk(pub SlowAsk);
+
+impl Question for SlowEntriesAsk {
+    const KIND: &'static str = SlowAsk::KIND;
+    type Answer = Vec<SlowEntry>;
+}
+
 #[derive(Default)]
 pub(super) struct SlowLog {
     /// The start of the current second, and the number of slow calls in it.
     second: Mutex<Option<(Instant, u32)>>,
     /// Newest first.
-    calls: Mutex<VecDeque<(Instant, SlowCall)>>,
+    calls: Mutex<VecDeque<(Instant, SlowEntry)>>,
 }
 
 impl SlowLog {
@@ -47,7 +56,8 @@ impl SlowLog {
         count < PER_SECOND_MAX
     }
 
-    pub(super) fn add(&self, call: SlowCall, now: Instant) {
+    pub(super) fn add(&self, entry: SlowEntry, now: Instant) {
+        let call = &entry.call;
         let waits = call.waits.iter().filter(|(_, us)| *us >= 1_000);
         let waits: Vec<String> = waits.map(|(name, us)| format!("{name} {} ms", us / 1_000)).collect();
         tracing::info!(
@@ -63,13 +73,13 @@ impl SlowLog {
         );
         let mut calls = self.calls.lock();
         calls.truncate(SLOW_CALLS_MAX - 1);
-        calls.push_front((now, call));
+        calls.push_front((now, entry));
     }
 
-    pub(super) fn latest(&self, question: SlowAsk, now: Instant) -> Vec<SlowCall> {
+    pub(super) fn latest(&self, question: SlowAsk, now: Instant) -> Vec<SlowEntry> {
         let calls = self.calls.lock();
         let recent = calls.iter().take_while(|(ended, _)| now - *ended <= question.last);
-        recent.take(question.limit).map(|(_, call)| call.clone()).collect()
+        recent.take(question.limit).map(|(_, entry)| entry.clone()).collect()
     }
 }
 
@@ -84,11 +94,11 @@ mod tests {
         let (log, start) = (SlowLog::default(), Clock::system().now());
         let at = |ms| start + Duration::from_millis(ms);
         for time_ms in (0..200_000).step_by(20).filter(|ms| log.admits(at(*ms))) {
-            log.add(SlowCall { time_ms, ..SlowCall::default() }, at(time_ms));
+            log.add(SlowEntry::new(SlowCall { time_ms, ..SlowCall::default() }, Default::default()), at(time_ms));
         }
         let latest = |last, limit| log.latest(SlowAsk { last: Duration::from_secs(last), limit }, at(200_000));
         assert_eq!(latest(3, 100).len(), 30);
         assert_eq!(latest(u64::MAX, usize::MAX).len(), SLOW_CALLS_MAX);
-        assert_eq!(latest(3, 2).iter().map(|call| call.time_ms).collect::<Vec<_>>(), [199_180, 199_160]);
+        assert_eq!(latest(3, 2).iter().map(|entry| entry.call.time_ms).collect::<Vec<_>>(), [199_180, 199_160]);
     }
 }

@@ -1,21 +1,23 @@
-//! The last hour of this node's most important metrics.
+//! Takes the samples of this node's most important metrics.
 //!
 //! The source is the text of `/metrics`, so the charts show the same numbers as Prometheus, and calls pay nothing more.
 
-use std::collections::VecDeque;
 use std::time::Duration;
 
 use serde::Serialize;
 use trivet_base::runtime::Instant;
+use trivet_node::monitor::{Bucket, Rates, SAMPLE_EVERY_MS, Sample};
 use trivet_node::{replicas, views};
 use trivet_storage as storage;
 
-/// Time between two points.
-pub(super) const POINT_EVERY: Duration = Duration::from_secs(5);
-/// The points of one hour.
-const POINTS_MAX: usize = 720;
+use super::charts::quantile;
 
-/// The node during one interval. A percentile is `None` if nothing was measured.
+/// The shortest interval that gives a useful rate.
+const INTERVAL_MIN: Duration = Duration::from_secs(1);
+/// How long before its time a sample may be taken. Timers and the wall clock do not agree exactly.
+const EARLY_MAX_MS: u64 = 500;
+
+/// A sample as `/api/v1/history` shows it. A percentile is `None` if nothing was measured.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Point {
     at_ms: u64,
@@ -23,43 +25,67 @@ pub(super) struct Point {
     failures_per_second: Option<f32>,
     call_p99_ms: Option<f32>,
     sync_p99_ms: Option<f32>,
-    view_lag_ms: f32,
-    leaders: Option<f64>,
+    view_lag_ms: Option<f32>,
+    leaders: Option<f32>,
     cores: Option<f32>,
-    memory_bytes: Option<f64>,
-    free_bytes: Option<f64>,
+    memory_bytes: Option<f32>,
+    free_bytes: Option<f32>,
 }
 
-/// The points, oldest first.
+impl From<Sample> for Point {
+    fn from(sample: Sample) -> Point {
+        Point {
+            at_ms: sample.at_ms,
+            calls_per_second: sample.calls_per_second,
+            failures_per_second: sample.failures_per_second,
+            call_p99_ms: quantile(0.99, &sample.call_times),
+            sync_p99_ms: quantile(0.99, &sample.sync_times),
+            view_lag_ms: sample.view_lag_ms,
+            leaders: sample.leaders,
+            cores: sample.cores,
+            memory_bytes: sample.memory_bytes,
+            free_bytes: sample.free_bytes,
+        }
+    }
+}
+
+/// Turns the readings of one process into samples. No counter is ever compared across a restart.
 #[derive(Default)]
-pub(super) struct History {
-    pub points: VecDeque<Point>,
+pub(super) struct Sampler {
     last: Option<(Instant, Reading)>,
 }
 
-impl History {
-    /// Adds the point for the time since the last reading.
-    pub fn add(&mut self, now: Instant, at_ms: u64, reading: Reading) {
-        if let Some((then, last)) = &self.last {
+impl Sampler {
+    /// The time until the next sample is due on all nodes.
+    pub fn pause(wall_ms: u64) -> Duration {
+        Duration::from_millis(SAMPLE_EVERY_MS - wall_ms % SAMPLE_EVERY_MS)
+    }
+
+    /// The sample for the time since the last reading. Unlike the metric of calls, `rates` omits forwarded calls.
+    pub fn take(&mut self, now: Instant, wall_ms: u64, reading: Reading, rates: Rates) -> Option<Sample> {
+        if self.last.as_ref().is_some_and(|(then, _)| now - *then < INTERVAL_MIN) {
+            return None;
+        }
+        let sample = self.last.as_ref().map(|(then, last)| {
             let seconds = (now - *then).as_secs_f64();
             let rate = |of: fn(&Reading) -> Option<f64>| Some(((of(&reading)? - of(last)?) / seconds) as f32);
-            if self.points.len() == POINTS_MAX {
-                self.points.pop_front();
-            }
-            self.points.push_back(Point {
-                at_ms,
+            Sample {
+                at_ms: (wall_ms + EARLY_MAX_MS) / SAMPLE_EVERY_MS * SAMPLE_EVERY_MS,
                 calls_per_second: rate(|reading| reading.calls),
+                reads_per_second: Some(rates.reads as f32),
+                writes_per_second: Some(rates.writes as f32),
                 failures_per_second: rate(|reading| reading.failures),
-                call_p99_ms: reading.call_times.p99_ms_since(&last.call_times),
-                sync_p99_ms: reading.sync_times.p99_ms_since(&last.sync_times),
-                view_lag_ms: (1_000.0 * reading.view_lag) as f32,
-                leaders: reading.leaders,
+                call_times: reading.call_times.since(&last.call_times),
+                sync_times: reading.sync_times.since(&last.sync_times),
+                view_lag_ms: Some((1_000.0 * reading.view_lag) as f32),
+                leaders: reading.leaders.map(|leaders| leaders as f32),
                 cores: rate(|reading| reading.processor_seconds),
-                memory_bytes: reading.memory_bytes,
-                free_bytes: reading.free_bytes,
-            });
-        }
+                memory_bytes: reading.memory_bytes.map(|bytes| bytes as f32),
+                free_bytes: reading.free_bytes.map(|bytes| bytes as f32),
+            }
+        });
         self.last = Some((now, reading));
+        sample
     }
 }
 
@@ -126,19 +152,17 @@ impl Buckets {
         }
     }
 
-    /// The 99th percentile of the samples that `last` lacks, interpolated within its bucket.
-    fn p99_ms_since(&self, last: &Buckets) -> Option<f32> {
-        let new = self.0.iter().zip(&last.0).map(|((bound, now), (_, then))| (*bound, now - then));
-        let rank = 0.99 * new.clone().next_back()?.1;
-        let (mut lower, mut below) = (0.0, 0.0);
-        for (bound, samples) in new {
-            if samples > rank {
-                let width = if bound.is_finite() { bound - lower } else { 0.0 };
-                return Some((1_000.0 * (lower + width * (rank - below) / (samples - below))) as f32);
+    /// The buckets with the samples that `last` lacks.
+    fn since(&self, last: &Buckets) -> Vec<Bucket> {
+        let (mut buckets, mut lower, mut below) = (Vec::new(), 0.0, 0.0);
+        for ((bound, now), (_, then)) in self.0.iter().zip(&last.0) {
+            let (upper, samples) = (if bound.is_finite() { (1_000.0 * bound) as f32 } else { lower }, now - then);
+            if samples > below {
+                buckets.push((lower, upper, (samples - below) as u32));
             }
-            (lower, below) = (bound, samples);
+            (lower, below) = (upper, samples);
         }
-        None
+        buckets
     }
 }
 
@@ -148,12 +172,13 @@ mod tests {
 
     use super::*;
 
-    fn history_of(texts: impl IntoIterator<Item = String>) -> VecDeque<Point> {
-        let (mut history, start) = (History::default(), Clock::system().now());
-        for (number, text) in (0..).zip(texts) {
-            history.add(start + number * POINT_EVERY, number.into(), Reading::parse(&text));
-        }
-        history.points
+    /// The points for readings at these wall times.
+    fn history_of(readings: impl IntoIterator<Item = (u64, String)>) -> Vec<Point> {
+        let (mut sampler, start) = (Sampler::default(), Clock::system().now());
+        let take = |(ms, text): (u64, String)| {
+            sampler.take(start + Duration::from_millis(ms), ms, Reading::parse(&text), Rates::default())
+        };
+        readings.into_iter().filter_map(take).map(Point::from).collect()
     }
 
     fn calls(method: &str, samples: [u32; 3]) -> String {
@@ -168,20 +193,20 @@ mod tests {
     #[test]
     fn a_point_describes_only_its_own_interval() {
         let text = |get, put, changes| calls("get", get) + &calls("put", put) + &calls("changes", changes);
-        let points = history_of([
+        let points = history_of((0..).step_by(5_000).zip([
             text([0, 0, 500], [0, 0, 0], [0, 0, 0]),
             text([98, 98, 598], [0, 2, 2], [0, 0, 50]),
             text([98, 98, 598], [0, 2, 2], [0, 0, 50]),
             text([98, 98, 603], [0, 2, 2], [0, 0, 50]),
-        ]);
+        ]));
         let seen: Vec<_> = points.iter().map(|point| (point.calls_per_second, point.call_p99_ms)).collect();
         assert_eq!(seen, [(Some(30.0), Some(150.0)), (Some(0.0), None), (Some(1.0), Some(200.0))]);
     }
 
     #[test]
-    fn only_the_last_hour_is_kept() {
-        let points = history_of(vec![String::new(); 1_001]);
-        assert_eq!(POINT_EVERY * points.len() as u32, Duration::from_secs(3_600));
-        assert_eq!(points.back().map(|point| point.at_ms), Some(1_000));
+    fn samples_have_the_same_times_on_all_nodes() {
+        assert_eq!(Sampler::pause(1_234), Duration::from_millis(3_766));
+        let points = history_of([1_234, 4_999, 5_000, 10_300, 27_000].map(|ms| (ms, String::new())));
+        assert_eq!(points.iter().map(|point| point.at_ms).collect::<Vec<_>>(), [5_000, 10_000, 25_000]);
     }
 }

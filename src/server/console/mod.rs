@@ -6,16 +6,20 @@
 //!
 //! - `observer`: decides when to ask the other nodes, and shares their answers among all browsers.
 //! - `picture`: the cluster at one moment; `events`: sentences about the differences between two pictures.
-//! - `history`: the last hour of this node's metrics; `ages`: how old the views are.
+//! - `history`: samples of this node's metrics; `copies`: those of the other nodes; `charts`: the series of all.
+//! - `ages`: how old the views are; `queries`: the routes of slow calls and charts, which take parameters.
 //! - `routes`: serves these as JSON, and the files of `web/`, which browsers run as they are.
 //!
 //! Out of scope: TLS and login, which the HTTP port applies to all its routes.
 
 mod ages;
+mod charts;
+mod copies;
 mod events;
 mod history;
 mod observer;
 mod picture;
+mod queries;
 mod routes;
 #[cfg(test)]
 mod tests;

@@ -1,23 +1,25 @@
 //! Collects what the console shows, at a bounded cost.
 //!
 //! All browsers share each answer, so their number does not change the load of the other nodes. Without a browser, the
-//! observer reads only local state, and asks the other nodes only after a change or while the cluster is unhealthy. The
-//! events of a failover are therefore known when somebody opens the console afterwards.
+//! observer reads only local state, and asks the other nodes only after a change or while the cluster is unhealthy. It also
+//! copies their samples at long intervals. The events and charts of a failover are therefore known afterwards.
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use parking_lot::Mutex;
 use serde::Serialize;
 use trivet_base::runtime::{Clock, Instant, sleep, spawn, spawn_blocking};
 use trivet_base::types::{NodeId, Timestamp};
 use trivet_control::Control;
 use trivet_node::Node;
-use trivet_wire::admin::{SlowCalls, TableLoads};
+use trivet_node::monitor::SamplesAsk;
+use trivet_wire::admin::{SlowEntry, TableLoads};
 
 use super::ages::{self, Age};
+use super::charts::{Charts, Window};
+use super::copies::Copies;
 use super::events::Events;
-use super::history::{History, POINT_EVERY, Point, Reading};
+use super::history::{Point, Reading, Sampler};
 use super::picture::Picture;
 
 /// How long an answer is shared. Pages refresh once a second.
@@ -27,9 +29,15 @@ const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// Pause after a survey without a browser, for each node. All nodes together survey once in this time on average.
 const PAUSE_PER_NODE: Duration = Duration::from_secs(2);
 /// The slow calls that the console shows.
-const SLOW_CALLS_WITHIN: Duration = Duration::from_secs(3_600);
-const SLOW_CALLS_MAX: usize = 200;
+pub(super) const SLOW_CALLS_WITHIN: Duration = Duration::from_secs(3_600);
+/// Pause between two copies of the samples without a browser, for each node. So each node receives one request in this
+/// time, however large the cluster is.
+const COPY_PAUSE_PER_NODE: Duration = Duration::from_secs(3);
+/// How long a node may need to take a sample. The charts end before a sample that may still be missing.
+const SAMPLE_DELAY_MS: u64 = 1_000;
 
+/// The entries of all slow logs, and the nodes that sent none.
+type SlowEntries = (Vec<SlowEntry>, Vec<NodeId>);
 type Metrics = Arc<dyn Fn() -> String + Send + Sync>;
 
 /// The response of `/api/v1/cluster`.
@@ -73,8 +81,8 @@ pub(super) struct Observer {
     clock: Clock,
     survey: Shared<Survey>,
     tables: Shared<Tables>,
-    slow_calls: Shared<SlowCalls>,
-    history: Mutex<History>,
+    slow_entries: Shared<SlowEntries>,
+    copies: Shared<Copies>,
 }
 
 impl Observer {
@@ -86,11 +94,12 @@ impl Observer {
             clock: node.clock().clone(),
             survey: Shared::default(),
             tables: Shared::default(),
-            slow_calls: Shared::default(),
-            history: Mutex::default(),
+            slow_entries: Shared::default(),
+            copies: Shared::default(),
         });
         spawn(observer.clone().record(metrics));
         spawn(observer.clone().watch());
+        spawn(observer.clone().keep_copies());
         observer
     }
 
@@ -146,28 +155,54 @@ impl Observer {
         .await
     }
 
-    /// The newest slow calls of all nodes.
-    pub async fn slow_calls(&self) -> Option<Arc<SlowCalls>> {
-        self.share(&self.slow_calls, |_, control, _| async move {
-            control.slow_calls(SLOW_CALLS_WITHIN, SLOW_CALLS_MAX).await
-        })
-        .await
+    /// The slow calls of all nodes, with their keys.
+    pub async fn slow_entries(&self) -> Option<Arc<SlowEntries>> {
+        self.share(&self.slow_entries, |_, control, _| async move { control.slow_entries(SLOW_CALLS_WITHIN).await })
+            .await
+    }
+
+    /// The series of the cluster for the last `span_ms`, and those of one node or of each.
+    pub async fn charts(&self, span_ms: u64, only: Option<NodeId>) -> Option<Charts> {
+        let until_ms = self.copy().await?.asked_ms.saturating_sub(SAMPLE_DELAY_MS);
+        let node = self.running()?;
+        let (known, members) =
+            (node.monitor().samples(), node.directory().nodes().map(|row| row.id).collect::<Vec<_>>());
+        let samples =
+            known.nodes().into_iter().map(|node| (node, known.of(SamplesAsk { node, after_ms: 0 }))).collect();
+        Some(Charts::of(&samples, &members, Window { until_ms, span_ms, node: only }))
     }
 
     /// What this node has recorded. It asks no other node.
     pub async fn past(&self) -> Past {
         let events = self.survey.lock().await.0.events.clone();
-        Past { points: self.history.lock().points.clone().into(), events }
+        let own = |node: Arc<Node>| node.monitor().samples().of(SamplesAsk { node: node.id(), after_ms: 0 });
+        Past { points: self.running().into_iter().flat_map(own).map(Point::from).collect(), events }
+    }
+
+    async fn copy(&self) -> Option<Arc<Copies>> {
+        self.share(&self.copies, |node, _, last| async move { last.renew(&node).await }).await
+    }
+
+    async fn keep_copies(self: Arc<Self>) {
+        while self.copy().await.is_some() {
+            let nodes = self.running().map_or(0, |node| node.directory().nodes().count());
+            sleep(COPY_PAUSE_PER_NODE * nodes.max(1) as u32).await;
+        }
     }
 
     async fn record(self: Arc<Self>, metrics: Metrics) {
+        let mut sampler = Sampler::default();
         while self.running().is_some() {
             let metrics = metrics.clone();
             // Rendering reads files in /proc.
-            if let Ok(reading) = spawn_blocking(move || Reading::parse(&metrics())).await {
-                self.history.lock().add(self.clock.now(), self.clock.wall_ms(), reading);
+            if let Ok(reading) = spawn_blocking(move || Reading::parse(&metrics())).await
+                && let Some(node) = self.running()
+            {
+                let (monitor, wall_ms) = (node.monitor(), self.clock.wall_ms());
+                let sample = sampler.take(self.clock.now(), wall_ms, reading, monitor.rates());
+                monitor.samples().add(node.id(), sample, wall_ms);
             }
-            sleep(POINT_EVERY).await;
+            sleep(Sampler::pause(self.clock.wall_ms())).await;
         }
     }
 

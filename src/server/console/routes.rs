@@ -47,9 +47,10 @@ routes! {
     "/console/" => embedded!("index.html", "text/html"),
     "/console/icon.svg" => embedded!("icon.svg", "image/svg+xml"),
     "/console/style.css" => embedded!("style.css", "text/css"),
+    "/api/v1/charts" => super::queries::charts,
     "/api/v1/cluster" => cluster,
     "/api/v1/history" => history,
-    "/api/v1/slow" => slow,
+    "/api/v1/slow" => super::queries::slow,
     "/api/v1/tables" => tables,
 }
 
@@ -72,10 +73,6 @@ async fn cluster(State(observer): State<Arc<Observer>>) -> Response {
 
 async fn history(State(observer): State<Arc<Observer>>) -> Response {
     Json(observer.past().await).into_response()
-}
-
-async fn slow(State(observer): State<Arc<Observer>>) -> Response {
-    observer.slow_calls().await.map_or_else(stopping, |calls| Json(&*calls).into_response())
 }
 
 async fn tables(State(observer): State<Arc<Observer>>) -> Response {

@@ -16,7 +16,7 @@ use trivet_base::runtime::timeout_at;
 use trivet_base::types::{Error, Limits, NodeId, Reason, Result, ShardId};
 use trivet_client::queue::{LEASES_TABLE, table_of_queue};
 use trivet_control::Control;
-use trivet_wire::admin::{NewTable, NewView, SplitPoint};
+use trivet_wire::admin::{NewTable, NewView, SlowFilter, SlowReport, SplitPoint};
 use trivet_wire::proto::v1::{self, cluster_server, table_server, view_server};
 use trivet_wire::to_status;
 
@@ -297,8 +297,13 @@ impl cluster_server::Cluster for Cluster {
         &self,
         request: Request<v1::SlowCallsRequest>,
     ) -> Result<Response<v1::SlowCallsResponse>, Status> {
-        let (last, limit) = (Duration::from_millis(request.get_ref().last_ms), request.get_ref().limit as usize);
-        let answer = async |control: &Control| Ok(control.slow_calls(last, limit).await);
+        let (filter, visible) = (SlowFilter::from(request.get_ref().clone()), Visible::to(request.extensions()));
+        let answer = async |control: &Control| {
+            filter.check()?;
+            let (mut entries, missing) = control.slow_entries(filter.last).await;
+            visible.slow_calls(&mut entries);
+            Ok(SlowReport::of(entries, missing, &filter))
+        };
         self.edge.administer(request.metadata(), Effect::None, answer).await
     }
 

@@ -27,6 +27,7 @@ use super::metrics::Method;
 use super::parts::{ASK_FOR_LESS, Caller, Recheck, SizeLimit, distinct};
 use super::pipeline::pipeline;
 use super::steering::{Asker, Steered};
+use super::subjects::RowCall;
 use super::{deadline, snapshot};
 
 /// Shortest pause of a scan whose next page a rule does not allow yet.
@@ -74,24 +75,26 @@ impl Kv {
             Ok((table, question, importance.user, rank))
         });
         let (table, question, user, rank) = decoded.map_err(|error| self.refused(&error))?;
-        if let Some(permit) = Caller::permit(&extensions) {
+        let permit = Caller::permit(&extensions);
+        if let Some(permit) = &permit {
             permit.allow(&table, &question).await.map_err(|error| self.refused(&error))?;
         }
-        let recheck = Recheck::of(Caller::permit(&extensions).as_ref(), &question);
+        let recheck = Recheck::of(permit.as_ref(), &question);
         let asker = Asker { user: user.as_deref(), address: Caller::address(&extensions) };
         let steered = self.edge.steer_request(&table, &question, asker, rank, deadline).await;
         let Steered { rank, fallback, .. } = steered.map_err(|error| to_status(&error))?.delayed().await;
         let context = Context::new(deadline, rank);
+        let subject = RowCall::of(&table, &question, asker, permit.as_deref());
         let answered = match self.edge.processor().admit(rank) {
             Ok(_admitted) => match older {
                 // Boxed, because the future of every call would otherwise have space for this rare one.
                 Some(age) => {
                     let work = Box::pin(size_limit.ask_or_older(&self.edge, &table, question, context, age, fallback));
-                    self.edge.measure(method, started, SentBy::Client, trace_of(&metadata), work).await
+                    self.edge.measure(method, started, SentBy::Client, trace_of(&metadata), work).about(&subject).await
                 }
                 None => {
                     let work = pin!(size_limit.ask(&self.edge, &table, question, context));
-                    self.edge.measure(method, started, SentBy::Client, trace_of(&metadata), work).await
+                    self.edge.measure(method, started, SentBy::Client, trace_of(&metadata), work).about(&subject).await
                 }
             },
             Err(error) => {
@@ -366,9 +369,11 @@ impl Pages {
         // Only the first page can be refused. Otherwise the work for the earlier pages would be wasted.
         let is_first = !std::mem::replace(&mut self.begun, true);
         let _admitted = if is_first { Some(self.edge.processor().admit(rank)?) } else { None };
+        let asker = Asker { user: self.user.as_deref(), address: self.address };
+        let subject = RowCall::of(&self.table, &request, asker, self.permit.as_deref());
         let work = Box::pin(self.edge.call(Method::Scan, &self.table, request, self.timeout(), rank));
-        let response =
-            self.edge.measure(Method::Scan, self.edge.clock().now(), SentBy::Client, self.trace.clone(), work).await?;
+        let (now, trace) = (self.edge.clock().now(), self.trace.clone());
+        let response = self.edge.measure(Method::Scan, now, SentBy::Client, trace, work).about(&subject).await?;
         let page = v1::ScanResponse::try_from(response)?;
         self.scan.cursor.clone_from(&page.cursor);
         self.wanted = self.wanted.map(|wanted| wanted.saturating_sub(page.count));

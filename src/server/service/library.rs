@@ -14,7 +14,7 @@ use tonic::{Response, Status};
 use trivet_base::runtime::{Wait, timeout_at, waiting};
 use trivet_base::types::{Class, Rank, Result};
 use trivet_client::orders::Orders;
-use trivet_client::queue::{Leases, Queue};
+use trivet_client::queue::{Leases, Queue, table_of_queue};
 use trivet_client::{Client, Options};
 use trivet_wire::to_status;
 
@@ -23,6 +23,7 @@ use super::edge::Edge;
 use super::importance::Importance;
 use super::measure::{SentBy, trace_of};
 use super::metrics::Method;
+use super::subjects::LibraryCall;
 
 /// Longest wait for the first connection to this node's own port.
 const CONNECT_MAX: Duration = Duration::from_secs(5);
@@ -54,6 +55,8 @@ pub struct Call {
     importance: Importance,
     /// The timeout of the call.
     pub timeout: Duration,
+    /// What the slow log shows about the call.
+    pub subject: Arc<LibraryCall>,
 }
 
 impl Library {
@@ -116,9 +119,11 @@ impl Library {
             rank = importance.rank(&self.edge, default);
             let _place = self.edge.admit()?;
             let _admitted = self.edge.processor().admit(rank)?;
-            let work = std::pin::pin!(work(Call { library: self.clone(), importance, timeout }));
-            let work =
-                self.edge.measure(method, started, SentBy::Client, trace_of(&metadata), waiting(Wait::Forward, work));
+            let subject = Arc::new(LibraryCall::of(importance.user.clone()));
+            let call = Call { library: self.clone(), importance, timeout, subject: subject.clone() };
+            let work = std::pin::pin!(work(call));
+            let work = waiting(Wait::Forward, work);
+            let work = self.edge.measure(method, started, SentBy::Client, trace_of(&metadata), work).about(&*subject);
             timeout_at(started + timeout, work).await.unwrap_or_else(|| Err(effect.too_late(UNANSWERED, UNCONFIRMED)))
         }
         .await;
@@ -145,8 +150,15 @@ impl Call {
         Ok(self.client().await?.leases().within(self.timeout))
     }
 
+    /// The queue of the job that the call is about.
+    pub async fn job(&self, queue: &str, key: &str) -> Result<Queue> {
+        self.subject.note_place(table_of_queue(queue), Some(key.to_owned()));
+        self.queue(queue).await
+    }
+
     /// A queue.
     pub async fn queue(&self, name: &str) -> Result<Queue> {
+        self.subject.note_place(table_of_queue(name), None);
         let Importance { class, user, .. } = &self.importance;
         Ok(self.library.queue(name).await?.called_by(*class, user.as_deref()).within(self.timeout))
     }

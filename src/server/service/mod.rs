@@ -12,7 +12,7 @@
 //! - `steering` applies the rules of operators.
 //! - `edge` admits the request, up to a limit, and passes it through `entry_point` to the node. The node answers it
 //!   from one of its own replicas, or forwards it to a node that has one.
-//! - `measure` has the call measured, for the slow log, traces and metrics by table.
+//! - `measure` has the call measured, for the slow log, traces and metrics by table. `subjects` names its key.
 //! - `snapshot` chooses a version at which several tables can be read together.
 //! - `parts` shortens or refuses responses that are longer than the client accepts. `explain` adds a reason to the
 //!   errors that tonic itself returns. `older` serves reads that accept an older state during an outage.
@@ -58,6 +58,7 @@ mod queue_gauges;
 mod rule;
 mod snapshot;
 mod steering;
+mod subjects;
 #[cfg(test)]
 mod testing;
 

@@ -4,6 +4,7 @@
 
 use tonic::{Request, Response, Status};
 use trivet_base::types::{Answer, Error, Result};
+use trivet_client::orders::schema::{ORDERS, ORDERS_BY_USER, PRODUCTS, USER_STATS};
 use trivet_client::orders::{
     self, ArchiveParams, Checkout, ListParams, NewOrder, OwnFields, ReadParams, TransitionParams,
 };
@@ -17,10 +18,12 @@ use super::metrics::Method;
 pub struct Orders(pub Library);
 
 impl Orders {
+    /// `place` is the main table of the call and its key there, for the slow log.
     async fn call<Q, W, B, A, F>(
         &self,
         method: Method,
         effect: Effect,
+        place: (&str, Option<String>),
         request: Request<Q>,
         work: impl FnOnce(orders::Orders, W) -> F,
     ) -> Result<Response<A>, Status>
@@ -29,8 +32,10 @@ impl Orders {
         F: Future<Output = Result<Answer<B>>>,
         A: From<Answer<B>>,
     {
-        let (metadata, _, params) = request.into_parts();
+        let (metadata, extensions, params) = request.into_parts();
         let answer = |call: Call| async move {
+            call.subject.note_caller(extensions);
+            call.subject.note_place(place.0.to_owned(), place.1);
             let params = W::try_from(params)?;
             work(call.orders().await?, params).await.map(A::from)
         };
@@ -46,12 +51,14 @@ impl orders_server::Orders for Orders {
     ) -> Result<Response<v1::CreateOrderResponse>, Status> {
         let fields = OwnFields::try_from(request.get_ref());
         let work = |orders: orders::Orders, new: NewOrder| async move { orders.create_with(&new, &fields?).await };
-        self.call(Method::CreateOrder, Effect::Change, request, work).await
+        let place = (ORDERS, Some(request.get_ref().business_key.clone()));
+        self.call(Method::CreateOrder, Effect::Change, place, request, work).await
     }
 
     async fn checkout(&self, request: Request<v1::CheckoutRequest>) -> Result<Response<v1::CheckoutResponse>, Status> {
         let work = async |orders: orders::Orders, checkout: Checkout| orders.checkout(&checkout).await;
-        self.call(Method::Checkout, Effect::Change, request, work).await
+        let place = (ORDERS, request.get_ref().order.as_ref().map(|order| order.business_key.clone()));
+        self.call(Method::Checkout, Effect::Change, place, request, work).await
     }
 
     async fn transition(
@@ -59,12 +66,14 @@ impl orders_server::Orders for Orders {
         request: Request<v1::TransitionRequest>,
     ) -> Result<Response<v1::TransitionResponse>, Status> {
         let work = async |orders: orders::Orders, params: TransitionParams| orders.transition(&params).await;
-        self.call(Method::Transition, Effect::Change, request, work).await
+        let place = (ORDERS, Some(request.get_ref().order_id.clone()));
+        self.call(Method::Transition, Effect::Change, place, request, work).await
     }
 
     async fn get_order(&self, request: Request<v1::GetOrderRequest>) -> Result<Response<v1::GetOrderResponse>, Status> {
         let work = async |orders: orders::Orders, params: ReadParams| orders.get(&params.id, params.level).await;
-        self.call(Method::GetOrder, Effect::None, request, work).await
+        let place = (ORDERS, Some(request.get_ref().order_id.clone()));
+        self.call(Method::GetOrder, Effect::None, place, request, work).await
     }
 
     async fn list_user_orders(
@@ -72,7 +81,8 @@ impl orders_server::Orders for Orders {
         request: Request<v1::ListUserOrdersRequest>,
     ) -> Result<Response<v1::ListUserOrdersResponse>, Status> {
         let work = async |orders: orders::Orders, params: ListParams| orders.list(&params).await;
-        self.call(Method::ListUserOrders, Effect::None, request, work).await
+        let place = (ORDERS_BY_USER, Some(request.get_ref().user_id.clone()));
+        self.call(Method::ListUserOrders, Effect::None, place, request, work).await
     }
 
     async fn user_stats(
@@ -86,12 +96,13 @@ impl orders_server::Orders for Orders {
                 false => orders.user_stats(&id, level).await,
             }
         };
-        self.call(Method::UserStats, Effect::None, request, work).await
+        let place = (if with_archived { ORDERS_BY_USER } else { USER_STATS }, Some(request.get_ref().user_id.clone()));
+        self.call(Method::UserStats, Effect::None, place, request, work).await
     }
 
     async fn archive(&self, request: Request<v1::ArchiveRequest>) -> Result<Response<v1::ArchiveResponse>, Status> {
         let work = async |orders: orders::Orders, params: ArchiveParams| orders.archive(&params).await;
-        self.call(Method::Archive, Effect::Change, request, work).await
+        self.call(Method::Archive, Effect::Change, (ORDERS, None), request, work).await
     }
 
     async fn get_product(
@@ -99,6 +110,7 @@ impl orders_server::Orders for Orders {
         request: Request<v1::GetProductRequest>,
     ) -> Result<Response<v1::GetProductResponse>, Status> {
         let work = async |orders: orders::Orders, params: ReadParams| orders.product(&params.id, params.level).await;
-        self.call(Method::GetProduct, Effect::None, request, work).await
+        let place = (PRODUCTS, Some(request.get_ref().product_id.clone()));
+        self.call(Method::GetProduct, Effect::None, place, request, work).await
     }
 }

@@ -49,6 +49,7 @@ use super::measure::SentBy;
 use super::metrics::Method;
 use super::parts::{ASK_FOR_LESS, Caller, Recheck, SizeLimit};
 use super::steering::{Asker, Steered};
+use super::subjects::RowCall;
 
 /// Maximum number of calls in progress on one stream. This is enough for hundreds of concurrent callers. A higher limit
 /// would not help, because one log entry contains no more commands than this.
@@ -183,7 +184,6 @@ async fn serve_call(started: Started) -> Finished {
             let recheck = Recheck::of(permit.as_ref().filter(|_| !forwarded), &request);
             // The future does not keep the values of this block while the call runs.
             let steered = {
-                let (permit, user) = (permit, user);
                 let allowed = match &permit {
                     None => Ok(()),
                     Some(permit) if forwarded => permit.admit_node(),
@@ -208,10 +208,12 @@ async fn serve_call(started: Started) -> Finished {
                     let context = router::Context { deadline, forwarded, table: table_id, rank };
                     let size_limit = SizeLimit::on_stream(partial);
                     let sent_by = if forwarded { SentBy::Node } else { SentBy::Client };
+                    let subject =
+                        RowCall::of(&table, &request, Asker { user: Some(&user), address }, permit.as_deref());
                     match older {
                         None if wait.is_zero() => {
                             let work = pin!(size_limit.ask(&edge, &table, request, context));
-                            edge.measure(method, at, sent_by, trace, work).await
+                            edge.measure(method, at, sent_by, trace, work).about(&subject).await
                         }
                         // Few calls get here, so they do not enlarge the future of every call.
                         _ => {
@@ -227,7 +229,7 @@ async fn serve_call(started: Started) -> Finished {
                                     None => size_limit.ask(edge, table, request, context).await,
                                 }
                             });
-                            edge.measure(method, at, sent_by, trace, work).await
+                            edge.measure(method, at, sent_by, trace, work).about(&subject).await
                         }
                     }
                 }

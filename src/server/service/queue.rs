@@ -42,9 +42,12 @@ impl Queues {
         request: Request<Q>,
         work: impl FnOnce(Call, Q) -> F + Send + 'a,
     ) -> BoxFuture<'a, Answered<A>> {
-        let (metadata, _, asked) = request.into_parts();
+        let (metadata, extensions, asked) = request.into_parts();
         let effect = if method == Method::QueueRead { Effect::None } else { Effect::Change };
-        let work: Work<'a, A> = Box::new(move |call| work(call, asked).boxed());
+        let work: Work<'a, A> = Box::new(move |call| {
+            call.subject.note_caller(extensions);
+            work(call, asked).boxed()
+        });
         self.0.call(method, effect, metadata, work).boxed()
     }
 
@@ -81,7 +84,7 @@ async fn allow_jobs(permit: &Permit, jobs: &[v1::PutRequest]) -> Result<()> {
 impl queue_server::Queue for Queues {
     async fn put(&self, request: Request<v1::PutRequest>) -> Answered<v1::PutResponse> {
         self.call(Method::QueuePut, request, |call, asked| async move {
-            let queue = call.queue(&asked.queue).await?;
+            let queue = call.job(&asked.queue, &asked.key).await?;
             Ok(v1::PutResponse { created: queue.put(new_job(asked)).await? })
         })
         .await
@@ -103,7 +106,7 @@ impl queue_server::Queue for Queues {
             };
             let mut jobs = Vec::new();
             for job in asked.jobs {
-                jobs.push((call.queue(&job.queue).await?, new_job(job)));
+                jobs.push((call.job(&job.queue, &job.key).await?, new_job(job)));
             }
             let conditions = transaction.conditions.len() as u32;
             let answer = call.client().await?.commit_with_jobs(transaction, &jobs).await?;
@@ -128,45 +131,47 @@ impl queue_server::Queue for Queues {
 
     async fn ack(&self, request: Request<v1::AckRequest>) -> Answered<v1::Job> {
         self.call(Method::QueueStep, request, |call, asked| async move {
-            Ok(call.queue(&asked.queue).await?.ack(&Receipt::new(asked.key, asked.token)).await?.into())
+            Ok(call.job(&asked.queue, &asked.key).await?.ack(&Receipt::new(asked.key, asked.token)).await?.into())
         })
         .await
     }
 
     async fn fail(&self, request: Request<v1::FailRequest>) -> Answered<v1::Job> {
         self.call(Method::QueueStep, request, |call, asked| async move {
+            let queue = call.job(&asked.queue, &asked.key).await?;
             let (receipt, pause) =
                 (Receipt::new(asked.key, asked.token), asked.retry_after_ms.map(Duration::from_millis));
-            Ok(call.queue(&asked.queue).await?.fail(&receipt, &asked.error, pause).await?.into())
+            Ok(queue.fail(&receipt, &asked.error, pause).await?.into())
         })
         .await
     }
 
     async fn renew(&self, request: Request<v1::RenewRequest>) -> Answered<v1::Job> {
         self.call(Method::QueueStep, request, |call, asked| async move {
+            let queue = call.job(&asked.queue, &asked.key).await?;
             let receipt = Receipt::new(asked.key, asked.token);
-            Ok(call.queue(&asked.queue).await?.renew(&receipt, lease(asked.lease_ms)).await?.into())
+            Ok(queue.renew(&receipt, lease(asked.lease_ms)).await?.into())
         })
         .await
     }
 
     async fn get(&self, request: Request<v1::JobRequest>) -> Answered<v1::Job> {
         self.call(Method::QueueRead, request, |call, asked| async move {
-            Ok(call.queue(&asked.queue).await?.get(&asked.key).await?.into())
+            Ok(call.job(&asked.queue, &asked.key).await?.get(&asked.key).await?.into())
         })
         .await
     }
 
     async fn cancel(&self, request: Request<v1::JobRequest>) -> Answered<v1::Job> {
         self.call(Method::QueueStep, request, |call, asked| async move {
-            Ok(call.queue(&asked.queue).await?.cancel(&asked.key).await?.into())
+            Ok(call.job(&asked.queue, &asked.key).await?.cancel(&asked.key).await?.into())
         })
         .await
     }
 
     async fn revive(&self, request: Request<v1::JobRequest>) -> Answered<v1::Job> {
         self.call(Method::QueueStep, request, |call, asked| async move {
-            Ok(call.queue(&asked.queue).await?.revive(&asked.key).await?.into())
+            Ok(call.job(&asked.queue, &asked.key).await?.revive(&asked.key).await?.into())
         })
         .await
     }

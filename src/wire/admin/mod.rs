@@ -1,6 +1,6 @@
 //! Plain forms of administrative data: tables to create (`table_requests`), tables and shards (`tables`), nodes,
 //! topology and cluster status (`cluster`), checksums (`checksums`), splits (`splits`), balance (`balance`), feature
-//! levels and history holds (`levels`), rules (`rules`), slow calls and table loads (`monitoring`),
+//! levels and history holds (`levels`), rules (`rules`), slow calls and table loads (`monitoring`, `slow`),
 //! views (`views`, `documents`), and what backups and restores need (`backup`).
 //!
 //! Servers fill these types from the catalog and from their replicas. Clients use them for routing and for reports. On
@@ -17,6 +17,7 @@ mod former_names;
 mod levels;
 mod monitoring;
 mod rules;
+mod slow;
 mod splits;
 mod table_requests;
 mod tables;
@@ -32,6 +33,7 @@ pub use former_names::*;
 pub use levels::{HistoryHold, LevelReport};
 pub use monitoring::{SlowCall, SlowCalls, TableLoad, TableLoads};
 pub use rules::{RuleForecast, RuleSwitch, RulesChange, RulesReport};
+pub use slow::{SlowDetails, SlowEntry, SlowFilter, SlowGroup, SlowReport};
 pub use splits::{SplitPoint, SplitReport};
 pub use table_requests::{GROUP_DELIMITER_BYTES_MAX, HISTORY_MS_DEFAULT, NewTable, TableChange};
 pub use tables::{ReplicaDetails, ShardDetails, ShardLoad, TableDetails};

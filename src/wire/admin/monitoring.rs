@@ -54,41 +54,36 @@ pub struct SlowCalls {
     pub missing: Vec<NodeId>,
 }
 
+impl From<SlowCall> for v1::SlowCall {
+    fn from(call: SlowCall) -> v1::SlowCall {
+        let SlowCall { time_ms, node, method, table, shard, forwarded, took_us, waits, failure, problem, trace } = call;
+        let (node, shard) = (node.0, shard.map(|shard| shard.0));
+        let waits = waits.into_iter().map(|(name, took_us)| v1::CallWait { name, took_us }).collect();
+        let rest = v1::SlowCall::default();
+        v1::SlowCall { time_ms, node, method, table, shard, forwarded, took_us, waits, failure, problem, trace, ..rest }
+    }
+}
+
+impl From<v1::SlowCall> for SlowCall {
+    fn from(call: v1::SlowCall) -> SlowCall {
+        let v1::SlowCall { time_ms, method, table, forwarded, took_us, failure, problem, trace, .. } = call;
+        let (node, shard) = (NodeId(call.node), call.shard.map(ShardId));
+        let waits = call.waits.into_iter().map(|wait| (wait.name, wait.took_us)).collect();
+        SlowCall { time_ms, node, method, table, shard, forwarded, took_us, waits, failure, problem, trace }
+    }
+}
+
 impl From<SlowCalls> for v1::SlowCallsResponse {
     fn from(SlowCalls { calls, missing }: SlowCalls) -> v1::SlowCallsResponse {
-        let call = |call: SlowCall| {
-            let SlowCall { time_ms, node, method, table, shard, forwarded, took_us, waits, failure, problem, trace } =
-                call;
-            let (node, shard) = (node.0, shard.map(|shard| shard.0));
-            let waits = waits.into_iter().map(|(name, took_us)| v1::CallWait { name, took_us }).collect();
-            v1::SlowCall { time_ms, node, method, table, shard, forwarded, took_us, waits, failure, problem, trace }
-        };
         let missing = missing.into_iter().map(|node| node.0).collect();
-        v1::SlowCallsResponse { calls: calls.into_iter().map(call).collect(), missing }
+        v1::SlowCallsResponse { calls: calls.into_iter().map(Into::into).collect(), missing, ..Default::default() }
     }
 }
 
 impl From<v1::SlowCallsResponse> for SlowCalls {
-    fn from(v1::SlowCallsResponse { calls, missing }: v1::SlowCallsResponse) -> SlowCalls {
-        let call = |call: v1::SlowCall| {
-            let v1::SlowCall {
-                time_ms,
-                node,
-                method,
-                table,
-                shard,
-                forwarded,
-                took_us,
-                waits,
-                failure,
-                problem,
-                trace,
-            } = call;
-            let (node, shard) = (NodeId(node), shard.map(ShardId));
-            let waits = waits.into_iter().map(|wait| (wait.name, wait.took_us)).collect();
-            SlowCall { time_ms, node, method, table, shard, forwarded, took_us, waits, failure, problem, trace }
-        };
-        SlowCalls { calls: calls.into_iter().map(call).collect(), missing: missing.into_iter().map(NodeId).collect() }
+    fn from(v1::SlowCallsResponse { calls, missing, .. }: v1::SlowCallsResponse) -> SlowCalls {
+        let missing = missing.into_iter().map(NodeId).collect();
+        SlowCalls { calls: calls.into_iter().map(Into::into).collect(), missing }
     }
 }
 

@@ -6,7 +6,7 @@ use tonic::Extensions;
 use trivet_base::access::{Keys, Need, Right};
 use trivet_control::without_key;
 use trivet_node::security::Permit;
-use trivet_wire::admin::BalanceReport;
+use trivet_wire::admin::{BalanceReport, SlowEntry};
 use trivet_wire::proto::v1;
 
 use crate::service::parts::Caller;
@@ -49,6 +49,15 @@ impl Visible {
     pub fn balance(&self, mut report: BalanceReport) -> BalanceReport {
         self.notes(&mut report.stuck);
         report
+    }
+
+    /// Removes the sender and the key from each slow call, unless the caller may read the whole table of that call.
+    pub fn slow_calls(&self, entries: &mut [SlowEntry]) {
+        for entry in entries {
+            if !self.meets(Need::Table(Right::Read, entry.call.table.as_deref().unwrap_or("*"), Keys::ALL)) {
+                entry.hide();
+            }
+        }
     }
 
     fn meets(&self, need: Need<'_>) -> bool {

@@ -1,0 +1,80 @@
+//! The routes of the slow calls and of the charts, which take parameters.
+
+use std::borrow::Cow;
+use std::str::FromStr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::Json;
+use axum::extract::State;
+use axum::http::{StatusCode, Uri};
+use axum::response::{IntoResponse, Response};
+use trivet_base::types::{Error, NodeId, Reason, Result};
+use trivet_node::monitor::SAMPLES_KEPT_MS;
+use trivet_wire::admin::{SlowEntry, SlowFilter, SlowReport};
+
+use super::charts::Charts;
+use super::observer::{Observer, SLOW_CALLS_WITHIN};
+
+/// The number of slow calls in a response, unless the parameter `limit` is given.
+const SLOW_CALLS_DEFAULT: u32 = 200;
+
+/// `/api/v1/slow`, without keys and senders.
+pub(super) async fn slow(State(observer): State<Arc<Observer>>, uri: Uri) -> Result<Json<SlowReport>, Refusal> {
+    let filter = filter_of(&uri)?;
+    let (mut entries, missing) = Arc::unwrap_or_clone(observer.slow_entries().await.ok_or_else(stopping)?);
+    entries.iter_mut().for_each(SlowEntry::hide);
+    Ok(Json(SlowReport::of(entries, missing, &filter)))
+}
+
+/// `/api/v1/charts`.
+pub(super) async fn charts(State(observer): State<Arc<Observer>>, uri: Uri) -> Result<Json<Charts>, Refusal> {
+    let span_ms = parameter(&uri, "last")?.map_or(SAMPLES_KEPT_MS, |seconds: u64| seconds.saturating_mul(1_000));
+    let node = parameter(&uri, "node")?.map(NodeId);
+    Ok(Json(observer.charts(span_ms, node).await.ok_or_else(stopping)?))
+}
+
+fn filter_of(uri: &Uri) -> Result<SlowFilter> {
+    let mut filter = SlowFilter::default();
+    filter.last = SLOW_CALLS_WITHIN;
+    filter.limit = parameter(uri, "limit")?.unwrap_or(SLOW_CALLS_DEFAULT);
+    filter.at_least = Duration::from_millis(parameter(uri, "at_least_ms")?.unwrap_or(0));
+    filter.node = parameter(uri, "node")?.map(NodeId);
+    filter.method = parameter(uri, "method")?;
+    filter.table = parameter(uri, "table")?;
+    filter.cause = parameter(uri, "cause")?;
+    filter.caller = parameter(uri, "caller")?;
+    filter.user = parameter(uri, "user")?;
+    filter.key = parameter(uri, "key")?;
+    filter.check().map(|()| filter)
+}
+
+/// The value of a parameter of the query. An empty one counts as absent.
+fn parameter<T: FromStr>(uri: &Uri, name: &str) -> Result<Option<T>> {
+    let mut pairs = form_urlencoded::parse(uri.query().unwrap_or_default().as_bytes());
+    let value = pairs.find(|(found, value)| found == name && !value.is_empty()).map(|(_, value)| value);
+    let invalid = |_| Error::invalid(format!("the parameter `{name}` has an invalid value: correct or remove it"));
+    value.map(|value: Cow<'_, str>| value.parse().map_err(invalid)).transpose()
+}
+
+fn stopping() -> Error {
+    Error::new(Reason::NotReady, "the node is stopping")
+}
+
+/// An error as an HTTP response.
+pub(super) struct Refusal(Error);
+
+impl From<Error> for Refusal {
+    fn from(error: Error) -> Refusal {
+        Refusal(error)
+    }
+}
+
+impl IntoResponse for Refusal {
+    fn into_response(self) -> Response {
+        let status =
+            if self.0.reason == Reason::NotReady { StatusCode::SERVICE_UNAVAILABLE } else { StatusCode::BAD_REQUEST };
+        (status, Json(serde_json::json!({ "reason": self.0.reason.as_str(), "message": self.0.message })))
+            .into_response()
+    }
+}

@@ -1,0 +1,112 @@
+//! Names the table, key and sender of a call for the slow log.
+//!
+//! Every call pays for this, so a call for rows only borrows, and shares the bytes of its first key.
+
+use std::sync::{Arc, OnceLock};
+
+use bytes::Bytes;
+use tonic::Extensions;
+use trivet_base::types::{Lookup, Request, ScanBounds};
+use trivet_node::monitor::{HasSubject, Subject};
+use trivet_node::security::Permit;
+
+use super::parts::Caller;
+use super::steering::Asker;
+
+/// A call of the service `Kv`.
+pub struct RowCall<'a> {
+    table: &'a str,
+    first: First,
+    keys: usize,
+    asker: Asker<'a>,
+    permit: Option<&'a Permit>,
+}
+
+/// The first key of a request.
+enum First {
+    None,
+    Key(Bytes),
+    Partition(Arc<Lookup>),
+}
+
+impl<'a> RowCall<'a> {
+    /// Notes the key, because the request is gone when the call ends.
+    pub fn of(table: &'a str, request: &Request, asker: Asker<'a>, permit: Option<&'a Permit>) -> RowCall<'a> {
+        let key = |key: Option<&Bytes>| key.cloned().map_or(First::None, First::Key);
+        let (first, keys) = match request {
+            Request::Read(read) => (key(read.keys.first()), read.keys.len()),
+            Request::Write(write) => (key(write.keys().next()), write.operations.len()),
+            Request::History { key, .. } => (First::Key(key.clone()), 1),
+            // The right to read `table` must not reveal a key of another table.
+            Request::Transact(transaction) => {
+                let anchor = transaction.anchor().filter(|(of, _)| *of == table);
+                (key(anchor.map(|(_, key)| key)), transaction.operations.len())
+            }
+            Request::Scan(scan) => match &scan.bounds {
+                ScanBounds::Tag(start) | ScanBounds::Prefix(start) => (key(Some(start)), 0),
+                ScanBounds::Range(start, _) => (key(start.as_ref()), 0),
+                ScanBounds::Lookup(lookup) => (First::Partition(lookup.clone()), 0),
+                ScanBounds::All | ScanBounds::Stored => (First::None, 0),
+            },
+            Request::Changes(_) => (First::None, 0),
+        };
+        RowCall { table, first, keys, asker, permit }
+    }
+}
+
+impl HasSubject for RowCall<'_> {
+    fn subject(&self) -> Subject<'_> {
+        let key = match &self.first {
+            First::None => None,
+            First::Key(key) => Some(&key[..]),
+            First::Partition(lookup) => lookup.partition.first().map(String::as_bytes),
+        };
+        let Asker { user, address, .. } = self.asker;
+        Subject { table: self.table, key, keys: self.keys, caller: self.permit.and_then(name), address, user }
+    }
+}
+
+/// A call for orders or queues. Its work fills in the fields, and the first value of each counts.
+#[derive(Default)]
+pub struct LibraryCall {
+    user: Option<String>,
+    caller: OnceLock<Caller>,
+    place: OnceLock<(String, Option<String>)>,
+}
+
+impl LibraryCall {
+    /// A call for this end user.
+    pub fn of(user: Option<String>) -> LibraryCall {
+        LibraryCall { user, ..LibraryCall::default() }
+    }
+
+    /// Notes the caller of the request with these extensions.
+    pub fn note_caller(&self, mut extensions: Extensions) {
+        if let Some(caller) = extensions.remove::<Caller>() {
+            let _ = self.caller.set(caller);
+        }
+    }
+
+    /// Notes the main table of the call, and its key there: the id of an order, a user, a product or a job.
+    pub fn note_place(&self, table: String, key: Option<String>) {
+        let _ = self.place.set((table, key));
+    }
+}
+
+impl HasSubject for LibraryCall {
+    fn subject(&self) -> Subject<'_> {
+        let (table, key) = self.place.get().map_or(("", None), |(table, key)| (table.as_str(), key.as_deref()));
+        Subject {
+            table,
+            key: key.map(str::as_bytes),
+            keys: key.iter().len(),
+            caller: self.caller.get().and_then(|caller| name(caller.permit.as_deref()?)),
+            address: self.caller.get().map(|caller| caller.peer.address),
+            user: self.user.as_deref(),
+        }
+    }
+}
+
+fn name(permit: &Permit) -> Option<String> {
+    permit.inspect(|caller| caller.name.to_owned()).filter(|_| !permit.is_anonymous())
+}
