@@ -1,0 +1,265 @@
+"""Rows, batches, transactions, lists and views."""
+
+import math
+import pickle
+import random
+from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime, timedelta, timezone
+from decimal import Decimal
+
+import pytest
+from conftest import eventually
+
+import trivet
+
+
+def test_values_keep_their_form(table):
+    assert table.get("k") is None
+    for value, stored in [
+        (b"\xff\x00", b"\xff\x00"),
+        ("Müller", "Müller".encode()),
+        ("", b""),
+        (7, b"7"),
+        (False, b"false"),
+        ({"price": Decimal("12.50"), 1: [None, 1.5]}, b'{"price":12.50,"1":[null,1.5]}'),
+        (b"x" * (1 << 20), b"x" * (1 << 20)),
+    ]:
+        version = table.put(b"\xfe", value)
+        row = table.get(b"\xfe")
+        assert (row.key, row.value, row.version, row.expires, row.degraded) == (b"\xfe", stored, version, None, False)
+    table.put("k", {"items": 3})
+    assert (table.get(b"k").json, table.get("k").text) == ({"items": 3}, '{"items":3}')
+
+
+def test_a_failed_condition_raises_conflict_with_the_current_row(table):
+    version = table.put("k", "a", if_absent=True)
+    for condition in [{"if_absent": True}, {"if_version": version + 1}, {"if_version": 0}, {"if_value": ""}]:
+        with pytest.raises(trivet.Conflict) as raised:
+            table.put("k", "b", **condition)
+        copy = pickle.loads(pickle.dumps(raised.value))
+        assert (copy.current.value, copy.current.version, copy.condition) == (b"a", version, 0)
+    with pytest.raises(trivet.Conflict):
+        table.delete("k", if_value="b")
+    table.delete("k", if_version=table.put("k", "b", if_value="a"))
+    assert table.get("k") is None
+
+
+def test_increments_stay_within_their_bounds(table, connect):
+    assert (table.increment("n"), table.increment("n", 4, at_most=5)) == (1, 5)
+    # A new client does not know the feature level yet, and uses the call that all releases have.
+    for handle in (table, connect().table(table.name)):
+        with pytest.raises(trivet.OutOfBounds) as raised:
+            handle.increment("n", -6, at_least=0)
+        assert raised.value.current.json == 5
+    assert connect().table(table.name).increment("n", -5, at_least=0) == 0
+    assert table.increment("fresh", ttl=60) == 1 and table.get("fresh").expires
+    table.put("text", "x")
+    with pytest.raises(trivet.Invalid, match="NOT_AN_INTEGER"):
+        table.increment("text")
+
+
+def test_time_to_live(table):
+    table.put("k", "v", ttl=timedelta(hours=1))
+    assert 3000 < (table.get("k").expires - datetime.now(timezone.utc)).total_seconds() <= 3601
+    assert table.expire("k", None) and table.get("k").expires is None
+    assert table.expire("k", 0.001)
+    eventually(lambda: table.get("k") is None)
+    assert not table.expire("k", 1)
+
+
+def test_patch(table):
+    table.put("k", {"status": "new", "n": 1, "old": True})
+    table.patch("k", set={"status": "paid"}, add={"n": Decimal("0.5")}, remove=["old"], where=[("n", "<", 2)])
+    assert table.get("k").json == {"status": "paid", "n": 1.5}
+    for where in [("status", "==", "new"), ("old", "exists", True)]:
+        with pytest.raises(trivet.Conflict):
+            table.patch("k", add={"n": 1}, where=[where])
+
+
+def test_concurrent_updates_lose_nothing_and_keep_the_expiry(table):
+    assert table.update("k", lambda cart: {"n": cart["n"] + 1}, default={"n": 0}, ttl=3600).json == {"n": 1}
+    with ThreadPoolExecutor(4) as pool:
+        list(pool.map(lambda _: table.update("k", lambda cart: {"n": cart["n"] + 1}), range(12)))
+    assert table.get("k").json == {"n": 13} and table.get("k").expires
+    assert table.update("text", lambda old: f"{old}!").json == "None!" == table.get("text").json
+    with pytest.raises(TypeError, match="returned None"):
+        table.update("k", lambda cart: cart.update(n=0))
+
+
+def test_an_update_that_always_conflicts_gives_up(table):
+    with pytest.raises((trivet.Conflict, trivet.Unavailable, trivet.Undetermined)):
+        table.within(0.3).update("k", lambda _: table.put("k", 1) and 2)
+    assert table.get("k") is None or table.get("k").json == 1
+
+
+def test_get_many_returns_answers_that_exceed_one_message(table):
+    for key in "abcde":
+        table.put(key, key * 1_000_000)
+    rows = table.get_many([*"abcde", *map(str, range(300)), "a"])
+    assert [row and row.value[:1] for row in rows] == [b"a", b"b", b"c", b"d", b"e", *[None] * 300, b"a"]
+    assert table.get_many([]) == []
+
+
+def test_history_levels_and_rollback(db, table):
+    first = table.put("k", "a")
+    snapshot = db.snapshot(table.name)
+    table.delete("k")
+    last = table.put("k", "b")
+    assert [entry.text for entry in table.history("k")] == ["b", None, "a"]
+    assert [entry.text for entry in table.history("k", before=last, limit=1)] == [None]
+    assert table.get("k", as_of=first).text == table.at(as_of=snapshot).get("k").text == "a"
+    assert table.at(as_of=first).at().get("k").text == table.get("k", at_least=last).text == "b"
+    assert table.get("k", max_age=5).age <= 5 and table.get("k", max_age=math.inf).text == "b"
+    assert table.rollback("k", first) > last and table.get("k").text == "a"
+
+
+def test_a_batch_is_atomic(table):
+    with table.batch() as batch:
+        batch.require("{1}:cart", absent=True)
+        batch.put("{1}:cart", {"n": 1})
+        batch.patch("{1}:cart", add={"n": 1})
+        batch.expire("{1}:cart", 60)
+        batch.delete("{1}:old")
+    batch = table.batch()
+    batch.increment("{1}:a", 2)
+    batch.require("{1}:cart", present=True, where=[("n", "==", 2)])
+    batch.increment("{1}:a", 3)
+    assert batch.commit().sums == [2, 5]
+    with pytest.raises(RuntimeError, match="has ended"):
+        batch.delete("{1}:a")
+    with pytest.raises(trivet.OutOfBounds) as raised, table.batch() as batch:
+        batch.delete("{1}:cart")
+        batch.increment("{1}:a", 1, at_most=5)
+    with pytest.raises(KeyError), table.batch() as batch:
+        batch.delete("{1}:cart")
+        raise KeyError
+    with pytest.raises(trivet.Invalid, match="CROSS_SHARD"), table.batch() as batch:
+        batch.delete("{1}:cart")
+        batch.delete("{2}:cart")
+    assert raised.value.operation == 1 and table.get("{1}:cart").json == {"n": 2}
+    assert table.batch().commit().sums == []
+
+
+def test_a_batch_of_the_client_spans_tables_and_queues(db, table, name):
+    other = db.create_table(f"{name}_other", "range")
+    with db.batch() as batch:
+        batch.require(name, "a", absent=True)
+        batch.put(name, "a", {"n": 1})
+        batch.patch(name, "a", set={"n": 2})
+        batch.increment(other.name, "b", 3)
+        batch.expire(other.name, "b", 60)
+        batch.put_job(name, "job", "body")
+    with pytest.raises(trivet.AlreadyExists), db.batch() as batch:
+        batch.delete(name, "a")
+        batch.put_job(name, "job")
+    assert (table.get("a").json, other.get("b").json, db.queue(name).get("job").text) == ({"n": 2}, 3, "body")
+
+
+def test_concurrent_transactions_keep_a_sum(db, table, name):
+    for account in "abc":
+        table.put(account, 100)
+
+    def transfer(seed):
+        giver, taker = random.Random(seed).sample("abc", 2)
+
+        def run(tx):
+            balances = {account: tx.get(name, account).json for account in "abc"}
+            assert sum(balances.values()) == 300, "the caller never sees this error"
+            tx.put(name, giver, balances[giver] - seed)
+            tx.put(name, taker, balances[taker] + seed)
+            return seed
+
+        return db.transact(run)
+
+    with ThreadPoolExecutor(3) as pool:
+        assert list(pool.map(transfer, range(12))) == list(range(12))
+    assert sum(row.json for row in table.scan()) == 300
+
+
+def test_a_transaction_reads_its_writes_and_hides_inconsistent_runs(db, table, name):
+    runs = []
+
+    def run(tx):
+        first = tx.get(name, "a")
+        if not runs:
+            table.put("a", 1)
+            table.put("b", 1)
+        runs.append(tx)
+        if (first is None) != (tx.get(name, "b") is None):
+            raise AssertionError("a and b are written together")
+        tx.increment(name, "a", 2)
+        tx.expire(name, "a", 60)
+        tx.delete(name, "b")
+        return tx.get(name, "a").json, tx.get(name, "b")
+
+    assert db.transact(run) == (3, None) and len(runs) == 2
+    with pytest.raises(RuntimeError, match="has ended"):
+        runs[-1].put(name, "a", 0)
+    with pytest.raises(ZeroDivisionError):
+        db.transact(lambda tx: (tx.put(name, "a", 0), 1 / 0))
+    with pytest.raises(trivet.Conflict) as raised:
+        db.transact(lambda tx: (tx.get(name, "b"), tx.require(name, "a", absent=True), tx.put(name, "a", 0)))
+    assert raised.value.condition == 0 and table.get("a").json == 3
+
+
+def test_scans_follow_a_model_across_shards(db, name):
+    table = db.create_table(name, "range", split_points=["b", "c"])
+    keys = [f"{letter}{number}" for letter in "acd" for number in range(4)]
+    with db.batch() as batch:
+        for key in keys:
+            batch.put(name, key, key)
+    seeded = random.Random(1)
+    for _ in range(10):
+        start, end = sorted(seeded.sample(keys, 2))
+        reverse, limit = seeded.random() < 0.5, seeded.randint(1, 5)
+        wanted = sorted((key for key in keys if start <= key < end), reverse=reverse)
+        found, cursor = [], None
+        while cursor or not found:
+            page = table.scan(start=start, end=end, reverse=reverse, limit=limit, cursor=cursor).page()
+            assert len(page.items) == min(limit, len(wanted) - len(found))
+            found, cursor = found + [row.text for row in page.items], page.cursor
+        assert found == wanted and table.count(start=start, end=end) == len(wanted)
+    assert [row.text for row in table.scan(prefix="c")] == keys[4:8]
+    assert sum(len(page.items) for page in table.scan().pages()) == table.count() == 12
+    assert table.scan(limit=0).all() == []
+
+
+def test_views_are_read_by_value(db, table, name):
+    for number in range(4):
+        table.put(f"s{number}", {"user": "a b", "at": number})
+    source = {"table": name, "partition_by": "user", "order_by": ["-at"]}
+    definition = {"name": f"{name}_view", "kind": "rekeyed", "shards": 1, "sources": [source]}
+    view = db.create_view(definition)
+    rows = view.lookup("a b", where=[("at", ">=", 1)], limit=2).all()
+    assert [(row.source_key, row.order_by, row.json["at"]) for row in rows] == [
+        (b"s3", {"at": 3}, 3),
+        (b"s2", {"at": 2}, 2),
+    ]
+    assert len(view.scan(tag="a b").all()) == 4 and view.lookup(42).all() == []
+    with pytest.raises(trivet.AlreadyExists):
+        db.create_view(definition)
+    toml = f'name = "{view.name}"\nkind = "rekeyed"\nshards = 1\n[[sources]]\ntable = "{name}"\npartition_by = "at"'
+    assert db.create_view(toml, exist_ok=True).lookup(3).all() == []
+    assert len(db.create_view(toml, replace=True).lookup(3).all()) == 1
+    info = db.describe_view(view.name)
+    assert (info.state, info.sources, info.definition["kind"]) == ("ready", [name], "rekeyed")
+
+
+def test_tables_are_created_described_and_dropped(db, name):
+    db.create_table(name, shards=2, history=120, default_ttl=60)
+    info = db.describe_table(name)
+    assert (info.partitioning, info.shards, info.history, info.default_ttl, info.is_view) == ("hash", 2, 120, 60, False)
+    assert info in db.tables() and db.create_table(name, exist_ok=True).name == name
+    with pytest.raises(trivet.AlreadyExists):
+        db.create_table(name)
+    db.drop_table(name)
+    db.drop_table(name, missing_ok=True)
+    with pytest.raises(trivet.NotFound, match="UNKNOWN_TABLE"):
+        db.table(name).get("k")
+
+
+def test_a_value_beyond_the_limit_fails_alone(table):
+    for size in (2 << 20, 70 << 20):
+        with pytest.raises(trivet.Invalid, match="TOO_LARGE"):
+            table.put("k", bytes(size))
+    assert table.get("k") is None

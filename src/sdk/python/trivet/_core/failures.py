@@ -1,0 +1,155 @@
+"""Converts gRPC statuses and pipelined failures to exceptions."""
+
+from collections.abc import Iterable, Iterator
+
+from grpc import StatusCode
+
+from trivet import errors
+from trivet._proto import kv
+from trivet.errors import Error, Kind
+
+_KNOWN: tuple[tuple[type[Error], Kind, str], ...] = (
+    (
+        errors.Invalid,
+        "invalid",
+        (
+            "EMPTY_KEY KEY_TOO_LARGE VALUE_TOO_LARGE BATCH_TOO_LARGE INVALID_REQUEST CROSS_SHARD NOT_AN_INTEGER "
+            "NOT_A_DOCUMENT READ_ONLY_TABLE HISTORY_TRIMMED REQUEST_EXPIRED REQUEST_MISMATCH INVALID_CURSOR "
+            "TABLE_IN_USE CLOCKS_APART WRONG_CLUSTER NODE_ID_TAKEN NOT_ENOUGH_NODES"
+        ),
+    ),
+    (errors.CursorTrimmed, "invalid", "CURSOR_TRIMMED"),
+    (errors.NotFound, "not found", "UNKNOWN_TABLE UNKNOWN_DOCUMENT UNKNOWN_NODE UNKNOWN_SHARD"),
+    (errors.Conflict, "invalid", "PRECONDITION_FAILED"),
+    (errors.Conflict, "back off", "CONFLICT"),
+    (errors.AlreadyExists, "invalid", "TABLE_EXISTS KEY_TAKEN"),
+    (errors.Unavailable, "redirect", "NOT_LEADER TOO_STALE"),
+    (errors.Unavailable, "refresh", "WRONG_EPOCH SHARD_NOT_HERE"),
+    (errors.Unavailable, "unavailable", "NO_QUORUM NOT_READY DEADLINE_EXCEEDED DISK_FULL VIEW_BEHIND"),
+    (errors.Unavailable, "back off", "KEY_LOCKED"),
+    (errors.Overloaded, "back off", "OVERLOADED"),
+    (errors.RateLimited, "back off", "RATE_LIMITED"),
+    (errors.Denied, "invalid", "PERMISSION_DENIED REFUSED_BY_RULE"),
+    (errors.Unauthenticated, "invalid", "UNAUTHENTICATED"),
+    (errors.Undetermined, "undetermined", "RESULT_UNDETERMINED"),
+    (errors.Corrupt, "corrupt", "CORRUPTION"),
+    (errors.Internal, "internal", "INTERNAL"),
+)
+_BY_REASON = {reason: (exception, kind) for exception, kind, reasons in _KNOWN for reason in reasons.split()}
+# A reason of a later release counts as the known reason that usually has its code.
+_BY_CODE = {
+    StatusCode.INVALID_ARGUMENT: "INVALID_REQUEST",
+    StatusCode.FAILED_PRECONDITION: "INVALID_REQUEST",
+    StatusCode.OUT_OF_RANGE: "INVALID_REQUEST",
+    StatusCode.NOT_FOUND: "UNKNOWN_DOCUMENT",
+    StatusCode.ALREADY_EXISTS: "KEY_TAKEN",
+    StatusCode.PERMISSION_DENIED: "PERMISSION_DENIED",
+    StatusCode.UNAUTHENTICATED: "UNAUTHENTICATED",
+    StatusCode.RESOURCE_EXHAUSTED: "OVERLOADED",
+    StatusCode.UNAVAILABLE: "NO_QUORUM",
+    StatusCode.ABORTED: "KEY_LOCKED",
+    StatusCode.UNKNOWN: "RESULT_UNDETERMINED",
+}
+_CODES = {code.value[0]: code for code in StatusCode}
+_VERDICTS = frozenset(("NOT_AN_INTEGER", "NOT_A_DOCUMENT", "REQUEST_MISMATCH", "HISTORY_TRIMMED"))
+
+
+class NoAnswer(Exception):
+    """An attempt has ended without an answer of the node. If it was sent, it may have taken effect."""
+
+    def __init__(self, why: str, *, timed_out: bool = False, sent: bool = True) -> None:
+        super().__init__(why)
+        self.timed_out, self.sent = timed_out, sent
+
+    def error(self, endpoint: str, *, writes: bool) -> Error:
+        """The error of the attempt."""
+        if writes and self.sent:
+            return errors.Undetermined(f"the write may or may not have taken effect: {endpoint} did not answer: {self}")
+        reason = "DEADLINE_EXCEEDED" if self.timed_out else "NOT_READY"
+        return errors.Unavailable(f"{endpoint} did not answer: {self}", reason)
+
+
+def error_of(reason: str, message: str, code: StatusCode | None = None, retry_after: float | None = None) -> Error:
+    """The exception for a reason."""
+    exception, kind = _BY_REASON.get(reason) or _BY_REASON[_BY_CODE.get(code or StatusCode.INTERNAL, "INTERNAL")]
+    error = exception(message, reason)
+    error.kind, error.retry_after = kind, retry_after
+    return error
+
+
+def of_failure(failure: kv.Failure) -> Error:
+    """The exception for the failure of a pipelined call."""
+    pause = failure.retry_after_ms / 1000 if failure.HasField("retry_after_ms") else None
+    return error_of(failure.reason, failure.message, _CODES.get(failure.code), pause)
+
+
+def of_status(code: StatusCode, message: str | None, trailers: Iterable[tuple[str, str | bytes]] | None) -> Exception:
+    """The exception for a status: an `Error` if a node has sent it, else `NoAnswer`."""
+    found = dict(iter(trailers or ()))
+    details, named = found.get("grpc-status-details-bin"), found.get("trivet-reason")
+    reason, pause = _details(details) if isinstance(details, bytes) else (None, None)
+    reason = named if isinstance(named, str) else reason
+    if code == StatusCode.UNIMPLEMENTED:
+        return errors.Unsupported(f"the node lacks this call; upgrade the cluster: {message}")
+    if reason:
+        return error_of(reason, message or "", code, pause)
+    return NoAnswer(message or code.name, timed_out=code == StatusCode.DEADLINE_EXCEEDED)
+
+
+def is_verdict(error: Error) -> bool:
+    """Whether the shard itself refused a write. It would have returned the outcome of an earlier attempt instead."""
+    return error.reason in _VERDICTS
+
+
+def is_temporary(error: Error) -> bool:
+    """Whether the same call may succeed later."""
+    return error.kind not in ("invalid", "not found", "internal")
+
+
+def is_outage(error: Error) -> bool:
+    """Whether the cluster cannot answer a valid read now, so that the caller may prefer an older answer."""
+    return is_temporary(error) and error.reason != "RATE_LIMITED"
+
+
+def _details(status: bytes) -> tuple[str | None, float | None]:
+    """The reason and the pause in a `google.rpc.Status`. Reading these few fields directly saves a dependency."""
+    reason = pause = None
+    try:
+        for number, packed in _fields(status):
+            detail = dict(_fields(packed)) if number == 3 else {}
+            content, kind = dict(_fields(detail.get(2, b""))), detail.get(1)
+            if kind == b"type.googleapis.com/google.rpc.ErrorInfo" and content.get(2) == b"trivet":
+                name = content.get(1)
+                reason = name.decode() if isinstance(name, bytes) else None
+            elif kind == b"type.googleapis.com/google.rpc.RetryInfo":
+                delay = dict(_fields(content.get(1, b"")))
+                pause = int(delay.get(1, 0)) + int(delay.get(2, 0)) / 1e9
+    except (IndexError, TypeError, ValueError):
+        return None, None
+    return reason, pause
+
+
+def _fields(message: int | bytes) -> Iterator[tuple[int, int | bytes]]:
+    if not isinstance(message, bytes):
+        raise TypeError("a number is in the place of a message")
+    at = 0
+    while at < len(message):
+        tag, at = _varint(message, at)
+        number, at = _varint(message, at)
+        if tag & 7 == 0:
+            yield tag >> 3, number
+        elif tag & 7 == 2:
+            yield tag >> 3, message[at : at + number]
+            at += number
+        else:
+            raise ValueError("these messages have only integers and texts")
+
+
+def _varint(message: bytes, at: int) -> tuple[int, int]:
+    number = 0
+    for shift in range(0, 70, 7):
+        number |= (message[at] & 127) << shift
+        at += 1
+        if message[at - 1] < 128:
+            return number, at
+    raise ValueError("an integer is too long")

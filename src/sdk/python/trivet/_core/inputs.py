@@ -1,0 +1,241 @@
+"""Checks the arguments of calls, and converts them to their form on the wire."""
+
+import base64
+import json
+import math
+import re
+from collections.abc import Iterable, Mapping
+from datetime import datetime, timedelta
+from decimal import Decimal, InvalidOperation
+from typing import TypeVar
+
+from trivet._proto import kv
+
+T = TypeVar("T")
+
+Key = str | bytes
+Seconds = float | timedelta
+Money = Decimal | str | int
+Where = Iterable[tuple[str, str, object]]
+
+INT64_MAX = 2**63 - 1
+UINT64_MAX = 2**64 - 1
+UINT32_MAX = 2**32 - 1
+# A hundred years. Longer durations are mistakes, such as milliseconds since 1970.
+SECONDS_MAX = 3_155_760_000
+_TESTS = {
+    "==": "equal",
+    "!=": "not_equal",
+    "<": "less",
+    "<=": "less_or_equal",
+    ">": "greater",
+    ">=": "greater_or_equal",
+}
+
+
+def wrong_type(name: str, wanted: str, given: object) -> TypeError:
+    """The error for an argument of the wrong type. It never contains the value."""
+    return TypeError(f"{name} must be {wanted}, not {type(given).__name__}")
+
+
+def text(name: str, given: object, *, empty: bool = False) -> str:
+    """A text that UTF-8 can encode."""
+    if not isinstance(given, str):
+        raise wrong_type(name, "a str", given)
+    if not given and not empty:
+        raise ValueError(f"{name} is empty")
+    if not given.isascii():
+        given.encode()
+    return given
+
+
+def key(given: object, name: str = "the key", *, empty: bool = False) -> bytes:
+    """A key, tag or prefix."""
+    if isinstance(given, str):
+        given = given.encode()
+    elif not isinstance(given, bytes):
+        raise wrong_type(name, "a str or bytes", given)
+    if not given and not empty:
+        raise ValueError(f"{name} is empty")
+    return given
+
+
+def many(name: str, given: Iterable[T]) -> list[T]:
+    """A list of arguments. A single text would count as a list of its letters."""
+    if isinstance(given, (str, bytes)):
+        raise wrong_type(name, "a list", given)
+    return list(given)
+
+
+def function(name: str, given: object) -> None:
+    """Checks a callback."""
+    if not callable(given):
+        raise wrong_type(name, "a function", given)
+
+
+def value(given: object) -> bytes:
+    """A value: bytes as they are, a text as UTF-8, and anything else as JSON."""
+    if isinstance(given, str):
+        return given.encode()
+    if isinstance(given, (bytes, bytearray, memoryview)):
+        return bytes(given)
+    if given is None:
+        raise TypeError("the value is None: use delete() to remove a key")
+    return to_json(given).encode()
+
+
+_ENCODER = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"))
+
+
+def to_json(given: object) -> str:
+    """Compact JSON. A `Decimal` becomes a number with exactly its digits."""
+    try:
+        return _ENCODER.encode(given)
+    except TypeError:
+        try:
+            return _with_decimals(given)
+        except RecursionError:
+            raise ValueError("the value contains itself, or is nested too deeply") from None
+
+
+def _with_decimals(given: object) -> str:
+    if isinstance(given, Decimal):
+        if not given.is_finite():
+            raise ValueError(f"JSON has no number {given}")
+        return str(given)
+    if isinstance(given, Mapping):
+        # The encoder converts names that are not texts: {1: 0} gives '{"1":0}'.
+        return "{" + ",".join(_ENCODER.encode({k: 0})[1:-2] + _with_decimals(v) for k, v in given.items()) + "}"
+    if isinstance(given, (list, tuple)):
+        return "[" + ",".join(map(_with_decimals, given)) + "]"
+    return _ENCODER.encode(given)
+
+
+def integer(name: str, given: object, least: int = 0, most: int = UINT64_MAX) -> int:
+    """An integer within bounds."""
+    if isinstance(given, bool) or not isinstance(given, int):
+        raise wrong_type(name, "an int", given)
+    if not least <= given <= most:
+        raise ValueError(f"{name} must be between {least} and {most}, not {given}")
+    return given
+
+
+def signed(name: str, given: object) -> int:
+    """A signed 64-bit integer."""
+    return integer(name, given, -INT64_MAX - 1, INT64_MAX)
+
+
+def seconds(name: str, given: object, least: float = 0.0, most: float = SECONDS_MAX) -> float:
+    """A duration within bounds."""
+    if isinstance(given, timedelta):
+        given = given.total_seconds()
+    if isinstance(given, bool) or not isinstance(given, (int, float)):
+        raise wrong_type(name, "a number of seconds or a timedelta", given)
+    if not least <= given <= most:
+        raise ValueError(f"{name} must be between {least:g} and {most:g} seconds, not {given}")
+    return float(given)
+
+
+def millis(name: str, given: object, least: float = 0.0, most: float = SECONDS_MAX) -> int:
+    """A duration in milliseconds."""
+    return round(seconds(name, given, least, most) * 1000)
+
+
+def ttl(given: object) -> int | None:
+    """An optional time to live in milliseconds."""
+    return None if given is None else millis("ttl", given, 0.001)
+
+
+def age(name: str, given: object) -> float:
+    """A maximum age. Infinity allows any age."""
+    return math.inf if given == math.inf else seconds(name, given)
+
+
+def moment(name: str, given: object) -> int:
+    """A time in milliseconds since 1970."""
+    if not isinstance(given, datetime):
+        raise wrong_type(name, "a datetime", given)
+    if given.utcoffset() is None:
+        raise ValueError(f"{name} has no time zone: use for example datetime.now(timezone.utc)")
+    if given.timestamp() < 0:
+        raise ValueError(f"{name} is before 1970")
+    return round(given.timestamp() * 1_000_000) // 1000
+
+
+def version(name: str, given: object) -> int:
+    """A version, or the version of a time."""
+    if isinstance(given, datetime):
+        given = moment(name, given) << 16
+    return integer(name, given)
+
+
+def money(name: str, given: object) -> str:
+    """An amount with at most two decimal places."""
+    if isinstance(given, bool) or not isinstance(given, (Decimal, str, int)):
+        raise wrong_type(name, "a Decimal, a str or an int", given)
+    try:
+        amount = Decimal(given)
+        if amount.is_finite() and 0 <= amount < 10**12 and amount == round(amount, 2):
+            return f"{abs(amount):.2f}"
+    except InvalidOperation:
+        pass
+    raise ValueError(f"{name} must be an amount such as 12.50, with at most 12 digits and two decimal places")
+
+
+def field_tests(where: Where) -> list[kv.FieldTest]:
+    """Tests of JSON fields, from tuples such as `("status", "==", "paid")`."""
+    tests = []
+    for given in many("where", where):
+        if not isinstance(given, (tuple, list)) or len(given) != 3:
+            raise TypeError('where must be a list of tuples such as ("status", "==", "paid")')
+        path, operator, operand = given
+        test = kv.FieldTest(path=text("the field", path))
+        if operator == "exists":
+            if not isinstance(operand, bool):
+                raise wrong_type("the operand of exists", "a bool", operand)
+            test.present = operand
+        elif operator in _TESTS:
+            setattr(test, _TESTS[operator], to_json(operand))
+        else:
+            raise ValueError(f"unknown operator {operator!r}: use {', '.join(_TESTS)} or exists")
+        tests.append(test)
+    return tests
+
+
+def set_bounds(
+    request: kv.ScanRequest | kv.ChangesRequest, tag: Key | None, prefix: Key | None, start: Key | None, end: Key | None
+) -> None:
+    """Selects the keys of a scan or a watch."""
+    if (tag is not None) + (prefix is not None) + (start is not None or end is not None) > 1:
+        raise ValueError("give only one of tag, prefix, and start with end")
+    if tag is not None:
+        request.tag = key(tag, "tag")
+    if prefix is not None:
+        request.prefix = key(prefix, "prefix", empty=True)
+    if start is not None:
+        setattr(request.range, "from", key(start, "start", empty=True))
+    if end is not None:
+        request.range.to = key(end, "end", empty=True)
+
+
+def cursor_text(cursor: bytes) -> str:
+    """A cursor in a form for URLs and JSON."""
+    return base64.urlsafe_b64encode(cursor).rstrip(b"=").decode()
+
+
+def cursor_bytes(given: object) -> bytes:
+    """The inverse of `cursor_text`."""
+    cursor = text("the cursor", given)
+    if not re.fullmatch(r"[\w-]+", cursor, re.ASCII) or len(cursor) % 4 == 1:
+        raise ValueError("the cursor is damaged: pass it exactly as the client has returned it")
+    return base64.urlsafe_b64decode(cursor + "==")
+
+
+def name_of_view(definition: str) -> str:
+    """The name in a definition that the cluster has accepted. In TOML, it comes before the first section."""
+    if definition.lstrip().startswith("{"):
+        return str(json.loads(definition)["name"])
+    found = re.search(r"""^\s*["']?name["']?\s*=\s*["']+([^"'\n]+)""", definition, re.MULTILINE)
+    if found is None:
+        raise ValueError('the definition has no line such as name = "orders_by_user"')
+    return found[1]

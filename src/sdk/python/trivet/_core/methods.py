@@ -1,0 +1,79 @@
+"""The gRPC methods that the client calls, and whether it may repeat them."""
+
+from dataclasses import dataclass
+from typing import Generic, Literal, TypeVar
+
+from google.protobuf.empty_pb2 import Empty
+from google.protobuf.message import Message
+
+from trivet._proto import admin, kv, orders, queue
+
+R = TypeVar("R", bound=Message)
+
+
+@dataclass(frozen=True, eq=False)
+class Method(Generic[R]):
+    """A unary method."""
+
+    path: str
+    response: type[R]
+    effect: Literal["none", "repeatable", "once"] = "none"
+    """`repeatable`: a repeat has no second effect. `once`: the client repeats only attempts that had no effect."""
+    pipelined: tuple[str, str] | None = None
+    """The method's fields in `Call` and `Answer`."""
+    attempt: float = 1.0
+    """Timeout of the first attempts. A healthy node responds much faster."""
+
+
+_V1, _ORDERS = "/trivet.v1.", "/trivet.orders.v1.Orders/"
+_QUEUE, _LEASES = "/trivet.queue.v1.Queue/", "/trivet.queue.v1.Leases/"
+# For methods that make several calls themselves, or whose lost answer leaves jobs leased.
+_SLOW = 3.0
+
+HEALTH = Method("/grpc.health.v1.Health/Check", Empty)
+TOPOLOGY = Method(_V1 + "Cluster/Topology", admin.TopologyResponse)
+LIST_RULES = Method(_V1 + "Rule/List", kv.RuleSet)
+PIPELINE = _V1 + "Kv/Pipeline"
+
+GET = Method(_V1 + "Kv/Get", kv.GetResponse, pipelined=("get", "get"))
+BATCH_GET = Method(_V1 + "Kv/BatchGet", kv.BatchGetResponse, pipelined=("batch_get", "batch_get"))
+SCAN = Method(_V1 + "Kv/ScanPage", kv.ScanResponse, pipelined=("scan_page", "scan_page"))
+LOOKUP = Method(_V1 + "Kv/Lookup", kv.LookupResponse, pipelined=("lookup", "lookup"))
+HISTORY = Method(_V1 + "Kv/History", kv.ScanResponse, pipelined=("history", "scan_page"))
+CHANGES = Method(_V1 + "Kv/ChangesPage", kv.ChangesResponse)
+SNAPSHOT = Method(_V1 + "Kv/Snapshot", kv.SnapshotResponse, attempt=_SLOW)
+BATCH = Method(_V1 + "Kv/Batch", kv.WriteResponse, "repeatable", ("write", "write"))
+TRANSACT = Method(_V1 + "Kv/Transact", kv.WriteResponse, "repeatable", ("transact", "write"))
+VALIDATE = Method(_V1 + "Kv/Transact", kv.WriteResponse, pipelined=("transact", "write"))
+INCREMENT_AT_LEAST = Method(_V1 + "Kv/IncrementAtLeast", kv.WriteResponse, "repeatable")
+
+CREATE_TABLE = Method(_V1 + "Table/Create", admin.TableInfo, "once")
+DROP_TABLE = Method(_V1 + "Table/Drop", admin.DropTableResponse, "once")
+DESCRIBE_TABLE = Method(_V1 + "Table/Describe", admin.TableInfo, attempt=_SLOW)
+LIST_TABLES = Method(_V1 + "Table/List", admin.ListTablesResponse, attempt=_SLOW)
+CREATE_VIEW = Method(_V1 + "View/Create", admin.ViewInfo, "once")
+DESCRIBE_VIEW = Method(_V1 + "View/Describe", admin.ViewInfo, attempt=10.0)
+
+CREATE_ORDER = Method(_ORDERS + "CreateOrder", orders.CreateOrderResponse, "repeatable")
+CHECKOUT = Method(_ORDERS + "Checkout", orders.CheckoutResponse, "repeatable")
+TRANSITION = Method(_ORDERS + "Transition", orders.TransitionResponse, "repeatable")
+GET_ORDER = Method(_ORDERS + "GetOrder", orders.GetOrderResponse)
+LIST_ORDERS = Method(_ORDERS + "ListUserOrders", orders.ListUserOrdersResponse)
+USER_STATS = Method(_ORDERS + "UserStats", orders.UserStatsResponse)
+GET_PRODUCT = Method(_ORDERS + "GetProduct", orders.GetProductResponse)
+
+PUT_JOB = Method(_QUEUE + "Put", queue.PutResponse, "repeatable")
+TRANSACT_WITH_JOBS = Method(_QUEUE + "PutInTransaction", kv.WriteResponse, "repeatable")
+TAKE = Method(_QUEUE + "Take", queue.TakeResponse, attempt=_SLOW)
+ACK = Method(_QUEUE + "Ack", queue.Job, "repeatable")
+FAIL = Method(_QUEUE + "Fail", queue.Job, "repeatable")
+RENEW_JOB = Method(_QUEUE + "Renew", queue.Job, "repeatable")
+GET_JOB = Method(_QUEUE + "Get", queue.Job)
+CANCEL = Method(_QUEUE + "Cancel", queue.Job, "repeatable")
+REVIVE = Method(_QUEUE + "Revive", queue.Job, "repeatable")
+COUNT_JOBS = Method(_QUEUE + "Count", queue.CountResponse, attempt=_SLOW)
+LIST_DEAD = Method(_QUEUE + "ListDead", queue.ListDeadResponse, attempt=_SLOW)
+
+ACQUIRE = Method(_LEASES + "Acquire", queue.AcquireResponse, "repeatable")
+RENEW_LEASE = Method(_LEASES + "Renew", queue.Lease, "repeatable")
+RELEASE = Method(_LEASES + "Release", queue.ReleaseResponse, "repeatable")

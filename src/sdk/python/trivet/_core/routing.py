@@ -1,0 +1,109 @@
+"""Guesses the shard of a key and its leader. Nodes forward calls, so a wrong guess costs only a hop."""
+
+import math
+import zlib
+from bisect import bisect_right
+
+from trivet._core.options import Level
+from trivet._proto import admin, kv
+
+# While a shard fails, one read in this time tries it again.
+TRY_EVERY = 1.0
+# The timeout of a read that has waited for less than this says nothing about the shard.
+WAITED_MIN = 0.1
+ENTRIES_MAX = 65_536
+
+Place = int | str
+"""The id of a shard, or the name of a table that the map lacks."""
+
+
+class ShardMap:
+    """The newest topology that the client has fetched, and the leaders that have answered since."""
+
+    def __init__(self) -> None:
+        self.level = 0
+        """The cluster's feature level. 0 while it is unknown."""
+        self.outdated = False
+        self.leaders: dict[Place, int] = {}
+        self._revision = -1
+        self._tables: dict[str, tuple[bool, list[bytes], list[int]]] = {}
+        self._views: frozenset[str] = frozenset()
+
+    def learn(self, topology: admin.TopologyResponse) -> None:
+        """Replaces the map, unless it is newer."""
+        self.outdated = False
+        if topology.revision < self._revision:
+            return
+        self._revision, self.level = topology.revision, topology.level
+        # An encoded key starts with four bytes for the table. In a hash table, two bytes for the slot follow.
+        self._tables = {
+            table.name: (
+                table.partitioning == admin.HASH,
+                [shard.start[4:] for shard in table.shards],
+                [shard.id for shard in table.shards],
+            )
+            for table in topology.tables
+            if table.shards
+        }
+        self._views = frozenset(table.name for table in topology.tables if table.view)
+        self.leaders = {s.id: s.leader for table in topology.tables for s in table.shards if s.HasField("leader")}
+
+    def locate(self, table: str, key: bytes | None) -> Place:
+        """The place of a key. Without a key: that of the whole table."""
+        entry = self._tables.get(table)
+        if entry is None:
+            return table
+        hashed, starts, shards = entry
+        if len(shards) == 1:
+            return shards[0]
+        # Views encode their tags, and scans cross shards.
+        if key is None or table in self._views:
+            return table
+        if hashed:
+            tag, closed, _ = key.partition(b"{")[2].partition(b"}")
+            position = (zlib.crc32(tag if closed and tag else key) >> 16).to_bytes(2, "big")
+        else:
+            position = key.replace(b"\0", b"\0\xff") + b"\0\x01"
+        return shards[max(bisect_right(starts, position) - 1, 0)]
+
+    def note(self, place: Place, header: kv.Header) -> None:
+        """Learns from the answer to a call for this place."""
+        if header.shard != place and (isinstance(place, int) or place not in self._tables):
+            self.outdated = True
+        if header.role == kv.ROLE_LEADER and (len(self.leaders) < ENTRIES_MAX or place in self.leaders):
+            self.leaders[place] = header.node
+
+
+class Outages:
+    """Remembers failed shards, so that reads with a fallback need not wait for them (a circuit breaker)."""
+
+    def __init__(self) -> None:
+        self._next_try: dict[tuple[Place, int], float] = {}
+
+    def may_try(self, place: Place, level: Level, now: float) -> bool:
+        """Whether a read should try the shard. During an outage, this is true for one caller at a time."""
+        need = (place, _need(level))
+        next_try = self._next_try.get(need)
+        if next_try is not None:
+            if now < next_try:
+                return False
+            self._next_try[need] = now + TRY_EVERY
+        return True
+
+    def note(self, place: Place, level: Level, reason: str | None, begun: float, now: float) -> None:
+        """Records the result of a read: the reason of its failure, or `None`."""
+        if reason is None:
+            self._next_try.pop((place, _need(level)), None)
+        elif reason in ("NO_QUORUM", "NOT_READY", "NOT_LEADER", "TOO_STALE") or (
+            reason == "DEADLINE_EXCEEDED" and now - begun >= WAITED_MIN
+        ):
+            if len(self._next_try) >= ENTRIES_MAX:
+                self._next_try.clear()
+            self._next_try[place, _need(level)] = now + TRY_EVERY
+
+
+def _need(level: Level) -> int:
+    """Reads that need the leader can fail while others succeed. Reads with similar ages fail together."""
+    if level.max_age is None:
+        return -1
+    return -2 if level.max_age == math.inf else int(level.max_age * 1000).bit_length()

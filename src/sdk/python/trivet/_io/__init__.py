@@ -1,0 +1,1 @@
+"""The only code that differs between the clients. `aio` and `sync` have the same modules and names."""

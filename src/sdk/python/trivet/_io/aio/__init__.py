@@ -1,0 +1,1 @@
+"""I/O for asyncio: tasks, and a pipelined stream to each node."""

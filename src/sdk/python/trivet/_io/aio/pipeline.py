@@ -1,0 +1,137 @@
+"""Carries many calls on one `Kv.Pipeline` stream.
+
+The calls of one turn of the event loop leave in one message. Only as many calls are in progress as the node's window
+allows. The others wait here, and the most important ones leave first.
+"""
+
+import asyncio
+import heapq
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from google.protobuf.message import Message
+
+from trivet._core.failures import NoAnswer, error_of, of_failure
+from trivet._core.options import Class, Origin
+from trivet._io.aio.runtime import Event, Tasks
+from trivet._proto import kv
+from trivet.errors import Denied, Error, Overloaded
+
+if TYPE_CHECKING:
+    from trivet._io.aio.link import Stream
+
+# The size at which a message is complete, and the largest call.
+MESSAGE_BYTES = 1 << 20
+WINDOW_FIRST = 256
+WAITING_MAX = 65_536
+DEADLINE_MS_MAX = 60_000
+# Longer scans are bulk work.
+SHORT_SCAN_ROWS = 100
+
+
+@dataclass(slots=True)
+class _Call:
+    fields: tuple[str, str]
+    request: Message
+    size: int
+    deadline: float
+    origin: Origin
+    seen: int
+    future: asyncio.Future[Message]
+    sent: bool = False
+
+
+class Pipeline:
+    """One stream. After it has ended, the link opens another."""
+
+    def __init__(self, stream: "Stream[kv.PipelineResponse]", tasks: Tasks) -> None:
+        self.ended = False
+        self._stream, self._loop = stream, asyncio.get_running_loop()
+        self._waiting: list[tuple[int, int, _Call]] = []
+        self._sent: dict[int, _Call] = {}
+        self._count, self._window = 0, WINDOW_FIRST
+        self._wanted = Event()
+        self._writer = tasks.spawn(self._write)
+        tasks.spawn(self._read)
+
+    async def call(
+        self, fields: tuple[str, str], request: Message, size: int, timeout: float, origin: Origin, seen: int
+    ) -> Message:
+        """Makes one attempt. Raises `Error` or `NoAnswer`."""
+        if len(self._waiting) >= WAITING_MAX:
+            self._waiting = [entry for entry in self._waiting if not entry[2].future.done()]
+            heapq.heapify(self._waiting)
+            if len(self._waiting) >= WAITING_MAX // 2:
+                raise Overloaded("too many calls of this client wait for the node: make fewer at a time")
+        call = _Call(fields, request, size, self._loop.time() + timeout, origin, seen, self._loop.create_future())
+        self._count = number = self._count + 1
+        heapq.heappush(self._waiting, (-origin.rank(_class_of(request), number), number, call))
+        self._wanted.set()
+        timer = self._loop.call_at(call.deadline, self._expire, call)
+        try:
+            return await call.future
+        finally:
+            timer.cancel()
+            if self._sent.pop(number, None) and self._waiting:
+                self._wanted.set()
+
+    def _expire(self, call: _Call) -> None:
+        if not call.future.done():
+            call.future.set_exception(NoAnswer("the attempt has timed out", timed_out=True, sent=call.sent))
+
+    async def _write(self) -> None:
+        while True:
+            await self._wanted.wait()
+            message, size, now = kv.PipelineRequest(), 0, self._loop.time()
+            while self._waiting and len(self._sent) < self._window and size < MESSAGE_BYTES:
+                rank, number, call = heapq.heappop(self._waiting)
+                left_ms = int((call.deadline - now) * 1000)
+                if call.future.done() or left_ms < 1:
+                    continue
+                entry = message.calls.add(id=number, deadline_ms=min(left_ms, DEADLINE_MS_MAX), rank=-rank)
+                getattr(entry, call.fields[0]).CopyFrom(call.request)
+                if call.seen:
+                    entry.seen = call.seen
+                if call.origin.metadata:
+                    entry.user, entry.traceparent = call.origin.user or "", call.origin.traceparent or ""
+                call.sent, self._sent[number] = True, call
+                size += call.size
+            if size < MESSAGE_BYTES:
+                self._wanted.clear()
+            if size:
+                await self._stream.send(message)
+
+    async def _read(self) -> None:
+        why, refusal, accepted = "the stream has ended", None, False
+        try:
+            while (response := await self._stream.receive()) is not None:
+                accepted = True
+                self._window = response.window or self._window
+                for answer in response.answers:
+                    call = self._sent.pop(answer.id, None)
+                    if call is None or call.future.done():
+                        continue
+                    if answer.HasField(call.fields[1]):
+                        call.future.set_result(getattr(answer, call.fields[1]))
+                    else:
+                        call.future.set_exception(of_failure(answer.failure))
+                if self._waiting:
+                    self._wanted.set()
+        except (Error, NoAnswer) as error:
+            why = str(error)
+            # A node that refuses the stream itself has read none of its calls.
+            refusal = error if isinstance(error, Denied) and not accepted else None
+        finally:
+            self.ended = True
+            self._writer.cancel()
+            self._stream.cancel()
+            for call in [*self._sent.values(), *(entry[2] for entry in self._waiting)]:
+                if not call.future.done():
+                    failure = error_of(refusal.reason, refusal.message) if refusal else NoAnswer(why, sent=call.sent)
+                    call.future.set_exception(failure)
+
+
+def _class_of(request: Message) -> Class:
+    if isinstance(request, (kv.ScanRequest, kv.LookupRequest)):
+        return "bulk" if request.count_only or not 1 <= request.limit <= SHORT_SCAN_ROWS else "normal"
+    return "normal"

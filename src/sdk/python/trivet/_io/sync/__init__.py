@@ -1,0 +1,1 @@
+"""I/O for synchronous programs: threads, and unary calls."""

@@ -1,0 +1,74 @@
+"""Waiting and background work, with threads."""
+
+import inspect
+import os
+import queue
+import threading
+import time
+from collections.abc import Callable, Hashable
+
+Event = threading.Event
+Fifo = queue.SimpleQueue
+sleep = time.sleep
+
+
+def context() -> Hashable:
+    """Identifies the callers that can share connections: the threads of one process."""
+    return os.getpid()
+
+
+def has_ended(other: Hashable) -> bool:
+    """Whether no caller can have this context any more."""
+    return other != os.getpid()
+
+
+def is_running() -> bool:
+    """Whether background work can start now."""
+    return True
+
+
+def call_back(function: Callable[..., object], *arguments: object, timeout: float | None = None) -> object:
+    """Calls a function of the application. A thread cannot be interrupted, so the timeout has no effect."""
+    result = function(*arguments)
+    if inspect.iscoroutine(result):
+        result.close()
+        raise TypeError("the function is a coroutine: use trivet.aio, or a function without async")
+    return result
+
+
+class Interruptible:
+    """A block that other work may want to end. A thread cannot be interrupted, so the block runs on."""
+
+    def __enter__(self) -> None:
+        pass
+
+    def __exit__(self, kind: type[BaseException] | None, *rest: object) -> None:
+        pass
+
+    def interrupt(self) -> None:
+        """Has no effect."""
+
+
+class Task:
+    """Work in a thread."""
+
+    def __init__(self, work: Callable[[], object]) -> None:
+        threading.Thread(target=work, name="trivet", daemon=True).start()
+
+    def cancel(self) -> None:
+        """Lets the work run on, since a thread cannot be interrupted."""
+
+
+class Tasks:
+    """The background work of a client. It ends by itself when the client is closed."""
+
+    def spawn(self, work: Callable[[], object]) -> Task:
+        """Starts work in the background."""
+        return Task(work)
+
+    def detach(self, work: Callable[[], object]) -> None:
+        """Runs work for several callers. It uses the caller's thread, whose local state it may need."""
+        work()
+
+    def cancel(self) -> None:
+        """Lets the work run on, since a thread cannot be interrupted."""

@@ -1,0 +1,232 @@
+"""The client, and the definitions of tables and views."""
+
+import json
+from collections.abc import Awaitable, Callable, Iterable, Mapping
+from time import monotonic
+from typing import Literal, TypeVar
+
+from trivet._core import decode, inputs, methods, options
+from trivet._core.failures import is_temporary
+from trivet._core.inputs import Key, Seconds
+from trivet._core.options import File, Origin
+from trivet._core.retry import Backoff
+from trivet._io.aio import runtime
+from trivet._proto import admin, kv
+from trivet.aio._batch import Batch, Transaction, transact
+from trivet.aio._core import Cores
+from trivet.aio._handle import Handle
+from trivet.aio._leases import Leases
+from trivet.aio._orders import Orders
+from trivet.aio._queue import Queue
+from trivet.aio._table import Table
+from trivet.errors import AlreadyExists, Error, NotFound, Unavailable
+from trivet.results import TableInfo, ViewInfo
+
+T = TypeVar("T")
+
+# Least timeout of a change of tables and views, which waits for elections.
+DEFINE_TIMEOUT = 30.0
+
+
+def connect(
+    endpoints: str | Iterable[str] | None = None,
+    *,
+    timeout: Seconds = 5,
+    ca: File | None = None,
+    cert: File | None = None,
+    token: str | None = None,
+    server_name: str = "node.trivet",
+    near_cache_bytes: int = 0,
+) -> "Client":
+    """Returns a client, which connects at its first call.
+
+    `endpoints` are the gRPC ports of the nodes, as in `"10.0.0.1:7401,10.0.0.2:7401"`. Without them, the client uses
+    `TRIVET_ENDPOINTS`, `TRIVET_CA`, `TRIVET_CERT` and `TRIVET_TOKEN`. `timeout` limits each call with its retries.
+
+    `ca`, the certificate of the cluster's authority, turns on TLS. `token` or `cert`, a directory that `trivet cert
+    client` has written, proves the identity. `server_name` is the name in the certificates of the endpoints.
+
+    `near_cache_bytes` is the memory for recent answers, which serve reads with `max_age`.
+    """
+    origin = Origin(inputs.seconds("timeout", timeout, 0.001, options.TIMEOUT_MAX))
+    return Client(Cores(options.settings(endpoints, ca, cert, token, server_name, near_cache_bytes)), origin)
+
+
+class Client(Handle):
+    """A client of a cluster. One is enough for a program: all threads or tasks, and forked processes, can use it."""
+
+    async def close(self) -> None:
+        """Closes the connections of this client and of all its handles. The end of a `with` block does the same."""
+        await self._cores.close()
+
+    async def __aenter__(self) -> "Client":  # noqa: PYI034 (Python 3.10 lacks Self)
+        return self
+
+    async def __aexit__(self, *exception: object) -> None:
+        await self.close()
+
+    def table(self, name: str) -> Table:
+        """Returns a handle to a table or view, without a request."""
+        return Table(self._cores, self._origin, name)
+
+    def queue(self, name: str) -> Queue:
+        """Returns a handle to a queue, without a request."""
+        return Queue(self._cores, self._origin, name)
+
+    @property
+    def orders(self) -> Orders:
+        """The orders service."""
+        return Orders(self._cores, self._origin)
+
+    @property
+    def leases(self) -> Leases:
+        """The leases."""
+        return Leases(self._cores, self._origin)
+
+    def batch(self) -> Batch:
+        """Begins a transaction without reads, over any keys of any tables."""
+        return Batch(self._cores, self._origin)
+
+    async def transact(self, run: Callable[[Transaction], Awaitable[T]]) -> T:
+        """Runs a function as one strictly serializable transaction, and returns its result.
+
+        If another client changes a key that the function has read, it runs again. So it should have no effects except
+        through its argument. An exception writes nothing. Raises `Conflict` if the conflicts last until the timeout.
+        """
+        inputs.function("run", run)
+        return await transact(self._cores.current(), self._origin, run)
+
+    async def snapshot(self, *tables: str) -> int:
+        """Returns a version at which these tables, by default all, can be read together with `as_of`."""
+        request = kv.SnapshotRequest(tables=[inputs.text("the name of a table", table) for table in tables])
+        return (await self._cores.current().call(methods.SNAPSHOT, request, self._origin)).version
+
+    async def switch(self, name: str) -> bool | None:
+        """Whether a switch is on for the handle's user. `None` if there is no such rule, or no node was ever reached.
+
+        Only the first call waits for the cluster. From then on, a node sends each change.
+        """
+        inputs.text("the name of the switch", name)
+        switches = await self._cores.current().switches(self._origin.timeout)
+        return switches.state(name, self._origin.user, decode.now_ms())
+
+    async def is_on(self, name: str, default: bool = True) -> bool:
+        """Like `switch`, with a default."""
+        state = await self.switch(name)
+        return default if state is None else state
+
+    async def create_table(
+        self,
+        name: str,
+        partitioning: Literal["hash", "range"] = "hash",
+        *,
+        exist_ok: bool = False,
+        shards: int | None = None,
+        split_points: Iterable[Key] = (),
+        group_delimiter: str | None = None,
+        replication: int | None = None,
+        read_replicas: int = 0,
+        history: Seconds | None = None,
+        default_ttl: Seconds | None = None,
+    ) -> Table:
+        """Creates a table, and returns a handle to it. With `exist_ok`, an existing table stays as it is."""
+        table = self.table(name)
+        if partitioning not in ("hash", "range"):
+            raise ValueError(f"partitioning must be 'hash' or 'range', not {partitioning!r}")
+        request = admin.CreateTableRequest(
+            name=name,
+            partitioning=partitioning.upper(),
+            shards=_count("shards", shards),
+            split_points=[inputs.key(key, "a split point") for key in inputs.many("split_points", split_points)],
+            group_delimiter=None if group_delimiter is None else inputs.text("group_delimiter", group_delimiter),
+            replication=_count("replication", replication),
+            read_replicas=inputs.integer("read_replicas", read_replicas, 0, inputs.UINT32_MAX),
+            history_ms=None if history is None else inputs.millis("history", history),
+            default_ttl_ms=None if default_ttl is None else inputs.millis("default_ttl", default_ttl, 0.001),
+        )
+        try:
+            await self._cores.current().call(methods.CREATE_TABLE, request, self._defining())
+        except AlreadyExists:
+            if not exist_ok:
+                raise
+        return table
+
+    async def drop_table(self, name: str, *, missing_ok: bool = False) -> None:
+        """Drops a table or view with all its data."""
+        request = admin.DropTableRequest(name=self.table(name).name)
+        try:
+            await self._cores.current().call(methods.DROP_TABLE, request, self._defining())
+        except NotFound:
+            if not missing_ok:
+                raise
+
+    async def describe_table(self, name: str) -> TableInfo:
+        """Returns the settings of a table or view."""
+        request = admin.DescribeTableRequest(name=self.table(name).name)
+        return decode.table(await self._cores.current().call(methods.DESCRIBE_TABLE, request, self._origin))
+
+    async def tables(self) -> list[TableInfo]:
+        """Lists the tables and views that the caller may see."""
+        found: list[TableInfo] = []
+        while True:
+            request = admin.ListTablesRequest(partial=True, after=found[-1].id if found else 0)
+            answer = await self._cores.current().call(methods.LIST_TABLES, request, self._origin)
+            found += map(decode.table, answer.tables)
+            if not answer.more or not answer.tables:
+                return found
+
+    async def create_view(
+        self,
+        definition: str | Mapping[str, object],
+        *,
+        exist_ok: bool = False,
+        replace: bool = False,
+        wait: Seconds | None = 60,
+    ) -> Table:
+        """Creates a view from a dictionary, TOML or JSON, and returns a handle to it.
+
+        With `exist_ok`, an existing view stays as it is. With `replace`, the new view takes its place once it is ready.
+        Raises `Unavailable` if the view is still being built after `wait`; `None` does not wait.
+        """
+        text = inputs.to_json(definition) if isinstance(definition, Mapping) else inputs.text("definition", definition)
+        until = None if wait is None else monotonic() + inputs.seconds("wait", wait)
+        request, made = admin.CreateViewRequest(definition=text, replace=replace), None
+        try:
+            made = await self._cores.current().call(methods.CREATE_VIEW, request, self._defining())
+            name = json.loads(made.definition)["name"].removesuffix(".next" if replace else "")
+        except AlreadyExists:
+            if not exist_ok:
+                raise
+            name = inputs.name_of_view(text)
+        pauses = Backoff(0.02, 0.5)
+        while until is not None and not await self._is_ready(name, made.table.id if made else None):
+            if monotonic() >= until:
+                raise Unavailable(
+                    f"the view {name} exists, but is not ready: see `trivet view describe`", "VIEW_BEHIND"
+                )
+            await runtime.sleep(pauses.next())
+        return self.table(name)
+
+    async def describe_view(self, name: str) -> ViewInfo:
+        """Returns the definition and the state of a view."""
+        return decode.view(await self._describe_view(name))
+
+    async def _describe_view(self, name: str) -> admin.ViewInfo:
+        request = admin.DescribeViewRequest(name=self.table(name).name)
+        return await self._cores.current().call(methods.DESCRIBE_VIEW, request, self._origin)
+
+    async def _is_ready(self, name: str, table_id: int | None) -> bool:
+        try:
+            view = await self._describe_view(name)
+        except Error as error:
+            if not is_temporary(error):
+                raise
+            return False
+        return view.state == admin.VIEW_STATE_READY and table_id in (None, view.table.id)
+
+    def _defining(self) -> Origin:
+        return self.within(max(self._origin.timeout, DEFINE_TIMEOUT))._origin
+
+
+def _count(name: str, given: int | None) -> int:
+    return 0 if given is None else inputs.integer(name, given, 1, inputs.UINT32_MAX)

@@ -1,0 +1,256 @@
+"""Runs calls: selects a node for each attempt, and retries until the deadline."""
+
+import itertools
+import logging
+import os
+import secrets
+import weakref
+from collections.abc import Hashable, Iterable
+from time import monotonic
+from typing import TYPE_CHECKING
+
+from google.protobuf.message import Message
+
+from trivet._core import methods
+from trivet._core.decode import now_ms
+from trivet._core.failures import NoAnswer, is_temporary, is_verdict
+from trivet._core.methods import Method, R
+from trivet._core.near import Name, NearCache
+from trivet._core.options import CLASSES, Origin, Settings
+from trivet._core.retry import REFUSED_RETRIES_PER_SECOND, RETRY_BURST, Attempts, Backoff, Budget
+from trivet._core.routing import Outages, Place
+from trivet._core.switches import Switches
+from trivet._io.aio import runtime
+from trivet._proto import admin, kv
+from trivet.aio._nodes import PROBE_TIMEOUT, PROBER, Node, Nodes
+from trivet.errors import Error
+
+if TYPE_CHECKING:
+    from trivet.aio._loading import Flight
+
+LOG = logging.getLogger("trivet")
+# Longest time that a write waits until a new watch of its table knows its position.
+BEGIN_MAX = 1.0
+
+
+class Core:
+    """The state that the handles of a client share within one process, or within one event loop."""
+
+    def __init__(self, settings: Settings) -> None:
+        now = monotonic()
+        self.tasks = runtime.Tasks()
+        self.nodes = Nodes(settings, self.tasks)
+        self.map = self.nodes.map
+        self.outages = Outages()
+        self.near = NearCache(settings.near_cache_bytes) if settings.near_cache_bytes else None
+        self.reading: dict[Name, runtime.Event] = {}
+        """The keys that callers are reading for the near cache."""
+        self.renewing: set[Name] = set()
+        self.flights: dict[Name, Flight] = {}
+        self.beginnings: dict[runtime.Event, str] = {}
+        """The watches that do not know their position yet, with their tables."""
+        self.closed = False
+        self._seen = 0
+        self._client, self._sequence = secrets.randbits(64), itertools.count(1)
+        self._budget = Budget(RETRY_BURST, now)
+        # Refused bulk work must not use up the retries of critical calls.
+        self._refused = {name: Budget(REFUSED_RETRIES_PER_SECOND, now) for name in CLASSES}
+        self._switches, self._switches_fetched, self._followers = Switches(), runtime.Event(), itertools.count()
+        self._switches_denied: Error | None = None
+
+    def request_id(self) -> kv.RequestId:
+        """The identity of a write, which all its attempts share."""
+        return kv.RequestId(client=self._client, sequence=next(self._sequence), issued_ms=now_ms())
+
+    async def call(
+        self,
+        method: Method[R],
+        request: Message,
+        origin: Origin,
+        place: Place | None = None,
+        *,
+        deadline: float | None = None,
+        wait: float = 0.0,
+    ) -> R:
+        """Sends a request until it succeeds or fails for good.
+
+        The call prefers the leader of `place`. `wait` is the time for which the node may hold back its answer.
+        """
+        begun = now = monotonic()
+        deadline = now + origin.timeout + wait if deadline is None else deadline
+        refused = self._refused[origin.call_class or "normal"]
+        self._budget.earn()
+        refused.earn()
+        writes = method.effect != "none"
+        attempts: Attempts | None = None
+        node: Node | None = None
+        while True:
+            if self.closed:
+                raise RuntimeError("the client is closed")
+            span = method.attempt * (attempts.stretch() if attempts else 1) + wait
+            try:
+                leader = None if place is None else self.map.leaders.get(place)
+                node = self.nodes.pick(leader, node, now)
+                if node is None:
+                    node = await self.nodes.first_up(min(deadline, now + span))
+                    now = monotonic()
+                timeout = deadline - now if method.effect == "once" else min(deadline - now, span)
+                if timeout <= 0:
+                    raise NoAnswer("the deadline has passed", timed_out=True, sent=False)
+                response = await node.link.call(method, request, timeout, origin, self._seen if writes else 0)
+            except NoAnswer as silence:
+                assert node is not None
+                # A node that answers other calls is only busy.
+                if not silence.timed_out or (silence.sent and node.answered < now):
+                    self.nodes.suspect(node)
+                error = silence.error(node.endpoint, writes=writes)
+            except Error as refusal:
+                if node and refusal.reason == "NOT_READY":
+                    self.nodes.suspect(node)
+                elif node:
+                    node.answered = monotonic()
+                error = refusal
+            else:
+                node.answered = monotonic()
+                if attempts and attempts.refused:
+                    refused.earn(1)
+                if header := getattr(response, "header", None):
+                    self._seen = max(self._seen, header.as_of)
+                    if place is not None:
+                        self.map.note(place, header)
+                return response
+            attempts = attempts or Attempts(method.effect, len(self.nodes.all), begun, deadline)
+            await runtime.sleep(attempts.judge(error, monotonic()))
+            budget = refused if attempts.refused else self._budget
+            while (now := monotonic()) < attempts.last_call and not budget.spend(now):
+                await runtime.sleep(min(attempts.throttled(), attempts.last_call - now))
+            if now >= attempts.last_call:
+                raise attempts.give_up(error)
+
+    async def write(
+        self,
+        method: Method[kv.WriteResponse],
+        request: Message,
+        origin: Origin,
+        keys: list[Name],
+        deadline: float | None = None,
+    ) -> kv.WriteResponse:
+        """Sends a write of these keys. Watches that the client has begun see it, and the near cache forgets the keys."""
+        if self.beginnings:
+            tables = {table for table, _ in keys}
+            for begun, table in self.beginnings.copy().items():
+                if table in tables:
+                    await begun.wait(min(BEGIN_MAX, origin.timeout))
+        place = self.map.locate(*keys[0]) if keys else None
+        changed = True
+        try:
+            return await self.call(method, request, origin, place, deadline=deadline)
+        except Error as error:
+            changed = error.kind in ("undetermined", "internal") or is_verdict(error)
+            raise
+        finally:
+            if changed:
+                self.forget(keys)
+
+    def forget(self, keys: Iterable[Name]) -> None:
+        """Removes keys from the near cache."""
+        if self.near:
+            for name in keys:
+                self.near.forget(name, monotonic(), being_read=name in self.reading)
+
+    async def switches(self, timeout: float) -> Switches:
+        """The switches. The first call begins to follow them, and callers wait for them only once."""
+        if not self._switches_fetched.is_set():
+            if next(self._followers) == 0:
+                self.tasks.spawn(self._follow_switches)
+            await self._switches_fetched.wait(timeout)
+            self._switches_fetched.set()
+        if self._switches_denied:
+            raise self._switches_denied.with_traceback(None)
+        return self._switches
+
+    async def _follow_switches(self) -> None:
+        pauses = Backoff(0.05, 1.0)
+        while not self.closed:
+            try:
+                self._switches.learn(await self.call(methods.LIST_RULES, admin.ListRulesRequest(), PROBER))
+                self._switches_denied = None
+                self._switches_fetched.set()
+                node = self.nodes.pick(None, None, monotonic()) or await self.nodes.first_up(
+                    monotonic() + PROBE_TIMEOUT
+                )
+                # The node sends the rules on each pipelined stream, also on one without calls.
+                stream = node.link.stream(methods.PIPELINE, kv.PipelineResponse, PROBER)
+                try:
+                    while (response := await stream.receive()) is not None:
+                        if response.HasField("rules"):
+                            self._switches.learn(response.rules)
+                            pauses = Backoff(0.05, 1.0)
+                finally:
+                    stream.cancel()
+            except (Error, NoAnswer, RuntimeError) as error:
+                LOG.debug("cannot follow the switches, and will retry: %s", error)
+                if isinstance(error, Error) and not is_temporary(error) and self._switches.revision < 0:
+                    self._switches_denied = error
+                self._switches_fetched.set()
+            await runtime.sleep(pauses.next())
+
+    def abandon(self) -> None:
+        """Ends the background work and the connections, from any thread."""
+        self.closed = True
+        self.tasks.cancel()
+        for node in self.nodes.all:
+            node.link.abandon()
+
+    async def close(self) -> None:
+        """Ends the background work and the connections."""
+        self.closed = True
+        self.tasks.cancel()
+        for node in self.nodes.all:
+            await node.link.close()
+        await runtime.sleep(0)
+
+
+class Cores:
+    """Gives each process and each event loop a `Core` of its own.
+
+    A forked process must not use the client id of its parent: their writes would get each other's outcomes.
+    """
+
+    def __init__(self, settings: Settings) -> None:
+        self._settings = settings
+        self._cores: dict[Hashable, tuple[int, Core]] = {}
+        self._closed = False
+        weakref.finalize(self, _abandon, self._cores)
+
+    def current(self) -> Core:
+        """The core of the caller."""
+        context = runtime.context()
+        found = self._cores.get(context)
+        if found is None:
+            if self._closed:
+                raise RuntimeError("the client is closed")
+            for ended in filter(runtime.has_ended, list(self._cores)):
+                _abandon({ended: self._cores.pop(ended, None)})
+            found = self._cores.setdefault(context, (os.getpid(), Core(self._settings)))
+        return found[1]
+
+    async def close(self) -> None:
+        """Closes all cores."""
+        self._closed = True
+        if own := self._cores.pop(runtime.context(), None):
+            await own[1].close()
+        _abandon(self._cores)
+        self._cores.clear()
+
+
+# The cores of parent processes. Closing or freeing their channels would disturb the parent's connections.
+_INHERITED: list[Core] = []
+
+
+def _abandon(cores: "dict[Hashable, tuple[int, Core]] | dict[Hashable, tuple[int, Core] | None]") -> None:
+    for process, core in filter(None, list(cores.values())):
+        if process == os.getpid():
+            core.abandon()
+        else:
+            _INHERITED.append(core)

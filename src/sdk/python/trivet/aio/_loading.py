@@ -1,0 +1,163 @@
+"""`get_or_load`. Callers of one client share a flight, and clients share a load by a claim in the row.
+
+The result is stored only if the row still has the claim's version. So a slow loader never undoes an invalidation.
+"""
+
+from collections.abc import Callable
+from functools import partial
+from time import monotonic
+from typing import TYPE_CHECKING
+
+from trivet._core import inputs
+from trivet._core.cache_entry import Entry, Policy
+from trivet._core.decode import now_ms
+from trivet._core.failures import is_temporary
+from trivet._core.options import LINEARIZABLE, Level
+from trivet._core.retry import Backoff
+from trivet._io.aio import runtime
+from trivet.aio._core import LOG, Core
+from trivet.errors import Conflict, Error
+from trivet.results import Loaded
+
+if TYPE_CHECKING:
+    from trivet.aio._table import Table
+
+CLAIMS_MAX = 8
+
+
+async def get_or_load(table: "Table", key: bytes, loader: Callable[[], object], policy: Policy) -> Loaded:
+    """See `Table.get_or_load`."""
+    core, joined = table._cores.current(), 0
+    while True:
+        entry = await _read(table, key, table._level)
+        if entry and entry.left(now_ms()):
+            return Loaded(entry.value, "cache")
+        own = Flight(core, table, key, policy)
+        flight = core.flights.setdefault((table.name, key), own)
+        if flight is own:
+            try:
+                core.tasks.detach(partial(own.run, entry, loader))
+            except BaseException:
+                own.leave()
+                raise
+            await own.ended.wait()
+        elif not await flight.ended.wait(2 * flight.policy.load_timeout / 1000 + 3 * table._origin.timeout):
+            flight.leave()
+            if entry and entry.left(now_ms(), policy.stale_if_error):
+                return Loaded(entry.value, "stale")
+            raise TimeoutError("the loader of another caller has not returned within load_timeout")
+        # A second flight has begun after this call, so its value was not loaded before an earlier invalidation.
+        joined += 1
+        if flight.result is not None and (flight is own or flight.shareable or joined >= 2):
+            if isinstance(flight.result, Exception):
+                raise flight.result
+            return flight.result
+
+
+async def _read(table: "Table", key: bytes, level: Level) -> Entry | None:
+    """The entry of a key. `None` during an outage."""
+    try:
+        return Entry.of(await table._get(table.name, key, level, None))
+    except Error as error:
+        if not is_temporary(error):
+            raise
+        return None
+
+
+class Flight:
+    """One load of a key."""
+
+    def __init__(self, core: Core, table: "Table", key: bytes, policy: Policy) -> None:
+        self._core, self._table, self._key, self.policy = core, table, key, policy
+        self.ended = runtime.Event()
+        self.result: Loaded | Exception | None = None
+        """`None` if the flight was interrupted."""
+        self.shareable = True
+        """False if a caller that has joined may have invalidated the result before."""
+
+    def leave(self) -> None:
+        """Lets later callers begin another flight."""
+        name = (self._table.name, self._key)
+        if self._core.flights.get(name) is self:
+            self._core.flights.pop(name, None)
+
+    async def run(self, entry: Entry | None, loader: Callable[[], object]) -> None:
+        """Determines the result."""
+        try:
+            self.result = await self._load(entry, loader)
+        except Exception as error:  # noqa: BLE001 (the callers raise it)
+            self.result = error
+        finally:
+            self.leave()
+            self.ended.set()
+
+    async def _load(self, entry: Entry | None, loader: Callable[[], object]) -> Loaded:
+        old, claim = await self._claim(entry)
+        if claim is None and old.left(now_ms()):
+            self.shareable = False
+            return Loaded(old.value, "cache")
+        try:
+            loaded = await runtime.call_back(loader, timeout=self.policy.load_timeout / 1000)
+            value = None if loaded is None else inputs.value(loaded)
+        except BaseException as error:
+            self.leave()
+            still_valid = await self._release(old, claim)
+            if isinstance(error, Exception) and still_valid and old.left(now_ms(), self.policy.stale_if_error):
+                LOG.warning("a loader of table %s has failed, so the old value answers: %r", self._table.name, error)
+                return Loaded(old.value, "stale")
+            raise
+        self.leave()
+        if claim is not None:
+            life = max(self.policy.life(value), int(value is not None or self.policy.absent_ttl > 0))
+            new = Entry(b"absent" if value is None else b"value", now_ms() + life, 0, value)
+            try:
+                await self._replace(claim, new, life and life + self.policy.stale_if_error)
+            except Conflict:
+                self.shareable = False
+            except Error as error:
+                if not is_temporary(error):
+                    await self._release(old, claim)
+                    raise
+        return Loaded(value, "loader")
+
+    async def _claim(self, entry: Entry | None) -> tuple[Entry, int | None]:
+        """Returns the newest entry, and the version of the claim. There is none if the entry is fresh, or in an outage."""
+        policy, old, refused = self.policy, entry or Entry(), 0
+        until, pauses = monotonic() + policy.load_timeout / 1000, Backoff(0.01, 0.2)
+        while entry and refused < CLAIMS_MAX:
+            old, now = entry, now_ms()
+            if entry.left(now):
+                break
+            if entry.loading_until > now and monotonic() < until:
+                await runtime.sleep(pauses.next())
+                entry = await _read(self._table, self._key, LINEARIZABLE)
+                continue
+            life = entry.left(now, policy.stale_if_error) + 2 * policy.load_timeout
+            claim, version = entry.encode(now + policy.load_timeout), entry.version
+            try:
+                ttl = life / 1000
+                return old, await self._table.put(self._key, claim, ttl=ttl, if_version=version, if_absent=not version)
+            except Conflict as conflict:
+                entry, refused = Entry.of(conflict.current), refused + 1
+            except Error as error:
+                if not is_temporary(error):
+                    raise
+                break
+        return entry or old, None
+
+    async def _release(self, old: Entry, claim: int | None) -> bool:
+        """Puts the old entry back. False if it was invalidated meanwhile."""
+        try:
+            if claim is not None:
+                await self._replace(claim, old, old.left(now_ms(), self.policy.stale_if_error))
+        except Conflict:
+            return False
+        except (Error, RuntimeError) as error:
+            LOG.debug("cannot release the claim of a load, which will expire: %s", error)
+        return True
+
+    async def _replace(self, claim: int, entry: Entry, life_ms: int) -> None:
+        if life_ms:
+            await self._table.put(self._key, entry.encode(), ttl=life_ms / 1000, if_version=claim)
+        else:
+            await self._table.delete(self._key, if_version=claim)

@@ -1,0 +1,194 @@
+"""The orders service."""
+
+import json
+import uuid
+from collections.abc import Iterable, Mapping
+from datetime import datetime
+from decimal import Decimal
+from functools import partial
+
+from trivet._core import decode, inputs, methods
+from trivet._core.inputs import Money, Seconds
+from trivet._proto import orders
+from trivet.aio._pages import Pages
+from trivet.aio._reading import Reader
+from trivet.errors import Conflict, LowBalance, NotFound, OutOfStock
+from trivet.results import Item, Order, OrderStatus, Product, UserStats
+
+PAGE_MAX = 500
+
+Items = Mapping[str, int] | Iterable[Item]
+
+
+class Orders(Reader):
+    """Orders, in the tables that `trivet order setup` creates. An amount is a `Decimal`, a text or an integer."""
+
+    async def create(
+        self,
+        *,
+        key: str,
+        user: str,
+        amount: Money,
+        items: Items = (),
+        fields: Mapping[str, object] | None = None,
+        created: datetime | None = None,
+    ) -> Order:
+        """Submits an order, once for each business key. A second submission returns that order with `duplicate`.
+
+        `items` is a list of `Item`, or maps products to quantities. Raises `AlreadyExists` if the key belongs to an
+        order with other content.
+        """
+        request = _submission(key, user, amount, items, fields, created)
+        answer = await self._cores.current().call(methods.CREATE_ORDER, request, self._origin)
+        return decode.order(answer.order, answer.version, answer.duplicate, answer.archived)
+
+    async def checkout(
+        self,
+        *,
+        key: str,
+        user: str,
+        amount: Money,
+        items: Items,
+        fields: Mapping[str, object] | None = None,
+        debit: Money | None = None,
+        pay_within: Seconds | None = None,
+        jobs: Mapping[str, object] | None = None,
+        job_delays: Mapping[str, Seconds] | None = None,
+    ) -> Order:
+        """Takes the stock, debits the user's balance, creates the order and puts its jobs, together or not at all.
+
+        `jobs` maps queues to bodies, and `job_delays` maps some of these queues to delays. The key of each job is the
+        order's id. Raises `OutOfStock` or `LowBalance`.
+        """
+        bodies, delays = dict(jobs or {}), dict(job_delays or {})
+        if not delays.keys() <= bodies.keys():
+            raise ValueError("job_delays names a queue that is not in jobs")
+        request = orders.CheckoutRequest(
+            order=_submission(key, user, amount, items, fields, None),
+            debit="" if debit is None else inputs.money("debit", debit),
+            pay_within_ms=None if pay_within is None else inputs.millis("pay_within", pay_within, 0.001),
+        )
+        for name, body in bodies.items():
+            delay = inputs.millis("the delay of a job", delays.get(name, 0))
+            request.jobs.add(queue=inputs.text("the name of a queue", name), body=inputs.value(body), delay_ms=delay)
+        core = self._cores.current()
+        try:
+            answer = await core.call(methods.CHECKOUT, request, self._origin)
+        finally:
+            core.forget([("product_stock", item.product_id.encode()) for item in request.order.items])
+            core.forget([("user_balances", user.encode())])
+        if answer.HasField("order"):
+            return decode.order(answer.order, answer.version, answer.duplicate, answer.archived)
+        if answer.HasField("shortage"):
+            short = answer.shortage
+            error = OutOfStock(f"{short.product_id} is short: {short.wanted} wanted, {short.available} in stock")
+            error.product, error.wanted, error.available = short.product_id, short.wanted, short.available
+            raise error
+        if answer.HasField("low_balance"):
+            low = LowBalance(f"the balance of user {user} is less than {request.debit}")
+            low.balance = answer.low_balance
+            raise low
+        raise Conflict("the checkout was refused, and nothing has changed")
+
+    async def transition(
+        self, order_id: str, to: OrderStatus, *, who: str, note: str = "", if_version: int | None = None
+    ) -> Order:
+        """Changes the status of an order. Raises `Conflict` if its status or version does not allow the step."""
+        request = orders.TransitionRequest(
+            order_id=inputs.text("the id of the order", order_id),
+            to=_status(to),
+            who=inputs.text("who", who),
+            note=inputs.text("note", note, empty=True),
+            if_version=None if if_version is None else inputs.integer("if_version", if_version),
+            request_id=uuid.uuid4().hex,
+        )
+        answer = await self._cores.current().call(methods.TRANSITION, request, self._origin)
+        return decode.order(answer.order, answer.version)
+
+    async def get(self, order_id: str) -> Order | None:
+        """Reads an order with its trace, also from the archive. `None` if there is none."""
+        build = partial(orders.GetOrderRequest, order_id=inputs.text("the id of the order", order_id))
+        try:
+            answer = await self._read(self._cores.current(), methods.GET_ORDER, build, self._level)
+        except NotFound as error:
+            if error.reason != "UNKNOWN_DOCUMENT":
+                raise
+            return None
+        return decode.order(answer.order, answer.version, archived=answer.archived)
+
+    def of_user(
+        self,
+        user: str,
+        *,
+        statuses: Iterable[OrderStatus] = (),
+        since: datetime | None = None,
+        until: datetime | None = None,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> Pages[Order]:
+        """Lists the orders of a user, newest first and without traces."""
+        request = partial(
+            orders.ListUserOrdersRequest,
+            user_id=inputs.text("the user", user),
+            statuses=[_status(status) for status in inputs.many("statuses", statuses)],
+            since_ms=None if since is None else inputs.moment("since", since),
+            until_ms=None if until is None else inputs.moment("until", until),
+        )
+
+        async def fetch(cursor: bytes, limit: int) -> tuple[list[Order], bytes | None]:
+            build = partial(request, page_token=cursor, page_size=min(limit, PAGE_MAX))
+            page = await self._read(self._cores.current(), methods.LIST_ORDERS, build, self._level)
+            return [decode.order(listed.order, listed.version) for listed in page.orders], page.page_token or None
+
+        return Pages(fetch, limit, cursor)
+
+    async def stats(self, user: str, *, with_archived: bool = False) -> UserStats:
+        """Returns the number and the total amount of a user's orders."""
+        build = partial(orders.UserStatsRequest, user_id=inputs.text("the user", user), with_archived=with_archived)
+        answer = await self._read(self._cores.current(), methods.USER_STATS, build, self._level)
+        first = decode.moment(answer.first_ms) if answer.HasField("first_ms") else None
+        last = decode.moment(answer.last_ms) if answer.HasField("last_ms") else None
+        return UserStats(answer.orders, Decimal(answer.spent or 0), first, last)
+
+    async def product(self, product_id: str) -> Product | None:
+        """Reads a product from the view `products`. `None` if there is none."""
+        build = partial(orders.GetProductRequest, product_id=inputs.text("the id of the product", product_id))
+        try:
+            answer = await self._read(self._cores.current(), methods.GET_PRODUCT, build, self._level)
+        except NotFound as error:
+            if error.reason != "UNKNOWN_DOCUMENT":
+                raise
+            return None
+        base, spec, price = (json.loads(part or "null") for part in (answer.base, answer.spec, answer.price))
+        return Product(answer.product_id, base, spec, price, answer.version)
+
+
+def _status(name: str) -> str:
+    if name not in decode.ORDER_STATUSES:
+        raise ValueError(f"unknown status {name!r}: use one of {', '.join(decode.ORDER_STATUSES)}")
+    return f"ORDER_STATUS_{name.upper()}"
+
+
+def _submission(
+    key: str, user: str, amount: Money, items: Items, fields: Mapping[str, object] | None, created: datetime | None
+) -> orders.CreateOrderRequest:
+    if fields is not None and not isinstance(fields, Mapping):
+        raise inputs.wrong_type("fields", "a dict", fields)
+    request = orders.CreateOrderRequest(
+        request_id=uuid.uuid4().hex,
+        business_key=inputs.text("the business key", key),
+        user_id=inputs.text("the user", user),
+        amount=inputs.money("amount", amount),
+        fields=inputs.to_json(fields) if fields else "",
+        created_ms=None if created is None else inputs.moment("created", created),
+    )
+    listed = [Item(*pair) for pair in items.items()] if isinstance(items, Mapping) else inputs.many("items", items)
+    for item in listed:
+        if not isinstance(item, Item):
+            raise inputs.wrong_type("an item", "a trivet.Item", item)
+        request.items.add(
+            product_id=inputs.text("the product", item.product),
+            quantity=inputs.integer("the quantity", item.quantity, 1, inputs.UINT32_MAX),
+            price="" if item.price is None else inputs.money("the price", item.price),
+        )
+    return request

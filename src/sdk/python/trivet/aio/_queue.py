@@ -1,0 +1,145 @@
+"""Queues of jobs."""
+
+from collections.abc import Callable
+from time import monotonic
+
+from trivet._core import decode, inputs, methods, writes
+from trivet._core.inputs import Seconds
+from trivet._core.options import Origin
+from trivet._proto import queue
+from trivet.aio._core import Cores
+from trivet.aio._handle import Handle
+from trivet.aio._pages import Pages
+from trivet.aio._worker import Flag, Worker
+from trivet.errors import NotFound
+from trivet.results import Job, QueueCounts
+
+TAKE_MAX = 64
+DEAD_PAGE_MAX = 100
+LEASE_MIN, LEASE_MAX = 0.1, 86_400
+ERROR_CHARACTERS_MAX = 1_024
+# Longest wait of one request for a job.
+WAIT = 1.0
+
+
+class Queue(Handle):
+    """A queue that delivers each job at least once. Its first `put` creates it."""
+
+    def __init__(self, cores: Cores, origin: Origin, name: str) -> None:
+        super().__init__(cores, origin)
+        self.name = inputs.text("the name of the queue", name)
+
+    def __repr__(self) -> str:
+        return f"<trivet queue {self.name}>"
+
+    async def put(self, key: str, body: object = b"", *, delay: Seconds = 0, attempts: int = 16) -> bool:
+        """Adds a job. The body is encoded like the value of a row.
+
+        Returns false if the queue already knew the key, which it does until a day after the job has ended. That can
+        also be the effect of this call's own first attempt.
+        """
+        request = writes.job(self.name, key, body, delay, attempts)
+        return (await self._cores.current().call(methods.PUT_JOB, request, self._origin)).created
+
+    async def work(
+        self,
+        handler: Callable[[Job], object],
+        *,
+        concurrency: int = 1,
+        lease: Seconds = 30,
+        retry_after: Seconds | None = None,
+        until_empty: bool = False,
+        stop: Flag | None = None,
+    ) -> None:
+        """Calls `handler` for each due job, and renews the job's lease meanwhile.
+
+        A return acknowledges the job. After an exception the job is due again after `retry_after`, by default after a
+        pause that doubles from a second to an hour. The worker waits for the end of an outage. It finishes its jobs and
+        returns when the event `stop` is set, or with `until_empty` when no job is ready, leased or delayed.
+        """
+        inputs.function("handler", handler)
+        if stop is not None:
+            inputs.function("stop.is_set", getattr(stop, "is_set", None))
+        pause = None if retry_after is None else inputs.seconds("retry_after", retry_after)
+        places = inputs.integer("concurrency", concurrency, 1, 4_096)
+        await Worker(self, handler, places, _lease_ms(lease) / 1000, pause, until_empty, stop).run()
+
+    async def take(self, limit: int = 1, *, lease: Seconds = 30, wait: Seconds = 0) -> list[Job]:
+        """Leases up to `limit` due jobs, and waits up to `wait` for the first. Report each with `ack` or `fail`."""
+        request = queue.TakeRequest(queue=self.name, limit=inputs.integer("limit", limit, 1, TAKE_MAX))
+        request.lease_ms, until = _lease_ms(lease), monotonic() + inputs.seconds("wait", wait)
+        while True:
+            left = min(WAIT, max(0.0, until - monotonic()))
+            request.wait_ms = round(left * 1000)
+            answer = await self._cores.current().call(methods.TAKE, request, self._origin, wait=2 * left)
+            if answer.jobs or monotonic() + 0.001 >= until:
+                return [decode.job(job) for job in answer.jobs]
+
+    async def ack(self, job: Job) -> Job:
+        """Marks a job as done. Like `fail` and `renew`, raises `Conflict` if the caller no longer holds the job."""
+        request = queue.AckRequest(queue=self.name, key=_held(job).key, token=job.token)
+        return decode.job(await self._cores.current().call(methods.ACK, request, self._origin))
+
+    async def fail(self, job: Job, error: str = "", *, retry_after: Seconds | None = None) -> Job:
+        """Reports a failed attempt. The job is due again later, or becomes a dead letter."""
+        request = queue.FailRequest(
+            queue=self.name,
+            key=_held(job).key,
+            token=job.token,
+            error=inputs.text("error", error, empty=True)[:ERROR_CHARACTERS_MAX],
+            retry_after_ms=None if retry_after is None else inputs.millis("retry_after", retry_after),
+        )
+        return decode.job(await self._cores.current().call(methods.FAIL, request, self._origin))
+
+    async def renew(self, job: Job, lease: Seconds = 30) -> Job:
+        """Lets the lease of a job last for this time from now."""
+        request = queue.RenewRequest(queue=self.name, key=_held(job).key, token=job.token, lease_ms=_lease_ms(lease))
+        return decode.job(await self._cores.current().call(methods.RENEW_JOB, request, self._origin))
+
+    async def get(self, key: str) -> Job | None:
+        """Reads a job. `None` if the queue does not know the key."""
+        try:
+            return await self._step(methods.GET_JOB, key)
+        except NotFound as error:
+            if error.reason != "UNKNOWN_DOCUMENT":
+                raise
+            return None
+
+    async def cancel(self, key: str) -> Job:
+        """Removes a waiting, leased or dead job."""
+        return await self._step(methods.CANCEL, key)
+
+    async def revive(self, key: str) -> Job:
+        """Makes a dead letter due at once, with all its attempts."""
+        return await self._step(methods.REVIVE, key)
+
+    async def counts(self) -> QueueCounts:
+        """Counts the jobs by state."""
+        request = queue.CountRequest(queue=self.name)
+        return decode.counts(await self._cores.current().call(methods.COUNT_JOBS, request, self._origin))
+
+    def dead(self, *, limit: int | None = None, cursor: str | None = None) -> Pages[Job]:
+        """Lists the dead letters."""
+
+        async def fetch(cursor: bytes, limit: int) -> tuple[list[Job], bytes | None]:
+            request = queue.ListDeadRequest(
+                queue=self.name, after=cursor.decode() or None, limit=min(limit, DEAD_PAGE_MAX)
+            )
+            page = await self._cores.current().call(methods.LIST_DEAD, request, self._origin)
+            return [decode.job(job) for job in page.jobs], page.next.encode() or None
+
+        return Pages(fetch, limit, cursor)
+
+    async def _step(self, method: methods.Method[queue.Job], key: str) -> Job:
+        request = queue.JobRequest(queue=self.name, key=inputs.text("the key of the job", key))
+        return decode.job(await self._cores.current().call(method, request, self._origin))
+
+
+def _lease_ms(lease: object) -> int:
+    return inputs.millis("lease", lease, LEASE_MIN, LEASE_MAX)
+
+
+def _held(job: Job) -> Job:
+    if not isinstance(job, Job):
+        raise inputs.wrong_type("the job", "a Job that take() has returned", job)
+    return job

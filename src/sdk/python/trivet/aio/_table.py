@@ -1,0 +1,330 @@
+"""Reads and writes the rows of one table."""
+
+from collections.abc import Callable, Iterable, Mapping
+from datetime import datetime, timezone
+from functools import partial
+from time import monotonic
+from typing import Any, Literal
+
+from trivet._core import decode, inputs, methods, writes
+from trivet._core.cache_entry import Policy
+from trivet._core.inputs import Key, Seconds, Where
+from trivet._core.options import Origin
+from trivet._core.retry import Backoff
+from trivet._core.writes import Number
+from trivet._io.aio import runtime
+from trivet._proto import kv
+from trivet.aio._batch import TableBatch, pause_after_conflict, write
+from trivet.aio._core import Cores
+from trivet.aio._loading import get_or_load
+from trivet.aio._pages import Pages
+from trivet.aio._reading import Reader
+from trivet.aio._watch import Watch
+from trivet.errors import Conflict, Internal
+from trivet.results import Loaded, Row, Version, ViewRow, Written
+
+KEYS_PER_CALL = 256
+HISTORY_PAGE = 1_024
+# The feature level from which increments with bounds are operations of a batch.
+LEVEL_OF_BOUNDS = 3
+
+
+class Table(Reader):
+    """A table or a view.
+
+    A key is a text or bytes. A value is stored as it is if it is bytes, as UTF-8 if it is a text, and else as JSON.
+    """
+
+    _default: bytes | None = None
+
+    def __init__(self, cores: Cores, origin: Origin, name: str) -> None:
+        super().__init__(cores, origin)
+        self.name = inputs.text("the name of the table", name)
+
+    def __repr__(self) -> str:
+        return f"<trivet table {self.name}>"
+
+    def or_value(self, value: object) -> "Table":
+        """Lets `get` return this value if no replica answers. The row says `degraded`, and has version 0."""
+        return self._with(_default=inputs.value(value))
+
+    async def get(
+        self,
+        key: Key,
+        *,
+        max_age: Seconds | None = None,
+        at_least: int | None = None,
+        as_of: int | datetime | None = None,
+    ) -> Row | None:
+        """Reads a key, or returns `None` if it is absent. The options replace the handle's level; see `at`."""
+        return await self._get(
+            self.name, inputs.key(key), self._level.replaced(max_age, at_least, as_of), self._default
+        )
+
+    async def get_many(self, keys: Iterable[Key], *, max_age: Seconds | None = None) -> list[Row | None]:
+        """Reads keys of any shards, in their order. They are one snapshot only at the level `as_of`."""
+        wanted = [inputs.key(key) for key in inputs.many("keys", keys)]
+        core, level = self._cores.current(), self._level.replaced(max_age)
+        rows: list[Row | None] = []
+        while part := wanted[len(rows) : len(rows) + KEYS_PER_CALL]:
+            build = partial(kv.BatchGetRequest, table=self.name, keys=part, partial=True)
+            answers = (
+                await self._read(core, methods.BATCH_GET, build, level, core.map.locate(self.name, None))
+            ).answers
+            if not answers:
+                raise Internal("the node has answered none of the keys")
+            rows += map(decode.found_row, part, answers)
+        return rows
+
+    async def put(
+        self,
+        key: Key,
+        value: object,
+        *,
+        ttl: Seconds | None = None,
+        if_version: int | None = None,
+        if_absent: bool = False,
+        if_value: object = None,
+    ) -> int:
+        """Sets a key, and returns its new version. Raises `Conflict` if a condition does not hold."""
+        tests = writes.conditions(key, if_version, if_absent, if_value)
+        return (await self._write(tests, writes.put(key, value, ttl))).version
+
+    async def delete(self, key: Key, *, if_version: int | None = None, if_value: object = None) -> int:
+        """Removes a key if it exists, and returns the version. Raises `Conflict` if a condition does not hold."""
+        return (await self._write(writes.conditions(key, if_version, False, if_value), writes.delete(key))).version
+
+    async def increment(
+        self,
+        key: Key,
+        by: int = 1,
+        *,
+        at_least: int | None = None,
+        at_most: int | None = None,
+        ttl: Seconds | None = None,
+    ) -> int:
+        """Adds to an integer, and returns the sum. Raises `OutOfBounds` if the sum would lie outside the bounds.
+
+        An absent key counts as 0, and gets the time to live. An existing key keeps its expiry.
+        """
+        operation, core = writes.increment(key, by, at_least, at_most, ttl), self._cores.current()
+        if at_least is None or at_most is not None or ttl is not None or core.map.level >= LEVEL_OF_BOUNDS:
+            return (await self._write([], operation)).sums[0]
+        stored = operation.key
+        request = kv.IncrementAtLeastRequest(
+            table=self.name, key=stored, delta=by, min=at_least, request=core.request_id()
+        )
+        answer = await core.write(methods.INCREMENT_AT_LEAST, request, self._origin, [(self.name, stored)])
+        return writes.outcome(answer, [], [operation]).sums[0]
+
+    async def patch(
+        self,
+        key: Key,
+        *,
+        set: Mapping[str, object] | None = None,
+        add: Mapping[str, Number] | None = None,
+        remove: Iterable[str] = (),
+        where: Where = (),
+        if_version: int | None = None,
+    ) -> int:
+        """Changes fields of a JSON object without a read, and returns the new version.
+
+        Fields are paths such as `address.city`. `where` lists tests such as `("status", "==", "paid")`, with `==`,
+        `!=`, `<`, `<=`, `>`, `>=` or `exists`. Raises `Conflict` if one fails.
+        """
+        tests = writes.conditions(key, if_version, False, where=where)
+        return (await self._write(tests, writes.patch(key, set, add, remove))).version
+
+    async def expire(self, key: Key, ttl: Seconds | None) -> bool:
+        """Gives a key a time to live from now, or with `None` removes its expiry. False if the key is absent."""
+        try:
+            await self._write([], writes.expire(key, ttl))
+        except Conflict as conflict:
+            if conflict.operation is None:
+                raise
+            return False
+        return True
+
+    async def rollback(self, key: Key, to: int | datetime) -> int:
+        """Restores the state that a key had at a version or time, and returns the new version."""
+        return (await self._write([], kv.Operation(key=inputs.key(key), rollback_to=inputs.version("to", to)))).version
+
+    async def update(
+        self, key: Key, change: Callable[[Any], object], *, default: object = None, ttl: Seconds | None = None
+    ) -> Row:
+        """Replaces a JSON value by `change(value)`, and returns the new row.
+
+        An absent key has the value `default`. If another client writes the key meanwhile, `change` runs again. Without
+        `ttl`, the key keeps its expiry. Raises `Conflict` if the conflicts last until the timeout.
+        """
+        stored, absent = inputs.key(key), inputs.to_json(default).encode()
+        inputs.function("change", change)
+        inputs.ttl(ttl)
+        deadline, pauses = monotonic() + self._origin.timeout, Backoff(0.001, 0.1)
+        core, request = self._cores.current(), kv.GetRequest(table=self.name, key=stored)
+        while True:
+            place = core.map.locate(self.name, stored)
+            row = decode.found_row(
+                stored, await core.call(methods.GET, request, self._origin, place, deadline=deadline)
+            )
+            new = await runtime.call_back(change, (row or Row(stored, absent, 0)).json)
+            if new is None:
+                raise TypeError("the function of update() has returned None: return the new value")
+            value, life = inputs.to_json(new).encode(), ttl
+            if ttl is None and row and row.expires:
+                life = max(0.001, (row.expires - datetime.now(timezone.utc)).total_seconds())
+            tests = writes.conditions(stored, row.version if row else None, row is None)
+            try:
+                version = (await self._write(tests, writes.put(stored, value, life), deadline)).version
+            except Conflict:
+                await pause_after_conflict(pauses, deadline, self._origin)
+            else:
+                life_ms = inputs.ttl(life)
+                return Row(stored, value, version, decode.moment((version >> 16) + life_ms) if life_ms else None)
+
+    def batch(self) -> TableBatch:
+        """Begins an atomic batch. Its keys must have the same tag, as `{42}:cart` and `{42}:total` do."""
+        return TableBatch(self._cores, self._origin, self.name)
+
+    async def get_or_load(
+        self,
+        key: Key,
+        loader: Callable[[], object],
+        *,
+        ttl: Seconds,
+        absent_ttl: Seconds | None = None,
+        stale_if_error: Seconds | None = None,
+        load_timeout: Seconds = 10,
+        spread: float = 0.1,
+    ) -> Loaded:
+        """Returns a cached value, or else loads and stores it (cache-aside). `delete` invalidates it.
+
+        All callers in all processes share one load. The loader returns a value, or `None` if there is none. A value is
+        fresh for `ttl`, and an absence for `absent_ttl` (by default at most 30 s); both are shortened at random by up to
+        the share `spread`. If the loader fails, the old value answers for another `stale_if_error` (by default `ttl`).
+        During an outage of the cluster, the loader answers.
+        """
+        inputs.function("loader", loader)
+        stored, policy = inputs.key(key), Policy.of(ttl, absent_ttl, stale_if_error, load_timeout, spread)
+        return await get_or_load(self, stored, loader, policy)
+
+    def scan(
+        self,
+        *,
+        tag: Key | None = None,
+        prefix: Key | None = None,
+        start: Key | None = None,
+        end: Key | None = None,
+        reverse: bool = False,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> Pages[Row]:
+        """Lists the rows with a tag, with a prefix, or from `start` to before `end`; by default all.
+
+        A range table is sorted by key, and a hash table only within a tag.
+        """
+        request = kv.ScanRequest(table=self.name, reverse=reverse)
+        inputs.set_bounds(request, tag, prefix, start, end)
+
+        async def fetch(cursor: bytes, limit: int) -> tuple[list[Row], bytes | None]:
+            page = await self._page(methods.SCAN, request, cursor, limit)
+            age, degraded = decode.age_of(page.header), page.header.degraded
+            return [decode.row(row.key, row, age, degraded) for row in page.rows], page.cursor or None
+
+        return Pages(fetch, limit, cursor)
+
+    async def count(
+        self, *, tag: Key | None = None, prefix: Key | None = None, start: Key | None = None, end: Key | None = None
+    ) -> int:
+        """Counts the rows that `scan` would list."""
+        request = kv.ScanRequest(table=self.name, count_only=True)
+        inputs.set_bounds(request, tag, prefix, start, end)
+
+        async def fetch(cursor: bytes, limit: int) -> tuple[list[int], bytes | None]:
+            page = await self._page(methods.SCAN, request, cursor, limit)
+            return [page.count] if page.count else [], page.cursor or None
+
+        return sum(await Pages(fetch, None).all())
+
+    def lookup(
+        self,
+        *partition: str | Number,
+        where: Where = (),
+        reverse: bool = False,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> Pages[ViewRow]:
+        """Lists the rows of a view that have these values in the fields of `partition_by`.
+
+        `where` tests the fields of `order_by`: `==` for each of the first, then at most two bounds for the next.
+        """
+        if not partition:
+            raise ValueError("give a value for each part of the view's partition_by")
+        for part in partition:
+            if not isinstance(part, str | Number):
+                raise inputs.wrong_type("a value of the partition", "a str or a number", part)
+        values = [
+            inputs.text("the value", v, empty=True) if isinstance(v, str) else inputs.to_json(v) for v in partition
+        ]
+        request = kv.LookupRequest(
+            table=self.name, partition=values, conditions=inputs.field_tests(where), reverse=reverse
+        )
+
+        async def fetch(cursor: bytes, limit: int) -> tuple[list[ViewRow], bytes | None]:
+            page = await self._page(methods.LOOKUP, request, cursor, limit)
+            return [decode.view_row(row, page.header) for row in page.rows], page.cursor or None
+
+        return Pages(fetch, limit, cursor)
+
+    def history(self, key: Key, *, before: int | datetime | None = None, limit: int | None = None) -> Pages[Version]:
+        """Lists the versions of a key within the table's history window, newest first."""
+        stored, first = inputs.key(key), None if before is None else inputs.version("before", before)
+
+        async def fetch(cursor: bytes, limit: int) -> tuple[list[Version], bytes | None]:
+            core, limit = self._cores.current(), min(limit or HISTORY_PAGE, HISTORY_PAGE)
+            older = int(cursor) if cursor else first
+            request = kv.HistoryRequest(table=self.name, key=stored, limit=limit, before=older, partial=True)
+            page = await core.call(methods.HISTORY, request, self._origin, core.map.locate(self.name, stored))
+            more = page.rows and (page.HasField("cursor") or len(page.rows) == limit)
+            return [decode.version(row) for row in page.rows], b"%d" % page.rows[-1].version if more else None
+
+        return Pages(fetch, limit)
+
+    def watch(
+        self,
+        *,
+        cursor: str | None = None,
+        after: int | datetime | None = None,
+        tag: Key | None = None,
+        prefix: Key | None = None,
+        start: Key | None = None,
+        end: Key | None = None,
+        previous: bool = False,
+        only: Literal["put", "delete"] | None = None,
+    ) -> Watch:
+        """Follows the changes from a cursor, after a version or time, or from now on.
+
+        The bounds are those of `scan`. With `previous`, each change has the row that it replaced.
+        """
+        kinds = {None: None, "put": kv.CHANGE_KIND_PUT, "delete": kv.CHANGE_KIND_DELETE}
+        if only not in kinds:
+            raise ValueError(f"only must be 'put' or 'delete', not {only!r}")
+        request = kv.ChangesRequest(table=self.name, with_previous=previous, only=kinds[only])
+        inputs.set_bounds(request, tag, prefix, start, end)
+        return Watch(self._cores, self._origin, request, cursor, after)
+
+    async def _write(
+        self, tests: list[kv.Condition], operation: kv.Operation, deadline: float | None = None
+    ) -> Written:
+        return await write(self._cores.current(), self._origin, self.name, tests, [operation], deadline)
+
+    async def _page(
+        self, method: methods.Method[methods.R], request: kv.ScanRequest | kv.LookupRequest, cursor: bytes, limit: int
+    ) -> methods.R:
+        def build(level: kv.ReadLevel | None) -> kv.ScanRequest | kv.LookupRequest:
+            page: Any = type(request)(cursor=cursor, limit=limit, level=level)
+            page.MergeFrom(request)
+            return page  # type: ignore[no-any-return]
+
+        core = self._cores.current()
+        return await self._read(core, method, build, self._level, core.map.locate(self.name, None))

@@ -1,0 +1,201 @@
+"""The loop of a worker: takes jobs, renews their leases while the handler runs, and reports the results."""
+
+from collections.abc import Callable
+from functools import partial
+from time import monotonic
+from typing import TYPE_CHECKING, Protocol
+
+from trivet._core.failures import is_temporary
+from trivet._core.retry import Backoff
+from trivet._io.aio import runtime
+from trivet.aio._core import LOG
+from trivet.errors import Error, NotFound
+from trivet.results import Job
+
+if TYPE_CHECKING:
+    from trivet.aio._queue import Queue
+
+# How often a worker looks whether it should stop.
+LOOK_EVERY = 0.25
+# A lease is renewed this many times within its length, so that one renewal may fail.
+RENEWALS = 3
+# How long a worker repeats the report of a result during an outage, and how often once it is stopping.
+REPORT_TIMEOUT = 86_400
+REPORTS_WHILE_STOPPING_MAX = 4
+TAKE_MAX = 64
+
+
+class Flag(Protocol):
+    """An event of `threading`, `asyncio` or `multiprocessing`."""
+
+    def is_set(self) -> bool:
+        """Whether the event is set."""
+
+
+class _Delivery:
+    def __init__(self, job: Job, renew_at: float) -> None:
+        self.job, self.renew_at = job, renew_at
+        self.block = runtime.Interruptible()
+        self.lost = self.handled = False
+
+
+class Worker:
+    """One run of `Queue.work`."""
+
+    def __init__(
+        self,
+        queue: "Queue",
+        handler: Callable[[Job], object],
+        places: int,
+        lease: float,
+        retry_after: float | None,
+        until_empty: bool,
+        stop: Flag | None,
+    ) -> None:
+        self._queue, self._handler, self._places, self._lease = queue, handler, places, lease
+        self._retry_after, self._until_empty, self._stop = retry_after, until_empty, stop
+        self._core = queue._cores.current()
+        self._held: set[_Delivery] = set()
+        self._due: runtime.Fifo[_Delivery | None] = runtime.Fifo()
+        self._handlers: list[runtime.Task] = []
+        self._finished, self._ended = runtime.Event(), runtime.Event()
+        self._stopping = self._warned = False
+        self._fatal: BaseException | None = None
+
+    async def run(self) -> None:
+        """Works until the worker should stop."""
+        keeper = self._core.tasks.spawn(self._keep)
+        try:
+            try:
+                await self._fetch()
+            except Error as error:
+                self._fatal = error
+            self._stopping = True
+            while self._held and not self._core.closed:
+                await self._wait_for_a_job_to_end()
+            if self._fatal:
+                raise self._fatal
+        finally:
+            self._stopping = True
+            self._ended.set()
+            keeper.cancel()
+            for handler in self._handlers:
+                self._due.put_nowait(None)
+                handler.cancel()
+
+    def _should_stop(self) -> bool:
+        return self._stopping or self._core.closed or (self._stop is not None and self._stop.is_set())
+
+    async def _wait_for_a_job_to_end(self) -> None:
+        await self._finished.wait(LOOK_EVERY)
+        self._finished.clear()
+
+    async def _fetch(self) -> None:
+        pauses = Backoff(0.05, 1.0)
+        while not self._should_stop():
+            free = self._places - len(self._held)
+            if not free:
+                await self._wait_for_a_job_to_end()
+                continue
+            try:
+                wait = 0 if self._until_empty else 2 * LOOK_EVERY
+                jobs = await self._queue.take(min(free, TAKE_MAX), lease=self._lease, wait=wait)
+                for job in jobs:
+                    self._begin(job)
+                if self._until_empty and not jobs:
+                    if not self._held and await self._is_empty():
+                        return
+                    await self._wait_for_a_job_to_end()
+                pauses = Backoff(0.05, 1.0)
+            except NotFound:
+                if self._until_empty:
+                    return
+                self._warn_of_missing_queue()
+                await runtime.sleep(pauses.next())
+            except Error as error:
+                if not is_temporary(error):
+                    raise
+                LOG.warning("the worker of queue %s cannot take jobs, and will retry: %s", self._queue.name, error)
+                await runtime.sleep(pauses.next())
+
+    async def _is_empty(self) -> bool:
+        # A count reads the lanes at different moments, so it can miss a job that another job adds.
+        for _ in range(2):
+            counts = await self._queue.counts()
+            if counts.ready or counts.leased or counts.delayed:
+                return False
+        return True
+
+    def _warn_of_missing_queue(self) -> None:
+        if not self._warned:
+            self._warned = True
+            LOG.warning("there is no queue %s; the worker waits for its first job", self._queue.name)
+
+    def _begin(self, job: Job) -> None:
+        delivery = _Delivery(job, monotonic() + self._lease / RENEWALS)
+        self._held.add(delivery)
+        if len(self._handlers) < min(len(self._held), self._places):
+            self._handlers.append(self._core.tasks.spawn(self._handle_all))
+        self._due.put_nowait(delivery)
+
+    async def _handle_all(self) -> None:
+        while not self._ended.is_set() and (delivery := await self._due.get()) is not None:
+            try:
+                await self._handle(delivery)
+            except BaseException as error:
+                # For example SystemExit, which would otherwise end only this thread.
+                self._fatal, self._stopping = self._fatal or error, True
+                if not isinstance(error, SystemExit):
+                    raise
+            finally:
+                self._held.discard(delivery)
+                self._finished.set()
+
+    async def _handle(self, delivery: _Delivery) -> None:
+        job, failure = delivery.job, None
+        try:
+            with delivery.block:
+                await runtime.call_back(self._handler, job)
+        except Exception as error:  # noqa: BLE001 (the job fails, and the worker continues)
+            LOG.warning(
+                "job %s of queue %s has failed in attempt %d", job.key, self._queue.name, job.attempts, exc_info=True
+            )
+            failure = f"{type(error).__name__}: {error}".encode(errors="replace").decode()
+        delivery.handled = True
+        until, left, pauses = monotonic() + REPORT_TIMEOUT, REPORTS_WHILE_STOPPING_MAX, Backoff(0.05, 1.0)
+        while not delivery.lost and not self._core.closed:
+            try:
+                if failure is None:
+                    await self._queue.ack(job)
+                else:
+                    await self._queue.fail(job, failure, retry_after=self._retry_after)
+                return
+            except Error as error:
+                left -= self._should_stop()
+                if not is_temporary(error) or not left or monotonic() > until:
+                    LOG.warning("cannot report the result of job %s, which may run again: %s", job.key, error)
+                    return
+                await runtime.sleep(pauses.next())
+
+    async def _keep(self) -> None:
+        while not self._core.closed and (self._held or not self._ended.is_set()):
+            await runtime.sleep(min(self._lease / RENEWALS / 4, LOOK_EVERY))
+            for delivery in self._held.copy():
+                if not delivery.handled and monotonic() >= delivery.renew_at:
+                    delivery.renew_at = float("inf")
+                    self._core.tasks.spawn(partial(self._renew, delivery))
+
+    async def _renew(self, delivery: _Delivery) -> None:
+        asked = monotonic()
+        try:
+            await self._queue.renew(delivery.job, self._lease)
+            delivery.renew_at = asked + self._lease / RENEWALS
+        except Error as error:
+            if is_temporary(error):
+                delivery.renew_at = monotonic()
+            elif not delivery.handled:
+                LOG.warning("the worker of queue %s has lost job %s: %s", self._queue.name, delivery.job.key, error)
+                delivery.lost = True
+                delivery.block.interrupt()
+        except RuntimeError as error:
+            LOG.debug("cannot renew the lease of a job: %s", error)
