@@ -13,6 +13,7 @@ use trivet_base::types::{
     TableId, TableRef,
 };
 
+use super::caching::flights::Flights;
 use super::changes::Beginnings;
 use super::hot::Hot;
 use super::known_rules::Manner;
@@ -44,6 +45,7 @@ pub(super) struct Core {
     /// The near cache, if the client has one.
     pub(super) near: Option<Near>,
     pub(super) hot: Hot,
+    pub(super) flights: Flights,
     client: u64,
     sequence: AtomicU64,
     /// Number of calls without a user.
@@ -55,7 +57,7 @@ pub(super) struct Core {
 }
 
 trivet_base::thread_safe!(
-    Core: topologies, options, clock, beginnings, near, hot, client, sequence, drawn, budget, refused
+    Core: topologies, options, clock, beginnings, near, hot, flights, client, sequence, drawn, budget, refused
 );
 
 /// The node and shard that an attempt is sent to.
@@ -86,8 +88,8 @@ impl Core {
         let (client, sequence, drawn) = (random_u64(), AtomicU64::new(1), AtomicU64::new(0));
         let near =
             Some(options.near_cache_bytes).filter(|bytes| *bytes > 0).map(|bytes| Near::new(bytes, clock.clone()));
-        let (beginnings, hot) = (Arc::default(), Hot::new());
-        Core { topologies, options, clock, beginnings, near, hot, client, sequence, drawn, budget, refused }
+        let (beginnings, hot, flights) = (Arc::default(), Hot::new(), Flights::default());
+        Core { topologies, options, clock, beginnings, near, hot, flights, client, sequence, drawn, budget, refused }
     }
 
     /// A unique id for a write. Its time comes from this machine's wall clock, which must be correct to within minutes:

@@ -35,7 +35,7 @@
 //!
 //! A client can keep recent answers in its memory (`near`). Clients follow the rules of operators (`known_rules`).
 //! Reads can accept an older state or a default value during an outage (`fallback`). Callers of a hot key share
-//! their reads (`hot`).
+//! their reads (`hot`). [`Table::get_or_load`] uses a table as the cache of another system (`caching`).
 //!
 //! A batch that spans shards is refused with `CROSS_SHARD`. A transaction may span shards and tables (`commit`).
 //! [`Client::transact`] builds one from a closure (`transact`). [`Client::follow_transactions`] returns the changes of
@@ -52,6 +52,7 @@ mod access;
 mod admin;
 mod backoff;
 mod backup;
+mod caching;
 mod changes;
 mod channel;
 mod commit;
@@ -88,6 +89,7 @@ use std::time::Duration;
 
 pub use access::login;
 pub use admin::Admin;
+pub use caching::{Caching, LoadError, Loaded, Source};
 pub use changes::{Changes, Followed};
 #[cfg(test)]
 pub(crate) use channel::fake;
