@@ -121,18 +121,19 @@ async fn a_scan_stream_returns_all_rows_up_to_the_row_limit() {
     grpc.close(soon()).await;
 }
 
-#[tokio::test]
+/// The margin is only 10 ms, so the test uses paused time, and therefore no socket.
+#[tokio::test(start_paused = true)]
 async fn the_server_ends_a_call_before_its_client_times_out() {
-    let (grpc, mut kv, _gate) = gated().await;
-    let mut patient = Request::new(get("slow"));
-    patient.set_timeout(Duration::from_millis(200));
-    let status = kv.get(patient).await.expect_err("the gate stays closed");
-    assert_eq!(
-        error_of_status(&status, true).reason,
-        Reason::DeadlineExceeded,
-        "the response comes before the client's own timeout"
-    );
-    grpc.close(soon()).await;
+    let (entry_point, gate) = testing::gated_node();
+    let (clock, timeout) = (Clock::system(), Duration::from_millis(200));
+    let kv = Kv::new(Edge::new(entry_point, Limits::default(), clock.clone()));
+    let mut request = Request::new(get("slow"));
+    request.set_timeout(timeout);
+    let started = clock.now();
+    let status = v1::kv_server::Kv::get(&kv, request).await.expect_err("the gate stays closed");
+    assert_eq!((error_of_status(&status, true).reason, gate.inside()), (Reason::DeadlineExceeded, 1));
+    let waited = clock.now() - started;
+    assert!(timeout / 2 < waited && waited < timeout, "the call ended after {waited:?}");
 }
 
 #[tokio::test]
