@@ -41,18 +41,20 @@ prerequisites() {
   [ "${minor:-0}" -ge "$RUST_MINIMUM" ] || fail "Rust 1.$RUST_MINIMUM or newer is needed, this is $(rustc --version)"
 }
 
-# Installs the programs that the cluster tests use: Python clients, a browser for the console, promtool, proxies, an emulator.
+# Installs the programs that the tests use: Python, Node.js, Go and Java for clients, a browser for the console, promtool,
+# proxies, an emulator.
 test_prerequisites() {
   local missing=() pair
   python3 -c 'import ensurepip, venv' 2>/dev/null || missing+=(python3 python3-venv)
-  for pair in chromium:chromium chromedriver:chromium-driver curl:curl openssl:openssl shellcheck:shellcheck dpkg-shlibdeps:dpkg-dev gcc:gcc qemu-x86_64:qemu-user; do
+  for pair in chromium:chromium chromedriver:chromium-driver curl:curl openssl:openssl shellcheck:shellcheck dpkg-shlibdeps:dpkg-dev gcc:gcc qemu-x86_64:qemu-user \
+    node:nodejs npm:npm go:golang-go javac:default-jdk-headless; do
     command -v "${pair%:*}" >/dev/null || missing+=("${pair#*:}")
   done
   local tools=${XDG_CACHE_HOME:-$HOME/.cache}/trivet/tools
   export PATH=$PATH:$tools/usr/bin:$tools/usr/sbin
   command -v apt-get >/dev/null || return 0
   if [ ${#missing[@]} -gt 0 ] && [ "$(id -u)" = 0 ]; then
-    step "installing ${missing[*]} (for the cluster tests)"
+    step "installing ${missing[*]} (for the tests)"
     install_packages "${missing[@]}" || say "note: apt-get could not install ${missing[*]}"
   fi
   # The package is only unpacked, because installing it would start a server. Newer systems have promtool in a package
