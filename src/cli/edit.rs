@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use trivet_base::document;
-use trivet_base::types::{Comparison, FieldChange, FieldEdit, FieldTest, Reason, Test, Timestamp};
+use trivet_base::types::{Comparison, FieldChange, FieldEdit, FieldTest, Test, Timestamp};
 
 use super::data::{VALUE_WIDTH, show};
 use crate::common::exit::{Ended, Exit, Stop};
@@ -24,8 +24,8 @@ const OPERATORS: [(&str, Comparison); 7] = [
 /// Changes fields of a JSON document atomically; the other fields stay as written.
 ///
 /// A PATH is a name, or names and list indexes with dots between them, such as items.0.price. Each option may be
-/// repeated. The command applies all --remove, then all --set, then all --add. If a condition does not hold, it changes
-/// nothing and exits with 3.
+/// repeated. The command applies all --remove, then all --set, then all --add. If the key is absent or a condition
+/// does not hold, it changes nothing and exits with 3.
 #[derive(Clone, Debug, clap::Args)]
 #[command(group = clap::ArgGroup::new("change").required(true).multiple(true))]
 #[command(after_help = "\
@@ -136,14 +136,9 @@ pub async fn patch(args: Patch, global: &Global) -> Ended {
         fields.extend(paths.into_iter().map(|path| FieldTest { path, comparison, operand: Default::default() }));
     }
     let fields = fields.into_iter().map(|field| Test::Field(Box::new(field)));
-    let tests: Vec<Test> = fields.chain(args.expect_version.map(Test::Version)).collect();
-    let answer = global.connect().await?.table(&*args.table).patch(key, changes, tests.clone()).await;
-    let answer = answer.map_err(|error| {
-        // Outcome records store this message, so it is the same in every build.
-        let is_absent = error.reason == Reason::NotADocument && error.message.contains("no document to patch");
-        let stop = Stop::from(error);
-        if is_absent { Stop { exit: Exit::NotFound, ..stop } } else { stop }
-    })?;
+    // With this condition, an absent key is an outcome. Otherwise it has the same error as a value that is no document.
+    let tests: Vec<Test> = fields.chain(args.expect_version.map(Test::Version)).chain([Test::Present]).collect();
+    let answer = global.connect().await?.table(&*args.table).patch(key, changes, tests.clone()).await?;
     let Some(observed) = answer.body.observed.as_ref().filter(|_| !global.json()) else {
         return show(&answer, "patched, version", global);
     };

@@ -59,7 +59,7 @@ async fn patches_bounded_counters_and_conditional_reads_work_and_bad_input_chang
         ("patch t doc --add price=-21 --if price>=21", 3, "expected price >= 21"),
         ("patch t doc --remove n --expect-version 1", 3, "expected version 1"),
         ("patch t none --remove n --if-absent n", 3, "the key does not exist"),
-        ("patch t none --set n=1", 3, "NOT_A_DOCUMENT"),
+        ("patch t none --set n=1", 3, "the key does not exist"),
         ("patch t doc --remove a[0]", 2, "items.0"),
         ("patch t doc --remove n --if-absent a.-1", 2, "items.0"),
         ("patch t list --set n=1", 1, "not a JSON object"),
