@@ -47,6 +47,8 @@ mod monitoring;
 mod near_cache;
 mod orders;
 mod overload;
+mod queue_priorities;
+mod queue_streams;
 mod queues;
 mod recovery;
 mod rejoining;

@@ -12,9 +12,9 @@ use trivet::wire::proto::queue::v1::{self, queue_client::QueueClient};
 
 use crate::harness::{Cluster, HEALTHY_WITHIN, eventually, finish, now_ms, refused, wait};
 
-const HOUR: Duration = Duration::from_secs(3_600);
+pub const HOUR: Duration = Duration::from_secs(3_600);
 
-async fn start(nodes: u64) -> (Cluster, Client, Queue) {
+pub async fn start(nodes: u64) -> (Cluster, Client, Queue) {
     let cluster = Cluster::of(nodes).await;
     let options = Options { deadline: HEALTHY_WITHIN, ..Options::default() };
     let client = Client::connect(&cluster.endpoints(), options).await.expect("connected");
@@ -172,7 +172,7 @@ async fn any_grpc_client_uses_a_queue_through_any_node() {
     let node = |id: usize| QueueClient::new(channels[id - 1].clone());
     let (queue, key) = (|| "q".to_owned(), || "k".to_owned());
     let put = v1::PutRequest { queue: queue(), key: key(), body: "b".into(), attempts_max: 1, ..Default::default() };
-    let take = v1::TakeRequest { queue: queue(), wait_ms: u64::MAX, limit: 64, lease_ms: 3_600_000 };
+    let take = v1::TakeRequest { queue: queue(), wait_ms: u64::MAX, limit: 64, lease_ms: 3_600_000, existing: false };
     let named = v1::JobRequest { queue: queue(), key: key() };
     refused(node(1).get(named.clone()).await, "UNKNOWN_TABLE");
     refused(node(1).put(v1::PutRequest { queue: "a b".into(), ..put.clone() }).await, "INVALID_REQUEST");

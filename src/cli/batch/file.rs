@@ -109,7 +109,7 @@ impl File {
         if (1..=SUSPECTS_MAX).contains(&suspects.len()) {
             stop.message += &format!("; see line {}", suspects.join(" or "));
         } else if reason == Reason::BatchTooLarge && !self.jobs.is_empty() {
-            stop.message += "; each job counts up to four times";
+            stop.message += "; each job counts up to four times, or six with a priority";
         }
         stop
     }

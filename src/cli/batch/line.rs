@@ -68,6 +68,7 @@ pub struct Line {
     body: Option<Json>,
     after: Option<String>,
     attempts: Option<u32>,
+    priority: Option<u32>,
 }
 
 fn also_null<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Json>, D::Error> {
@@ -157,7 +158,7 @@ impl Line {
             || self.value.as_ref().or(self.body.as_ref()).is_some()
             || self.set.as_ref().or(self.add.as_ref()).is_some()
             || self.remove.is_some()
-            || self.attempts.is_some()
+            || self.attempts.or(self.priority).is_some()
             || !self.comparisons().is_empty()
     }
 
@@ -239,7 +240,8 @@ impl Line {
     fn new_job(&mut self, key: String, as_hex: bool) -> Result<NewJob, String> {
         let body = self.body.take().map(|body| value(&body, as_hex)).transpose()?.unwrap_or_default();
         let delay = self.after.take().map(|after| time::parse_duration(&after)).transpose()?.unwrap_or_default();
-        Ok(NewJob::new(key, body).after(delay).attempts(self.attempts.take().unwrap_or(ATTEMPTS_DEFAULT)))
+        let job = NewJob::new(key, body).after(delay).attempts(self.attempts.take().unwrap_or(ATTEMPTS_DEFAULT));
+        Ok(job.priority(self.priority.take().unwrap_or(0)))
     }
 }
 

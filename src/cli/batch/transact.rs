@@ -16,7 +16,7 @@ use crate::common::global::Global;
 ///
 ///   {"table": TABLE, "if": KEY, "field": "price", "=": 12.50}
 ///   {"table": TABLE, "increment": KEY, "by": -1, "min": 0}
-///   {"queue": QUEUE, "job": KEY, "body": "B"}   optionally "after": "10m", "attempts": 3
+///   {"queue": QUEUE, "job": KEY, "body": "B"}   optionally "after": "10m", "attempts": 3, "priority": 5
 ///
 /// If a condition does not hold, a sum is beyond its bounds or a queue knows the job, the command
 /// changes nothing, prints the line and exits with 3.

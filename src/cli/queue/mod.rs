@@ -1,6 +1,7 @@
-//! The subcommands of `trivet queue`: put, work, take, ack, fail, renew, show, dead, revive, cancel.
+//! The subcommands of `trivet queue`: put, work, take, ack, fail, renew, show, dead, revive, reschedule, cancel.
 
 mod render;
+mod take;
 mod work;
 
 use std::io::Read as _;
@@ -10,9 +11,9 @@ use clap::Subcommand;
 use serde_json::json;
 use trivet_base::types::Reason;
 use trivet_client::Client;
-use trivet_client::queue::{self, ATTEMPTS_DEFAULT, BODY_BYTES_MAX, DEAD_PAGE_MAX, Job, NewJob, Queue, Receipt};
+use trivet_client::queue::{self, ATTEMPTS_DEFAULT, BODY_BYTES_MAX, DEAD_PAGE_MAX, Due, Job, NewJob, Queue, Receipt};
 
-use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::exit::{Ended, Exit};
 use crate::common::global::Global;
 use crate::common::{text, time};
 
@@ -23,7 +24,7 @@ pub use work::emptied;
 pub enum Verb {
     Put(Put),
     Work(work::Args),
-    Take(Take),
+    Take(take::Args),
     /// Marks a job that `take` has returned as done.
     #[command(after_help = "Example:\n  trivet queue ack mails o-17 117843913203564544")]
     Ack(Delivery),
@@ -32,6 +33,7 @@ pub enum Verb {
     Show(Show),
     Dead(Dead),
     Revive(Revive),
+    Reschedule(Reschedule),
     /// Removes a waiting, leased or dead job.
     #[command(after_help = "Example:\n  trivet queue cancel mails o-17")]
     Cancel(Named),
@@ -62,7 +64,7 @@ pub struct Delivery {
 /// The queue remembers a key until a day after its job has ended, so you can repeat this command safely.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
-    after_help = "Examples:\n  trivet queue put mails o-17 '{\"to\": 42}'\n  trivet queue put unpaid o-17 --after 30m"
+    after_help = "Examples:\n  trivet queue put mails o-17 '{\"to\": 42}'\n  trivet queue put unpaid o-17 --after 30m\n  trivet queue put mails reset-42 --priority 5"
 )]
 pub struct Put {
     /// Name of the queue
@@ -78,26 +80,12 @@ pub struct Put {
     /// The job becomes a dead letter after this many failed attempts
     #[arg(long, value_name = "N", default_value_t = ATTEMPTS_DEFAULT)]
     attempts: u32,
-    /// Replace a waiting, dead, cancelled or done job with this key, for example to change its delay
+    /// From 0 to 9; workers get the due jobs with the highest priority first
+    #[arg(long, value_name = "N", default_value_t = 0)]
+    priority: u32,
+    /// Replace a waiting, dead, cancelled or done job with this key, for example to change its body
     #[arg(long)]
     replace: bool,
-}
-
-/// Leases due jobs and prints them. Exits with 3 if no job is due, or if the queue does not exist.
-#[derive(Clone, Debug, clap::Args)]
-#[command(after_help = "Example:\n  trivet queue take mails --limit 10 --wait 20s -o jsonl")]
-pub struct Take {
-    /// Name of the queue
-    queue: String,
-    /// Take up to this many jobs, at most 64
-    #[arg(long, value_name = "N", default_value_t = 1)]
-    limit: usize,
-    /// No other worker gets the jobs for this long
-    #[arg(long, value_name = "DURATION", default_value = "30s", value_parser = time::parse_duration)]
-    lease: Duration,
-    /// Wait this long for a job
-    #[arg(long, value_name = "DURATION", default_value = "0s", value_parser = time::parse_duration)]
-    wait: Duration,
 }
 
 /// Reports a failed attempt at a job that `take` has returned.
@@ -160,29 +148,45 @@ pub struct Revive {
     all: bool,
 }
 
+/// Changes the due time or the priority of a waiting job.
+///
+/// The body and the attempts stay. Exits with 3 if the job does not wait, for example because a worker has taken it.
+#[derive(Clone, Debug, clap::Args)]
+#[command(group = clap::ArgGroup::new("change").required(true).multiple(true))]
+#[command(after_help = "\
+Examples:
+  trivet queue reschedule unpaid o-17 --after 2h
+  trivet queue reschedule mails o-17 --after 0s --priority 9")]
+pub struct Reschedule {
+    #[command(flatten)]
+    job: Named,
+    /// The job is due this long from now
+    #[arg(long, value_name = "DURATION", group = "change", value_parser = time::parse_duration)]
+    after: Option<Duration>,
+    /// The job is due at this time, such as 2027-01-31T08:00:00Z; a time in the past means at once
+    #[arg(long, value_name = "TIME", group = "change", conflicts_with = "after", value_parser = time::parse_time_ms)]
+    at: Option<u64>,
+    /// The new priority, from 0 to 9
+    #[arg(long, value_name = "N", group = "change")]
+    priority: Option<u32>,
+}
+
 /// Runs a `queue` subcommand.
 pub async fn run(verb: Verb, global: &Global) -> Ended {
     let client = global.connect().await?;
     let job = match verb {
         Verb::Put(args) => return put(&client.queue(&args.queue)?, args, global).await,
         Verb::Work(args) => return work::run(&client, args).await,
-        Verb::Take(Take { queue, limit, lease, wait }) => {
-            let existing = client.queue(&queue)?.existing();
-            let jobs = existing.take(&queue::Take { limit, lease, wait }).await?;
-            if jobs.is_empty() {
-                let message = match existing.exists().await {
-                    Ok(false) => format!("there is no queue {queue}: check the name, or put the first job"),
-                    _ => "no job is due".to_owned(),
-                };
-                return Err(Stop { exit: Exit::NotFound, message });
-            }
-            return say_jobs(&jobs, global);
-        }
+        Verb::Take(args) => return take::run(&client, args, global).await,
         Verb::Show(Show { queue: Some(queue), key: Some(key) }) => client.queue(&queue)?.get(&key).await?,
         Verb::Show(Show { queue, .. }) => return count(&client, queue, global).await,
         Verb::Dead(Dead { queue, limit }) => return dead(&client.queue(&queue)?, limit, global).await,
         Verb::Revive(Revive { queue, key: Some(key), .. }) => client.queue(&queue)?.revive(&key).await?,
         Verb::Revive(Revive { queue, .. }) => return revive_all(&client.queue(&queue)?, global).await,
+        Verb::Reschedule(Reschedule { job: Named { queue, key }, after, at, priority }) => {
+            let due = after.map(Due::After).or(at.map(Due::At));
+            client.queue(&queue)?.reschedule(&key, &queue::Reschedule { due, priority }).await?
+        }
         Verb::Cancel(Named { queue, key }) => client.queue(&queue)?.cancel(&key).await?,
         Verb::Ack(Delivery { queue, key, token }) => client.queue(&queue)?.ack(&Receipt::new(key, token)).await?,
         Verb::Fail(Fail { delivery: Delivery { queue, key, token }, error, retry_after }) => {
@@ -206,7 +210,7 @@ async fn put(queue: &Queue, args: Put, global: &Global) -> Ended {
         // One byte more than the limit, so that the queue refuses a longer input.
         std::io::stdin().lock().take(BODY_BYTES_MAX as u64 + 1).read_to_end(&mut body)?;
     }
-    let job = NewJob::new(&*args.key, body).after(args.after).attempts(args.attempts);
+    let job = NewJob::new(&*args.key, body).after(args.after).attempts(args.attempts).priority(args.priority);
     let created = if args.replace { queue.replace(job).await.map(|_| true)? } else { queue.put(job).await? };
     match (global.json(), created) {
         (true, _) => say!("{}", json!({"key": args.key, "created": created})),

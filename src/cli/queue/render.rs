@@ -8,12 +8,19 @@ use crate::render::Table;
 
 /// A table shows this many characters of a body. JSON contains all of it.
 const BODY_WIDTH: usize = 60;
+/// The priority follows the due time.
+const PRIORITY_COLUMN: usize = 3;
 
-/// Jobs as a table.
+/// Jobs as a table. It has a column for the priority only if a job has one.
 pub fn jobs(jobs: &[Job]) -> String {
-    let mut table = Table::new(&["key", "state", "due", "attempts", "token", "body", "error"]);
+    let has_priorities = jobs.iter().any(|job| job.priority > 0);
+    let mut columns = vec!["key", "state", "due", "attempts", "token", "body", "error"];
+    if has_priorities {
+        columns.insert(PRIORITY_COLUMN, "priority");
+    }
+    let mut table = Table::new(&columns);
     for job in jobs {
-        table.row(vec![
+        let mut cells = vec![
             text::show(job.key.as_bytes()),
             job.state.as_str().to_owned(),
             match job.state {
@@ -25,7 +32,11 @@ pub fn jobs(jobs: &[Job]) -> String {
             if job.token == 0 { "-".to_owned() } else { job.token.to_string() },
             text::show_within(&job.body, Some(BODY_WIDTH)),
             text::show(job.error.as_bytes()),
-        ]);
+        ];
+        if has_priorities {
+            cells.insert(PRIORITY_COLUMN, job.priority.to_string());
+        }
+        table.row(cells);
     }
     table.render()
 }
@@ -38,6 +49,7 @@ pub fn job_json(job: &Job) -> Value {
         "due_ms": job.due_ms,
         "attempts": job.attempts,
         "attempts_max": job.attempts_max,
+        "priority": job.priority,
         "token": job.token.to_string(),
         "error": job.error,
     });

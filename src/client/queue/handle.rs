@@ -9,6 +9,7 @@ use parking_lot::Mutex;
 use trivet_base::types::{Class, Error, Result, TABLE_NAME_BYTES_MAX, check_table_name};
 
 use super::head::Floor;
+use super::priority::Survey;
 use super::rows::{LANES, Lane};
 use super::table::{OwnTable, PREFIX};
 use super::waiting::Timetable;
@@ -21,6 +22,7 @@ pub struct Queue {
     /// The floor of each lane, as last seen.
     floors: Arc<[AtomicU64; LANES]>,
     pub(super) timetable: Arc<Timetable>,
+    pub(super) survey: Arc<Mutex<Survey>>,
     /// Whether a take creates a missing queue.
     pub(super) take_creates: bool,
     /// In the handle of a worker: the key and the token of each job whose result it has not reported yet.
@@ -43,6 +45,7 @@ impl Client {
             rows: OwnTable::new(self, &table),
             floors: Arc::default(),
             timetable: Arc::new(Timetable::new()),
+            survey: Arc::default(),
             take_creates: true,
             held: Arc::default(),
         })

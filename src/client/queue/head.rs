@@ -8,8 +8,12 @@
 //! 1. A batch schedules jobs only at or after the floor, on the condition that the floor is unchanged.
 //! 2. A worker reads the floor and then scans. It moves the head to the first job that remains, but not beyond the floor.
 //!
+//! The schedules of a lane's priorities share its floor, and each has its own head.
+//!
 //! The floor only rises, so a head that was right once stays right, and the head needs no condition. Each rise makes
 //! each writer repeat one batch. Therefore workers raise the floor only when that saves work.
+
+use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use trivet_base::types::{Condition, Operation, Result, Test, Versioned};
@@ -45,8 +49,11 @@ impl Floor {
 /// The row `head` of a lane.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Head {
-    /// Scans begin here.
+    /// Scans of all jobs begin here.
     pub(super) from: Position,
+    /// Scans of one priority begin here. Workers of 0.3.0 drop this field, which only makes the next scan longer.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    from_by_priority: BTreeMap<u32, Position>,
     /// About how many jobs workers have taken since the floor rose.
     taken: u32,
     /// Until this time, the schedule has many deleted rows: each acknowledged job leaves one at the end of its lease.
@@ -55,6 +62,8 @@ pub(super) struct Head {
 
 /// The result of a worker's scan.
 pub(super) struct Scanned {
+    /// The priority of the schedule.
+    pub(super) priority: u32,
     /// The first position at which a job may remain.
     pub(super) rest: Position,
     /// Number of jobs that the worker takes.
@@ -77,14 +86,24 @@ impl Head {
         rows::put(lane.key("head", ""), rows::to_json(self))
     }
 
+    /// Where the schedule of this priority begins.
+    pub(super) fn of(&self, priority: u32) -> Position {
+        if priority == 0 {
+            self.from.clone()
+        } else {
+            self.from_by_priority.get(&priority).cloned().unwrap_or_default()
+        }
+    }
+
     /// The head and the floor after a scan. `floor` must have been read before the scan.
     pub(super) fn after(&self, floor: Floor, scanned: Scanned) -> (Head, Floor) {
         let is_held_back = scanned.rest.due_ms >= floor.0;
-        let mut head = Head {
-            from: scanned.rest.min(Position::at(floor.0)),
-            taken: self.taken.saturating_add(scanned.taken),
-            busy_until_ms: self.busy_until_ms,
+        let mut head = Head { taken: self.taken.saturating_add(scanned.taken), ..self.clone() };
+        let from = match scanned.priority {
+            0 => &mut head.from,
+            priority => head.from_by_priority.entry(priority).or_default(),
         };
+        *from = scanned.rest.min(Position::at(floor.0));
         if scanned.taken > 0 && head.taken >= BUSY_JOBS {
             head.busy_until_ms = head.busy_until_ms.max(scanned.leased_until_ms);
         }
@@ -104,7 +123,14 @@ mod tests {
     const FLOOR: Floor = Floor(1_000_000);
 
     fn scanned(rest_ms: u64, taken: u32, now_ms: u64) -> Scanned {
-        Scanned { rest: Position::at(rest_ms), taken, leased_until_ms: now_ms + 30_000, now_ms, shard_ms: now_ms }
+        Scanned {
+            priority: 0,
+            rest: Position::at(rest_ms),
+            taken,
+            leased_until_ms: now_ms + 30_000,
+            now_ms,
+            shard_ms: now_ms,
+        }
     }
 
     #[test]
@@ -126,6 +152,14 @@ mod tests {
         let (busy, floor) = quiet.after(FLOOR, scanned(1_002_000, BUSY_JOBS, 1_002_000));
         assert_eq!((floor, idle(&busy, floor, 1_003_000)), (Floor(1_002_000), Floor(1_003_000)));
         assert_eq!(idle(&busy, Floor(1_032_000), 1_040_000), Floor(1_032_000));
+    }
+
+    #[test]
+    fn a_scan_moves_only_the_head_of_its_priority() {
+        let (head, _) = Head::default().after(FLOOR, Scanned { priority: 3, ..scanned(500, 1, 2_000_000) });
+        let (head, _) = head.after(FLOOR, scanned(400, 1, 2_000_000));
+        let stored: Head = rows::from_json(b"head", &rows::to_json(&head)).expect("a head");
+        assert_eq!([0, 3, 4].map(|priority| stored.of(priority).due_ms), [400, 500, 0]);
     }
 
     #[test]

@@ -66,10 +66,15 @@ impl Queue {
 
     /// Whether the queue exists.
     pub async fn exists(&self) -> Result<bool> {
-        match self.head(Lane(0)).await {
+        match self.require().await {
             Err(error) if error.reason == Reason::UnknownTable => Ok(false),
-            read => read.map(|_| true),
+            read => read.map(|()| true),
         }
+    }
+
+    /// Fails with `UNKNOWN_TABLE` unless the queue exists.
+    pub async fn require(&self) -> Result<()> {
+        self.start(Lane(0)).await.map(drop)
     }
 
     async fn at_snapshot(&self) -> Result<Queue> {
@@ -80,7 +85,7 @@ impl Queue {
 
     async fn are_lanes_empty(&self) -> Result<bool> {
         for lane in Lane::all_from(0) {
-            let (head, _) = self.head(lane).await?;
+            let head = self.start(lane).await?.head;
             let bounds = ScanBounds::Range(Some(lane.due(&head.from)), Some(lane.due(&Position::at(NEVER_MS))));
             if !Box::pin(self.rows.table.scan(bounds).limit(1).collect()).await?.is_empty() {
                 return Ok(false);
@@ -90,7 +95,7 @@ impl Queue {
     }
 
     async fn count_lane(&self, lane: Lane, limit: u64) -> Result<Counts> {
-        let ((head, _), now_ms) = (self.head(lane).await?, self.now_ms());
+        let (head, now_ms) = (self.start(lane).await?.head, self.now_ms());
         let [first, later, end] = [head.from, Position::at(now_ms + 1), Position::at(NEVER_MS)].map(|at| lane.due(&at));
         let ranges = [(first, later.clone()), (later, end), dead_range(lane, None)];
         let mut counts = Counts::default();

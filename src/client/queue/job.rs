@@ -12,6 +12,8 @@ pub const KEY_BYTES_MAX: usize = 512;
 pub const BODY_BYTES_MAX: usize = 256 << 10;
 /// Default number of attempts before a job becomes a dead letter.
 pub const ATTEMPTS_DEFAULT: u32 = 16;
+/// The highest priority of a job. The lowest, and the default, is 0.
+pub const PRIORITY_MAX: u32 = 9;
 /// Longest delay of a job.
 pub const DELAY_MAX: Duration = Duration::from_secs(366 * 86_400);
 /// How long a queue remembers the key of a job that is done or cancelled.
@@ -37,12 +39,19 @@ pub struct NewJob {
     body: Bytes,
     delay: Duration,
     attempts_max: u32,
+    priority: u32,
 }
 
 impl NewJob {
     /// A job that is due at once. The key identifies the job, for example by the id of its order.
     pub fn new(key: impl Into<String>, body: impl Into<Bytes>) -> NewJob {
-        NewJob { key: key.into(), body: body.into(), delay: Duration::ZERO, attempts_max: ATTEMPTS_DEFAULT }
+        NewJob {
+            key: key.into(),
+            body: body.into(),
+            delay: Duration::ZERO,
+            attempts_max: ATTEMPTS_DEFAULT,
+            priority: 0,
+        }
     }
 
     /// Makes the job due after this time.
@@ -55,9 +64,14 @@ impl NewJob {
         NewJob { attempts_max, ..self }
     }
 
+    /// Lets workers take the job before the due jobs with a lower priority. At most [`PRIORITY_MAX`]; the default is 0.
+    pub fn priority(self, priority: u32) -> NewJob {
+        NewJob { priority, ..self }
+    }
+
     /// Checks the limits, and returns the job in its first state.
     pub(super) fn checked(self, now_ms: u64) -> Result<Job> {
-        let NewJob { key, body, delay, attempts_max } = self;
+        let NewJob { key, body, delay, attempts_max, priority } = self;
         check_name("the key of a job", &key)?;
         if body.len() > BODY_BYTES_MAX {
             let text = format!("a job has at most {BODY_BYTES_MAX} bytes: store the data in a table, and pass its key");
@@ -66,8 +80,38 @@ impl NewJob {
         if attempts_max == 0 {
             return Err(Error::invalid("a job needs at least one attempt"));
         }
-        let (state, due_ms) = (State::Waiting, now_ms + delay_ms(delay)?);
-        Ok(Job { key, body, state, due_ms, attempts: 0, attempts_max, error: String::new(), token: 0, row: None })
+        check_priority(priority)?;
+        let (state, due_ms, error) = (State::Waiting, now_ms + delay_ms(delay)?, String::new());
+        Ok(Job { key, body, state, due_ms, attempts: 0, attempts_max, error, token: 0, priority, row: None })
+    }
+}
+
+/// A change of a waiting job. It needs at least one of its fields.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Reschedule {
+    /// The new due time.
+    pub due: Option<Due>,
+    /// The new priority, at most [`PRIORITY_MAX`].
+    pub priority: Option<u32>,
+}
+
+/// When a job is due: at most [`DELAY_MAX`] from now.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Due {
+    /// After this time.
+    After(Duration),
+    /// At this time, in milliseconds since 1970. A time in the past means at once.
+    At(u64),
+}
+
+impl Due {
+    /// Checks the limit, and returns the time in milliseconds since 1970.
+    pub(super) fn checked(self, now_ms: u64) -> Result<u64> {
+        let delay = match self {
+            Due::After(delay) => delay,
+            Due::At(due_ms) => Duration::from_millis(due_ms.saturating_sub(now_ms)),
+        };
+        Ok(now_ms + delay_ms(delay)?)
     }
 }
 
@@ -130,6 +174,8 @@ pub struct Job {
     pub error: String,
     /// The fencing token of the newest delivery: the version of the write that took the job. 0 before the first one.
     pub token: u64,
+    /// Workers get the due jobs with the highest priority first.
+    pub priority: u32,
     /// The row that this value was read from.
     pub(super) row: Option<Versioned>,
 }
@@ -207,6 +253,13 @@ pub(super) fn check_name(what: &str, name: &str) -> Result<()> {
     Err(Error::new(reason, format!("{what} must have 1 to {KEY_BYTES_MAX} bytes, and no control characters")))
 }
 
+pub(super) fn check_priority(priority: u32) -> Result<()> {
+    if priority > PRIORITY_MAX {
+        return Err(Error::invalid(format!("a priority must be 0 to {PRIORITY_MAX}; workers get the highest first")));
+    }
+    Ok(())
+}
+
 /// Checks a delay, and returns it in milliseconds.
 pub(super) fn delay_ms(delay: Duration) -> Result<u64> {
     if delay > DELAY_MAX {
@@ -235,6 +288,8 @@ mod tests {
         assert_eq!(reason(NewJob::new("k".repeat(KEY_BYTES_MAX + 1), "")), Some(Reason::KeyTooLarge));
         assert_eq!(reason(NewJob::new("k", vec![0; BODY_BYTES_MAX + 1])), Some(Reason::ValueTooLarge));
         let plain = NewJob::new("k", "");
+        assert_eq!(reason(plain.clone().priority(PRIORITY_MAX)), None);
+        assert_eq!(reason(plain.clone().priority(PRIORITY_MAX + 1)), Some(Reason::InvalidRequest));
         for wrong in [NewJob::new("a\0b", ""), plain.clone().attempts(0), plain.after(Duration::MAX)] {
             assert_eq!(reason(wrong), Some(Reason::InvalidRequest));
         }

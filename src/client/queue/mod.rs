@@ -5,6 +5,7 @@
 //! - A queue accepts a key once, until [`DONE_KEPT`] after its job has ended.
 //! - Each delivery of a job has a greater token. The queue accepts only the token of the newest delivery.
 //! - A job whose last attempt fails becomes a dead letter.
+//! - A take leases no job while it leaves a job with a higher priority that was due when the take began.
 //!
 //! A queue is the hash table `queue.NAME`. Its jobs are divided into 16 *lanes*. The rows of a lane share a tag, so each
 //! step of a job is one atomic batch, and the version of the job's row decides between concurrent steps (`rows`). Wall
@@ -13,17 +14,20 @@
 //! | file | job |
 //! |---|---|
 //! | `job`, `rows` | the states of a job, and how they are stored |
-//! | `steps` | put, acknowledge, fail, renew, cancel, revive |
+//! | `steps` | put, acknowledge, fail, renew, cancel, revive, reschedule |
 //! | `transact` | put jobs as a part of a transaction |
-//! | `take`, `head` | find and lease due jobs, without reading the deleted rows of past jobs |
+//! | `take` | chooses the lanes from which a worker takes jobs |
+//! | `visit`, `head` | find and lease the due jobs of a lane, without reading the deleted rows of past jobs |
+//! | `priority` | finds the due jobs with the highest priority in all lanes |
+//! | `receive` | delivers jobs as they become due, as far as the worker has granted credit |
 //! | `waiting` | wake workers by the table's change stream |
 //! | `work` | the loop of a worker |
 //! | `inspect` | counts and dead letters |
 //! | `lease` | named locks with fencing tokens |
 //! | `expiry` | the time by which work under a lease must have stopped |
 //!
-//! Out of scope: strict order, priorities (use several queues), and delivery of one job to several consumers (follow
-//! the changes of a table).
+//! Out of scope: strict order within a priority, and delivery of one job to several consumers (follow the changes of a
+//! table).
 //!
 //! ```no_run
 //! # mod trivet { pub use {trivet_base::types, trivet_client::{self as client, queue}}; }
@@ -46,11 +50,14 @@ mod head;
 mod inspect;
 mod job;
 mod lease;
+mod priority;
+mod receive;
 mod rows;
 mod steps;
 mod table;
 mod take;
 mod transact;
+mod visit;
 mod waiting;
 mod work;
 
@@ -58,9 +65,10 @@ pub use expiry::Expiry;
 pub use handle::{Queue, queue_of_table, table_of_queue};
 pub use inspect::{Counts, DEAD_PAGE_MAX, DeadLetters};
 pub use job::{
-    ATTEMPTS_DEFAULT, BODY_BYTES_MAX, DELAY_MAX, DONE_KEPT, Job, KEY_BYTES_MAX, LEASE_DEFAULT, LEASE_MAX, LEASE_MIN,
-    NewJob, Receipt, State,
+    ATTEMPTS_DEFAULT, BODY_BYTES_MAX, DELAY_MAX, DONE_KEPT, Due, Job, KEY_BYTES_MAX, LEASE_DEFAULT, LEASE_MAX,
+    LEASE_MIN, NewJob, PRIORITY_MAX, Receipt, Reschedule, State,
 };
 pub use lease::{Acquired, LEASES_TABLE, Lease, Leases};
+pub use receive::{Credit, Receiver};
 pub use take::{TAKE_MAX, Take};
 pub use work::{CONCURRENCY_MAX, Handled, Work};

@@ -5,9 +5,11 @@
 //! | `job/{L}KEY` | the [`Summary`] as one line of JSON, then the body |
 //! | `due/{L}TIME/KEY` | the summary of a waiting or leased job; these rows are the lane's *schedule* |
 //! | `dead/{L}KEY` | the summary of a dead letter |
-//! | `head/{L}`, `floor/{L}` | where the schedule begins (`head`) |
+//! | `priority/{L}P/TIME/KEY` | a copy of the row `due/` of a job with the priority `P` above 0: a further schedule |
+//! | `head/{L}`, `floor/{L}` | where the schedules begin (`head`) |
+//! | `priorities/{L}`, `stamp/{L}` | which further schedules exist, and whether they have new rows (`priority`) |
 //!
-//! The job's row is the truth. The rows `due/` and `dead/` are indexes, and change in the same batch.
+//! The job's row is the truth. The rows `due/`, `priority/` and `dead/` are indexes, and change in the same batch.
 
 use bytes::Bytes;
 use serde::de::DeserializeOwned;
@@ -19,7 +21,7 @@ use super::job::{DONE_KEPT, Job, State};
 
 /// Number of lanes, and so the greatest number of shards that a queue can use. It is part of the stored format.
 pub(super) const LANES: usize = 16;
-/// The prefix of all rows of the schedules.
+/// The prefix of the schedules that have all jobs.
 pub(super) const DUE: &str = "due/";
 /// Digits of a time in a key: enough for every timestamp.
 const TIME_DIGITS: usize = 15;
@@ -27,7 +29,7 @@ const TIME_DIGITS: usize = 15;
 pub(super) const NEVER_MS: u64 = 10u64.pow(TIME_DIGITS as u32) - 1;
 
 /// A part of a queue whose rows share a tag. The number is below [`LANES`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Lane(pub(super) usize);
 
 impl Lane {
@@ -46,9 +48,40 @@ impl Lane {
         format!("{kind}/{{{:x}}}{rest}", self.0).into()
     }
 
-    /// The key of a position in the schedule.
+    /// The key of a position in the schedule of all jobs.
     pub(super) fn due(self, position: &Position) -> Bytes {
         self.key("due", &format!("{:0TIME_DIGITS$}/{}", position.due_ms, position.key))
+    }
+}
+
+/// The waiting and leased jobs of a lane by due time: those with this priority, or for the priority 0 all of them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Schedule {
+    pub(super) lane: Lane,
+    pub(super) priority: u32,
+}
+
+impl Schedule {
+    /// The key of a position.
+    pub(super) fn key(self, position: &Position) -> Bytes {
+        let Position { due_ms, key } = position;
+        match self.priority {
+            0 => self.lane.due(position),
+            priority => self.lane.key("priority", &format!("{priority}/{due_ms:0TIME_DIGITS$}/{key}")),
+        }
+    }
+
+    /// Decodes the key of a row of this schedule.
+    pub(super) fn position(self, key: &[u8]) -> Option<Position> {
+        let (_, rest) = std::str::from_utf8(key).ok()?.split_once('}')?;
+        let (time, job) = if self.priority == 0 { rest } else { rest.split_once('/')?.1 }.split_once('/')?;
+        let position = Position { due_ms: time.parse().ok()?, key: job.to_owned() };
+        (Lane::of(job) == self.lane && self.key(&position) == key).then_some(position)
+    }
+
+    /// Whether a job belongs at this position.
+    pub(super) fn has(self, job: &Job, position: &Position) -> bool {
+        job.state.is_scheduled() && job.due_ms == position.due_ms && [0, job.priority].contains(&self.priority)
     }
 }
 
@@ -65,12 +98,11 @@ impl Position {
         Position { due_ms, key: String::new() }
     }
 
-    /// Decodes the key of a row of a schedule.
+    /// Decodes the key of a row `due/`.
     pub(super) fn parse(key: &[u8]) -> Option<(Lane, Position)> {
-        let (_, rest) = std::str::from_utf8(key).ok()?.split_once('}')?;
-        let (time, job) = rest.split_once('/')?;
-        let (lane, position) = (Lane::of(job), Position { due_ms: time.parse().ok()?, key: job.to_owned() });
-        (lane.due(&position) == key).then_some((lane, position))
+        let digit = char::from(*key.get(DUE.len() + 1)?).to_digit(LANES as u32)?;
+        let lane = Lane(digit as usize);
+        Some((lane, Schedule { lane, priority: 0 }.position(key)?))
     }
 }
 
@@ -88,6 +120,12 @@ pub(super) struct Summary {
     token: Option<u64>,
     #[serde(default, skip_serializing_if = "String::is_empty")]
     error: String,
+    #[serde(default, skip_serializing_if = "is_zero")]
+    priority: u32,
+}
+
+fn is_zero(number: &u32) -> bool {
+    *number == 0
 }
 
 impl Summary {
@@ -112,28 +150,44 @@ pub(super) fn index_key(job: &Job) -> Option<Bytes> {
     }
 }
 
+/// The key of a job's row in the schedule of its priority, if it has one.
+fn priority_key(job: &Job) -> Option<Bytes> {
+    (job.priority > 0 && job.state.is_scheduled()).then(|| {
+        let schedule = Schedule { lane: Lane::of(&job.key), priority: job.priority };
+        schedule.key(&Position { due_ms: job.due_ms, key: job.key.clone() })
+    })
+}
+
 /// Decodes a job's row.
 pub(super) fn decode(key: &str, row: Versioned) -> Result<Job> {
     let end = row.value.iter().position(|byte| *byte == b'\n').ok_or_else(|| foreign(&job_key(key)))?;
-    let Summary { state, due_ms, attempts, attempts_max, token, error, .. } =
+    let Summary { state, due_ms, attempts, attempts_max, token, error, priority, .. } =
         from_json(&job_key(key), &row.value[..end])?;
     let token = token.unwrap_or(if state == State::Leased { row.timestamp.0 } else { 0 });
     let body = row.value.slice(end + 1..);
-    Ok(Job { key: key.to_owned(), body, state, due_ms, attempts, attempts_max, error, token, row: Some(row) })
+    Ok(Job { key: key.to_owned(), body, state, due_ms, attempts, attempts_max, error, token, priority, row: Some(row) })
 }
 
 /// Adds a step of a job to a batch. The batch then applies only if the job is still `old`. Returns the new value of the
 /// job's row.
 pub(super) fn step(write: &mut Write, old: Option<&Job>, new: &Job) -> Bytes {
-    let Job { state, due_ms, attempts, attempts_max, .. } = *new;
+    let Job { state, due_ms, attempts, attempts_max, priority, .. } = *new;
     let (bytes, token, error) = (new.body.len() as u32, Some(new.token).filter(|token| *token != 0), new.error.clone());
-    let summary = to_json(&Summary { state, due_ms, attempts, attempts_max, bytes, token, error });
+    let summary = to_json(&Summary { state, due_ms, attempts, attempts_max, bytes, token, error, priority });
     let value = Bytes::from([&summary[..], b"\n", &new.body].concat());
     let ttl_ms = state.is_final().then_some(DONE_KEPT.as_millis() as u64);
     let key = job_key(&new.key);
     write.conditions.push(unchanged(key.clone(), old.and_then(|old| old.row.as_ref())));
     write.operations.push(Operation { key, action: Action::Put { value: value.clone(), ttl_ms } });
-    write.operations.extend(old.and_then(index_key).map(|key| Operation { key, action: Action::Delete }));
+    let left = [old.and_then(index_key), old.and_then(priority_key)].into_iter().flatten();
+    write.operations.extend(left.map(|key| Operation { key, action: Action::Delete }));
+    if let Some(key) = priority_key(new) {
+        write.operations.push(put(key, summary.clone()));
+        let stamp = Lane::of(&new.key).key("stamp", "");
+        if write.operations.iter().all(|operation| operation.key != stamp) {
+            write.operations.push(put(stamp, Bytes::new()));
+        }
+    }
     write.operations.extend(index_key(new).map(|key| put(key, summary)));
     value
 }
@@ -182,6 +236,17 @@ mod tests {
         assert_eq!((read.token, &read.body[..]), (77, &b"a\nb"[..]));
     }
 
+    #[test]
+    fn a_job_with_a_priority_is_also_in_the_schedule_of_all_jobs() {
+        let waiting = NewJob::new("123456789", "").priority(7).checked(1_700_000_000_000).expect("valid");
+        let mut write = Write::default();
+        let value = step(&mut write, None, &waiting);
+        let keys: Vec<&Bytes> = write.operations.iter().map(|operation| &operation.key).collect();
+        let (copy, due) = ("priority/{6}7/001700000000000/123456789", "due/{6}001700000000000/123456789");
+        assert_eq!(keys, ["job/{6}123456789", copy, "stamp/{6}", due]);
+        assert!(value.ends_with(b"\"bytes\":0,\"priority\":7}\n"), "{value:?}");
+    }
+
     proptest! {
         #![proptest_config(ProptestConfig { rng_seed: proptest::test_runner::RngSeed::Fixed(1), ..Default::default() })]
 
@@ -195,6 +260,8 @@ mod tests {
             let (due, job) = (lane.due(&one), job_key(&one.key));
             prop_assert_eq!(tag(&due), tag(&job));
             prop_assert_eq!(due.cmp(&lane.due(&other)), one.cmp(&other));
+            let urgent = Schedule { lane, priority: 9 };
+            prop_assert_eq!(urgent.position(&urgent.key(&one)), Some(one.clone()));
             prop_assert_eq!(Position::parse(&due), Some((lane, one)));
         }
     }

@@ -9,7 +9,7 @@ use trivet_base::types::{Error, Observed, Reason, Result, Versioned, Write};
 
 use super::handle::Queue;
 use super::head::Floor;
-use super::job::{Job, NewJob, Receipt, State, check_name, delay_ms, lease_ms};
+use super::job::{Job, NewJob, Receipt, Reschedule, State, check_name, check_priority, delay_ms, lease_ms};
 use super::rows::{self, Lane};
 use super::table::{CONFLICTS_MAX, contended};
 
@@ -28,7 +28,7 @@ impl Queue {
     /// Adds a job. Returns false and changes nothing if the queue already knows its key.
     pub async fn put(&self, new: NewJob) -> Result<bool> {
         let job = new.checked(self.now_ms())?;
-        let written = self.rows.creating(|| self.write(None, &job).boxed()).await?;
+        let written = self.rows.creating(|| self.write_new(None, &job).boxed()).await?;
         Ok(matches!(written, Written::Applied(_)))
     }
 
@@ -44,7 +44,7 @@ impl Queue {
                 let text = "a worker has taken the job: wait for its end, or cancel it first";
                 return Err(Error::new(Reason::PreconditionFailed, text));
             }
-            let written = self.rows.creating(|| self.write(old.as_ref(), &job).boxed()).await?;
+            let written = self.rows.creating(|| self.write_new(old.as_ref(), &job).boxed()).await?;
             match written {
                 Written::Applied(row) => return rows::decode(&job.key, row),
                 Written::Found(row) => old = row.map(|row| rows::decode(&job.key, row)).transpose()?,
@@ -127,6 +127,35 @@ impl Queue {
         .await
     }
 
+    /// Changes the due time or the priority of a waiting job. Its body and its attempts stay.
+    ///
+    /// Errors: `PRECONDITION_FAILED` if the job does not wait; `UNKNOWN_DOCUMENT`.
+    pub async fn reschedule(&self, key: &str, change: &Reschedule) -> Result<Job> {
+        if *change == Reschedule::default() {
+            return Err(Error::invalid("nothing to change: give a due time or a priority"));
+        }
+        change.priority.map(check_priority).transpose()?;
+        let due_ms = change.due.map(|due| due.checked(self.now_ms())).transpose()?;
+        let decide = |job: &Job, _: u64| {
+            let remedy = match job.state {
+                State::Waiting => {
+                    let (due_ms, priority) = (due_ms.unwrap_or(job.due_ms), change.priority.unwrap_or(job.priority));
+                    return Ok(Some(Job { due_ms, priority, ..job.clone() }).filter(|new| new != job));
+                }
+                State::Leased => "wait for the end of its attempt",
+                State::Dead => "revive it first",
+                State::Done | State::Cancelled => "put a new job",
+            };
+            let text = format!("the job is {}, and only waiting jobs can be rescheduled: {remedy}", job.state.as_str());
+            Err(Error::new(Reason::PreconditionFailed, text))
+        };
+        let job = self.get(key).await?;
+        // A refused call must not announce a priority, which makes all later takes of the queue slower.
+        let Some(new) = decide(&job, 0)? else { return Ok(job) };
+        self.announce(Lane::of(key), new.priority).await?;
+        self.change(key, job.row, &decide).await
+    }
+
     /// Makes a step that only the holder of a job may make. The states `repeated` show that the holder has made it.
     async fn settle(&self, receipt: &Receipt, repeated: &[State], decide: Decide<'_>) -> Result<Job> {
         self.change(&receipt.key, receipt.row.clone(), &|job, now_ms| {
@@ -162,6 +191,12 @@ impl Queue {
             }
         }
         Err(contended())
+    }
+
+    /// Like [`Queue::write`], for a job whose priority may be new to the queue.
+    async fn write_new(&self, old: Option<&Job>, new: &Job) -> Result<Written> {
+        self.announce(Lane::of(&new.key), new.priority).await?;
+        self.write(old, new).await
     }
 
     /// Replaces `old` with `new`, and keeps the due time at or after the lane's floor.

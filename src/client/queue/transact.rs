@@ -45,7 +45,7 @@ impl Client {
     ///
     /// In the outcome, the jobs count as further operations after those of the transaction. If a queue already knows the
     /// key of a job, nothing is applied and [`Transaction::failed`] names this operation. For the limit of 256 operations
-    /// and conditions, a job counts up to four times.
+    /// and conditions, a job counts up to four times, or six times with a priority.
     pub async fn commit_with_jobs(
         &self,
         transaction: Transaction,
@@ -68,7 +68,10 @@ impl Client {
         let mut plan = Plan::new(jobs, id.issued_ms, transaction.request.is_some())?;
         // An outcome reveals only one floor.
         for _ in 0..plan.lanes.len() + CONFLICTS_MAX {
-            let attempt = || self.commit_until(plan.attempt(&transaction, id), deadline);
+            let attempt = || async {
+                plan.announce(deadline).await?;
+                self.commit_until(plan.attempt(&transaction, id), deadline).await
+            };
             let mut answer = match attempt().await {
                 // A node reports all other faults of a transaction first, unless the missing table has the first key.
                 Err(error) if error.reason == Reason::UnknownTable => {
@@ -120,6 +123,18 @@ impl<'a> Plan<'a> {
             plan.jobs.push((job, at));
         }
         Ok(plan)
+    }
+
+    /// Announces the priorities of the jobs in their queues.
+    async fn announce(&self, deadline: Instant) -> Result<()> {
+        let urgent = self.jobs.iter().filter(|(job, _)| job.priority > 0);
+        let urgent: BTreeSet<(usize, u32)> = urgent.map(|(job, at)| (*at, job.priority)).collect();
+        for (at, priority) in urgent {
+            let Assumed { queue, lane, .. } = &self.lanes[at];
+            let queue = queue.within(deadline.saturating_duration_since(queue.rows.clock().now()));
+            queue.announce(*lane, priority).await?;
+        }
+        Ok(())
     }
 
     /// The caller's transaction with the jobs. Its conditions are: the caller's, one for each job, one for each lane.

@@ -52,6 +52,11 @@ impl Timetable {
         Lane::all_from(notes.turn)
     }
 
+    /// The number of the lane whose turn it is.
+    pub(super) fn turn(&self) -> usize {
+        self.state.lock().turn
+    }
+
     /// Notes that a lane has a job that is due at this time.
     pub(super) fn note(&self, lane: Lane, due_ms: u64) {
         let mut notes = self.state.lock();

@@ -55,6 +55,8 @@ mod pipeline;
 mod processor;
 mod queue;
 mod queue_gauges;
+mod queue_list;
+mod queue_stream;
 mod rule;
 mod snapshot;
 mod steering;

@@ -6,13 +6,14 @@ use std::time::Duration;
 
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use tonic::{Request, Response, Status};
+use futures::stream::BoxStream;
+use tonic::{Request, Response, Status, Streaming};
 use trivet_base::access::{Keys, Need, Right};
 use trivet_base::runtime::timeout;
 use trivet_base::types::{self, Error, Reason, Result, TRANSACTION_OPERATIONS_MAX};
 use trivet_client::queue::{
-    ATTEMPTS_DEFAULT, Acquired, Counts, DEAD_PAGE_MAX, KEY_BYTES_MAX, LEASE_DEFAULT, LEASES_TABLE, NewJob, Receipt,
-    Take, table_of_queue,
+    ATTEMPTS_DEFAULT, Acquired, DEAD_PAGE_MAX, Due, KEY_BYTES_MAX, LEASE_DEFAULT, LEASES_TABLE, NewJob, Receipt,
+    Reschedule, Take, table_of_queue,
 };
 use trivet_node::security::Permit;
 use trivet_wire::proto::queue::v1::{self, leases_server, queue_server};
@@ -20,10 +21,12 @@ use trivet_wire::proto::v1::WriteResponse;
 use trivet_wire::{Question, name_failed_operation};
 
 use super::deadline::Effect;
+use super::guard::visible::Visible;
 use super::library::{Call, Library};
 use super::metrics::Method;
 use super::parts::Caller;
 use super::queue_gauges::COUNTED_MAX;
+use super::{queue_list, queue_stream};
 
 /// Interval at which a waiting call checks the rights of its caller.
 const RIGHTS_CHECK_EVERY: Duration = Duration::from_millis(100);
@@ -62,20 +65,19 @@ impl Queues {
 
 fn new_job(asked: v1::PutRequest) -> NewJob {
     let attempts = if asked.attempts_max == 0 { ATTEMPTS_DEFAULT } else { asked.attempts_max };
-    NewJob::new(asked.key, asked.body).after(Duration::from_millis(asked.delay_ms)).attempts(attempts)
+    let delay = Duration::from_millis(asked.delay_ms);
+    NewJob::new(asked.key, asked.body).after(delay).attempts(attempts).priority(asked.priority)
 }
 
-/// Requires the rights of `Put` for each job, and records the jobs of audited queues.
-async fn allow_jobs(permit: &Permit, jobs: &[v1::PutRequest]) -> Result<()> {
-    for job in jobs {
-        let table = table_of_queue(&job.queue);
-        for right in [Right::Write, Right::Read] {
-            permit.check(|caller| caller.require(Need::Table(right, &table, Keys::ALL)))?;
-        }
-        if permit.audits(&table) {
-            let key: String = job.key.chars().take(KEY_BYTES_MAX).collect();
-            permit.record("write", serde_json::json!({ "table": table, "keys": [key] })).await?;
-        }
+/// Requires the rights to change a queue, and records the call if the queue is audited. `key` is that of its job, if any.
+pub async fn allow_queue(permit: &Permit, queue: &str, key: Option<&str>) -> Result<()> {
+    let table = table_of_queue(queue);
+    for right in [Right::Write, Right::Read] {
+        permit.check(|caller| caller.require(Need::Table(right, &table, Keys::ALL)))?;
+    }
+    if permit.audits(&table) {
+        let keys: Vec<String> = key.iter().map(|key| key.chars().take(KEY_BYTES_MAX).collect()).collect();
+        permit.record("write", serde_json::json!({ "table": table, "keys": keys })).await?;
     }
     Ok(())
 }
@@ -98,7 +100,9 @@ impl queue_server::Queue for Queues {
                 return Err(Error::new(Reason::BatchTooLarge, "the transaction has too many jobs: split it"));
             }
             if let Some(permit) = &permit {
-                allow_jobs(permit, &asked.jobs).await?;
+                for job in &asked.jobs {
+                    allow_queue(permit, &job.queue, Some(&job.key)).await?;
+                }
                 permit.allow(&table, &decoded).await?;
             }
             let types::Request::Transact(transaction) = decoded else {
@@ -123,10 +127,20 @@ impl queue_server::Queue for Queues {
             let limit = asked.limit.max(1) as usize;
             let take = Take { limit, lease: lease(asked.lease_ms), wait: wait(&call, asked.wait_ms) };
             let (queue, table) = (call.queue(&asked.queue).await?, table_of_queue(&asked.queue));
+            let queue = if asked.existing { queue.existing() } else { queue };
             let jobs = while_allowed(permit, &table, Keys::ALL, self.until_stop(queue.take(&take))).await?;
+            if jobs.is_empty() && asked.existing {
+                queue.require().await?;
+            }
             Ok(v1::TakeResponse { jobs: jobs.into_iter().map(Into::into).collect() })
         })
         .await
+    }
+
+    type ReceiveStream = BoxStream<'static, Result<v1::ReceiveResponse, Status>>;
+
+    async fn receive(&self, request: Request<Streaming<v1::ReceiveRequest>>) -> Answered<Self::ReceiveStream> {
+        queue_stream::open(&self.0, request).await
     }
 
     async fn ack(&self, request: Request<v1::AckRequest>) -> Answered<v1::Job> {
@@ -176,12 +190,27 @@ impl queue_server::Queue for Queues {
         .await
     }
 
+    async fn reschedule(&self, request: Request<v1::RescheduleRequest>) -> Answered<v1::Job> {
+        self.call(Method::QueueStep, request, |call, asked| async move {
+            let due = asked.due.map(|due| match due {
+                v1::reschedule_request::Due::DelayMs(delay_ms) => Due::After(Duration::from_millis(delay_ms)),
+                v1::reschedule_request::Due::DueMs(due_ms) => Due::At(due_ms),
+            });
+            let change = Reschedule { due, priority: asked.priority };
+            Ok(call.queue(&asked.queue).await?.reschedule(&asked.key, &change).await?.into())
+        })
+        .await
+    }
+
+    async fn list(&self, request: Request<v1::ListRequest>) -> Answered<v1::ListResponse> {
+        let (visible, clock) = (Visible::to(request.extensions()), self.0.edge().clock());
+        self.call(Method::QueueRead, request, |call, asked| queue_list::page(call, clock, visible, asked)).await
+    }
+
     async fn count(&self, request: Request<v1::CountRequest>) -> Answered<v1::CountResponse> {
         self.call(Method::QueueRead, request, |call, asked| async move {
             let limit = if asked.limit == 0 { COUNTED_MAX } else { asked.limit };
-            let Counts { ready, leased, delayed, dead, oldest, partial } =
-                call.queue(&asked.queue).await?.count(Some(limit)).await?;
-            Ok(v1::CountResponse { ready, leased, delayed, dead, oldest_ms: oldest.as_millis() as u64, partial })
+            Ok(call.queue(&asked.queue).await?.count(Some(limit)).await?.into())
         })
         .await
     }
@@ -228,7 +257,7 @@ impl leases_server::Leases for Queues {
 
 /// Ends a waiting call when its caller loses the right to read and write these keys. The call must not wait on, because
 /// it would take a job or a lease from other callers.
-async fn while_allowed<T>(
+pub async fn while_allowed<T>(
     permit: Option<Arc<Permit>>,
     table: &str,
     keys: Keys<'_>,
@@ -249,7 +278,8 @@ async fn while_allowed<T>(
     }
 }
 
-fn lease(lease_ms: u64) -> Duration {
+/// The length of a lease that a request names.
+pub fn lease(lease_ms: u64) -> Duration {
     if lease_ms == 0 { LEASE_DEFAULT } else { Duration::from_millis(lease_ms) }
 }
 

@@ -6,7 +6,7 @@ use futures::StreamExt;
 use trivet::queue::NewJob;
 use trivet::types::Reason;
 use trivet::wire::proto::queue::v1::{
-    AcquireRequest, TakeRequest, leases_client::LeasesClient, queue_client::QueueClient,
+    AcquireRequest, ListRequest, ReceiveRequest, TakeRequest, leases_client::LeasesClient, queue_client::QueueClient,
 };
 use trivet::wire::proto::v1::{Call, ChangesRequest, PipelineRequest, answer, call, kv_client::KvClient};
 
@@ -148,6 +148,12 @@ async fn a_waiting_call_returns_nothing_that_was_written_after_its_token_was_rev
     let call = Call { call: Some(call::Call::Changes(changes.clone())), deadline_ms: 30_000, ..Call::default() };
     let pipelined = kv.pipeline(futures::stream::iter([PipelineRequest { calls: vec![call] }])).await.expect("allowed");
     assert_eq!(queue.take(take.clone()).await.expect("allowed").into_inner().jobs.len(), 1);
+    let receive = futures::stream::iter([ReceiveRequest { queue: "q".into(), credit: 1, lease_ms: 0 }]);
+    let received = queue.receive(receive.chain(futures::stream::pending())).await.expect("allowed").into_inner();
+    cluster.admin("role create other --allow read --table queue.other");
+    let mut stranger = QueueClient::new(cluster.channel(1, &cluster.token("stranger", "other")).await);
+    assert_eq!(stranger.list(ListRequest::default()).await.expect("allowed").into_inner().queues, []);
+    assert_eq!(queue.list(ListRequest::default()).await.expect("allowed").into_inner().queues.len(), 1);
     let page = tokio::spawn(async move { kv.changes_page(changes).await });
     let taken = tokio::spawn(async move { queue.take(take).await });
     cluster.admin("token revoke app");
@@ -156,6 +162,8 @@ async fn a_waiting_call_returns_nothing_that_was_written_after_its_token_was_rev
     assert_eq!(page.await.expect("ended").expect_err("revoked").code(), tonic::Code::Unauthenticated);
     assert_eq!(taken.await.expect("ended").expect_err("revoked").code(), tonic::Code::Unauthenticated);
     assert_eq!(acquired.await.expect("ended").expect_err("revoked").code(), tonic::Code::Unauthenticated);
+    let last = received.collect::<Vec<_>>().await.pop().expect("a response");
+    assert_eq!(last.expect_err("revoked").code(), tonic::Code::Unauthenticated);
     let responses: Vec<_> = pipelined.into_inner().collect().await;
     let answers: Vec<_> = responses.into_iter().flat_map(|response| response.expect("no failure").answers).collect();
     let is_refused =

@@ -140,7 +140,7 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
         let (job, read) = (with!(queue::JobRequest { queue: name }), format!("read queue.{name}"));
         add(
             "trivet.queue.v1.Queue",
-            "Put Take Ack Fail Renew Cancel Revive",
+            "Put Take Receive Ack Fail Renew Cancel Revive Reschedule",
             job.clone(),
             &format!("{read}, write queue.{name}"),
         );
@@ -153,6 +153,7 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
         add("trivet.queue.v1.Queue", "PutInTransaction", with_job, &format!("{read}, write queue.{name}, read t eu/1"));
         add("trivet.queue.v1.Queue", "Get Count ListDead", job, &read);
     }
+    add("trivet.queue.v1.Queue", "List", vec![], "identity");
     for name in ["eu/1", "us/1"] {
         let needs = format!("read trivet.leases {name}, write trivet.leases {name}");
         add("trivet.queue.v1.Leases", "Acquire Renew Release", with!(queue::ReleaseRequest { name: name }), &needs);

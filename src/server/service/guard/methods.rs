@@ -137,6 +137,12 @@ const METHODS: &[(&str, Decision)] = &[
     ("/trivet.queue.v1.Queue/Renew", by!(queue::RenewRequest, |scope, job| scope.queues(&job.queue, &job.key))),
     ("/trivet.queue.v1.Queue/Cancel", by!(queue::JobRequest, |scope, job| scope.queues(&job.queue, &job.key))),
     ("/trivet.queue.v1.Queue/Revive", by!(queue::JobRequest, |scope, job| scope.queues(&job.queue, &job.key))),
+    (
+        "/trivet.queue.v1.Queue/Reschedule",
+        by!(queue::RescheduleRequest, |scope, job| scope.queues(&job.queue, &job.key)),
+    ),
+    ("/trivet.queue.v1.Queue/Receive", Decision::Rows),
+    ("/trivet.queue.v1.Queue/List", Decision::Identity),
     ("/trivet.queue.v1.Queue/Get", by!(queue::JobRequest, |scope, job| scope.reads_queue(&job.queue))),
     ("/trivet.queue.v1.Queue/Count", by!(queue::CountRequest, |scope, asked| scope.reads_queue(&asked.queue))),
     ("/trivet.queue.v1.Queue/ListDead", by!(queue::ListDeadRequest, |scope, asked| scope.reads_queue(&asked.queue))),

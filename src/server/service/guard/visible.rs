@@ -25,6 +25,11 @@ impl Visible {
         self.0.as_ref().is_none_or(|permit| permit.sees(name))
     }
 
+    /// Whether the caller may read all rows of this table.
+    pub fn rows(&self, table: &str) -> bool {
+        self.meets(Need::Table(Right::Read, table, Keys::ALL))
+    }
+
     /// Removes the keys and fields of documents from a description, unless the caller may read the view's sources.
     pub fn view(&self, view: impl Into<v1::ViewInfo>) -> v1::ViewInfo {
         let mut view = view.into();

@@ -1,0 +1,139 @@
+//! `Queue.Receive`: a stream of leased jobs, one for each credit that the worker has granted.
+//!
+//! The node admits the opening of the stream like a `Take`, so overload and rules can refuse it. Later they only pause the
+//! deliveries. The node leases further jobs only when the connection has accepted the previous response.
+//!
+//! The stream ends when the worker closes its requests, loses its rights, or reaches its deadline. When the node stops, the
+//! stream ends with NOT_READY. The leases belong to the queue, so the worker can finish its jobs through another node.
+
+use std::pin::pin;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::stream::{self, BoxStream};
+use futures::{FutureExt, StreamExt};
+use tonic::{Request, Response, Status, Streaming};
+use trivet_base::access::Keys;
+use trivet_base::runtime::{Instant, timeout};
+use trivet_base::types::{Error, Result};
+use trivet_client::queue::{Job, Queue, Receiver, table_of_queue};
+use trivet_node::security::Permit;
+use trivet_wire::proto::queue::v1;
+use trivet_wire::to_status;
+
+use super::deadline::{self, Effect};
+use super::edge::{Edge, stopping_error};
+use super::library::Library;
+use super::metrics::Method;
+use super::parts::Caller;
+use super::queue::{allow_queue, lease, while_allowed};
+
+/// Interval after which a response is sent even without jobs.
+const HEARTBEAT: Duration = Duration::from_secs(5);
+
+type Responses = BoxStream<'static, Result<v1::ReceiveResponse, Status>>;
+
+/// The state of one stream.
+struct Deliveries {
+    edge: Edge,
+    name: String,
+    queue: Queue,
+    receiver: Receiver,
+    requests: Streaming<v1::ReceiveRequest>,
+    /// How the requests have ended. The stream ends in the same way, after the jobs that it is leasing.
+    ended: Option<Result<()>>,
+    /// The identity of the caller, on a node with TLS.
+    permit: Option<Arc<Permit>>,
+    /// The caller's deadline for the whole stream, if it set one.
+    deadline: Option<Instant>,
+}
+
+/// Opens a stream. If its first response fails, the whole call fails.
+pub async fn open(
+    library: &Library,
+    request: Request<Streaming<v1::ReceiveRequest>>,
+) -> Result<Response<Responses>, Status> {
+    let (metadata, extensions, mut requests) = request.into_parts();
+    let (edge, permit) = (library.edge().clone(), Caller::permit(&extensions));
+    let whole = deadline::asked(&metadata).map(|asked| deadline::granted_within(asked, Duration::MAX));
+    let deadline = whole.and_then(|whole| edge.clock().now().checked_add(whole));
+    let first = edge.stopping().run_until_cancelled(timeout(deadline::DEFAULT, requests.message())).await;
+    let Some(first) = first.ok_or_else(|| to_status(&stopping_error()))?.transpose()?.flatten() else {
+        return Err(to_status(&Error::invalid("the stream has no request: send the name of the queue first")));
+    };
+    let opened = library.call(Method::QueueTake, Effect::Change, metadata, move |call| {
+        async move {
+            if let Some(permit) = &permit {
+                allow_queue(permit, &first.queue, None).await?;
+            }
+            let queue = call.queue(&first.queue).await?;
+            let mut receiver = queue.receive(lease(first.lease_ms))?;
+            receiver.credit().grant(first.credit as usize)?;
+            let jobs = receiver.due().await?;
+            let response = response(queue.clone(), jobs).await;
+            let rest = Deliveries { edge, name: first.queue, queue, receiver, requests, ended: None, permit, deadline };
+            Ok(stream::iter([Ok(response)]).chain(rest.responses()).boxed())
+        }
+        .boxed()
+    });
+    opened.await
+}
+
+async fn response(queue: Queue, jobs: Vec<Job>) -> v1::ReceiveResponse {
+    // An outage must not delay the heartbeat for long.
+    let queue_missing = jobs.is_empty() && queue.within(HEARTBEAT / 5).exists().await == Ok(false);
+    v1::ReceiveResponse { jobs: jobs.into_iter().map(Into::into).collect(), queue_missing }
+}
+
+impl Deliveries {
+    fn responses(self) -> Responses {
+        let responses = stream::try_unfold(self, |mut deliveries| async move {
+            let response = deliveries.next().boxed().await.map_err(|error| to_status(&error))?;
+            Ok(response.map(|response| (response, deliveries)))
+        });
+        responses.boxed()
+    }
+
+    /// Returns the next response. `None` at the end of the stream.
+    async fn next(&mut self) -> Result<Option<v1::ReceiveResponse>> {
+        let (edge, permit, table) = (self.edge.clone(), self.permit.clone(), table_of_queue(&self.name));
+        let started = edge.clock().now();
+        let wait =
+            self.deadline.map_or(HEARTBEAT, |deadline| deadline.saturating_duration_since(started).min(HEARTBEAT));
+        if wait.is_zero() {
+            return Ok(None);
+        }
+        let jobs = while_allowed(permit, &table, Keys::ALL, self.jobs(wait).boxed());
+        let Some(jobs) = edge.stopping().run_until_cancelled(jobs).await.ok_or_else(stopping_error)?? else {
+            return self.ended.take().transpose().map(|_| None);
+        };
+        if !jobs.is_empty() {
+            edge.answered(Method::QueueTake, started);
+        }
+        Ok(Some(response(self.queue.clone(), jobs).await))
+    }
+
+    /// Waits for jobs, and meanwhile reads the worker's requests.
+    async fn jobs(&mut self, wait: Duration) -> Result<Option<Vec<Job>>> {
+        let credit = self.receiver.credit();
+        let mut jobs = pin!(self.receiver.next(wait));
+        loop {
+            let request = tokio::select! {
+                biased;
+                request = self.requests.message(), if self.ended.is_none() => request,
+                jobs = &mut jobs => return jobs,
+            };
+            self.ended = match request {
+                Ok(Some(request)) if request.queue.is_empty() || request.queue == self.name => {
+                    credit.grant(request.credit as usize).err().map(Err)
+                }
+                Ok(Some(_)) => Some(Err(Error::invalid("a stream has one queue: open another stream for this one"))),
+                Ok(None) => Some(Ok(())),
+                Err(status) => Some(Err(Error::invalid(format!("a request cannot be read: {}", status.message())))),
+            };
+            if self.ended.is_some() {
+                credit.close();
+            }
+        }
+    }
+}
