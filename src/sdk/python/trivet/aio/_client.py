@@ -57,7 +57,8 @@ class Client(Handle):
 
     async def close(self) -> None:
         """Closes the connections of this client and of all its handles. The end of a `with` block does the same."""
-        await self._cores.close()
+        self._cores.close()
+        await runtime.sleep(0)
 
     async def __aenter__(self) -> "Client":  # noqa: PYI034 (Python 3.10 lacks Self)
         return self

@@ -1,5 +1,7 @@
 """Runs calls: selects a node for each attempt, and retries until the deadline."""
 
+import _thread
+import contextlib
 import itertools
 import logging
 import os
@@ -195,20 +197,12 @@ class Core:
                 self._switches_fetched.set()
             await runtime.sleep(pauses.next())
 
-    def abandon(self) -> None:
-        """Ends the background work and the connections, from any thread."""
+    def close(self) -> None:
+        """Ends the background work and the connections. Any thread may call this."""
         self.closed = True
         self.tasks.cancel()
         for node in self.nodes.all:
-            node.link.abandon()
-
-    async def close(self) -> None:
-        """Ends the background work and the connections."""
-        self.closed = True
-        self.tasks.cancel()
-        for node in self.nodes.all:
-            await node.link.close()
-        await runtime.sleep(0)
+            node.link.close()
 
 
 class Cores:
@@ -221,7 +215,8 @@ class Cores:
         self._settings = settings
         self._cores: dict[Hashable, tuple[int, Core]] = {}
         self._closed = False
-        weakref.finalize(self, _abandon, self._cores)
+        # The garbage collector may interrupt a thread that holds one of gRPC's locks.
+        weakref.finalize(self, _close_later, self._cores).atexit = False
 
     def current(self) -> Core:
         """The core of the caller."""
@@ -230,27 +225,24 @@ class Cores:
         if found is None:
             if self._closed:
                 raise RuntimeError("the client is closed")
-            for ended in filter(runtime.has_ended, list(self._cores)):
-                _abandon({ended: self._cores.pop(ended, None)})
+            _close(self._cores, filter(runtime.has_ended, list(self._cores)))
             found = self._cores.setdefault(context, (os.getpid(), Core(self._settings)))
         return found[1]
 
-    async def close(self) -> None:
+    def close(self) -> None:
         """Closes all cores."""
         self._closed = True
-        if own := self._cores.pop(runtime.context(), None):
-            await own[1].close()
-        _abandon(self._cores)
-        self._cores.clear()
+        _close(self._cores, list(self._cores))
 
 
-# The cores of parent processes. Closing or freeing their channels would disturb the parent's connections.
-_INHERITED: list[Core] = []
+def _close(cores: dict[Hashable, tuple[int, Core]], contexts: Iterable[Hashable]) -> None:
+    for context in contexts:
+        # The channels of a parent were closed before the fork, and its event loop is not for this process.
+        if (found := cores.pop(context, None)) and found[0] == os.getpid():
+            found[1].close()
 
 
-def _abandon(cores: "dict[Hashable, tuple[int, Core]] | dict[Hashable, tuple[int, Core] | None]") -> None:
-    for process, core in filter(None, list(cores.values())):
-        if process == os.getpid():
-            core.abandon()
-        else:
-            _INHERITED.append(core)
+def _close_later(cores: dict[Hashable, tuple[int, Core]]) -> None:
+    if cores:
+        with contextlib.suppress(RuntimeError):
+            _thread.start_new_thread(_close, (cores, list(cores)))

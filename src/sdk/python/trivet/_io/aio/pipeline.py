@@ -7,18 +7,15 @@ allows. The others wait here, and the most important ones leave first.
 import asyncio
 import heapq
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from google.protobuf.message import Message
 
 from trivet._core.failures import NoAnswer, error_of, of_failure
 from trivet._core.options import Class, Origin
-from trivet._io.aio.runtime import Event, Tasks
+from trivet._io.aio.runtime import Tasks
+from trivet._io.aio.stream import Stream
 from trivet._proto import kv
 from trivet.errors import Denied, Error, Overloaded
-
-if TYPE_CHECKING:
-    from trivet._io.aio.link import Stream
 
 # The size at which a message is complete, and the largest call.
 MESSAGE_BYTES = 1 << 20
@@ -44,14 +41,13 @@ class _Call:
 class Pipeline:
     """One stream. After it has ended, the link opens another."""
 
-    def __init__(self, stream: "Stream[kv.PipelineResponse]", tasks: Tasks) -> None:
+    def __init__(self, stream: Stream[kv.PipelineResponse], tasks: Tasks) -> None:
         self.ended = False
         self._stream, self._loop = stream, asyncio.get_running_loop()
         self._waiting: list[tuple[int, int, _Call]] = []
         self._sent: dict[int, _Call] = {}
         self._count, self._window = 0, WINDOW_FIRST
-        self._wanted = Event()
-        self._writer = tasks.spawn(self._write)
+        self._will_write = False
         tasks.spawn(self._read)
 
     async def call(
@@ -66,22 +62,27 @@ class Pipeline:
         call = _Call(fields, request, size, self._loop.time() + timeout, origin, seen, self._loop.create_future())
         self._count = number = self._count + 1
         heapq.heappush(self._waiting, (-origin.rank(_class_of(request), number), number, call))
-        self._wanted.set()
+        self._write_soon()
         timer = self._loop.call_at(call.deadline, self._expire, call)
         try:
             return await call.future
         finally:
             timer.cancel()
             if self._sent.pop(number, None) and self._waiting:
-                self._wanted.set()
+                self._write_soon()
 
     def _expire(self, call: _Call) -> None:
         if not call.future.done():
             call.future.set_exception(NoAnswer("the attempt has timed out", timed_out=True, sent=call.sent))
 
-    async def _write(self) -> None:
-        while True:
-            await self._wanted.wait()
+    def _write_soon(self) -> None:
+        if not self._will_write:
+            self._will_write = True
+            self._loop.call_soon(self._write)
+
+    def _write(self) -> None:
+        self._will_write = False
+        while self._waiting and len(self._sent) < self._window and not self.ended:
             message, size, now = kv.PipelineRequest(), 0, self._loop.time()
             while self._waiting and len(self._sent) < self._window and size < MESSAGE_BYTES:
                 rank, number, call = heapq.heappop(self._waiting)
@@ -96,10 +97,8 @@ class Pipeline:
                     entry.user, entry.traceparent = call.origin.user or "", call.origin.traceparent or ""
                 call.sent, self._sent[number] = True, call
                 size += call.size
-            if size < MESSAGE_BYTES:
-                self._wanted.clear()
             if size:
-                await self._stream.send(message)
+                self._stream.send(message)
 
     async def _read(self) -> None:
         why, refusal, accepted = "the stream has ended", None, False
@@ -116,14 +115,13 @@ class Pipeline:
                     else:
                         call.future.set_exception(of_failure(answer.failure))
                 if self._waiting:
-                    self._wanted.set()
+                    self._write_soon()
         except (Error, NoAnswer) as error:
             why = str(error)
             # A node that refuses the stream itself has read none of its calls.
             refusal = error if isinstance(error, Denied) and not accepted else None
         finally:
             self.ended = True
-            self._writer.cancel()
             self._stream.cancel()
             for call in [*self._sent.values(), *(entry[2] for entry in self._waiting)]:
                 if not call.future.done():
