@@ -81,7 +81,7 @@ async fn the_console_explains_a_failover_a_lost_quorum_and_the_end_of_its_own_no
 
     cluster.kill(2);
     browser.visit("overview").await;
-    browser.shows("h1", "18 of 18 shards cannot serve").await;
+    browser.shows("h1", "17 of 17 shards and the catalog cannot serve").await;
     browser.shows(".problems", "NODE_DOWN").await;
     browser.check_all("no-quorum").await;
 

@@ -4,6 +4,9 @@ const WHOLE = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
 const FRACTION = new Intl.NumberFormat('en', { maximumFractionDigits: 1 });
 const TIME = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
 const DATE = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'short' });
+const MOMENT = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
+// The latest time that a `Date` can hold.
+const TIME_MAX_MS = 8.64e15;
 const LIST = new Intl.ListFormat('en-GB');
 
 const known = (format) => (value) => (Number.isFinite(value) ? format(value) : '–');
@@ -12,6 +15,7 @@ export const number = known((value) => (value < 10 ? FRACTION : WHOLE).format(va
 export const percent = known((share) => `${number(100 * share)} %`);
 export const time = known((ms) => TIME.format(ms));
 export const date = known((ms) => DATE.format(ms));
+export const moment = known((ms) => (Math.abs(ms) > TIME_MAX_MS ? 'the far future' : MOMENT.format(ms)));
 
 export const bytes = known((value) => {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];

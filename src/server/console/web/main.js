@@ -1,6 +1,14 @@
 // Keeps the state of the page, refreshes it from the node, and draws the frame around the current page.
 
+import { closeDialog } from './actions/dialog.js';
 import { request } from './api.js';
+import { definition, loadDefinition } from './browse/definition.js';
+import { find, loadFind } from './browse/find.js';
+import { key, loadKey } from './browse/key.js';
+import { drawLoaded, forget, load } from './browse/loader.js';
+import { loadQueue, loadQueues, queue, queues } from './browse/queues.js';
+import { loadRows, rows } from './browse/rows.js';
+import { loadRules, rules } from './browse/rules.js';
 import { h, update } from './dom.js';
 import { time } from './format.js';
 import { history } from './history.js';
@@ -15,23 +23,36 @@ const REFRESH_MS = 1000;
 // The responses other than `cluster` change slowly, so only one of this many refreshes asks for them.
 const REFRESHES_PER_FULL = 4;
 
-// `needs` names the response that a page needs besides `cluster`.
+// `needs` names the response that a page needs besides `cluster`; it may be a function of the hash's parameters.
+// A page with `load` reads data with the user's rights (browse/loader.js). A page `under` another has no link in the header.
 const PAGES = [
   { hash: '#overview', name: 'Overview', draw: overview },
   { hash: '#map', name: 'Map', draw: map },
   { hash: '#tables', name: 'Tables', draw: tables, needs: 'tables' },
+  { hash: '#rows', name: 'Rows', draw: rows, load: loadRows, under: '#tables' },
+  { hash: '#definition', name: 'Definition', draw: definition, load: loadDefinition, under: '#tables' },
+  { hash: '#find', name: 'Find', draw: find, load: loadFind },
+  { hash: '#key', name: 'Key', draw: key, load: loadKey, under: '#tables' },
+  { hash: '#queues', name: 'Queues', draw: queues, load: loadQueues, live: true },
+  { hash: '#queue', name: 'Queue', draw: queue, load: loadQueue, live: true, under: '#queues' },
+  { hash: '#rules', name: 'Rules', draw: rules, load: loadRules, live: true },
   { hash: '#slow', name: 'Slow calls', draw: slow, needs: 'slow' },
   { hash: '#history', name: 'History', draw: history, needs: 'history' },
 ];
 const NO_PAGES = { tables: null, slow: null, history: null };
-const LOGGED_OUT = { ...NO_PAGES, cluster: null, session: null, logoutFailure: null };
+const LOGGED_OUT = { ...NO_PAGES, cluster: null, session: null, logoutFailure: null, done: null };
 
 // The newest responses by name, the `failure` of the last refresh, and what the user has chosen.
-const state = {};
+const state = {
+  // The parameters of the hash, as in `#rows?table=orders`.
+  get params() {
+    return new URLSearchParams(location.hash.replace(/^[^?]*/, ''));
+  },
+};
 let timer;
 let round = 0;
 
-const currentPage = () => PAGES.find((page) => page.hash === location.hash) ?? PAGES[0];
+const currentPage = () => PAGES.find((page) => page.hash === location.hash.split('?')[0]) ?? PAGES[0];
 // Without TLS, no login helps, and the page must not ask for a password.
 const needsLogin = (failure) => location.protocol === 'https:' && [401, 403].includes(failure?.status);
 
@@ -48,10 +69,11 @@ function change(changes) {
 async function refresh(full = true) {
   clearTimeout(timer);
   const mine = ++round;
-  const names = ['cluster', ...(full ? ['session', currentPage().needs] : [])].filter(Boolean);
+  const { needs } = currentPage();
+  const names = ['cluster', ...(full ? ['session', needs?.call ? needs(state.params) : needs] : [])].filter(Boolean);
   let changes;
   try {
-    const responses = await Promise.all(names.map(async (name) => [name, await request(name)]));
+    const responses = await Promise.all(names.map(async (name) => [name.split('?')[0], await request(name)]));
     changes = { ...Object.fromEntries(responses), failure: null };
   } catch (failure) {
     changes = { ...(needsLogin(failure) && LOGGED_OUT), failure };
@@ -61,17 +83,22 @@ async function refresh(full = true) {
   if (!document.hidden && !needsLogin(changes.failure)) {
     timer = setTimeout(() => refresh(changes.failure !== null || mine % REFRESHES_PER_FULL === 0), REFRESH_MS);
   }
+  if (needsLogin(changes.failure)) {
+    forget();
+    closeDialog();
+  }
   change(changes);
+  if (full && !changes.failure) load(currentPage(), state, change);
 }
 
 function header(current, tone, headline) {
   const { cluster, session, failure } = state;
-  const link = (page) => h('a', { href: page.hash, 'aria-current': page === current && 'page' }, page.name);
+  const link = (page) => h('a', { href: page.hash, 'aria-current': page.hash === (current.under ?? current.hash) && 'page' }, page.name);
   const logOut = () => request('logout', {}).then(() => refresh(), (logoutFailure) => change({ logoutFailure }));
   const health = { good: 'Healthy', warn: 'Warning', bad: failure ? 'Not connected' : 'Outage' }[tone];
   return h('header', {},
     h('span.brand', {}, h('img', { src: 'icon.svg', alt: '' }), 'Trivet'),
-    cluster && h('nav', {}, PAGES.map(link)),
+    cluster && h('nav', {}, PAGES.filter((page) => !page.under).map(link)),
     h('div.session', {},
       cluster && h('a.badge', { class: tone, href: '#overview', title: headline }, health),
       session?.name && h('bdi', {}, session.name),
@@ -80,11 +107,14 @@ function header(current, tone, headline) {
 
 function body(page) {
   const { cluster, failure } = state;
+  const content = () => (page.load ? drawLoaded(page, state, change) : page.draw(state, change));
   return h('main', { 'data-page': page.hash },
     state.logoutFailure && h('p.notice.bad', { role: 'alert' }, 'You are still logged in. ', sentence(state.logoutFailure.message)),
     failure && disconnected(cluster, failure),
-    cluster ? h('div.stack', { key: page.hash, class: failure && 'stale' }, page.draw(state, change)) : !failure && loading(),
-    cluster && h('footer', {}, `Cluster ${cluster.cluster} as node ${cluster.node} saw it at ${time(cluster.at_ms)}`));
+    cluster ? h('div.stack', { key: page.hash, class: failure && 'stale' }, content()) : !failure && loading(),
+    cluster && h('footer', {}, `Cluster ${cluster.cluster} as node ${cluster.node} saw it at ${time(cluster.at_ms)}`),
+    h('div.done', { role: 'status' },
+      state.done && h('p.notice.good', {}, h('bdi', {}, state.done), h('button.button', { onclick: () => change({ done: null }) }, 'Close'))));
 }
 
 function disconnected(cluster, failure) {
@@ -101,7 +131,15 @@ function disconnected(cluster, failure) {
 addEventListener('hashchange', () => {
   scrollTo(0, 0);
   // The response from the last visit of a page may be hours old.
-  change(state.failure ? {} : NO_PAGES);
+  change({ ...(!state.failure && NO_PAGES), done: null });
+  closeDialog();
+  if (state.cluster) load(currentPage(), state, change);
+  refresh();
+});
+// An action or a form has made the data of the page outdated. `detail` is the result of an action.
+addEventListener('outdated', ({ detail }) => {
+  change({ done: detail });
+  load(currentPage(), state, change, true);
   refresh();
 });
 document.addEventListener('visibilitychange', () => document.hidden || refresh());

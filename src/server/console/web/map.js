@@ -1,13 +1,13 @@
 // The map: a card for each node, with a tile for each copy of a shard that the node holds.
 
 import { h } from './dom.js';
-import { capital, count, grouped, nodeNames, number, size, sum } from './format.js';
+import { capital, grouped, nodeNames, number, size, sum } from './format.js';
 import { SHARD_STATES, badge, banner, bar, choice, empty, events, facts, nodeBadge, verdict } from './parts.js';
 
 // With more shards, tiles are small and carry no number.
 const NUMBERED_MAX = 120;
 // With more tables on a node, its tiles form one block.
-const TABLE_NAMES_MAX = 12;
+const TABLE_NAMES_MAX = 60;
 const EVENTS_MAX = 50;
 // The strongest colour means at least this many requests a second, so that an idle cluster does not look busy.
 const BUSY_MIN = 30;
@@ -29,6 +29,7 @@ export function map(state, change) {
         h('div.tools', {},
           h('p.quiet', {}, 'Each tile is one copy of a shard. The catalog lists the tables and nodes. Choose a tile to see the other copies.'),
           choice('Show', names, state.table, (table) => change({ table }))),
+        sharedLog(cluster.shards),
         h('div.nodes', { class: [shards.length > NUMBERED_MAX && 'dense', chosen && 'choosing'], onclick },
           cluster.nodes.map((node) => nodeCard(node, shards, chosen, busiest))),
         chosen && details(chosen, change),
@@ -37,19 +38,27 @@ export function map(state, change) {
   ];
 }
 
+// Explains why one node leads most shards, which looks like a fault.
+function sharedLog(shards) {
+  const sharing = shards.filter((shard) => shard.shares_log && shard.leader);
+  const most = [...grouped(sharing, 'leader')].find(([, led]) => led.length > 1 && 2 * led.length > shards.length);
+  return most && h('p.notice.info', {}, `Node ${most[0]} leads most shards on purpose: ${number(most[1].length)} of them share a log, ` +
+    'which makes writes cheaper. If the node gets too busy, the cluster spreads them.');
+}
+
 function nodeCard(node, shards, chosen, busiest) {
   const held = shards.filter((shard) => holders(shard).includes(node.id));
   const led = held.filter((shard) => shard.leader === node.id);
   const load = sum(led, 'requests_per_second');
   const tables = [...grouped(held, 'table')];
-  const blocks = tables.length > TABLE_NAMES_MAX ? [[count(tables.length, 'table'), held]] : tables;
-  const block = ([name, some]) => [h('h3', {}, name), h('div.tiles', {}, some.map((shard) => tile(node, shard, chosen, busiest)))];
+  const blocks = tables.length > TABLE_NAMES_MAX ? [['All tables', held]] : tables;
+  const block = ([name, some]) => h('div', {}, h('h3', { title: name }, name), h('div.tiles', {}, some.map((shard) => tile(node, shard, chosen, busiest))));
   return h('section.card.node', { class: !node.alive && 'down', 'data-node': node.id },
     h('div.head', {}, h('h2', {}, `Node ${node.id}`), nodeBadge(node)),
     h('small.place', { title: node.zone }, node.zone || node.address),
     h('p.load', {}, h('span', {}, `Leads ${number(led.length)} of ${number(held.length)}`), h('span', {}, node.alive && `${number(load)} requests/s`)),
     bar(load / sum(shards, 'requests_per_second')),
-    held.length === 0 ? empty('No copies') : blocks.map(block));
+    held.length === 0 ? empty('No copies') : h('div.blocks', {}, blocks.map(block)));
 }
 
 function tile(node, shard, chosen, busiest) {

@@ -1,8 +1,9 @@
 // The first page: whether the cluster works, and what to do if it does not.
 
+import { drainButton } from './actions/drain.js';
 import { h } from './dom.js';
 import { bytes, count, date, duration, grouped, number, sum } from './format.js';
-import { badge, banner, card, events, facts, nodeBadge, sentence, table, verdict } from './parts.js';
+import { badge, banner, card, dataShards, events, facts, nodeBadge, sentence, table, verdict } from './parts.js';
 
 // Sentences shown for one code. Without a quorum, every shard has the same problem.
 const SENTENCES_MAX = 3;
@@ -20,7 +21,8 @@ export function overview({ cluster, session }) {
   ];
 }
 
-function figures({ nodes, shards, tables }) {
+function figures(cluster) {
+  const [{ nodes, tables }, shards] = [cluster, dataShards(cluster)];
   const figure = (href, name, value, text) => h('a.card.figure', { href }, h('span', {}, name), h('strong', {}, value), h('small', {}, text));
   const part = (some, all) => `${number(some.length)} of ${number(all.length)}`;
   const views = tables.filter((table) => table.view).length;
@@ -28,9 +30,9 @@ function figures({ nodes, shards, tables }) {
   const reduced = shards.filter((shard) => shard.state === 'reduced').length;
   return h('div.figures', {},
     figure('#map', 'Nodes', part(nodes.filter((node) => node.alive), nodes), 'respond'),
-    figure('#map', 'Shards', part(shards.filter((shard) => shard.leader), shards), reduced ? `serve, ${number(reduced)} with a copy missing` : 'serve'),
+    figure('#map', 'Shards', part(shards.filter((shard) => shard.leader), shards), reduced ? `serve, ${number(reduced)} with a copy missing` : 'serve; the catalog is not counted'),
     figure('#tables', 'Requests', number(sum(shards, 'requests_per_second')), 'a second'),
-    figure('#tables', 'Tables', number(tables.length - views), [`and ${count(views, 'view')}`, stored > 0 && `, ${bytes(stored)} together`]));
+    figure('#tables', 'Tables', number(tables.length), [`including ${count(views, 'view')}`, stored > 0 && `, ${bytes(stored)} together`]));
 }
 
 function problems(cluster) {
@@ -54,6 +56,7 @@ function nodes(cluster) {
     { name: 'Version', cell: (node) => node.version },
     { name: 'Copies', numeric: true, cell: (node) => number(node.replicas) },
     { name: 'Leads', numeric: true, cell: (node) => number(node.leaders) },
+    { name: 'Action', action: true, cell: drainButton },
   ], cluster.nodes));
 }
 

@@ -3,6 +3,8 @@
 import { h } from './dom.js';
 import { capital, count, nodeNames, time } from './format.js';
 
+const CATALOG = 'the catalog';
+
 // The states of a shard, worst first: tone, label and explanation.
 export const SHARD_STATES = {
   stopped: ['bad', 'No majority', 'Too few of its copies respond. It accepts no writes until a majority is back.'],
@@ -12,11 +14,25 @@ export const SHARD_STATES = {
   healthy: ['good', 'Healthy', 'It has a leader, and all its copies respond.'],
 };
 
+// The name of the queue that a table stores, if it stores one.
+export const queueOf = (table) => /^queue\.(.+)/.exec(table)?.[1];
+
 export const badge = (tone, text) => h('span.badge', { class: tone }, text);
 export const empty = (text) => h('p.empty', {}, text);
 export const loading = () => h('p.empty.loading', {}, 'Asking the nodes…');
 export const missing = (nodes) => nodes.length > 0 && h('p.notice.warn', {}, `The calls of ${nodeNames(nodes)} are missing here: no report has arrived.`);
 export const title = (name, text) => h('div.title', {}, h('h1', {}, name), h('p.quiet', {}, text));
+
+// The hash of a page with these parameters. Absent and empty ones are left out.
+export function address(page, parameters) {
+  const query = new URLSearchParams(Object.entries(parameters).filter(([, value]) => value)).toString();
+  return query ? `${page}?${query}` : page;
+}
+
+// A call that has failed. The node's message names the cause and the next step.
+export function refusal(failure) {
+  return h('p.notice.bad', { role: 'alert' }, sentence(failure.status ? failure.message : 'the node does not respond'));
+}
 
 export function card(name, aside, ...content) {
   return h('section.card', {}, h('div.head', {}, h('h2', {}, name), aside), content);
@@ -38,8 +54,9 @@ export function bar(share) {
 }
 
 // A table whose rows become cards on a narrow screen. A column has a `name` and a function `cell`.
+// It may be `numeric`, hold the button of an `action`, or be `wide` and take the remaining space.
 export function table(columns, rows) {
-  const side = (column) => column.numeric && 'numeric';
+  const side = (column) => [column.numeric && 'numeric', column.action && 'action', column.wide && 'wide'];
   const cell = (row) => (column) => h('td', { class: side(column), 'data-name': column.name }, column.cell(row));
   return h('table', {},
     h('thead', {}, h('tr', {}, columns.map((column) => h('th', { class: side(column), scope: 'col' }, column.name)))),
@@ -71,6 +88,15 @@ export function events(cluster, most) {
       : h('ol.events', { tabindex: 0 }, cluster.events.slice(0, most).map(event)));
 }
 
+// The shards of tables and views. As in `trivet cluster status`, the catalog does not count.
+export const dataShards = (cluster) => cluster.shards.filter((shard) => shard.table !== CATALOG);
+
+function stopped(cluster) {
+  const [all, data] = [cluster.shards, dataShards(cluster)].map((shards) => shards.filter((shard) => shard.state === 'stopped').length);
+  if (data === 0) return capital(CATALOG);
+  return `${data} of ${count(dataShards(cluster).length, 'shard')}${all > data ? ` and ${CATALOG}` : ''}`;
+}
+
 // The state of the cluster for a person who does not know Trivet: tone, headline and explanation.
 export function verdict(cluster) {
   const shards = (state) => cluster.shards.filter((shard) => shard.state === state).length;
@@ -80,7 +106,7 @@ export function verdict(cluster) {
     return ['warn', 'Waiting for the other nodes', `Node ${cluster.node} is not a member of a cluster yet.`];
   }
   if (shards('stopped') > 0) {
-    return ['bad', `${shards('stopped')} of ${count(cluster.shards.length, 'shard')} cannot serve`,
+    return ['bad', `${stopped(cluster)} cannot serve`,
       `${silent}A shard is a part of a table, and needs a majority of its copies. It continues by itself when the nodes ` +
       `are back. If only node ${cluster.node} is cut off, the others may still serve.`];
   }

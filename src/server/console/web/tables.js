@@ -2,7 +2,7 @@
 
 import { h } from './dom.js';
 import { capital, duration, grouped, number, size } from './format.js';
-import { SHARD_STATES, badge, bar, card, choice, empty, loading, missing, sentence, table, title } from './parts.js';
+import { SHARD_STATES, address, badge, bar, card, choice, empty, loading, missing, queueOf, sentence, table, title } from './parts.js';
 
 const ROWS_MAX = 200;
 const ORDERS = [['name', 'Name'], ['bytes', 'Size'], ['reads_per_second', 'Reads'], ['writes_per_second', 'Writes']];
@@ -21,13 +21,14 @@ export function tables({ cluster, tables: measured, order = 'name', search = '' 
   };
   const columns = [
     { name: 'Name', cell: ({ name, view }) => [
-      h('a', { href: '#map', onclick: () => change({ table: name }) }, name),
+      h('a', { href: queueOf(name) ? address('#queue', { name: queueOf(name) }) : address('#rows', { table: name }) }, name),
+      queueOf(name) && h('small', {}, 'a queue; the cluster reads it to count its jobs'),
       view && h('small', {}, `from ${view.sources.map((id) => byId.get(id)?.[0].name).join(', ')}`),
     ] },
     { name: 'State', cell: (row) => state(row, shards.get(row.name)) },
-    { name: 'Shards', numeric: true, cell: (row) => number(row.shards) },
+    { name: 'Shards', numeric: true, cell: (row) => h('a', { href: '#map', title: 'Show on the map', onclick: () => change({ table: row.name }) }, number(row.shards)) },
     { name: 'Copies', numeric: true, cell: (row) => number(row.copies) },
-    { name: 'Rows, about', numeric: true, cell: (row) => number(row.rows) },
+    { name: 'Rows, about', numeric: true, cell: (row) => (row.rows === null && measured.missing.length === 0 ? h('span.quiet', {}, 'Counting…') : number(row.rows)) },
     { name: 'Size', numeric: true, cell: (row) => size(row.bytes) },
     rate('Reads/s', 'reads_per_second'),
   ];
