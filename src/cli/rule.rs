@@ -1,11 +1,13 @@
-//! The subcommands of `trivet rule`: apply, list, on, off, drop.
+//! The subcommands of `trivet rule`: apply, list, on, off, drop, check.
 
+use std::net::IpAddr;
 use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::Subcommand;
 use trivet_base::runtime::Clock;
-use trivet_base::types::RuleSet;
+use trivet_base::types::{self, RuleSet};
+use trivet_client::Client;
 use trivet_wire::admin::{RuleSwitch, RulesChange};
 
 use super::render;
@@ -24,11 +26,12 @@ pub enum Verb {
     On(On),
     Off(Off),
     Drop(Drop),
+    Check(Check),
 }
 
 /// Creates or replaces the rules in a file. All nodes and clients follow them at once.
 ///
-/// The file is in TOML or JSON, with a table for each rule. docs/build/overload.md describes the fields. Rules that are not in
+/// The file is in TOML or JSON, with a table for each rule. docs/build/rules.md describes the fields. Rules that are not in
 /// the file stay as they are.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
@@ -50,6 +53,8 @@ pub struct List {}
 /// Turns rules on, for all users or a part of them. One that does not exist is created as a switch, which applications
 /// read by its name.
 ///
+/// A plan turns all its rules at once. A switch with `auto_off` stays on until its table has been healthy.
+///
 /// A rule keeps its share and its end unless an option changes them. A rule that has ended begins again, without an end.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:\n  trivet rule on recommendations\n  trivet rule on new-cart --share 10%")]
@@ -63,7 +68,7 @@ pub struct On {
 
 /// Turns rules off. One that does not exist is created as a switch, which applications read by its name.
 ///
-/// A rule keeps its share and its end.
+/// The rules of a plan return to their own state. A rule keeps its share and its end.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet rule off recommendations --for 2h")]
 pub struct Off {
@@ -85,6 +90,31 @@ struct Switched {
     /// Create a new switch even if its name looks like a mistyped name of an existing rule
     #[arg(long)]
     create: bool,
+    /// Show the rules that would change, including those of a plan; change nothing
+    #[arg(long)]
+    dry_run: bool,
+}
+
+/// Asks whether a user may do an action of the application now, and counts the action.
+///
+/// --on-behalf-of names the user. The exit code is 7 if a rule refuses the action, and 3 if no rule names it.
+#[derive(Clone, Debug, clap::Args)]
+#[command(after_help = "Example:\n  trivet rule check login --on-behalf-of user-42")]
+pub struct Check {
+    /// The action, as rules name it in `match = { action = "login" }`
+    action: String,
+    /// What the action concerns, such as a coupon, for limits per key
+    #[arg(long)]
+    key: Option<String>,
+    /// IP address of the end user [default: that of this machine]
+    #[arg(long)]
+    address: Option<IpAddr>,
+    /// Count the action as this many calls
+    #[arg(long, value_name = "CALLS", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..))]
+    cost: u32,
+    /// Answer, but count nothing
+    #[arg(long)]
+    dry_run: bool,
 }
 
 /// Removes rules.
@@ -107,7 +137,11 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
     let switches = |switched: &Switched, on: bool, share_per_mille: Option<u16>| {
         let lasts = if switched.forever { Some(Duration::MAX) } else { switched.lasts };
         let switch = |name: &String| RuleSwitch { name: name.clone(), on, share_per_mille, lasts };
-        RulesChange { switches: switched.names.iter().map(switch).collect(), ..RulesChange::default() }
+        RulesChange {
+            switches: switched.names.iter().map(switch).collect(),
+            dry_run: switched.dry_run,
+            ..RulesChange::default()
+        }
     };
     let create = matches!(&verb, Verb::On(On { switched, .. }) | Verb::Off(Off { switched }) if switched.create);
     let change = match verb {
@@ -120,6 +154,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
             }
             return Ok(Exit::Ok);
         }
+        Verb::Check(asked) => return check(asked, global).await,
         Verb::Apply(Apply { file, dry_run }) => {
             RulesChange { definitions: files::read_text(&file, FILE_BYTES_MAX)?, dry_run, ..RulesChange::default() }
         }
@@ -127,26 +162,72 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         Verb::Off(Off { switched }) => switches(&switched, false, None),
         Verb::Drop(Drop { names }) => RulesChange { drop: names, ..RulesChange::default() },
     };
-    let dry_run = change.dry_run;
+    let (dry_run, applies_file) = (change.dry_run, change.switches.is_empty() && change.drop.is_empty());
     let client = global.connect().await?;
-    let notes = match change.switches.is_empty() {
+    let mut notes = match change.switches.is_empty() {
         true => Vec::new(),
         false => notes(&change.switches, &client.admin().rules().await?, create, Clock::system().wall_ms())?,
     };
-    if dry_run && !global.json() {
+    if dry_run && applies_file && !global.json() {
         eprintln!("watching the calls of the next ten seconds");
     }
     let report = client.admin().apply_rules(change).await?;
+    if applies_file {
+        notes.extend(unwatched(&client, report.preview.as_ref().unwrap_or(&report.rules)).await);
+    }
     for note in notes {
         eprintln!("{note}");
     }
+    let now_ms = Clock::system().wall_ms();
     match (global.json(), dry_run) {
+        (json, true) if !applies_file => {
+            let older = || Stop::error("the node's release cannot preview switches: update it; nothing changed");
+            let mut changed = report.preview.ok_or_else(older)?;
+            changed.rules.retain(|name, rule| report.rules.rules.get(name) != Some(&*rule));
+            match (json, changed.rules.is_empty()) {
+                (true, _) => say!("{}", render::rules_json(&changed)),
+                (false, true) => say!("the rules are in this state already (--dry-run)"),
+                (false, false) => say!("{}nothing changed (--dry-run)", render::rules(&changed, now_ms)),
+            }
+        }
         (true, true) => global.say_rows(report.forecasts.iter().map(render::forecast_json).collect())?,
         (true, false) => say!("{}", render::rules_json(&report.rules)),
         (false, true) => say_text!("{}", render::forecasts(&report.forecasts)),
-        (false, false) => say_text!("{}", render::rules(&report.rules, Clock::system().wall_ms())),
+        (false, false) => say_text!("{}", render::rules(&report.rules, now_ms)),
     }
     Ok(Exit::Ok)
+}
+
+async fn check(asked: Check, global: &Global) -> Ended {
+    let Check { action, key, address, cost, dry_run } = asked;
+    let client = global.connect().await?;
+    let check = types::Check { action: action.clone(), address, key: key.unwrap_or_default(), cost, dry_run };
+    let answer = client.check(check).await?;
+    if !answer.known {
+        let rules = client.admin().rules().await?.rules;
+        let similar = rules.values().flat_map(|rule| &rule.matches.action).find(|known| is_mistyped(&action, known));
+        let advice =
+            similar.map_or("`trivet rule list` shows the rules".to_owned(), |known| format!("did you mean {known}?"));
+        return Err(Stop { exit: Exit::NotFound, message: format!("no rule names the action {action}: {advice}") });
+    }
+    if global.json() {
+        say!("{}", render::allowance_json(&answer));
+    } else {
+        say!("{}", render::allowance(&answer));
+    }
+    Ok(if answer.allowed { Exit::Ok } else { Exit::Denied })
+}
+
+/// Names the switches whose `auto_off` watches a table that does not exist. Its name may be mistyped.
+async fn unwatched(client: &Client, set: &RuleSet) -> Vec<String> {
+    let mut notes = Vec::new();
+    for (name, rule) in &set.rules {
+        let Some(table) = rule.auto_off.as_ref().map(|auto| &auto.table) else { continue };
+        if client.admin().table(table).await.is_err_and(|error| error.reason == types::Reason::UnknownTable) {
+            notes.push(format!("there is no table {table}, so {name} does not turn itself off"));
+        }
+    }
+    notes
 }
 
 /// Describes what switches do beyond turning a rule on or off. Refuses a name that seems mistyped, unless `create`.

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use arc_swap::ArcSwap;
 use trivet_base::runtime::planted::{self, Bug};
-use trivet_base::types::{Class, Facts, Matches, Request, Rule, RuleSet, Verb};
+use trivet_base::types::{Class, Facts, Request, Rule, RuleSet, Verb};
 
 /// The newest rules that any node has sent.
 #[derive(Default)]
@@ -39,12 +39,12 @@ impl KnownRules {
     /// Stores the rules that a node has sent. Ignores them if the client knows newer ones.
     pub(super) fn learn(&self, all: RuleSet) {
         // The client does not know the address from which the node receives its calls.
-        let names_address = |rule: &Rule| !rule.matches.address.is_empty() || !rule.except.address.is_empty();
-        let applies = |rule: &Rule| (rule.class.is_some() || rule.fallback) && !rule.observe && !names_address(rule);
+        let applies = |rule: &Rule| (rule.class.is_some() || rule.fallback) && !rule.observe && !rule.names_addresses();
         let applied = all.rules.iter().filter(|(_, rule)| applies(rule));
         let applied = applied.map(|(name, rule)| (name.clone(), rule.clone())).collect();
-        let restricting = all.rules.iter().filter(|(_, rule)| rule.refuse || rule.limit.is_some());
-        let restricting = restricting.map(|(name, rule)| (name.clone(), for_any_address(rule.clone()))).collect();
+        let restricting =
+            all.rules.iter().filter(|(_, rule)| (rule.refuse || rule.limit.is_some()) && !rule.is_for_actions());
+        let restricting = restricting.map(|(name, rule)| (name.clone(), rule.clone().for_any_address())).collect();
         let new = Arc::new(Known { all, applied, restricting });
         self.newest.rcu(|known| {
             let is_older = known.all.revision > new.all.revision && !planted::is(Bug::OlderRules);
@@ -97,15 +97,6 @@ impl KnownRules {
 
 fn facts<'a>(table: &'a str, request: &Request, class: Option<Class>, user: Option<&'a str>) -> Facts<'a> {
     Facts { table, verb: Verb::of(request), user, class: class.unwrap_or_else(|| Class::of(request)), address: None }
-}
-
-/// A rule that concerns a call if `rule` concerns this call from any address.
-fn for_any_address(mut rule: Rule) -> Rule {
-    rule.matches.address.clear();
-    if !rule.except.address.is_empty() {
-        rule.except = Matches::default();
-    }
-    rule
 }
 
 #[cfg(test)]

@@ -104,7 +104,7 @@ pub use transact::{Committed, Tx};
 pub use whole::{ChangeGroup, FollowedTransactions, TransactionsPage};
 
 use trivet_base::runtime::Clock;
-use trivet_base::types::{Class, ClusterId, Epoch, Level, NodeId, Result, ShardId, TraceParent};
+use trivet_base::types::{Allowance, Check, Class, ClusterId, Epoch, Level, NodeId, Result, ShardId, TraceParent};
 use trivet_wire::Credentials;
 
 use self::core::Core;
@@ -210,6 +210,18 @@ impl Client {
     /// until an operator turns it on.
     pub fn switch(&self, feature: &str) -> Option<bool> {
         self.core.topologies.rules().switch(feature, self.origin.user.as_deref(), self.core.clock.wall_ms())
+    }
+
+    /// Asks whether the user of [`Client::on_behalf_of`] may do an action of the application now, and counts the action
+    /// for the limits of the rules that name it. A refusal is an answer, not an error. If an answer is lost, the client
+    /// asks again, and the action may count twice.
+    ///
+    /// Errors: `INVALID_REQUEST`; `NO_QUORUM` if a limit per day cannot be counted.
+    pub async fn check(&self, check: impl Into<Check>) -> Result<Allowance> {
+        let (check, origin): (&Check, _) = (&check.into(), &self.origin);
+        check.validate()?;
+        let ask = |node: Connection, until| async move { node.check(origin, check.clone(), until).await };
+        self.admin().within(self.deadline()).ask(Some(admin::QUESTION_MAX), ask).await
     }
 
     /// Starts a session. Its reads see its own writes and never go back in time.

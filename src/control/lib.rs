@@ -18,7 +18,8 @@
 //!   logins.
 //! - Automatic work. `sizes`: splits and merges shards; `carriers`: lets shards share logs; `balance`: runs these two,
 //!   and moves replicas and leaderships; `recovery`: completes a recovery from a lost quorum; `duties`: bootstraps the
-//!   catalog, replaces wiped replicas, finishes drops; `editions`: has views repaired after their rules have changed.
+//!   catalog, replaces wiped replicas, finishes drops; `editions`: has views repaired after their rules have changed;
+//!   `switches`: turns switches with `auto_off`, and ends plans.
 //! - `problems`, `clocks` and `status`: the state of the cluster; `activity`: slow calls and table loads of all nodes.
 //! - `answers`: passes the requests of other nodes to the parts.
 //!
@@ -57,6 +58,7 @@ mod shards;
 mod sizes;
 mod splits;
 mod status;
+mod switches;
 mod tables;
 #[cfg(test)]
 mod tests;
@@ -121,6 +123,7 @@ impl Control {
             spawn(duties::run(control.writer.clone())),
             spawn(duties::look_after_views(control.writer.clone())),
             spawn(editions::run(control.node.clone())),
+            spawn(switches::run(control.writer.clone())),
             spawn(control.balancer.clone().run()),
         ];
         control

@@ -6,21 +6,22 @@ use std::time::Duration;
 use futures::future::join_all;
 use trivet_base::catalog::{Directory, change};
 use trivet_base::runtime::random_u64;
-use trivet_base::types::{Result, Rule, RuleSet, Timestamp, Write};
+use trivet_base::types::{QUOTAS_TABLE, Reason, Result, Rule, RuleSet, Timestamp, Write, settle_plans};
 use trivet_node::Node;
 use trivet_node::peers::ask::Question;
 use trivet_node::rules::{self, TRIAL_TIME, TrialAsk};
-use trivet_wire::admin::{RuleForecast, RuleSwitch, RulesChange, RulesReport};
+use trivet_wire::admin::{NewTable, RuleForecast, RuleSwitch, RulesChange, RulesReport};
 
 use crate::requests::ask_leader;
 use crate::revisions::wait_until_known;
+use crate::tables::create_table;
 use crate::writer::CatalogWriter;
 
 /// How long the answer to a trial may take beyond the trial.
 const TRIAL_ANSWER_MAX: Duration = Duration::from_secs(2);
 
 /// A request between nodes to change rules.
-#[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
+#[derive(Clone, Debug, Default, serde::Serialize, serde::Deserialize)]
 pub struct RulesAsk {
     put: BTreeMap<String, Rule>,
     switches: Vec<RuleSwitch>,
@@ -36,17 +37,35 @@ impl Question for RulesAsk {
 pub async fn apply_rules(node: &Node, change: RulesChange) -> Result<RulesReport> {
     let RulesChange { definitions, switches, drop, dry_run } = change;
     let put = rules::parse(&definitions, node.clock().wall_ms())?;
+    let directory = node.directory();
+    if directory.cluster().is_some() {
+        // The leader of shard 0 may run a build that ignores the new fields of a rule.
+        put.iter().try_for_each(|(name, rule)| rule.require_level(name, directory.level().level))?;
+    }
     let question = RulesAsk { put, switches, drop };
-    let forecasts = if dry_run {
-        // Refuses what could not be applied.
-        changed(&node.directory(), &question, node.clock().wall_ms())?;
-        forecast(node, question.put).await?
-    } else {
-        let revision = ask_leader(node, &question).await?;
-        wait_until_known(node, revision).await;
-        Vec::new()
-    };
-    Ok(RulesReport { rules: rules(node), forecasts })
+    if dry_run {
+        let (after, _) = changed(&directory, &question, node.clock().wall_ms())?;
+        let preview = Some(RuleSet { revision: directory.revision().0, rules: after });
+        let forecasts = forecast(node, question.put).await?;
+        return Ok(RulesReport { rules: rules(node), forecasts, preview });
+    }
+    if question.put.values().any(Rule::has_daily_limit) {
+        create_quotas_table(node).await?;
+    }
+    let revision = ask_leader(node, &question).await?;
+    wait_until_known(node, revision).await;
+    Ok(RulesReport { rules: rules(node), ..RulesReport::default() })
+}
+
+/// Creates the table for the counts of limits per day, unless it exists.
+pub async fn create_quotas_table(node: &Node) -> Result<()> {
+    if node.directory().name_is_taken(QUOTAS_TABLE) {
+        return Ok(());
+    }
+    match Box::pin(create_table(node, NewTable::hash(QUOTAS_TABLE, 0), None)).await {
+        Err(error) if error.reason != Reason::TableExists => Err(error),
+        _ => Ok(()),
+    }
 }
 
 /// All rules that this node follows.
@@ -59,7 +78,7 @@ pub fn rules(node: &Node) -> RuleSet {
 /// Writes the change, on the leader of shard 0.
 pub async fn change_rules_here(writer: &CatalogWriter, question: RulesAsk) -> Result<Timestamp> {
     let now_ms = writer.node().clock().wall_ms();
-    writer.write_if_due(|directory| changed(directory, &question, now_ms)).await?;
+    writer.write_if_due(|directory| Ok(changed(directory, &question, now_ms)?.1)).await?;
     Ok(writer.revision())
 }
 
@@ -88,14 +107,26 @@ async fn forecast(node: &Node, mut rules: BTreeMap<String, Rule>) -> Result<Vec<
     Ok(trial.rules.keys().map(sum).collect())
 }
 
-fn changed(directory: &Directory, question: &RulesAsk, now_ms: u64) -> Result<Option<Write>> {
+/// All rules after a change, and the write that makes it. Every change also ends the plans whose time is over.
+fn changed(directory: &Directory, question: &RulesAsk, now_ms: u64) -> Result<(BTreeMap<String, Rule>, Option<Write>)> {
     let RulesAsk { put, switches, drop } = question;
-    let mut rules: BTreeMap<String, Option<Rule>> = drop.iter().map(|name| (name.clone(), None)).collect();
-    rules.extend(put.iter().map(|(name, rule)| (name.clone(), Some(rule.clone()))));
-    for switch in switches {
-        let known = directory.rules().find(|(known, _)| *known == switch.name).map(|(_, rule)| rule.clone());
-        let rule = rules.remove(&switch.name).flatten().or(known).unwrap_or_default();
-        rules.insert(switch.name.clone(), Some(switch.applied_to(rule, now_ms)));
+    let before: BTreeMap<String, Rule> =
+        directory.rules().map(|(name, rule)| (name.to_owned(), rule.clone())).collect();
+    let mut after = before.clone();
+    for name in drop {
+        after.remove(name);
     }
-    change::set_rules(directory, &rules)
+    for (name, rule) in put {
+        after.insert(name.clone(), before.get(name).map_or_else(|| rule.clone(), |old| rule.clone().replacing(old)));
+    }
+    for switch in switches {
+        let rule = after.remove(&switch.name).or_else(|| before.get(&switch.name).cloned()).unwrap_or_default();
+        after.insert(switch.name.clone(), switch.applied_to(rule, now_ms));
+    }
+    settle_plans(&before, &mut after, now_ms)?;
+    let mut rows: BTreeMap<String, Option<Rule>> = drop.iter().map(|name| (name.clone(), None)).collect();
+    let is_written = |(name, rule): &(&String, &Rule)| before.get(*name) != Some(*rule) || drop.contains(*name);
+    rows.extend(after.iter().filter(is_written).map(|(name, rule)| (name.clone(), Some(rule.clone()))));
+    let write = change::set_rules(directory, &rows)?;
+    Ok((after, write))
 }

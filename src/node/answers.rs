@@ -10,7 +10,7 @@ use super::node::Node;
 use super::report::ReportAsk;
 use crate::membership::lineage::{self, StartAsk};
 use crate::membership::{LevelAsk, RevisionAsk, level};
-use crate::monitor::{LoadAsk, SamplesAsk, SlowEntriesAsk};
+use crate::monitor::{HealthAsk, LoadAsk, SamplesAsk, SlowEntriesAsk};
 use crate::peers::Sign;
 use crate::peers::ask::{
     ASK_TIMEOUT, Answers, IdentityAnswer, Introduction, JoinAnswer, JoinAsk, Question, ShardAsk, decode, encode, reply,
@@ -148,6 +148,7 @@ impl Answers for Node {
                 NeededAsk::KIND => reply::<NeededAsk>(Ok(self.handover().needed(decode(&body)?))),
                 StoppingAsk::KIND => reply::<StoppingAsk>(Ok(self.handover().note_leaving(decode(&body)?))),
                 FreeSpaceAsk::KIND => reply::<FreeSpaceAsk>(Ok(self.fitness().space().answer(decode(&body)?))),
+                HealthAsk::KIND => reply::<HealthAsk>(Ok(self.monitor().health(&decode(&body)?))),
                 DemandAsk::KIND => reply::<DemandAsk>(Ok(self.rules().answer_demand(&decode(&body)?))),
                 CountAsk::KIND => reply::<CountAsk>(Ok(self.rules().answer_count(decode(&body)?))),
                 TrialAsk::KIND => reply::<TrialAsk>(self.rules().observe(&decode(&body)?).await),

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use parking_lot::{Mutex, RwLock};
 use tokio::sync::{mpsc, watch};
 use trivet_base::catalog::{Directory, NodeState};
-use trivet_base::runtime::{Clock, spawn};
-use trivet_base::types::{Error, NodeId, Reason, Result};
+use trivet_base::runtime::{Clock, Instant, spawn};
+use trivet_base::types::{Error, NodeId, QUOTAS_TABLE, Rank, Reason, Request, Response, Result};
 use trivet_shard::Registry;
 use trivet_storage::{Engine, LogWriter};
 
@@ -17,8 +17,8 @@ use crate::membership::{self, Member, MemberClocks, MemberOptions, Reach};
 use crate::monitor::{Monitor, Notices};
 use crate::peers::ask::Answers;
 use crate::replicas::{self, DiskSpace, Fitness, Handover, Host, SIGNS_MAX, Takeover};
-use crate::router::{Freshness, Router, Routing};
-use crate::rules::Rules;
+use crate::router::{Context, Freshness, Router, Routing};
+use crate::rules::{Rows, Rules};
 use crate::security::Gatekeeper;
 use crate::views::Views;
 
@@ -123,6 +123,8 @@ impl Node {
         });
         let own: Arc<dyn Answers> = node.clone();
         node.member.peers().set_own_answers(Arc::downgrade(&own));
+        let rows: Arc<dyn Rows> = node.clone();
+        node.rules.connect(Arc::downgrade(&rows));
         Ok(node)
     }
 
@@ -271,6 +273,12 @@ impl Node {
         *self.control.write() = None;
         self.routing.close();
         self.member.peers().close();
+    }
+}
+
+impl Rows for Node {
+    fn execute(&self, request: Request, rank: Rank, deadline: Instant) -> BoxFuture<'_, Result<Response>> {
+        Box::pin(self.router.execute(QUOTAS_TABLE, request, Context::new(deadline, rank)))
     }
 }
 

@@ -7,6 +7,7 @@
 //! - [`Admission`] decides which calls are refused while a queue is too long.
 //! - [`Window`] limits how many calls of a stream are in progress at a node.
 //! - [`Sliding`] counts calls in each period, and [`part`] divides a limit between nodes.
+//! - [`Breaker`] decides when a switch turns itself off and on again.
 //! - [`RetryBudget`] keeps a client's retries from making an outage worse.
 //! - [`Reserve`] decides what the free disk space still allows.
 //! - [`ClockJudge`] decides which members' wall clocks are wrong.
@@ -15,6 +16,7 @@
 //! refusal. The caller decides whether to wait, fail or send the request elsewhere.
 
 mod admission;
+mod breaker;
 mod clocks;
 mod former_names;
 mod quota;
@@ -23,6 +25,7 @@ mod retry_budget;
 mod window;
 
 pub use admission::Admission;
+pub use breaker::{Breaker, Health};
 pub use clocks::{CLOCK_NOTED_MS, CLOCKS_AGREE_MS, ClockJudge, Clocks, Judgement, NEW_TIME_AFTER, apart, clocks_agree};
 #[doc(hidden)]
 pub use former_names::*;

@@ -25,7 +25,12 @@ impl Sliding {
 
     /// Counts an event.
     pub fn add(&mut self) {
-        self.now = self.now.saturating_add(1);
+        self.add_many(1);
+    }
+
+    /// Counts several events.
+    pub fn add_many(&mut self, events: u32) {
+        self.now = self.now.saturating_add(events);
     }
 
     /// The number of events within the last `period`.

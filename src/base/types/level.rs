@@ -25,6 +25,8 @@ impl Level {
     pub const CARRIERS: Level = Level(2);
     /// From this level on, shards run transactions, patches, increments with bounds and changes of a time to live.
     pub const TRANSACTIONS: Level = Level(3);
+    /// From this level on, all nodes know address ranges, actions, limits per key or day, plans and `auto_off` in rules.
+    pub const RULES: Level = Level(3);
     /// The newest level that this build knows. New clusters begin with it.
     pub const NEWEST: Level = Level::TRANSACTIONS;
 

@@ -48,7 +48,10 @@ pub use request::{
     Outcomes, Page, Read, ReadLevel, Request, RequestId, Response, Role, Row, ScanBounds, ScanRequest, Test, Token,
     Versioned, Write,
 };
-pub use rule::{Facts, Matches, Period, RateLimit, Rule, RuleSet, Sharing, Verb};
+pub use rule::{
+    Allowance, AutoOff, Check, Facts, Matches, Period, Plan, Planned, QUOTAS_TABLE, RateLimit, Rule, RuleSet, Sharing,
+    Source, Tripped, Verb, settle_plans,
+};
 #[doc(hidden)]
 pub use schema::hex_bytes;
 pub use schema::{

@@ -1,7 +1,9 @@
 //! Formats rules, and what rules would do.
 
+use std::time::Duration;
+
 use serde_json::{Value, json};
-use trivet_base::types::{Matches, Rule, RuleSet};
+use trivet_base::types::{Allowance, AutoOff, Matches, Plan, Rule, RuleSet};
 use trivet_wire::admin::RuleForecast;
 
 use super::Table;
@@ -16,7 +18,36 @@ pub fn rules(set: &RuleSet, now_ms: u64) -> String {
     for (name, rule) in &set.rules {
         table.row(vec![name.clone(), state(rule, now_ms), calls(rule), effect(rule)]);
     }
-    table.render()
+    let reasons = set.rules.iter().filter(|(_, rule)| rule.planned.is_none() && !rule.has_ended(now_ms));
+    let reasons = reasons.filter_map(|(name, rule)| Some(format!("{name}: {}\n", rule.reason()?)));
+    std::iter::once(table.render()).chain(reasons).collect()
+}
+
+/// The answer to a check, as a sentence.
+pub fn allowance(answer: &Allowance) -> String {
+    let rule = answer.rule.as_deref().unwrap_or_default();
+    let (Some(limit), Some(remaining)) = (answer.limit, answer.remaining) else {
+        return if answer.allowed { "allowed".to_owned() } else { format!("refused by the rule {rule}") };
+    };
+    let left = format!("{remaining} left of {limit} (rule {rule})");
+    match answer.retry_after {
+        _ if answer.allowed => format!("allowed: {left}"),
+        Some(wait) => {
+            format!("refused: {left}; try again in {}", show_duration_ms(retry_ms(wait).next_multiple_of(1_000)))
+        }
+        None => format!("refused: {left}; the cost exceeds the limit"),
+    }
+}
+
+/// The answer to a check, as JSON.
+pub fn allowance_json(answer: &Allowance) -> Value {
+    let Allowance { allowed, remaining, rule, limit, .. } = answer;
+    let retry_after_ms = answer.retry_after.map(retry_ms);
+    json!({"allowed": allowed, "remaining": remaining, "retry_after_ms": retry_after_ms, "rule": rule, "limit": limit})
+}
+
+fn retry_ms(wait: Duration) -> u64 {
+    wait.as_millis() as u64
 }
 
 /// The rules as JSON, in the form in which `trivet rule apply` accepts them.
@@ -63,6 +94,12 @@ fn state(rule: &Rule, now_ms: u64) -> String {
     if rule.share_per_mille < 1_000 {
         text.push_str(&format!(" for {}%", f64::from(rule.share_per_mille) / 10.0));
     }
+    if let Some(plan) = rule.planned.as_ref().and_then(|planned| planned.plans.last()) {
+        text.push_str(&format!(" by plan {plan}"));
+    }
+    if let Some(tripped) = &rule.tripped {
+        text.push_str(&format!(" by itself since {}", show_time_ms(tripped.since_ms / 1_000 * 1_000)));
+    }
     if let Some(until) = rule.until_ms {
         text.push_str(&format!(" until {}", show_time_ms(until / 1_000 * 1_000)));
     }
@@ -86,6 +123,7 @@ const VALUES_SHOWN: usize = 3;
 fn lists(matches: &Matches) -> String {
     // The stored form names the lists and their values.
     let Ok(Value::Object(lists)) = serde_json::to_value(matches) else { return String::new() };
+    let lists = lists.into_iter().filter(|(name, _)| name != "verb" || matches.action.is_empty());
     let list = |(name, values): (String, Value)| {
         let values = values.as_array().cloned().unwrap_or_default();
         let shown = values.iter().take(VALUES_SHOWN).map(|value| value.as_str().unwrap_or_default().to_owned());
@@ -95,10 +133,27 @@ fn lists(matches: &Matches) -> String {
         }
         format!("{name} {}", shown.join(" or "))
     };
-    lists.into_iter().map(list).collect::<Vec<_>>().join(", ")
+    lists.map(list).collect::<Vec<_>>().join(", ")
+}
+
+fn plan(plan: &Plan) -> String {
+    let lists = [("on", &plan.on), ("off", &plan.off)].into_iter().filter(|(_, names)| !names.is_empty());
+    format!(
+        "plan: {}",
+        lists.map(|(state, names)| format!("{} {state}", names.join(", "))).collect::<Vec<_>>().join("; ")
+    )
+}
+
+fn auto_off(auto: &AutoOff) -> String {
+    let errors = auto.errors_per_mille.map(|errors| format!("{}% errors", f64::from(errors) / 10.0));
+    let bounds: Vec<String> = errors.into_iter().chain(auto.latency_ms.map(show_duration_ms)).collect();
+    format!("switch, off while {} exceeds {}", auto.table, bounds.join(" or "))
 }
 
 fn effect(rule: &Rule) -> String {
+    if let Some(text) = rule.plan.as_ref().map(plan).or_else(|| rule.auto_off.as_ref().map(auto_off)) {
+        return text;
+    }
     let mut effects = Vec::new();
     if rule.refuse {
         effects.push("refuse".to_owned());

@@ -6,7 +6,8 @@ use std::error::Error as _;
 use tonic::{ConnectError, Request as Message, Response as Reply, Status};
 use trivet_base::runtime::Instant;
 use trivet_base::types::{
-    Class, Error, NodeId, Reason, Request, Response, Result, RuleSet, ShardId, Timestamp, TraceParent, percent_encoded,
+    Allowance, Check, Class, Error, NodeId, Reason, Request, Response, Result, RuleSet, ShardId, Timestamp,
+    TraceParent, percent_encoded,
 };
 use trivet_wire::admin::{
     BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, RulesChange,
@@ -266,6 +267,13 @@ impl Connection {
         let (channel, timeout) = self.channel(deadline).await?;
         let kind = if change.dry_run { CallKind::Read } else { CallKind::Write };
         Ok(plain(rules(channel).apply(timed(change.into(), timeout)).await, kind)?.into())
+    }
+
+    /// Asks whether the user of `origin` may do an action now. A repeat may count twice, but never allows too much.
+    pub(crate) async fn check(&self, origin: &Origin, check: Check, deadline: Instant) -> Result<Allowance> {
+        let (channel, timeout) = self.channel(deadline).await?;
+        let question = data(v1::CheckRequest::from(check), timeout, origin)?;
+        Ok(of_newer_build(rules(channel).check(question).await)?.into())
     }
 
     /// Returns the rules that this node follows.

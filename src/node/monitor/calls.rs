@@ -1,14 +1,16 @@
 //! Measures each call, and passes the measurement to the slow log, the traces and the counts by table.
 
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
 use std::pin::Pin;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::task::{Context, Poll};
 use std::time::Duration;
 
+use trivet_base::limits::Health;
 use trivet_base::runtime::{Instant, Stopwatch, Wait, spawn};
-use trivet_base::types::{Problem, ProblemCode, Result, TraceParent};
+use trivet_base::types::{Kind, Problem, ProblemCode, Reason, Result, TableId, TraceParent};
 use trivet_storage::LogWriter;
 use trivet_wire::admin::{SlowCall, SlowEntry};
 
@@ -17,7 +19,7 @@ use super::rows::Rows;
 use super::samples::Samples;
 use super::slow::{SlowAsk, SlowLog};
 use super::subject::HasSubject;
-use super::tables::{NodeLoad, Rates, Tables};
+use super::tables::{HealthAsk, NodeLoad, Rates, Tables};
 use super::traces::{Trace, Tracer};
 use crate::membership::Member;
 
@@ -121,6 +123,11 @@ impl Monitor {
         NodeLoad { shards: self.rows.sizes(&self.member).await, rates: self.tables.rates() }
     }
 
+    /// The recent calls that clients have sent to this node for these tables.
+    pub fn health(&self, question: &HealthAsk) -> BTreeMap<TableId, Health> {
+        self.tables.health(question)
+    }
+
     /// The metrics by table, as Prometheus text.
     pub fn table_metrics(&self) -> String {
         self.tables.render()
@@ -137,6 +144,9 @@ impl Monitor {
         // The node that has forwarded a call counts it.
         if let Some((table, _)) = call.watch.place().filter(|_| counts && !call.forwarded) {
             self.tables.count(table, call.usage, failure.is_some(), took_us);
+            if failure.is_some_and(is_fault) {
+                self.tables.count_fault(table);
+            }
         }
         let slow = counts && took_us >= self.slow_us.load(Ordering::Relaxed);
         if slow || call.trace.is_some() {
@@ -194,6 +204,14 @@ impl Monitor {
             trace: call.trace.as_ref().map(|traced| traced.trace.own.trace_id()),
         }
     }
+}
+
+/// Whether the cluster has caused a failure, and not the caller. A call that its caller gave up on took too long.
+fn is_fault(failure: &str) -> bool {
+    Reason::parse(failure).is_none_or(|reason| {
+        reason == Reason::Overloaded
+            || matches!(reason.kind(), Kind::Unavailable | Kind::Undetermined | Kind::Corrupt | Kind::Internal)
+    })
 }
 
 struct Call<'a> {

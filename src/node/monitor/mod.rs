@@ -32,4 +32,4 @@ pub use rows::ShardSize;
 pub use samples::{Bucket, SAMPLE_EVERY_MS, SAMPLES_KEPT_MS, Sample, Samples, SamplesAsk};
 pub use slow::{SLOW_CALLS_MAX, SlowAsk, SlowEntriesAsk};
 pub use subject::{HasSubject, Subject};
-pub use tables::{LoadAsk, NodeLoad, Rates};
+pub use tables::{HealthAsk, LoadAsk, NodeLoad, Rates};

@@ -2,7 +2,7 @@
 //!
 //! A call adds to atomic counters. Once a second, a task moves the counts into the rates and into the metrics.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
@@ -10,6 +10,7 @@ use std::time::Duration;
 use arc_swap::ArcSwap;
 use parking_lot::Mutex;
 use trivet_base::catalog::Directory;
+use trivet_base::limits::Health;
 use trivet_base::runtime::sleep;
 use trivet_base::types::{ShardId, TableId};
 
@@ -31,6 +32,15 @@ pub struct LoadAsk;
 impl Question for LoadAsk {
     const KIND: &'static str = "table_load";
     type Answer = NodeLoad;
+}
+
+/// Requests the calls of the last five seconds to these tables.
+#[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
+pub struct HealthAsk(pub BTreeSet<TableId>);
+
+impl Question for HealthAsk {
+    const KIND: &'static str = "table_health";
+    type Answer = BTreeMap<TableId, Health>;
 }
 
 /// One node's part of the load of all tables.
@@ -57,6 +67,8 @@ struct Counters {
     calls: AtomicU64,
     failures: AtomicU64,
     micros: AtomicU64,
+    /// The failures that the cluster has caused. Only the counters of the reads have them, also for the writes.
+    faults: AtomicU64,
 }
 
 impl Counters {
@@ -69,6 +81,7 @@ impl Counters {
 struct Tick {
     lasted: Duration,
     tables: Vec<(TableId, [Counts; 2])>,
+    faults: Vec<(TableId, u64)>,
 }
 
 #[derive(Default)]
@@ -96,6 +109,28 @@ impl Tables {
             all
         });
         self.count(table, usage, failed, took_us);
+    }
+
+    /// Notes that the cluster has failed to serve a call that was just counted.
+    #[cold]
+    pub(super) fn count_fault(&self, table: TableId) {
+        if let Some(counters) = self.counters.load().get(&table) {
+            counters[0].faults.fetch_add(1, Relaxed);
+        }
+    }
+
+    pub(super) fn health(&self, question: &HealthAsk) -> BTreeMap<TableId, Health> {
+        let mut all: BTreeMap<TableId, Health> = BTreeMap::new();
+        for tick in self.ticks.lock().iter() {
+            let calls = tick.tables.iter().flat_map(|(table, counts)| {
+                counts.map(|counts| (*table, Health { calls: counts.calls, faults: 0, micros: counts.micros }))
+            });
+            let faults = tick.faults.iter().map(|&(table, faults)| (table, Health { faults, ..Health::default() }));
+            for (table, health) in calls.chain(faults).filter(|(table, _)| question.0.contains(table)) {
+                all.entry(table).or_default().add(health);
+            }
+        }
+        all
     }
 
     pub(super) fn rates(&self) -> BTreeMap<TableId, Rates> {
@@ -127,6 +162,8 @@ impl Tables {
         let counters = self.counters.load_full();
         let taken = counters.iter().map(|(table, counters)| (*table, counters.each_ref().map(Counters::take)));
         let tables: Vec<_> = taken.filter(|(_, counts)| *counts != [Counts::default(); 2]).collect();
+        let faults = counters.iter().map(|(table, counters)| (*table, counters[0].faults.swap(0, Relaxed)));
+        let faults = faults.filter(|(_, faults)| *faults > 0).collect();
         let name = |table: &TableId| directory.table(*table).map(|entry| entry.descriptor.name.as_str());
         if counters.keys().any(|table| name(table).is_none()) {
             self.counters.rcu(|known| {
@@ -140,7 +177,7 @@ impl Tables {
         self.busiest.lock().tick(named, |name| directory.table_by_name(name).is_some());
         let mut ticks = self.ticks.lock();
         ticks.truncate(RATE_TICKS - 1);
-        ticks.push_front(Tick { lasted, tables });
+        ticks.push_front(Tick { lasted, tables, faults });
     }
 }
 

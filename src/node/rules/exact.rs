@@ -16,7 +16,7 @@ use quick_cache::unsync::Cache;
 use trivet_base::runtime::{Instant, sleep, spawn};
 use trivet_base::types::{Error, NodeId, Reason, Result};
 
-use super::tally::{Claim, Decision, Tally};
+use super::tally::{Claim, Counted, Tally};
 use crate::membership::Member;
 use crate::peers::ask::Question;
 
@@ -27,9 +27,9 @@ const ANSWER_MAX: Duration = Duration::from_millis(400);
 /// Interval between checks whether a skipped node responds again.
 const PROBE_EVERY: Duration = Duration::from_secs(1);
 /// Longest time for which a node repeats a refusal without asking the counters. This shields them from a flood.
-const REFUSAL_KEPT_MAX: Duration = Duration::from_secs(1);
+pub(super) const REFUSAL_KEPT_MAX: Duration = Duration::from_secs(1);
 /// Maximum number of refusals that a node keeps.
-const REFUSALS_MAX: usize = 4_096;
+pub(super) const REFUSALS_MAX: usize = 4_096;
 
 /// A request to a counter.
 #[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
@@ -45,7 +45,7 @@ pub enum CountAsk {
 
 impl Question for CountAsk {
     const KIND: &'static str = "count";
-    type Answer = Decision;
+    type Answer = Counted;
 }
 
 /// Why a node is not asked.
@@ -69,6 +69,7 @@ struct Refusal {
     claim: Claim,
     at: Instant,
     retry_after: Duration,
+    remaining: u32,
 }
 
 /// The exact limits of a node.
@@ -94,61 +95,62 @@ impl ExactLimits {
     }
 
     /// Answers a node, which may be this one.
-    pub fn answer(&self, question: CountAsk) -> Decision {
+    pub fn answer(&self, question: CountAsk) -> Counted {
         match question {
-            CountAsk::Take(claim) => return self.tally.take(&claim, self.member.clock().now()),
+            CountAsk::Take(claim) => return self.tally.count(&claim, self.member.clock().now()),
             CountAsk::Release(claim) => self.tally.release(&claim),
             CountAsk::Probe => {}
         }
-        Ok(Duration::ZERO)
+        Counted::FREE
     }
 
     /// Decides about a call.
-    pub async fn take(self: &Arc<Self>, claim: Claim) -> Decision {
-        if let Some(retry_after) = self.recent_refusal(&claim) {
-            return Err(retry_after);
+    pub async fn take(self: &Arc<Self>, claim: Claim) -> Counted {
+        if let Some(refusal) = self.recent_refusal(&claim) {
+            return refusal;
         }
         // The task continues if the caller gives up. Otherwise callers with short deadlines would never find out that a
         // node is silent.
         let decided = spawn(self.clone().ask_counters(claim)).await;
-        decided.unwrap_or(Err(PROBE_EVERY))
+        decided.unwrap_or(Counted { decision: Err(PROBE_EVERY), remaining: 0 })
     }
 
-    fn recent_refusal(&self, claim: &Claim) -> Option<Duration> {
+    fn recent_refusal(&self, claim: &Claim) -> Option<Counted> {
         let refusal = *self.refusals.lock().get(&claim.key)?;
         let age = self.member.clock().now().saturating_duration_since(refusal.at);
         let is_alike = Claim { call: claim.call, ..refusal.claim } == *claim;
-        (is_alike && age < refusal.retry_after.min(REFUSAL_KEPT_MAX)).then(|| refusal.retry_after - age)
+        let repeated = || Counted { decision: Err(refusal.retry_after - age), remaining: refusal.remaining };
+        (is_alike && age < refusal.retry_after.min(REFUSAL_KEPT_MAX)).then(repeated)
     }
 
-    async fn ask_counters(self: Arc<Self>, claim: Claim) -> Decision {
-        let (mut admitted, mut longest) = (Vec::new(), Duration::ZERO);
+    async fn ask_counters(self: Arc<Self>, claim: Claim) -> Counted {
+        let (mut admitted, mut all) = (Vec::new(), Counted::FREE);
         let nodes = ranked(claim.key, self.member.directory().nodes().map(|row| row.id));
         for node in nodes {
             match self.ask(node, CountAsk::Take(claim)).await {
                 None => {}
-                Some(Ok(wait)) => {
+                Some(counted @ Counted { decision: Ok(_), .. }) => {
                     admitted.push(node);
-                    longest = longest.max(wait);
+                    all = all.and(counted);
                 }
-                Some(Err(retry_after)) => {
+                Some(counted @ Counted { decision: Err(retry_after), remaining }) => {
                     for node in admitted {
                         self.ask(node, CountAsk::Release(claim)).await;
                     }
-                    let refusal = Refusal { claim, at: self.member.clock().now(), retry_after };
+                    let refusal = Refusal { claim, at: self.member.clock().now(), retry_after, remaining };
                     self.refusals.lock().insert(claim.key, refusal);
-                    return Err(retry_after);
+                    return counted;
                 }
             }
             if admitted.len() == COUNTERS {
                 break;
             }
         }
-        Ok(longest)
+        all
     }
 
     /// The answer of a node. `None` if the node is skipped.
-    async fn ask(self: &Arc<Self>, node: NodeId, question: CountAsk) -> Option<Decision> {
+    async fn ask(self: &Arc<Self>, node: NodeId, question: CountAsk) -> Option<Counted> {
         if node == self.member.id() {
             return Some(self.answer(question));
         }
@@ -165,7 +167,7 @@ impl ExactLimits {
         answer.ok()
     }
 
-    async fn send(&self, node: NodeId, question: CountAsk) -> Result<Decision> {
+    async fn send(&self, node: NodeId, question: CountAsk) -> Result<Counted> {
         self.member.peers().ask_often(node, &question, ANSWER_MAX).await
     }
 
@@ -184,7 +186,7 @@ impl ExactLimits {
 /// does not change the order of the others.
 fn ranked(key: u64, nodes: impl Iterator<Item = NodeId>) -> Vec<NodeId> {
     let mut nodes: Vec<NodeId> = nodes.collect();
-    nodes.sort_by_cached_key(|node| super::active::hash_of(&(key, node.0)));
+    nodes.sort_by_cached_key(|node| super::hash_of(&(key, node.0)));
     nodes
 }
 

@@ -39,15 +39,15 @@ impl Question for DemandAsk {
 impl Rules {
     /// Answers another node.
     pub fn answer_demand(&self, question: &DemandAsk) -> Vec<Demand> {
-        self.quotas.compare(question.node, &question.demands, self.member.clock().now())
+        self.counters.quotas.compare(question.node, &question.demands, self.member.clock().now())
     }
 }
 
 /// Compares counts whenever that is necessary.
 pub async fn run(rules: Arc<Rules>) {
     loop {
-        rules.quotas.changed.notified().await;
-        let demands = rules.quotas.demands(rules.member.clock().now());
+        rules.counters.quotas.changed.notified().await;
+        let demands = rules.counters.quotas.demands(rules.member.clock().now());
         if !demands.is_empty() {
             compare(&rules, demands).await;
             sleep(INTERVAL).await;
@@ -71,11 +71,11 @@ async fn compare(rules: &Rules, demands: Vec<(Quota, Demand)>) {
         answer.as_ref().map_or_else(|error| is_reached(error.reason), |_| true)
     };
     let reached = answers.iter().filter(|(_, answer)| is_reached(answer)).count();
-    rules.quotas.set_isolated(2 * (reached + 1) <= others.len() + 1);
+    rules.counters.quotas.set_isolated(2 * (reached + 1) <= others.len() + 1);
     let now = member.clock().now();
     for (node, answer) in answers {
         let Ok(counts) = answer else { continue };
         let counts: Vec<_> = question.demands.iter().map(|(quota, _)| *quota).zip(counts).collect();
-        rules.quotas.compare(node, &counts, now);
+        rules.counters.quotas.compare(node, &counts, now);
     }
 }

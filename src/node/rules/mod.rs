@@ -7,24 +7,29 @@
 //! judged once, by the node that receives it from the client. Without rules, that costs one load of a pointer.
 //!
 //! - `text`: reads rules as people write them.
-//! - `active`: the rules that are on, by table, and their decisions.
+//! - `judging`: the rules that are on, by table and by action; `active`: one of them; `call`: what they decide about.
 //! - `quotas`: counts calls for limits; `exchange` sends the counts to the other nodes, so that a limit holds for all
 //!   nodes together.
 //! - `exact`: has two nodes decide about each call of a small limit; `tally` remembers these calls.
+//! - `daily`: counts the calls of limits per day in a table.
 //! - `trial`: observes what new rules would do.
 //!
 //! Out of scope: changing rules (`control`), and the rules in clients (`client`).
 
 mod active;
+mod call;
+mod daily;
 mod exact;
 mod exchange;
+mod judging;
 pub mod metrics;
 mod quotas;
 mod tally;
 mod text;
 mod trial;
 
-use std::sync::Arc;
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
@@ -32,18 +37,22 @@ use futures::FutureExt;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
+pub(crate) use daily::Rows;
 pub(crate) use exact::CountAsk;
 pub use exchange::DemandAsk;
 pub use text::parse;
 pub use trial::{TRIAL_TIME, TrialAsk};
 
-use active::{Active, ActiveRules, Call};
+use active::{Active, Counters};
+use call::{Call, Keys};
+use daily::DailyLimits;
 use exact::ExactLimits;
+use judging::ActiveRules;
 use quotas::Quotas;
 
 use crate::membership::Member;
 use trivet_base::runtime::{Instant, sleep, spawn};
-use trivet_base::types::{Class, Facts, Result, RuleSet};
+use trivet_base::types::{Allowance, Check, Class, Facts, Request, Result, RuleSet, Verb};
 
 /// Longest time until the node checks again whether a rule has ended or begun. Its wall clock may have been set
 /// meanwhile.
@@ -60,14 +69,20 @@ pub struct Verdict {
     pub fallback: bool,
 }
 
+/// A hash that is the same on all nodes.
+fn hash_of<T: Hash>(value: &T) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    value.hash(&mut hasher);
+    hasher.finish()
+}
+
 /// The rules of a node.
 pub struct Rules {
     member: Arc<Member>,
     active: ArcSwap<ActiveRules>,
     /// The revision of the rules that clients should know. Announces each change.
     announced: watch::Sender<u64>,
-    quotas: Quotas,
-    exact: Arc<ExactLimits>,
+    counters: Counters,
     /// Rules that are only observed, by the number of their trial.
     trials: Mutex<trial::Trials>,
 }
@@ -78,8 +93,11 @@ impl Rules {
         let rules = Arc::new(Rules {
             active: ArcSwap::default(),
             announced: watch::Sender::new(0),
-            quotas: Quotas::default(),
-            exact: ExactLimits::new(member.clone()),
+            counters: Counters {
+                quotas: Quotas::default(),
+                exact: ExactLimits::new(member.clone()),
+                daily: DailyLimits::new(member.clock().clone()),
+            },
             trials: Mutex::default(),
             member,
         });
@@ -90,8 +108,13 @@ impl Rules {
         rules
     }
 
+    /// Gives the limits per day access to their table.
+    pub(crate) fn connect(&self, rows: Weak<dyn Rows>) {
+        self.counters.daily.connect(rows);
+    }
+
     /// Decides about a call whose caller waits until this deadline, without asking another node. All limits are then
-    /// approximate: see [`Rules::counts_exactly`].
+    /// approximate, and those per key count nothing: see [`Rules::counts_exactly`].
     ///
     /// Errors: `REFUSED_BY_RULE`, `RATE_LIMITED`.
     pub fn judge(&self, facts: &Facts<'_>, deadline: Instant) -> Result<Verdict> {
@@ -99,38 +122,52 @@ impl Rules {
         if active.is_empty() {
             return Ok(Verdict::default());
         }
-        active.judge(&self.call(facts, deadline), &self.quotas)
+        active.judge(&self.call(facts, deadline), &self.counters.quotas)
     }
 
-    /// Whether a small limit concerns a call, so that [`Rules::judge_exactly`] should decide about it.
+    /// Whether a call needs [`Rules::judge_exactly`], because a small limit or one per key or day concerns it.
     pub fn counts_exactly(&self, facts: &Facts<'_>) -> bool {
-        self.active.load().has_small_limit(facts) && self.exact.are_supported()
+        self.active.load().counts_exactly(facts)
     }
 
-    /// Like [`Rules::judge`], but asks the nodes that count the calls of small limits.
-    pub async fn judge_exactly(&self, facts: &Facts<'_>, deadline: Instant) -> Result<Verdict> {
-        let active = self.active.load_full();
-        active.judge_exactly(&self.call(facts, deadline), &self.quotas, &self.exact).await
-    }
-
-    /// Like [`Rules::judge_exactly`], for a transaction with these parts, one for each of its tables.
-    pub async fn judge_parts(&self, parts: &[Facts<'_>], deadline: Instant) -> Result<Verdict> {
+    /// Like [`Rules::judge`], but asks other nodes if a limit needs them. A call has one part, and a transaction one for
+    /// each of its tables. `request` has their keys.
+    ///
+    /// Errors: also `NO_QUORUM` and `OVERLOADED` if a limit per day cannot count the call.
+    pub async fn judge_exactly(
+        &self,
+        parts: &[Facts<'_>],
+        request: Option<&Request>,
+        deadline: Instant,
+    ) -> Result<Verdict> {
         let active = self.active.load_full();
         if active.is_empty() {
             return Ok(Verdict::default());
         }
-        let parts: Vec<Call<'_>> = parts.iter().map(|facts| self.call(facts, deadline)).collect();
-        active.judge_parts(&parts, &self.quotas, &self.exact).await
+        let keys = request.map_or(Keys::None, Keys::Of);
+        let parts: Vec<Call<'_>> = parts.iter().map(|facts| Call { keys, ..self.call(facts, deadline) }).collect();
+        active.judge_parts(&parts, &self.counters).await
+    }
+
+    /// Decides whether a user may do an action of the application now, and counts the action.
+    ///
+    /// Errors: `NO_QUORUM` and `OVERLOADED` if a limit per day cannot count it.
+    pub async fn check(&self, check: &Check, user: Option<&str>, class: Class, deadline: Instant) -> Result<Allowance> {
+        let address = check.address.map(|address| address.to_canonical());
+        let facts = Facts { table: &check.action, verb: Verb::Check, user, class, address };
+        let (keys, cost) = (Keys::One(check.key.as_bytes()), check.cost.max(1));
+        let call = Call { keys, cost, dry_run: check.dry_run, ..self.call(&facts, deadline) };
+        self.active.load_full().check(&call, &self.counters).await
     }
 
     /// Answers a node that counts a call of a small limit.
-    pub(crate) fn answer_count(&self, question: CountAsk) -> tally::Decision {
-        self.exact.answer(question)
+    pub(crate) fn answer_count(&self, question: CountAsk) -> tally::Counted {
+        self.counters.exact.answer(question)
     }
 
     fn call<'a>(&self, facts: &Facts<'a>, deadline: Instant) -> Call<'a> {
         let now = self.member.clock().now();
-        Call { facts: *facts, timeout: deadline.saturating_duration_since(now), now }
+        Call::new(*facts, deadline.saturating_duration_since(now), now)
     }
 
     /// All rules that this node knows.
@@ -161,7 +198,7 @@ impl Rules {
         // Held until the end, so that concurrent calls cannot activate an older state last.
         let trials = self.trials.lock();
         let directory = self.member.directory();
-        self.quotas.set_nodes(directory.nodes().count());
+        self.counters.quotas.set_nodes(directory.nodes().count());
         let now_ms = self.member.clock().wall_ms();
         let known = self.known();
         let is_same = directory.rules().eq(known.rules.iter().map(|(name, rule)| (name.as_str(), rule)));
@@ -179,8 +216,6 @@ impl Rules {
         if all.revision != known.revision {
             self.announced.send_replace(all.revision);
         }
-        let times = all.rules.values().flat_map(|rule| [rule.until_ms, rule.off_until_ms]).flatten();
-        let next = times.filter(|time| *time > now_ms).min();
-        next.map_or(CHECK_MAX, |time| Duration::from_millis(time - now_ms).min(CHECK_MAX))
+        all.next_change_ms(now_ms).map_or(CHECK_MAX, |time| Duration::from_millis(time - now_ms).min(CHECK_MAX))
     }
 }

@@ -12,6 +12,8 @@ use trivet_base::limits::{Sliding, part};
 use trivet_base::runtime::Instant;
 use trivet_base::types::NodeId;
 
+use super::tally::{Counted, Decision};
+
 /// Maximum number of users, addresses and rules whose calls are counted. The least used ones are forgotten first.
 const KEYS_MAX: usize = 65_536;
 /// Maximum number of limits in one comparison with the other nodes. This node applies all further ones by itself.
@@ -28,6 +30,10 @@ pub struct Wanted {
     pub quota: Quota,
     /// The longest time for which the call can be delayed. `None`: refuse the call instead.
     pub wait_max: Option<Duration>,
+    /// As how many calls this one counts; at least 1.
+    pub cost: u32,
+    /// Decide, but count nothing.
+    pub dry_run: bool,
 }
 
 /// A limit for one user or address, or for all calls.
@@ -90,23 +96,24 @@ impl Quotas {
         self.nodes.store(nodes.max(1), Ordering::Relaxed);
     }
 
-    /// Counts a call. Returns how long it must wait before it is executed, or if it is refused, when to try again.
-    pub fn take(&self, wanted: &Wanted, now: Instant) -> Result<Duration, Duration> {
-        let Wanted { quota, wait_max } = *wanted;
+    /// Counts a call, and decides about it. The remaining calls are those of this node's part of the limit.
+    pub fn count(&self, wanted: &Wanted, now: Instant) -> Counted {
+        let quota = wanted.quota;
         let nodes = self.nodes.load(Ordering::Relaxed) as f64;
         let mut state = self.state.lock();
         let State { usages, changed, isolated } = &mut *state;
         let new = || Ok::<_, Infallible>(Usage::new(quota, now));
-        let Ok(Some(mut usage)) = usages.get_mut_or_insert_with(&quota.key, new) else { return Ok(Duration::ZERO) };
+        let Ok(Some(mut usage)) = usages.get_mut_or_insert_with(&quota.key, new) else { return Counted::FREE };
         usage.follow(quota, now);
-        usage.wanted.add();
+        usage.wanted.add_many(if wanted.dry_run { 0 } else { wanted.cost });
         let equal = quota.allowed / nodes;
         let exceeds = nodes > 1.0 && usage.demand(now).wanted > equal;
         if exceeds && changed.len() < COMPARED_MAX && changed.insert(quota.key) {
             self.changed.notify_one();
         }
         let own = if exceeds && *isolated { equal } else { usage.part(now) };
-        usage.take(own, wait_max, now)
+        let decision = usage.take(own, wanted, now);
+        Counted { decision, remaining: (own - usage.taken.count(quota.period, now)).ceil() as u32 }
     }
 
     /// The limits to compare with the other nodes, with the counts of this node.
@@ -179,11 +186,12 @@ impl Usage {
     }
 
     /// Executes a call, one of `own` in a period, or refuses it.
-    fn take(&mut self, own: f64, wait_max: Option<Duration>, now: Instant) -> Result<Duration, Duration> {
+    fn take(&mut self, own: f64, wanted: &Wanted, now: Instant) -> Decision {
         let period = self.quota.period;
-        let Some(wait_max) = wait_max else {
+        let Some(wait_max) = wanted.wait_max else {
+            let own = own - f64::from(wanted.cost.saturating_sub(1));
             if self.taken.count(period, now) < own {
-                self.taken.add();
+                self.taken.add_many(if wanted.dry_run { 0 } else { wanted.cost });
                 return Ok(Duration::ZERO);
             }
             return Err(self.taken.wait(own, period, now));
@@ -209,7 +217,24 @@ mod tests {
     const SECOND: Duration = Duration::from_secs(1);
 
     fn wanted(allowed: f64, wait_ms: Option<u64>) -> Wanted {
-        Wanted { quota: Quota { key: 7, allowed, period: SECOND }, wait_max: wait_ms.map(Duration::from_millis) }
+        let (quota, wait_max) = (Quota { key: 7, allowed, period: SECOND }, wait_ms.map(Duration::from_millis));
+        Wanted { quota, wait_max, cost: 1, dry_run: false }
+    }
+
+    impl Quotas {
+        fn take(&self, wanted: &Wanted, now: Instant) -> Decision {
+            self.count(wanted, now).decision
+        }
+    }
+
+    #[test]
+    fn a_call_with_a_cost_needs_space_for_all_of_it_and_a_dry_run_counts_nothing() {
+        let (quotas, now) = (Quotas::default(), Clock::system().now());
+        let answers = [(4, true), (4, false), (4, false), (4, false), (2, false), (1, true)].map(|(cost, dry_run)| {
+            let counted = quotas.count(&Wanted { cost, dry_run, ..wanted(10.0, None) }, now);
+            (counted.decision.is_ok(), counted.remaining)
+        });
+        assert_eq!(answers, [(true, 10), (true, 6), (true, 2), (false, 2), (true, 0), (false, 0)]);
     }
 
     fn nodes(number: usize) -> Vec<Quotas> {
@@ -260,7 +285,8 @@ mod tests {
     #[test]
     fn a_user_gains_nothing_by_moving_to_another_node() {
         let (mut now, nodes) = (Clock::system().now(), nodes(3));
-        let hour = |allowed| Wanted { quota: Quota { key: 7, allowed, period: 3_600 * SECOND }, wait_max: None };
+        let hour =
+            |allowed| Wanted { quota: Quota { key: 7, allowed, period: 3_600 * SECOND }, ..wanted(allowed, None) };
         let mut executed = 0;
         for node in &nodes {
             for _ in 0..1_500 {
@@ -294,7 +320,7 @@ mod tests {
         let (quotas, now) = (Quotas::default(), Clock::system().now());
         for key in 0..2 * KEYS_MAX as u64 {
             let quota = Quota { key, ..wanted(1.0, None).quota };
-            assert_eq!(quotas.take(&Wanted { quota, wait_max: None }, now), Ok(Duration::ZERO));
+            assert_eq!(quotas.take(&Wanted { quota, ..wanted(1.0, None) }, now), Ok(Duration::ZERO));
         }
         assert!(quotas.state.lock().usages.len() <= KEYS_MAX);
     }
@@ -303,8 +329,8 @@ mod tests {
     fn a_changed_limit_applies_to_the_next_call() {
         let now = Clock::system().now();
         let limit = |allowed, seconds: u32, wait_ms| {
-            let Wanted { quota, wait_max } = wanted(allowed, wait_ms);
-            Wanted { quota: Quota { period: seconds * SECOND, ..quota }, wait_max }
+            let wanted = wanted(allowed, wait_ms);
+            Wanted { quota: Quota { period: seconds * SECOND, ..wanted.quota }, ..wanted }
         };
         for wait_ms in [None, Some(50)] {
             for raised in [limit(1_000.0, 1, wait_ms), limit(1_000.0, 3_600, wait_ms), limit(1.0, 1, wait_ms)] {

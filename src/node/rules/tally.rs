@@ -29,10 +29,37 @@ pub struct Claim {
     pub period: Duration,
     /// If calls are executed at equal intervals: the longest time for which this one can be delayed.
     pub wait_max: Option<Duration>,
+    /// As how many calls this one counts: at least 1, and at most `allowed`.
+    pub cost: u32,
+    /// Decide, but count nothing.
+    pub dry_run: bool,
 }
 
 /// How long an admitted call must wait, or if the call is refused, when to try again.
 pub type Decision = Result<Duration, Duration>;
+
+/// What a limit says about a call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct Counted {
+    /// Whether the call is admitted.
+    pub decision: Decision,
+    /// How many more calls the limit allows now.
+    pub remaining: u32,
+}
+
+impl Counted {
+    /// No limit counts the call.
+    pub const FREE: Counted = Counted { decision: Ok(Duration::ZERO), remaining: u32::MAX };
+
+    /// The result for a call that needs both places.
+    pub fn and(self, other: Counted) -> Counted {
+        let decision = match (self.decision, other.decision) {
+            (Ok(one), Ok(other)) => Ok(one.max(other)),
+            (one, other) => Err(one.err().max(other.err()).unwrap_or_default()),
+        };
+        Counted { decision, remaining: self.remaining.min(other.remaining) }
+    }
+}
 
 /// The admitted calls of one limit with the times of their execution, oldest first.
 type Calls = Vec<(u64, Instant)>;
@@ -57,28 +84,34 @@ impl Default for Tally {
 
 impl Tally {
     /// Decides about a call, and remembers it if it is admitted.
-    pub fn take(&self, claim: &Claim, now: Instant) -> Decision {
+    pub fn count(&self, claim: &Claim, now: Instant) -> Counted {
         let mut limits = self.0.lock();
         let none = Calls::new();
         let calls = limits.get(&claim.key).unwrap_or(&none);
-        let allowed = claim.allowed.max(1);
-        // The call is due when the window no longer contains `allowed` calls, or one interval after the last call.
+        let allowed = claim.allowed.clamp(1, EXACT_CALLS_MAX);
+        let cost = claim.cost.clamp(1, allowed);
+        let is_recent = |(_, at): &&(u64, Instant)| *at + claim.period > now;
+        let remaining = allowed.saturating_sub(calls.iter().filter(is_recent).count() as u32);
+        // The call is due when the window has space for it, or one interval after the last call.
         let (back, distance) = match claim.wait_max {
-            None => (allowed as usize, claim.period),
+            None => ((allowed - cost + 1) as usize, claim.period),
             Some(_) => (1, claim.period / allowed),
         };
         let earlier = calls.len().checked_sub(back).map(|at| calls[at].1);
         let wait = earlier.map_or(Duration::ZERO, |earlier| (earlier + distance).saturating_duration_since(now));
         let wait_max = claim.wait_max.unwrap_or_default();
         if wait > wait_max {
-            return Err(wait - wait_max);
+            return Counted { decision: Err(wait - wait_max), remaining };
         }
-        let recent = calls.iter().skip(calls.len().saturating_sub(EXACT_CALLS_MAX as usize - 1));
-        let recent = recent.filter(|(_, at)| *at + claim.period > now).copied();
-        let calls: Calls = recent.chain([(claim.call, now + wait)]).collect();
+        if claim.dry_run {
+            return Counted { decision: Ok(wait), remaining };
+        }
+        let recent = calls.iter().skip(calls.len().saturating_sub((EXACT_CALLS_MAX - cost) as usize));
+        let new = std::iter::repeat_n((claim.call, now + wait), cost as usize);
+        let calls: Calls = recent.filter(is_recent).copied().chain(new).collect();
         // Only an insertion makes the cache check its size.
         limits.insert(claim.key, calls);
-        Ok(wait)
+        Counted { decision: Ok(wait), remaining: remaining.saturating_sub(cost) }
     }
 
     /// Forgets a call that another node has refused.
@@ -94,12 +127,18 @@ mod tests {
     use trivet_base::runtime::Clock;
 
     use super::*;
-    use crate::rules::active::hash_of;
+    use crate::rules::hash_of;
 
     const MINUTE: Duration = Duration::from_secs(60);
 
     fn claim(call: u64, allowed: u32) -> Claim {
-        Claim { key: 7, call, allowed, period: MINUTE, wait_max: None }
+        Claim { key: 7, call, allowed, period: MINUTE, wait_max: None, cost: 1, dry_run: false }
+    }
+
+    impl Tally {
+        fn take(&self, claim: &Claim, now: Instant) -> Decision {
+            self.count(claim, now).decision
+        }
     }
 
     /// The limit changes between the calls, too.
@@ -113,17 +152,22 @@ mod tests {
                 let allowed = 1 + (drawn >> 32) as u32 % 7;
                 now += Duration::from_secs(drawn % 20);
                 let within = |then: Instant| admitted.iter().filter(|at| **at + MINUTE > then).count();
-                let is_free = |then: Instant| within(then) < allowed as usize;
-                match tally.take(&claim(call, allowed), now) {
+                let (cost, dry_run) = (1 + (drawn >> 16) as u32 % allowed.min(3), (drawn >> 8) % 4 == 0);
+                let is_free = |then: Instant| within(then) + cost as usize <= allowed as usize;
+                let counted = tally.count(&Claim { cost, dry_run, ..claim(call, allowed) }, now);
+                let taken = match counted.decision {
                     Ok(wait) => {
                         assert!(is_free(now) && wait.is_zero(), "seed {seed}, call {call}");
-                        admitted.push(now);
+                        if dry_run { 0 } else { cost as usize }
                     }
                     Err(wait) => {
                         let is_first = is_free(now + wait) && !is_free(now + wait - Duration::from_millis(1));
                         assert!(is_first, "seed {seed}, call {call}");
+                        0
                     }
-                }
+                };
+                assert_eq!(counted.remaining, allowed.saturating_sub((within(now) + taken) as u32), "seed {seed}");
+                admitted.extend(std::iter::repeat_n(now, taken));
             }
         }
     }

@@ -4,11 +4,10 @@
 //! forms are accepted, so that the output of `trivet rule list -o json` can be applied again.
 
 use std::collections::BTreeMap;
-use std::net::IpAddr;
 
 use chrono::DateTime;
 use serde_json::{Map, Value};
-use trivet_base::types::{Error, Matches, Result, Rule, check_table_name, parse_duration};
+use trivet_base::types::{Error, Matches, Result, Rule, Source, check_table_name, parse_duration};
 
 /// Longest text, in bytes.
 const TEXT_BYTES_MAX: usize = 256 << 10;
@@ -17,7 +16,7 @@ const EXCERPT_CHARS: usize = 30;
 /// Maximum number of characters in the text of an error, which may quote a name or a value.
 const MESSAGE_CHARS_MAX: usize = 400;
 /// The fields of a rule.
-const FIELDS: [&str; 12] = [
+const FIELDS: [&str; 14] = [
     "match",
     "except",
     "on",
@@ -30,9 +29,15 @@ const FIELDS: [&str; 12] = [
     "observe",
     "off_until_ms",
     "until_ms",
+    "plan",
+    "auto_off",
 ];
+/// The fields that the cluster writes. Only JSON has them, as the form of lists and backups.
+const STATE_FIELDS: [&str; 3] = ["planned", "tripped", "overruled"];
+/// The fields of `auto_off`.
+const AUTO_OFF_FIELDS: [&str; 6] = ["table", "errors_per_mille", "latency_ms", "min_calls", "after_ms", "pause_ms"];
 /// The fields of `match` and `except`.
-const LISTS: [&str; 5] = ["table", "verb", "user", "class", "address"];
+const LISTS: [&str; 6] = ["table", "verb", "user", "class", "address", "action"];
 
 /// Reads rules, each from the table with its name. `now_ms` is the time at which `until = "2h"` begins.
 ///
@@ -44,7 +49,7 @@ pub fn parse(text: &str, now_ms: u64) -> Result<BTreeMap<String, Rule>> {
     }
     let text = text.trim_start_matches('\u{feff}');
     let read = |(name, value): (String, Value)| {
-        let rule = rule(value, now_ms).map_err(|why| Error::invalid(format!("rule {name}: {why}")))?;
+        let rule = rule(value, is_json(text), now_ms).map_err(|why| Error::invalid(format!("rule {name}: {why}")))?;
         // JSON is also the form of lists and backups, and stored rules may have any text as the name of a table.
         if !is_json(text) {
             check_tables(&name, &rule)?;
@@ -95,17 +100,19 @@ fn shortened(message: &str) -> String {
     chars[..half].iter().chain(&['…']).chain(&chars[chars.len() - half..]).collect()
 }
 
-fn rule(value: Value, now_ms: u64) -> Result<Rule, String> {
+fn rule(value: Value, is_json: bool, now_ms: u64) -> Result<Rule, String> {
     let Value::Object(mut fields) = value else {
         return Err("write a table for each rule, such as [crawlers]".to_owned());
     };
     convert(&mut fields, "share", "share_per_mille", per_mille)?;
-    convert(&mut fields, "wait", "wait_ms", |text| Ok(parse_duration(text)?.as_millis() as u64))?;
+    convert(&mut fields, "wait", "wait_ms", millis)?;
     convert(&mut fields, "until", "until_ms", |text| until(text, now_ms))?;
-    check_names(&fields, &FIELDS)?;
+    check_names(fields.keys().filter(|field| !(is_json && STATE_FIELDS.contains(&field.as_str()))), &FIELDS)?;
+    read_plan(&mut fields, is_json).map_err(|error| format!("plan: {error}"))?;
+    read_auto_off(&mut fields).map_err(|error| format!("auto_off: {error}"))?;
     for list in ["match", "except"] {
         if let Some(Value::Object(lists)) = fields.get(list) {
-            check_names(lists, &LISTS)
+            check_names(lists.keys(), &LISTS)
                 .and_then(|()| check_addresses(lists))
                 .map_err(|error| format!("{list}: {error}"))?;
         }
@@ -117,6 +124,32 @@ fn rule(value: Value, now_ms: u64) -> Result<Rule, String> {
     let excepts_nothing = empty_list(&fields, "except").is_some();
     let rule: Rule = serde_json::from_value(Value::Object(fields)).map_err(|error| error.to_string())?;
     Ok(if excepts_nothing { Rule { except: Matches::default(), ..rule } } else { rule })
+}
+
+/// Checks the fields of a plan. A definition never turns a plan on, unless it is the stored form of one that is on.
+fn read_plan(fields: &mut Map<String, Value>, is_json: bool) -> Result<(), String> {
+    let Some(plan) = fields.get("plan") else { return Ok(()) };
+    let plan = plan.as_object().ok_or("write for example plan = { off = [\"reviews\"], on = [\"queue-page\"] }")?;
+    let is_on = is_json && plan.contains_key("since_ms");
+    check_names(plan.keys().filter(|field| !(is_on && *field == "since_ms")), &["on", "off"])?;
+    if is_on {
+        return Ok(());
+    }
+    let turns = fields.insert("on".to_owned(), false.into()).is_some_and(|on| on != false || !is_json);
+    if turns || fields.contains_key("until_ms") {
+        return Err("remove `on` and `until` beside it: `trivet rule on` and `trivet rule off` turn a plan".to_owned());
+    }
+    Ok(())
+}
+
+fn read_auto_off(fields: &mut Map<String, Value>) -> Result<(), String> {
+    let Some(auto) = fields.get_mut("auto_off") else { return Ok(()) };
+    let auto = auto.as_object_mut().ok_or("write for example auto_off = { table = \"reviews\", errors = \"5%\" }")?;
+    convert(auto, "errors", "errors_per_mille", per_mille)?;
+    for field in ["latency", "after", "pause"] {
+        convert(auto, field, &format!("{field}_ms"), millis)?;
+    }
+    check_names(auto.keys(), &AUTO_OFF_FIELDS)
 }
 
 /// The name of an empty list in `match` or `except`.
@@ -140,13 +173,7 @@ fn check_tables(name: &str, rule: &Rule) -> Result<()> {
 fn check_addresses(lists: &Map<String, Value>) -> Result<(), String> {
     let Some(values) = lists.get("address") else { return Ok(()) };
     let values = values.as_array().map_or(std::slice::from_ref(values), Vec::as_slice);
-    match values.iter().filter_map(Value::as_str).find(|address| address.parse::<IpAddr>().is_err()) {
-        Some(range) if range.contains(['/', '*']) => {
-            Err(format!("`address` takes single addresses, not ranges such as '{range}': list each address"))
-        }
-        Some(other) => Err(format!("'{other}' is not an IP address: write one such as 10.0.0.7, without a port")),
-        None => Ok(()),
-    }
+    values.iter().filter_map(Value::as_str).try_for_each(|address| address.parse::<Source>().map(drop))
 }
 
 /// Replaces a field that contains text by the stored one, which is a number.
@@ -166,11 +193,15 @@ fn convert(
     }
 }
 
-fn check_names(fields: &Map<String, Value>, known: &[&str]) -> Result<(), String> {
-    match fields.keys().find(|field| !known.contains(&field.as_str())) {
+fn check_names<'a>(mut fields: impl Iterator<Item = &'a String>, known: &[&str]) -> Result<(), String> {
+    match fields.find(|field| !known.contains(&field.as_str())) {
         Some(unknown) => Err(format!("there is no field `{unknown}`; the fields are {}", known.join(", "))),
         None => Ok(()),
     }
+}
+
+fn millis(text: &str) -> Result<u64, String> {
+    Ok(parse_duration(text)?.as_millis() as u64)
 }
 
 fn per_mille(text: &str) -> Result<u64, String> {
@@ -213,6 +244,10 @@ mod tests {
             [recommendations]
             on = false
             until = "1970-01-01T00:00:07Z"
+            auto_off = { table = "recs", errors = "5%", latency = "200ms", pause = "2m" }
+
+            [busy]
+            plan = { off = "recommendations" }
         "#;
         let rules = parse(text, 1_000).expect("valid rules");
         assert_eq!(rules["vip"].class, Some(Class::Critical));
@@ -220,6 +255,9 @@ mod tests {
         assert_eq!((&crawlers.matches.verb[..], crawlers.wait_ms), (&[Verb::Scan][..], 50));
         assert_eq!((crawlers.share_per_mille, crawlers.until_ms), (125, Some(7_201_000)));
         assert_eq!(rules["recommendations"].until_ms, Some(7_000));
+        let auto = rules["recommendations"].auto_off.as_ref().expect("set");
+        assert_eq!((auto.errors_per_mille, auto.latency_ms, auto.pause_ms), (Some(50), Some(200), 120_000));
+        assert!(!rules["busy"].on, "a definition does not turn a plan on");
         let stored = serde_json::to_string(&rules).expect("JSON");
         assert_eq!(parse(&stored, 5), Ok(rules));
     }
@@ -233,7 +271,16 @@ mod tests {
             ("[a]\nmatch = { table = 't', user = [] }\nrefuse = true", "the list `user` is empty"),
             ("[a]\nmatch = { verb = [] }\nlimit = '1/h'", "the list `verb` is empty"),
             ("[a]\nmatch = { table = ['t', '*s'] }", "rule a: '*s' cannot name a table"),
-            ("[a]\nexcept = { address = '10.0.0.0/24' }", "single addresses, not ranges"),
+            ("[a]\nexcept = { address = '10.0.0.7/24' }", "write 10.0.0.0/24 or 10.0.0.7"),
+            ("[a]\nexcept = { address = '10.0.0.*' }", "or a range such as 10.0.0.0/24"),
+            ("[a]\nexcept = { address = '::ffff:10.0.0.0/120' }", "a range of IPv4 addresses"),
+            ("[a]\nplan = { of = 'b' }", "plan: there is no field `of`"),
+            ("[a]\nplan = ['b']", "plan: write for example"),
+            ("[a]\nplan = { off = 'b' }\non = true", "`trivet rule on` and `trivet rule off` turn a plan"),
+            ("[a]\nauto_off = { table = 't', error = '5%' }", "auto_off: there is no field `error`"),
+            ("[a]\nauto_off = { table = 't', latency = 200 }", "`latency` needs quotation marks"),
+            ("[a]\nauto_off = { errors = '5%' }", "`table` must be the name of one table"),
+            ("[a]\noverruled = true", "no field `overruled`"),
             ("[a]\nmatch = { address = 'shop:80' }", "'shop:80' is not an IP address"),
             ("a = 5", "rule a: write a table"),
             ("[a]\nlimits = '5/s'", "no field `limits`; the fields are match, except, on"),
@@ -253,14 +300,15 @@ mod tests {
 
     #[test]
     fn every_stored_field_of_a_rule_is_known() {
-        let lists = r#"{"table":"t","verb":"read","user":"u","class":"bulk","address":"::1"}"#;
+        let lists = r#"{"table":"t","verb":"read","user":"u","class":"bulk","address":"::1","action":"a"}"#;
         let json = format!(
-            r#"{{"match":{lists},"except":{lists},"on":false,"share_per_mille":5,"refuse":true,"limit":"5/s","wait_ms":5,"class":"bulk","fallback":true,"observe":true,"off_until_ms":5,"until_ms":5}}"#
+            r#"{{"match":{lists},"except":{lists},"on":false,"share_per_mille":5,"refuse":true,"limit":"5/s","wait_ms":5,"class":"bulk","fallback":true,"observe":true,"off_until_ms":5,"until_ms":5,"plan":{{}},"auto_off":{{"errors_per_mille":1,"latency_ms":1}}}}"#
         );
         let stored = serde_json::to_value(serde_json::from_str::<Rule>(&json).expect("a rule")).expect("JSON");
         let fields = stored.as_object().expect("a rule is an object");
         assert!(fields.keys().eq(FIELDS), "{fields:?}");
         assert!(fields["match"].as_object().expect("an object").keys().eq(LISTS));
+        assert!(fields["auto_off"].as_object().expect("an object").keys().eq(AUTO_OFF_FIELDS));
     }
 
     #[test]

@@ -107,6 +107,7 @@ methods! {
     Rollback = "rollback",
     Snapshot = "snapshot",
     Administration = "administration",
+    Check = "check",
     CreateOrder = "create_order",
     Checkout = "checkout",
     Transition = "transition",

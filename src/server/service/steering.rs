@@ -49,11 +49,14 @@ impl Steered {
 impl Edge {
     /// Applies the rules to a call: refuses it, or determines how to execute it.
     ///
-    /// Errors: `REFUSED_BY_RULE`, `RATE_LIMITED`.
-    pub async fn steer(
+    /// `request` has the keys of the call, if it names any.
+    ///
+    /// Errors: `REFUSED_BY_RULE`, `RATE_LIMITED`; `NO_QUORUM` or `OVERLOADED` if a limit per day cannot count the call.
+    async fn steer(
         &self,
         table: &str,
         verb: Verb,
+        request: Option<&Request>,
         asker: Asker<'_>,
         rank: Rank,
         deadline: Instant,
@@ -62,14 +65,14 @@ impl Edge {
         let call = Facts { table, verb, user: asker.user, class: rank.class(), address: asker.address };
         let verdict = if rules.counts_exactly(&call) {
             // Boxed, because the future of every call would otherwise have space for this rare one.
-            Box::pin(rules.judge_exactly(&call, deadline)).await
+            Box::pin(rules.judge_exactly(std::slice::from_ref(&call), request, deadline)).await
         } else {
             rules.judge(&call, deadline)
         };
         self.steered(verdict, asker, rank)
     }
 
-    /// Like [`Edge::steer`], for a request. The rules of all tables of a transaction apply to it.
+    /// Like `steer`, for a request. The rules of all tables of a transaction apply to it.
     pub fn steer_request<'a>(
         &'a self,
         table: &'a str,
@@ -80,15 +83,16 @@ impl Edge {
     ) -> impl Future<Output = Result<Steered>> + 'a {
         match request {
             Request::Transact(transaction) => {
-                Either::Right(Box::pin(self.steer_transaction(transaction, asker, rank, deadline)))
+                Either::Right(Box::pin(self.steer_transaction(transaction, request, asker, rank, deadline)))
             }
-            _ => Either::Left(self.steer(table, Verb::of(request), asker, rank, deadline)),
+            _ => Either::Left(self.steer(table, Verb::of(request), Some(request), asker, rank, deadline)),
         }
     }
 
     async fn steer_transaction(
         &self,
         transaction: &Transaction,
+        request: &Request,
         asker: Asker<'_>,
         rank: Rank,
         deadline: Instant,
@@ -98,7 +102,7 @@ impl Edge {
         for (table, verb) in transaction.tables() {
             parts.push(Facts { table, verb, user: asker.user, class: rank.class(), address: asker.address });
         }
-        let verdict = rules.judge_parts(&parts, deadline).await;
+        let verdict = rules.judge_exactly(&parts, Some(request), deadline).await;
         self.steered(verdict, asker, rank)
     }
 
@@ -124,7 +128,7 @@ impl Edge {
         }
     }
 
-    /// Like [`Edge::steer`], and then delays the call if a rule requires that.
+    /// Like `steer`, and then delays the call if a rule requires that.
     pub async fn steer_and_wait(
         &self,
         table: &str,
@@ -133,6 +137,6 @@ impl Edge {
         rank: Rank,
         deadline: Instant,
     ) -> Result<Steered> {
-        Ok(self.steer(table, verb, asker, rank, deadline).await?.delayed().await)
+        Ok(self.steer(table, verb, None, asker, rank, deadline).await?.delayed().await)
     }
 }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use trivet_base::types::{Rule, RuleSet};
+use trivet_base::types::{Allowance, Check, Error, Result, Rule, RuleSet};
 
 use crate::proto::v1;
 
@@ -36,6 +36,7 @@ pub struct RuleSwitch {
 impl RuleSwitch {
     /// The rule after this switch, at this wall time.
     pub fn applied_to(&self, mut rule: Rule, now_ms: u64) -> Rule {
+        rule.overrule(self.on);
         // The switch would have no effect on a rule that has ended. But turning a ban off must not bring it back later.
         if rule.has_ended(now_ms) && (self.on || !rule.has_effect()) {
             rule.until_ms = None;
@@ -59,6 +60,8 @@ pub struct RulesReport {
     pub rules: RuleSet,
     /// For a dry run: what the rules would do.
     pub forecasts: Vec<RuleForecast>,
+    /// For a dry run: all rules as they would be. Nodes of 0.3.0 send none.
+    pub preview: Option<RuleSet>,
 }
 
 /// The calls of some seconds, as far as a rule concerns them.
@@ -121,7 +124,11 @@ impl From<RulesReport> for v1::ApplyRulesResponse {
     fn from(report: RulesReport) -> v1::ApplyRulesResponse {
         let forecast = |RuleForecast { name, calls, refused }| v1::RuleForecast { name, calls, refused };
         let forecasts = report.forecasts.into_iter().map(forecast).collect();
-        v1::ApplyRulesResponse { rules: Some((&report.rules).into()), forecasts }
+        v1::ApplyRulesResponse {
+            rules: Some((&report.rules).into()),
+            forecasts,
+            preview: report.preview.as_ref().map(Into::into),
+        }
     }
 }
 
@@ -129,7 +136,65 @@ impl From<v1::ApplyRulesResponse> for RulesReport {
     fn from(report: v1::ApplyRulesResponse) -> RulesReport {
         let forecast = |v1::RuleForecast { name, calls, refused }| RuleForecast { name, calls, refused };
         let rules = report.rules.map(Into::into).unwrap_or_default();
-        RulesReport { rules, forecasts: report.forecasts.into_iter().map(forecast).collect() }
+        let preview = report.preview.map(Into::into);
+        RulesReport { rules, preview, forecasts: report.forecasts.into_iter().map(forecast).collect() }
+    }
+}
+
+impl v1::SwitchesResponse {
+    /// The state of these rules at this wall time, for an end user or for none.
+    pub fn of(set: &RuleSet, user: Option<&str>, now_ms: u64) -> v1::SwitchesResponse {
+        let switch = |(name, rule): (&String, &Rule)| v1::Switch {
+            name: name.clone(),
+            on: rule.is_on(now_ms),
+            share_per_mille: rule.share_per_mille.into(),
+            on_for_user: rule.is_on_for(name, user, now_ms),
+            off_until_ms: rule.off_until_ms.filter(|until| rule.on && *until > now_ms),
+            until_ms: rule.until_ms,
+            reason: rule.reason().unwrap_or_default(),
+        };
+        let switches = set.rules.iter().filter(|(_, rule)| !rule.has_ended(now_ms)).map(switch).collect();
+        v1::SwitchesResponse { revision: set.revision, time_ms: now_ms, switches }
+    }
+}
+
+impl From<Check> for v1::CheckRequest {
+    /// The end user travels as metadata.
+    fn from(check: Check) -> v1::CheckRequest {
+        let Check { action, address, key, cost, dry_run } = check;
+        let address = address.map(|address| address.to_string()).unwrap_or_default();
+        v1::CheckRequest { action, user: String::new(), address, key, cost, dry_run }
+    }
+}
+
+impl TryFrom<v1::CheckRequest> for Check {
+    type Error = Error;
+
+    fn try_from(request: v1::CheckRequest) -> Result<Check> {
+        let v1::CheckRequest { action, user: _, address, key, cost, dry_run } = request;
+        let address = Some(address).filter(|address| !address.is_empty()).map(|address| address.parse()).transpose();
+        let invalid = |_| Error::invalid("`address` is not an IP address: write one such as 10.0.0.7, without a port");
+        let check = Check { action, address: address.map_err(invalid)?, key, cost, dry_run };
+        check.validate().map(|()| check)
+    }
+}
+
+impl From<Allowance> for v1::CheckResponse {
+    fn from(allowance: Allowance) -> v1::CheckResponse {
+        let Allowance { allowed, remaining, retry_after, rule, limit, known } = allowance;
+        // Rounded up, so that the caller does not ask too early.
+        let millis = |wait: Duration| u64::try_from(wait.as_micros().div_ceil(1_000)).unwrap_or(u64::MAX).max(1);
+        let (rule, limit) = (rule.unwrap_or_default(), limit.map(String::from).unwrap_or_default());
+        v1::CheckResponse { allowed, remaining, retry_after_ms: retry_after.map(millis), rule, limit, known }
+    }
+}
+
+impl From<v1::CheckResponse> for Allowance {
+    fn from(response: v1::CheckResponse) -> Allowance {
+        let v1::CheckResponse { allowed, remaining, retry_after_ms, rule, limit, known } = response;
+        let (retry_after, rule) =
+            (retry_after_ms.map(Duration::from_millis), Some(rule).filter(|rule| !rule.is_empty()));
+        Allowance { allowed, remaining, retry_after, rule, limit: limit.parse().ok(), known }
     }
 }
 
@@ -157,7 +222,7 @@ mod tests {
         };
         assert_eq!(RulesChange::from(v1::ApplyRulesRequest::from(change.clone())), change);
         let forecasts = vec![RuleForecast { name: "b".into(), calls: 9, refused: 4 }];
-        let report = RulesReport { rules: set, forecasts };
+        let report = RulesReport { rules: set.clone(), forecasts, preview: Some(set) };
         assert_eq!(RulesReport::from(v1::ApplyRulesResponse::from(report.clone())), report);
     }
 

@@ -104,7 +104,8 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
     add(cluster, "SetBalancing Upgrade", vec![], "cluster");
     add(cluster, "HoldHistory", vec![], "backup");
     add("trivet.v1.Rule", "Apply", vec![], "cluster");
-    add("trivet.v1.Rule", "List", vec![], "identity");
+    add("trivet.v1.Rule", "List Switches", vec![], "identity");
+    add("trivet.v1.Rule", "Check", with!(CheckRequest { action: "login" }), "identity");
 
     let auth = "trivet.v1.Auth";
     add(auth, "Login", with!(LoginRequest { user: "ana", password: super::PASSWORD }), "tls");

@@ -1,7 +1,7 @@
 //! Checks a plan against the cluster and the files, before the restore changes anything.
 
 use trivet_base::runtime::Clock;
-use trivet_base::types::{Class, Error, Facts, Limits, Matches, Reason, Row, Verb};
+use trivet_base::types::{Class, Error, Facts, Limits, Reason, Row, Verb};
 use trivet_wire::admin::{NewTable, NewView, TableChange};
 
 use super::plan::{Plan, PlannedTable};
@@ -41,11 +41,7 @@ impl Job<'_> {
         let (class, user) = (request.call_class.unwrap_or(Class::Bulk), request.end_user.as_deref());
         for (name, rule) in rules.iter().filter(|(_, rule)| rule.refuse && !rule.observe) {
             // Only the nodes know the address from which they receive the writes.
-            let mut anywhere = rule.clone();
-            anywhere.matches.address.clear();
-            if !rule.except.address.is_empty() {
-                anywhere.except = Matches::default();
-            }
+            let anywhere = rule.clone().for_any_address();
             let is_refused = |table: &&PlannedTable<'_>| {
                 let call = Facts { table: &table.names.staging, verb: Verb::Write, user, class, address: None };
                 table.rows > 0 && anywhere.concerns(name, &call, now_ms)

@@ -142,6 +142,10 @@ impl<'a> Plan<'a> {
                 plan.notes.push(format!("{name} is left out, because running programs hold the cluster's leases"));
                 continue;
             }
+            if name == trivet_base::types::QUOTAS_TABLE && request.tables.is_empty() && existing.contains_key(name) {
+                plan.notes.push(format!("{name} is left out, because it has the cluster's own counts of today"));
+                continue;
+            }
             plan.notes.extend(between::check_table(state, source)?);
             let chain = backups.chain(source.backup, &source.entry.name)?;
             let files = chain.iter().flat_map(|(_, entry)| &entry.files).map(|file| file.sha256.as_str());

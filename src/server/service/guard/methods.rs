@@ -103,6 +103,9 @@ const METHODS: &[(&str, Decision)] = &[
     ("/trivet.v1.Rule/Apply", by!(v1::ApplyRulesRequest, operate)),
     // Every client receives the rules anyway, to read its switches.
     ("/trivet.v1.Rule/List", Decision::Identity),
+    ("/trivet.v1.Rule/Switches", Decision::Identity),
+    // As in every call, the end user is a claim of the caller.
+    ("/trivet.v1.Rule/Check", Decision::Identity),
     ("/trivet.v1.Auth/Login", Decision::Open),
     ("/trivet.v1.Auth/Logout", Decision::Identity),
     ("/trivet.v1.Auth/WhoAmI", Decision::Identity),
