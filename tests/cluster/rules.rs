@@ -14,18 +14,18 @@ use trivet::wire::proto::v1::{self, read_level};
 use crate::harness::{Cluster, HEALTHY_WITHIN, eventually, get, get_any, reason, refused};
 use crate::security::Secured;
 
-async fn client(cluster: &Cluster) -> Client {
+pub async fn client(cluster: &Cluster) -> Client {
     let endpoints = cluster.endpoints();
     eventually("the client connects", || Client::connect(&endpoints, Options::default())).await
 }
 
-async fn apply(client: &Client, rules: &str) {
+pub async fn apply(client: &Client, rules: &str) {
     let change = RulesChange { definitions: rules.to_owned(), ..RulesChange::default() };
     client.admin().apply_rules(change).await.expect("the rules are applied");
 }
 
 /// A call on behalf of a user.
-fn of_user<T>(user: &str, message: T) -> Request<T> {
+pub fn of_user<T>(user: &str, message: T) -> Request<T> {
     let mut metadata = MetadataMap::new();
     metadata.insert("trivet-user", user.parse().expect("ASCII"));
     Request::from_parts(metadata, Default::default(), message)

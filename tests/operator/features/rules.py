@@ -1,4 +1,4 @@
-"""Rules: apply, switch and drop them, and probe their effect with reads on behalf of a user.
+"""Rules: apply, switch and drop them, and probe their effect with reads on behalf of a user. Plans and checks.
 
 Every rule names its users, so that no rule concerns the commands of other features.
 """
@@ -24,6 +24,9 @@ SHORT_MS = 300
 # Other nodes learn of a change a moment after the command has ended.
 SPREAD_MS = 5 * SECOND
 PROBES = 3
+PLAN = "peak"
+ALLOWED = 4
+DENIED = 7
 
 
 @dataclass(frozen=True)
@@ -281,3 +284,83 @@ class ProbeRules(Step):
         existing(day, self.table)
         passed = [probe(day, self.table, self.user) for _ in range(PROBES)]
         return all(passed)
+
+
+@dataclass(frozen=True)
+class TurnPlan(Step):
+    """Defines a plan, turns it on, perhaps overrules it for one rule, and ends it. Then the rules must be as before."""
+
+    on: list[str]
+    off: list[str]
+    overruled: str = ""
+    dropped_while_on: bool = False
+
+    @classmethod
+    def draw(cls, day: Day, random: Random) -> Step:
+        names = sorted({draw_rule(day, random) for _ in range(3)})
+        on = [name for name in names if random.random() < 0.5]
+        return cls(on, [name for name in names if name not in on], random.choice(["", *names]), random.random() < 0.3)
+
+    def run(self, day: Day) -> bool:
+        rules, turned = settled(day), dict.fromkeys(self.on, True) | dict.fromkeys(self.off, False)
+        if not day.shell.supports("rule", "check") or not turned or any(rule.has_ended() for rule in rules.named.values()):
+            raise Skip
+        file = day.shell.write("plan.json", json.dumps({PLAN: {"plan": {"on": self.on, "off": self.off}}}))
+        missing = must(turned.keys() - rules.named.keys(), "the plan names a missing rule", "INVALID_REQUEST")
+        if not day.attempt(["rule", "apply", file], missing):
+            return False
+        own = dict(rules.named)
+        if (shown := set(day.demand("rule", "on", PLAN, "--dry-run").json())) != {PLAN, *turned}:
+            raise Fault("a preview names wrong rules", f"expected {sorted(turned)} and the plan, found {sorted(shown)}")
+        rules.change(day, PLAN, Rule(on=False))
+        day.demand("rule", "on", PLAN)
+        rules.named |= {name: replace(own[name], on=on, off_until=None) for name, on in turned.items()}
+        rules.change(day, PLAN, Rule())
+        day.attempt(["rule", "drop", min(turned)], must(True, "a plan needs the rule", "INVALID_REQUEST"))
+        if self.overruled in turned:
+            SwitchRule(self.overruled, not turned[self.overruled]).run(day)
+            own[self.overruled] = rules.named[self.overruled]
+        rules.named = own
+        if not self.dropped_while_on:
+            day.demand("rule", "off", PLAN)
+            rules.change(day, PLAN, Rule(on=False))
+        day.demand("rule", "drop", PLAN)
+        rules.change(day, PLAN, None)
+        return True
+
+
+@dataclass(frozen=True)
+class CheckActions(Step):
+    """Limits a new action, and asks about it. Each question has a user or key, a cost, and whether it is a dry run."""
+
+    period: str
+    per: str
+    questions: list[tuple[str, int, bool]]
+
+    @classmethod
+    def draw(cls, day: Day, random: Random) -> Step:
+        questions = [(random.choice("ab"), random.choice((1, 1, 2, 5)), random.random() < 0.2) for _ in range(8)]
+        return cls(random.choice(("h", "day")), random.choice(("user", "key")), questions)
+
+    def run(self, day: Day) -> bool:
+        # The counts begin again at midnight.
+        if not day.shell.supports("rule", "check") or -clock.now() % (24 * HOUR) < HOUR // 6:
+            raise Skip
+        action = f"action-{day.label()}"
+        fields = {"match": {"action": action}, "limit": f"{ALLOWED}/{self.period} per {self.per}"}
+        day.demand("rule", "apply", day.shell.write("action.json", json.dumps({action: fields})))
+        day.eventually(lambda: day.shell.run("rule", "check", action, "--dry-run").exit_code == 0, "a rule is unknown")
+        used: Counter[str] = Counter()
+        for who, cost, dry_run in self.questions:
+            words = ["--key" if self.per == "key" else "--on-behalf-of", who, "--cost", str(cost)]
+            answer = day.shell.run("rule", "check", action, *words, *option("--dry-run", dry_run))
+            allowed = judge(answer, must(used[who] + cost > ALLOWED, "a limit is used up", DENIED))
+            used[who] += cost if allowed and not dry_run else 0
+            found = answer.json()
+            expected = (allowed, ALLOWED - used[who], allowed or cost > ALLOWED)
+            if (found["allowed"], found["remaining"], not found["retry_after_ms"]) != expected:
+                raise Fault("`rule check` gives a wrong answer", f"expected {expected}, found {found}")
+        day.demand("rule", "drop", action)
+        if self.period == "day":
+            day.demand("table", "drop", "trivet.quotas", "--yes")
+        return True

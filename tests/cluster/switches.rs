@@ -1,0 +1,133 @@
+//! Switches on a real cluster: the long poll, plans, and switches that turn themselves off.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use futures::future::join_all;
+use tonic::Request;
+use trivet::wire::proto::v1::{self, rule_client::RuleClient};
+
+use crate::harness::{Cluster, eventually, get, increment, fresh_id, put, refused};
+use crate::rules::{apply, client};
+
+async fn switches(cluster: &Cluster, node: u64, asked: v1::SwitchesRequest) -> v1::SwitchesResponse {
+    let ask = || async { RuleClient::new(cluster.bare(node)).switches(asked.clone()).await };
+    eventually("the node knows the rules", ask).await.into_inner()
+}
+
+/// Waits for the answer that follows this one.
+async fn next(cluster: &Cluster, node: u64, last: &v1::SwitchesResponse) -> v1::SwitchesResponse {
+    let (after_revision, after_time_ms) = (last.revision, last.time_ms);
+    switches(cluster, node, v1::SwitchesRequest { after_revision, after_time_ms, wait_ms: 30_000, user: String::new() }).await
+}
+
+fn on(answer: &v1::SwitchesResponse) -> Vec<&str> {
+    answer.switches.iter().filter(|switch| switch.on).map(|switch| &*switch.name).collect()
+}
+
+fn run(cluster: &Cluster, line: &str) -> crate::harness::Finished {
+    cluster.trivet(&line.split(' ').collect::<Vec<_>>())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_plan_turns_its_switches_in_one_change_and_a_long_poll_follows_them() {
+    let mut cluster = Cluster::of(3).await;
+    let client = client(&cluster).await;
+    let rules = "[ads]\n[new-cart]\nshare = '10%'\n[queue]\non = false\n[peak]\nplan = { off = ['ads', 'new-cart'], on = 'queue' }";
+    apply(&client, rules).await;
+    let of_user = |user: &str| v1::SwitchesRequest { user: user.into(), ..Default::default() };
+    let calm = switches(&cluster, 1, of_user("user-12")).await;
+    assert_eq!(on(&calm), ["ads", "new-cart"]);
+    let other = switches(&cluster, 1, of_user("user-42")).await;
+    assert_eq!([&calm, &other].map(|answer| answer.switches[1].on_for_user), [true, false]);
+
+    let preview = run(&cluster, "rule on peak --dry-run -o json").json();
+    assert_eq!((&preview["ads"]["on"], &preview["queue"]["planned"]["was_on"]), (&false.into(), &false.into()));
+    for (line, code, why) in [("rule on peek", 3, "did you mean peak?"), ("rule drop ads", 1, "it needs the rule 'ads'")] {
+        let stopped = run(&cluster, line);
+        assert!(stopped.code == code && stopped.err.contains(why), "{stopped:?}");
+    }
+    let asked = v1::SwitchesRequest { after_revision: calm.revision, wait_ms: 50, ..Default::default() };
+    assert_eq!(on(&switches(&cluster, 1, asked).await), on(&calm), "nothing has changed");
+
+    let turning = cluster.spawn(&["rule", "on", "peak"]);
+    let peak = next(&cluster, 1, &calm).await;
+    crate::harness::wait(turning, Duration::from_secs(60)).ok();
+    assert_eq!(on(&peak), ["peak", "queue"]);
+    assert_eq!(peak.switches[0].reason, "the plan peak has turned it off");
+    apply(&client, rules).await;
+    run(&cluster, "rule on new-cart").ok();
+    assert_eq!(on(&next(&cluster, 2, &peak).await), ["new-cart", "peak", "queue"], "only the operator's word counts");
+
+    // The next leader of the catalog must end the plan.
+    let (leader, _) = cluster.leader("system", "cluster").await;
+    run(&cluster, "rule on peak --for 1s").ok();
+    cluster.kill(leader);
+    let node = if leader == 1 { 2 } else { 1 };
+    eventually("the plan has ended", || async {
+        let answer = switches(&cluster, node, v1::SwitchesRequest::default()).await;
+        if on(&answer) == ["ads", "new-cart"] { Ok(()) } else { Err(answer) }
+    })
+    .await;
+
+    // The end of a pause changes no row, and ends a long poll all the same.
+    run(&cluster, "rule off ads --for 1s").ok();
+    let mut answer = switches(&cluster, node, v1::SwitchesRequest::default()).await;
+    if let Some(until_ms) = answer.switches[0].off_until_ms {
+        answer = next(&cluster, node, &answer).await;
+        assert!(answer.time_ms < until_ms + 25_000, "the node has waited for the end of the poll");
+    }
+    assert_eq!(on(&answer), ["ads", "new-cart"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_switch_turns_itself_off_while_its_table_is_down_unless_an_operator_decides() {
+    let mut cluster = Cluster::with_table(3).await;
+    let client = client(&cluster).await;
+    run(&cluster, "table create solo --hash --replication 1").ok();
+    let auto = |name: &str, table: &str| {
+        format!("[{name}]\nauto_off = {{ table = '{table}', errors = '20%', min_calls = 3, after = '0s', pause = '1s' }}\n")
+    };
+    let rules = ["auto", "forced-on", "forced-off"].map(|name| auto(name, "solo")).concat() + &auto("mistakes", "t");
+    apply(&client, &rules).await;
+    cluster.kv(1).put(put("t", "text", "no number")).await.expect("written");
+    let (victim, _) = cluster.leader("solo", "k").await;
+    let node = if victim == 1 { 2 } else { 1 };
+    // Keeps both tables busy until these switches are on.
+    let until_on = async |cluster: &Cluster, expected: &[&str]| -> BTreeMap<String, String> {
+        eventually("the switches have their state", || async {
+            let read = async || {
+                let mut request = Request::new(get("solo", "k"));
+                request.set_timeout(Duration::from_millis(500));
+                cluster.kv(node).get(request).await
+            };
+            join_all((0..5).map(|_| read())).await;
+            for _ in 0..5 {
+                refused(cluster.kv(node).increment(increment("t", "text", 1, fresh_id())).await, "NOT_AN_INTEGER");
+            }
+            let answer = switches(cluster, node, v1::SwitchesRequest::default()).await;
+            let reasons = answer.switches.iter().map(|switch| (switch.name.clone(), switch.reason.clone())).collect();
+            if on(&answer) == expected { Ok(reasons) } else { Err(answer) }
+        })
+        .await
+    };
+
+    cluster.kill(victim);
+    let reasons = until_on(&cluster, &["mistakes"]).await;
+    assert!(reasons["auto"].contains("calls to solo failed, more than 20%"), "{reasons:?}");
+    assert!(run(&cluster, "rule list").ok().contains("off by itself since"));
+    eventually("the client follows", || async { (!client.is_on("auto")).then_some(()).ok_or("not yet") }).await;
+    run(&cluster, "rule on forced-on").ok();
+    run(&cluster, "rule off forced-off").ok();
+    // While the new switch turns itself off, the one that the operator has turned on has as much time to do so.
+    apply(&client, &(auto("later", "solo").replace("'0s'", "'2s'") + &auto("auto", "solo"))).await;
+    until_on(&cluster, &["forced-on", "mistakes"]).await;
+
+    cluster.start(victim);
+    until_on(&cluster, &["auto", "forced-on", "later", "mistakes"]).await;
+    eventually("auto_off applies again", || async {
+        let listed = run(&cluster, "rule list -o json").json();
+        if listed["forced-on"]["overruled"].is_null() { Ok(()) } else { Err(listed) }
+    })
+    .await;
+}
