@@ -87,7 +87,8 @@ impl Driver {
     }
 
     fn watch(&self, request: &Value) -> Value {
-        let (changes, cursor) = (self.table(request).changes(ScanBounds::All), request["cursor"].as_str().map(from_hex));
+        let (changes, cursor) =
+            (self.table(request).changes(ScanBounds::All), request["cursor"].as_str().map(from_hex));
         let changes = match cursor.clone() {
             Some(cursor) => changes.resume(cursor),
             None => changes.after(version(&request["after"]).expect("a cursor or a version")),

@@ -7,7 +7,8 @@ mod fields;
 use serde_json::{Value, json};
 
 fn main() {
-    let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build().expect("a runtime");
+    let runtime =
+        tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build().expect("a runtime");
     let driver = calls::Driver::default();
     for line in std::io::stdin().lines() {
         let request: Value = serde_json::from_str(&line.expect("a line")).expect("a JSON document");
