@@ -12,12 +12,13 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 use trivet_base::catalog::NodeState;
-use trivet_base::types::{Limits, NodeId, split_address, split_target};
+use trivet_base::types::{Limits, NodeId, check_table_name, split_address, split_target};
 use trivet_node::monitor::Collector;
 use trivet_node::security::TrustedProxies;
 
 use super::tls::{Audit, Tls};
 use crate::ops::logs;
+use crate::rest::HttpData;
 
 /// A node's configuration.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -31,11 +32,17 @@ pub struct Config {
     pub listen: String,
     /// The address at which clients and other nodes reach the gRPC port; if empty, the same as `listen`.
     pub advertise: String,
-    /// The address to serve metrics and health checks on, `host:port`.
+    /// The address to serve the console, metrics, health checks and data on, over HTTP, `host:port`.
     pub http: String,
-    /// Further host names under which the console answers without TLS. IP addresses, `localhost`, and the hosts of
-    /// `http` and `advertise` need no entry.
+    /// Further host names under which the console and the data routes answer without TLS. IP addresses, `localhost`,
+    /// and the hosts of `http` and `advertise` need no entry.
     pub http_hosts: Vec<String>,
+    /// Whether the HTTP port serves data and administration, also to the console: `on`, `off`, or `auto` for only over
+    /// TLS or if `http` is a loopback address.
+    pub http_data: HttpData,
+    /// The tables and views whose rows shared caches, such as a CDN, may store and give to any caller. A name may end
+    /// with `*`.
+    pub http_public_tables: Vec<String>,
     /// IP addresses or networks, such as `10.0.0.0/24`, of proxies that name their callers in `X-Forwarded-For`. Rules,
     /// the limit of failed logins and the audit log then use that address.
     pub trusted_proxies: Vec<String>,
@@ -190,6 +197,8 @@ impl Default for Config {
             advertise: String::new(),
             http: "127.0.0.1:7501".into(),
             http_hosts: Vec::new(),
+            http_data: HttpData::Auto,
+            http_public_tables: Vec::new(),
             trusted_proxies: Vec::new(),
             zone: String::new(),
             found: Vec::new(),
@@ -380,6 +389,14 @@ impl Config {
         }
         if let Err(why) = TrustedProxies::parse(&self.trusted_proxies) {
             problem("trusted_proxies", why);
+        }
+        for pattern in &self.http_public_tables {
+            if pattern != "*" && check_table_name(pattern.strip_suffix('*').unwrap_or(pattern)).is_err() {
+                problem(
+                    "http_public_tables",
+                    format!("`{pattern}` is neither a table's name nor its beginning and `*`"),
+                );
+            }
         }
         if self.tls.dir.as_os_str().is_empty() && !self.tls.console_dir.as_os_str().is_empty() {
             problem("tls.console_dir", "has no effect without TLS: set tls.dir too".into());

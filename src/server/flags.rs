@@ -34,7 +34,7 @@ pub struct Flags {
     /// Address at which other nodes and clients reach the gRPC port [default: the address of --listen]
     #[arg(long, value_name = "HOST:PORT")]
     pub advertise: Option<String>,
-    /// Address to serve metrics and health checks on, over HTTP
+    /// Address to serve the console, metrics, health checks and data on, over HTTP
     #[arg(long, value_name = "HOST:PORT")]
     pub http: Option<String>,
     /// Failure zone of this node, such as a rack; the replicas of a shard are placed in different zones

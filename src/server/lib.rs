@@ -17,6 +17,7 @@
 
 pub mod console;
 pub mod ops;
+pub mod rest;
 pub mod service;
 pub mod testing;
 

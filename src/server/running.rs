@@ -21,6 +21,7 @@ use trivet_storage::{self as storage, Engine, LogWriter, Rocks};
 use super::config::{self, Config, Split};
 use super::{ConfigError, Error, metrics};
 use crate::ops::{self, Balancing, Checks, Endpoints, Http, Probes, Recorder};
+use crate::rest::Gateway;
 use crate::service::{EntryPoint, Grpc, GrpcOptions, Health};
 
 /// How often grpc.health.v1 is updated from /readyz.
@@ -205,6 +206,7 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
         Grpc::serve_with(grpc, entry_point, config.limits, clock.clone(), GrpcOptions { proxies, on_health_check })
             .await
             .map_err(system("the gRPC port cannot be served"))?;
+    http.serve_data(Gateway::new(grpc.in_process(), http_addr, config.http_data, config.http_public_tables.clone()));
     let watching = runtime::spawn(watch(recorder, ready.clone(), grpc.health(), Arc::downgrade(&engine)));
     tracing::info!(node = config.id.0, grpc = %grpc_addr, http = %http_addr, data = %config.data.display(), "serving");
     Ok(Running { config, clock, ready, http, grpc, node, writer, storage: engine, watching })

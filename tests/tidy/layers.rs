@@ -37,7 +37,7 @@ pub const CRATES: &[Crate] = &[
     Crate {
         name: "server",
         needs: "base wire client projection storage raft shard node control",
-        layers: &["console ops service", "server", "testing"],
+        layers: &["service", "rest", "console ops", "server", "testing"],
     },
     Crate { name: "cli", needs: "base wire client projection", layers: &["common", "cli", "backup bench", "verb"] },
 ];
@@ -72,7 +72,7 @@ const CONFINED: &[(&str, &str)] = &[
         "wire/ client/channel node/peers/ node/monitor/otlp node/peer_service node/testing server/service/ server/tests \
          cli/bench/",
     ),
-    ("prost::", "wire/ client/channel raft/ shard/ node/peers/ server/service/ cli/backup/ cli/bench/"),
+    ("prost::", "wire/ client/channel raft/ shard/ node/peers/ server/service/ server/rest/ cli/backup/ cli/bench/"),
     ("openraft::", "raft/"),
     ("rocksdb::", "storage/"),
 ];

@@ -1,25 +1,29 @@
 //! Checks every request to the HTTP port, and logs browsers in and out.
 //!
-//! Probes, the start page, the files of the console and the login are open. Every other path needs the right `monitor`,
-//! so a new path is closed by default. A browser keeps its token in a cookie that scripts and other sites cannot use.
+//! Probes, the start page, the files of the console and the login are open. The data routes need the rights of their gRPC
+//! methods. Every other path needs the right `monitor`, so a new path is closed by default. A browser keeps its token in
+//! a cookie that scripts and other sites cannot use.
 
 use std::net::IpAddr;
 use std::sync::{Arc, OnceLock, Weak};
 
 use axum::extract::{ConnectInfo, DefaultBodyLimit, Request, State};
-use axum::http::{HeaderMap, HeaderValue, StatusCode, header, uri::Authority};
+use axum::http::{HeaderMap, HeaderValue, header, uri::Authority};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use axum::{Json, Router};
+use parking_lot::RwLock;
 use serde_json::json;
 use trivet_base::access::{Need, Right};
-use trivet_base::types::{Error, Kind, Reason, Result};
+use trivet_base::types::{Error, Reason, Result};
 use trivet_control::{Control, LOGIN_LASTS};
 use trivet_node::security::{Gatekeeper, Permit, TrustedProxies};
 use trivet_wire::access::LoginRequest;
 
+use super::connections::Busy;
 use super::listener::Visitor;
+use crate::rest::{self, Arrival, Gateway, Refusal};
 
 /// The name of the cookie. Browsers accept a cookie with this prefix only over TLS, and only for the host that sets it.
 const COOKIE: &str = "__Host-trivet=";
@@ -39,30 +43,8 @@ pub(super) struct Guard {
     pub(super) proxies: TrustedProxies,
     /// Set once a node with TLS has started. The references are weak, so that the port does not keep the node alive.
     pub(super) node: OnceLock<(Weak<Gatekeeper>, Weak<Control>)>,
-}
-
-/// An error as an HTTP response.
-struct Refusal(Error);
-
-impl From<Error> for Refusal {
-    fn from(error: Error) -> Refusal {
-        Refusal(error)
-    }
-}
-
-impl IntoResponse for Refusal {
-    fn into_response(self) -> Response {
-        let status = match (self.0.reason, self.0.kind()) {
-            (Reason::Unauthenticated, _) => StatusCode::UNAUTHORIZED,
-            (Reason::PermissionDenied, _) => StatusCode::FORBIDDEN,
-            (_, Kind::BackOff) => StatusCode::TOO_MANY_REQUESTS,
-            (_, Kind::Invalid) => StatusCode::BAD_REQUEST,
-            _ => StatusCode::SERVICE_UNAVAILABLE,
-        };
-        let challenge = (status == StatusCode::UNAUTHORIZED).then_some([(header::WWW_AUTHENTICATE, "Bearer")]);
-        (status, challenge, Json(json!({ "reason": self.0.reason.as_str(), "message": self.0.message })))
-            .into_response()
-    }
+    /// Present while the node serves data.
+    pub(super) gateway: RwLock<Option<Arc<Gateway>>>,
 }
 
 /// Adds the routes of logins, and guards all routes.
@@ -77,34 +59,23 @@ pub(super) fn guarded(routes: Router, guard: Arc<Guard>) -> Router {
 async fn check(
     State(guard): State<Arc<Guard>>,
     ConnectInfo(mut visitor): ConnectInfo<Visitor>,
-    mut request: Request,
+    request: Request,
     next: Next,
-) -> Result<Response, Refusal> {
+) -> Response {
+    let busy = visitor.activity.begin();
     let forwarded_for = request.headers().get_all(TrustedProxies::HEADER).iter().map(HeaderValue::as_bytes);
-    if let Some(caller) = guard.proxies.caller(&visitor.0, forwarded_for) {
-        visitor = Visitor(Arc::new(caller));
+    if let Some(caller) = guard.proxies.caller(&visitor.peer, forwarded_for) {
+        visitor.peer = Arc::new(caller);
     }
-    request.extensions_mut().insert(ConnectInfo(visitor.clone()));
-    let path = request.uri().path();
-    if path.starts_with("/api/") && !visitor.0.tls {
-        guard.check_host(request.headers())?;
-    }
-    let is_probe = matches!(path, "/livez" | "/readyz");
-    if guard.tls && !is_probe {
-        let name = if path == "/metrics" { "/metrics" } else { "/console" };
-        let permit = guard.permit(&visitor, name, authorization(request.headers()))?;
-        // Without this, the console would ask for a password over plaintext.
-        if !visitor.0.tls && !permit.keeper().admits_plaintext() {
-            return Err(Error::new(Reason::Unauthenticated, "this node accepts TLS only: use https://").into());
-        }
-        if !matches!(path, "/" | "/console" | LOGIN | LOGOUT | SESSION) && !path.starts_with("/console/") {
-            require_monitor(&permit).await?;
-        }
-    }
-    let mut response = next.run(request).await;
-    response.headers_mut().insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
-    response.headers_mut().entry(header::CACHE_CONTROL).or_insert(HeaderValue::from_static("no-store"));
-    Ok(response)
+    let mut response = if rest::is_data_path(request.uri().path()) {
+        guard.serve_data(visitor, &busy, request).await.into_response()
+    } else {
+        guard.serve_page(visitor, request, next).await.into_response()
+    };
+    let headers = response.headers_mut();
+    headers.insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
+    headers.entry(header::CACHE_CONTROL).or_insert(HeaderValue::from_static("no-store"));
+    response.map(|body| busy.until_end_of(body))
 }
 
 async fn require_monitor(permit: &Permit) -> Result<()> {
@@ -113,6 +84,47 @@ async fn require_monitor(permit: &Permit) -> Result<()> {
 }
 
 impl Guard {
+    /// Serves a data route. The cookie does not count here, so no page can act with the login of a browser.
+    async fn serve_data(&self, visitor: Visitor, busy: &Busy, request: Request) -> Result<Response, Refusal> {
+        if !visitor.peer.tls {
+            self.check_host(request.headers())?;
+        }
+        busy.check_limit()?;
+        let authorization = request.headers().get(header::AUTHORIZATION).cloned();
+        let gateway = self.gateway.read().clone();
+        let mut response = rest::serve(Arrival { gateway, peer: visitor.peer, authorization }, request).await?;
+        // Without this, a page of another site could show a value as an image.
+        response.headers_mut().insert("cross-origin-resource-policy", HeaderValue::from_static("same-origin"));
+        Ok(response)
+    }
+
+    /// Serves any other route.
+    async fn serve_page(&self, visitor: Visitor, mut request: Request, next: Next) -> Result<Response, Refusal> {
+        let (path, token) = (request.uri().path(), authorization(request.headers()));
+        if path.starts_with("/api/") && !visitor.peer.tls {
+            self.check_host(request.headers())?;
+        }
+        let is_probe = matches!(path, "/livez" | "/readyz");
+        if self.tls && !is_probe {
+            let name = if path == "/metrics" { "/metrics" } else { "/console" };
+            let permit = self.permit(&visitor, name, token.clone())?;
+            // Without this, the console would ask for a password over plaintext.
+            if !visitor.peer.tls && !permit.keeper().admits_plaintext() {
+                return Err(Error::new(Reason::Unauthenticated, "this node accepts TLS only: use https://").into());
+            }
+            if !matches!(path, "/" | "/console" | LOGIN | LOGOUT | SESSION) && !path.starts_with("/console/") {
+                require_monitor(&permit).await?;
+            }
+        }
+        if path.starts_with("/api/") {
+            let authorization = token.and_then(|token| HeaderValue::try_from(token).ok());
+            let gateway = self.gateway.read().clone();
+            request.extensions_mut().insert(Arrival { gateway, peer: visitor.peer.clone(), authorization });
+        }
+        request.extensions_mut().insert(ConnectInfo(visitor));
+        Ok(next.run(request).await)
+    }
+
     fn started(&self) -> Result<(Arc<Gatekeeper>, Arc<Control>)> {
         if !self.tls {
             return Err(Error::invalid("this node runs without TLS, so it has no logins"));
@@ -122,10 +134,10 @@ impl Guard {
     }
 
     fn permit(&self, visitor: &Visitor, path: &'static str, authorization: Option<Vec<u8>>) -> Result<Permit> {
-        Ok(Permit::new(self.started()?.0, visitor.0.clone(), path, authorization.as_deref()))
+        Ok(Permit::new(self.started()?.0, visitor.peer.clone(), path, authorization.as_deref()))
     }
 
-    /// Refuses unknown host names. A foreign site could point its own name at this node, and then read the console in
+    /// Refuses unknown host names. A foreign site could point its own name at this node, and then use the port from
     /// its visitor's browser (DNS rebinding). With TLS, the certificate prevents that.
     fn check_host(&self, headers: &HeaderMap) -> Result<()> {
         let authority = headers.get(header::HOST).and_then(|host| Authority::try_from(host.as_bytes()).ok());
@@ -200,7 +212,8 @@ async fn session(
     Json(json!({
         "name": named.and_then(|permit| permit.inspect(|caller| caller.name.to_owned())),
         "enforced": keeper.is_some_and(|keeper| keeper.enforces()),
-        "tls": visitor.0.tls,
+        "tls": visitor.peer.tls,
+        "data": guard.gateway.read().as_ref().is_some_and(|gateway| gateway.is_open_to(&visitor.peer)),
         "certificate_expires_ms": keeper.map(|keeper| keeper.certificates().expires_ms()),
     }))
     .into_response()

@@ -1,4 +1,5 @@
-//! The HTTP port: metrics, health checks, and a page that lists them.
+//! The HTTP port: metrics, health checks, and a page that lists them. The console and the data routes are added once the
+//! node has started.
 //!
 //! `listener` accepts the connections, and `guard` checks each request.
 //!
@@ -15,6 +16,7 @@ use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Redirect, Response};
 use axum::routing::get;
 use axum::{Json, Router};
+use parking_lot::RwLock;
 use serde_json::{Map, Value, json};
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
@@ -26,6 +28,7 @@ use trivet_node::security::{Certificates, Gatekeeper, TrustedProxies};
 use super::guard::{Guard, guarded};
 use super::listener::{Bounded, Visitor};
 use super::{Checks, Probes, Recorder};
+use crate::rest::Gateway;
 
 /// How long the port waits for responses in flight when it closes.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
@@ -86,7 +89,7 @@ impl Http {
         let bounded = Bounded::new(listener, endpoints.certificates.clone());
         let (pages, tls) = (Pages::default(), endpoints.certificates.is_some());
         let (hosts, proxies) = (endpoints.hosts.clone(), balancing.proxies.clone());
-        let guard = Arc::new(Guard { tls, hosts, proxies, node: OnceLock::new() });
+        let guard = Arc::new(Guard { tls, hosts, proxies, node: OnceLock::new(), gateway: RwLock::new(None) });
         let routes = guarded(router(endpoints, balancing, pages.clone()), guard.clone());
         let serve = axum::serve(bounded, routes.into_make_service_with_connect_info::<Visitor>())
             .with_graceful_shutdown(signal);
@@ -108,6 +111,11 @@ impl Http {
         let _ = self.pages.set(pages.fallback(not_found));
     }
 
+    /// Serves the data routes until the port closes.
+    pub(crate) fn serve_data(&self, gateway: Gateway) {
+        *self.guard.gateway.write() = Some(Arc::new(gateway));
+    }
+
     /// The address that the port listens on.
     pub fn address(&self) -> SocketAddr {
         self.address
@@ -116,6 +124,8 @@ impl Http {
     /// Closes the port. Responses in flight get a short time to finish.
     pub async fn close(self) {
         self.closing.cancel();
+        // A connection that stays open must not keep the node alive.
+        *self.guard.gateway.write() = None;
         let stop = self.served.abort_handle();
         if runtime::timeout(CLOSE_TIMEOUT, self.served).await.is_none() {
             stop.abort();
@@ -156,7 +166,8 @@ async fn page(State(endpoints): State<Arc<Endpoints>>, headers: HeaderMap) -> Re
          /readyz           200 if the node is ready for requests, else 503\n\
          /readyz?level=any 200 if the node can answer reads at the level any, also without a quorum\n\
          /livez?verbose    result of every check, as JSON (also /readyz?verbose)\n\n\
-         A browser shows the console here. Data and administration are served over gRPC on another port.\n",
+         A browser shows the console here. GET /openapi.json describes the routes for data and administration.\n\
+         gRPC has another port.\n",
         endpoints.title
     )
     .into_response()
@@ -268,7 +279,7 @@ mod tests {
     async fn idle_connections_do_not_block_a_probe() {
         let (http, _) = start().await;
         let mut idle = Vec::new();
-        for _ in 0..crate::ops::listener::CONNECTIONS_MAX {
+        for _ in 0..crate::ops::connections::connections_max() {
             let mut stream = TcpStream::connect(http.address()).await.expect("it listens");
             stream.write_all(b"GET /livez HTTP/1.1\r\nhost: x\r\n\r\n").await.expect("it reads");
             stream.read_u8().await.expect("it answers");

@@ -9,8 +9,9 @@
 //! node is flooded with data requests. Logs go to standard error.
 //!
 //! `server` defines the checks. On a node with TLS, `guard` lets only callers with the right `monitor` read more than
-//! these.
+//! these. It passes the requests for data to `rest`.
 
+mod connections;
 mod declare;
 mod guard;
 mod health;

@@ -33,6 +33,7 @@ use super::edge::Edge;
 use super::entry_point::EntryPoint;
 use super::explain::{self, Explained};
 use super::guard::guarded;
+use super::in_process::InProcess;
 use super::kv::Kv;
 use super::library::Library;
 use super::listen::{self, Connections};
@@ -109,6 +110,7 @@ pub struct Grpc {
     closing: CancellationToken,
     health: HealthReporter,
     library: Library,
+    routes: axum::Router,
     served: Task<()>,
 }
 
@@ -155,7 +157,8 @@ impl Grpc {
         });
         let open = connections.clone();
         let arrival = MapRequestLayer::new(move |request: http::Request<Body>| arrive(request, &open, &options));
-        let router = server().layer(arrival).add_routes(routes(&edge, &library, &health)?);
+        let routes = routes(&edge, &library, &health)?.prepare();
+        let router = server().layer(arrival).add_routes(routes.clone());
         // The server also ends when `incoming` does, which is after the last handshake.
         let closed = closing.clone().cancelled_owned();
         let signal = async move {
@@ -167,7 +170,8 @@ impl Grpc {
                 tracing::error!(%error, "the gRPC port has closed because of an error");
             }
         });
-        let grpc = Grpc { address, edge, connections, closing, health, library, served };
+        let routes = routes.into_axum_router();
+        let grpc = Grpc { address, edge, connections, closing, health, library, routes, served };
         grpc.set_serving(false).await;
         Ok(grpc)
     }
@@ -175,6 +179,11 @@ impl Grpc {
     /// The address on which the port listens.
     pub fn address(&self) -> SocketAddr {
         self.address
+    }
+
+    /// The services of this port, for calls that arrive at the HTTP port.
+    pub(crate) fn in_process(&self) -> InProcess {
+        InProcess::new(self.routes.clone(), self.edge.clone())
     }
 
     /// Sets whether grpc.health.v1 reports this node as serving.

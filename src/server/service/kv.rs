@@ -21,6 +21,7 @@ use trivet_wire::{Question, error_of_status, name_failed_operation, to_status};
 
 use super::edge::{Edge, stopping_error};
 use super::follow::Follower;
+use super::idempotency::IdSource;
 use super::importance::Importance;
 use super::measure::{SentBy, TraceContext, trace_of};
 use super::metrics::Method;
@@ -74,7 +75,7 @@ impl Kv {
             let rank = importance.rank(&self.edge, Class::of(&question));
             Ok((table, question, importance.user, rank))
         });
-        let (table, question, user, rank) = decoded.map_err(|error| self.refused(&error))?;
+        let (table, mut question, user, rank) = decoded.map_err(|error| self.refused(&error))?;
         let permit = Caller::permit(&extensions);
         if let Some(permit) = &permit {
             permit.allow(&table, &question).await.map_err(|error| self.refused(&error))?;
@@ -84,8 +85,15 @@ impl Kv {
         let steered = self.edge.steer_request(&table, &question, asker, rank, deadline).await;
         let Steered { rank, fallback, .. } = steered.map_err(|error| to_status(&error))?.delayed().await;
         let context = Context::new(deadline, rank);
+        let mut admitted = self.edge.processor().admit(rank);
+        if admitted.is_ok()
+            && let Some(source) = extensions.get::<IdSource>()
+            && let Err(error) = source.assign(&self.edge, permit.as_deref(), &mut question, context).await
+        {
+            admitted = Err(error);
+        }
         let subject = RowCall::of(&table, &question, asker, permit.as_deref());
-        let answered = match self.edge.processor().admit(rank) {
+        let answered = match admitted {
             Ok(_admitted) => match older {
                 // Boxed, because the future of every call would otherwise have space for this rare one.
                 Some(age) => {

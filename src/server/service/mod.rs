@@ -22,6 +22,8 @@
 //! `queue` have the same port, but reach the tables through a client, as applications do (`library`). The port also
 //! serves grpc.health.v1, reflection, and the traffic between nodes, which the module `node` handles.
 //!
+//! The HTTP port calls the same services through `in_process`, and `idempotency` gives request ids to its writes.
+//!
 //! To stop the service, first call [`Grpc::stop_accepting`], which moves callers to other nodes without an error. Then
 //! call [`Grpc::drain`], which refuses new calls and waits for those in flight, and [`Grpc::close`], which ends the
 //! connections.
@@ -42,7 +44,9 @@ mod follow;
 mod former_names;
 mod grpc;
 mod guard;
+mod idempotency;
 mod importance;
+mod in_process;
 mod kv;
 mod library;
 mod listen;
@@ -69,3 +73,5 @@ pub use entry_point::EntryPoint;
 #[doc(hidden)]
 pub use former_names::*;
 pub use grpc::{Grpc, GrpcOptions, Health, services};
+pub(crate) use idempotency::IdempotencyKey;
+pub(crate) use in_process::{InProcess, Messages, Origin};

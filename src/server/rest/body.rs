@@ -1,0 +1,78 @@
+//! Reads the body of a request, within limits of length and time.
+
+use std::time::Duration;
+
+use axum::body::{Body, HttpBody};
+use axum::http::{HeaderMap, StatusCode, header};
+use bytes::Bytes;
+use http_body_util::{BodyExt, LengthLimitError, Limited};
+use trivet_base::runtime::timeout;
+use trivet_base::types::{Error, Limits, Reason};
+
+use super::caller::Caller;
+use super::refusal::Refusal;
+
+/// A longer body is read only from a caller that the node admits.
+const OPEN_BYTES_MAX: u64 = 4 << 10;
+/// How long a caller may take to send a body.
+const BODY_TIMEOUT: Duration = Duration::from_secs(30);
+/// Bytes that JSON may need besides the keys and values of a batch.
+const JSON_OVERHEAD_BYTES: usize = 1 << 20;
+
+/// The greatest length of a body, and the reason for refusing a longer one.
+#[derive(Clone, Copy)]
+pub(super) struct BodyLimit(usize, Reason);
+
+impl BodyLimit {
+    /// The limit of a JSON object with a few numbers.
+    pub(super) const SMALL: BodyLimit = BodyLimit(OPEN_BYTES_MAX as usize, Reason::InvalidRequest);
+
+    /// The limit of a raw value.
+    pub(super) fn of_value(limits: &Limits) -> BodyLimit {
+        BodyLimit(limits.value_bytes_max, Reason::ValueTooLarge)
+    }
+
+    /// The limit of ProtoJSON. It holds the largest batch in base64.
+    pub(super) fn of_message(limits: &Limits) -> BodyLimit {
+        BodyLimit(2 * limits.batch_bytes_max + JSON_OVERHEAD_BYTES, Reason::BatchTooLarge)
+    }
+
+    /// Reads a body. One that announces too many bytes is refused before it is read. `name` names the request in the
+    /// audit log.
+    pub(super) async fn read(
+        self,
+        caller: &Caller,
+        name: &'static str,
+        headers: &HeaderMap,
+        body: Body,
+    ) -> Result<Bytes, Refusal> {
+        let BodyLimit(bytes_max, reason) = self;
+        let too_long = || {
+            let error = Error::new(reason, format!("the body is longer than {bytes_max} bytes: send less at once"));
+            Refusal::with_status(StatusCode::PAYLOAD_TOO_LARGE, error)
+        };
+        // Otherwise a compressed or partial body would be stored as the value.
+        if headers.get(header::CONTENT_ENCODING).is_some_and(|encoding| encoding != "identity")
+            || headers.contains_key(header::CONTENT_RANGE)
+        {
+            let error = Error::invalid("the body is compressed or partial: send it whole, without Content-Encoding");
+            return Err(Refusal::with_status(StatusCode::UNSUPPORTED_MEDIA_TYPE, error));
+        }
+        let announced = body.size_hint();
+        if announced.lower() > bytes_max as u64 {
+            return Err(too_long());
+        }
+        if announced.upper().is_none_or(|bytes| bytes > OPEN_BYTES_MAX) {
+            caller.admit(name).await?;
+        }
+        match timeout(BODY_TIMEOUT, Limited::new(body, bytes_max).collect()).await {
+            Some(Ok(whole)) => Ok(whole.to_bytes()),
+            Some(Err(error)) if error.is::<LengthLimitError>() => Err(too_long()),
+            Some(Err(error)) => Err(Error::invalid(format!("the body is incomplete ({error}): send it again")).into()),
+            None => {
+                let text = format!("the body did not arrive within {} s: send it again", BODY_TIMEOUT.as_secs());
+                Err(Refusal::with_status(StatusCode::REQUEST_TIMEOUT, Error::new(Reason::DeadlineExceeded, text)))
+            }
+        }
+    }
+}

@@ -1,0 +1,164 @@
+//! The caller of an HTTP request: checks where the request comes from, and calls gRPC methods on its behalf.
+
+use std::sync::Arc;
+
+use axum::extract::FromRequestParts;
+use axum::http::request::Parts;
+use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, header};
+use axum::response::{IntoResponse, Response};
+use bytes::Bytes;
+use prost::Message;
+use trivet_base::types::{Error, Reason, Result, parse_duration};
+use trivet_node::security::Peer;
+
+use super::gateway::Gateway;
+use super::methods::{self, Unary};
+use super::refusal::Refusal;
+use crate::service::{IdempotencyKey, Messages, Origin};
+
+/// The timeout of a call, as a duration such as `500ms`.
+const TIMEOUT_HEADER: &str = "trivet-timeout";
+const GRPC_TIMEOUT_HEADER: &str = "grpc-timeout";
+/// The greatest number that the header `grpc-timeout` can hold.
+const GRPC_TIMEOUT_MAX: u128 = 99_999_999;
+const KEY_HEADER: &str = "idempotency-key";
+
+/// The facts about a request that the HTTP port has established.
+#[derive(Clone)]
+pub struct Arrival {
+    /// `None` while the node starts or stops.
+    pub gateway: Option<Arc<Gateway>>,
+    /// The caller's connection, with the address that a trusted proxy has named.
+    pub peer: Arc<Peer>,
+    /// The caller's token, in the form of the header `authorization`.
+    pub authorization: Option<HeaderValue>,
+}
+
+/// A caller that may use the data routes. As an extractor, it refuses the requests of other sites, a POST that is not
+/// JSON, and all requests if the setting `http_data` says so.
+pub struct Caller {
+    pub(super) gateway: Arc<Gateway>,
+    origin: Origin,
+    key: Option<String>,
+}
+
+impl<S: Send + Sync> FromRequestParts<S> for Caller {
+    type Rejection = Refusal;
+
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Caller, Refusal> {
+        let arrival = parts.extensions.get::<Arrival>().cloned();
+        Caller::new(arrival.ok_or_else(|| Error::internal("the request has not passed the guard of the port"))?, parts)
+    }
+}
+
+impl Caller {
+    pub(super) fn new(arrival: Arrival, request: &Parts) -> Result<Caller, Refusal> {
+        let Arrival { gateway, peer, authorization } = arrival;
+        let gateway = gateway
+            .ok_or_else(|| Error::new(Reason::NotReady, "this node is starting or stopping: use another node"))?;
+        if !gateway.is_open_to(&peer) {
+            let text =
+                "this port serves no data: set `http_data = \"on\"`; with \"auto\", use TLS or listen on loopback";
+            return Err(Error::new(Reason::PermissionDenied, text).into());
+        }
+        let headers = &request.headers;
+        if is_from_another_site(headers) {
+            let text = "a web page of another site has sent the request: call Trivet from a server";
+            return Err(Error::new(Reason::PermissionDenied, text).into());
+        }
+        // A form cannot send this type, and a script of another site needs a preflight, which the node never allows.
+        if request.method == Method::POST && !is_json(headers) {
+            let error = Error::invalid("the body of a POST must be JSON: send `Content-Type: application/json`");
+            return Err(Refusal::with_status(StatusCode::UNSUPPORTED_MEDIA_TYPE, error));
+        }
+        let key = single(headers, KEY_HEADER)?.map(IdempotencyKey::parse).transpose()?.map(str::to_owned);
+        Ok(Caller { gateway, origin: Origin { peer, metadata: metadata(headers, authorization)? }, key })
+    }
+
+    /// Calls a unary method such as `/trivet.v1.Kv/Get` with ProtoJSON. Returns ProtoJSON, or the error.
+    pub async fn call_json(&self, method: &str, json: &[u8]) -> Response {
+        let called = async { self.transcode(methods::find(method)?, Bytes::copy_from_slice(json)).await };
+        called.await.into_response()
+    }
+
+    /// Calls a unary method with its protobuf messages.
+    pub async fn call<Q: Message, A: Message + Default>(&self, method: &str, request: &Q) -> Result<A> {
+        decoded(self.open(&methods::find(method)?.path, request).await?.only().await?)
+    }
+
+    pub(super) async fn transcode(&self, method: &'static Unary, json: Bytes) -> Result<Response, Refusal> {
+        let mut request = method.parse(json).await?;
+        if let Some(key) = &self.key {
+            method.apply_key(&mut request, key)?;
+        }
+        let answer = self.open(&method.path, &request).await?.only().await?;
+        let kind = [(header::CONTENT_TYPE, HeaderValue::from_static("application/json"))];
+        Ok((kind, method.print(answer).await?).into_response())
+    }
+
+    /// Like [`Caller::call`], without a search in the descriptors.
+    pub(super) async fn unary<A: Message + Default>(&self, method: &'static str, request: &impl Message) -> Result<A> {
+        decoded(self.open(method, request).await?.only().await?)
+    }
+
+    /// Calls a method, and returns the messages of its response.
+    pub(super) async fn open(&self, method: &'static str, request: &impl Message) -> Result<Messages> {
+        let key = self.key.as_ref().map(|key| IdempotencyKey::new(key, method, &request.encode_to_vec()));
+        self.gateway.services.call(method, self.origin.clone(), key, request).await
+    }
+
+    /// Checks that the node admits the caller at all. `name` names the request in the audit log.
+    pub(super) async fn admit(&self, name: &'static str) -> Result<()> {
+        self.gateway.services.admit(name, &self.origin).await
+    }
+}
+
+/// Decodes a response of this node's services.
+pub(super) fn decoded<A: Message + Default>(message: Bytes) -> Result<A> {
+    A::decode(message).map_err(|error| Error::internal(format!("the response cannot be decoded: {error}")))
+}
+
+/// The value of a header that may occur only once.
+pub(super) fn single<'a>(headers: &'a HeaderMap, name: &str) -> Result<Option<&'a [u8]>> {
+    let mut values = headers.get_all(name).iter();
+    match (values.next(), values.next()) {
+        (value, None) => Ok(value.map(HeaderValue::as_bytes)),
+        _ => Err(Error::invalid(format!("the request has the header `{name}` twice: send it once"))),
+    }
+}
+
+/// Whether a browser reports that a page of another origin has caused the request. Browsers send `Sec-Fetch-Site` only
+/// to HTTPS and to loopback addresses. Elsewhere, they send `Origin` with every write and every read by a script.
+fn is_from_another_site(headers: &HeaderMap) -> bool {
+    if let Some(site) = headers.get("sec-fetch-site") {
+        return site != "same-origin" && site != "none";
+    }
+    let Some(origin) = headers.get(header::ORIGIN).map(HeaderValue::as_bytes) else { return false };
+    let authority = origin.strip_prefix(b"http://").or_else(|| origin.strip_prefix(b"https://"));
+    !authority.zip(headers.get(header::HOST)).is_some_and(|(own, host)| own.eq_ignore_ascii_case(host.as_bytes()))
+}
+
+fn is_json(headers: &HeaderMap) -> bool {
+    let kind = headers.get(header::CONTENT_TYPE).and_then(|value| value.as_bytes().split(|&byte| byte == b';').next());
+    kind.is_some_and(|kind| kind.trim_ascii().eq_ignore_ascii_case(b"application/json"))
+}
+
+/// The gRPC metadata for the headers of a request.
+fn metadata(headers: &HeaderMap, authorization: Option<HeaderValue>) -> Result<HeaderMap> {
+    let mut metadata = HeaderMap::new();
+    for (name, value) in headers {
+        let text = name.as_str();
+        if text == TIMEOUT_HEADER {
+            let timeout = parse_duration(&String::from_utf8_lossy(value.as_bytes()))
+                .map_err(|why| Error::invalid(format!("Trivet-Timeout: {why}")))?;
+            let value = HeaderValue::try_from(format!("{}m", timeout.as_millis().min(GRPC_TIMEOUT_MAX)));
+            metadata.insert(GRPC_TIMEOUT_HEADER, value.map_err(|error| Error::internal(error.to_string()))?);
+        } else if text.starts_with("trivet-") || matches!(text, "traceparent" | "tracestate" | GRPC_TIMEOUT_HEADER) {
+            metadata.insert(name, value.clone());
+        }
+    }
+    if let Some(authorization) = authorization {
+        metadata.insert(header::AUTHORIZATION, authorization);
+    }
+    Ok(metadata)
+}

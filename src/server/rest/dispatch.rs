@@ -1,0 +1,92 @@
+//! Finds the route of a request, and passes the request to it.
+
+use axum::body::Body;
+use axum::extract::Request;
+use axum::http::request::Parts;
+use axum::http::{StatusCode, header};
+use axum::response::{IntoResponse, Response};
+use trivet_base::types::Error;
+
+use super::body::BodyLimit;
+use super::caller::{Arrival, Caller};
+use super::parameters::{self, BOUNDS, PAGE, Parameters};
+use super::reads::Read;
+use super::refusal::Refusal;
+use super::routes::{Action, ROUTES, Route, Segments};
+use super::writes::Write;
+use super::{events, methods, openapi};
+
+/// Whether a path belongs to the data routes. They check the caller's rights themselves, through the gRPC services.
+pub fn is_data_path(path: &str) -> bool {
+    path.starts_with("/v1/") || path.starts_with("/trivet.") || path == "/openapi.json"
+}
+
+/// Answers a request for a data path.
+pub async fn serve(arrival: Arrival, request: Request) -> Result<Response, Refusal> {
+    let (request, body) = request.into_parts();
+    let caller = Caller::new(arrival, &request)?;
+    let path = request.uri.path();
+    let verb = if request.method == "HEAD" { "GET" } else { request.method.as_str() };
+    let mut of_verb = ROUTES.iter().filter(|route| route.verb == verb);
+    if let Some((route, segments)) = of_verb.find_map(|route| Some((route, route.matches(path)?))) {
+        return serve_route(caller, route, segments, &request, body).await;
+    }
+    match methods::find(path) {
+        Ok(method) if verb == "POST" => {
+            Parameters::parse(request.uri.query(), &[])?;
+            let limit = BodyLimit::of_message(caller.gateway.services.limits());
+            caller.transcode(method, limit.read(&caller, &method.path, &request.headers, body).await?).await
+        }
+        Ok(_) => Ok(no_route(path, vec!["POST"])),
+        Err(_) => {
+            let of_path = ROUTES.iter().filter(|route| route.matches(path).is_some());
+            Ok(no_route(path, of_path.map(|route| route.verb).collect()))
+        }
+    }
+}
+
+async fn serve_route(
+    caller: Caller,
+    route: &'static Route,
+    segments: Segments<'_>,
+    request: &Parts,
+    body: Body,
+) -> Result<Response, Refusal> {
+    let (parameters, headers) = (Parameters::parse(request.uri.query(), route.parameters)?, &request.headers);
+    let table = String::from_utf8_lossy(&parameters::decode("table", segments.table)?).into_owned();
+    let key = segments.key.map(|key| parameters::decode("key", key)).transpose()?.or_else(|| parameters.bytes("key"));
+    match (route.action, key) {
+        (Action::Describe, _) => {
+            caller.admit(route.path).await?;
+            Ok(([(header::CONTENT_TYPE, "application/json")], openapi::document()).into_response())
+        }
+        (Action::Follow, _) => Box::pin(events::follow(caller, table, &parameters, headers)).await,
+        (Action::Read, None) => Read::new(&caller, table, &parameters)?.page(&parameters).await,
+        (Action::Read, Some(_)) if parameters.has_any(BOUNDS) || parameters.has_any(PAGE) => {
+            Err(Error::invalid("`key` selects one row: leave out the parameters of a page").into())
+        }
+        (Action::Read, Some(key)) => Read::new(&caller, table, &parameters)?.row(key, headers).await,
+        (_, None) => Err(Error::invalid("the request names no row: add its key to the path, or send `?key=`").into()),
+        (Action::Delete, Some(key)) => Write::new(&caller, table, key, headers)?.delete().await,
+        (Action::Put, Some(key)) => {
+            let (write, ttl_ms) = (Write::new(&caller, table, key, headers)?, parameters.millis("ttl")?);
+            let limit = BodyLimit::of_value(caller.gateway.services.limits());
+            write.put(limit.read(&caller, route.path, headers, body).await?, ttl_ms).await
+        }
+        (Action::Increment, Some(key)) => {
+            let (write, ttl_ms) = (Write::new(&caller, table, key, headers)?, parameters.millis("ttl")?);
+            write.increment(&BodyLimit::SMALL.read(&caller, route.path, headers, body).await?, ttl_ms).await
+        }
+    }
+}
+
+/// The response to a request without a route. `allowed` has the HTTP methods of its path.
+fn no_route(path: &str, allowed: Vec<&str>) -> Response {
+    if allowed.is_empty() {
+        let text = format!("there is no route {path}: see /openapi.json, and write a slash in a key as %2F");
+        return Refusal::with_status(StatusCode::NOT_FOUND, Error::invalid(text)).into_response();
+    }
+    let allowed = allowed.join(", ");
+    let error = Error::invalid(format!("this path does not take the request's method: use {allowed}"));
+    ([(header::ALLOW, allowed)], Refusal::with_status(StatusCode::METHOD_NOT_ALLOWED, error)).into_response()
+}

@@ -1,0 +1,134 @@
+//! The unary gRPC methods, and the conversion between their messages and ProtoJSON.
+
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
+
+use bytes::Bytes;
+use prost_reflect::{
+    DescriptorPool, DynamicMessage, FieldDescriptor, Kind, MessageDescriptor, MethodDescriptor, SerializeOptions, Value,
+};
+use tokio::sync::Semaphore;
+use trivet_base::runtime;
+use trivet_base::types::{Error, Result};
+use trivet_wire::proto::DESCRIPTORS;
+
+/// A longer message is converted on a thread for blocking work, so that it delays no other call.
+const INLINE_BYTES_MAX: usize = 64 << 10;
+/// Maximum number of long messages that are converted at once. Each can need many times its length in memory.
+const LONG_CONVERSIONS_MAX: usize = 2;
+/// The service whose writes get their request id from an idempotency key.
+const KV: &str = "trivet.v1.Kv";
+
+static LONG_CONVERSIONS: Semaphore = Semaphore::const_new(LONG_CONVERSIONS_MAX);
+
+/// The descriptors of the public services. The services between nodes are not among them.
+pub(super) static POOL: LazyLock<DescriptorPool> =
+    LazyLock::new(|| DescriptorPool::decode(DESCRIPTORS).expect("the embedded descriptors are valid"));
+
+static METHODS: LazyLock<BTreeMap<String, Unary>> = LazyLock::new(|| {
+    let mut all = BTreeMap::new();
+    for service in POOL.services() {
+        for descriptor in service.methods().filter(|one| !one.is_client_streaming() && !one.is_server_streaming()) {
+            let path = format!("/{}/{}", service.full_name(), descriptor.name());
+            all.insert(path.clone(), Unary { path, descriptor });
+        }
+    }
+    all
+});
+
+/// A unary method.
+pub(super) struct Unary {
+    /// The path, such as `/trivet.v1.Kv/Get`.
+    pub(super) path: String,
+    pub(super) descriptor: MethodDescriptor,
+}
+
+/// All unary methods, sorted by path.
+pub(super) fn all() -> impl Iterator<Item = &'static Unary> {
+    METHODS.values()
+}
+
+/// The unary method with this path.
+pub(super) fn find(path: &str) -> Result<&'static Unary> {
+    METHODS.get(path).ok_or_else(|| Error::invalid(format!("{path} is no unary method: see /openapi.json")))
+}
+
+impl Unary {
+    /// Converts ProtoJSON to a request. An empty body is an empty message.
+    pub(super) async fn parse(&self, json: Bytes) -> Result<DynamicMessage> {
+        let input = self.descriptor.input();
+        if json.is_empty() {
+            return Ok(DynamicMessage::new(input));
+        }
+        convert(json.len(), move || {
+            let mut reader = serde_json::Deserializer::from_slice(&json);
+            let parsed = DynamicMessage::deserialize(input.clone(), &mut reader);
+            parsed.and_then(|message| reader.end().map(|()| message)).map_err(|error| {
+                let name = input.full_name();
+                Error::invalid(format!("the body is no {name} in ProtoJSON, which has bytes in base64: {error}"))
+            })
+        })
+        .await
+    }
+
+    /// Converts a response to ProtoJSON. Fields with default values are written too, so `applied` is never missing.
+    pub(super) async fn print(&self, message: Bytes) -> Result<Vec<u8>> {
+        let output = self.descriptor.output();
+        convert(message.len(), move || {
+            let failed = |why: String| Error::internal(format!("the response cannot be converted to JSON: {why}"));
+            let message = DynamicMessage::decode(output, message).map_err(|error| failed(error.to_string()))?;
+            let mut writer = serde_json::Serializer::new(Vec::new());
+            let options = SerializeOptions::new().skip_default_fields(false);
+            message.serialize_with_options(&mut writer, &options).map_err(|error| failed(error.to_string()))?;
+            Ok(writer.into_inner())
+        })
+        .await
+    }
+
+    /// Whether a key protects the method against repeats.
+    pub(super) fn takes_key(&self) -> bool {
+        self.descriptor.parent_service().full_name() == KV || path_of_request_id(&self.descriptor.input()).is_some()
+    }
+
+    /// Makes an idempotency key the `request_id` of an order. `trivet.v1.Kv` derives its ids itself. Other methods
+    /// refuse a key, because their callers would rely on a protection that does not exist.
+    pub(super) fn apply_key(&self, request: &mut DynamicMessage, key: &str) -> Result<()> {
+        if !self.takes_key() {
+            return Err(Error::invalid(format!("{} takes no Idempotency-Key: leave the header out", self.path)));
+        }
+        let Some((parent, field)) = path_of_request_id(&self.descriptor.input()) else { return Ok(()) };
+        let holder = match parent {
+            Some(parent) => request.get_field_mut(&parent).as_message_mut(),
+            None => Some(request),
+        };
+        let holder = holder
+            .filter(|holder| !holder.has_field(&field))
+            .ok_or_else(|| Error::invalid("the request has both an Idempotency-Key and a request id: send only one"))?;
+        holder.set_field(&field, Value::String(key.to_owned()));
+        Ok(())
+    }
+}
+
+/// The text field `request_id` of a request, and the field that holds its message, if that is not the request itself.
+fn path_of_request_id(request: &MessageDescriptor) -> Option<(Option<FieldDescriptor>, FieldDescriptor)> {
+    let own = |message: &MessageDescriptor| {
+        message.get_field_by_name("request_id").filter(|field| field.kind() == Kind::String && !field.is_list())
+    };
+    own(request).map(|field| (None, field)).or_else(|| {
+        let mut singular = request.fields().filter(|field| !field.is_list());
+        singular.find_map(|parent| own(parent.kind().as_message()?).map(|field| (Some(parent), field)))
+    })
+}
+
+/// Runs the conversion of a message of this length.
+async fn convert<T: Send + 'static>(bytes: usize, work: impl FnOnce() -> Result<T> + Send + 'static) -> Result<T> {
+    if bytes <= INLINE_BYTES_MAX {
+        return work();
+    }
+    let turn = LONG_CONVERSIONS.acquire().await;
+    let converted = runtime::spawn_blocking(move || {
+        let _turn = turn;
+        work()
+    });
+    converted.await.map_err(|_| Error::internal("the conversion of a message was aborted"))?
+}

@@ -1,0 +1,228 @@
+//! The OpenAPI document, made from the table of routes and from the descriptors with their comments.
+
+use std::sync::LazyLock;
+
+use prost_reflect::{FieldDescriptor, FileDescriptor, Kind, MessageDescriptor};
+use serde_json::{Map, Value, json};
+
+use super::methods::{self, POOL, Unary};
+use super::parameters::Form;
+use super::routes::{Action, ROUTES, Route};
+
+const JSON: &str = "application/json";
+const RAW: &str = "application/octet-stream";
+
+/// The document as JSON. Version 3.0 has the widest support among code generators.
+pub(super) fn document() -> &'static str {
+    static DOCUMENT: LazyLock<String> = LazyLock::new(|| build().to_string());
+    &DOCUMENT
+}
+
+fn build() -> Value {
+    let mut paths = json!({});
+    for route in ROUTES {
+        paths[route.path][route.verb.to_ascii_lowercase()] = route_operation(route);
+    }
+    for method in methods::all() {
+        paths[&method.path]["post"] = method_operation(method);
+    }
+    let mut schemas = row_schemas();
+    for message in POOL.all_messages() {
+        schemas[message.full_name()] = message_schema(&message);
+    }
+    for kind in POOL.all_enums() {
+        let names: Vec<String> = kind.values().map(|value| value.name().to_owned()).collect();
+        let about = comment(&kind.parent_file(), kind.path());
+        schemas[kind.full_name()] = json!({ "type": "string", "enum": names, "description": about });
+    }
+    json!({
+        "openapi": "3.0.3",
+        "info": {
+            "title": "Trivet",
+            "version": env!("CARGO_PKG_VERSION"),
+            "description": "Rows with raw values, and every unary gRPC method with ProtoJSON.",
+        },
+        "security": [{}, { "token": [] }],
+        "paths": paths,
+        "components": { "securitySchemes": { "token": { "type": "http", "scheme": "bearer" } }, "schemas": schemas },
+    })
+}
+
+fn reference(name: &str) -> Value {
+    json!({ "$ref": format!("#/components/schemas/{name}") })
+}
+
+fn content(about: &str, kind: &str, schema: Value) -> Value {
+    json!({ "description": about, "content": { kind: { "schema": schema } } })
+}
+
+fn body(kind: &str, schema: Value) -> Value {
+    json!({ "required": true, "content": { kind: { "schema": schema } } })
+}
+
+fn header(name: &str, about: &str) -> Value {
+    json!({ "name": name, "in": "header", "description": about, "schema": { "type": "string" } })
+}
+
+fn key_header() -> Value {
+    header("Idempotency-Key", "Names one write. A repeat with the same key has no second effect.")
+}
+
+fn failure() -> Value {
+    content("The request has failed.", JSON, reference("Error"))
+}
+
+fn method_operation(method: &Unary) -> Value {
+    let (descriptor, service) = (&method.descriptor, method.descriptor.parent_service());
+    json!({
+        "operationId": format!("{}_{}", service.name(), descriptor.name()),
+        "tags": [service.full_name()],
+        "description": comment(&descriptor.parent_file(), descriptor.path()),
+        "parameters": Vec::from_iter(method.takes_key().then(key_header)),
+        "requestBody": body(JSON, reference(descriptor.input().full_name())),
+        "responses": {
+            "200": content("The response.", JSON, reference(descriptor.output().full_name())),
+            "default": failure(),
+        },
+    })
+}
+
+fn route_operation(route: &Route) -> Value {
+    let (text, raw) = (json!({ "type": "string" }), json!({ "type": "string", "format": "binary" }));
+    let in_path = ["table", "key"].into_iter().filter(|name| route.path.contains(&format!("{{{name}}}")));
+    let mut parameters: Vec<Value> =
+        in_path.map(|name| json!({ "name": name, "in": "path", "required": true, "schema": text })).collect();
+    for parameter in route.parameters.iter().copied().flatten() {
+        let schema = match parameter.form {
+            Form::Text => text.clone(),
+            Form::Duration => json!({ "type": "string", "pattern": "^([0-9]+(ms|s|m|h|d))+$", "example": "5s" }),
+            Form::Number => json!({ "type": "string", "pattern": "^[0-9]+$" }),
+            Form::Flag => json!({ "type": "boolean" }),
+        };
+        let (name, about) = (parameter.name, parameter.about);
+        let required = name == "key" && route.action != Action::Read;
+        parameters
+            .push(json!({ "name": name, "in": "query", "required": required, "description": about, "schema": schema }));
+    }
+    let if_match = header("If-Match", "The ETag that the row must have, or `*` if it must exist.");
+    match route.action {
+        Action::Describe => {}
+        Action::Follow => parameters.push(header("Last-Event-ID", "Continue after the event with this id.")),
+        Action::Read => parameters.extend([if_match, header("If-None-Match", "The ETag that the caller has.")]),
+        Action::Put | Action::Delete | Action::Increment => {
+            parameters.extend([if_match, header("If-None-Match", "`*` if the row must not exist."), key_header()]);
+        }
+    }
+    let written = json!({ "204": { "description": "Written. The header `ETag` has the new version." } });
+    let (about, request, mut responses) = match route.action {
+        Action::Describe => {
+            ("Returns this document.", None, json!({ "200": content("OpenAPI.", JSON, json!({ "type": "object" })) }))
+        }
+        Action::Read => {
+            let mut found = content("The value of the row. The header `ETag` has its version.", RAW, raw);
+            if !route.path.ends_with("{key}") {
+                found["description"] = "A page of rows, or with `key` the value of that row.".into();
+                found["content"][JSON] = json!({ "schema": reference("Page") });
+            }
+            ("Reads rows.", None, json!({ "200": found, "304": { "description": "The row has not changed." } }))
+        }
+        Action::Put => ("Sets one row.", Some(body(RAW, raw)), written),
+        Action::Delete => ("Deletes one row.", None, written),
+        Action::Increment => (
+            "Adds to a decimal integer. A sum outside the bounds gives 409.",
+            Some(body(JSON, reference("Increment"))),
+            json!({ "200": content("The sum.", JSON, reference("Sum")) }),
+        ),
+        Action::Follow => (
+            "Sends changes as they happen.",
+            None,
+            json!({ "200": content("Server-sent events. Each has a `Row` as its data.", "text/event-stream", text) }),
+        ),
+    };
+    responses["default"] = failure();
+    let mut operation = json!({
+        "operationId": route.name,
+        "tags": ["rows"],
+        "description": about,
+        "parameters": parameters,
+        "responses": responses,
+    });
+    if let Some(request) = request {
+        operation["requestBody"] = request;
+    }
+    operation
+}
+
+/// The schemas of the JSON that is not ProtoJSON.
+fn row_schemas() -> Value {
+    let (text, binary) = (json!({ "type": "string" }), json!({ "type": "string", "format": "byte" }));
+    let integer = json!({ "type": "integer", "format": "int64" });
+    let object = |required: &[&str], properties: Value| json!({ "type": "object", "required": required, "properties": properties });
+    let mut increment = object(&["by"], json!({ "by": integer, "at_least": integer, "at_most": integer }));
+    increment["additionalProperties"] = false.into();
+    json!({
+        "Error": object(&["reason", "kind", "message"], json!({ "reason": text, "kind": text, "message": text })),
+        "Increment": increment,
+        "Sum": object(&["value", "version"], json!({ "value": text, "version": text })),
+        "Page": object(&["rows"], json!({ "rows": { "type": "array", "items": reference("Row") }, "cursor": text })),
+        "Row": object(&["version"], json!({
+            "key": text,
+            "key_base64": binary,
+            "value": text,
+            "value_base64": binary,
+            "deleted": { "type": "boolean" },
+            "version": text,
+            "expires_ms": integer,
+            "previous": reference("Row"),
+        })),
+    })
+}
+
+fn message_schema(message: &MessageDescriptor) -> Value {
+    let properties: Map<String, Value> =
+        message.fields().map(|field| (field.json_name().to_owned(), field_schema(&field))).collect();
+    let mut about = comment(&message.parent_file(), message.path());
+    for group in message.oneofs().filter(|group| group.fields().len() > 1) {
+        let names: Vec<String> = group.fields().map(|field| format!("`{}`", field.json_name())).collect();
+        about += &format!(" At most one of {} may be set.", names.join(", "));
+    }
+    json!({ "type": "object", "description": about.trim(), "properties": properties })
+}
+
+fn field_schema(field: &FieldDescriptor) -> Value {
+    let mut schema = match field.kind() {
+        Kind::Message(entry) if field.is_map() => {
+            json!({ "type": "object", "additionalProperties": kind_schema(entry.map_entry_value_field().kind()) })
+        }
+        kind if field.is_list() => json!({ "type": "array", "items": kind_schema(kind) }),
+        // A reference can have no description beside it.
+        kind @ (Kind::Message(_) | Kind::Enum(_)) => json!({ "allOf": [kind_schema(kind)] }),
+        kind => kind_schema(kind),
+    };
+    schema["description"] = comment(&field.parent_file(), field.path()).into();
+    schema
+}
+
+fn kind_schema(kind: Kind) -> Value {
+    match kind {
+        Kind::Double | Kind::Float => json!({ "type": "number" }),
+        Kind::Int32 | Kind::Sint32 | Kind::Sfixed32 => json!({ "type": "integer", "format": "int32" }),
+        Kind::Uint32 | Kind::Fixed32 => {
+            json!({ "type": "integer", "format": "int64", "minimum": 0, "maximum": u32::MAX })
+        }
+        Kind::Int64 | Kind::Sint64 | Kind::Sfixed64 => json!({ "type": "string", "pattern": "^-?[0-9]+$" }),
+        Kind::Uint64 | Kind::Fixed64 => json!({ "type": "string", "pattern": "^[0-9]+$" }),
+        Kind::Bool => json!({ "type": "boolean" }),
+        Kind::String => json!({ "type": "string" }),
+        Kind::Bytes => json!({ "type": "string", "format": "byte" }),
+        Kind::Message(message) => reference(message.full_name()),
+        Kind::Enum(kind) => reference(kind.full_name()),
+    }
+}
+
+/// The comment above the definition at `path` of a protobuf file, as one line.
+fn comment(file: &FileDescriptor, path: &[i32]) -> String {
+    let mut locations = file.file_descriptor_proto().source_code_info.iter().flat_map(|info| &info.location);
+    let text = locations.find(|location| location.path == path).map(|location| location.leading_comments());
+    text.unwrap_or_default().split_whitespace().collect::<Vec<_>>().join(" ")
+}

@@ -1,0 +1,124 @@
+//! Reads one row or one page of rows.
+
+use std::time::Duration;
+
+use axum::Json;
+use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
+use axum::response::{IntoResponse, Response};
+use bytes::Bytes;
+use serde::Serialize;
+use trivet_base::runtime::Instant;
+use trivet_base::types::{Error, Reason, Result};
+use trivet_wire::proto::v1::{self, read_level::Level, scan_request};
+
+use super::caching::Lifetime;
+use super::caller::Caller;
+use super::conditions;
+use super::parameters::{Bounds, Parameters, show_cursor};
+use super::refusal::Refusal;
+use super::rows::Shown;
+
+/// A read in progress.
+pub(super) struct Read<'a> {
+    caller: &'a Caller,
+    table: String,
+    level: v1::ReadLevel,
+    started: Instant,
+}
+
+#[derive(Serialize)]
+struct Page<'a> {
+    rows: Vec<Shown<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cursor: Option<String>,
+}
+
+impl<'a> Read<'a> {
+    pub(super) fn new(caller: &'a Caller, table: String, parameters: &Parameters) -> Result<Read<'a>> {
+        let level = match (parameters.millis("max_age")?, parameters.number("at_least")?, parameters.number("as_of")?) {
+            (None, None, None) => Level::Linearizable(true),
+            (Some(ms), None, None) => Level::MaxAgeMs(ms),
+            (None, Some(version), None) => Level::AtLeast(version),
+            (None, None, Some(version)) => Level::AsOf(version),
+            _ => return Err(Error::invalid("`max_age`, `at_least` and `as_of` exclude each other: send only one")),
+        };
+        let or_older_ms = parameters.millis("or_older")?.unwrap_or_default();
+        let level = v1::ReadLevel { level: Some(level), any_replica: false, or_older_ms };
+        Ok(Read { caller, table, level, started: caller.gateway.services.clock().now() })
+    }
+
+    /// Returns the raw value of a row.
+    pub(super) async fn row(self, key: Bytes, headers: &HeaderMap) -> Result<Response, Refusal> {
+        let request = v1::GetRequest { table: self.table.clone(), key, level: Some(self.level), unless_version: None };
+        let answer: v1::GetResponse = self.caller.unary("/trivet.v1.Kv/Get", &request).await?;
+        let source = answer.header.unwrap_or_default();
+        let Some(v1::Versioned { version, value, expires_ms }) = answer.found else {
+            let error = Error::new(Reason::UnknownDocument, format!("{} has no row with this key", self.table));
+            return Ok(described(Refusal::from(error).into_response(), &source, self.lifetime(&source, None)));
+        };
+        if conditions::lists(headers, header::IF_MATCH, version) == Some(false) {
+            return Err(conditions::failed(Some(version)).into());
+        }
+        let lifetime = self.lifetime(&source, expires_ms);
+        // A 304 would make a cache renew its copy, which a degraded answer must not do.
+        let may_confirm = !source.degraded && lifetime.is_none_or(Lifetime::may_confirm);
+        let mut response = if may_confirm && conditions::lists(headers, header::IF_NONE_MATCH, version) == Some(true) {
+            StatusCode::NOT_MODIFIED.into_response()
+        } else {
+            // As `application/octet-stream`, no browser runs a value as a page or as a script.
+            value.into_response()
+        };
+        response.headers_mut().insert(header::ETAG, conditions::entity_tag(version));
+        if let Some(expires_ms) = expires_ms {
+            response.headers_mut().insert("trivet-expires-ms", expires_ms.into());
+        }
+        Ok(described(response, &source, lifetime))
+    }
+
+    /// Returns one page of a scan.
+    pub(super) async fn page(self, parameters: &Parameters) -> Result<Response, Refusal> {
+        let request = v1::ScanRequest {
+            table: self.table.clone(),
+            bounds: parameters.bounds()?.map(|bounds| match bounds {
+                Bounds::Tag(tag) => scan_request::Bounds::Tag(tag),
+                Bounds::Prefix(prefix) => scan_request::Bounds::Prefix(prefix),
+                Bounds::Range(range) => scan_request::Bounds::Range(range),
+            }),
+            reverse: parameters.flag("reverse")?,
+            limit: parameters.number("limit")?.unwrap_or_default(),
+            cursor: parameters.cursor()?,
+            count_only: false,
+            level: Some(self.level),
+        };
+        let answer: v1::ScanResponse = self.caller.unary("/trivet.v1.Kv/ScanPage", &request).await?;
+        let (rows, cursor) = (answer.rows.iter().map(Shown::from).collect(), answer.cursor.as_deref().map(show_cursor));
+        let response = Json(Page { rows, cursor }).into_response();
+        let source = answer.header.unwrap_or_default();
+        let lifetime = self.lifetime(&source, answer.rows.iter().filter_map(|row| row.expires_ms).min());
+        Ok(described(response, &source, lifetime))
+    }
+
+    /// How long caches may keep the answer. `None` without `max_age` or a proven age, and for a degraded answer.
+    fn lifetime(&self, source: &v1::Header, expires_ms: Option<u64>) -> Option<Lifetime> {
+        let Some(Level::MaxAgeMs(max_age_ms)) = self.level.level else { return None };
+        let proven = Duration::from_micros(source.age_us.filter(|_| !source.degraded)?);
+        let (gateway, clock) = (&self.caller.gateway, self.caller.gateway.services.clock());
+        // The proof holds for the moment at which the replica answered, which can be any moment of the call.
+        let age = proven + clock.now().saturating_duration_since(self.started);
+        let expires_in = expires_ms.map(|at| Duration::from_millis(at.saturating_sub(clock.wall_ms())));
+        Some(Lifetime::new(Duration::from_millis(max_age_ms), age, expires_in, gateway.is_public(&self.table)))
+    }
+}
+
+/// Adds the headers that say how fresh a response is. Without a lifetime, the port marks it as `no-store`.
+fn described(mut response: Response, source: &v1::Header, lifetime: Option<Lifetime>) -> Response {
+    let headers = response.headers_mut();
+    headers.insert("trivet-as-of", source.as_of.into());
+    if source.degraded {
+        headers.insert("trivet-degraded", HeaderValue::from_static("true"));
+    }
+    if let Some(lifetime) = lifetime {
+        lifetime.write_to(headers);
+    }
+    response
+}

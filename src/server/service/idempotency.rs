@@ -1,0 +1,230 @@
+//! Gives request ids to the writes of HTTP callers.
+//!
+//! The time of issue is part of a request id, so all attempts with one `Idempotency-Key` need the same time. A UUID of
+//! version 7 contains a time. For any other key, the first attempt stores its time in [`IDEMPOTENCY_TABLE`]. That
+//! happens after the checks of rights, rules and load, so a refused call stores nothing.
+//!
+//! A write without a key gets a new id, which lets the node repeat it when a leader fails.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
+use tokio::sync::Mutex;
+use trivet_base::runtime::{random_u64, sleep, timeout_at};
+use trivet_base::types::{Error, Kind, Limits, Reason, Request, RequestId, Result};
+use trivet_node::router::Context;
+use trivet_node::security::Permit;
+use trivet_wire::Question;
+use trivet_wire::admin::NewTable;
+use trivet_wire::proto::v1::{self, compare_and_swap_request::Expected};
+
+use super::edge::Edge;
+
+/// The table with the time of each key's first use. The first key creates it.
+const IDEMPOTENCY_TABLE: &str = "trivet.idempotency";
+/// How long the table keeps a key: one day.
+const KEPT_MS: u64 = 86_400_000;
+/// Maximum length of a key.
+const KEY_BYTES_MAX: usize = 255;
+/// Pause while another call creates the table.
+const CREATION_STEP: Duration = Duration::from_millis(50);
+
+/// The caller's name for one logical write.
+#[derive(Clone, Debug)]
+pub struct IdempotencyKey {
+    text: String,
+    /// A hash of the method and the message.
+    payload: u128,
+}
+
+/// Makes the request ids of one node.
+pub(super) struct RequestIds {
+    client: u64,
+    sequence: AtomicU64,
+    /// Held while a call creates the table, so that a node asks for it only once at a time.
+    creating: Mutex<()>,
+}
+
+/// The extension of a call whose write needs a request id from the node.
+#[derive(Clone)]
+pub(super) struct IdSource {
+    pub(super) ids: Arc<RequestIds>,
+    pub(super) key: Option<IdempotencyKey>,
+}
+
+/// A row of [`IDEMPOTENCY_TABLE`].
+#[derive(Serialize, Deserialize)]
+struct FirstUse {
+    issued_ms: u64,
+    payload: String,
+}
+
+impl IdempotencyKey {
+    /// Checks the value of the header, which may be in quotes, and returns the key in it.
+    pub fn parse(header: &[u8]) -> Result<&str> {
+        let bare = header.strip_prefix(b"\"").and_then(|rest| rest.strip_suffix(b"\"")).unwrap_or(header);
+        let is_valid = (1..=KEY_BYTES_MAX).contains(&bare.len()) && bare.iter().all(u8::is_ascii_graphic);
+        std::str::from_utf8(bare).ok().filter(|_| is_valid).ok_or_else(|| {
+            Error::invalid(format!(
+                "the Idempotency-Key must have 1 to {KEY_BYTES_MAX} ASCII characters without blanks: send a UUID"
+            ))
+        })
+    }
+
+    /// The key `text` of a call that sends this encoded message to this method.
+    pub fn new(text: &str, method: &str, message: &[u8]) -> IdempotencyKey {
+        IdempotencyKey { text: text.to_owned(), payload: hash(method, message) }
+    }
+}
+
+impl RequestIds {
+    pub(super) fn new() -> RequestIds {
+        RequestIds { client: random_u64(), sequence: AtomicU64::new(1), creating: Mutex::new(()) }
+    }
+
+    fn next(&self, edge: &Edge) -> RequestId {
+        let sequence = self.sequence.fetch_add(1, Ordering::Relaxed);
+        RequestId { client: self.client, sequence, issued_ms: edge.clock().wall_ms() }
+    }
+
+    /// The time of the first use of a key. `name` is the hash of the caller and the key.
+    async fn first_use(&self, edge: &Edge, name: u128, key: &IdempotencyKey, context: Context) -> Result<u64> {
+        let RequestId { client, sequence, issued_ms } = self.next(edge);
+        let own = FirstUse { issued_ms, payload: format!("{:032x}", key.payload) };
+        let value = serde_json::to_vec(&own).map_err(|error| Error::internal(error.to_string()))?;
+        let (_, write) = v1::CompareAndSwapRequest {
+            table: IDEMPOTENCY_TABLE.to_owned(),
+            key: format!("{name:032x}").into(),
+            expected: Some(Expected::Absent(true)),
+            new_value: Some(value.into()),
+            request: Some(v1::RequestId { client, sequence, issued_ms }),
+            ttl_ms: Some(KEPT_MS),
+        }
+        .decode(&Limits::default())?;
+        let outcome = self.write(edge, write, context).await.map_err(|error| {
+            // The caller's own write has not begun, so its result is not undetermined.
+            let is_open = error.kind() == Kind::Undetermined || error.reason == Reason::UnknownTable;
+            let reason = if is_open { Reason::NotReady } else { error.reason };
+            let cause = &error.message;
+            Error::new(reason, format!("{IDEMPOTENCY_TABLE} cannot store the key ({cause}): repeat the request"))
+        })?;
+        let Some(stored) = outcome.observed.and_then(|observed| observed.current) else { return Ok(issued_ms) };
+        match serde_json::from_slice::<FirstUse>(&stored.value) {
+            Ok(first) if first.payload == own.payload => Ok(first.issued_ms),
+            _ => Err(Error::new(
+                Reason::RequestMismatch,
+                "the Idempotency-Key was already used for a different request: use a new key for each write",
+            )),
+        }
+    }
+
+    /// Writes to the table, and creates it if it is missing.
+    async fn write(&self, edge: &Edge, write: Request, context: Context) -> Result<v1::WriteResponse> {
+        loop {
+            match edge.entry_point().execute(IDEMPOTENCY_TABLE, write.clone(), context).await {
+                Err(error) if error.reason == Reason::UnknownTable => {
+                    timeout_at(context.deadline, self.create_table(edge)).await.ok_or(error)??;
+                }
+                written => return written?.try_into(),
+            }
+        }
+    }
+
+    async fn create_table(&self, edge: &Edge) -> Result<()> {
+        if let (Ok(_creating), Some((_, control))) = (self.creating.try_lock(), edge.entry_point().node()) {
+            match control.create_table(NewTable::hash(IDEMPOTENCY_TABLE, 0)).await {
+                Err(error) if error.reason != Reason::TableExists => return Err(error),
+                _ => {}
+            }
+        }
+        sleep(CREATION_STEP).await;
+        Ok(())
+    }
+}
+
+impl IdSource {
+    /// Sets the id of a write that has none. Other requests stay as they are.
+    pub(super) async fn assign(
+        &self,
+        edge: &Edge,
+        permit: Option<&Permit>,
+        request: &mut Request,
+        context: Context,
+    ) -> Result<()> {
+        let id = match request {
+            Request::Write(write) => &mut write.request,
+            Request::Transact(transaction) => &mut transaction.request,
+            _ => return Ok(()),
+        };
+        let Some(key) = &self.key else {
+            id.get_or_insert_with(|| self.ids.next(edge));
+            return Ok(());
+        };
+        if id.is_some() {
+            return Err(Error::invalid("the request has both an Idempotency-Key and a request id: send only one"));
+        }
+        // With the caller's name in the hash, no caller can receive or block the outcome of another.
+        let caller = permit.map(|permit| permit.check(|caller| Ok(caller.name.to_owned()))).transpose()?;
+        let name = hash(&caller.unwrap_or_default(), key.text.as_bytes());
+        let issued_ms = match time_of_uuid(&key.text) {
+            Some(issued_ms) => issued_ms,
+            None => Box::pin(self.ids.first_use(edge, name, key, context)).await?,
+        };
+        *id = Some(RequestId { client: (name >> 64) as u64, sequence: name as u64, issued_ms });
+        Ok(())
+    }
+}
+
+/// The first half of the SHA-256 of a name and further bytes. Nodes of all releases must compute the same hash.
+fn hash(name: &str, bytes: &[u8]) -> u128 {
+    let digest = Sha256::new().chain_update(name).chain_update([0]).chain_update(bytes).finalize();
+    digest[..16].iter().fold(0, |number, byte| (number << 8) | u128::from(*byte))
+}
+
+/// The milliseconds since 1970 in a UUID of version 7. `None` for any other text.
+fn time_of_uuid(text: &str) -> Option<u64> {
+    let groups: Vec<&str> = text.split('-').collect();
+    let is_uuid = groups.iter().map(|group| group.len()).eq([8, 4, 4, 4, 12])
+        && groups.iter().all(|group| group.bytes().all(|digit| digit.is_ascii_hexdigit()));
+    if !is_uuid || !groups[2].starts_with('7') || !groups[3].starts_with(['8', '9', 'a', 'b', 'A', 'B']) {
+        return None;
+    }
+    u64::from_str_radix(&groups[..2].concat(), 16).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_uuid_of_version_7_has_a_time() {
+        assert_eq!(time_of_uuid("019b76da-a800-7abc-9def-0123456789ab"), Some(0x019b_76da_a800));
+        assert_eq!(time_of_uuid("019B76DA-A800-7ABC-BDEF-0123456789AB"), Some(0x019b_76da_a800));
+        for other in [
+            "019b76da-a800-4abc-9def-0123456789ab",
+            "019b76da-a800-7abc-cdef-0123456789ab",
+            "+19b76da-a800-7abc-9def-0123456789ab",
+            "019b76daa8007abc9def0123456789ab",
+            "order-17",
+        ] {
+            assert_eq!(time_of_uuid(other), None, "{other}");
+        }
+    }
+
+    #[test]
+    fn a_key_is_short_visible_ascii_with_optional_quotes() {
+        assert_eq!(IdempotencyKey::parse(b"\"a-1\""), Ok("a-1"));
+        assert_eq!(IdempotencyKey::parse(b"a-1"), Ok("a-1"));
+        for wrong in [&b""[..], b"\"\"", b"a b", b"\xff", &[b'k'; KEY_BYTES_MAX + 1]] {
+            assert!(IdempotencyKey::parse(wrong).is_err(), "{wrong:?}");
+        }
+    }
+
+    #[test]
+    fn the_hash_of_a_key_never_changes() {
+        assert_eq!(format!("{:032x}", hash("shop", b"order-17")), "e0f17bd06dad679fc8631ff9b5e5f9be");
+    }
+}
