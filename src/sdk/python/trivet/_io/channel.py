@@ -7,6 +7,7 @@ calls would hang there.
 import os
 import queue
 import threading
+import time
 import weakref
 from collections.abc import Callable, Iterator
 from typing import Any, Generic, cast
@@ -17,6 +18,9 @@ from google.protobuf.message import Message
 from trivet._core.failures import NoAnswer, of_status
 from trivet._core.methods import Method, R
 from trivet._core.options import Origin, Settings
+
+# How long a fork waits for the end of the calls that it has cancelled.
+IDLE_WAIT_STEP, IDLE_WAIT_MAX = 0.01, 1.0
 
 
 class Channel:
@@ -50,12 +54,15 @@ class Channel:
                 stub = self._open().unary_unary(method.path, _serialize, method.response.FromString)
                 self._stubs[method] = stub
         metadata = self._metadata + origin.metadata + ((("trivet-seen", str(seen)),) if seen else ())
+        _BUSY.add(threading.get_ident())
         try:
             return (stub if block else stub.future)(request, timeout=timeout, metadata=metadata)
         except grpc.RpcError as error:
             failure = failure_of(error)
         except ValueError:
             failure = NoAnswer("the channel was closed")
+        finally:
+            _BUSY.discard(threading.get_ident())
         raise failure
 
     def stream(self, path: str, response: type[R], origin: Origin) -> "BlockingStream[R]":
@@ -90,10 +97,13 @@ class BlockingStream(Generic[R]):
 
     def receive(self) -> R | None:
         """The next response, or `None` at the end. Raises `Error` or `NoAnswer`."""
+        _BUSY.add(threading.get_ident())
         try:
             return cast(R | None, next(self._call, None))
         except grpc.RpcError as error:
             failure = failure_of(error)
+        finally:
+            _BUSY.discard(threading.get_ident())
         raise failure
 
     def cancel(self) -> None:
@@ -113,14 +123,35 @@ def failure_of(error: Any) -> Exception:
 
 _OPEN: "weakref.WeakSet[Channel]" = weakref.WeakSet()
 _OPENING = threading.RLock()
+# The threads that are in a unary call or read a stream.
+_BUSY: set[int] = set()
+# Channels that must outlive a fork: gRPC shuts down in the background when its last object is freed.
+_PARKED: list[object] = []
 
 
 def _before_fork() -> None:
-    """gRPC fails in a child that inherits active channels. The parent connects again, and repeats its calls."""
+    """gRPC survives a fork only while it is idle. Afterwards the parent connects again, and repeats its calls."""
     _OPENING.acquire()
-    for channel in list(_OPEN):
-        channel.disconnect()
+    channels = [channel for channel in _OPEN if channel._channel]
+    if channels:
+        _PARKED[:] = [channel._channel for channel in channels]
+        for channel in channels:
+            channel.disconnect()
+        until = time.monotonic() + IDLE_WAIT_MAX
+        time.sleep(IDLE_WAIT_STEP)
+        while (_BUSY or _grpc_has_threads()) and time.monotonic() < until:
+            time.sleep(IDLE_WAIT_STEP)
+
+
+def _grpc_has_threads() -> bool:
+    # Python names a thread after its function, and gRPC starts all its threads through this one.
+    return any("managed_target" in thread.name for thread in threading.enumerate())
+
+
+def _in_child() -> None:
+    _BUSY.clear()
+    _OPENING.release()
 
 
 if hasattr(os, "register_at_fork"):
-    os.register_at_fork(before=_before_fork, after_in_parent=_OPENING.release, after_in_child=_OPENING.release)
+    os.register_at_fork(before=_before_fork, after_in_parent=_OPENING.release, after_in_child=_in_child)

@@ -1,0 +1,229 @@
+"""Watches, orders, queues, leases and rules."""
+
+import asyncio
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime, timedelta, timezone
+from decimal import Decimal
+
+import pytest
+from conftest import TIMEOUT, eventually
+
+import trivet
+
+
+def test_a_watch_sees_the_later_writes_of_its_client(table):
+    table.put("k", "before")
+    watch = table.watch(previous=True)
+    table.put("k", "a")
+    table.delete("k")
+    first, second = watch.next(), watch.next()
+    assert (first.text, first.previous.text, second.value, second.previous.text) == ("a", "before", None, "a")
+    assert watch.next(timeout=0.01) is None and table.watch(cursor=watch.cursor).next(timeout=0.01) is None
+    watch.close()
+    assert list(watch) == []
+
+
+def test_no_cursor_of_a_change_skips_a_later_change(db, name):
+    table = db.create_table(name, shards=2)
+    start = table.put("start", 0)
+    keys = {f"k{number}".encode() for number in range(5)}
+    with db.batch() as batch:
+        for key in keys:
+            batch.put(name, key, 1)
+    for change in table.watch(after=start, prefix="k", only="put"):
+        keys.remove(change.key)
+        if not keys:
+            break
+        resumed, missing = table.watch(cursor=change.cursor, prefix="k", only="put"), set(keys)
+        while missing:
+            missing.discard(resumed.next(TIMEOUT).key)
+
+
+def test_pages_have_exact_cursors(table, admin):
+    with table.watch(tag="1") as watch:
+        admin.table(table.name).put("{1}:a", 1)
+        page = next(page for page in watch.pages() if page.changes)
+    table.put("{1}:b", 2)
+    assert [change.json for change in page.changes] == [1]
+    assert table.watch(tag="1", cursor=page.cursor).next().key == b"{1}:b"
+    with pytest.raises(trivet.CursorTrimmed):
+        table.watch(after=datetime.now(timezone.utc) - timedelta(days=1)).next()
+
+
+@pytest.fixture(scope="session")
+def shop(cli):
+    cli("order", "setup", "--checkout", "--shards", "1")
+
+
+def test_orders(db, shop, name):
+    orders, content = db.orders, {"user": name, "amount": Decimal("12.5"), "fields": {"currency": "EUR"}}
+    first = orders.create(key=f"{name}-1", items=[trivet.Item("tea", 2, "6.25")], **content)
+    again = orders.create(key=f"{name}-1", items=[trivet.Item("tea", 2, "6.25")], **content)
+    assert (again.id, again.duplicate, first.duplicate) == (first.id, True, False)
+    assert (first.items, first.fields) == ([trivet.Item("tea", 2, Decimal("6.25"))], {"currency": "EUR"})
+    with pytest.raises(trivet.AlreadyExists):
+        orders.create(key=f"{name}-1", **content)
+    old = orders.create(key=f"{name}-2", created=first.created - timedelta(days=2), **content)
+    assert orders.transition(first.id, "paid", who="bank", note="n", if_version=first.version).status == "paid"
+    with pytest.raises(trivet.Conflict):
+        orders.transition(old.id, "completed", who="bank")
+    steps = [(step.previous, step.status) for step in orders.get(first.id).trace]
+    assert steps == [(None, "awaiting_payment"), ("awaiting_payment", "paid")]
+    assert [order.id for order in orders.of_user(name)] == [first.id, old.id]
+    assert [order.id for order in orders.of_user(name, cursor=orders.of_user(name, limit=1).page().cursor)] == [old.id]
+    assert [order.id for order in orders.of_user(name, statuses=["paid"])] == [first.id]
+    assert [order.id for order in orders.of_user(name, until=first.created)] == [old.id]
+    assert orders.stats(name) == trivet.UserStats(2, Decimal(25), old.created, first.created)
+    assert orders.get("o-none") is None and orders.product(name) is None
+    db.table("product_base").put(name, {"product_id": name, "name": "Tea"})
+    assert orders.product(name).base["name"] == "Tea"
+
+
+def test_a_checkout_takes_everything_or_nothing(db, shop, name):
+    db.table("product_stock").increment(name, 3)
+    db.table("user_balances").increment(name, 1000)
+    cart = {"key": name, "user": name, "amount": 5, "jobs": {name: {"to": "ana"}}, "job_delays": {name: 60}}
+    with pytest.raises(trivet.OutOfStock) as short:
+        db.orders.checkout(items={name: 4}, **cart)
+    with pytest.raises(trivet.LowBalance) as low:
+        db.orders.checkout(items={name: 2}, debit="10.01", **cart)
+    assert (short.value.product, short.value.wanted, short.value.available, low.value.balance) == (name, 4, 3, 1000)
+    order = db.orders.checkout(items={name: 2}, debit=5, pay_within=60, **cart)
+    assert (db.table("product_stock").get(name).json, db.table("user_balances").get(name).json) == (1, 500)
+    assert db.queue(name).get(order.id).json == {"to": "ana"} and db.queue(name).counts().delayed == 1
+
+
+def test_the_life_of_a_job(db, name):
+    queue = db.queue(name)
+    assert queue.put("a", {"n": 1}, attempts=1) and not queue.put("a") and queue.put("later", delay=3600)
+    (job,) = queue.take(5, wait=TIMEOUT)
+    assert queue.renew(job, 600).due > job.due and queue.take() == []
+    assert queue.fail(job, "broken").state == "dead"
+    assert [(dead.key, dead.error) for dead in queue.dead()] == [("a", "broken")]
+    assert queue.counts() == trivet.QueueCounts(ready=0, leased=0, delayed=1, dead=1, oldest=0, partial=False)
+    assert queue.revive("a").state == "waiting"
+    (again,) = queue.take(wait=TIMEOUT)
+    with pytest.raises(trivet.Conflict):
+        queue.ack(job)
+    assert (queue.ack(again).state, queue.cancel("later").state, queue.get("none")) == ("done", "cancelled", None)
+
+
+def test_a_worker_retries_and_runs_no_more_jobs_than_it_may(db, name):
+    queue, running, seen = db.queue(name), threading.Semaphore(3), []
+    for number in range(8):
+        queue.put(str(number), number, attempts=2)
+
+    def handle(job):
+        assert running.acquire(blocking=False)
+        seen.append(job.json)
+        time.sleep(0.01)
+        running.release()
+        return 1 / job.json
+
+    queue.work(handle, concurrency=3, retry_after=0, until_empty=True)
+    assert sorted(seen) == [0, *range(8)]
+    assert [(job.key, job.error) for job in queue.dead()] == [("0", "ZeroDivisionError: division by zero")]
+
+
+def test_a_worker_renews_leases_and_finishes_its_job_when_it_stops(db, name):
+    queue, stop = db.queue(name), threading.Event()
+
+    def handle(job):
+        stop.set()
+        eventually(lambda: queue.get("a").due > job.due)
+
+    with ThreadPoolExecutor() as pool:
+        worker = pool.submit(queue.work, handle, lease=1.5, stop=stop)
+        queue.put("a")
+        worker.result(TIMEOUT)
+    assert queue.get("a").state == "done"
+
+
+def test_an_asyncio_worker_cancels_the_handler_of_a_lost_job(endpoint, name):
+    async def main():
+        async with trivet.aio.connect(endpoint, timeout=TIMEOUT) as db:
+            queue, stop = db.queue(name), asyncio.Event()
+
+            async def handle(job):
+                stop.set()
+                await queue.cancel(job.key)
+                await asyncio.Event().wait()
+
+            await queue.put("a")
+            await asyncio.wait_for(queue.work(handle, lease=0.6, stop=stop), TIMEOUT)
+            assert (await queue.get("a")).state == "cancelled"
+
+    asyncio.run(main())
+
+
+def test_leases_exclude_each_other(db, name):
+    first = db.leases.acquire(name, holder="first")
+    with pytest.raises(trivet.LeaseBusy) as busy:
+        db.leases.acquire(name, holder="first", wait=0.01)
+    assert busy.value.lease.token == first.token and db.leases.renew(first, 0.1).token == first.token
+    with db.leases.hold(name, wait=TIMEOUT) as held:
+        assert held.token > first.token and not held.lost and not db.leases.release(first)
+        with pytest.raises(trivet.LeaseLost):
+            db.leases.renew(first)
+    assert held.lost and db.leases.release(db.leases.acquire(name))
+
+
+def test_a_held_lease_is_renewed_until_the_cluster_is_unreachable(admin, proxy, name):
+    def expiry():
+        with pytest.raises(trivet.LeaseBusy) as busy:
+            admin.leases.acquire(name)
+        return busy.value.lease.expires
+
+    with trivet.connect(proxy.endpoint, timeout=TIMEOUT) as db, pytest.raises(trivet.LeaseLost):  # noqa: SIM117
+        with db.leases.hold(name, ttl=2) as held:
+            first = expiry()
+            eventually(lambda: expiry() > first)
+            proxy.cut("refuse")
+            eventually(lambda: held.lost)
+            proxy.cut("pass")
+
+
+def test_a_lost_lease_cancels_its_block(endpoint, name):
+    async def main():
+        async with trivet.aio.connect(endpoint, timeout=TIMEOUT) as db:
+            with pytest.raises(trivet.LeaseLost):
+                async with db.leases.hold(name, ttl=0.6) as held:
+                    await db.leases.release(trivet.Lease(name, "", held.token, datetime.now(timezone.utc)))
+                    await asyncio.Event().wait()
+            await asyncio.sleep(0)
+
+    asyncio.run(asyncio.wait_for(main(), TIMEOUT))
+
+
+def test_switches_are_pushed_and_outlive_an_outage(connect, proxy, cli, name):
+    db = connect(proxy.endpoint)
+    assert (db.switch(name), db.is_on(name), db.is_on(name, default=False)) == (None, True, False)
+    cli("rule", "off", name, "--for", "1h", "--create")
+    eventually(lambda: db.switch(name) is False)
+    proxy.cut("refuse")
+    cli("rule", "on", name)
+    cli("rule", "on", "new-cart", "--share", "10%", "--create")
+    assert not db.is_on(name)
+    proxy.cut("pass")
+    eventually(lambda: db.is_on(name) and db.switch("new-cart") is False)
+    assert [n for n in range(33) if db.on_behalf_of(f"user-{n}").is_on("new-cart")] == [12, 26, 32]
+
+
+def test_rules_see_the_user_and_the_class(table, cli, name, tmp_path):
+    rules = tmp_path / "rules.toml"
+    rules.write_text(
+        f'[{name}-a]\nmatch = {{ table = "{name}", user = "Müller 1", class = "bulk" }}\nrefuse = true\n'
+        f'[{name}-b]\nmatch = {{ table = "{name}", verb = "write" }}\nlimit = "1/h"\n'
+    )
+    cli("rule", "apply", str(rules))
+    user = table.on_behalf_of("Müller 1").traced(f"00-{'1' * 32}-{'2' * 16}-01")
+    assert user.get("k") is None and table.with_class("bulk").get("k") is None and user.scan(limit=5).all() == []
+    for call in (lambda: user.with_class("bulk").get("k"), user.count):
+        with pytest.raises(trivet.Denied, match="REFUSED_BY_RULE"):
+            call()
+    table.put("k", 1)
+    with pytest.raises(trivet.RateLimited) as limited:
+        table.put("k", 2)
+    assert limited.value.retry_after > 60
