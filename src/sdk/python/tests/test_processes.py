@@ -6,15 +6,19 @@ import sys
 import pytest
 
 START = """
-import asyncio, multiprocessing, os, sys, threading, trivet
+import asyncio, grpc, multiprocessing, os, sys, threading, trivet
 endpoint, name = sys.argv[1:]
 """
 
 FORK = """
 db = trivet.connect(endpoint, timeout=30)
 table = db.create_table(name)
-assert db.is_on("unknown")
-stop, own = threading.Event(), []
+stop, own = threading.Event(), [table.increment("n")]
+# Older releases of gRPC can crash if a process forks while it uses a connection.
+if tuple(map(int, grpc.__version__.split(".")[:2])) < (1, 86):
+    stop.set()
+else:
+    assert db.is_on("unknown")
 
 def count_in_the_parent():
     while not stop.is_set():

@@ -1,5 +1,6 @@
 """Rows, batches, transactions, lists and views."""
 
+import dataclasses
 import math
 import pickle
 import random
@@ -252,6 +253,10 @@ def test_tables_are_created_described_and_dropped(db, name):
     assert info in db.tables() and db.create_table(name, exist_ok=True).name == name
     with pytest.raises(trivet.AlreadyExists):
         db.create_table(name)
+    assert db.alter_table(name, history=240, default_ttl=0) == dataclasses.replace(info, history=240, default_ttl=None)
+    db.table(name).put("k", 1)
+    db.truncate_table(name)
+    assert db.table(name).count() == 0
     db.drop_table(name)
     db.drop_table(name, missing_ok=True)
     with pytest.raises(trivet.NotFound, match="UNKNOWN_TABLE"):
@@ -259,7 +264,6 @@ def test_tables_are_created_described_and_dropped(db, name):
 
 
 def test_a_value_beyond_the_limit_fails_alone(table):
-    for size in (2 << 20, 70 << 20):
-        with pytest.raises(trivet.Invalid, match="TOO_LARGE"):
-            table.put("k", bytes(size))
+    with pytest.raises(trivet.Invalid, match="VALUE_TOO_LARGE"):
+        table.put("k", bytes(2 << 20))
     assert table.get("k") is None

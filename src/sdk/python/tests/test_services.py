@@ -1,6 +1,7 @@
 """Watches, orders, queues, leases and rules."""
 
 import asyncio
+import sys
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -11,6 +12,7 @@ import pytest
 from conftest import TIMEOUT, eventually
 
 import trivet
+from trivet._core import methods
 
 
 def test_a_watch_sees_the_later_writes_of_its_client(table):
@@ -84,7 +86,7 @@ def test_orders(db, shop, name):
 def test_a_checkout_takes_everything_or_nothing(db, shop, name):
     db.table("product_stock").increment(name, 3)
     db.table("user_balances").increment(name, 1000)
-    cart = {"key": name, "user": name, "amount": 5, "jobs": {name: {"to": "ana"}}, "job_delays": {name: 60}}
+    cart = {"key": name, "user": name, "amount": 20, "jobs": {name: {"to": "ana"}}, "job_delays": {name: 60}}
     with pytest.raises(trivet.OutOfStock) as short:
         db.orders.checkout(items={name: 4}, **cart)
     with pytest.raises(trivet.LowBalance) as low:
@@ -108,6 +110,51 @@ def test_the_life_of_a_job(db, name):
     with pytest.raises(trivet.Conflict):
         queue.ack(job)
     assert (queue.ack(again).state, queue.cancel("later").state, queue.get("none")) == ("done", "cancelled", None)
+
+
+def test_priorities_and_due_times_change_the_order_of_jobs(db, name):
+    queue = db.queue(name)
+    with pytest.raises(trivet.NotFound):
+        queue.take()
+    queue.put("{a}low")
+    queue.put("{a}high", priority=5)
+    queue.put("{a}later", delay=3600)
+    assert queue.reschedule("{a}later", at=datetime.now(timezone.utc) - timedelta(hours=1), priority=9).priority == 9
+    assert [queue.take(wait=TIMEOUT)[0].key for _ in range(3)] == ["{a}later", "{a}high", "{a}low"]
+    with pytest.raises(trivet.Conflict):
+        queue.reschedule("{a}low", delay=0)
+    assert [info.counts.leased for info in db.queues() if info.name == name] == [3]
+
+
+@pytest.mark.parametrize("method", [methods.RECEIVE, "/trivet.queue.v1.Queue/OfALaterRelease"])
+def test_a_worker_continues_after_a_broken_connection(connect, proxy, admin, name, method, monkeypatch):
+    monkeypatch.setattr(methods, "RECEIVE", method)
+    queue, stop, running, done = admin.queue(name), threading.Event(), threading.Semaphore(2), set()
+
+    def handle(job):
+        assert running.acquire(blocking=False)
+        time.sleep(0.01)
+        running.release()
+        done.add(job.key)
+
+    with ThreadPoolExecutor() as pool:
+        worker = pool.submit(connect(proxy.endpoint).queue(name).work, handle, concurrency=2, lease=1, stop=stop)
+        try:
+            for keys in ("abcde", "fghij"):
+                for key in keys:
+                    queue.put(key)
+                eventually(lambda keys=keys: done.issuperset(keys))
+                proxy.cut("pass")
+        finally:
+            stop.set()
+        worker.result(TIMEOUT)
+    assert not any("AssertionError" in queue.get(key).error for key in done)
+
+
+def test_a_handler_can_end_its_program(admin, name):
+    admin.queue(name).put("a")
+    with pytest.raises(SystemExit):
+        admin.queue(name).work(lambda job: sys.exit(1))
 
 
 def test_a_worker_retries_and_runs_no_more_jobs_than_it_may(db, name):
@@ -227,3 +274,14 @@ def test_rules_see_the_user_and_the_class(table, cli, name, tmp_path):
     with pytest.raises(trivet.RateLimited) as limited:
         table.put("k", 2)
     assert limited.value.retry_after > 60
+
+
+def test_check_counts_actions(db, cli, name, tmp_path):
+    rules = tmp_path / "rules.toml"
+    rules.write_text(f'[{name}]\nmatch = {{ action = "{name}" }}\nlimit = "3/h per user"\n')
+    cli("rule", "apply", str(rules))
+    assert db.check(name, user="ana", cost=3, dry_run=True)
+    assert db.check(name, user="ana", cost=2) == trivet.Decision(True, 1, None, name, "3/h per user", True)
+    refused = db.on_behalf_of("ana").check(name, cost=2, key="k", address="127.0.0.1")
+    assert not refused and refused.retry_after > 60 and db.check(name, user="ben")
+    assert db.check("mistyped") == trivet.Decision(True, None, None, None, None, False)

@@ -5,13 +5,14 @@ import os
 import shutil
 import subprocess
 import sys
+import tempfile
 from collections.abc import Iterator
+from subprocess import PIPE
 
 import pytest
 
 import trivet
 
-STOP_TIMEOUT = 30
 # Prints the endpoint, and ends with its input. So the node also ends if the tests are killed.
 _COMMAND = "import os, sys; print(os.environ['TRIVET_ENDPOINTS'], flush=True); sys.stdin.read()"
 
@@ -23,18 +24,18 @@ def dev_cluster() -> Iterator[str]:
     if program is None:
         raise FileNotFoundError("the program trivet is missing: add it to PATH, or set TRIVET_BINARY to its path")
     command = [program, "dev", "--", sys.executable, "-c", _COMMAND]
-    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as node:
+    with (
+        tempfile.TemporaryDirectory(prefix="trivet-") as data,
+        subprocess.Popen(command, env={**os.environ, "TMPDIR": data}, stdin=PIPE, stdout=PIPE, text=True) as node,
+    ):
         try:
             endpoint = node.stdout.readline().strip() if node.stdout else ""
             if not endpoint:
                 raise RuntimeError(f"`{program} dev` has ended with exit code {node.wait()}: see its standard error")
             yield endpoint
         finally:
-            node.terminate()
-            try:
-                node.wait(STOP_TIMEOUT)
-            except subprocess.TimeoutExpired:
-                node.kill()
+            # An orderly stop would wait for seconds if the tests have left a client open.
+            node.kill()
 
 
 @pytest.fixture(scope="session")

@@ -166,6 +166,7 @@ class Job:
     """Why the latest failed attempt failed."""
     token: int
     """The fencing token. Each delivery has a greater one."""
+    priority: int = 0
 
     @property
     def text(self) -> str:
@@ -190,6 +191,37 @@ class QueueCounts:
     """How long the oldest ready job has been due."""
     partial: bool
     """The count has stopped at its limit."""
+
+
+@dataclass(frozen=True, slots=True)
+class QueueInfo:
+    """A queue in the list of all queues."""
+
+    name: str
+    counts: QueueCounts | None
+    """`None` if the node could not count the jobs."""
+    error: str
+    """Why the counts are missing."""
+
+
+@dataclass(frozen=True, slots=True)
+class Decision:
+    """The answer of `check`. It is true if the action is allowed."""
+
+    allowed: bool
+    remaining: int | None
+    """How many more calls the tightest limit allows now. `None` without a limit."""
+    retry_after: float | None
+    """When to ask again after a refusal. `None` if waiting does not help."""
+    rule: str | None
+    """The rule that refuses the action, or else the one with the tightest limit."""
+    limit: str | None
+    """The limit of this rule, such as `5/min per user`."""
+    known: bool
+    """Whether any rule names the action. False often means a mistyped name."""
+
+    def __bool__(self) -> bool:
+        return self.allowed
 
 
 @dataclass(frozen=True, slots=True)

@@ -180,7 +180,9 @@ class Writes:
         """Changes the time to live of a key. Nothing is applied if the key is absent."""
         self._buffer.add(table, writes.expire(key, ttl))
 
-    def put_job(self, queue: str, key: str, body: object = b"", *, delay: Seconds = 0, attempts: int = 16) -> None:
+    def put_job(
+        self, queue: str, key: str, body: object = b"", *, delay: Seconds = 0, attempts: int = 16, priority: int = 0
+    ) -> None:
         """Adds a job, as `Queue.put` does. Nothing is applied if the queue already knows its key."""
         self._buffer.check_open()
-        self._buffer.jobs.append(writes.job(queue, key, body, delay, attempts))
+        self._buffer.jobs.append(writes.job(queue, key, body, delay, attempts, priority))

@@ -109,6 +109,7 @@ def job(found: queue.Job) -> results.Job:
         attempts_max=found.attempts_max,
         error=found.error,
         token=found.token,
+        priority=found.priority,
     )
 
 
@@ -116,6 +117,23 @@ def counts(found: queue.CountResponse) -> results.QueueCounts:
     """The counts of a queue."""
     oldest = found.oldest_ms / 1000
     return results.QueueCounts(found.ready, found.leased, found.delayed, found.dead, oldest, found.partial)
+
+
+def queue_info(found: queue.QueueInfo) -> results.QueueInfo:
+    """An entry of the list of queues."""
+    return results.QueueInfo(found.name, counts(found.counts) if found.HasField("counts") else None, found.error)
+
+
+def decision(answer: admin.CheckResponse) -> results.Decision:
+    """The answer to a check."""
+    return results.Decision(
+        allowed=answer.allowed,
+        remaining=answer.remaining if answer.HasField("remaining") else None,
+        retry_after=answer.retry_after_ms / 1000 if answer.HasField("retry_after_ms") else None,
+        rule=answer.rule or None,
+        limit=answer.limit or None,
+        known=answer.known,
+    )
 
 
 def lease(found: queue.Lease) -> results.Lease:

@@ -18,6 +18,7 @@ Seconds = float | timedelta
 Money = Decimal | str | int
 Where = Iterable[tuple[str, str, object]]
 
+MESSAGE_BYTES_MAX = 64 << 20
 INT64_MAX = 2**63 - 1
 UINT64_MAX = 2**64 - 1
 UINT32_MAX = 2**32 - 1
@@ -75,13 +76,15 @@ def function(name: str, given: object) -> None:
 
 def value(given: object) -> bytes:
     """A value: bytes as they are, a text as UTF-8, and anything else as JSON."""
-    if isinstance(given, str):
-        return given.encode()
-    if isinstance(given, (bytes, bytearray, memoryview)):
-        return bytes(given)
     if given is None:
         raise TypeError("the value is None: use delete() to remove a key")
-    return to_json(given).encode()
+    if isinstance(given, (bytes, bytearray, memoryview)):
+        encoded = bytes(given)
+    else:
+        encoded = (given if isinstance(given, str) else to_json(given)).encode()
+    if len(encoded) > MESSAGE_BYTES_MAX:
+        raise ValueError(f"the value has {len(encoded)} bytes, more than any node accepts: split it")
+    return encoded
 
 
 _ENCODER = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"))

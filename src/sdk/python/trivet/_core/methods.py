@@ -33,6 +33,8 @@ _SLOW = 3.0
 HEALTH = Method("/grpc.health.v1.Health/Check", Empty)
 TOPOLOGY = Method(_V1 + "Cluster/Topology", admin.TopologyResponse)
 LIST_RULES = Method(_V1 + "Rule/List", kv.RuleSet)
+# A repeat after a lost answer may count twice, which never allows too much.
+CHECK = Method(_V1 + "Rule/Check", admin.CheckResponse, attempt=_SLOW)
 PIPELINE = _V1 + "Kv/Pipeline"
 
 GET = Method(_V1 + "Kv/Get", kv.GetResponse, pipelined=("get", "get"))
@@ -49,6 +51,8 @@ INCREMENT_AT_LEAST = Method(_V1 + "Kv/IncrementAtLeast", kv.WriteResponse, "repe
 
 CREATE_TABLE = Method(_V1 + "Table/Create", admin.TableInfo, "once")
 DROP_TABLE = Method(_V1 + "Table/Drop", admin.DropTableResponse, "once")
+ALTER_TABLE = Method(_V1 + "Table/Alter", admin.TableInfo, "once")
+TRUNCATE_TABLE = Method(_V1 + "Table/Truncate", admin.TableInfo, "once")
 DESCRIBE_TABLE = Method(_V1 + "Table/Describe", admin.TableInfo, attempt=_SLOW)
 LIST_TABLES = Method(_V1 + "Table/List", admin.ListTablesResponse, attempt=_SLOW)
 CREATE_VIEW = Method(_V1 + "View/Create", admin.ViewInfo, "once")
@@ -71,6 +75,9 @@ RENEW_JOB = Method(_QUEUE + "Renew", queue.Job, "repeatable")
 GET_JOB = Method(_QUEUE + "Get", queue.Job)
 CANCEL = Method(_QUEUE + "Cancel", queue.Job, "repeatable")
 REVIVE = Method(_QUEUE + "Revive", queue.Job, "repeatable")
+RESCHEDULE = Method(_QUEUE + "Reschedule", queue.Job, "repeatable")
+RECEIVE = _QUEUE + "Receive"
+LIST_QUEUES = Method(_QUEUE + "List", queue.ListResponse, attempt=_SLOW)
 COUNT_JOBS = Method(_QUEUE + "Count", queue.CountResponse, attempt=_SLOW)
 LIST_DEAD = Method(_QUEUE + "ListDead", queue.ListDeadResponse, attempt=_SLOW)
 

@@ -25,7 +25,6 @@ CLASSES: tuple[Class, ...] = ("bulk", "normal", "critical")
 RANKS_PER_CLASS = 128
 # A user keeps a rank for this many seconds, in all clients.
 SAME_RANK = 600
-MESSAGE_BYTES_MAX = 64 << 20
 TIMEOUT_MAX = 86_400
 _ENDPOINT = re.compile(r"(?:\[[0-9A-Fa-f:.]+\]|[\w.-]+):(\d{1,5})", re.ASCII)
 _CHANNEL = (
@@ -36,7 +35,7 @@ _CHANNEL = (
     ("grpc.http2.max_pings_without_data", 0),
     ("grpc.initial_reconnect_backoff_ms", 100),
     ("grpc.max_reconnect_backoff_ms", 1_000),
-    ("grpc.max_receive_message_length", MESSAGE_BYTES_MAX),
+    ("grpc.max_receive_message_length", inputs.MESSAGE_BYTES_MAX),
     # The global pool would share connections with other clients, and with the parent of a forked process.
     ("grpc.use_local_subchannel_pool", 1),
     ("grpc.enable_retries", 0),

@@ -11,6 +11,8 @@ from trivet.results import Written
 
 Number = int | float | Decimal
 
+PRIORITY_MAX = 9
+
 
 def conditions(
     key: Key, version: int | None, absent: bool, value: object = None, present: bool = False, where: Where = ()
@@ -78,7 +80,7 @@ def expire(key: Key, ttl: Seconds | None) -> kv.Operation:
     return kv.Operation(key=inputs.key(key), expire=kv.Expire(ttl_ms=inputs.ttl(ttl)))
 
 
-def job(name: str, key: str, body: object, delay: Seconds, attempts: int) -> queue.PutRequest:
+def job(name: str, key: str, body: object, delay: Seconds, attempts: int, priority: int) -> queue.PutRequest:
     """A new job."""
     return queue.PutRequest(
         queue=inputs.text("the name of the queue", name),
@@ -86,6 +88,7 @@ def job(name: str, key: str, body: object, delay: Seconds, attempts: int) -> que
         body=inputs.value(body),
         delay_ms=inputs.millis("delay", delay),
         attempts_max=inputs.integer("attempts", attempts, 1, inputs.UINT32_MAX),
+        priority=inputs.integer("priority", priority, 0, PRIORITY_MAX),
     )
 
 

@@ -11,21 +11,23 @@ from trivet._core.inputs import Key, Seconds
 from trivet._core.options import File, Origin
 from trivet._core.retry import Backoff
 from trivet._io.aio import runtime
-from trivet._proto import admin, kv
+from trivet._proto import admin, kv, queue
 from trivet.aio._batch import Batch, Transaction, transact
 from trivet.aio._core import Cores
 from trivet.aio._handle import Handle
 from trivet.aio._leases import Leases
 from trivet.aio._orders import Orders
+from trivet.aio._pages import Pages
 from trivet.aio._queue import Queue
 from trivet.aio._table import Table
 from trivet.errors import AlreadyExists, Error, NotFound, Unavailable
-from trivet.results import TableInfo, ViewInfo
+from trivet.results import Decision, QueueInfo, TableInfo, ViewInfo
 
 T = TypeVar("T")
 
 # Least timeout of a change of tables and views, which waits for elections.
 DEFINE_TIMEOUT = 30.0
+QUEUES_PER_PAGE = 100
 
 
 def connect(
@@ -74,6 +76,16 @@ class Client(Handle):
         """Returns a handle to a queue, without a request."""
         return Queue(self._cores, self._origin, name)
 
+    def queues(self) -> Pages[QueueInfo]:
+        """Lists the queues that the caller may read, by name and with their counts."""
+
+        async def fetch(cursor: bytes, limit: int) -> tuple[list[QueueInfo], bytes | None]:
+            request = queue.ListRequest(after=cursor.decode() or None, limit=QUEUES_PER_PAGE)
+            page = await self._cores.current().call(methods.LIST_QUEUES, request, self._origin)
+            return [decode.queue_info(found) for found in page.queues], page.next.encode() or None
+
+        return Pages(fetch, None)
+
     @property
     def orders(self) -> Orders:
         """The orders service."""
@@ -116,6 +128,30 @@ class Client(Handle):
         state = await self.switch(name)
         return default if state is None else state
 
+    async def check(
+        self,
+        action: str,
+        *,
+        user: str | None = None,
+        key: str | None = None,
+        address: str | None = None,
+        cost: int = 1,
+        dry_run: bool = False,
+    ) -> Decision:
+        """Asks the rules whether a user, by default the handle's, may do an action now, and counts it as `cost` calls.
+
+        `key` and `address` are for limits per key and per address. A refusal is a false result, not an exception.
+        """
+        request = admin.CheckRequest(
+            action=inputs.text("the action", action),
+            user=None if user is None else inputs.text("the user", user),
+            key=None if key is None else inputs.text("the key", key),
+            address=None if address is None else inputs.text("the address", address),
+            cost=inputs.integer("cost", cost, 1, inputs.UINT32_MAX),
+            dry_run=dry_run,
+        )
+        return decode.decision(await self._cores.current().call(methods.CHECK, request, self._origin))
+
     async def create_table(
         self,
         name: str,
@@ -151,6 +187,35 @@ class Client(Handle):
             if not exist_ok:
                 raise
         return table
+
+    async def alter_table(
+        self,
+        name: str,
+        *,
+        new_name: str | None = None,
+        replication: int | None = None,
+        read_replicas: int | None = None,
+        history: Seconds | None = None,
+        default_ttl: Seconds | None = None,
+    ) -> TableInfo:
+        """Changes the given settings of a table or view. A `default_ttl` of 0 removes it."""
+        replicas = (
+            None if read_replicas is None else inputs.integer("read_replicas", read_replicas, 0, inputs.UINT32_MAX)
+        )
+        request = admin.AlterTableRequest(
+            name=self.table(name).name,
+            new_name=None if new_name is None else inputs.text("new_name", new_name),
+            replication=_count("replication", replication),
+            read_replicas=replicas,
+            history_ms=None if history is None else inputs.millis("history", history),
+            default_ttl_ms=None if default_ttl is None else inputs.millis("default_ttl", default_ttl),
+        )
+        return decode.table(await self._cores.current().call(methods.ALTER_TABLE, request, self._defining()))
+
+    async def truncate_table(self, name: str) -> None:
+        """Removes all rows of a table, with their history."""
+        request = admin.TruncateTableRequest(name=self.table(name).name)
+        await self._cores.current().call(methods.TRUNCATE_TABLE, request, self._defining())
 
     async def drop_table(self, name: str, *, missing_ok: bool = False) -> None:
         """Drops a table or view with all its data."""

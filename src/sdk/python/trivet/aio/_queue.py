@@ -1,6 +1,7 @@
 """Queues of jobs."""
 
 from collections.abc import Callable
+from datetime import datetime
 from time import monotonic
 
 from trivet._core import decode, inputs, methods, writes
@@ -10,11 +11,10 @@ from trivet._proto import queue
 from trivet.aio._core import Cores
 from trivet.aio._handle import Handle
 from trivet.aio._pages import Pages
-from trivet.aio._worker import Flag, Worker
+from trivet.aio._worker import TAKE_MAX, Flag, Worker
 from trivet.errors import NotFound
 from trivet.results import Job, QueueCounts
 
-TAKE_MAX = 64
 DEAD_PAGE_MAX = 100
 LEASE_MIN, LEASE_MAX = 0.1, 86_400
 ERROR_CHARACTERS_MAX = 1_024
@@ -32,13 +32,15 @@ class Queue(Handle):
     def __repr__(self) -> str:
         return f"<trivet queue {self.name}>"
 
-    async def put(self, key: str, body: object = b"", *, delay: Seconds = 0, attempts: int = 16) -> bool:
-        """Adds a job. The body is encoded like the value of a row.
+    async def put(
+        self, key: str, body: object = b"", *, delay: Seconds = 0, attempts: int = 16, priority: int = 0
+    ) -> bool:
+        """Adds a job. The body is encoded like the value of a row. Workers get priority 9 first, and 0 last.
 
         Returns false if the queue already knew the key, which it does until a day after the job has ended. That can
         also be the effect of this call's own first attempt.
         """
-        request = writes.job(self.name, key, body, delay, attempts)
+        request = writes.job(self.name, key, body, delay, attempts, priority)
         return (await self._cores.current().call(methods.PUT_JOB, request, self._origin)).created
 
     async def work(
@@ -65,13 +67,21 @@ class Queue(Handle):
         await Worker(self, handler, places, _lease_ms(lease) / 1000, pause, until_empty, stop).run()
 
     async def take(self, limit: int = 1, *, lease: Seconds = 30, wait: Seconds = 0) -> list[Job]:
-        """Leases up to `limit` due jobs, and waits up to `wait` for the first. Report each with `ack` or `fail`."""
-        request = queue.TakeRequest(queue=self.name, limit=inputs.integer("limit", limit, 1, TAKE_MAX))
+        """Leases up to `limit` due jobs, and waits up to `wait` for the first. Report each with `ack` or `fail`.
+
+        Raises `NotFound` if the queue does not exist.
+        """
+        request = queue.TakeRequest(queue=self.name, limit=inputs.integer("limit", limit, 1, TAKE_MAX), existing=True)
         request.lease_ms, until = _lease_ms(lease), monotonic() + inputs.seconds("wait", wait)
         while True:
             left = min(WAIT, max(0.0, until - monotonic()))
             request.wait_ms = round(left * 1000)
-            answer = await self._cores.current().call(methods.TAKE, request, self._origin, wait=2 * left)
+            try:
+                answer = await self._cores.current().call(methods.TAKE, request, self._origin, wait=2 * left)
+            except NotFound:
+                if monotonic() + 0.001 >= until:
+                    raise
+                continue
             if answer.jobs or monotonic() + 0.001 >= until:
                 return [decode.job(job) for job in answer.jobs]
 
@@ -112,6 +122,21 @@ class Queue(Handle):
     async def revive(self, key: str) -> Job:
         """Makes a dead letter due at once, with all its attempts."""
         return await self._step(methods.REVIVE, key)
+
+    async def reschedule(
+        self, key: str, *, delay: Seconds | None = None, at: datetime | None = None, priority: int | None = None
+    ) -> Job:
+        """Changes the due time or the priority of a waiting job. Raises `Conflict` in any other state."""
+        if (delay is not None and at is not None) or (delay is None and at is None and priority is None):
+            raise ValueError("give delay or at, or a priority")
+        request = queue.RescheduleRequest(
+            queue=self.name,
+            key=inputs.text("the key of the job", key),
+            delay_ms=None if delay is None else inputs.millis("delay", delay),
+            due_ms=None if at is None else inputs.moment("at", at),
+            priority=None if priority is None else inputs.integer("priority", priority, 0, writes.PRIORITY_MAX),
+        )
+        return decode.job(await self._cores.current().call(methods.RESCHEDULE, request, self._origin))
 
     async def counts(self) -> QueueCounts:
         """Counts the jobs by state."""

@@ -5,11 +5,14 @@ from functools import partial
 from time import monotonic
 from typing import TYPE_CHECKING, Protocol
 
-from trivet._core.failures import is_temporary
+from trivet._core import decode, methods
+from trivet._core.failures import NoAnswer, is_temporary
 from trivet._core.retry import Backoff
 from trivet._io.aio import runtime
+from trivet._io.aio.link import Stream
+from trivet._proto import queue as messages
 from trivet.aio._core import LOG
-from trivet.errors import Error, NotFound
+from trivet.errors import Error, NotFound, Unsupported
 from trivet.results import Job
 
 if TYPE_CHECKING:
@@ -23,6 +26,8 @@ RENEWALS = 3
 REPORT_TIMEOUT = 86_400
 REPORTS_WHILE_STOPPING_MAX = 4
 TAKE_MAX = 64
+# A node sends a response on the stream of jobs about every 5 s.
+SILENCE_MAX = 30.0
 
 
 class Flag(Protocol):
@@ -37,6 +42,13 @@ class _Delivery:
         self.job, self.renew_at = job, renew_at
         self.block = runtime.Interruptible()
         self.lost = self.handled = False
+
+
+class _Inbox:
+    def __init__(self, stream: Stream[messages.ReceiveResponse]) -> None:
+        self.stream, self.ended = stream, runtime.Event()
+        self.received, self.answered = 0, monotonic()
+        self.failure: Error | NoAnswer | None = None
 
 
 class Worker:
@@ -91,32 +103,93 @@ class Worker:
         self._finished.clear()
 
     async def _fetch(self) -> None:
-        pauses = Backoff(0.05, 1.0)
+        pauses, streams = Backoff(0.05, 1.0), not self._until_empty
         while not self._should_stop():
-            free = self._places - len(self._held)
-            if not free:
-                await self._wait_for_a_job_to_end()
-                continue
             try:
-                wait = 0 if self._until_empty else 2 * LOOK_EVERY
-                jobs = await self._queue.take(min(free, TAKE_MAX), lease=self._lease, wait=wait)
-                for job in jobs:
-                    self._begin(job)
-                if self._until_empty and not jobs:
-                    if not self._held and await self._is_empty():
-                        return
-                    await self._wait_for_a_job_to_end()
-                pauses = Backoff(0.05, 1.0)
+                if streams:
+                    await self._receive()
+                elif not await self._take():
+                    return
+                else:
+                    pauses = Backoff(0.05, 1.0)
+                    continue
+            except Unsupported:
+                if not streams:
+                    raise
+                streams = False
             except NotFound:
                 if self._until_empty:
                     return
                 self._warn_of_missing_queue()
-                await runtime.sleep(pauses.next())
-            except Error as error:
-                if not is_temporary(error):
+            except (Error, NoAnswer) as error:
+                if isinstance(error, Error) and not is_temporary(error):
                     raise
-                LOG.warning("the worker of queue %s cannot take jobs, and will retry: %s", self._queue.name, error)
+                if not self._core.closed:
+                    LOG.warning("the worker of queue %s cannot take jobs, and will retry: %s", self._queue.name, error)
+            if not self._should_stop():
                 await runtime.sleep(pauses.next())
+
+    async def _take(self) -> bool:
+        """Asks for jobs once. False if the worker should end, because the queue is empty."""
+        free = min(self._places - len(self._held), TAKE_MAX)
+        wait = 0 if self._until_empty else 2 * LOOK_EVERY
+        jobs = await self._queue.take(free, lease=self._lease, wait=wait) if free else []
+        for job in jobs:
+            self._begin(job)
+        if not free or (self._until_empty and not jobs):
+            if self._until_empty and not self._held and await self._is_empty():
+                return False
+            await self._wait_for_a_job_to_end()
+        return True
+
+    async def _receive(self) -> None:
+        """Grants a credit for each free place on one stream, until the stream ends or the worker should stop."""
+        nodes, origin = self._core.nodes, self._queue._origin
+        node = nodes.pick(None, None, monotonic()) or await nodes.first_up(monotonic() + origin.timeout)
+        inbox = _Inbox(node.link.stream(methods.RECEIVE, messages.ReceiveResponse, origin))
+        request = messages.ReceiveRequest(queue=self._queue.name, lease_ms=round(self._lease * 1000))
+        granted = 0
+        try:
+            self._core.tasks.spawn(partial(self._read, inbox))
+            while not inbox.ended.is_set() and not self._should_stop():
+                if monotonic() > inbox.answered + SILENCE_MAX:
+                    inbox.failure = NoAnswer("the stream of jobs is silent", timed_out=True)
+                    break
+                # In this order, a job that arrives meanwhile counts twice instead of not at all.
+                unused = granted - inbox.received
+                request.credit = max(0, self._places - unused - len(self._held))
+                if request.credit or request.queue:
+                    granted += request.credit
+                    inbox.stream.send(request)
+                    request = messages.ReceiveRequest()
+                await self._wait_for_a_job_to_end()
+            if inbox.failure is None:
+                # Jobs that are under way would stay leased if the stream were cancelled at once.
+                inbox.stream.send(None)
+                await inbox.ended.wait(min(origin.timeout, SILENCE_MAX))
+        finally:
+            inbox.stream.cancel()
+        failure = inbox.failure
+        await inbox.ended.wait(LOOK_EVERY)
+        if failure:
+            if not isinstance(failure, Error) or failure.reason == "NOT_READY":
+                nodes.suspect(node)
+            raise failure
+
+    async def _read(self, inbox: _Inbox) -> None:
+        try:
+            while (response := await inbox.stream.receive()) is not None:
+                inbox.answered = monotonic()
+                if response.queue_missing:
+                    self._warn_of_missing_queue()
+                for job in response.jobs:
+                    self._begin(decode.job(job))
+                    inbox.received += 1
+        except (Error, NoAnswer) as error:
+            inbox.failure = error
+        finally:
+            inbox.ended.set()
+            self._finished.set()
 
     async def _is_empty(self) -> bool:
         # A count reads the lanes at different moments, so it can miss a job that another job adds.
@@ -132,6 +205,8 @@ class Worker:
             LOG.warning("there is no queue %s; the worker waits for its first job", self._queue.name)
 
     def _begin(self, job: Job) -> None:
+        if self._ended.is_set():
+            return
         delivery = _Delivery(job, monotonic() + self._lease / RENEWALS)
         self._held.add(delivery)
         if len(self._handlers) < min(len(self._held), self._places):
@@ -139,14 +214,15 @@ class Worker:
         self._due.put_nowait(delivery)
 
     async def _handle_all(self) -> None:
-        while not self._ended.is_set() and (delivery := await self._due.get()) is not None:
+        while (delivery := await self._due.get()) is not None:
             try:
-                await self._handle(delivery)
+                if not self._ended.is_set():
+                    await self._handle(delivery)
             except BaseException as error:
-                # For example SystemExit, which would otherwise end only this thread.
-                self._fatal, self._stopping = self._fatal or error, True
-                if not isinstance(error, SystemExit):
+                if self._ended.is_set():
                     raise
+                # The caller of `work` gets it. SystemExit, for example, would otherwise end only this thread.
+                self._fatal, self._stopping = self._fatal or error, True
             finally:
                 self._held.discard(delivery)
                 self._finished.set()
