@@ -138,7 +138,8 @@ async fn priorities_and_due_times_hold_for_every_way_to_put_a_job() {
     grpc_reschedules_jobs_and_lists_queues(QueueClient::new(cluster.bare(1))).await;
 
     let run = |line: &str| cluster.trivet(&line.split(' ').collect::<Vec<_>>());
-    for line in ["put cli low", "put cli high --priority 3 --after 1h", "reschedule cli high --at 2001-01-01T00:00:00Z"] {
+    for line in ["put cli low", "put cli high --priority 3 --after 1h", "reschedule cli high --at 2001-01-01T00:00:00Z"]
+    {
         run(&format!("queue {line}")).ok();
     }
     let taken = run("queue take cli").ok();
@@ -212,7 +213,8 @@ async fn grpc_reschedules_jobs_and_lists_queues(mut node: QueueClient<tonic::tra
     refused(node.put(v1::PutRequest { priority: u32::MAX, ..put.clone() }).await, "INVALID_REQUEST");
     node.put(put).await.expect("put");
     let change = |due| v1::RescheduleRequest { queue: queue(), key: key(), due, priority: None };
-    for due in [None, Some(reschedule_request::Due::DueMs(u64::MAX)), Some(reschedule_request::Due::DelayMs(u64::MAX))] {
+    for due in [None, Some(reschedule_request::Due::DueMs(u64::MAX)), Some(reschedule_request::Due::DelayMs(u64::MAX))]
+    {
         refused(node.reschedule(change(due)).await, "INVALID_REQUEST");
     }
     let due_ms = now_ms() + 3_600_000;
@@ -222,7 +224,8 @@ async fn grpc_reschedules_jobs_and_lists_queues(mut node: QueueClient<tonic::tra
 
     let page = v1::ListRequest { after: Some("dropped".into()), limit: 2, count_limit: 0 };
     let listed = node.list(page.clone()).await.expect("listed").into_inner();
-    let counts = listed.queues.iter().map(|info| (&*info.name, info.counts.map(|counts| (counts.leased, counts.delayed))));
+    let counts =
+        listed.queues.iter().map(|info| (&*info.name, info.counts.map(|counts| (counts.leased, counts.delayed))));
     assert_eq!(counts.collect::<Vec<_>>(), [("expired", Some((2, 0))), ("grpc", Some((0, 1)))]);
     let rest = node.list(v1::ListRequest { after: listed.next, limit: 3, ..page }).await.expect("listed").into_inner();
     assert_eq!((rest.queues.len(), rest.next), (3, None));

@@ -119,7 +119,7 @@ async fn a_rule_pauses_a_stream_and_a_stopping_node_ends_it() {
     let definitions = "[block]\nmatch = { user = \"worker\" }\nrefuse = true".to_owned();
     client.admin().apply_rules(RulesChange { definitions, ..RulesChange::default() }).await.expect("applied");
     eventually("the rule refuses new streams", || async {
-        let opened = Worker::open(&cluster, 1, "cli", 1, HOUR_MS).await.map(drop).map_err(|status| reason(&status));
+        let opened = Worker::open(&cluster, 1, "q", 0, HOUR_MS).await.map(drop).map_err(|status| reason(&status));
         if opened == Err("REFUSED_BY_RULE".to_owned()) { Ok(()) } else { Err(opened) }
     })
     .await;

@@ -3,10 +3,9 @@
 //! Each job uses one credit, and a receiver without credit leases nothing. So a worker that stops granting credit, because
 //! it is slow or dead, holds no more jobs than it has asked for.
 
-use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::sync::Semaphore;
+use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 use trivet_base::runtime::timeout_at;
 use trivet_base::types::{Error, Result};
@@ -27,7 +26,7 @@ pub struct Receiver {
 /// Controls how many jobs a [`Receiver`] leases. Clones control the same receiver.
 #[derive(Clone, Debug)]
 pub struct Credit {
-    unused: Arc<Semaphore>,
+    unused: watch::Sender<usize>,
     closed: CancellationToken,
 }
 
@@ -36,22 +35,32 @@ impl Credit {
     ///
     /// Errors: `INVALID_REQUEST` if more than [`CONCURRENCY_MAX`] credits would be unused.
     pub fn grant(&self, jobs: usize) -> Result<()> {
-        if self.unused().saturating_add(jobs) > CONCURRENCY_MAX {
+        let is_granted = self.unused.send_if_modified(|unused| {
+            let fits = jobs <= CONCURRENCY_MAX - *unused;
+            if fits {
+                *unused += jobs;
+            }
+            fits
+        });
+        if !is_granted {
             let text = format!("at most {CONCURRENCY_MAX} credits may be unused: grant one for each finished job");
             return Err(Error::invalid(text));
         }
-        self.unused.add_permits(jobs);
         Ok(())
     }
 
     /// The number of further jobs that the receiver may lease.
     pub fn unused(&self) -> usize {
-        self.unused.available_permits()
+        *self.unused.borrow()
     }
 
     /// Ends the stream. The receiver still returns the jobs that it is leasing at this moment.
     pub fn close(&self) {
         self.closed.cancel();
+    }
+
+    fn spend(&self, jobs: &[Job]) {
+        self.unused.send_modify(|unused| *unused -= jobs.len());
     }
 }
 
@@ -61,7 +70,7 @@ impl Queue {
     /// Errors: `INVALID_REQUEST` for an invalid length.
     pub fn receive(&self, lease: Duration) -> Result<Receiver> {
         lease_ms(lease)?;
-        let credit = Credit { unused: Arc::new(Semaphore::new(0)), closed: CancellationToken::new() };
+        let credit = Credit { unused: watch::Sender::new(0), closed: CancellationToken::new() };
         Ok(Receiver { queue: self.existing(), lease, credit })
     }
 }
@@ -78,7 +87,7 @@ impl Receiver {
             return Ok(Vec::new());
         }
         let jobs = self.queue.take_from_all(self.portion()?).await?;
-        self.credit.unused.forget_permits(jobs.len());
+        self.credit.spend(&jobs);
         Ok(jobs)
     }
 
@@ -92,13 +101,13 @@ impl Receiver {
         while !closed.is_cancelled() && queue.rows.clock().now() < until {
             // Only a receiver with credit may claim a lane, because the other workers of the handle then skip it.
             let lane = async {
-                drop(unused.acquire().await);
+                drop(unused.subscribe().wait_for(|unused| *unused > 0).await);
                 queue.timetable.next(&queue.rows).await
             };
             let Some(Some(lane)) = closed.run_until_cancelled(timeout_at(until, lane)).await else { break };
             match queue.take_from(lane, self.portion()?).await {
                 Ok(jobs) if !jobs.is_empty() => {
-                    unused.forget_permits(jobs.len());
+                    self.credit.spend(&jobs);
                     return Ok(Some(jobs));
                 }
                 Err(error) if !is_temporary(&error) => return Err(error),

@@ -197,7 +197,7 @@ impl queue_server::Queue for Queues {
                 v1::reschedule_request::Due::DueMs(due_ms) => Due::At(due_ms),
             });
             let change = Reschedule { due, priority: asked.priority };
-            Ok(call.queue(&asked.queue).await?.reschedule(&asked.key, &change).await?.into())
+            Ok(call.job(&asked.queue, &asked.key).await?.reschedule(&asked.key, &change).await?.into())
         })
         .await
     }

@@ -15,7 +15,7 @@ use futures::{FutureExt, StreamExt};
 use tonic::{Request, Response, Status, Streaming};
 use trivet_base::access::Keys;
 use trivet_base::runtime::{Instant, timeout};
-use trivet_base::types::{Error, Result};
+use trivet_base::types::{Class, Error, Result, Verb};
 use trivet_client::queue::{Job, Queue, Receiver, table_of_queue};
 use trivet_node::security::Permit;
 use trivet_wire::proto::queue::v1;
@@ -23,10 +23,12 @@ use trivet_wire::to_status;
 
 use super::deadline::{self, Effect};
 use super::edge::{Edge, stopping_error};
+use super::importance::Importance;
 use super::library::Library;
 use super::metrics::Method;
 use super::parts::Caller;
 use super::queue::{allow_queue, lease, while_allowed};
+use super::steering::Asker;
 
 /// Interval after which a response is sent even without jobs.
 const HEARTBEAT: Duration = Duration::from_secs(5);
@@ -61,12 +63,19 @@ pub async fn open(
     let Some(first) = first.ok_or_else(|| to_status(&stopping_error()))?.transpose()?.flatten() else {
         return Err(to_status(&Error::invalid("the stream has no request: send the name of the queue first")));
     };
+    let importance = Importance::of(&metadata);
     let opened = library.call(Method::QueueTake, Effect::Change, metadata, move |call| {
         async move {
+            let (importance, address) = (importance?, Caller::address(&extensions));
+            call.subject.note_caller(extensions);
             if let Some(permit) = &permit {
                 allow_queue(permit, &first.queue, None).await?;
             }
             let queue = call.queue(&first.queue).await?;
+            // The calls to the table come from the node, so only this check sees the worker's address.
+            let (table, asker) = (table_of_queue(&first.queue), Asker { user: importance.user.as_deref(), address });
+            let (rank, until) = (importance.rank(&edge, Class::Normal), edge.clock().now() + call.timeout);
+            edge.steer_and_wait(&table, Verb::Write, asker, rank, until).await?;
             let mut receiver = queue.receive(lease(first.lease_ms))?;
             receiver.credit().grant(first.credit as usize)?;
             let jobs = receiver.due().await?;
