@@ -1,0 +1,230 @@
+// Cache-aside, as docs/build/caching.md describes it.
+//
+// A client claims a key with a conditional write before it runs the loader, and stores the result only if the claim is
+// unchanged. So one client loads for all, and a slow loader cannot undo a `delete`.
+
+import * as check from "../check.js";
+import { isOutage } from "../errors.js";
+import type { Versioned, WriteResponse } from "../generated/messages.js";
+import { type LevelOptions, type Scope } from "../options.js";
+import { placeOf, type Store } from "../rows/store.js";
+import { Content, encodeValue, type Value } from "../rows/values.js";
+import { abortable, Backoff, now, sleep, TIMER_MS_MAX, within } from "../time.js";
+import { EMPTY } from "../wire/codec.js";
+import { decodeEntry, encodeEntry, type Entry, isUsable, NO_ENTRY } from "./entry.js";
+import type { Outcome } from "./flights.js";
+
+const ABSENT_TTL_MS_MAX = 30_000;
+const LOAD_TIMEOUT_MS = 10_000;
+const SPREAD = 0.1;
+/** Longest time to live, so that all sums of times stay exact. */
+const TTL_MS_MAX = 2 ** 50;
+/** First and longest pause while another client loads. */
+const WAIT_MS = [10, 200] as const;
+/** After this many refused claims, the loader runs without one. */
+const CLAIMS_MAX = 8;
+/** A caller takes the result of the second load that it has waited for, since that began after the call. */
+const FLIGHTS_MAX = 2;
+
+/** Fetches a value from its origin. `null` or `undefined` means that there is none. The signal fires at the timeout. */
+export type Loader<T> = (signal: AbortSignal) => Value<T> | null | undefined | PromiseLike<Value<T> | null | undefined>;
+
+/** Options of `getOrLoad`. */
+export interface LoadOptions extends Omit<LevelOptions, "asOf"> {
+  /** How long a loaded value is fresh. */
+  ttlMs: number;
+  /** How long the absence of a value is remembered. The default is `ttlMs`, but at most 30 seconds. */
+  absentTtlMs?: number | undefined;
+  /** How long after its end a value is still returned if the loader fails. The default is `ttlMs`. */
+  staleIfErrorMs?: number | undefined;
+  /** After this time, the loader has failed. The default is 10 seconds. */
+  loadTimeoutMs?: number | undefined;
+  /** Each value ends early by a random part of its time, up to this one. The default is 0.1. */
+  spread?: number | undefined;
+}
+
+/** @internal */
+export const LOAD = ["ttlMs", "absentTtlMs", "staleIfErrorMs", "loadTimeoutMs", "spread"];
+
+class Bytes<T> extends Content<T> {
+  constructor(protected readonly content: Buffer) {
+    super();
+  }
+}
+
+/** The result of `getOrLoad`. `value`, `text` and `json` are `null` if the loader found nothing. */
+export class Loaded<T = unknown> {
+  /** The bytes of the value. */
+  readonly value: Buffer | null;
+  /** Where the value came from. `stale` is an old value after a failure of the loader. */
+  readonly source: "cache" | "loader" | "stale";
+
+  /** @internal */
+  constructor(entry: Entry, source: Loaded["source"]) {
+    this.value = entry.kind === "value" ? Buffer.from(entry.value) : null;
+    this.source = source;
+  }
+
+  /** The value as text. */
+  get text(): string | null {
+    return this.value && new Bytes(this.value).text;
+  }
+
+  /** The value as JSON. */
+  get json(): T | null {
+    return this.value && new Bytes<T>(this.value).json;
+  }
+}
+
+/** What a read has found. `undefined` in its place means that the cluster did not answer. */
+interface Found {
+  readonly entry: Entry;
+  readonly version: bigint | undefined;
+}
+
+/** @internal */
+export class Load {
+  private readonly ttlMs: number;
+  private readonly absentTtlMs: number;
+  private readonly staleMs: number;
+  private readonly timeoutMs: number;
+  private readonly spread: number;
+  /** The scope of the shared load. It outlives a caller that aborts, and its reads are linearizable. */
+  private readonly shared: Scope;
+
+  constructor(
+    private readonly store: Store,
+    private readonly scope: Scope,
+    private readonly table: string,
+    private readonly key: Buffer,
+    private readonly loader: Loader<unknown>,
+    options: LoadOptions,
+  ) {
+    check.callable("the loader", loader);
+    this.ttlMs = check.ms("ttlMs", options.ttlMs, 1, TTL_MS_MAX);
+    this.absentTtlMs = check.ms(
+      "absentTtlMs",
+      options.absentTtlMs ?? Math.min(this.ttlMs, ABSENT_TTL_MS_MAX),
+      0,
+      TTL_MS_MAX,
+    );
+    this.staleMs = check.ms("staleIfErrorMs", options.staleIfErrorMs ?? this.ttlMs, 0, TTL_MS_MAX);
+    this.timeoutMs = check.ms("loadTimeoutMs", options.loadTimeoutMs ?? LOAD_TIMEOUT_MS, 1, TIMER_MS_MAX);
+    this.spread = check.number("spread", options.spread ?? SPREAD, 0, 1);
+    this.shared = { ...scope, signal: undefined, level: undefined, orOlderMs: undefined };
+  }
+
+  async run<T>(): Promise<Loaded<T>> {
+    const place = placeOf(this.table, this.key);
+    for (let flights = 1; ; flights++) {
+      const found = await this.read(this.scope);
+      if (found && isUsable(found.entry)) return new Loaded(found.entry, "cache");
+      const joined = this.store.flights.find(place);
+      const outcome = await abortable(
+        joined ?? this.store.flights.start(place, (close) => this.fly(found, close)),
+        this.scope.signal,
+      );
+      if (joined && !outcome.isShareable && flights < FLIGHTS_MAX) continue;
+      if ("error" in outcome) throw outcome.error;
+      return new Loaded(outcome.entry, outcome.source);
+    }
+  }
+
+  private async fly(first: Found | undefined, close: () => void): Promise<Outcome> {
+    const [start, pauses] = [now(), new Backoff(...WAIT_MS)];
+    let [found, old] = [first, first?.entry ?? NO_ENTRY];
+    let claim: bigint | undefined;
+    for (let claims = 0; found;) {
+      old = found.entry;
+      if (isUsable(old)) return { entry: old, source: "cache", isShareable: false };
+      if (claims === CLAIMS_MAX) break;
+      if (old.loadingUntil > Date.now() && now() - start < this.timeoutMs) {
+        await sleep(pauses.next());
+        found = await this.read(this.shared);
+        continue;
+      }
+      claims++;
+      const ttlMs = Math.max(this.staleLeft(old), 0) + 2 * this.timeoutMs;
+      const response = await this.replace(found.version, { ...old, loadingUntil: Date.now() + this.timeoutMs }, ttlMs);
+      claim = response?.applied ? response.version : undefined;
+      found = response && !response.applied ? this.decode(response.observed?.current) : undefined;
+    }
+
+    let entry: Entry;
+    try {
+      entry = await this.callLoader().finally(close);
+    } catch (error) {
+      const isInvalidated = (await this.release(claim, old))?.applied === false;
+      return isUsable(old, this.staleMs) && !isInvalidated
+        ? { entry: old, source: "stale", isShareable: true }
+        : { error, isShareable: true };
+    }
+    try {
+      const response = claim === undefined ? undefined : await this.keep(claim, entry);
+      return { entry, source: "loader", isShareable: response?.applied !== false };
+    } catch (error) {
+      await this.release(claim, old);
+      throw error;
+    }
+  }
+
+  private async callLoader(): Promise<Entry> {
+    const controller = new AbortController();
+    const loading = (async () => ({ value: await this.loader(controller.signal) }))();
+    const loaded = await within(this.timeoutMs, loading);
+    if (loaded === undefined) {
+      controller.abort(new DOMException(`the loader did not finish within ${this.timeoutMs} ms`, "TimeoutError"));
+      throw controller.signal.reason;
+    }
+    if (loaded.value === null || loaded.value === undefined) return { ...NO_ENTRY, kind: "absent", value: EMPTY };
+    return { ...NO_ENTRY, kind: "value", value: encodeValue("the loaded value", loaded.value) };
+  }
+
+  private keep(claim: bigint, entry: Entry): Promise<WriteResponse | undefined> {
+    const lifeMs = Math.ceil(
+      (entry.kind === "value" ? this.ttlMs : this.absentTtlMs) * (1 - this.spread * Math.random()),
+    );
+    return this.replace(
+      claim,
+      lifeMs === 0 ? undefined : { ...entry, freshUntil: Date.now() + lifeMs },
+      lifeMs + this.staleMs,
+    );
+  }
+
+  /** Ends a claim. If that fails, the claim ends with its time. */
+  private async release(claim: bigint | undefined, old: Entry): Promise<WriteResponse | undefined> {
+    if (claim === undefined) return undefined;
+    const entry = isUsable(old, this.staleMs) ? { ...old, loadingUntil: 0 } : undefined;
+    return this.replace(claim, entry, Math.max(this.staleLeft(old), 1)).catch(() => undefined);
+  }
+
+  private staleLeft(entry: Entry): number {
+    return entry.freshUntil + this.staleMs - Date.now();
+  }
+
+  private decode(stored: Versioned | undefined): Found {
+    return { entry: stored ? decodeEntry(this.key, stored.value) : NO_ENTRY, version: stored?.version };
+  }
+
+  private async read(scope: Scope): Promise<Found | undefined> {
+    const response = await this.store.get(scope, this.table, this.key, false).catch(unlessOutage);
+    return response && this.decode(response.found);
+  }
+
+  /** Writes or deletes the row if it has this version, or is absent without one. Returns `undefined` in an outage. */
+  private replace(
+    version: bigint | undefined,
+    entry: Entry | undefined,
+    ttlMs: number,
+  ): Promise<WriteResponse | undefined> {
+    const { key } = this;
+    const condition = version === undefined ? { key, ifAbsent: true } : { key, ifVersion: version };
+    const operation = entry ? { key, put: { value: encodeEntry(entry), ttlMs } } : { key, delete: true };
+    return this.store.write(this.shared, this.table, [condition], [operation]).catch(unlessOutage);
+  }
+}
+
+function unlessOutage(error: unknown): undefined {
+  if (isOutage(error)) return undefined;
+  throw error;
+}

@@ -1,0 +1,221 @@
+// The calls of the orders service. `trivet order setup` creates its tables.
+
+import { randomUUID } from "node:crypto";
+
+import * as check from "../check.js";
+import { required } from "../errors.js";
+import { type Header, OrdersService } from "../generated/messages.js";
+import { CALL, type CallOptions, LEVEL, type LevelOptions, narrow, type Scope } from "../options.js";
+import { PAGE, type PageOptions, Pages, pageSize } from "../pages.js";
+import { nullIfUnknown } from "../queues/queue.js";
+import { encodeValue } from "../rows/values.js";
+import type { Core } from "../transport/core.js";
+import type { Effect } from "../transport/retry.js";
+import type { Method } from "../wire/codec.js";
+import {
+  LowBalance,
+  money,
+  type NewOrder,
+  type Order,
+  orderMessage,
+  orderOf,
+  type OrderStatus,
+  OutOfStock,
+  type PlacedOrder,
+  statusNumber,
+} from "./order.js";
+
+/** Number of orders in a page. */
+const PAGE_MAX = 100;
+
+/** An order whose stock, payment and jobs take effect together with it. */
+export interface Checkout extends NewOrder {
+  items: NonNullable<NewOrder["items"]>;
+  /** The amount to take from the user's balance, such as `"12.50"`. */
+  debit?: string | undefined;
+  /** After this time, `trivet order expire` cancels the order unless it is paid. The default is 30 minutes. */
+  payWithinMs?: number | undefined;
+  /** At most 8 jobs, each for another queue. Their key is the id of the order. */
+  jobs?: readonly { queue: string; body: unknown; delayMs?: number | undefined }[] | undefined;
+}
+
+/** Options of `Orders.transition`. */
+export interface TransitionOptions extends CallOptions {
+  /** The person or program that makes the change, for the trace. */
+  who: string;
+  /** Why the change is made, for the trace. */
+  note?: string | undefined;
+  /** Makes the change only if the order has this version. */
+  ifVersion?: bigint;
+  /** Identifies the request across processes. The default is random. */
+  requestId?: string | undefined;
+}
+
+/** Options of `Orders.ofUser`. */
+export interface ListOrdersOptions extends LevelOptions, PageOptions {
+  /** Only orders in one of these statuses. */
+  statuses?: readonly OrderStatus[] | undefined;
+  /** Only orders that were created at or after this time, in milliseconds since 1970. */
+  sinceMs?: number | undefined;
+  /** Only orders that were created before this time. */
+  untilMs?: number | undefined;
+}
+
+/** The orders of a user that are neither cancelled nor refunded. */
+export interface UserStats {
+  readonly orders: number;
+  /** The exact sum of their amounts. */
+  readonly spent: string;
+  /** When the first and the last of them were created, in milliseconds since 1970. */
+  readonly firstMs: number | undefined;
+  readonly lastMs: number | undefined;
+}
+
+/** The documents of a product. Each is `undefined` if the product has none. */
+export interface Product {
+  readonly productId: string;
+  /** The version of the row in the view. */
+  readonly version: bigint;
+  readonly base: unknown;
+  readonly spec: unknown;
+  readonly price: unknown;
+}
+
+/** The orders of the shop. */
+export class Orders {
+  /** @internal */
+  constructor(
+    /** @internal */
+    private readonly core: Core,
+    /** @internal */
+    private readonly scope: Scope,
+  ) {}
+
+  /** Creates an order, or returns the one with this business key. Throws `AlreadyExists` if that has other content. */
+  async create(order: NewOrder, options?: CallOptions): Promise<PlacedOrder> {
+    const response = await this.call(
+      narrow(this.scope, options, CALL),
+      OrdersService.CreateOrder,
+      orderMessage(order, []),
+      "idempotent",
+    );
+    return {
+      ...orderOf(required(response.order, "order"), response.version, response.archived),
+      duplicate: response.duplicate,
+    };
+  }
+
+  /** Takes the stock, debits the balance, creates the order and puts its jobs. Throws `OutOfStock` or `LowBalance`. */
+  async checkout(checkout: Checkout, options?: CallOptions): Promise<PlacedOrder> {
+    const request = {
+      order: orderMessage(checkout, ["debit", "payWithinMs", "jobs"]),
+      debit: check.optional(money, "debit", checkout.debit),
+      payWithinMs: check.optional(check.ms, "payWithinMs", checkout.payWithinMs),
+      jobs: check.list("jobs", checkout.jobs ?? []).map((job) => {
+        check.properties("a job", job, ["queue", "body", "delayMs"]);
+        return {
+          queue: check.name("the name of a queue", job.queue),
+          body: encodeValue("the body", job.body),
+          delayMs: check.optional(check.ms, "delayMs", job.delayMs, 0),
+        };
+      }),
+    };
+    const response = await this.call(narrow(this.scope, options, CALL), OrdersService.Checkout, request, "idempotent");
+    if (response.shortage)
+      throw new OutOfStock(response.shortage.productId, response.shortage.wanted, response.shortage.available);
+    if (response.lowBalance !== undefined) throw new LowBalance(response.lowBalance);
+    return {
+      ...orderOf(required(response.order, "order"), response.version, response.archived),
+      duplicate: response.duplicate,
+    };
+  }
+
+  /** Changes the status of an order, and returns the order. Throws `Conflict` if its status does not allow that. */
+  async transition(orderId: string, to: OrderStatus, options: TransitionOptions): Promise<Order> {
+    check.entries("the options with who", options);
+    const scope = narrow(this.scope, options, [...CALL, "who", "note", "ifVersion", "requestId"]);
+    const request = {
+      orderId: check.name("the id of an order", orderId),
+      to: statusNumber(to),
+      who: check.name("who", options.who),
+      note: check.optional(check.text, "note", options.note),
+      ifVersion: "ifVersion" in options ? check.version("ifVersion", options.ifVersion) : undefined,
+      requestId: check.name("requestId", options.requestId ?? randomUUID()),
+    };
+    const response = await this.call(scope, OrdersService.Transition, request, "idempotent");
+    return orderOf(required(response.order, "order"), response.version, false);
+  }
+
+  /** Reads an order with its trace, live or archived. Returns `null` if there is none. */
+  async get(orderId: string, options?: LevelOptions): Promise<Order | null> {
+    const scope = narrow(this.scope, options, LEVEL);
+    const request = { orderId: check.name("the id of an order", orderId), level: scope.level };
+    const response = await this.call(scope, OrdersService.GetOrder, request, "read").catch(nullIfUnknown);
+    return response && orderOf(required(response.order, "order"), response.version, response.archived);
+  }
+
+  /** Lists the orders of a user, newest first. */
+  ofUser(userId: string, options?: ListOrdersOptions): Pages<Order> {
+    const scope = narrow(this.scope, options, [...LEVEL, ...PAGE, "statuses", "sinceMs", "untilMs"]);
+    const request = {
+      userId: check.name("the id of a user", userId),
+      statuses: check.list("statuses", options?.statuses ?? []).map(statusNumber),
+      sinceMs: check.optional(check.ms, "sinceMs", options?.sinceMs, 0),
+      untilMs: check.optional(check.ms, "untilMs", options?.untilMs, 0),
+      level: scope.level,
+    };
+    return new Pages(options, async (pageToken, left) => {
+      const page = await this.call(
+        scope,
+        OrdersService.ListUserOrders,
+        { ...request, pageToken, pageSize: pageSize(left, PAGE_MAX) },
+        "read",
+      );
+      if (page.unreadable > 0)
+        this.core.warn(new Error(`${page.unreadable} rows of orders_by_user are not valid orders: verify the view`));
+      return {
+        items: page.orders.map(({ order, version }) => orderOf(required(order, "order"), version, false)),
+        cursor: page.pageToken,
+      };
+    });
+  }
+
+  /** Returns the number and the total amount of a user's orders. */
+  async stats(userId: string, options?: LevelOptions & { withArchived?: boolean | undefined }): Promise<UserStats> {
+    const scope = narrow(this.scope, options, [...LEVEL, "withArchived"]);
+    const withArchived = check.optional(check.flag, "withArchived", options?.withArchived);
+    const request = { userId: check.name("the id of a user", userId), level: scope.level, withArchived };
+    const { orders, spent, firstMs, lastMs } = await this.call(scope, OrdersService.UserStats, request, "read");
+    return { orders, spent, firstMs, lastMs };
+  }
+
+  /** Reads a product from the view `products`. Returns `null` if there is none. */
+  async product(productId: string, options?: LevelOptions): Promise<Product | null> {
+    const scope = narrow(this.scope, options, LEVEL);
+    const request = { productId: check.name("the id of a product", productId), level: scope.level };
+    const found = await this.call(scope, OrdersService.GetProduct, request, "read").catch(nullIfUnknown);
+    const parse = (json: string | undefined): unknown => (json === undefined ? undefined : JSON.parse(json));
+    return (
+      found && {
+        productId,
+        version: found.version,
+        base: parse(found.base),
+        spec: parse(found.spec),
+        price: parse(found.price),
+      }
+    );
+  }
+
+  /** @internal */
+  private async call<Request, Response extends { header: Header | undefined }>(
+    scope: Scope,
+    method: Method<Request, Response>,
+    request: NoInfer<Request>,
+    effect: Effect,
+  ): Promise<Response> {
+    const classed: Scope = effect === "read" ? scope : { ...scope, class: scope.class ?? "critical" };
+    const response = await this.core.unary(classed, method, request, { effect });
+    this.core.observe(response.header);
+    return response;
+  }
+}

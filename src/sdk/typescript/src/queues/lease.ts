@@ -1,0 +1,130 @@
+// Leases: named locks that end unless their holder renews them.
+
+import { randomBytes } from "node:crypto";
+import { hostname } from "node:os";
+
+import * as check from "../check.js";
+import { conflict, LeaseBusy, required } from "../errors.js";
+import { LeasesService, type QueueLease } from "../generated/messages.js";
+import { CALL, type CallOptions, narrow, type Scope } from "../options.js";
+import { ignore, linked, now } from "../time.js";
+import type { Core } from "../transport/core.js";
+import { poll } from "./queue.js";
+import { leaseMsOf, Renewal } from "./renewal.js";
+
+/** Options for acquiring a lease. */
+export interface LeaseOptions extends CallOptions {
+  /** Describes the caller for people. The default is the host name and the process id. A random suffix is added. */
+  holder?: string | undefined;
+  /** The lease ends this long after its latest renewal. The default is 30 seconds. */
+  leaseMs?: number | undefined;
+  /** How long to wait while another caller holds the lease. It does not count towards `timeoutMs`. */
+  waitMs?: number | undefined;
+}
+
+const LEASE = [...CALL, "holder", "leaseMs", "waitMs"];
+
+/** A lease that this client has acquired. */
+export class Lease {
+  readonly name: string;
+  readonly holder: string;
+  /** The fencing token. Each holder has a greater one than the holder before. */
+  readonly token: bigint;
+  /** When the lease ends, in milliseconds since 1970 by the cluster's clock. */
+  expiresMs: number;
+
+  /** @internal */
+  constructor(
+    /** @internal */
+    private readonly core: Core,
+    /** @internal */
+    private readonly scope: Scope,
+    /** @internal */
+    readonly leaseMs: number,
+    lease: QueueLease,
+  ) {
+    this.name = lease.name;
+    this.holder = lease.holder;
+    this.token = lease.token;
+    this.expiresMs = lease.expiresMs;
+  }
+
+  /** Extends the lease by its length, from now. Throws `Conflict` if it has ended. */
+  async renew(options?: CallOptions): Promise<void> {
+    const request = { name: this.name, token: this.token, leaseMs: this.leaseMs };
+    this.expiresMs = (
+      await this.core.unary(narrow(this.scope, options, CALL), LeasesService.Renew, request, { effect: "idempotent" })
+    ).expiresMs;
+  }
+
+  /** Ends the lease. Returns false if it had ended already, which a lost answer to this call can also cause. */
+  async release(options?: CallOptions): Promise<boolean> {
+    const request = { name: this.name, token: this.token };
+    return (
+      await this.core.unary(narrow(this.scope, options, CALL), LeasesService.Release, request, { effect: "idempotent" })
+    ).released;
+  }
+}
+
+/**
+ * Returns the lease, or the name of its holder.
+ * @internal
+ */
+export async function acquire(
+  core: Core,
+  outer: Scope,
+  name: string,
+  options: LeaseOptions | undefined,
+): Promise<Lease | string> {
+  const scope = narrow(outer, options, LEASE);
+  const leaseMs = leaseMsOf(options?.leaseMs);
+  // After a lost answer, the suffix shows that the holder of the busy lease is this call.
+  const holder = `${check.name("holder", options?.holder ?? `${hostname()}:${process.pid}`)} #${randomBytes(6).toString("hex")}`;
+  const request = { name: check.name("the name of a lease", name), holder, leaseMs };
+  let other = "";
+  const lease = await poll(scope, options?.waitMs, async (waitMs, plan) => {
+    const response = await core.unary(
+      scope,
+      LeasesService.Acquire,
+      { ...request, waitMs },
+      { ...plan, effect: "idempotent" },
+    );
+    other = required(response.lease, "lease").holder;
+    return other === holder ? response.lease : undefined;
+  });
+  return lease ? new Lease(core, { ...scope, signal: undefined }, leaseMs, lease) : other;
+}
+
+/** @internal */
+export async function hold<R>(
+  core: Core,
+  outer: Scope,
+  name: string,
+  work: (lease: Lease, signal: AbortSignal) => R | PromiseLike<R>,
+  options: LeaseOptions | undefined,
+): Promise<R> {
+  check.callable("the work", work);
+  const lease = await acquire(core, outer, name, options);
+  if (typeof lease === "string")
+    throw conflict(`${lease} holds the lease ${name}: try again later, or pass waitMs`, LeaseBusy);
+  try {
+    // The caller may have waited, so only a renewal shows on this clock how long the lease lasts.
+    const since = now();
+    await lease.renew();
+    const renewal = new Renewal(lease.leaseMs, since, (signal) => lease.renew({ signal }));
+    const { controller, detach } = linked(renewal.lost, options?.signal ?? outer.signal, core.closed);
+    try {
+      const result = await work(lease, controller.signal);
+      renewal.lost.throwIfAborted();
+      return result;
+    } catch (error) {
+      throw renewal.lost.aborted ? renewal.lost.reason : error;
+    } finally {
+      renewal.stop();
+      detach();
+    }
+  } finally {
+    // If this fails, the lease ends with its time.
+    await lease.release().catch(ignore);
+  }
+}

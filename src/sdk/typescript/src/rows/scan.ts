@@ -1,0 +1,200 @@
+// Reads of many rows: scans, counts, lookups in views, histories, and lists of keys.
+
+import * as check from "../check.js";
+import { failure, required } from "../errors.js";
+import type { ScanRequestInit, ScanResponse } from "../generated/messages.js";
+import type { ReadOptions, Scope } from "../options.js";
+import { type PageOptions, Pages, pageSize } from "../pages.js";
+import { EMPTY } from "../wire/codec.js";
+import { type Revision, Row, rowOrNull, ViewRow } from "./row.js";
+import type { Store } from "./store.js";
+import { type Key, toJson } from "./values.js";
+import { type FieldTest, fieldTest } from "./writes.js";
+
+/** A scan of at most this many rows probably fills a page for a waiting user. Longer ones are bulk work. */
+const SHORT_SCAN_ROWS = 100;
+/** Maximum number of keys in one call. Their values fit into one answer. */
+const KEYS_PER_CALL = 32;
+/** Maximum number of calls that one `getMany` has in progress. */
+const CALLS_PER_READ = 16;
+/** Number of versions in a page of a history. */
+const HISTORY_PAGE = 256;
+
+/** Selects keys: by tag, by prefix or by range. Without any, the whole table. */
+export interface KeyRange {
+  /** Keys with this tag (hash tables) or in this group (range tables). In a view: the value of `partition_by`. */
+  tag?: Key;
+  /** Keys that begin with this. */
+  prefix?: Key;
+  /** The first key. */
+  from?: Key | undefined;
+  /** The first key after the range. */
+  to?: Key | undefined;
+}
+
+/** Options of `Table.scan`. */
+export interface ScanOptions extends KeyRange, PageOptions, ReadOptions {
+  reverse?: boolean | undefined;
+}
+
+/** The value of one part of a view's `partition_by`. */
+export type Partition = string | number | bigint;
+
+/** Options of `Table.lookup`. */
+export interface LookupOptions extends PageOptions, ReadOptions {
+  /** `=` for each of the first `order_by` fields, then at most a lower and an upper bound for the next one. */
+  where?: readonly FieldTest[] | undefined;
+  reverse?: boolean | undefined;
+}
+
+/** @internal */
+export const RANGE = ["tag", "prefix", "from", "to"];
+
+/**
+ * A tag or prefix that is `undefined` is refused, because it would select the rows of all users.
+ * @internal
+ */
+export function boundsOf(range: KeyRange = {}): Pick<ScanRequestInit, "tag" | "prefix" | "range"> {
+  check.exclusive(range, ["tag", "prefix", "from"]);
+  check.exclusive(range, ["tag", "prefix", "to"]);
+  if ("tag" in range) return { tag: check.bytes("tag", range.tag) };
+  if ("prefix" in range) return { prefix: check.bytes("prefix", range.prefix) };
+  const [from, to] = [check.optional(check.bytes, "from", range.from), check.optional(check.bytes, "to", range.to)];
+  return (from ?? to) ? { range: { from, to } } : {};
+}
+
+function classed(scope: Scope, rows: number): Scope {
+  return scope.class === undefined && rows > SHORT_SCAN_ROWS ? { ...scope, class: "bulk" } : scope;
+}
+
+async function scanPage(store: Store, scope: Scope, table: string, request: ScanRequestInit): Promise<ScanResponse> {
+  const answer = await store.ladder.read(scope, table, {
+    call: (level) => ({ scanPage: { ...request, table, level } }),
+    headers: (got) => [got.scanPage?.header],
+  });
+  const page = required(answer.scanPage, "page");
+  if (page.count === 0 && request.cursor && page.cursor?.equals(request.cursor)) {
+    throw failure("INTERNAL", "the scan does not advance: its cursor came back unchanged");
+  }
+  return page;
+}
+
+/** @internal */
+export function scan<T>(store: Store, outer: Scope, table: string, options: ScanOptions | undefined): Pages<Row<T>> {
+  const request = { ...boundsOf(options), reverse: check.optional(check.flag, "reverse", options?.reverse) };
+  const scope = classed(outer, options?.limit ?? Infinity);
+  return new Pages(options, async (cursor, left) => {
+    const page = await scanPage(store, scope, table, { ...request, cursor, limit: pageSize(left) });
+    const items = page.rows.map((row) => new Row<T>(row.key, { ...row, value: row.value ?? EMPTY }, page.header));
+    return { items, cursor: page.cursor };
+  });
+}
+
+/** @internal */
+export async function count(store: Store, scope: Scope, table: string, range: KeyRange | undefined): Promise<number> {
+  const request = { ...boundsOf(range), countOnly: true };
+  let [sum, cursor] = [0, undefined as Buffer | undefined];
+  do {
+    const page = await scanPage(store, classed(scope, Infinity), table, { ...request, cursor });
+    [sum, cursor] = [sum + page.count, page.cursor];
+  } while (cursor);
+  return sum;
+}
+
+/** @internal */
+export function lookup<T>(
+  store: Store,
+  outer: Scope,
+  table: string,
+  parts: readonly Partition[],
+  options: LookupOptions | undefined,
+): Pages<ViewRow<T>> {
+  const request = {
+    table,
+    partition: parts.map((part) =>
+      typeof part === "number" || typeof part === "bigint"
+        ? toJson("a partition", part)
+        : check.text("a partition", part),
+    ),
+    conditions: check.list("where", options?.where ?? []).map(fieldTest),
+    reverse: check.optional(check.flag, "reverse", options?.reverse),
+  };
+  const scope = classed(outer, options?.limit ?? Infinity);
+  return new Pages(options, async (cursor, left) => {
+    const answer = await store.ladder.read(scope, table, {
+      call: (level) => ({ lookup: { ...request, cursor, level, limit: pageSize(left) } }),
+      headers: (got) => [got.lookup?.header],
+    });
+    const page = required(answer.lookup, "page");
+    return { items: page.rows.map((row) => new ViewRow<T>(row, page.header)), cursor: page.cursor };
+  });
+}
+
+/**
+ * The cursor of a history is the oldest version so far, in decimal.
+ * @internal
+ */
+export function history<T>(
+  store: Store,
+  scope: Scope,
+  table: string,
+  key: Buffer,
+  options: (PageOptions & { before?: bigint | undefined }) | undefined,
+): Pages<Revision<T>> {
+  const first = check.optional(check.version, "before", options?.before);
+  return new Pages(options, async (cursor, left) => {
+    if (cursor && !/^\d{1,19}$/.test(cursor.toString()))
+      throw failure("INVALID_CURSOR", "the cursor does not belong to a history");
+    const request = {
+      table,
+      key,
+      before: cursor ? BigInt(cursor.toString()) : first,
+      limit: pageSize(left, HISTORY_PAGE),
+      partial: true,
+    };
+    const answer = await store.core.pipelined(scope, { history: request }, { effect: "read", table });
+    const { rows, header } = required(answer.scanPage, "page");
+    store.core.observe(header, table);
+    // A node may limit its pages further, so only an empty page is the end.
+    const oldest = rows.at(-1)?.version;
+    const items = rows.map((row) => ({ version: row.version, row: rowOrNull<T>(key, row, header) }));
+    return { items, cursor: oldest === undefined ? undefined : Buffer.from(String(oldest)) };
+  });
+}
+
+/** @internal */
+export async function getMany<T>(
+  store: Store,
+  scope: Scope,
+  table: string,
+  keys: Buffer[],
+): Promise<(Row<T> | null)[]> {
+  const rows = new Array<Row<T> | null>(keys.length).fill(null);
+  let next = 0;
+  const readSome = async (): Promise<void> => {
+    while (next < keys.length) {
+      let at = next;
+      const end = (next = Math.min(at + KEYS_PER_CALL, keys.length));
+      while (at < end) {
+        const asked = keys.slice(at, end);
+        const answer = await store.ladder.read(scope, table, {
+          call: (level) => ({ batchGet: { table, keys: asked, level, partial: true } }),
+          headers: (got) => got.batchGet?.answers.map(({ header }) => header) ?? [],
+        });
+        const answers = answer.batchGet?.answers ?? [];
+        required(answers[0], "value");
+        answers.forEach(
+          ({ found, header }, index) =>
+            (rows[at + index] = rowOrNull(required(asked[index], "matching key"), found, header)),
+        );
+        at += answers.length;
+      }
+    }
+  };
+  try {
+    await Promise.all(Array.from({ length: CALLS_PER_READ }, readSome));
+  } finally {
+    next = keys.length;
+  }
+  return rows;
+}

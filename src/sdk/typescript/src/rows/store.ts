@@ -1,0 +1,201 @@
+// Reads and writes of rows as messages, with the state that the tables of a client share.
+
+import { Flights } from "../cache/flights.js";
+import { NearCache } from "../cache/near.js";
+import { Conflict, conflict, hasReason, OutOfBounds, required, TrivetError } from "../errors.js";
+import {
+  type ConditionInit,
+  type GetResponse,
+  KvService,
+  type OperationInit,
+  type QueuePutRequestInit,
+  QueueService,
+  type WriteResponse,
+} from "../generated/messages.js";
+import type { Scope } from "../options.js";
+import { ignore, within } from "../time.js";
+import { type Core, deadlineOf, type Plan } from "../transport/core.js";
+import { Ladder } from "./ladder.js";
+import { rowOrNull } from "./row.js";
+
+/** A larger write is a unary call. A node ends a stream, with all its calls, if one message is too long. */
+const PIPELINED_BYTES_MAX = 1 << 20;
+/** Longest time that a write waits until the new watches of its table have their start. */
+const WATCH_START_MS_MAX = 1000;
+
+/** The conditions, operations and jobs of a transaction. */
+export interface Draft {
+  readonly conditions: { table: string; condition: ConditionInit }[];
+  readonly operations: { table: string; operation: OperationInit }[];
+  readonly jobs: QueuePutRequestInit[];
+}
+
+/** Names a key of a table in a map. */
+export function placeOf(table: string, key: Buffer): string {
+  return `${table}\0${key.toString("latin1")}`;
+}
+
+export class Store {
+  readonly near: NearCache | undefined;
+  readonly ladder: Ladder;
+  readonly flights = new Flights();
+  /** The watches that do not have their start yet, with their tables. */
+  private readonly starting = new Map<Promise<unknown>, string>();
+
+  constructor(
+    readonly core: Core,
+    nearCacheBytes: number,
+  ) {
+    this.near = nearCacheBytes > 0 ? new NearCache(nearCacheBytes) : undefined;
+    this.ladder = new Ladder(core);
+  }
+
+  /** Reads one key, through the near cache if the level allows that. */
+  get(scope: Scope, table: string, key: Buffer, hasDefault: boolean): Promise<GetResponse> {
+    const maxAgeMs = scope.level?.maxAgeMs;
+    if (this.near === undefined || maxAgeMs === undefined) return this.fetch(scope, table, key, hasDefault);
+    return this.near.get(placeOf(table, key), maxAgeMs, scope, (narrowed) =>
+      this.fetch(narrowed, table, key, hasDefault),
+    );
+  }
+
+  private async fetch(scope: Scope, table: string, key: Buffer, hasDefault: boolean): Promise<GetResponse> {
+    const copy = (ageMs: number): GetResponse | undefined => this.near?.copy(placeOf(table, key), ageMs);
+    const answer = await this.ladder.read(scope, table, {
+      call: (level) => ({ get: { table, key, level } }),
+      headers: (got) => [got.get?.header],
+      hasDefault,
+      copy,
+    });
+    return required(answer.get, "value");
+  }
+
+  /** Sends a batch. */
+  async write(
+    scope: Scope,
+    table: string,
+    conditions: ConditionInit[],
+    operations: OperationInit[],
+  ): Promise<WriteResponse> {
+    const write = { table, request: this.core.requestId(), conditions, operations };
+    const plan: Plan = { effect: "write", table, after: this.watchStarts([table]) };
+    const sent = isLarge(conditions, operations)
+      ? this.core.unary(scope, KvService.Batch, write, plan)
+      : this.core.pipelined(scope, { write }, plan).then((answer) => required(answer.write, "outcome"));
+    const [first] = operations;
+    try {
+      return await this.finish(sent, table, () => [...conditions, ...operations].map(({ key }) => ({ table, key })));
+    } catch (error) {
+      // Below feature level 3, a counter with a lower bound has a method of its own.
+      const add = operations.length === 1 && conditions.length === 0 ? first?.add : undefined;
+      if (!hasReason(error, "INVALID_REQUEST") || add?.min === undefined || (add.max ?? add.ttlMs) !== undefined)
+        throw error;
+      const request = { table, key: first?.key, delta: add.delta, min: add.min, request: this.core.requestId() };
+      return this.finish(this.core.unary(scope, KvService.IncrementAtLeast, request, plan), table, () => [request]);
+    }
+  }
+
+  /** Sends a transaction. */
+  transact(
+    scope: Scope,
+    { conditions, operations, jobs }: Draft,
+    deadline = deadlineOf(scope),
+  ): Promise<WriteResponse> {
+    const transaction = { request: this.core.requestId(), conditions, operations };
+    const table = (operations[0] ?? conditions[0])?.table;
+    const plan: Plan = {
+      effect: "write",
+      table,
+      deadline,
+      after: this.watchStarts(operations.map((each) => each.table)),
+    };
+    let sent: Promise<WriteResponse>;
+    if (jobs.length > 0) {
+      sent = this.core.unary(scope, QueueService.PutInTransaction, { transaction, jobs }, plan);
+    } else if (
+      isLarge(
+        conditions.map((each) => each.condition),
+        operations.map((each) => each.operation),
+      )
+    ) {
+      sent = this.core.unary(scope, KvService.Transact, transaction, plan);
+    } else {
+      sent = this.core
+        .pipelined(scope, { transact: transaction }, plan)
+        .then((answer) => required(answer.write, "outcome"));
+    }
+    return this.finish(sent, table, () => [
+      ...conditions.map((each) => ({ table: each.table, key: each.condition.key })),
+      ...operations.map((each) => ({ table: each.table, key: each.operation.key })),
+    ]);
+  }
+
+  /** Makes later writes to the table wait for `start`, so that the watch receives them. */
+  noteWatch(table: string, start: Promise<unknown>): void {
+    const ended: Promise<unknown> = start.catch(ignore).then(() => this.starting.delete(ended));
+    this.starting.set(ended, table);
+  }
+
+  private watchStarts(tables: string[]): Promise<unknown> | undefined {
+    if (this.starting.size === 0) return undefined;
+    const starts = [...this.starting].filter(([, table]) => tables.includes(table)).map(([start]) => start);
+    return starts.length === 0 ? undefined : within(WATCH_START_MS_MAX, Promise.all(starts));
+  }
+
+  /** Waits for a write, and removes its keys from the near cache unless it has certainly changed nothing. */
+  private async finish(
+    sent: Promise<WriteResponse>,
+    table: string | undefined,
+    keys: () => { table: string; key: Buffer | undefined }[],
+  ): Promise<WriteResponse> {
+    let isOutdated = true;
+    try {
+      const response = await sent;
+      this.core.observe(response.header, table);
+      // Attempts to buy a sold-out item must not keep its stock out of the cache. A failed condition shows an old copy.
+      isOutdated = response.observed?.operation === undefined;
+      return response;
+    } catch (error) {
+      isOutdated = !(error instanceof TrivetError) || error.kind === "undetermined" || error.kind === "internal";
+      throw error;
+    } finally {
+      if (this.near && isOutdated)
+        for (const each of keys()) if (each.key) this.near.forget(placeOf(each.table, each.key));
+    }
+  }
+}
+
+function isLarge(conditions: ConditionInit[], operations: OperationInit[]): boolean {
+  let bytes = 0;
+  for (const { key, ifValue, ifField } of conditions) {
+    bytes += (key?.length ?? 0) + (ifValue?.length ?? 0) + (ifField ? JSON.stringify(ifField).length : 0);
+  }
+  for (const { key, put, patch } of operations) {
+    bytes += (key?.length ?? 0) + (put?.value?.length ?? 0) + (patch ? JSON.stringify(patch).length : 0);
+  }
+  return bytes > PIPELINED_BYTES_MAX;
+}
+
+/** The error for a write that was not applied. `indexes` maps the conditions to those of the caller. */
+export function conflictOf(
+  { observed }: WriteResponse,
+  conditions: ConditionInit[],
+  operations: OperationInit[],
+  indexes?: number[],
+): Conflict {
+  const { condition, current, operation: named } = required(observed, "cause of its refusal");
+  const operation = named ?? (condition < conditions.length ? undefined : condition - conditions.length);
+  const key = (operation === undefined ? conditions[condition] : operations[operation])?.key;
+  let why = `fails its condition: it ${current ? `has version ${current.version}` : "is absent"}`;
+  if (operation !== undefined)
+    why = operations[operation]?.expire
+      ? "is absent, so it cannot get a time to live"
+      : "would get a sum beyond its bounds";
+  const isBound = key !== undefined && operation !== undefined && !operations[operation]?.expire;
+  const cause = key ? `the key ${JSON.stringify(key.toString())} ${why}` : "the queue already knows the key of a job";
+  const error = conflict(`${cause}; nothing was written`, isBound ? OutOfBounds : Conflict);
+  error.current = key && rowOrNull(key, current);
+  error.condition = operation === undefined ? (indexes?.[condition] ?? condition) : undefined;
+  error.operation = operation;
+  return error;
+}

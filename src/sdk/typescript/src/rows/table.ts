@@ -1,0 +1,272 @@
+// The handle of one table or view.
+
+import { Load, LOAD, type Loaded, type Loader, type LoadOptions } from "../cache/load.js";
+import * as check from "../check.js";
+import { failure, isOutage, required } from "../errors.js";
+import type { ConditionInit, OperationInit, WriteResponse } from "../generated/messages.js";
+import { CALL, type CallOptions, LEVEL, narrow, READ, type ReadOptions, type Scope } from "../options.js";
+import { PAGE, type PageOptions, type Pages } from "../pages.js";
+import { Contention } from "./contention.js";
+import { type Revision, Row, rowOrNull, type ViewRow } from "./row.js";
+import {
+  count,
+  getMany,
+  history,
+  type KeyRange,
+  lookup,
+  type LookupOptions,
+  type Partition,
+  RANGE,
+  scan,
+  type ScanOptions,
+} from "./scan.js";
+import { conflictOf, type Store } from "./store.js";
+import { encodeValue, type Key, parseExactly, toJson, type Value } from "./values.js";
+import { Watch, WATCH, type WatchOptions } from "./watch.js";
+import * as writes from "./writes.js";
+
+/** Options of `Table.get`. */
+export interface GetOptions<T = unknown> extends ReadOptions {
+  /** The value to return if no replica answers. The row is then `degraded`, and its version is 0. */
+  orValue?: Value<T> | undefined;
+}
+
+/** Options of a write of one key. If a test fails, the write throws `Conflict`. */
+export interface WriteOptions extends CallOptions, writes.Tests {}
+
+/** Options of `Table.put`. */
+export interface PutOptions extends WriteOptions {
+  /** Time to live. The default is that of the table, or none. */
+  ttlMs?: number | undefined;
+}
+
+/** Options of `Table.update`. */
+export interface UpdateOptions<T = unknown> extends CallOptions {
+  /** The argument of the function if the key is absent. Without it, an absent key gives `NotFound`. */
+  initial?: T | undefined;
+  /** A new time to live. By default, the row keeps its expiry. */
+  ttlMs?: number | undefined;
+}
+
+/** Conditions and operations that take effect together or not at all. */
+export interface Batch<T = unknown> {
+  conditions?: readonly writes.Condition[];
+  operations: readonly writes.Operation<T>[];
+}
+
+/** The result of a batch. */
+export interface Written {
+  /** The version of all its writes. */
+  readonly version: bigint;
+  /** For each operation: the sum after an increment, or `undefined`. */
+  readonly sums: (bigint | undefined)[];
+}
+
+const GET = [...READ, "orValue"];
+const WRITE = [...CALL, ...writes.TESTS];
+const PUT = [...WRITE, "ttlMs"];
+const INCREMENT = [...WRITE, ...writes.BOUNDS];
+
+/** @internal */
+export function writtenOf({ version, integers }: WriteResponse, operations: readonly unknown[]): Written {
+  return { version, sums: operations.map((_, index) => integers[index]?.value) };
+}
+
+/** A table or a view. `T` is the type of its JSON values, which is not checked at run time. */
+export class Table<T = unknown> {
+  /** The name of the table. */
+  readonly name: string;
+
+  /** @internal */
+  constructor(
+    /** @internal */
+    private readonly store: Store,
+    name: string,
+    /** @internal */
+    private readonly scope: Scope,
+    /** @internal */
+    private readonly orValue?: Buffer,
+  ) {
+    this.name = check.name("the name of a table", name);
+  }
+
+  /** Returns a handle whose calls have these options by default. */
+  with(options: GetOptions<T>): Table<T> {
+    return new Table(this.store, this.name, narrow(this.scope, options, GET), this.defaultOf(options));
+  }
+
+  /** Reads one key. Returns `null` if it has no value. */
+  async get(key: Key, options?: GetOptions<T>): Promise<Row<T> | null> {
+    const scope = narrow(this.scope, options, GET);
+    const bytes = check.key(key);
+    const orValue = scope.level?.asOf === undefined ? this.defaultOf(options) : undefined;
+    try {
+      const { found, header } = await this.store.get(scope, this.name, bytes, orValue !== undefined);
+      return rowOrNull(bytes, found, header);
+    } catch (error) {
+      if (orValue === undefined || !isOutage(error)) throw error;
+      return new Row(bytes, { value: Buffer.from(orValue), version: 0n }, { ageUs: undefined, degraded: true });
+    }
+  }
+
+  /** Reads many keys, and returns their rows in the same order. The rows may be from different moments. */
+  async getMany(keys: readonly Key[], options?: ReadOptions): Promise<(Row<T> | null)[]> {
+    return getMany(
+      this.store,
+      narrow(this.scope, options, READ),
+      this.name,
+      check.list("the keys", keys).map(check.key),
+    );
+  }
+
+  /** Returns the cached value of a key, or loads it once for all callers and stores it. `delete` invalidates it. */
+  async getOrLoad(key: Key, loader: Loader<T>, options: LoadOptions): Promise<Loaded<T>> {
+    check.entries("the options with ttlMs", options);
+    const scope = narrow(this.scope, options, [...LEVEL.filter((name) => name !== "asOf"), ...LOAD]);
+    return new Load(this.store, scope, this.name, check.key(key), loader, options).run();
+  }
+
+  /** Sets a key, and returns its new version. */
+  async put(key: Key, value: Value<T>, options?: PutOptions): Promise<bigint> {
+    return (await this.writeOne(PUT, options, writes.put(check.key(key), value, options?.ttlMs))).version;
+  }
+
+  /** Deletes a key, also one that is absent. Returns the version of the write. */
+  async delete(key: Key, options?: WriteOptions): Promise<bigint> {
+    return (await this.writeOne(WRITE, options, { key: check.key(key), delete: true })).version;
+  }
+
+  /** Adds to a decimal integer, and returns the sum. An absent key counts as 0. Throws `OutOfBounds` beyond a bound. */
+  async increment(key: Key, by: number | bigint = 1, options?: WriteOptions & writes.Bounds): Promise<bigint> {
+    const response = await this.writeOne(INCREMENT, options, writes.increment(check.key(key), by, options ?? {}));
+    return required(response.integers[0]?.value, "sum");
+  }
+
+  /** Changes fields of a JSON object without reading it. Returns the new version. */
+  async patch(key: Key, changes: writes.Patch, options?: WriteOptions): Promise<bigint> {
+    return (await this.writeOne(WRITE, options, writes.patch(check.key(key), changes))).version;
+  }
+
+  /** Gives a key another time to live, or none with `null`. Returns the new version. Throws `Conflict` if it is absent. */
+  async expire(key: Key, ttlMs: number | null, options?: WriteOptions): Promise<bigint> {
+    return (await this.writeOne(WRITE, options, writes.expire(check.key(key), ttlMs))).version;
+  }
+
+  /** Restores the state that a key had at an earlier version. Returns the new version. */
+  async rollback(key: Key, to: bigint, options?: WriteOptions): Promise<bigint> {
+    return (await this.writeOne(WRITE, options, { key: check.key(key), rollbackTo: check.version("the version", to) }))
+      .version;
+  }
+
+  /**
+   * Replaces a JSON value by the result of a function, and returns the new row. If another client writes the key
+   * meanwhile, the function runs again, so it should have no other effects.
+   */
+  async update(key: Key, change: (value: T) => T | PromiseLike<T>, options?: UpdateOptions<T>): Promise<Row<T>> {
+    const contention = new Contention(narrow(this.scope, options, [...CALL, "initial", "ttlMs"]));
+    const bytes = check.key(key);
+    check.callable("the change", change);
+    const newTtlMs = check.optional(check.ms, "ttlMs", options?.ttlMs);
+    const initial = options?.initial === undefined ? undefined : Buffer.from(toJson("initial", options.initial));
+    for (;;) {
+      const { found } = await this.store.get(contention.scope(), this.name, bytes, false);
+      const old = found?.value ?? initial;
+      if (old === undefined)
+        throw failure(
+          "UNKNOWN_DOCUMENT",
+          `${this.name} has no key ${JSON.stringify(bytes.toString())}: put it first, or pass initial`,
+        );
+      const value = Buffer.from(toJson("the result of the change", await change(parseExactly(old) as T)));
+      const ttlMs =
+        newTtlMs ?? (found?.expiresMs === undefined ? undefined : Math.max(found.expiresMs - Date.now(), 1));
+      const condition = found ? { key: bytes, ifVersion: found.version } : { key: bytes, ifAbsent: true };
+      const { applied, version } = await this.store.write(
+        contention.scope(),
+        this.name,
+        [condition],
+        [{ key: bytes, put: { value, ttlMs } }],
+      );
+      if (applied)
+        return new Row(bytes, {
+          value,
+          version,
+          expiresMs: ttlMs === undefined ? undefined : Number(version >> 16n) + ttlMs,
+        });
+      await contention.pause();
+    }
+  }
+
+  /** Applies all operations if all conditions hold, and otherwise throws `Conflict`. All keys need the same tag or group. */
+  async batch(batch: Batch<T>, options?: CallOptions): Promise<Written> {
+    const scope = narrow(this.scope, options, CALL);
+    check.properties("a batch", batch, ["conditions", "operations"]);
+    const tests = check
+      .list("conditions", batch.conditions ?? [])
+      .map((condition) => writes.conditionMessages(condition, []));
+    const operations = check
+      .list("operations", batch.operations)
+      .map((operation) => writes.operationMessage(operation, []));
+    if (operations.length === 0) throw new RangeError("a batch needs at least one operation");
+    const indexes = tests.flatMap((messages, index) => messages.map(() => index));
+    return writtenOf(await this.write(scope, tests.flat(), operations, indexes), operations);
+  }
+
+  /** Lists rows. A range table is sorted by key, and a hash table only among keys with the same tag. */
+  scan(options?: ScanOptions): Pages<Row<T>> {
+    return scan(this.store, narrow(this.scope, options, [...READ, ...RANGE, ...PAGE, "reverse"]), this.name, options);
+  }
+
+  /** Counts rows. */
+  async count(options?: KeyRange & ReadOptions): Promise<number> {
+    return count(this.store, narrow(this.scope, options, [...READ, ...RANGE]), this.name, options);
+  }
+
+  /** Lists the rows of a view that have a value in `partition_by`. Pass an array if that has several parts. */
+  lookup(partition: Partition | readonly Partition[], options?: LookupOptions): Pages<ViewRow<T>> {
+    const scope = narrow(this.scope, options, [...READ, ...PAGE, "where", "reverse"]);
+    return lookup(this.store, scope, this.name, [partition].flat(), options);
+  }
+
+  /** Lists the versions of a key within the table's history window, newest first. `before` selects older ones. */
+  history(key: Key, options?: CallOptions & PageOptions & { before?: bigint | undefined }): Pages<Revision<T>> {
+    return history(
+      this.store,
+      narrow(this.scope, options, [...CALL, ...PAGE, "before"]),
+      this.name,
+      check.key(key),
+      options,
+    );
+  }
+
+  /** Follows the changes of the table, also through failures of nodes and splits of shards. */
+  watch(options?: WatchOptions): Watch<T> {
+    return new Watch(this.store, narrow(this.scope, options, [...CALL, ...RANGE, ...WATCH]), this.name, options);
+  }
+
+  /** @internal */
+  private defaultOf(options: GetOptions<T> | undefined): Buffer | undefined {
+    return options?.orValue === undefined ? this.orValue : encodeValue("orValue", options.orValue);
+  }
+
+  /** @internal */
+  private writeOne(
+    known: string[],
+    options: WriteOptions | undefined,
+    operation: OperationInit,
+  ): Promise<WriteResponse> {
+    const scope = narrow(this.scope, options, known);
+    return this.write(scope, writes.conditionsOf(required(operation.key, "key"), options), [operation]);
+  }
+
+  /** @internal */
+  private async write(
+    scope: Scope,
+    conditions: ConditionInit[],
+    operations: OperationInit[],
+    indexes?: number[],
+  ): Promise<WriteResponse> {
+    const response = await this.store.write(scope, this.name, conditions, operations);
+    if (!response.applied) throw conflictOf(response, conditions, operations, indexes);
+    return response;
+  }
+}

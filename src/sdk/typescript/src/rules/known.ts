@@ -1,0 +1,55 @@
+// The rules of the cluster, as the nodes push them on the pipelined streams.
+
+import { crc32 } from "../crc32.js";
+import type { RuleSet } from "../generated/messages.js";
+
+const ALL_USERS = 1000;
+
+/** The fields of a rule's JSON that the client uses. */
+interface Rule {
+  on?: boolean;
+  off_until_ms?: number;
+  until_ms?: number;
+  share_per_mille?: number;
+  fallback?: boolean;
+}
+
+export class KnownRules {
+  /** Whether a rule may ask for older answers at once. */
+  hasFallback = false;
+  private revision = -1;
+  private rules = new Map<string, Rule>();
+
+  /** Whether any node has sent its rules. */
+  get areKnown(): boolean {
+    return this.revision >= 0;
+  }
+
+  /** Ignores the rules of a node that lags behind another one. */
+  learn({ revision, rules }: RuleSet): void {
+    if (revision <= this.revision) return;
+    this.revision = revision;
+    this.rules = new Map(rules.map(({ name, definition }) => [name, parse(definition)]));
+    this.hasFallback = [...this.rules.values()].some((rule) => rule.fallback === true && rule.on !== false);
+  }
+
+  /** Whether a rule is on for a user. `null` if there is no such rule, or if it has ended. */
+  switch(name: string, user: string | undefined): boolean | null {
+    const [rule, time] = [this.rules.get(name), Date.now()];
+    if (rule === undefined || (rule.until_ms ?? Infinity) <= time) return null;
+    if (rule.on === false || time < (rule.off_until_ms ?? 0)) return false;
+    const share = rule.share_per_mille ?? ALL_USERS;
+    return (
+      share >= ALL_USERS || (user !== undefined && (crc32(Buffer.from(`${name}\0${user}`)) >>> 8) % ALL_USERS < share)
+    );
+  }
+}
+
+/** A definition that cannot be read counts as off, and leaves the other rules usable. */
+function parse(definition: string): Rule {
+  try {
+    return { ...(JSON.parse(definition) as Rule) };
+  } catch {
+    return { on: false };
+  }
+}

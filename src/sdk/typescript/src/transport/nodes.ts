@@ -1,0 +1,122 @@
+// Selects the node for each attempt.
+//
+// The client connects only to its endpoints, since every node forwards calls. It prefers the endpoint that led the
+// table's shard in the latest answer, which saves that hop.
+
+import { failure, type TrivetError } from "../errors.js";
+import { ClusterService, type Header, type RuleSet } from "../generated/messages.js";
+import { Notifier, now } from "../time.js";
+import { EMPTY } from "../wire/codec.js";
+import type { Endpoint, Identity } from "./connection.js";
+import { Link } from "./link.js";
+
+/** Interval at which broken links are connected again while the client is idle. */
+const RECONNECT_EVERY_MS = 500;
+/** Interval at which a call looks at the links while none is up. */
+const LOOK_EVERY_MS = 50;
+const TOPOLOGY_TIMEOUT_MS = 5000;
+/** Maximum number of tables whose leader is remembered. */
+const LEADERS_MAX = 4096;
+const ROLE_LEADER = 1;
+
+/** Where an attempt should go. */
+export interface Route {
+  /** The table whose leader is preferred. */
+  readonly table?: string | undefined;
+  /** Whether any replica can answer, so that the calls are spread over all nodes. */
+  readonly spread?: boolean | undefined;
+}
+
+export class Nodes {
+  private readonly links: Link[];
+  private readonly settled = new Notifier();
+  private readonly linksById = new Map<number, Link>();
+  private readonly leaders = new Map<string, Link>();
+  /** The index of the link for calls without a preference. It stays the same, so that calls share messages. */
+  private home: number;
+  private turn = 0;
+  private reconnector: NodeJS.Timeout | undefined;
+
+  constructor(endpoints: readonly Endpoint[], identity: Identity, rules: (rules: RuleSet) => void) {
+    const settled = (link: Link): void => {
+      this.settled.notify();
+      if (link.isUp && endpoints.length > 1) void this.identify(link);
+    };
+    this.links = endpoints.map((endpoint) => new Link(endpoint, identity, { settled, rules }));
+    this.home = Math.floor(Math.random() * endpoints.length);
+  }
+
+  /** The best link that is up, if any. `avoid` has failed the previous attempt. */
+  choose(route: Route, avoid: Link | undefined, time: number): Link | undefined {
+    const leader = route.table === undefined || route.spread ? undefined : this.leaders.get(route.table);
+    if (leader?.isUp && leader !== avoid && !leader.isSuspect(time)) return leader;
+    const first = avoid ? this.links.indexOf(avoid) + 1 : route.spread ? this.turn++ : this.home;
+    let suspect: Link | undefined;
+    for (let step = 0; step < this.links.length; step++) {
+      const link = this.links[(first + step) % this.links.length];
+      if (!link?.isUp) continue;
+      if (!link.isSuspect(time)) return link;
+      suspect ??= link;
+    }
+    return suspect;
+  }
+
+  /** Waits until a link is up. Fails at the deadline, or at once if all endpoints refuse this client. */
+  async connect(route: Route, deadline: number, closed: AbortSignal, signal: AbortSignal | undefined): Promise<Link> {
+    for (;;) {
+      closed.throwIfAborted();
+      this.reconnector ??= setInterval(this.connectAll, RECONNECT_EVERY_MS).unref();
+      this.connectAll();
+      const link = this.choose(route, undefined, now());
+      if (link) return link;
+      const refusals = this.links.flatMap(({ error }) => (error?.kind === "invalid" ? [error] : []));
+      const isLate = now() >= deadline;
+      if (refusals[0] && (isLate || refusals.length === this.links.length))
+        throw failure(refusals[0].reason, refusals[0].message);
+      if (isLate) throw this.unreachable();
+      await this.settled.wait(Math.min(LOOK_EVERY_MS, deadline - now()), signal);
+    }
+  }
+
+  /** Notes who has answered a call for a table. */
+  learn(table: string, { role, node }: Header): void {
+    const link = role === ROLE_LEADER ? this.linksById.get(node) : undefined;
+    if (link === undefined) return;
+    if (this.leaders.size >= LEADERS_MAX) this.leaders.clear();
+    this.leaders.set(table, link);
+  }
+
+  /** Notes that a link has failed a call, so that the next calls begin at another one. */
+  doubt(link: Link, { table }: Route): void {
+    if (table !== undefined && this.leaders.get(table) === link) this.leaders.delete(table);
+    if (this.links[this.home] === link) this.home = (this.home + 1) % this.links.length;
+  }
+
+  close(): void {
+    clearInterval(this.reconnector);
+    for (const link of this.links) link.close();
+    this.settled.notify();
+  }
+
+  private readonly connectAll = (): void => {
+    for (const link of this.links) link.connectIfDue(now());
+  };
+
+  private unreachable(): TrivetError {
+    const causes = this.links.map(({ error, endpoint }) => error?.message ?? `${endpoint.address} does not answer`);
+    return failure("NOT_READY", `no node can be reached: ${causes.join("; ")}. Start a node, or check the endpoints`);
+  }
+
+  /** Finds the id of a link's node. Behind a proxy there is none, and calls are forwarded. */
+  private async identify(link: Link): Promise<void> {
+    const call = {
+      writes: false,
+      ms: TOPOLOGY_TIMEOUT_MS,
+      signal: undefined,
+      headers: <T>(metadata: T): T => metadata,
+    };
+    const topology = await link.unary(ClusterService.Topology, EMPTY, call).catch(() => undefined);
+    const node = topology?.nodes.find(({ address }) => link.hasAddress(address));
+    if (node) this.linksById.set(node.id, link);
+  }
+}

@@ -1,0 +1,108 @@
+// Turns gRPC statuses and the failures of pipelined calls into errors.
+
+import { status as Code, type StatusObject } from "@grpc/grpc-js";
+
+import { type ErrorKind, failure, type TrivetError } from "../errors.js";
+import type { Failure } from "../generated/messages.js";
+import { EMPTY, Reader } from "./codec.js";
+
+/** Maximum length of the text that is copied from the status of a proxy or of the gRPC library. */
+const FOREIGN_TEXT_MAX = 500;
+const REFUSALS: number[] = [
+  Code.INVALID_ARGUMENT,
+  Code.OUT_OF_RANGE,
+  Code.FAILED_PRECONDITION,
+  Code.ALREADY_EXISTS,
+  Code.PERMISSION_DENIED,
+  Code.UNAUTHENTICATED,
+  Code.UNIMPLEMENTED,
+];
+const KINDS_BY_CODE = new Map<number, ErrorKind>([
+  [Code.NOT_FOUND, "not found"],
+  [Code.RESOURCE_EXHAUSTED, "back off"],
+]);
+
+/** The kind of a reason from a later release. A write counts as refused only if the code proves it. */
+function kindOfCode(code: number, writes: boolean): ErrorKind {
+  if (REFUSALS.includes(code)) return "invalid";
+  return KINDS_BY_CODE.get(code) ?? (writes ? "undetermined" : "unavailable");
+}
+
+/** The error of a pipelined call. */
+export function errorOfFailure(failed: Failure, writes: boolean): TrivetError {
+  return failure(failed.reason, failed.message, failed.retryAfterMs, kindOfCode(failed.code, writes));
+}
+
+/** The error of a call that was sent and got no answer from Trivet. */
+export function unanswered(reason: "NOT_READY" | "DEADLINE_EXCEEDED", why: string, writes: boolean): TrivetError {
+  return writes
+    ? failure("RESULT_UNDETERMINED", `the write may or may not have taken effect: ${why}`)
+    : failure(reason, why);
+}
+
+/** The error of a unary call or a stream. */
+export function errorOfStatus(status: StatusObject, address: string, writes: boolean): TrivetError {
+  const { reason, retryAfterMs } = detailsOf(status);
+  if (reason !== undefined) {
+    const text =
+      status.code === Code.UNIMPLEMENTED
+        ? `${address} runs an older release that lacks this call: upgrade it`
+        : status.details;
+    return failure(reason, text, retryAfterMs, kindOfCode(status.code, writes));
+  }
+  if (status.code === Code.DEADLINE_EXCEEDED)
+    return unanswered("DEADLINE_EXCEEDED", `${address} did not answer in time`, writes);
+  return unanswered(
+    "NOT_READY",
+    `the call to ${address} failed (${status.details.slice(0, FOREIGN_TEXT_MAX)})`,
+    writes,
+  );
+}
+
+/** Reads the trailer `trivet-reason` and the details. Nodes before 0.4.0 have the reason only in the details. */
+export function detailsOf({ metadata }: StatusObject): { reason?: string; retryAfterMs?: number } {
+  const found: { reason?: string; retryAfterMs?: number } = { reason: metadata.get("trivet-reason")[0]?.toString() };
+  const [encoded] = metadata.get("grpc-status-details-bin");
+  if (!Buffer.isBuffer(encoded)) return found;
+  try {
+    // A google.rpc.Status has its details in field 3, each as a type name (1) and a message (2).
+    for (const detail of fields(encoded, 3)) {
+      const [type, message] = [field(detail, 1).toString(), field(detail, 2)];
+      if (type.endsWith("/google.rpc.ErrorInfo") && field(message, 2).toString() === "trivet") {
+        found.reason ??= field(message, 1).toString();
+      } else if (type.endsWith("/google.rpc.RetryInfo")) {
+        found.retryAfterMs = milliseconds(field(message, 1));
+      }
+    }
+  } catch {
+    // Malformed details count as missing.
+  }
+  return found;
+}
+
+function fields(message: Buffer, number: number): Buffer[] {
+  const [reader, found] = [new Reader(message), [] as Buffer[]];
+  while (reader.at < message.length) {
+    const tag = reader.uint();
+    if (tag === number * 8 + 2) found.push(reader.bytes());
+    else reader.skip(tag);
+  }
+  return found;
+}
+
+function field(message: Buffer, number: number): Buffer {
+  return fields(message, number)[0] ?? EMPTY;
+}
+
+/** Reads a google.protobuf.Duration: seconds (1) and nanoseconds (2). */
+function milliseconds(duration: Buffer): number {
+  const reader = new Reader(duration);
+  let sum = 0;
+  while (reader.at < duration.length) {
+    const tag = reader.uint();
+    if (tag === 8) sum += reader.uint() * 1000;
+    else if (tag === 16) sum += reader.uint() / 1e6;
+    else reader.skip(tag);
+  }
+  return Math.ceil(sum);
+}
