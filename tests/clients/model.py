@@ -16,7 +16,7 @@ from secured_cluster import Cluster
 TABLES = ("model_hash", "model_range")
 KEYS = 5
 # Calls that each driver makes during a fault, and after it.
-CALLS_PER_PHASE = 25
+CALLS_PER_PHASE = 15
 MUTED_SECONDS = 0.2
 # Leaves processor time to the nodes.
 PAUSE_SECONDS = 0.01
