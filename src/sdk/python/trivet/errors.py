@@ -10,7 +10,7 @@ Kind = Literal[
 
 
 class Error(Exception):
-    """A call has failed, after all retries that could help. Except for `Undetermined` and `Internal`, it had no effect."""
+    """A call has failed after its retries. Except for `Undetermined` and `Internal`, it had no effect."""
 
     reason: str = "INTERNAL"
     """The stable name of the cause, such as `UNKNOWN_TABLE`."""

@@ -16,7 +16,7 @@ HOPS_MAX = 3
 ATTEMPT_MIN = 0.1
 PAUSE_ASKED_MAX = 1.0
 PAUSE_THROTTLED = 0.5
-# The catalog of a node may lag, so so many other nodes are asked for a table that it does not know.
+# The catalog of a node may lag, so the client asks this many other nodes for a table that it does not know.
 UNKNOWN_TABLE_MAX = 2
 RETRIES_PER_CALL = 0.1
 RETRY_BURST = 300.0

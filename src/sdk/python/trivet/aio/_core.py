@@ -137,7 +137,7 @@ class Core:
         keys: list[Name],
         deadline: float | None = None,
     ) -> kv.WriteResponse:
-        """Sends a write of these keys. Watches that the client has begun see it, and the near cache forgets the keys."""
+        """Sends a write of these keys. The client's new watches see it, and the near cache forgets the keys."""
         if self.beginnings:
             tables = {table for table, _ in keys}
             for begun, table in self.beginnings.copy().items():

@@ -16,7 +16,7 @@ H = TypeVar("H", bound="Handle")
 
 
 class Handle:
-    """A handle is cheap and never changes. These methods return a copy, and handles made from it inherit its options."""
+    """A handle is cheap and never changes. These methods return a copy, whose handles inherit its options."""
 
     def __init__(self, cores: Cores, origin: Origin) -> None:
         self._cores, self._origin = cores, origin

@@ -121,7 +121,7 @@ class Flight:
         return Loaded(value, "loader")
 
     async def _claim(self, entry: Entry | None) -> tuple[Entry, int | None]:
-        """Returns the newest entry, and the version of the claim. There is none if the entry is fresh, or in an outage."""
+        """Returns the newest entry, and the version of the claim. A fresh entry or an outage gives no claim."""
         policy, old, refused = self.policy, entry or Entry(), 0
         until, pauses = monotonic() + policy.load_timeout / 1000, Backoff(0.01, 0.2)
         while entry and refused < CLAIMS_MAX:

@@ -124,4 +124,4 @@ class Nodes:
 
 
 def _not_grpc(endpoint: str) -> str:
-    return f"{endpoint} is not the gRPC port of a node, but perhaps its HTTP port: use the address in --listen, by default port 7401"
+    return f"{endpoint} is not the gRPC port of a node, but perhaps its HTTP port: use that of --listen, such as 7401"

@@ -86,7 +86,8 @@ class Reader(Handle):
             if not (place is None or core.outages.may_try(place, step, now) or is_last_hope):
                 continue
             wanted = kv.ReadLevel()
-            wanted.MergeFrom(step.message or wanted.__class__())
+            if step.message:
+                wanted.CopyFrom(step.message)
             if older and step is level:
                 # Lets the node obey rules with `fallback`.
                 wanted.or_older_ms = int(min((older.max_age or 0) * 1000, inputs.UINT64_MAX))

@@ -200,9 +200,9 @@ class Table(Reader):
         """Returns a cached value, or else loads and stores it (cache-aside). `delete` invalidates it.
 
         All callers in all processes share one load. The loader returns a value, or `None` if there is none. A value is
-        fresh for `ttl`, and an absence for `absent_ttl` (by default at most 30 s); both are shortened at random by up to
-        the share `spread`. If the loader fails, the old value answers for another `stale_if_error` (by default `ttl`).
-        During an outage of the cluster, the loader answers.
+        fresh for `ttl`, and an absence for `absent_ttl` (by default at most 30 s); both are shortened at random by up
+        to the share `spread`. If the loader fails, the old value answers for another `stale_if_error` (by default
+        `ttl`). During an outage of the cluster, the loader answers.
         """
         inputs.function("loader", loader)
         stored, policy = inputs.key(key), Policy.of(ttl, absent_ttl, stale_if_error, load_timeout, spread)

@@ -4,6 +4,7 @@ import math
 from collections import deque
 from collections.abc import AsyncIterator
 from datetime import datetime
+from functools import partial
 from time import monotonic
 
 from trivet._core import decode, inputs, methods
@@ -13,7 +14,7 @@ from trivet._core.options import Origin
 from trivet._core.retry import Backoff
 from trivet._io.aio import runtime
 from trivet._proto import kv
-from trivet.aio._core import LOG, Cores
+from trivet.aio._core import LOG, Core, Cores
 from trivet.errors import Error
 from trivet.results import Change, ChangePage
 
@@ -46,11 +47,11 @@ class Watch:
         if self._position is None and runtime.is_running():
             core, self._begun = cores.current(), runtime.Event()
             core.beginnings[self._begun] = request.table
-            core.tasks.spawn(self._begin)
+            core.tasks.spawn(partial(self._begin, core))
 
     @property
     def cursor(self) -> str | None:
-        """The position after the changes that were returned. Store it also while nothing changes, or it gets too old."""
+        """The position after the returned changes. Store it also while nothing changes, or it gets too old."""
         return self._cursor
 
     def close(self) -> None:
@@ -96,8 +97,7 @@ class Watch:
             self._changes.clear()
             yield ChangePage(changes, self._last.cursor, self._last.age, self._last.complete_until)
 
-    async def _begin(self) -> None:
-        core = self._cores.current()
+    async def _begin(self, core: Core) -> None:
         try:
             await self._fetch(0)
         except (Error, RuntimeError) as error:
