@@ -54,8 +54,8 @@ async fn the_console_explains_a_failover_a_lost_quorum_and_the_end_of_its_own_no
     eventually("a call to this node", || async { cluster.kv(1).get(get("carts", "c-1")).await }).await;
     // These charts find their metrics by names that the compiler does not check.
     for chart in ["calls_per_second", "call_p99_ms", "sync_p99_ms", "cores", "memory_bytes"] {
-        let highest = format!("[data-chart={chart}] .axis :nth-child(2)");
-        browser.until(&highest, "a value", |texts| is_positive(&texts.concat())).await;
+        let figure = format!("[data-chart={chart}] strong");
+        browser.until(&figure, "a value", |texts| is_positive(&texts.concat())).await;
     }
     browser.until("[data-chart=failures_per_second] strong", "a value", |texts| texts[0] != "–").await;
     browser.visit("map").await;

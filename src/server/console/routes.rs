@@ -41,8 +41,8 @@ macro_rules! routes {
 }
 
 routes! {
-    scripts: "api.js", "dom.js", "format.js", "history.js", "login.js", "main.js", "map.js", "overview.js", "parts.js",
-        "slow.js", "tables.js",
+    scripts: "api.js", "chart.js", "dom.js", "format.js", "history.js", "login.js", "main.js", "map.js", "overview.js",
+        "parts.js", "slow.js", "tables.js",
         "actions/dialog.js", "actions/drain.js", "actions/pause.js", "actions/revive.js", "actions/switch.js",
         "browse/bytes.js", "browse/definition.js", "browse/find.js", "browse/key.js", "browse/loader.js",
         "browse/order.js", "browse/queues.js", "browse/rows.js", "browse/rule.js", "browse/rules.js",
@@ -50,6 +50,7 @@ routes! {
     "/console" => || async { Redirect::to("console/") },
     "/console/" => embedded!("index.html", "text/html"),
     "/console/icon.svg" => embedded!("icon.svg", "image/svg+xml"),
+    "/console/monitoring.css" => embedded!("monitoring.css", "text/css"),
     "/console/style.css" => embedded!("style.css", "text/css"),
     "/api/v1/charts" => super::queries::charts,
     "/api/v1/cluster" => cluster,

@@ -3,7 +3,7 @@
 // An update changes only what differs. Focus, selected text and scroll position therefore survive every refresh.
 
 const SVG = 'http://www.w3.org/2000/svg';
-const SVG_TAGS = new Set(['svg', 'path', 'rect', 'line']);
+const SVG_TAGS = new Set(['svg', 'path', 'rect', 'line', 'circle', 'text', 'g']);
 const descriptions = new WeakMap();
 
 const isAbsent = (value) => value === null || value === undefined || value === false;

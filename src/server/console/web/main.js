@@ -11,12 +11,12 @@ import { loadRows, rows } from './browse/rows.js';
 import { loadRules, rules } from './browse/rules.js';
 import { h, update } from './dom.js';
 import { time } from './format.js';
-import { history } from './history.js';
+import { chartsRequest, history } from './history.js';
 import { login } from './login.js';
 import { map } from './map.js';
 import { overview } from './overview.js';
 import { banner, consoleLink, loading, sentence, verdict } from './parts.js';
-import { slow } from './slow.js';
+import { slow, slowRequest } from './slow.js';
 import { tables } from './tables.js';
 
 const REFRESH_MS = 1000;
@@ -26,7 +26,7 @@ const REFRESHES_PER_FULL = 4;
 // `needs` names the response that a page needs besides `cluster`; it may be a function of the hash's parameters.
 // A page with `load` reads data with the user's rights (browse/loader.js). A page `under` another has no link in the header.
 const PAGES = [
-  { hash: '#overview', name: 'Overview', draw: overview },
+  { hash: '#overview', name: 'Overview', draw: overview, needs: 'charts?last=900' },
   { hash: '#map', name: 'Map', draw: map },
   { hash: '#tables', name: 'Tables', draw: tables, needs: 'tables' },
   { hash: '#rows', name: 'Rows', draw: rows, load: loadRows, under: '#tables' },
@@ -36,10 +36,10 @@ const PAGES = [
   { hash: '#queues', name: 'Queues', draw: queues, load: loadQueues, live: true },
   { hash: '#queue', name: 'Queue', draw: queue, load: loadQueue, live: true, under: '#queues' },
   { hash: '#rules', name: 'Rules', draw: rules, load: loadRules, live: true },
-  { hash: '#slow', name: 'Slow calls', draw: slow, needs: 'slow' },
-  { hash: '#history', name: 'History', draw: history, needs: 'history' },
+  { hash: '#slow', name: 'Slow calls', draw: slow, needs: slowRequest },
+  { hash: '#history', name: 'History', draw: history, needs: chartsRequest },
 ];
-const NO_PAGES = { tables: null, slow: null, history: null };
+const NO_PAGES = { tables: null, slow: null, charts: null, pointed: null };
 const LOGGED_OUT = { ...NO_PAGES, cluster: null, session: null, logoutFailure: null, done: null };
 
 // The newest responses by name, the `failure` of the last refresh, and what the user has chosen.

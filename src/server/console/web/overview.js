@@ -3,6 +3,7 @@
 import { drainButton } from './actions/drain.js';
 import { h } from './dom.js';
 import { bytes, count, date, duration, grouped, number, sum } from './format.js';
+import { overviewCharts } from './history.js';
 import { badge, banner, card, dataShards, events, facts, nodeBadge, sentence, table, verdict } from './parts.js';
 
 // Sentences shown for one code. Without a quorum, every shard has the same problem.
@@ -10,13 +11,14 @@ const SENTENCES_MAX = 3;
 const EVENTS_MAX = 50;
 const CERTIFICATE_WARNING_MS = 21 * 86400e3;
 
-export function overview({ cluster, session }) {
+export function overview(state, change) {
+  const { cluster, session } = state;
   if (cluster.nodes.length === 0) return [banner(verdict(cluster)), problems(cluster)];
   return [
     banner(verdict(cluster)),
     figures(cluster),
     h('div.columns', {},
-      h('div.stack', {}, problems(cluster), nodes(cluster), notes(cluster), protection(cluster, session)),
+      h('div.stack', {}, problems(cluster), overviewCharts(state, change), nodes(cluster), notes(cluster), protection(cluster, session)),
       events(cluster, EVENTS_MAX)),
   ];
 }
