@@ -58,7 +58,8 @@ async fn exports_left(cluster: &Cluster, node: u64, user: &str) -> u32 {
 /// Sends this many exports at once, to these nodes in turn. Returns the remaining calls of those that were allowed.
 async fn exports(cluster: &Cluster, nodes: &[u64], calls: usize) -> Vec<u32> {
     let asked = nodes.iter().cycle().take(calls).map(|node| check(cluster, *node, action("export", "u")));
-    let mut left: Vec<u32> = join_all(asked).await.iter().filter(|one| one.allowed).map(|one| one.remaining()).collect();
+    let mut left: Vec<u32> =
+        join_all(asked).await.iter().filter(|one| one.allowed).map(|one| one.remaining()).collect();
     left.sort_unstable();
     left
 }

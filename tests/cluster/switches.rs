@@ -7,7 +7,7 @@ use futures::future::join_all;
 use tonic::Request;
 use trivet::wire::proto::v1::{self, rule_client::RuleClient};
 
-use crate::harness::{Cluster, eventually, get, increment, fresh_id, put, refused};
+use crate::harness::{Cluster, eventually, fresh_id, get, increment, put, refused};
 use crate::rules::{apply, client};
 
 async fn switches(cluster: &Cluster, node: u64, asked: v1::SwitchesRequest) -> v1::SwitchesResponse {
@@ -18,7 +18,8 @@ async fn switches(cluster: &Cluster, node: u64, asked: v1::SwitchesRequest) -> v
 /// Waits for the answer that follows this one.
 async fn next(cluster: &Cluster, node: u64, last: &v1::SwitchesResponse) -> v1::SwitchesResponse {
     let (after_revision, after_time_ms) = (last.revision, last.time_ms);
-    switches(cluster, node, v1::SwitchesRequest { after_revision, after_time_ms, wait_ms: 30_000, user: String::new() }).await
+    switches(cluster, node, v1::SwitchesRequest { after_revision, after_time_ms, wait_ms: 30_000, user: String::new() })
+        .await
 }
 
 fn on(answer: &v1::SwitchesResponse) -> Vec<&str> {
@@ -43,7 +44,9 @@ async fn a_plan_turns_its_switches_in_one_change_and_a_long_poll_follows_them() 
 
     let preview = run(&cluster, "rule on peak --dry-run -o json").json();
     assert_eq!((&preview["ads"]["on"], &preview["queue"]["planned"]["was_on"]), (&false.into(), &false.into()));
-    for (line, code, why) in [("rule on peek", 3, "did you mean peak?"), ("rule drop ads", 1, "it needs the rule 'ads'")] {
+    for (line, code, why) in
+        [("rule on peek", 3, "did you mean peak?"), ("rule drop ads", 1, "it needs the rule 'ads'")]
+    {
         let stopped = run(&cluster, line);
         assert!(stopped.code == code && stopped.err.contains(why), "{stopped:?}");
     }
@@ -86,7 +89,9 @@ async fn a_switch_turns_itself_off_while_its_table_is_down_unless_an_operator_de
     let client = client(&cluster).await;
     run(&cluster, "table create solo --hash --replication 1").ok();
     let auto = |name: &str, table: &str| {
-        format!("[{name}]\nauto_off = {{ table = '{table}', errors = '20%', min_calls = 3, after = '0s', pause = '1s' }}\n")
+        format!(
+            "[{name}]\nauto_off = {{ table = '{table}', errors = '20%', min_calls = 3, after = '0s', pause = '1s' }}\n"
+        )
     };
     let rules = ["auto", "forced-on", "forced-off"].map(|name| auto(name, "solo")).concat() + &auto("mistakes", "t");
     apply(&client, &rules).await;

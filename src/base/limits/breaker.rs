@@ -87,7 +87,7 @@ impl Breaker {
         let since = unchanged.map_or(now, |(.., since)| since);
         self.steady = Some((phase, is_healthy, since));
         let has_lasted = |ms: u64| now.saturating_sub(since) >= Duration::from_millis(ms);
-        match (phase, complaint) {
+        let changed = match (phase, complaint) {
             (Phase::Armed, Some(reason)) if has_lasted(auto.after_ms) => {
                 let relapse = self.recovered.filter(|(at, _)| now.saturating_sub(*at) < RELAPSE_WITHIN);
                 let doubled = relapse.map_or(0, |(_, pause_ms)| pause_ms.saturating_mul(2));
@@ -100,7 +100,10 @@ impl Breaker {
             }
             (Phase::Overruled, None) if has_lasted(auto.pause_ms) => Some(Rule { overruled: false, ..rule.clone() }),
             _ => None,
-        }
+        };
+        // An operator may undo the change before the next observation. The wait must then begin again.
+        self.steady = self.steady.filter(|_| changed.is_none());
+        changed
     }
 }
 
