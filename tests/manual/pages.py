@@ -42,11 +42,21 @@ class File:
 
 
 @dataclass
+class Excerpt:
+    """A block that shows a part of a file in the repository."""
+
+    line: int
+    path: str
+    text: str
+
+
+@dataclass
 class Page:
     """The steps of a page in reading order, and its violations of the convention with their lines."""
 
     steps: list[Command | File] = field(default_factory=list)
     problems: list[tuple[int, str]] = field(default_factory=list)
+    excerpts: list[Excerpt] = field(default_factory=list)
     skipped: int = 0
 
 
@@ -128,6 +138,9 @@ def add_block(page: Page, block: Block) -> None:
         if marker.verb == "skip" and not marker.command:
             page.skipped += 1
             return
+        if marker.verb == "from":
+            page.excerpts.append(Excerpt(block.line, marker.rest, "".join(f"{line}\n" for line in block.lines)))
+            return
         if marker.verb == "file":
             if not re.fullmatch(r"\w[\w.-]*", marker.rest) or len(block.markers) > 1:
                 raise BadBlock("the marker `file` needs a plain file name, and allows no other marker")
@@ -148,7 +161,7 @@ def add_block(page: Page, block: Block) -> None:
         if marker.verb == "wait" and marker.command:
             waits.append(Command(marker.line, marker.command, retry=True))
         elif marker.verb not in ("skip", "retry", "vary"):
-            raise BadBlock("unknown marker: use skip, file, retry, vary, or wait with a command")
+            raise BadBlock("unknown marker: use skip, file, from, retry, vary, or wait with a command")
         elif not named:
             raise BadBlock(f"no command of the block starts with `{marker.command}`")
         elif marker.verb == "skip":

@@ -25,7 +25,7 @@ class Unavailable(Exception):
 
 
 def python_with_grpc(root: Path) -> Path:
-    """Returns a directory with a `python3` that has the packages of docs/python. Installs them once."""
+    """Returns a directory with a `python3` that has Trivet's library and the packages of docs/python."""
     cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
     target = Path(os.environ.get("CARGO_TARGET_DIR") or cache / "trivet/target").absolute()
     venv = target / "tmp/python-manual"
@@ -33,14 +33,14 @@ def python_with_grpc(root: Path) -> Path:
     venv.parent.mkdir(parents=True, exist_ok=True)
     with venv.with_suffix(".lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        if python.exists() and subprocess.run([python, "-c", PYTHON_CHECK], capture_output=True, check=False).returncode == 0:
-            return python.parent
         install = ["-m", "pip", "install", "--quiet", "--disable-pip-version-check", "-r"]
         try:
-            subprocess.run([sys.executable, "-m", "venv", "--clear", venv], check=True)
-            subprocess.run([python, *install, root / "docs/python/requirements.txt"], check=True)
+            if not python.exists() or subprocess.run([python, "-c", PYTHON_CHECK], capture_output=True, check=False).returncode:
+                subprocess.run([sys.executable, "-m", "venv", "--clear", venv], check=True)
+                subprocess.run([python, *install, root / "docs/python/requirements.txt"], check=True)
+            subprocess.run([root / "src/sdk/python/check", "package", venv], check=True)
         except subprocess.CalledProcessError as error:
-            raise Unavailable("cannot install docs/python/requirements.txt: check python3-venv and pip's index") from error
+            raise Unavailable("cannot install the Python packages: check python3-venv and pip's index") from error
     return python.parent
 
 

@@ -6,7 +6,7 @@ import unittest
 from pathlib import Path
 
 from matching import Samples
-from pages import Command, File, parse, reading_order
+from pages import Command, Excerpt, File, parse, reading_order
 from shell import Result, Shell
 
 
@@ -37,6 +37,7 @@ class Parser(unittest.TestCase):
         self.assertEqual(self.steps(block("sh", "sudo a", marker="skip needs root")), [])
         self.assertEqual(self.steps(block("sh", "a 1", "b", marker="skip `a` too slow")), [Command(4, "b")])
         self.assertEqual(self.steps(block("toml", "a = 1", marker="file a.toml")), [File("a.toml", "a = 1\n")])
+        self.assertEqual(parse(block("python", "a", marker="from a.py")).excerpts, [Excerpt(2, "a.py", "a\n")])
         self.assertEqual([step.retry for step in self.steps(block("sh", "a", "b", marker="retry `b`"))], [False, True])
         self.assertEqual(self.steps(block("sh", "a", marker="wait `b`")), [Command(1, "b", retry=True), Command(3, "a")])
 
