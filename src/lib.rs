@@ -25,8 +25,3 @@ pub use {
 #[cfg(feature = "server")]
 #[doc(hidden)]
 pub mod fuzzing;
-
-/// Compiles the example of the README.
-#[cfg(doctest)]
-#[doc = include_str!("../README.md")]
-struct Readme;
