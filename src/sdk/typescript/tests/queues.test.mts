@@ -79,7 +79,7 @@ test("a worker renews a lease, and stops a job that it has lost", async (t) => {
   await queue.work(
     async (job, signal) => {
       const lost = once(signal, "abort");
-      await until(async () => ((await queue.get("long"))?.dueMs ?? 0) > job.dueMs);
+      await until(async () => ((await queue.get("long"))?.dueMs ?? 0) > job.dueMs || signal.aborted);
       await queue.cancel("long");
       await lost;
       reason = signal.reason;

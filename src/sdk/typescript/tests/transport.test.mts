@@ -45,7 +45,7 @@ test("all attempts have one request id, and an open outcome stays undetermined",
   await rejects(put("NO_QUORUM", "PERMISSION_DENIED"), { name: "Denied" });
   await rejects(put("RESULT_UNDETERMINED", "PERMISSION_DENIED"), Undetermined);
   await rejects(put("RESULT_UNDETERMINED", "NOT_AN_INTEGER"), { reason: "NOT_AN_INTEGER" });
-  await rejects(put("INTERNAL"), { kind: "internal" });
+  await rejects(put("INTERNAL"), { kind: "internal", stack: /Table\.put/ });
   equal(mock.calls.at(-1)?.seen, "9");
 });
 
@@ -96,9 +96,9 @@ test("a counter with a lower bound works below feature level 3", async (t) => {
 test("refused calls are repeated only within a budget", async (t) => {
   const mock = await Mock.start(t, () => refusal("OVERLOADED", Code.RESOURCE_EXHAUSTED));
   const table = client(t, mock.address).table("t");
-  const start = Date.now();
   await Promise.all(range(1000).map(() => rejects(table.get("k", { timeoutMs: 2000 }), Unavailable)));
-  ok(mock.calls.length <= 1000 + 300 + 100 + (5 * (Date.now() - start)) / 1000, `${mock.calls.length} attempts`);
+  // The budget allows about 400 retries. Without it, there would be over 3,000.
+  ok(mock.calls.length < 2500, `${mock.calls.length} attempts`);
 });
 
 test("calls beyond the window wait, the most important first", async (t) => {

@@ -33,9 +33,14 @@ async function getsPerSecond(duration) {
 }
 
 await getsPerSecond(WARM_UP_SECONDS);
+const before = process.cpuUsage();
 const own = await getsPerSecond(seconds);
-console.log(`TypeScript: ${Math.round(own)} gets/s`);
+const { user, system } = process.cpuUsage(before);
+const microseconds = (user + system) / (own * seconds);
+console.log(`TypeScript: ${Math.round(own)} gets/s, ${microseconds.toFixed(1)} us of processor time each`);
 
 const load = `--load --mix read --concurrency ${TASKS} --keys ${KEYS} --value-size ${VALUE_BYTES} --time ${seconds}s -o json`;
 const report = JSON.parse(execFileSync(process.env.TRIVET_BINARY ?? "trivet", ["bench", ...load.split(" ")]));
-console.log(JSON.stringify(report));
+const rust = report.all.ops_per_s;
+console.log(`Rust: ${Math.round(rust)} gets/s`);
+console.log(`ratio: ${(own / rust).toFixed(2)}`);

@@ -176,6 +176,8 @@ export class Core {
       } catch (error) {
         signal?.throwIfAborted();
         if (!(error instanceof TrivetError)) throw error;
+        // The error comes from a callback. Here, the stack also shows the callers that wait.
+        Error.captureStackTrace(error);
         attempts ??= new Attempts(plan.effect, start, deadline);
         const pause = attempts.judge(error, now());
         if (link && error.kind !== "back off" && error.kind !== "not found") this.nodes.doubt(link, plan);
