@@ -1,6 +1,9 @@
 //! The web console in a browser.
 
+mod actions;
 mod browser;
+mod data;
+mod other_sites;
 
 use std::time::Duration;
 
@@ -60,6 +63,7 @@ async fn the_console_explains_a_failover_a_lost_quorum_and_the_end_of_its_own_no
     browser.until("[data-chart=failures_per_second] strong", "a value", |texts| texts[0] != "–").await;
     browser.visit("map").await;
     browser.counts(".node .leader", 18).await;
+    browser.shows(".notice", "leads most shards on purpose").await;
     // The carrier has one leader for all its guests, which may be another node.
     let first = cluster.shards("carts").await[0].id.to_string();
     cluster.trivet(&["cluster", "pause"]).ok();

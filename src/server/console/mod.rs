@@ -1,18 +1,20 @@
 //! The web console on the HTTP port (docs/operate/console.md).
 //!
-//! The console changes nothing, and shows no keys or values. It needs no quorum: it reads this node's catalog cache and
-//! the reports of the nodes that respond. It keeps a bounded history in memory, and releases the node when that begins
-//! to stop.
+//! The pages about the cluster need no quorum: they read this node's catalog cache and the reports of the nodes that
+//! respond. The console keeps a bounded history in memory, and releases the node when that begins to stop. For data and
+//! actions, the browser calls gRPC methods with the rights of its user.
 //!
 //! - `observer`: decides when to ask the other nodes, and shares their answers among all browsers.
 //! - `picture`: the cluster at one moment; `events`: sentences about the differences between two pictures.
 //! - `history`: samples of this node's metrics; `copies`: those of the other nodes; `charts`: the series of all.
 //! - `ages`: how old the views are; `queries`: the routes of slow calls and charts, which take parameters.
 //! - `routes`: serves these as JSON, and the files of `web/`, which browsers run as they are.
+//! - `calls`: the gRPC methods that the pages may call.
 //!
 //! Out of scope: TLS and login, which the HTTP port applies to all its routes.
 
 mod ages;
+mod calls;
 mod charts;
 mod copies;
 mod events;
@@ -26,6 +28,7 @@ mod tests;
 
 use std::sync::Arc;
 
+pub use calls::CALLS;
 pub use routes::ROUTES;
 
 use trivet_control::Control;

@@ -86,6 +86,8 @@ pub(super) struct Shard {
     pub former_leader: Option<u64>,
     voters: Vec<u64>,
     read_replicas: Vec<u64>,
+    /// Whether it is the guest of a carrier, and so has the same leader as other shards.
+    shares_log: bool,
     bytes: Option<u64>,
     pub requests_per_second: Option<f32>,
     /// The leader, or during an election the last one.
@@ -181,6 +183,7 @@ impl Shard {
             former_leader: None,
             voters,
             read_replicas,
+            shares_log: details.carrier.is_some(),
             bytes: details.load.map(|load| load.bytes),
             requests_per_second: None,
             last_leader: leader,

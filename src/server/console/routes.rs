@@ -27,13 +27,14 @@ macro_rules! embedded {
 /// Builds the list of routes and the router from one table, so that they cannot differ.
 macro_rules! routes {
     (scripts: $($script:literal),*; $($path:literal => $handler:expr,)*) => {
-        /// The paths of all routes of the console. They accept only GET and HEAD.
+        /// The paths of the routes of the console that accept GET and HEAD. [`CALLS`](super::CALLS) has the others.
         pub const ROUTES: &[&str] = &[$($path,)* $(concat!("/console/", $script),)*];
 
         pub(super) fn router(observer: Arc<Observer>) -> Router {
             Router::new()
                 $(.route($path, get($handler)))*
                 $(.route(concat!("/console/", $script), get(embedded!($script, "text/javascript"))))*
+                .merge(super::calls::router())
                 .layer(map_response(protect))
                 .with_state(observer)
         }

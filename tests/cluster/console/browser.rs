@@ -12,8 +12,12 @@ use tokio::net::TcpStream;
 
 use crate::harness::{eventually, free_port};
 
-/// The pages of the console.
+/// The pages of the console that need neither a quorum nor rights on data.
 pub const PAGES: [&str; 5] = ["overview", "map", "tables", "slow", "history"];
+/// Keys for [`Browser::press`].
+pub const TAB: &str = "\u{e004}";
+pub const ENTER: &str = "\u{e007}";
+pub const ESCAPE: &str = "\u{e00c}";
 const PHONE: (u64, u64) = (360, 740);
 const DESKTOP: (u64, u64) = (1_360, 850);
 
@@ -146,6 +150,49 @@ impl Browser {
         self.act(&selector, "value", json!({ "text": text })).await;
     }
 
+    /// Presses these keys, one after the other, in the element that has the focus.
+    pub async fn press(&self, keys: &str) {
+        let strokes =
+            keys.chars().flat_map(|key| ["keyDown", "keyUp"].map(|kind| json!({ "type": kind, "value": key })));
+        let keyboard = json!({ "type": "key", "id": "keyboard", "actions": strokes.collect::<Vec<_>>() });
+        self.post("/actions", json!({ "actions": [keyboard] })).await;
+    }
+
+    /// Presses Tab until a matching element has the focus.
+    pub async fn tab_to(&self, selector: &str) {
+        for _ in 0..100 {
+            if self.value(&format!("document.activeElement.matches({selector:?})")).await == true {
+                return;
+            }
+            self.press(TAB).await;
+        }
+        panic!("the keyboard does not reach `{selector}`");
+    }
+
+    /// Clicks on an element that saves a value, and returns the content of the file.
+    pub async fn download(&self, selector: &str) -> Vec<u8> {
+        let directory = TempDir::new_in(self.files.path()).expect("a temporary directory");
+        let behavior = json!({ "behavior": "allow", "downloadPath": directory.path() });
+        self.devtools("Browser.setDownloadBehavior", behavior).await;
+        self.click(selector).await;
+        // The browser may create the file before it moves the content there.
+        let read = || std::fs::read(directory.path().join("value.bin")).ok().filter(|content| !content.is_empty());
+        eventually("the download ends", || async { read().ok_or(()) }).await
+    }
+
+    /// Opens another page of the console by its hash, as a bookmark does, and waits for its data.
+    pub async fn go(&self, hash: &str) {
+        let change =
+            format!("addEventListener('hashchange', () => done(), {{ once: true }}); location.hash = {hash:?}");
+        self.value(&format!("new Promise((done) => {{ {change} }})")).await;
+        self.arrives(hash.split('?').next().unwrap_or_default()).await;
+    }
+
+    /// Waits until this page shows the data of the current hash.
+    pub async fn arrives(&self, page: &str) {
+        self.counts(&format!("main[data-page='#{page}'] [aria-busy=false]"), 1).await;
+    }
+
     /// Follows the link to a page.
     pub async fn visit(&self, page: &str) {
         self.click(&format!("nav a[href='#{page}']")).await;
@@ -165,7 +212,10 @@ impl Browser {
             }
             assert_eq!(self.value("document.documentElement.scrollWidth").await, size.0, "{name} on a {device}");
         }
-        let text = self.texts("body").await.concat();
+        // Keys and values may contain any word.
+        let without_data = "{ const body = document.body.cloneNode(true); \
+                            body.querySelectorAll('.data, pre').forEach((data) => data.remove()); return body.textContent; }";
+        let text = self.value(&format!("(() => {without_data})()")).await.to_string();
         assert!(!["undefined", "NaN", "null", "[object"].iter().any(|broken| text.contains(broken)), "{name}: {text}");
         let log = self.post("/se/log", json!({ "type": "browser" })).await;
         // Requests fail by intention while a node is down or the user is logged out.

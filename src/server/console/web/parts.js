@@ -40,7 +40,9 @@ export function card(name, aside, ...content) {
 
 // A message of the node as a sentence. Commands stand between backticks.
 export function sentence(text) {
-  const parts = capital(text.endsWith('.') ? text : `${text}.`).split('`');
+  const whole = text.endsWith('.') ? text : `${text}.`;
+  // A name such as `orders_by_user` keeps its case.
+  const parts = (/^\w*[_.:]\w/.test(whole) ? whole : capital(whole)).split('`');
   return parts.map((part, index) => (index % 2 ? h('code', {}, part) : part));
 }
 

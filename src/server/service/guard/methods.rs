@@ -139,7 +139,7 @@ const METHODS: &[(&str, Decision)] = &[
     ("/trivet.queue.v1.Queue/Fail", by!(queue::FailRequest, |scope, job| scope.queues(&job.queue, &job.key))),
     ("/trivet.queue.v1.Queue/Renew", by!(queue::RenewRequest, |scope, job| scope.queues(&job.queue, &job.key))),
     ("/trivet.queue.v1.Queue/Cancel", by!(queue::JobRequest, |scope, job| scope.queues(&job.queue, &job.key))),
-    ("/trivet.queue.v1.Queue/Revive", by!(queue::JobRequest, |scope, job| scope.queues(&job.queue, &job.key))),
+    ("/trivet.queue.v1.Queue/Revive", by!(queue::JobRequest, revive)),
     (
         "/trivet.queue.v1.Queue/Reschedule",
         by!(queue::RescheduleRequest, |scope, job| scope.queues(&job.queue, &job.key)),
@@ -224,6 +224,11 @@ impl Scope<'_> {
 
 fn operate(scope: &Scope<'_>, request: impl Debug) -> Checked {
     scope.changes(Cluster, &request)
+}
+
+/// An operator decides that a job runs again, so the audit log records it even if the queue is not audited.
+fn revive(scope: &Scope<'_>, job: queue::JobRequest) -> Checked {
+    scope.queues(&job.queue, &job.key).map(|_| Some(format!("{} {}", table_of_queue(&job.queue), job.key)))
 }
 
 /// A snapshot of all tables reveals only a version, so it needs no right.

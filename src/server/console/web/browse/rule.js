@@ -40,14 +40,14 @@ export function stateBadge(rule, now) {
 // Why a rule has its state, and when it turns itself off.
 export function reasonOf({ planned, tripped, overruled, auto_off: auto }) {
   const signs = auto && [
-    auto.errors_per_mille && `too many calls fail (${auto.errors_per_mille / 10} %)`,
-    auto.latency_ms && `calls are too slow (${duration(auto.latency_ms)})`,
+    auto.errors_per_mille && `more than ${auto.errors_per_mille / 10} % of its calls fail`,
+    auto.latency_ms && `its calls take over ${duration(auto.latency_ms)} on average`,
   ].filter(Boolean).join(' or ');
   return [
     planned?.plans?.length > 0 && `Set by the plan ${planned.plans.at(-1)}.`,
     tripped && `Turned itself off: ${tripped.reason}.`,
-    overruled && 'An operator has turned it on although the table is not healthy yet.',
-    auto && !tripped && `Watches the table ${auto.table}, and turns itself off while ${signs}.`,
+    auto && overruled && `An operator has turned it on. It can turn itself off again once ${auto.table} has been healthy for ${duration(auto.pause_ms)}.`,
+    auto && !tripped && !overruled && `Watches the table ${auto.table}, and turns itself off while ${signs}.`,
   ].filter(Boolean).join(' ');
 }
 
