@@ -6,12 +6,13 @@ use std::time::Duration;
 use futures::future::try_join_all;
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
-use trivet::client::Client;
+use trivet::client::{Client, Options};
 use trivet::queue::{Due, Job, LEASE_MIN, NewJob, Queue, Reschedule, State, TAKE_MAX, Take};
+use trivet::runtime::Clock;
 use trivet::types::{Action, Operation, Reason, ScanBounds, Transaction};
 use trivet::wire::proto::queue::v1::{self, queue_client::QueueClient, reschedule_request};
 
-use crate::harness::{eventually, now_ms, refused, rounds};
+use crate::harness::{Cluster, HEALTHY_WITHIN, eventually, now_ms, refused, rounds};
 use crate::queues::{HOUR, start};
 
 const KEYS: u32 = 24;
@@ -137,6 +138,8 @@ async fn priorities_and_due_times_hold_for_every_way_to_put_a_job() {
     a_transaction_creates_a_queue_with_priorities(&client).await;
     grpc_reschedules_jobs_and_lists_queues(QueueClient::new(cluster.bare(1))).await;
 
+    a_slow_take_leases_no_job_twice(&cluster, &client).await;
+
     let run = |line: &str| cluster.trivet(&line.split(' ').collect::<Vec<_>>());
     for line in ["put cli low", "put cli high --priority 3 --after 1h", "reschedule cli high --at 2001-01-01T00:00:00Z"]
     {
@@ -164,6 +167,25 @@ async fn a_job_keeps_its_priority_after_its_lease_has_ended(client: &Client) {
     let taken = queue.take(&Take { lease: LEASE_MIN, ..Take::default() }).await.expect("taken");
     eventually("the lease ends", || async { if now_ms() > taken[0].due_ms { Ok(()) } else { Err("not yet") } }).await;
     assert_eq!([first(&queue).await, first(&queue).await], ["{lane}high", "{lane}low"]);
+}
+
+/// A job is in two schedules, and its lease may end before the take reaches the second one.
+async fn a_slow_take_leases_no_job_twice(cluster: &Cluster, client: &Client) {
+    let queue = client.queue("slow").expect("a valid name");
+    for number in 0..20 {
+        put(&queue, &number.to_string(), 1).await;
+    }
+    let begun_ms = now_ms() + 600_000;
+    let ((clock, time), options) =
+        (Clock::manual(begun_ms), Options { deadline: HEALTHY_WITHIN, ..Options::default() });
+    let worker = Client::connect_with(&cluster.endpoints(), options, clock).await.expect("connected");
+    let (worker, all) = (worker.queue("slow").expect("a valid name"), Take { limit: TAKE_MAX, ..Take::default() });
+    let end_leases = async {
+        while queue.count(None).await.expect("counted").leased == 0 {}
+        time.set_wall_ms(begun_ms + all.lease.as_millis() as u64);
+    };
+    let jobs = futures::future::join(worker.take(&all), end_leases).await.0.expect("taken");
+    assert!(!jobs.is_empty() && jobs.iter().all(|job| job.attempts == 1), "{jobs:?}");
 }
 
 /// A worker of 0.3.0 knows only the rows `job/` and `due/`.

@@ -52,6 +52,7 @@ impl Portion {
 }
 
 /// A take in progress.
+#[derive(Default)]
 pub(super) struct Taking {
     jobs: Vec<Job>,
     /// How much more fits.
@@ -63,6 +64,10 @@ impl Taking {
         self.left.jobs -= jobs.len();
         self.left.bytes = self.left.bytes.saturating_sub(jobs.iter().map(|job| job.body.len()).sum());
         self.jobs.extend(jobs);
+    }
+
+    pub(super) fn has(&self, key: &str) -> bool {
+        self.jobs.iter().any(|job| job.key == key)
     }
 
     pub(super) fn is_full(&self) -> bool {

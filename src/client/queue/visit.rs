@@ -44,6 +44,8 @@ enum Visit {
     Conflict,
     /// A lease of this worker has expired in an outage. The worker is about to renew it or to report the result.
     Held,
+    /// A lease of this take has ended already. The take must return instead of using up the job's attempts.
+    Overdue,
 }
 
 impl Queue {
@@ -66,7 +68,7 @@ impl Queue {
     ) -> Result<Option<u64>> {
         let (mut conflicts, mut rows_max) = (0, taking.left.jobs);
         for _ in 0..VISITS_MAX {
-            match self.visit(schedule, start.take(), taking.left, rows_max).boxed().await? {
+            match self.visit(schedule, start.take(), taking, rows_max).boxed().await? {
                 Visit::Made { jobs, next_ms } => {
                     // The due jobs of a priority must be used up before a take continues with a lower one.
                     let is_enough = schedule.priority == 0 && !jobs.is_empty();
@@ -82,6 +84,10 @@ impl Queue {
                 Visit::Conflict if conflicts + 1 < CONFLICTS_MAX => conflicts += 1,
                 Visit::Conflict => break,
                 Visit::Held => return Ok(None),
+                Visit::Overdue => {
+                    taking.left.jobs = 0;
+                    return Ok(None);
+                }
             }
         }
         Err(contended())
@@ -89,21 +95,15 @@ impl Queue {
 
     /// Returns when the first job of a schedule may be due, if that is known. Moves the head, and takes no job.
     pub(super) async fn peek(&self, schedule: Schedule) -> Result<Option<u64>> {
-        Ok(match self.visit(schedule, None, Portion::default(), 0).boxed().await? {
+        Ok(match self.visit(schedule, None, &Taking::default(), 0).boxed().await? {
             Visit::Made { next_ms, .. } => Some(next_ms),
-            Visit::Conflict | Visit::Held => None,
+            Visit::Conflict | Visit::Held | Visit::Overdue => None,
         })
     }
 
-    /// Examines up to `rows_max` due rows of a schedule, and leases a portion of their jobs.
-    async fn visit(
-        &self,
-        schedule: Schedule,
-        start: Option<Start>,
-        portion: Portion,
-        rows_max: usize,
-    ) -> Result<Visit> {
-        let Schedule { lane, priority } = schedule;
+    /// Examines up to `rows_max` due rows of a schedule, and leases those of their jobs that fit into the take.
+    async fn visit(&self, schedule: Schedule, start: Option<Start>, taking: &Taking, rows_max: usize) -> Result<Visit> {
+        let (Schedule { lane, priority }, portion) = (schedule, taking.left);
         let Start { head, floor, .. } = match start {
             Some(start) => start,
             None => self.start(lane).await?,
@@ -123,6 +123,7 @@ impl Queue {
             taken += 1;
             let job = row.clone().map(|row| rows::decode(&position.key, row)).transpose()?;
             match job.filter(|job| schedule.has(job, &position)) {
+                Some(old) if taking.has(&old.key) => return Ok(Visit::Overdue),
                 Some(old) if self.held.lock().contains(&(old.key.clone(), old.token)) => return Ok(Visit::Held),
                 Some(old) => {
                     let new = old.taken(leased_from_ms, portion.lease_ms);
