@@ -1,6 +1,5 @@
 //! The routes of the slow calls and of the charts, which take parameters.
 
-use std::borrow::Cow;
 use std::str::FromStr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,6 +14,7 @@ use trivet_wire::admin::{SlowEntry, SlowFilter, SlowReport};
 
 use super::charts::Charts;
 use super::observer::{Observer, SLOW_CALLS_WITHIN};
+use crate::rest::decode;
 
 /// The number of slow calls in a response, unless the parameter `limit` is given.
 const SLOW_CALLS_DEFAULT: u32 = 200;
@@ -51,10 +51,11 @@ fn filter_of(uri: &Uri) -> Result<SlowFilter> {
 
 /// The value of a parameter of the query. An empty one counts as absent.
 fn parameter<T: FromStr>(uri: &Uri, name: &str) -> Result<Option<T>> {
-    let mut pairs = form_urlencoded::parse(uri.query().unwrap_or_default().as_bytes());
-    let value = pairs.find(|(found, value)| found == name && !value.is_empty()).map(|(_, value)| value);
+    let mut pairs = uri.query().unwrap_or_default().split('&').filter_map(|pair| pair.split_once('='));
+    let Some((_, value)) = pairs.find(|(found, value)| *found == name && !value.is_empty()) else { return Ok(None) };
+    let value = decode(name, &value.replace('+', " "))?;
     let invalid = |_| Error::invalid(format!("the parameter `{name}` has an invalid value: correct or remove it"));
-    value.map(|value: Cow<'_, str>| value.parse().map_err(invalid)).transpose()
+    String::from_utf8_lossy(&value).parse().map(Some).map_err(invalid)
 }
 
 fn stopping() -> Error {

@@ -35,5 +35,6 @@ pub use caller::Caller;
 pub(crate) use dispatch::{is_data_path, serve};
 pub(crate) use gateway::Gateway;
 pub use gateway::HttpData;
+pub(crate) use parameters::decode;
 pub use refusal::Refusal;
 pub use routes::routes;

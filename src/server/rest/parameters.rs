@@ -129,7 +129,7 @@ impl Parameters {
 }
 
 /// Percent-decodes a part of a URL, once.
-pub(super) fn decode(name: &str, text: &str) -> Result<Bytes> {
+pub(crate) fn decode(name: &str, text: &str) -> Result<Bytes> {
     let invalid = || Error::invalid(format!("`{name}` has a % without two hex digits: write a percent sign as %25"));
     percent_decoded(text.as_bytes()).map(Bytes::from).ok_or_else(invalid)
 }
