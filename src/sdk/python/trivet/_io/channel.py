@@ -4,6 +4,7 @@ The asyncio client uses it too. `grpc.aio` has one thread for all event loops, w
 calls would hang there.
 """
 
+import atexit
 import os
 import queue
 import threading
@@ -19,7 +20,7 @@ from trivet._core.failures import NoAnswer, of_status
 from trivet._core.methods import Method, R
 from trivet._core.options import Origin, Settings
 
-# How long a fork waits for the end of the calls that it has cancelled.
+# How long a fork or the exit waits for the end of the calls that it has cancelled.
 IDLE_WAIT_STEP, IDLE_WAIT_MAX = 0.01, 1.0
 
 
@@ -132,15 +133,30 @@ _PARKED: list[object] = []
 def _before_fork() -> None:
     """gRPC survives a fork only while it is idle. Afterwards the parent connects again, and repeats its calls."""
     _OPENING.acquire()
+    _make_idle()
+
+
+def _make_idle() -> None:
+    """Disconnects all channels, and waits until the threads have left gRPC."""
     channels = [channel for channel in _OPEN if channel._channel]
     if channels:
         _PARKED[:] = [channel._channel for channel in channels]
         for channel in channels:
             channel.disconnect()
-        until = time.monotonic() + IDLE_WAIT_MAX
+    until = time.monotonic() + IDLE_WAIT_MAX
+    while (channels or _BUSY) and time.monotonic() < until:
         time.sleep(IDLE_WAIT_STEP)
-        while (_BUSY or _grpc_has_threads()) and time.monotonic() < until:
-            time.sleep(IDLE_WAIT_STEP)
+        if not _BUSY and not _grpc_has_threads():
+            break
+
+
+@atexit.register
+def _at_exit() -> None:
+    """The interpreter can hang at its end if a background thread still reads a stream."""
+    with _OPENING:
+        for channel in _OPEN:
+            channel._closed = True
+        _make_idle()
 
 
 def _grpc_has_threads() -> bool:
