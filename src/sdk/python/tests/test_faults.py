@@ -2,8 +2,6 @@
 
 import asyncio
 import json
-import os
-import subprocess
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
@@ -38,6 +36,17 @@ def test_only_a_write_that_was_sent_is_undetermined(remote, proxy, connect, nowh
         remote.within(0.3).put("k", 1)
 
 
+def test_a_write_is_undetermined_if_its_client_closes(connect, proxy, table):
+    client = connect(proxy.endpoint)
+    client.table(table.name).get("connect")
+    with ThreadPoolExecutor() as pool:
+        proxy.mode = "mute"
+        write = pool.submit(client.table(table.name).increment, "n")
+        eventually(lambda: table.get("n"))
+        client.close()
+        assert isinstance(write.exception(), trivet.Undetermined)
+
+
 def test_calls_avoid_a_frozen_node(connect, proxy, endpoint, nowhere, table):
     handle = connect([proxy.endpoint, nowhere, endpoint]).table(table.name)
     eventually(lambda: handle.get("through the proxy", max_age=5) or b"through the proxy" in proxy.requests)
@@ -67,6 +76,18 @@ def test_the_near_cache_answers_while_its_copy_is_young(remote, proxy, table):
     eventually(lambda: remote.get("hot key", max_age=0.05).json == 2)
     remote.put("hot key", 3)
     assert remote.get("hot key", max_age=600).json == 3
+
+
+def test_the_near_cache_forgets_a_table_that_its_client_has_emptied(connect, table):
+    db = connect(near_cache_bytes=1 << 20)
+    cached = db.table(table.name).at(max_age=600)
+    table.put("k", 1)
+    assert cached.get("k").json == 1
+    db.truncate_table(table.name)
+    assert cached.get("k") is None
+    db.drop_table(table.name)
+    with pytest.raises(trivet.NotFound):
+        cached.get("k")
 
 
 def test_the_read_ladder(remote, proxy, table):
@@ -158,13 +179,10 @@ def test_more_tasks_than_the_window_all_get_their_own_answers(endpoint, admin, n
     asyncio.run(main())
 
 
-def test_the_http_port_is_recognised():
-    with subprocess.Popen([os.environ["TRIVET_BINARY"], "dev", "-o", "json"], stdout=subprocess.PIPE) as node:
-        try:
-            with pytest.raises(trivet.Invalid, match="not the gRPC port"):
-                trivet.connect(json.loads(node.stdout.readline())["http"], timeout=TIMEOUT).table("t").get("k")
-        finally:
-            node.terminate()
+def test_the_http_port_as_endpoint_names_the_grpc_port(connect, cli, endpoint):
+    wrong = connect(json.loads(cli("cluster", "status", "-o", "json"))["nodes"][0]["http_address"])
+    with pytest.raises(trivet.Invalid, match=f"HTTP port .* gRPC port, {endpoint}"):
+        wrong.table("t").get("k")
 
 
 def test_the_fixture_gives_an_empty_cluster(trivet_db):

@@ -7,6 +7,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta, timezone
 from decimal import Decimal
+from types import SimpleNamespace
 
 import pytest
 from conftest import TIMEOUT, eventually
@@ -172,6 +173,39 @@ def test_a_worker_retries_and_runs_no_more_jobs_than_it_may(db, name):
     queue.work(handle, concurrency=3, retry_after=0, until_empty=True)
     assert sorted(seen) == [0, *range(8)]
     assert [(job.key, job.error) for job in queue.dead()] == [("0", "ZeroDivisionError: division by zero")]
+
+
+def test_a_worker_waits_for_a_job_that_the_counts_miss(admin, name, monkeypatch):
+    queue, seen = admin.queue(name), []
+    monkeypatch.setattr(queue, "counts", lambda: SimpleNamespace(ready=0, leased=0, delayed=0))
+    # These keys are in different lanes.
+    for key in "abc":
+        queue.put(key, delay=3_600)
+        assert not queue.is_empty()
+        queue.cancel(key)
+    queue.put("late", delay=0.5)
+    queue.work(lambda job: seen.append(job.key), until_empty=True)
+    assert seen == ["late"] and queue.is_empty()
+
+
+def test_a_worker_outlasts_a_rule_that_refuses_its_calls(admin, name, monkeypatch):
+    queue, seen = admin.queue(name), []
+    queue.put("a")
+
+    def refused_once(call):
+        refusals = [trivet.Denied("a rule refuses the call", "REFUSED_BY_RULE")]
+
+        def attempt(*arguments, **options):
+            if refusals:
+                raise refusals.pop()
+            return call(*arguments, **options)
+
+        return attempt
+
+    for step in ("take", "ack"):
+        monkeypatch.setattr(queue, step, refused_once(getattr(queue, step)))
+    queue.work(lambda job: seen.append(job.key), lease=5, until_empty=True)
+    assert seen == ["a"] and queue.get("a").state == "done"
 
 
 def test_a_worker_renews_leases_and_finishes_its_job_when_it_stops(db, name):

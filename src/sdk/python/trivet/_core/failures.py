@@ -106,6 +106,11 @@ def is_temporary(error: Error) -> bool:
     return error.kind not in ("invalid", "not found", "internal")
 
 
+def may_pass(error: Error) -> bool:
+    """Whether the holder of a job or a lease should repeat a call. Rules end, and failed machines are replaced."""
+    return is_temporary(error) or error.reason in ("REFUSED_BY_RULE", "INTERNAL")
+
+
 def is_outage(error: Error) -> bool:
     """Whether the cluster cannot answer a valid read now, so that the caller may prefer an older answer."""
     return is_temporary(error) and error.reason != "RATE_LIMITED"

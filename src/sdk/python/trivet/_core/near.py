@@ -47,6 +47,7 @@ class NearCache:
     def __init__(self, bytes_max: int) -> None:
         self._entries: OrderedDict[Name, Copy | float] = OrderedDict()
         self._bytes, self._bytes_max = 0, bytes_max
+        self._table_forgotten = float("-inf")
         self._lock = threading.Lock()
 
     def find(self, name: Name, max_age: float, now: float) -> Copy | None:
@@ -76,7 +77,7 @@ class NearCache:
         age = age_of(answer.header)
         with self._lock:
             old = self._entries.get(name)
-            if answer.header.degraded or (isinstance(old, float) and asked < old):
+            if answer.header.degraded or asked <= self._table_forgotten or (isinstance(old, float) and asked < old):
                 return
             # A value with a time to live could return after its expiry.
             if age is None or answer.found.HasField("expires_ms"):
@@ -89,6 +90,13 @@ class NearCache:
         with self._lock:
             if being_read or name in self._entries:
                 self._put(name, now + BYPASS_WRITTEN)
+
+    def forget_table(self, table: str, now: float) -> None:
+        """Removes all keys of a table. No read that is in progress stores its answer."""
+        with self._lock:
+            self._table_forgotten = now
+            for name in [name for name in self._entries if name[0] == table]:
+                self._bytes -= _size(name, self._entries.pop(name))
 
     def _put(self, name: Name, entry: Copy | float) -> None:
         old = self._entries.pop(name, None)

@@ -93,8 +93,8 @@ class Attempts:
             self._unknown_table += 1
             pause = self._pauses.next()
         elif error.kind in ("invalid", "not found", "internal"):
-            if self._open and not is_verdict(error):
-                raise Undetermined(f"an earlier attempt may have taken effect, and the retry failed: {error}")
+            if not is_verdict(error):
+                self.check_settled(f"the retry failed: {error}")
             raise error
         elif error.kind == "undetermined" and self._effect == "once":
             raise error
@@ -115,6 +115,11 @@ class Attempts:
         if now + pause >= self.last_call:
             raise self.give_up(error)
         return pause
+
+    def check_settled(self, why: str) -> None:
+        """Raises `Undetermined` if an attempt may have taken effect."""
+        if self._open:
+            raise Undetermined(f"an earlier attempt may have taken effect, and {why}")
 
     def throttled(self) -> float:
         """The pause while the budget allows no retry."""

@@ -215,13 +215,13 @@ class Client(Handle):
     async def truncate_table(self, name: str) -> None:
         """Removes all rows of a table, with their history."""
         request = admin.TruncateTableRequest(name=self.table(name).name)
-        await self._cores.current().call(methods.TRUNCATE_TABLE, request, self._defining())
+        await self._cores.current().replace_table(methods.TRUNCATE_TABLE, request, self._defining(), name)
 
     async def drop_table(self, name: str, *, missing_ok: bool = False) -> None:
         """Drops a table or view with all its data."""
         request = admin.DropTableRequest(name=self.table(name).name)
         try:
-            await self._cores.current().call(methods.DROP_TABLE, request, self._defining())
+            await self._cores.current().replace_table(methods.DROP_TABLE, request, self._defining(), name)
         except NotFound:
             if not missing_ok:
                 raise

@@ -88,6 +88,8 @@ class Core:
         node: Node | None = None
         while True:
             if self.closed:
+                if attempts:
+                    attempts.check_settled("the client is closed")
                 raise RuntimeError("the client is closed")
             span = method.attempt * (attempts.stretch() if attempts else 1) + wait
             try:
@@ -158,7 +160,15 @@ class Core:
         """Removes keys from the near cache."""
         if self.near:
             for name in keys:
-                self.near.forget(name, monotonic(), being_read=name in self.reading)
+                self.near.forget(name, monotonic(), being_read=name in self.reading or name in self.renewing)
+
+    async def replace_table(self, method: Method[R], request: Message, origin: Origin, table: str) -> R:
+        """Makes a call after which the name may no longer have its rows. The near cache forgets them."""
+        try:
+            return await self.call(method, request, origin)
+        finally:
+            if self.near:
+                self.near.forget_table(table, monotonic())
 
     async def switches(self, timeout: float) -> Switches:
         """The switches. The first call begins to follow them, and callers wait for them only once."""

@@ -8,7 +8,7 @@ from contextlib import asynccontextmanager
 from time import monotonic
 
 from trivet._core import decode, inputs, methods
-from trivet._core.failures import is_temporary
+from trivet._core.failures import is_temporary, may_pass
 from trivet._core.inputs import Seconds
 from trivet._io.aio import runtime
 from trivet._proto import queue
@@ -70,7 +70,7 @@ class Leases(Handle):
                     pause = max(0.0, begun + lasts / RENEWALS - monotonic())
                 except (Error, RuntimeError) as error:
                     LOG.warning("cannot renew the lease %s: %s", name, error)
-                    held._until = held._until if isinstance(error, Error) and is_temporary(error) else 0.0
+                    held._until = held._until if isinstance(error, Error) and may_pass(error) else 0.0
                     pause = max(0.0, min(lasts * MARGIN, held._until - monotonic()))
             block.interrupt()
 

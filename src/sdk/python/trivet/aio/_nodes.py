@@ -15,6 +15,7 @@ from trivet._core.options import Origin, Settings
 from trivet._core.routing import ShardMap
 from trivet._io.aio import runtime
 from trivet._io.aio.link import Link
+from trivet._io.diagnose import explain_http_port, may_be_http_port
 from trivet._proto import admin
 from trivet.errors import Error, Invalid, Unavailable, Unsupported
 
@@ -42,7 +43,7 @@ class Nodes:
     def __init__(self, settings: Settings, tasks: runtime.Tasks) -> None:
         self.all = [Node(endpoint, Link(endpoint, settings, tasks)) for endpoint in settings.endpoints]
         self.map = ShardMap()
-        self._tasks = tasks
+        self._settings, self._tasks = settings, tasks
         self._up: list[Node] = []
         self._addresses: dict[int, str] = {}
         self._turns = itertools.count()
@@ -109,8 +110,10 @@ class Nodes:
                 await node.link.call(methods.HEALTH, admin.TopologyRequest(), PROBE_TIMEOUT, PROBER)
         except NoAnswer as silence:
             failure = silence.error(node.endpoint, writes=False)
+            if may_be_http_port(silence):
+                failure = await self._explain(node, failure)
         except Unsupported:
-            failure = Invalid(_not_grpc(node.endpoint)) if topology else None
+            failure = await self._explain(node, Invalid(_not_grpc(node.endpoint))) if topology else None
         except Error as error:
             # After other errors, such as a wrong token, the calls themselves report what is wrong.
             failure = error if error.reason == "NOT_READY" else None
@@ -122,6 +125,13 @@ class Nodes:
             probed, self._probed = self._probed, runtime.Event()
         probed.set()
 
+    async def _explain(self, node: Node, failure: Error) -> Error:
+        """The failure of a probe, or a better one if the endpoint is the HTTP port of a node."""
+        if isinstance(node.failure, Invalid):
+            return node.failure
+        explained = await runtime.run_blocking(partial(explain_http_port, node.endpoint, self._settings))
+        return Invalid(explained) if explained else failure
+
 
 def _not_grpc(endpoint: str) -> str:
-    return f"{endpoint} is not the gRPC port of a node, but perhaps its HTTP port: use that of --listen, such as 7401"
+    return f"{endpoint} is not the gRPC port of a node: use that of --listen, such as 7401"

@@ -7,10 +7,11 @@ from time import monotonic
 from trivet._core import decode, inputs, methods, writes
 from trivet._core.inputs import Seconds
 from trivet._core.options import Origin
-from trivet._proto import queue
+from trivet._proto import kv, queue
 from trivet.aio._core import Cores
 from trivet.aio._handle import Handle
 from trivet.aio._pages import Pages
+from trivet.aio._table import Table
 from trivet.aio._worker import TAKE_MAX, Flag, Worker
 from trivet.errors import NotFound
 from trivet.results import Job, QueueCounts
@@ -20,6 +21,8 @@ LEASE_MIN, LEASE_MAX = 0.1, 86_400
 ERROR_CHARACTERS_MAX = 1_024
 # Longest wait of one request for a job.
 WAIT = 1.0
+# The number of lanes is part of the stored format, as are the keys of their schedules (docs/internals/formats.md).
+LANES = 16
 
 
 class Queue(Handle):
@@ -142,6 +145,19 @@ class Queue(Handle):
         """Counts the jobs by state."""
         request = queue.CountRequest(queue=self.name)
         return decode.counts(await self._cores.current().call(methods.COUNT_JOBS, request, self._origin))
+
+    async def is_empty(self) -> bool:
+        """Whether no job is ready, leased or delayed. Unlike `counts`, this reads all lanes at one version."""
+        counts = await self.counts()
+        if counts.ready or counts.leased or counts.delayed:
+            return False
+        table = Table(self._cores, self._origin, f"queue.{self.name}")
+        request = kv.SnapshotRequest(tables=[table.name])
+        rows = table.at(as_of=(await self._cores.current().call(methods.SNAPSHOT, request, self._origin)).version)
+        for lane in range(LANES):
+            if await rows.scan(prefix=f"due/{{{lane:x}}}", limit=1).all():
+                return False
+        return True
 
     def dead(self, *, limit: int | None = None, cursor: str | None = None) -> Pages[Job]:
         """Lists the dead letters."""

@@ -6,7 +6,7 @@ from time import monotonic
 from typing import TYPE_CHECKING, Protocol
 
 from trivet._core import decode, methods
-from trivet._core.failures import NoAnswer, is_temporary
+from trivet._core.failures import NoAnswer, may_pass
 from trivet._core.retry import Backoff
 from trivet._io.aio import runtime
 from trivet._io.aio.link import Stream
@@ -122,7 +122,7 @@ class Worker:
                     return
                 self._warn_of_missing_queue()
             except (Error, NoAnswer) as error:
-                if isinstance(error, Error) and not is_temporary(error):
+                if isinstance(error, Error) and not may_pass(error):
                     raise
                 if not self._core.closed:
                     LOG.warning("the worker of queue %s cannot take jobs, and will retry: %s", self._queue.name, error)
@@ -137,7 +137,7 @@ class Worker:
         for job in jobs:
             self._begin(job)
         if not free or (self._until_empty and not jobs):
-            if self._until_empty and not self._held and await self._is_empty():
+            if self._until_empty and not self._held and await self._queue.is_empty():
                 return False
             await self._wait_for_a_job_to_end()
         return True
@@ -191,14 +191,6 @@ class Worker:
             inbox.ended.set()
             self._finished.set()
 
-    async def _is_empty(self) -> bool:
-        # A count reads the lanes at different moments, so it can miss a job that another job adds.
-        for _ in range(2):
-            counts = await self._queue.counts()
-            if counts.ready or counts.leased or counts.delayed:
-                return False
-        return True
-
     def _warn_of_missing_queue(self) -> None:
         if not self._warned:
             self._warned = True
@@ -248,7 +240,7 @@ class Worker:
                 return
             except Error as error:
                 left -= self._should_stop()
-                if not is_temporary(error) or not left or monotonic() > until:
+                if not may_pass(error) or not left or monotonic() > until:
                     LOG.warning("cannot report the result of job %s, which may run again: %s", job.key, error)
                     return
                 await runtime.sleep(pauses.next())
@@ -267,7 +259,7 @@ class Worker:
             await self._queue.renew(delivery.job, self._lease)
             delivery.renew_at = asked + self._lease / RENEWALS
         except Error as error:
-            if is_temporary(error):
+            if may_pass(error):
                 delivery.renew_at = monotonic()
             elif not delivery.handled:
                 LOG.warning("the worker of queue %s has lost job %s: %s", self._queue.name, delivery.job.key, error)

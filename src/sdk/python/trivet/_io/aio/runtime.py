@@ -7,6 +7,7 @@ import os
 from collections.abc import Callable, Coroutine, Hashable
 
 Fifo = asyncio.Queue
+run_blocking = asyncio.to_thread
 sleep = asyncio.sleep
 Task = asyncio.Task[object]
 

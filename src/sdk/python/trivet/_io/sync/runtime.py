@@ -6,6 +6,9 @@ import queue
 import threading
 import time
 from collections.abc import Callable, Hashable
+from typing import TypeVar
+
+T = TypeVar("T")
 
 Event = threading.Event
 Fifo = queue.SimpleQueue
@@ -25,6 +28,11 @@ def has_ended(other: Hashable) -> bool:
 def is_running() -> bool:
     """Whether background work can start now."""
     return True
+
+
+def run_blocking(function: Callable[[], T]) -> T:
+    """Calls a function that blocks."""
+    return function()
 
 
 def call_back(function: Callable[..., object], *arguments: object, timeout: float | None = None) -> object:
