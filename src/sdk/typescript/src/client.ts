@@ -5,7 +5,7 @@ import { KvService, RuleService } from "./generated/messages.js";
 import { CALL, type CallOptions, narrow, type Scope } from "./options.js";
 import { Orders } from "./orders/orders.js";
 import { PAGE, type PageOptions, type Pages } from "./pages.js";
-import { acquire, hold, type Lease, type LeaseOptions } from "./queues/lease.js";
+import { Leases } from "./queues/lease.js";
 import { listQueues, Queue, type QueueInfo } from "./queues/queue.js";
 import type { Store } from "./rows/store.js";
 import { Table, type Written } from "./rows/table.js";
@@ -18,19 +18,22 @@ import type { Core } from "./transport/core.js";
 export class Client extends Schema {
   /** The orders of the shop. */
   readonly orders: Orders;
+  /** Named locks that end unless their holder renews them. */
+  readonly leases: Leases;
   /** @internal */
   protected readonly core: Core;
 
   /** @internal */
   constructor(
     /** @internal */
-    private readonly store: Store,
+    protected readonly store: Store,
     /** @internal */
     protected readonly scope: Scope,
   ) {
     super();
     this.core = store.core;
-    this.orders = new Orders(this.core, scope);
+    this.orders = new Orders(store, scope);
+    this.leases = new Leases(this.core, scope);
   }
 
   /** Returns a client on the same connections whose calls have these options by default. It is cheap to create. */
@@ -73,24 +76,6 @@ export class Client extends Schema {
     };
     return (await this.core.unary(narrow(this.scope, options, CALL), KvService.Snapshot, request, { effect: "read" }))
       .version;
-  }
-
-  /** Acquires a lease, which the caller must renew and release. Returns `null` if another caller holds it. */
-  async acquireLease(name: string, options?: LeaseOptions): Promise<Lease | null> {
-    const lease = await acquire(this.core, this.scope, name, options);
-    return typeof lease === "string" ? null : lease;
-  }
-
-  /**
-   * Holds a lease while `work` runs, and returns its result. `signal` fires before the lease ends if no renewal succeeds.
-   * Throws `LeaseBusy` if another caller holds the lease, and `LeaseLost` if it was lost during the work.
-   */
-  async withLease<R>(
-    name: string,
-    work: (lease: Lease, signal: AbortSignal) => R | PromiseLike<R>,
-    options?: LeaseOptions,
-  ): Promise<R> {
-    return hold(this.core, this.scope, name, work, options);
   }
 
   /**

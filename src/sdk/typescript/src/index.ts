@@ -47,7 +47,7 @@ export {
 } from "./orders/orders.js";
 export { type Page, type PageOptions, Pages } from "./pages.js";
 export { Job, type JobOptions, type JobState, type NewJob, type Receipt } from "./queues/job.js";
-export { Lease, type LeaseOptions } from "./queues/lease.js";
+export { Lease, type LeaseOptions, Leases } from "./queues/lease.js";
 export { type JobCounts, Queue, type QueueInfo, type Schedule, type TakeOptions } from "./queues/queue.js";
 export type { Handler, WorkOptions } from "./queues/worker.js";
 export { type Revision, Row, ViewRow } from "./rows/row.js";

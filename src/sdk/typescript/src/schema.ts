@@ -13,6 +13,7 @@ import {
 import { CALL, type CallOptions, narrow, type Scope } from "./options.js";
 import { type Key, toJson } from "./rows/values.js";
 import { now, sleep } from "./time.js";
+import type { Store } from "./rows/store.js";
 import type { Core } from "./transport/core.js";
 import type { Method } from "./wire/codec.js";
 
@@ -47,7 +48,7 @@ export interface CreateTableOptions extends TableSettings, CallOptions {
   /** Range tables: keys that are equal up to this delimiter form a group, and can be in one batch. */
   groupDelimiter?: string | undefined;
   /** Returns an existing table of this name as it is, instead of throwing `AlreadyExists`. */
-  ifNotExists?: boolean | undefined;
+  existOk?: boolean | undefined;
 }
 
 /** Options of `Schema.createView`. */
@@ -55,7 +56,7 @@ export interface CreateViewOptions extends Pick<TableSettings, "replication" | "
   /** Builds the view beside the existing one of this name, which it replaces when it is ready. */
   replace?: boolean | undefined;
   /** Returns an existing view of this name as it is, instead of throwing `AlreadyExists`. Needs an object as definition. */
-  ifNotExists?: boolean | undefined;
+  existOk?: boolean | undefined;
   /** Whether to wait until the view is ready, within `timeoutMs`. The default is true. */
   wait?: boolean | undefined;
 }
@@ -89,6 +90,8 @@ export abstract class Schema {
   protected abstract readonly core: Core;
   /** @internal */
   protected abstract readonly scope: Scope;
+  /** @internal */
+  protected abstract readonly store: Store;
 
   /** Creates a table. */
   async createTable(name: string, options: CreateTableOptions = {}): Promise<TableInfo> {
@@ -98,9 +101,9 @@ export abstract class Schema {
       "shards",
       "splitPoints",
       "groupDelimiter",
-      "ifNotExists",
+      "existOk",
     ]);
-    const mayExist = check.optional(check.flag, "ifNotExists", options.ifNotExists) === true;
+    const mayExist = check.optional(check.flag, "existOk", options.existOk) === true;
     const request = {
       ...named(name),
       ...settingsOf(options),
@@ -157,12 +160,22 @@ export abstract class Schema {
 
   /** Replaces a table by an empty one with the same settings. Its history is lost. */
   async truncateTable(name: string, options?: CallOptions): Promise<TableInfo> {
-    return tableOf(await this.change(this.schemaScope(options, []), TableService.Truncate, named(name)));
+    const request = named(name);
+    try {
+      return tableOf(await this.change(this.schemaScope(options, []), TableService.Truncate, request));
+    } finally {
+      this.store.forgetTable(name);
+    }
   }
 
   /** Drops a table or view with all its data. */
   async dropTable(name: string, options?: CallOptions): Promise<void> {
-    await this.change(this.schemaScope(options, []), TableService.Drop, named(name));
+    const request = named(name);
+    try {
+      await this.change(this.schemaScope(options, []), TableService.Drop, request);
+    } finally {
+      this.store.forgetTable(name);
+    }
   }
 
   /** Creates a view from its definition: an object, or a text in TOML or JSON. See docs/build/views.md. */
@@ -170,15 +183,15 @@ export abstract class Schema {
     definition: string | { readonly name: string; readonly [field: string]: unknown },
     options: CreateViewOptions = {},
   ): Promise<ViewInfo> {
-    const scope = this.schemaScope(options, ["replication", "historyMs", "replace", "ifNotExists", "wait"]);
+    const scope = this.schemaScope(options, ["replication", "historyMs", "replace", "existOk", "wait"]);
     const deadline = now() + (scope.timeoutMs ?? SCHEMA_TIMEOUT_MS);
     const name =
       typeof definition === "string"
         ? undefined
         : check.name("the name of a view", new Map(check.entries("the definition", definition)).get("name"));
-    const mayExist = check.optional(check.flag, "ifNotExists", options.ifNotExists) === true;
+    const mayExist = check.optional(check.flag, "existOk", options.existOk) === true;
     const waits = check.flag("wait", options.wait ?? true);
-    if (mayExist && name === undefined) throw new TypeError("ifNotExists needs an object as definition");
+    if (mayExist && name === undefined) throw new TypeError("existOk needs an object as definition");
     const request = {
       ...settingsOf(options),
       definition:

@@ -4,10 +4,10 @@ import { deepEqual, equal, ok, rejects } from "node:assert/strict";
 import { test } from "node:test";
 
 import { status as Code } from "@grpc/grpc-js";
-import { RateLimited, Unavailable } from "trivet";
+import { NotFound, RateLimited, Unavailable } from "trivet";
 
 import { Mock, refusal, value } from "./mock.mjs";
-import { client, gate, newTable, range, until } from "./support.mjs";
+import { client, ENDPOINT, gate, newTable, range, until } from "./support.mjs";
 
 const HOUR_MS = 3_600_000;
 const NEAR = { nearCacheBytes: 1 << 20 };
@@ -49,6 +49,16 @@ test("a read in progress does not bring back a value that the client has replace
   slow.open();
   await read;
   equal((await table.get("k"))?.text, "new");
+});
+
+test("the near cache forgets a table that its client has emptied", async (t) => {
+  const [near, tables] = [client(t, ENDPOINT, NEAR), [await newTable(), await newTable()] as const];
+  const read = (name: string) => near.table(name).get("k", { maxAgeMs: HOUR_MS });
+  for (const table of tables) ok((await table.put("k", 1)) && (await read(table.name)));
+  await near.truncateTable(tables[0].name);
+  equal(await read(tables[0].name), null);
+  await near.dropTable(tables[1].name);
+  await rejects(read(tables[1].name), NotFound);
 });
 
 test("the near cache keeps its size, and the entries that are in use", async (t) => {

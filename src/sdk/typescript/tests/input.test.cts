@@ -55,7 +55,7 @@ test("wrong arguments are refused without a connection", async (t) => {
   t.after(() => server.close());
   const db = connect(`127.0.0.1:${(server.address() as AddressInfo).port}`, { timeoutMs: 100 });
   const [table, queue] = [db.table("t"), db.queue("q")];
-  const order = { businessKey: "k", userId: "u", amount: "1" };
+  const order = { key: "k", user: "u", amount: "1" };
   const circular: unknown[] = [];
   circular.push(circular);
 
@@ -120,8 +120,8 @@ test("wrong arguments are refused without a connection", async (t) => {
     ...[
       { amount: 12.5 },
       { amount: "1.234" },
-      { userId: 42 },
-      { items: [{ productId: "p", quantity: 0 }] },
+      { user: 42 },
+      { items: [{ product: "p", quantity: 0 }] },
       { fields: [] },
       { currency: "EUR" },
     ].map((fields) => () => db.orders.create(bad({ ...order, ...fields }))),
@@ -142,8 +142,8 @@ test("wrong arguments are refused without a connection", async (t) => {
     () => queue.take({ limit: 65 }),
     () => queue.ack(bad({ key: "k", token: 1 })),
     () => queue.reschedule("k", {}),
-    () => db.withLease("l", bad(null)),
-    () => db.acquireLease("l", { waitMs: NaN }),
+    () => db.leases.hold("l", bad(null)),
+    () => db.leases.acquire("l", { waitMs: NaN }),
     () => db.orders.transition("o", bad("lost"), { who: "me" }),
     () => db.orders.transition("o", "paid", bad(undefined)),
     () => db.check("login", { address: "here" }),

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { test } from "node:test";
 
 import { status as Code, type sendUnaryData } from "@grpc/grpc-js";
-import { Conflict, LeaseBusy, LeaseLost, NotFound } from "trivet";
+import { Conflict, LeaseBusy, LeaseLost, NotFound, Queue, Undetermined } from "trivet";
 
 import { Mock, status } from "./mock.mjs";
 import { client, db, ENDPOINT, gate, Proxy, range, TIMEOUT_MS, unique, until } from "./support.mjs";
@@ -45,6 +45,32 @@ test("priorities and due times decide the order of jobs", async () => {
   const keys: string[] = [];
   await queue.work((job) => keys.push(job.key), { concurrency: 1, untilEmpty: true });
   deepEqual(keys, ["{lane}high", "{lane}late", "{lane}low"]);
+});
+
+test("a worker waits for a job that the counts miss", async (t) => {
+  t.mock.method(Queue.prototype, "counts", () => Promise.resolve({ ready: 0, leased: 0, delayed: 0 }));
+  const [queue, keys] = [db.queue(unique("q")), [] as string[]];
+  // These keys are in different lanes.
+  for (const key of "abc") {
+    await queue.put(key, "", { delayMs: 3_600_000 });
+    equal(await queue.isEmpty(), false);
+    await queue.cancel(key);
+  }
+  await queue.put("late", "", { delayMs: 500 });
+  await queue.work((job) => keys.push(job.key), { untilEmpty: true });
+  deepEqual([keys, await queue.isEmpty()], [["late"], true]);
+});
+
+test("a failed attempt whose report may have counted is not a conflict", async (t) => {
+  const mock = await Mock.start(t, () => ({}));
+  const answers = [
+    status("RESULT_UNDETERMINED", Code.UNKNOWN),
+    status("PRECONDITION_FAILED", Code.FAILED_PRECONDITION),
+  ];
+  mock.serve("trivet.queue.v1.Queue", "Fail", (_: unknown, answer: sendUnaryData<object>) =>
+    answer(answers.shift() ?? null),
+  );
+  await rejects(client(t, mock.address).queue("q").fail({ key: "k", token: 1n }, "why"), Undetermined);
 });
 
 test("a worker waits for its queue, keeps its concurrency and retries failed jobs", async (t) => {
@@ -129,28 +155,28 @@ test("a worker takes its jobs from a node without the stream", async (t) => {
 
 test("a lease has one holder, and each holder a greater token", async () => {
   const name = unique("lease");
-  const first = await db.acquireLease(name, { holder: "app-1", leaseMs: 600_000 });
+  const first = await db.leases.acquire(name, { holder: "app-1", ttlMs: 600_000 });
   ok(first);
-  equal(await db.acquireLease(name, { holder: "app-1" }), null);
+  equal(await db.leases.acquire(name, { holder: "app-1" }), null);
   await rejects(
-    db.withLease(name, () => 0),
+    db.leases.hold(name, () => 0),
     (error) => error instanceof LeaseBusy && error.message.includes("app-1"),
   );
-  const waiting = db.withLease(name, (lease) => lease.token, { waitMs: Infinity });
+  const waiting = db.leases.hold(name, (lease) => lease.token, { waitMs: Infinity });
   await first.renew();
   equal(await first.release(), true);
   ok((await waiting) > first.token);
   await rejects(first.renew(), Conflict);
   await rejects(
-    db.withLease(name, () => Promise.reject(new Error("the work failed"))),
+    db.leases.hold(name, () => Promise.reject(new Error("the work failed"))),
     /the work failed/,
   );
-  ok(await db.acquireLease(name));
+  ok(await db.leases.acquire(name));
 });
 
 test("work under a lease is stopped if no renewal succeeds", async (t) => {
   const proxy = await Proxy.start(t);
-  const held = client(t, proxy.address).withLease(
+  const held = client(t, proxy.address).leases.hold(
     unique("lease"),
     async (lease, signal) => {
       const [lost, { expiresMs }] = [once(signal, "abort"), lease];
@@ -159,7 +185,7 @@ test("work under a lease is stopped if no renewal succeeds", async (t) => {
       await lost;
       proxy.cut("open");
     },
-    { leaseMs: 2000 },
+    { ttlMs: 2000 },
   );
   await rejects(held, LeaseLost);
 });
@@ -167,9 +193,9 @@ test("work under a lease is stopped if no renewal succeeds", async (t) => {
 test("a lease is granted although the first answer is lost", async (t) => {
   const [proxy, name] = [await Proxy.start(t), unique("lease")];
   const remote = client(t, proxy.address);
-  await remote.acquireLease(unique("lease"));
+  await remote.leases.acquire(unique("lease"));
   proxy.mode = "mute";
-  const acquired = remote.acquireLease(name, { leaseMs: 600_000 });
+  const acquired = remote.leases.acquire(name, { ttlMs: 600_000 });
   await until(() => db.table("trivet.leases").get(name));
   proxy.cut("open");
   equal(await (await acquired)?.release(), true);

@@ -94,7 +94,7 @@ test("concurrent updates lose nothing and keep the expiry", async () => {
   const counters = db.table<{ count: number }>(table.name);
   const add = ({ count }: { count: number }) => ({ count: count + 1 });
   await rejects(counters.update("visits", add), NotFound);
-  await counters.update("visits", add, { initial: { count: 0 }, ttlMs: 3_600_000 });
+  await counters.update("visits", add, { default: { count: 0 }, ttlMs: 3_600_000 });
   await Promise.all(range(10).map(() => counters.update("visits", add)));
   const row = await counters.get("visits");
   deepEqual(row?.json, { count: 11 });
@@ -206,7 +206,7 @@ test("a view is defined, read by value and replaced", async () => {
   const options = { timeoutMs: 120_000 };
   const created = await db.createView(definition, options);
   deepEqual([created.state, created.isView, created.sources], ["ready", true, [sales.name]]);
-  equal((await db.createView(definition, { ifNotExists: true })).id, created.id);
+  equal((await db.createView(definition, { existOk: true })).id, created.id);
 
   const view = db.table(definition.name);
   const first = await view.lookup("Jörg M", { where: [["amount", ">=", 20]], limit: 1 }).page();
@@ -229,7 +229,7 @@ test("a table is created, altered, emptied and dropped", async () => {
   const [name, newName] = [unique("t"), unique("t")];
   const { id } = await db.createTable(name, { shards: 2, defaultTtlMs: 60_000 });
   await rejects(db.createTable(name), AlreadyExists);
-  const { shards, partitioning, defaultTtlMs } = await db.createTable(name, { ifNotExists: true });
+  const { shards, partitioning, defaultTtlMs } = await db.createTable(name, { existOk: true });
   deepEqual([shards, partitioning, defaultTtlMs], [2, "hash", 60_000]);
   await db.alterTable(name, { newName, historyMs: 120_000 });
   equal((await db.describeTable(newName)).historyMs, 120_000);

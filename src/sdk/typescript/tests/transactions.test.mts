@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { AlreadyExists, Conflict, OutOfBounds, type Transaction } from "trivet";
 
-import { db, newTable, range, trivet, unique } from "./support.mjs";
+import { client, db, ENDPOINT, newTable, range, trivet, unique } from "./support.mjs";
 
 const [left, right] = await Promise.all([newTable<number>(), newTable<number>()]);
 
@@ -89,16 +89,16 @@ test("a job is put if and only if its transaction is applied", async () => {
   await rejects(db.batch({ conditions: [{ table: left.name, key: "pieces", ifValue: 9 }] }), { condition: 0 });
 });
 
-test("orders are created once, checked out, moved and listed", async () => {
+test("orders are created once, checked out, moved and listed", async (t) => {
   await trivet(["order", "setup", "--checkout"]);
-  const [userId, productId, queue] = [unique("user"), unique("tea"), unique("q")];
-  const order = { businessKey: unique("cart"), userId, amount: "12.50", fields: { currency: "EUR" }, createdMs: 1000 };
+  const [user, productId, queue] = [unique("user"), unique("tea"), unique("q")];
+  const order = { key: unique("cart"), user, amount: "12.50", fields: { currency: "EUR" }, createdMs: 1000 };
   const created = await db.orders.create(order);
   deepEqual([created.status, created.duplicate, created.fields], ["awaiting_payment", false, order.fields]);
   equal((await db.orders.create(order)).duplicate, true);
   await rejects(db.orders.create({ ...order, amount: "1" }), AlreadyExists);
 
-  const paid = await db.orders.transition(created.orderId, "paid", { who: "till", ifVersion: created.version });
+  const paid = await db.orders.transition(created.id, "paid", { who: "till", ifVersion: created.version });
   deepEqual(
     paid.trace.map(({ from, to }) => [from, to]),
     [
@@ -106,40 +106,41 @@ test("orders are created once, checked out, moved and listed", async () => {
       ["awaiting_payment", "paid"],
     ],
   );
-  await rejects(
-    db.orders.transition(created.orderId, "shipped", { who: "till", ifVersion: created.version }),
-    Conflict,
-  );
-  deepEqual(await db.orders.get(created.orderId), paid);
+  await rejects(db.orders.transition(created.id, "shipped", { who: "till", ifVersion: created.version }), Conflict);
+  deepEqual(await db.orders.get(created.id), paid);
   equal(await db.orders.get("o-0000000000000000"), null);
 
-  const items = [{ productId, quantity: 2, price: "1.00" }];
+  const items = [{ product: productId, quantity: 2, price: "1.00" }];
   const checkout = {
-    businessKey: unique("cart"),
-    userId,
+    key: unique("cart"),
+    user,
     amount: "2.00",
     debit: "2.00",
     items,
     jobs: [{ queue, body: "thanks" }],
   };
-  await db.table("user_balances").increment(userId, 200);
-  await rejects(db.orders.checkout(checkout), { name: "OutOfStock", productId, wanted: 2, available: 0n });
+  await db.table("user_balances").increment(user, 200);
+  await rejects(db.orders.checkout(checkout), { name: "OutOfStock", product: productId, wanted: 2, available: 0n });
   await db.table("product_stock").increment(productId, 2);
   await rejects(db.orders.checkout({ ...checkout, amount: "2.01", debit: "2.01" }), {
     name: "LowBalance",
     balance: 200n,
   });
-  const bought = await db.orders.checkout(checkout);
-  deepEqual([bought.items, (await db.queue(queue).get(bought.orderId))?.text], [items, "thanks"]);
+  const near = client(t, ENDPOINT, { nearCacheBytes: 1 << 20 });
+  const stock = near.table("product_stock").with({ maxAgeMs: 3_600_000 });
+  equal((await stock.get(productId))?.json, 2);
+  const bought = await near.orders.checkout(checkout);
+  equal((await stock.get(productId))?.json, 0);
+  deepEqual([bought.items, (await db.queue(queue).get(bought.id))?.text], [items, "thanks"]);
 
-  const first = await db.orders.ofUser(userId, { limit: 1 }).page();
-  const rest = await db.orders.ofUser(userId, { cursor: first.cursor }).toArray();
+  const first = await db.orders.ofUser(user, { limit: 1 }).page();
+  const rest = await db.orders.ofUser(user, { cursor: first.cursor }).toArray();
   deepEqual(
-    [...first.items, ...rest].map(({ orderId }) => orderId),
-    [bought.orderId, created.orderId],
+    [...first.items, ...rest].map(({ id }) => id),
+    [bought.id, created.id],
   );
-  equal((await db.orders.ofUser(userId, { statuses: ["paid", "shipped"], untilMs: 2000 }).toArray()).length, 1);
-  const stats = await db.orders.stats(userId);
+  equal((await db.orders.ofUser(user, { statuses: ["paid", "shipped"], untilMs: 2000 }).toArray()).length, 1);
+  const stats = await db.orders.stats(user);
   deepEqual([stats.orders, stats.spent, stats.firstMs], [2, "14.50", 1000]);
 
   equal(await db.orders.product(productId), null);

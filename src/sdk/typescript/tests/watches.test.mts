@@ -16,7 +16,7 @@ async function first(count: number, watch: AsyncIterable<Change>): Promise<Chang
 test("a watch has the writes that follow its creation, and a further loop continues it", async () => {
   const table = await newTable();
   await table.put("{a}k", "before");
-  const [watch, deletions] = [table.watch({ tag: "a", withPrevious: true }), table.watch({ only: "delete" })];
+  const [watch, deletions] = [table.watch({ tag: "a", previous: true }), table.watch({ only: "delete" })];
   await table.put("{a}k", "after");
   await table.put("{b}k", "other tag");
   const version = await table.delete("{a}k");
@@ -29,6 +29,19 @@ test("a watch has the writes that follow its creation, and a further loop contin
     ],
   );
   equal((await first(1, deletions))[0]?.version, version);
+});
+
+test("the pages of a watch continue where a loop over its changes has ended", async () => {
+  const table = await newTable();
+  const watch = table.watch();
+  await table.batch({ operations: ["{a}1", "{a}2", "{a}3"].map((key) => ({ key, put: "" })) });
+  const keys = (await first(1, watch)).map(({ key }) => key);
+  await table.put("{a}4", "");
+  for await (const { changes } of watch.pages()) {
+    keys.push(...changes.map(({ key }) => key));
+    if (keys.includes("{a}4")) break;
+  }
+  deepEqual(keys.sort(), ["{a}1", "{a}2", "{a}3", "{a}4"]);
 });
 
 test("no cursor of a change skips a later change", async () => {

@@ -12,7 +12,7 @@ const WARM_UP_SECONDS = 1;
 const seconds = Number(process.argv[2] ?? 10);
 
 const db = connect();
-await db.createTable("bench_typescript", { ifNotExists: true });
+await db.createTable("bench_typescript", { existOk: true });
 const table = db.table("bench_typescript");
 const inTasks = (task) => Promise.all(Array.from({ length: TASKS }, (_, number) => task(number)));
 

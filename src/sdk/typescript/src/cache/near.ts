@@ -80,6 +80,12 @@ export class NearCache {
     this.loads.delete(place);
   }
 
+  /** Removes the copies of all places with this beginning, and ignores their reads in progress. */
+  forgetAll(prefix: string): void {
+    for (const place of [...this.entries.keys(), ...this.loads.keys()])
+      if (place.startsWith(prefix)) this.forget(place);
+  }
+
   private isBypassed(place: string): boolean {
     const until = this.entries.get(place)?.bypassUntil;
     return until !== undefined && now() < until;

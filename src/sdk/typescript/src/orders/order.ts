@@ -14,7 +14,7 @@ export type OrderStatus = (typeof STATUSES)[number];
 
 /** One product of an order. */
 export interface Item {
-  productId: string;
+  product: string;
   quantity: number;
   /** The price of one piece, such as `"6.25"`. */
   price?: string | undefined;
@@ -22,9 +22,9 @@ export interface Item {
 
 /** An order to create. */
 export interface NewOrder {
-  /** Your unique name for the order, such as the number of a cart. It belongs to one order forever. */
-  businessKey: string;
-  userId: string;
+  /** The business key: a unique name, such as the number of a cart. It belongs to one order forever. */
+  key: string;
+  user: string;
   /** A decimal number with at most two places, such as `"12.50"`. */
   amount: string;
   items?: readonly Item[] | undefined;
@@ -48,9 +48,10 @@ export interface Step {
 
 /** An order. Times are in milliseconds since 1970. */
 export interface Order {
-  readonly orderId: string;
-  readonly businessKey: string;
-  readonly userId: string;
+  readonly id: string;
+  /** The business key. */
+  readonly key: string;
+  readonly user: string;
   /** `unknown` is a status of a later release. */
   readonly status: OrderStatus | "unknown";
   readonly amount: string;
@@ -73,17 +74,17 @@ export interface PlacedOrder extends Order {
 
 /** A checkout has changed nothing, because too few pieces of a product are left. */
 export class OutOfStock extends Conflict {
-  readonly productId: string;
+  readonly product: string;
   readonly wanted: number;
   readonly available: bigint;
 
-  constructor(productId: string, wanted: number, available: bigint) {
+  constructor(product: string, wanted: number, available: bigint) {
     super(
       "PRECONDITION_FAILED",
       "invalid",
-      `${productId} is short: ${wanted} wanted, ${available} in stock; nothing has changed`,
+      `${product} is short: ${wanted} wanted, ${available} in stock; nothing has changed`,
     );
-    this.productId = productId;
+    this.product = product;
     this.wanted = wanted;
     this.available = available;
   }
@@ -123,8 +124,8 @@ export function money(what: string, value: unknown): string {
 /** @internal */
 export function orderMessage(order: NewOrder, further: readonly string[]): CreateOrderRequestInit {
   check.properties("an order", order, [
-    "businessKey",
-    "userId",
+    "key",
+    "user",
     "amount",
     "items",
     "fields",
@@ -135,13 +136,13 @@ export function orderMessage(order: NewOrder, further: readonly string[]): Creat
   check.optional(check.entries, "fields", order.fields);
   return {
     requestId: check.name("requestId", order.requestId ?? randomUUID()),
-    businessKey: check.name("businessKey", order.businessKey),
-    userId: check.name("userId", order.userId),
+    businessKey: check.name("key", order.key),
+    userId: check.name("user", order.user),
     amount: money("amount", order.amount),
     items: check.list("items", order.items ?? []).map((item) => {
-      check.properties("an item", item, ["productId", "quantity", "price"]);
+      check.properties("an item", item, ["product", "quantity", "price"]);
       return {
-        productId: check.name("productId", item.productId),
+        productId: check.name("product", item.product),
         quantity: check.count("quantity", item.quantity),
         price: check.optional(money, "price", item.price),
       };
@@ -155,9 +156,18 @@ export function orderMessage(order: NewOrder, further: readonly string[]): Creat
 export function orderOf(order: OrderMessage, version: bigint, archived: boolean): Order {
   const statusOf = (number: number): Order["status"] => STATUSES[number - 1] ?? "unknown";
   return {
-    ...order,
+    id: order.orderId,
+    key: order.businessKey,
+    user: order.userId,
+    amount: order.amount,
+    createdMs: order.createdMs,
+    updatedMs: order.updatedMs,
     status: statusOf(order.status),
-    items: order.items.map((item) => ({ ...item, price: item.price === "" ? undefined : item.price })),
+    items: order.items.map(({ productId, quantity, price }) => ({
+      product: productId,
+      quantity,
+      price: price === "" ? undefined : price,
+    })),
     fields: JSON.parse(order.fields || "{}") as Order["fields"],
     trace: order.trace.map(({ from, to, atMs, who, note }) => ({
       from: from === 0 ? undefined : statusOf(from),

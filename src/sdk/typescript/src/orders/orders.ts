@@ -8,8 +8,8 @@ import { type Header, OrdersService } from "../generated/messages.js";
 import { CALL, type CallOptions, LEVEL, type LevelOptions, narrow, type Scope } from "../options.js";
 import { PAGE, type PageOptions, Pages, pageSize } from "../pages.js";
 import { nullIfUnknown } from "../queues/queue.js";
+import type { Store } from "../rows/store.js";
 import { encodeValue } from "../rows/values.js";
-import type { Core } from "../transport/core.js";
 import type { Effect } from "../transport/retry.js";
 import type { Method } from "../wire/codec.js";
 import {
@@ -73,7 +73,7 @@ export interface UserStats {
 
 /** The documents of a product. Each is `undefined` if the product has none. */
 export interface Product {
-  readonly productId: string;
+  readonly id: string;
   /** The version of the row in the view. */
   readonly version: bigint;
   readonly base: unknown;
@@ -86,7 +86,7 @@ export class Orders {
   /** @internal */
   constructor(
     /** @internal */
-    private readonly core: Core,
+    private readonly store: Store,
     /** @internal */
     private readonly scope: Scope,
   ) {}
@@ -120,7 +120,20 @@ export class Orders {
         };
       }),
     };
-    const response = await this.call(narrow(this.scope, options, CALL), OrdersService.Checkout, request, "idempotent");
+    const written = [
+      ["user_balances", checkout.user] as const,
+      ...check.list("items", checkout.items).map(({ product }) => ["product_stock", product] as const),
+    ];
+    const forget = (): void => {
+      for (const [table, key] of written) this.store.forget(table, key);
+    };
+    const scope = narrow(this.scope, options, CALL);
+    const response = await this.call(scope, OrdersService.Checkout, request, "idempotent").catch((error: unknown) => {
+      forget();
+      throw error;
+    });
+    // Attempts to buy a sold-out item must not keep its stock out of the cache.
+    if (response.order) forget();
     if (response.shortage)
       throw new OutOfStock(response.shortage.productId, response.shortage.wanted, response.shortage.available);
     if (response.lowBalance !== undefined) throw new LowBalance(response.lowBalance);
@@ -172,7 +185,9 @@ export class Orders {
         "read",
       );
       if (page.unreadable > 0)
-        this.core.warn(new Error(`${page.unreadable} rows of orders_by_user are not valid orders: verify the view`));
+        this.store.core.warn(
+          new Error(`${page.unreadable} rows of orders_by_user are not valid orders: verify the view`),
+        );
       return {
         items: page.orders.map(({ order, version }) => orderOf(required(order, "order"), version, false)),
         cursor: page.pageToken,
@@ -197,7 +212,7 @@ export class Orders {
     const parse = (json: string | undefined): unknown => (json === undefined ? undefined : JSON.parse(json));
     return (
       found && {
-        productId,
+        id: productId,
         version: found.version,
         base: parse(found.base),
         spec: parse(found.spec),
@@ -214,8 +229,8 @@ export class Orders {
     effect: Effect,
   ): Promise<Response> {
     const classed: Scope = effect === "read" ? scope : { ...scope, class: scope.class ?? "critical" };
-    const response = await this.core.unary(classed, method, request, { effect });
-    this.core.observe(response.header);
+    const response = await this.store.core.unary(classed, method, request, { effect });
+    this.store.core.observe(response.header);
     return response;
   }
 }

@@ -17,12 +17,12 @@ export interface LeaseOptions extends CallOptions {
   /** Describes the caller for people. The default is the host name and the process id. A random suffix is added. */
   holder?: string | undefined;
   /** The lease ends this long after its latest renewal. The default is 30 seconds. */
-  leaseMs?: number | undefined;
+  ttlMs?: number | undefined;
   /** How long to wait while another caller holds the lease. It does not count towards `timeoutMs`. */
   waitMs?: number | undefined;
 }
 
-const LEASE = [...CALL, "holder", "leaseMs", "waitMs"];
+const LEASE = [...CALL, "holder", "ttlMs", "waitMs"];
 
 /** A lease that this client has acquired. */
 export class Lease {
@@ -66,18 +66,44 @@ export class Lease {
   }
 }
 
-/**
- * Returns the lease, or the name of its holder.
- * @internal
- */
-export async function acquire(
+/** The leases of the cluster. */
+export class Leases {
+  /** @internal */
+  constructor(
+    /** @internal */
+    private readonly core: Core,
+    /** @internal */
+    private readonly scope: Scope,
+  ) {}
+
+  /** Acquires a lease, which the caller must renew and release. Returns `null` if another caller holds it. */
+  async acquire(name: string, options?: LeaseOptions): Promise<Lease | null> {
+    const lease = await acquire(this.core, this.scope, name, options);
+    return typeof lease === "string" ? null : lease;
+  }
+
+  /**
+   * Holds a lease while `work` runs, and returns its result. `signal` fires before the lease ends if no renewal succeeds.
+   * Throws `LeaseBusy` if another caller holds the lease, and `LeaseLost` if it was lost during the work.
+   */
+  async hold<R>(
+    name: string,
+    work: (lease: Lease, signal: AbortSignal) => R | PromiseLike<R>,
+    options?: LeaseOptions,
+  ): Promise<R> {
+    return hold(this.core, this.scope, name, work, options);
+  }
+}
+
+/** Returns the lease, or the name of its holder. */
+async function acquire(
   core: Core,
   outer: Scope,
   name: string,
   options: LeaseOptions | undefined,
 ): Promise<Lease | string> {
   const scope = narrow(outer, options, LEASE);
-  const leaseMs = leaseMsOf(options?.leaseMs);
+  const leaseMs = leaseMsOf(options?.ttlMs, "ttlMs");
   // After a lost answer, the suffix shows that the holder of the busy lease is this call.
   const holder = `${check.name("holder", options?.holder ?? `${hostname()}:${process.pid}`)} #${randomBytes(6).toString("hex")}`;
   const request = { name: check.name("the name of a lease", name), holder, leaseMs };
@@ -95,8 +121,7 @@ export async function acquire(
   return lease ? new Lease(core, { ...scope, signal: undefined }, leaseMs, lease) : other;
 }
 
-/** @internal */
-export async function hold<R>(
+async function hold<R>(
   core: Core,
   outer: Scope,
   name: string,

@@ -1,8 +1,8 @@
 // The handle of one queue. docs/build/queues.md states its guarantees.
 
 import * as check from "../check.js";
-import { hasReason } from "../errors.js";
-import { type QueueJob, QueueService } from "../generated/messages.js";
+import { hasReason, required } from "../errors.js";
+import { KvService, type QueueJob, QueueService } from "../generated/messages.js";
 import { CALL, type CallOptions, narrow, type Scope, TIMEOUT_MS } from "../options.js";
 import { PAGE, type PageOptions, Pages, pageSize } from "../pages.js";
 import type { Value } from "../rows/values.js";
@@ -18,6 +18,8 @@ import { type Handler, WORK, Worker, type WorkOptions } from "./worker.js";
 const POLL_MS = 1000;
 /** Maximum number of dead letters or queues in a page. */
 const PAGE_MAX = 100;
+/** The number of lanes is part of the stored format, as are the keys of their schedules (docs/internals/formats.md). */
+const LANES = 16;
 
 /** Options of `Queue.take`. */
 export interface TakeOptions extends CallOptions {
@@ -130,11 +132,9 @@ export class Queue<T = unknown> {
   ): Promise<Job<T>> {
     const scope = narrow(this.scope, options, [...CALL, "retryAfterMs"]);
     const retryAfterMs = check.optional(check.ms, "retryAfterMs", options?.retryAfterMs, 0);
-    return this.step(scope, QueueService.Fail, {
-      ...this.receipt(job),
-      error: check.text("the error", error),
-      retryAfterMs,
-    });
+    const request = { ...this.receipt(job), error: check.text("the error", error), retryAfterMs };
+    // A repeat is also refused if the first attempt has taken effect, and another worker has the job by now.
+    return this.step(scope, QueueService.Fail, request, "write");
   }
 
   /** Lets the lease of a job end `leaseMs` from now. */
@@ -184,6 +184,28 @@ export class Queue<T = unknown> {
       { queue: this.name },
       { effect: "read" },
     );
+  }
+
+  /** Whether no job is ready, leased or delayed. Unlike `counts`, this reads all lanes at one version. */
+  async isEmpty(options?: CallOptions): Promise<boolean> {
+    const { ready, leased, delayed } = await this.counts(options);
+    if (ready + leased + delayed > 0) return false;
+    const [scope, table] = [narrow(this.scope, options, CALL), `queue.${this.name}`];
+    const { version } = await this.core.unary(scope, KvService.Snapshot, { tables: [table] }, { effect: "read" });
+    for (let lane = 0; lane < LANES; lane++) {
+      const request = { table, prefix: Buffer.from(`due/{${lane.toString(16)}}`), limit: 1, level: { asOf: version } };
+      const schedule = new Pages({ limit: 1 }, async (cursor) => {
+        const answer = await this.core.pipelined(
+          scope,
+          { scanPage: { ...request, cursor } },
+          { effect: "read", table },
+        );
+        const page = required(answer.scanPage, "page");
+        return { items: page.rows, cursor: page.cursor };
+      });
+      if ((await schedule.toArray()).length > 0) return false;
+    }
+    return true;
   }
 
   /** Lists the dead letters. */

@@ -15,8 +15,8 @@ const MARGIN = 1 / 10;
 export const RETRY_MS = 250;
 
 /** Checks the length of a lease. */
-export function leaseMsOf(leaseMs: unknown): number {
-  return check.ms("leaseMs", leaseMs ?? LEASE_MS, LEASE_MS_MIN, LEASE_MS_MAX);
+export function leaseMsOf(leaseMs: unknown, what = "leaseMs"): number {
+  return check.ms(what, leaseMs ?? LEASE_MS, LEASE_MS_MIN, LEASE_MS_MAX);
 }
 
 /** Whether a worker should repeat a call. A rule may refuse it only for a time. */

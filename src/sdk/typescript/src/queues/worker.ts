@@ -111,22 +111,14 @@ export class Worker<T> {
     }
   }
 
-  /** A count visits the lanes one by one and can miss a job that moves meanwhile, so two in a row must find nothing. */
   private async stopWhenEmpty(controller: AbortController): Promise<void> {
     const { signal } = controller;
-    for (let empty = 0; empty < 2 && !signal.aborted;) {
+    while (!signal.aborted) {
       await pause(COUNT_EVERY_MS, signal);
-      if (this.running.size > 0) {
-        empty = 0;
-        continue;
-      }
-      const isEmpty = await this.queue.counts({ signal }).then(
-        ({ ready, leased, delayed }) => ready + leased + delayed === 0,
-        (error: unknown) => hasReason(error, "UNKNOWN_TABLE"),
-      );
-      empty = isEmpty ? empty + 1 : 0;
+      if (this.running.size > 0) continue;
+      if (await this.queue.isEmpty({ signal }).catch((error: unknown) => hasReason(error, "UNKNOWN_TABLE")))
+        controller.abort();
     }
-    controller.abort();
   }
 
   /** Starts the jobs of one stream, until the worker stops or the stream fails. */

@@ -130,6 +130,16 @@ export class Store {
     ]);
   }
 
+  /** Removes a key that a service has written for this client from the near cache. */
+  forget(table: string, key: string): void {
+    this.near?.forget(placeOf(table, Buffer.from(key)));
+  }
+
+  /** Removes all keys of a table from the near cache. */
+  forgetTable(table: string): void {
+    this.near?.forgetAll(placeOf(table, Buffer.alloc(0)));
+  }
+
   /** Makes later writes to the table wait for `start`, so that the watch receives them. */
   noteWatch(table: string, start: Promise<unknown>): void {
     const ended: Promise<unknown> = start.catch(ignore).then(() => this.starting.delete(ended));

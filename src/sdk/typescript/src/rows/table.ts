@@ -43,7 +43,7 @@ export interface PutOptions extends WriteOptions {
 /** Options of `Table.update`. */
 export interface UpdateOptions<T = unknown> extends CallOptions {
   /** The argument of the function if the key is absent. Without it, an absent key gives `NotFound`. */
-  initial?: T | undefined;
+  default?: T | undefined;
   /** A new time to live. By default, the row keeps its expiry. */
   ttlMs?: number | undefined;
 }
@@ -163,18 +163,18 @@ export class Table<T = unknown> {
    * meanwhile, the function runs again, so it should have no other effects.
    */
   async update(key: Key, change: (value: T) => T | PromiseLike<T>, options?: UpdateOptions<T>): Promise<Row<T>> {
-    const contention = new Contention(narrow(this.scope, options, [...CALL, "initial", "ttlMs"]));
+    const contention = new Contention(narrow(this.scope, options, [...CALL, "default", "ttlMs"]));
     const bytes = check.key(key);
     check.callable("the change", change);
     const newTtlMs = check.optional(check.ms, "ttlMs", options?.ttlMs);
-    const initial = options?.initial === undefined ? undefined : Buffer.from(toJson("initial", options.initial));
+    const initial = options?.default === undefined ? undefined : Buffer.from(toJson("default", options.default));
     for (;;) {
       const { found } = await this.store.get(contention.scope(), this.name, bytes, false);
       const old = found?.value ?? initial;
       if (old === undefined)
         throw failure(
           "UNKNOWN_DOCUMENT",
-          `${this.name} has no key ${JSON.stringify(bytes.toString())}: put it first, or pass initial`,
+          `${this.name} has no key ${JSON.stringify(bytes.toString())}: put it first, or pass default`,
         );
       const value = Buffer.from(toJson("the result of the change", await change(parseExactly(old) as T)));
       const ttlMs =

@@ -29,7 +29,7 @@ export interface WatchOptions extends KeyRange, CallOptions {
   /** Begins after this version. */
   after?: bigint | undefined;
   /** Also returns the value that each change has replaced. */
-  withPrevious?: boolean | undefined;
+  previous?: boolean | undefined;
   /** Returns only changes of this kind. */
   only?: "put" | "delete" | undefined;
 }
@@ -42,7 +42,7 @@ export interface Change<T = unknown> {
   readonly version: bigint;
   /** `null`: the key was deleted. */
   readonly row: Row<T> | null;
-  /** With `withPrevious`: the row that was replaced, if there was one. */
+  /** With `previous`: the row that was replaced, if there was one. */
   readonly previous: Row<T> | null;
   /** A watch from this cursor misses no later change. It may repeat changes of the same page. */
   readonly cursor: string;
@@ -60,7 +60,7 @@ export interface ChangePage<T = unknown> {
 }
 
 /** @internal */
-export const WATCH = ["cursor", "after", "withPrevious", "only"];
+export const WATCH = ["cursor", "after", "previous", "only"];
 
 /** The changes of a table, without end. Leaving the loop stops the watch, and another loop continues it. */
 export class Watch<T = unknown> implements AsyncIterable<Change<T>> {
@@ -73,6 +73,8 @@ export class Watch<T = unknown> implements AsyncIterable<Change<T>> {
    * @internal
    */
   private unread: Change<T>[] = [];
+  /** @internal */
+  private latest: ChangePage<T> | undefined;
   /** @internal */
   private starting: Promise<void> | undefined;
   /** @internal */
@@ -94,7 +96,7 @@ export class Watch<T = unknown> implements AsyncIterable<Change<T>> {
       table,
       ...boundsOf(options),
       only,
-      withPrevious: check.optional(check.flag, "withPrevious", options.withPrevious),
+      withPrevious: check.optional(check.flag, "previous", options.previous),
     };
     this.cursor =
       options.after === undefined
@@ -112,6 +114,7 @@ export class Watch<T = unknown> implements AsyncIterable<Change<T>> {
   async *[Symbol.asyncIterator](): AsyncGenerator<Change<T>, void, undefined> {
     yield* this.takeUnread();
     for await (const page of this.pages()) {
+      this.latest = page;
       this.unread = page.changes.reverse();
       yield* this.takeUnread();
     }
@@ -120,6 +123,9 @@ export class Watch<T = unknown> implements AsyncIterable<Change<T>> {
   /** Yields pages, at least one each second while a node answers. Store their cursors, so that a cursor never gets too old. */
   async *pages(): AsyncGenerator<ChangePage<T>, void, undefined> {
     const { core } = this.store;
+    // A loop over the changes has ended within a page.
+    const rest = [...this.takeUnread()];
+    if (this.latest && rest.length > 0) yield { ...this.latest, changes: rest };
     const { controller, detach } = linked(this.scope.signal, this.closing.signal, core.closed);
     const [scope, pauses] = [{ ...this.scope, signal: controller.signal }, new Backoff(...PAUSE_MS)];
     let link: Link | undefined;

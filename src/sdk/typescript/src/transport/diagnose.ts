@@ -23,7 +23,7 @@ export async function explainHttpPort(
 ): Promise<string | undefined> {
   const session = await fetchJson(endpoint, identity, "/api/v1/session", signal);
   if (session === undefined || !("enforced" in session)) return undefined;
-  // A secured node shows this page only to callers with an identity.
+  // A secured node shows this page only to callers that may monitor it.
   const cluster: ClusterPage | undefined = await fetchJson(endpoint, identity, "/api/v1/cluster", signal);
   const address = Array.isArray(cluster?.nodes)
     ? cluster.nodes.find((node) => node.id === cluster.node)?.address
@@ -41,7 +41,8 @@ async function fetchJson(
   const plain = net.connect({ host, port }).unref();
   const socket = identity.tls ? tls.connect({ ...tlsOptions(endpoint, identity.tls), socket: plain }) : plain;
   try {
-    const request = http.get({ host, port, path, signal, createConnection: () => socket });
+    const headers = identity.token === undefined ? {} : { authorization: `Bearer ${identity.token}` };
+    const request = http.get({ host, port, path, headers, signal, createConnection: () => socket });
     const [response] = (await once(request, "response")) as [http.IncomingMessage];
     let page = "";
     for await (const chunk of response.setEncoding("utf8")) {
