@@ -59,7 +59,7 @@ function consequence(rule, on) {
     case 'rule':
       return [`All nodes ${on ? 'apply' : 'stop applying'} this rule at once: `, h('strong', {}, effectOf(rule)), h('small', {}, callsOf(rule))];
     default:
-      return `Every application server that follows this switch turns the feature ${on ? 'on' : 'off'}.`;
+      return `Every application server that follows this switch turns the feature ${on ? 'on for the chosen users' : 'off'}.`;
   }
 }
 

@@ -53,7 +53,7 @@ export function key({ params, table, name, view, header, found, versions, older,
       card('Value', null, found ? current(found, header) : empty('The key has no value.')),
       card('History', h('span.quiet', {}, 'newest first'),
         failure && refusal(failure),
-        !failure && versions.length === 0 && empty('The history of the table has no version of this key.'),
+        !failure && versions.length === 0 && empty(`The history of the table has no ${params.has('before') ? 'older ' : ''}version of this key.`),
         h('ol.list.versions', {}, versions.map(version)),
         pager('#key', params, 'before', older, ['Newest versions', 'Older versions']))),
   ];
