@@ -38,7 +38,7 @@ pub struct Config {
     /// and the hosts of `http` and `advertise` need no entry.
     pub http_hosts: Vec<String>,
     /// Whether the HTTP port serves data and administration, also to the console: `on`, `off`, or `auto` for only over
-    /// TLS or if `http` is a loopback address.
+    /// TLS with enforced authentication, or if `http` is a loopback address and the request shows no sign of a proxy.
     pub http_data: HttpData,
     /// The tables and views whose rows shared caches, such as a CDN, may store and give to any caller. A name may end
     /// with `*`.

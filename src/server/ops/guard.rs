@@ -8,7 +8,7 @@ use std::net::IpAddr;
 use std::sync::{Arc, OnceLock, Weak};
 
 use axum::extract::{ConnectInfo, DefaultBodyLimit, Request, State};
-use axum::http::{HeaderMap, HeaderValue, header, uri::Authority};
+use axum::http::{HeaderMap, HeaderValue, Version, header, uri::Authority};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
@@ -204,16 +204,18 @@ async fn logout(
 async fn session(
     State(guard): State<Arc<Guard>>,
     ConnectInfo(visitor): ConnectInfo<Visitor>,
+    version: Version,
     headers: HeaderMap,
 ) -> Response {
     let permit = guard.permit(&visitor, SESSION, authorization(&headers)).ok();
     let (named, keeper) =
         (permit.as_ref().filter(|permit| !permit.is_anonymous()), permit.as_ref().map(Permit::keeper));
+    let gateway = guard.gateway.read().clone();
     Json(json!({
         "name": named.and_then(|permit| permit.inspect(|caller| caller.name.to_owned())),
         "enforced": keeper.is_some_and(|keeper| keeper.enforces()),
         "tls": visitor.peer.tls,
-        "data": guard.gateway.read().as_ref().is_some_and(|gateway| gateway.is_open_to(&visitor.peer)),
+        "data": gateway.is_some_and(|gateway| gateway.is_open_to(&visitor.peer, version, &headers)),
         "certificate_expires_ms": keeper.map(|keeper| keeper.certificates().expires_ms()),
     }))
     .into_response()

@@ -56,9 +56,9 @@ impl Caller {
         let Arrival { gateway, peer, authorization } = arrival;
         let gateway = gateway
             .ok_or_else(|| Error::new(Reason::NotReady, "this node is starting or stopping: use another node"))?;
-        if !gateway.is_open_to(&peer) {
-            let text =
-                "this port serves no data: set `http_data = \"on\"`; with \"auto\", use TLS or listen on loopback";
+        if !gateway.is_open_to(&peer, request.version, &request.headers) {
+            let text = "this port serves no data to this request: set `http_data = \"on\"`; \"auto\" needs TLS with \
+                        enforced authentication, or a port on loopback and HTTP/1.1 without a proxy";
             return Err(Error::new(Reason::PermissionDenied, text).into());
         }
         let headers = &request.headers;

@@ -2,17 +2,22 @@
 
 use std::net::SocketAddr;
 
+use axum::http::{HeaderMap, Version};
 use serde::{Deserialize, Serialize};
 use trivet_base::access;
 use trivet_node::security::Peer;
 
 use crate::service::InProcess;
 
+/// Headers that reverse proxies add to a request.
+const PROXY_HEADERS: [&str; 4] = ["x-forwarded-for", "forwarded", "x-real-ip", "via"];
+
 /// Whether the HTTP port serves data and administration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum HttpData {
-    /// Only over TLS, or if the port listens on a loopback address. Operators often expose the port for metrics alone.
+    /// Only over TLS with enforced authentication, or on a loopback address for requests that show no sign of a proxy.
+    /// Operators often expose the port for metrics alone.
     Auto,
     /// Always.
     On,
@@ -34,10 +39,12 @@ impl Gateway {
         Gateway { services, setting, on_loopback: address.ip().to_canonical().is_loopback(), public_tables }
     }
 
-    /// Whether the settings let this peer use the data routes.
-    pub fn is_open_to(&self, peer: &Peer) -> bool {
+    /// Whether the settings let a request of this peer use the data routes.
+    pub fn is_open_to(&self, peer: &Peer, version: Version, headers: &HeaderMap) -> bool {
         match self.setting {
-            HttpData::Auto => self.on_loopback || peer.tls,
+            HttpData::Auto => {
+                (self.on_loopback && !is_proxied(version, headers)) || (peer.tls && self.services.enforces_roles())
+            }
             HttpData::On => true,
             HttpData::Off => false,
         }
@@ -47,4 +54,9 @@ impl Gateway {
     pub(super) fn is_public(&self, table: &str) -> bool {
         self.public_tables.iter().any(|pattern| access::matches(pattern, table))
     }
+}
+
+/// Whether a request seems to have passed a reverse proxy. By default, nginx adds no header, but uses HTTP/1.0.
+fn is_proxied(version: Version, headers: &HeaderMap) -> bool {
+    version == Version::HTTP_10 || PROXY_HEADERS.iter().any(|name| headers.contains_key(*name))
 }

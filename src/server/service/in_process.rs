@@ -61,6 +61,12 @@ impl InProcess {
         self.edge.clock()
     }
 
+    /// Whether the node refuses callers without an identity.
+    pub fn enforces_roles(&self) -> bool {
+        let keeper = self.edge.entry_point().node().and_then(|(node, _)| node.gatekeeper());
+        keeper.is_some_and(|keeper| keeper.enforces())
+    }
+
     /// Checks that the node admits a caller at all. `name` names the request in the audit log.
     pub async fn admit(&self, name: &'static str, origin: &Origin) -> Result<()> {
         let Some(keeper) = self.edge.entry_point().node().and_then(|(node, _)| node.gatekeeper()) else {

@@ -4,6 +4,7 @@ mod audit;
 mod backups;
 mod capture;
 mod certificates;
+mod data_routes;
 mod identities;
 mod matrix;
 mod model;

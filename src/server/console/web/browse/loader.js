@@ -58,7 +58,7 @@ export function drawLoaded(page, state, change) {
 function dataIsOff() {
   return h('section.card.off', {},
     h('h2', {}, 'This node serves no data and no actions over HTTP'),
-    h('p', {}, sentence('the setting `http_data` decides this. By default, a node serves them only over TLS, or if it listens on a loopback address')),
+    h('p', {}, sentence('the setting `http_data` decides this. By default, a node serves them only over TLS with enforced authentication, or on a loopback address without a proxy')),
     h('p', {}, sentence('to turn them on, start the node with `--set http_data=on`. Without a login, everybody who reaches this port can then read and change all data')));
 }
 
