@@ -171,9 +171,12 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
     if dry_run && applies_file && !global.json() {
         eprintln!("watching the calls of the next ten seconds");
     }
-    let report = client.admin().apply_rules(change).await?;
+    let (report, after) = match dry_run {
+        true => client.admin().preview_rules(change).await.map(|preview| (preview.report, preview.after))?,
+        false => (client.admin().apply_rules(change).await?, None),
+    };
     if applies_file {
-        notes.extend(unwatched(&client, report.preview.as_ref().unwrap_or(&report.rules)).await);
+        notes.extend(unwatched(&client, after.as_ref().unwrap_or(&report.rules)).await);
     }
     for note in notes {
         eprintln!("{note}");
@@ -182,7 +185,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
     match (global.json(), dry_run) {
         (json, true) if !applies_file => {
             let older = || Stop::error("the node's release cannot preview switches: update it; nothing changed");
-            let mut changed = report.preview.ok_or_else(older)?;
+            let mut changed = after.ok_or_else(older)?;
             changed.rules.retain(|name, rule| report.rules.rules.get(name) != Some(&*rule));
             match (json, changed.rules.is_empty()) {
                 (true, _) => say!("{}", render::rules_json(&changed)),

@@ -9,8 +9,8 @@ use trivet_base::runtime::{self, Instant};
 use trivet_base::types::{Error, Kind, KnownOutage, NodeId, Reason, Result, RuleSet, ShardId};
 use trivet_wire::admin::{
     BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, RulesChange,
-    RulesReport, ShardDetails, SlowCalls, SlowFilter, SlowReport, SplitPoint, SplitReport, TableChange, TableDetails,
-    TableLoads, Topology, ViewDetails, ViewVerification,
+    RulesPreview, RulesReport, ShardDetails, SlowCalls, SlowFilter, SlowReport, SplitPoint, SplitReport, TableChange,
+    TableDetails, TableLoads, Topology, ViewDetails, ViewVerification,
 };
 use trivet_wire::proto::v1;
 
@@ -306,6 +306,16 @@ impl Admin {
         self.ask(None, |node, until| {
             let hold = asked.clone();
             async move { node.hold_history(hold, until).await }
+        })
+        .await
+    }
+
+    /// A dry run of [`Admin::apply_rules`] that also returns the rules as they would be.
+    pub async fn preview_rules(&self, change: RulesChange) -> Result<RulesPreview> {
+        let asked = &change;
+        self.ask(None, |node, until| {
+            let change = asked.clone();
+            async move { node.preview_rules(change, until).await }
         })
         .await
     }

@@ -81,8 +81,8 @@ use trivet_node::security::Permit;
 use trivet_wire::access::{AccessChange, AccessList, CallersResponse, IssuedToken, LoginRequest};
 use trivet_wire::admin::{
     AccessEntry, BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, Renaming,
-    RulesChange, RulesReport, ShardDetails, SlowCalls, SlowEntry, SplitPoint, SplitReport, TableChange, TableDetails,
-    TableLoads, Topology, ViewDetails, ViewVerification,
+    RulesChange, RulesPreview, RulesReport, ShardDetails, SlowCalls, SlowEntry, SplitPoint, SplitReport, TableChange,
+    TableDetails, TableLoads, Topology, ViewDetails, ViewVerification,
 };
 
 pub use access::LOGIN_LASTS;
@@ -365,6 +365,11 @@ impl Control {
     /// Errors: `INVALID_REQUEST` with the name of the rule and the reason.
     pub fn apply_rules(&self, change: RulesChange) -> BoxFuture<'_, Result<RulesReport>> {
         Box::pin(rules::apply_rules(&self.node, change))
+    }
+
+    /// A dry run of [`Control::apply_rules`] that also returns the rules as they would be.
+    pub fn preview_rules(&self, change: RulesChange) -> BoxFuture<'_, Result<RulesPreview>> {
+        Box::pin(rules::preview_rules(&self.node, change))
     }
 
     /// All rules that this node follows.

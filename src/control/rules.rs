@@ -10,7 +10,7 @@ use trivet_base::types::{QUOTAS_TABLE, Reason, Result, Rule, RuleSet, Timestamp,
 use trivet_node::Node;
 use trivet_node::peers::ask::Question;
 use trivet_node::rules::{self, TRIAL_TIME, TrialAsk};
-use trivet_wire::admin::{NewTable, RuleForecast, RuleSwitch, RulesChange, RulesReport};
+use trivet_wire::admin::{NewTable, RuleForecast, RuleSwitch, RulesChange, RulesPreview, RulesReport};
 
 use crate::requests::ask_leader;
 use crate::revisions::wait_until_known;
@@ -35,26 +35,35 @@ impl Question for RulesAsk {
 
 /// Changes the rules, all together or not at all.
 pub async fn apply_rules(node: &Node, change: RulesChange) -> Result<RulesReport> {
-    let RulesChange { definitions, switches, drop, dry_run } = change;
-    let put = rules::parse(&definitions, node.clock().wall_ms())?;
-    let directory = node.directory();
-    if directory.cluster().is_some() {
-        // The leader of shard 0 may run a build that ignores the new fields of a rule.
-        put.iter().try_for_each(|(name, rule)| rule.require_level(name, directory.level().level))?;
+    if change.dry_run {
+        return Ok(preview_rules(node, change).await?.report);
     }
-    let question = RulesAsk { put, switches, drop };
-    if dry_run {
-        let (after, _) = changed(&directory, &question, node.clock().wall_ms())?;
-        let preview = Some(RuleSet { revision: directory.revision().0, rules: after });
-        let forecasts = forecast(node, question.put).await?;
-        return Ok(RulesReport { rules: rules(node), forecasts, preview });
-    }
+    let question = parsed(node, change)?;
     if question.put.values().any(Rule::has_daily_limit) {
         create_quotas_table(node).await?;
     }
     let revision = ask_leader(node, &question).await?;
     wait_until_known(node, revision).await;
     Ok(RulesReport { rules: rules(node), ..RulesReport::default() })
+}
+
+/// Changes nothing, but finds out what a change would do.
+pub async fn preview_rules(node: &Node, change: RulesChange) -> Result<RulesPreview> {
+    let (question, directory) = (parsed(node, change)?, node.directory());
+    let (after, _) = changed(&directory, &question, node.clock().wall_ms())?;
+    let after = Some(RuleSet { revision: directory.revision().0, rules: after });
+    let forecasts = forecast(node, question.put).await?;
+    Ok(RulesPreview { report: RulesReport { rules: rules(node), forecasts }, after })
+}
+
+fn parsed(node: &Node, change: RulesChange) -> Result<RulesAsk> {
+    let put = rules::parse(&change.definitions, node.clock().wall_ms())?;
+    let directory = node.directory();
+    if directory.cluster().is_some() {
+        // The leader of shard 0 may run a build that ignores the new fields of a rule.
+        put.iter().try_for_each(|(name, rule)| rule.require_level(name, directory.level().level))?;
+    }
+    Ok(RulesAsk { put, switches: change.switches, drop: change.drop })
 }
 
 /// Creates the table for the counts of limits per day, unless it exists.

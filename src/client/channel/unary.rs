@@ -11,8 +11,8 @@ use trivet_base::types::{
 };
 use trivet_wire::admin::{
     BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, RulesChange,
-    RulesReport, ShardDetails, SlowCalls, SlowEntry, SlowFilter, SlowReport, SplitPoint, SplitReport, TableChange,
-    TableDetails, TableLoads, Topology, ViewDetails, ViewVerification,
+    RulesPreview, RulesReport, ShardDetails, SlowCalls, SlowEntry, SlowFilter, SlowReport, SplitPoint, SplitReport,
+    TableChange, TableDetails, TableLoads, Topology, ViewDetails, ViewVerification,
 };
 use trivet_wire::proto::v1::{
     self, call::Call, cluster_client::ClusterClient, kv_client::KvClient, rule_client::RuleClient,
@@ -267,6 +267,13 @@ impl Connection {
         let (channel, timeout) = self.channel(deadline).await?;
         let kind = if change.dry_run { CallKind::Read } else { CallKind::Write };
         Ok(plain(rules(channel).apply(timed(change.into(), timeout)).await, kind)?.into())
+    }
+
+    /// Finds out what a change of the rules would do.
+    pub(crate) async fn preview_rules(&self, change: RulesChange, deadline: Instant) -> Result<RulesPreview> {
+        let (channel, timeout) = self.channel(deadline).await?;
+        let change = RulesChange { dry_run: true, ..change };
+        Ok(plain(rules(channel).apply(timed(change.into(), timeout)).await, CallKind::Read)?.into())
     }
 
     /// Asks whether the user of `origin` may do an action now. A repeat may count twice, but never allows too much.

@@ -88,7 +88,11 @@ impl rule_server::Rule for Rule {
     async fn apply(&self, request: Request<v1::ApplyRulesRequest>) -> Result<Response<v1::ApplyRulesResponse>, Status> {
         let (metadata, _, change) = request.into_parts();
         let effect = if change.dry_run { Effect::None } else { Effect::Change };
-        self.edge.administer(&metadata, effect, async |control| control.apply_rules(change.into()).await).await
+        let apply = async |control: &trivet_control::Control| match change.dry_run {
+            true => control.preview_rules(change.into()).await.map(v1::ApplyRulesResponse::from),
+            false => control.apply_rules(change.into()).await.map(v1::ApplyRulesResponse::from),
+        };
+        self.edge.administer(&metadata, effect, apply).await
     }
 
     async fn list(&self, request: Request<v1::ListRulesRequest>) -> Result<Response<v1::RuleSet>, Status> {

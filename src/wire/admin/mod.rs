@@ -32,7 +32,7 @@ pub use documents::{BadDocumentGroup, LackingField, ViewDocuments};
 pub use former_names::*;
 pub use levels::{HistoryHold, LevelReport};
 pub use monitoring::{SlowCall, SlowCalls, TableLoad, TableLoads};
-pub use rules::{RuleForecast, RuleSwitch, RulesChange, RulesReport};
+pub use rules::{RuleForecast, RuleSwitch, RulesChange, RulesPreview, RulesReport};
 pub use slow::{SlowDetails, SlowEntry, SlowFilter, SlowGroup, SlowReport};
 pub use splits::{SplitPoint, SplitReport};
 pub use table_requests::{GROUP_DELIMITER_BYTES_MAX, HISTORY_MS_DEFAULT, NewTable, TableChange};

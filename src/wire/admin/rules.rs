@@ -60,8 +60,15 @@ pub struct RulesReport {
     pub rules: RuleSet,
     /// For a dry run: what the rules would do.
     pub forecasts: Vec<RuleForecast>,
-    /// For a dry run: all rules as they would be. Nodes of 0.3.0 send none.
-    pub preview: Option<RuleSet>,
+}
+
+/// The result of a dry run.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct RulesPreview {
+    /// The present rules, and what the new ones would do.
+    pub report: RulesReport,
+    /// All rules as they would be. Nodes of 0.3.0 send none.
+    pub after: Option<RuleSet>,
 }
 
 /// The calls of some seconds, as far as a rule concerns them.
@@ -124,11 +131,7 @@ impl From<RulesReport> for v1::ApplyRulesResponse {
     fn from(report: RulesReport) -> v1::ApplyRulesResponse {
         let forecast = |RuleForecast { name, calls, refused }| v1::RuleForecast { name, calls, refused };
         let forecasts = report.forecasts.into_iter().map(forecast).collect();
-        v1::ApplyRulesResponse {
-            rules: Some((&report.rules).into()),
-            forecasts,
-            preview: report.preview.as_ref().map(Into::into),
-        }
+        v1::ApplyRulesResponse { rules: Some((&report.rules).into()), forecasts, preview: None }
     }
 }
 
@@ -136,8 +139,20 @@ impl From<v1::ApplyRulesResponse> for RulesReport {
     fn from(report: v1::ApplyRulesResponse) -> RulesReport {
         let forecast = |v1::RuleForecast { name, calls, refused }| RuleForecast { name, calls, refused };
         let rules = report.rules.map(Into::into).unwrap_or_default();
-        let preview = report.preview.map(Into::into);
-        RulesReport { rules, preview, forecasts: report.forecasts.into_iter().map(forecast).collect() }
+        RulesReport { rules, forecasts: report.forecasts.into_iter().map(forecast).collect() }
+    }
+}
+
+impl From<RulesPreview> for v1::ApplyRulesResponse {
+    fn from(preview: RulesPreview) -> v1::ApplyRulesResponse {
+        v1::ApplyRulesResponse { preview: preview.after.as_ref().map(Into::into), ..preview.report.into() }
+    }
+}
+
+impl From<v1::ApplyRulesResponse> for RulesPreview {
+    fn from(mut response: v1::ApplyRulesResponse) -> RulesPreview {
+        let after = response.preview.take().map(Into::into);
+        RulesPreview { report: response.into(), after }
     }
 }
 
@@ -222,8 +237,10 @@ mod tests {
         };
         assert_eq!(RulesChange::from(v1::ApplyRulesRequest::from(change.clone())), change);
         let forecasts = vec![RuleForecast { name: "b".into(), calls: 9, refused: 4 }];
-        let report = RulesReport { rules: set.clone(), forecasts, preview: Some(set) };
+        let report = RulesReport { rules: set.clone(), forecasts };
         assert_eq!(RulesReport::from(v1::ApplyRulesResponse::from(report.clone())), report);
+        let preview = RulesPreview { report, after: Some(set) };
+        assert_eq!(RulesPreview::from(v1::ApplyRulesResponse::from(preview.clone())), preview);
     }
 
     #[test]
