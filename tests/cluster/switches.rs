@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures::future::join_all;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::TcpStream;
 use tonic::Request;
 use trivet::wire::proto::v1::{self, rule_client::RuleClient};
 
@@ -133,6 +135,26 @@ async fn a_switch_turns_itself_off_while_its_table_is_down_unless_an_operator_de
     eventually("auto_off applies again", || async {
         let listed = run(&cluster, "rule list -o json").json();
         if listed["forced-on"]["overruled"].is_null() { Ok(()) } else { Err(listed) }
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn calls_that_a_node_gives_up_before_it_routes_them_turn_a_switch_off() {
+    let cluster = Cluster::with_table(1).await;
+    apply(&client(&cluster).await, "[auto]\nauto_off = { table = 't', errors = '20%', min_calls = 3, after = '0s' }")
+        .await;
+    // The deadline has passed when the node begins with the call, as under overload. A gRPC client would not send it.
+    let request =
+        "GET /v1/tables/t/rows/k HTTP/1.1\r\nhost: localhost\r\ngrpc-timeout: 0n\r\nconnection: close\r\n\r\n";
+    eventually("the switch is off", || async {
+        let mut stream = TcpStream::connect(("127.0.0.1", cluster.node(1).http)).await.expect("the port is open");
+        stream.write_all(request.as_bytes()).await.expect("written");
+        let mut refusal = String::new();
+        stream.read_to_string(&mut refusal).await.expect("an answer");
+        assert!(refusal.contains("before the node could begin"), "{refusal}");
+        let answer = switches(&cluster, 1, v1::SwitchesRequest::default()).await;
+        if matches!(&answer.switches[..], [auto] if !auto.on) { Ok(()) } else { Err(answer) }
     })
     .await;
 }

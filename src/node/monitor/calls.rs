@@ -142,7 +142,8 @@ impl Monitor {
     fn finish(&self, call: &mut Call<'_>, failure: Option<&'static str>) {
         let (took_us, counts) = (call.watch.took_us(), call.usage != Usage::Poll);
         // The node that has forwarded a call counts it.
-        if let Some((table, _)) = call.watch.place().filter(|_| counts && !call.forwarded) {
+        let table = call.watch.place().map(|(table, _)| table).or_else(|| self.shed_table(call, failure?));
+        if let Some(table) = table.filter(|_| counts && !call.forwarded) {
             self.tables.count(table, call.usage, failure.is_some(), took_us);
             if failure.is_some_and(is_fault) {
                 self.tables.count_fault(table);
@@ -152,6 +153,14 @@ impl Monitor {
         if slow || call.trace.is_some() {
             self.keep(call, failure, slow);
         }
+    }
+
+    /// The table of a call that overload has ended before it was routed.
+    #[cold]
+    fn shed_table(&self, call: &Call<'_>, failure: &str) -> Option<TableId> {
+        let is_shed = matches!(Reason::parse(failure), Some(Reason::Overloaded | Reason::DeadlineExceeded));
+        let name = call.subject.filter(|_| is_shed)?.counted_table()?;
+        self.member.directory().table_by_name(name).map(|entry| entry.descriptor.id)
     }
 
     #[cold]

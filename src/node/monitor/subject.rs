@@ -29,6 +29,11 @@ pub struct Subject<'a> {
 pub trait HasSubject: Sync {
     /// The subject of the call. It is requested only for a call that is slow or traced.
     fn subject(&self) -> Subject<'_>;
+
+    /// The table that the call counts for. `None` if it consists of other calls, which count themselves.
+    fn counted_table(&self) -> Option<&str> {
+        None
+    }
 }
 
 impl From<Subject<'_>> for SlowDetails {

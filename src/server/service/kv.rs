@@ -1,6 +1,7 @@
 //! `trivet.v1.Kv`: each unary call is one request to the node, and a scan stream requests its pages one by one.
 //! `follow` implements the streams of changes, and `pipeline` the pipelined streams.
 
+use std::future::ready;
 use std::net::IpAddr;
 use std::pin::{Pin, pin};
 use std::sync::Arc;
@@ -107,7 +108,8 @@ impl Kv {
             },
             Err(error) => {
                 self.edge.meters().failed(&error);
-                Err(error)
+                let refusal = ready(Err(error));
+                self.edge.measure(method, started, SentBy::Client, trace_of(&metadata), refusal).about(&subject).await
             }
         };
         if let Err(error) = &answered {
@@ -376,10 +378,13 @@ impl Pages {
         let rank = self.steer().await?;
         // Only the first page can be refused. Otherwise the work for the earlier pages would be wasted.
         let is_first = !std::mem::replace(&mut self.begun, true);
-        let _admitted = if is_first { Some(self.edge.processor().admit(rank)?) } else { None };
         let asker = Asker { user: self.user.as_deref(), address: self.address };
         let subject = RowCall::of(&self.table, &request, asker, self.permit.as_deref());
-        let work = Box::pin(self.edge.call(Method::Scan, &self.table, request, self.timeout(), rank));
+        let (edge, table, timeout) = (&self.edge, &self.table, self.timeout());
+        let work = Box::pin(async move {
+            let _admitted = if is_first { Some(edge.processor().admit(rank)?) } else { None };
+            edge.call(Method::Scan, table, request, timeout, rank).await
+        });
         let (now, trace) = (self.edge.clock().now(), self.trace.clone());
         let response = self.edge.measure(Method::Scan, now, SentBy::Client, trace, work).about(&subject).await?;
         let page = v1::ScanResponse::try_from(response)?;

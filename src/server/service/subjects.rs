@@ -64,6 +64,10 @@ impl HasSubject for RowCall<'_> {
         let Asker { user, address, .. } = self.asker;
         Subject { table: self.table, key, keys: self.keys, caller: self.permit.and_then(name), address, user }
     }
+
+    fn counted_table(&self) -> Option<&str> {
+        Some(self.table)
+    }
 }
 
 /// A call for orders or queues. Its work fills in the fields, and the first value of each counts.
