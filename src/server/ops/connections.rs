@@ -105,6 +105,11 @@ impl Connections {
         self.close_unused_since(self.now().saturating_sub(IDLE_MAX.as_nanos() as u64));
     }
 
+    /// Closes every connection, whatever it is doing.
+    pub(super) fn close_all(&self) {
+        self.sockets.lock().values().for_each(|(_, socket)| close(socket));
+    }
+
     fn close_unused_since(&self, time: u64) {
         for (activity, socket) in self.sockets.lock().values() {
             let has_call = activity.requests.load(Relaxed) > activity.streams.load(Relaxed);

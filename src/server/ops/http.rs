@@ -25,6 +25,7 @@ use trivet_base::runtime::{self, Clock, Task};
 use trivet_control::Control;
 use trivet_node::security::{Certificates, Gatekeeper, TrustedProxies};
 
+use super::connections::Connections;
 use super::guard::{Guard, guarded};
 use super::listener::{Bounded, Visitor};
 use super::{Checks, Probes, Recorder};
@@ -66,6 +67,7 @@ pub struct Http {
     address: SocketAddr,
     closing: CancellationToken,
     served: Task<()>,
+    connections: Arc<Connections>,
     pages: Pages,
     guard: Arc<Guard>,
 }
@@ -87,6 +89,7 @@ impl Http {
         let closing = CancellationToken::new();
         let signal = closing.clone().cancelled_owned();
         let bounded = Bounded::new(listener, endpoints.certificates.clone());
+        let connections = bounded.connections();
         let (pages, tls) = (Pages::default(), endpoints.certificates.is_some());
         let (hosts, proxies) = (endpoints.hosts.clone(), balancing.proxies.clone());
         let guard = Arc::new(Guard { tls, hosts, proxies, node: OnceLock::new(), gateway: RwLock::new(None) });
@@ -98,7 +101,7 @@ impl Http {
                 tracing::error!(%error, "the HTTP port has failed: metrics and health checks are unavailable until the node is restarted");
             }
         });
-        Ok(Http { address, closing, served, pages, guard })
+        Ok(Http { address, closing, served, connections, pages, guard })
     }
 
     /// Lets the port identify its callers. Until then, a port with TLS answers only probes.
@@ -121,11 +124,16 @@ impl Http {
         self.address
     }
 
-    /// Closes the port. Responses in flight get a short time to finish.
-    pub async fn close(self) {
+    /// Closes the port. Responses in flight get a short time to finish, and then their connections are closed.
+    pub async fn close(mut self) {
         self.closing.cancel();
         // A connection that stays open must not keep the node alive.
         *self.guard.gateway.write() = None;
+        if runtime::timeout(CLOSE_TIMEOUT, &mut self.served).await.is_some() {
+            return;
+        }
+        // Each connection has a task of its own, and its request holds the node.
+        self.connections.close_all();
         let stop = self.served.abort_handle();
         if runtime::timeout(CLOSE_TIMEOUT, self.served).await.is_none() {
             stop.abort();
@@ -291,6 +299,21 @@ mod tests {
         });
         assert!(probed.await.is_some());
         http.close().await;
+    }
+
+    #[tokio::test]
+    async fn closing_the_port_ends_a_request_whose_body_never_arrives() {
+        let (http, _) = start().await;
+        let mut stream = TcpStream::connect(http.address()).await.expect("it listens");
+        let head = "POST /api/v1/login HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\n\
+                    content-length: 9\r\nexpect: 100-continue\r\n\r\n";
+        stream.write_all(head.as_bytes()).await.expect("it reads");
+        let mut status = [0; 12];
+        stream.read_exact(&mut status).await.expect("it asks for the body");
+        assert_eq!(&status, b"HTTP/1.1 100");
+        http.close().await;
+        let ended = runtime::timeout(Duration::from_secs(30), stream.read_to_end(&mut Vec::new())).await;
+        assert!(ended.is_some(), "the connection is still open");
     }
 
     #[tokio::test]

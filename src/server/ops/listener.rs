@@ -59,6 +59,10 @@ impl Bounded {
         let (open, next_sweep) = (Connections::new(connections_max(), clock.clone()), clock.now());
         Bounded { listener, certificates, open, clock, next_sweep, handshakes: FuturesUnordered::new() }
     }
+
+    pub(super) fn connections(&self) -> Arc<Connections> {
+        self.open.clone()
+    }
 }
 
 impl Listener for Bounded {
