@@ -6,6 +6,7 @@ use std::process::Stdio;
 
 use futures::channel::mpsc::{UnboundedSender, unbounded};
 use futures::future::try_join_all;
+use tonic::transport::Endpoint;
 use tonic::{Request, Status, Streaming};
 use trivet::queue::{NewJob, Queue, Receipt};
 use trivet::wire::admin::RulesChange;
@@ -127,6 +128,21 @@ async fn a_rule_pauses_a_stream_and_a_stopping_node_ends_it() {
     assert_eq!(worker.next().await, ReceiveResponse::default(), "only a heartbeat arrives");
     cluster.trivet(&["rule", "drop", "block"]).ok();
     worker.jobs(1).await;
+
+    // The stream is waiting with credit when this rule arrives. It does not concern the node's own address.
+    let (requests, sent) = unbounded();
+    requests.unbounded_send(ReceiveRequest { queue: "far".into(), lease_ms: HOUR_MS, credit: 1 }).expect("open");
+    let endpoint = Endpoint::from_shared(format!("http://{}", cluster.node(1).address())).expect("an address");
+    let channel = endpoint.local_address(Some([127, 0, 0, 9].into())).connect_lazy();
+    let responses = QueueClient::new(channel).receive(sent).await.expect("opened").into_inner();
+    let mut far = Worker { requests, responses };
+    assert!(far.next().await.queue_missing);
+    let definitions = "[block]\nmatch = { address = \"127.0.0.9\" }\nrefuse = true".to_owned();
+    client.admin().apply_rules(RulesChange { definitions, ..RulesChange::default() }).await.expect("applied");
+    fill(&client.queue("far").expect("a valid name"), 1).await;
+    assert_eq!(far.next().await.jobs, [], "only a heartbeat arrives");
+    cluster.trivet(&["rule", "drop", "block"]).ok();
+    far.jobs(1).await;
 
     assert_eq!(cluster.stop(1), 0);
     assert_eq!(worker.end().await.as_deref(), Some("NOT_READY"));

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
-use trivet_base::runtime::timeout_at;
+use trivet_base::runtime::{sleep, timeout_at};
 use trivet_base::types::{Error, Result};
 
 use super::handle::Queue;
@@ -15,6 +15,9 @@ use super::job::{Job, LEASE_MAX, lease_ms};
 use super::table::is_temporary;
 use super::take::{Portion, TAKE_MAX};
 use super::work::CONCURRENCY_MAX;
+
+/// How often a paused receiver asks whether it may continue.
+const PAUSE: Duration = Duration::from_millis(200);
 
 /// A stream of leased jobs. The caller acknowledges, fails and renews them as after [`Queue::take`].
 pub struct Receiver {
@@ -96,15 +99,28 @@ impl Receiver {
     ///
     /// To stop, call [`Credit::close`]. If the caller drops this future, it may leave jobs leased until their leases end.
     pub async fn next(&mut self, wait: Duration) -> Result<Option<Vec<Job>>> {
+        self.next_unless(wait, || false).await
+    }
+
+    /// Like [`Receiver::next`], but leases nothing while `is_paused` returns true. It is asked right before each lease.
+    pub async fn next_unless(&mut self, wait: Duration, is_paused: impl Fn() -> bool) -> Result<Option<Vec<Job>>> {
         let (queue, Credit { unused, closed }) = (&self.queue, &self.credit);
         let until = queue.rows.clock().now() + wait.min(LEASE_MAX);
         while !closed.is_cancelled() && queue.rows.clock().now() < until {
             // Only a receiver with credit may claim a lane, because the other workers of the handle then skip it.
             let lane = async {
                 drop(unused.subscribe().wait_for(|unused| *unused > 0).await);
+                while is_paused() {
+                    sleep(PAUSE).await;
+                }
                 queue.timetable.next(&queue.rows).await
             };
             let Some(Some(lane)) = closed.run_until_cancelled(timeout_at(until, lane)).await else { break };
+            if is_paused() {
+                // Returns the lane to the other workers.
+                queue.timetable.note(lane, 0);
+                continue;
+            }
             match queue.take_from(lane, self.portion()?).await {
                 Ok(jobs) if !jobs.is_empty() => {
                     self.credit.spend(&jobs);

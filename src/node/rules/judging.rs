@@ -70,6 +70,13 @@ impl ActiveRules {
         self.has_exact_limits && self.of_table(facts.table).iter().any(limits)
     }
 
+    /// Whether a rule refuses all such calls.
+    pub fn refuses(&self, facts: &Facts<'_>) -> bool {
+        self.of_table(facts.table)
+            .iter()
+            .any(|active| active.rule.refuse && !active.rule.observe && active.concerns(facts))
+    }
+
     /// Decides about a call without asking another node.
     pub fn judge(&self, call: &Call<'_>, quotas: &Quotas) -> Result<Verdict> {
         let mut verdict = Verdict::default();

@@ -125,6 +125,11 @@ impl Rules {
         active.judge(&self.call(facts, deadline), &self.counters.quotas)
     }
 
+    /// Whether a rule with `refuse` concerns a call. Unlike [`Rules::judge`], it counts nothing and ignores limits.
+    pub fn refuses(&self, facts: &Facts<'_>) -> bool {
+        self.active.load().refuses(facts)
+    }
+
     /// Whether a call needs [`Rules::judge_exactly`], because a small limit or one per key or day concerns it.
     pub fn counts_exactly(&self, facts: &Facts<'_>) -> bool {
         self.active.load().counts_exactly(facts)

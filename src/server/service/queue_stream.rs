@@ -6,6 +6,7 @@
 //! The stream ends when the worker closes its requests, loses its rights, or reaches its deadline. When the node stops, the
 //! stream ends with NOT_READY. The leases belong to the queue, so the worker can finish its jobs through another node.
 
+use std::net::IpAddr;
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,7 +16,7 @@ use futures::{FutureExt, StreamExt};
 use tonic::{Request, Response, Status, Streaming};
 use trivet_base::access::Keys;
 use trivet_base::runtime::{Instant, timeout};
-use trivet_base::types::{Class, Error, Result, Verb};
+use trivet_base::types::{Class, Error, Facts, Result, Verb};
 use trivet_client::queue::{Job, Queue, Receiver, table_of_queue};
 use trivet_node::security::Permit;
 use trivet_wire::proto::queue::v1;
@@ -48,6 +49,23 @@ struct Deliveries {
     permit: Option<Arc<Permit>>,
     /// The caller's deadline for the whole stream, if it set one.
     deadline: Option<Instant>,
+    worker: Worker,
+}
+
+/// The worker, as rules see it.
+struct Worker {
+    user: Option<String>,
+    class: Class,
+    address: Option<IpAddr>,
+}
+
+impl Worker {
+    /// Whether a rule refuses the worker's writes to this table.
+    fn is_refused(&self, edge: &Edge, table: &str) -> bool {
+        let facts =
+            Facts { table, verb: Verb::Write, user: self.user.as_deref(), class: self.class, address: self.address };
+        edge.rules().is_some_and(|rules| rules.refuses(&facts))
+    }
 }
 
 /// Opens a stream. If its first response fails, the whole call fails.
@@ -72,7 +90,7 @@ pub async fn open(
                 allow_queue(permit, &first.queue, None).await?;
             }
             let queue = call.queue(&first.queue).await?;
-            // The calls to the table come from the node, so only this check sees the worker's address.
+            // The calls to the table come from the node, so only the checks in this file see the worker's address.
             let (table, asker) = (table_of_queue(&first.queue), Asker { user: importance.user.as_deref(), address });
             let (rank, until) = (importance.rank(&edge, Class::Normal), edge.clock().now() + call.timeout);
             edge.steer_and_wait(&table, Verb::Write, asker, rank, until).await?;
@@ -80,7 +98,8 @@ pub async fn open(
             receiver.credit().grant(first.credit as usize)?;
             let jobs = receiver.due().await?;
             let response = response(queue.clone(), jobs).await;
-            let rest = Deliveries { edge, name: first.queue, queue, receiver, requests, ended: None, permit, deadline };
+            let (name, worker) = (first.queue, Worker { user: importance.user, class: rank.class(), address });
+            let rest = Deliveries { edge, name, queue, receiver, requests, ended: None, permit, deadline, worker };
             Ok(stream::iter([Ok(response)]).chain(rest.responses()).boxed())
         }
         .boxed()
@@ -124,8 +143,8 @@ impl Deliveries {
 
     /// Waits for jobs, and meanwhile reads the worker's requests.
     async fn jobs(&mut self, wait: Duration) -> Result<Option<Vec<Job>>> {
-        let credit = self.receiver.credit();
-        let mut jobs = pin!(self.receiver.next(wait));
+        let (credit, table) = (self.receiver.credit(), table_of_queue(&self.name));
+        let mut jobs = pin!(self.receiver.next_unless(wait, || self.worker.is_refused(&self.edge, &table)));
         loop {
             let request = tokio::select! {
                 biased;
