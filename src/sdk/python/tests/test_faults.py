@@ -2,6 +2,9 @@
 
 import asyncio
 import json
+import os
+import socket
+import subprocess
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
@@ -183,6 +186,31 @@ def test_the_http_port_as_endpoint_names_the_grpc_port(connect, cli, endpoint):
     wrong = connect(json.loads(cli("cluster", "status", "-o", "json"))["nodes"][0]["http_address"])
     with pytest.raises(trivet.Invalid, match=f"HTTP port .* gRPC port, {endpoint}"):
         wrong.table("t").get("k")
+
+
+def test_the_http_port_of_a_secured_node_names_the_grpc_port(tmp_path):
+    with socket.create_server(("127.0.0.1", 0)) as one, socket.create_server(("127.0.0.1", 0)) as two:
+        grpc, http = (f"127.0.0.1:{free.getsockname()[1]}" for free in (one, two))
+    program = os.environ["TRIVET_BINARY"]
+
+    def run(words):
+        return subprocess.check_output([program, *words.split()], cwd=tmp_path, text=True)
+
+    run("cert ca --out ca")
+    run("cert node --ca ca --host 127.0.0.1 --out tls")
+    serve = f"serve --id 1 --data data --listen {grpc} --http {http} --found 1={grpc} --tls tls"
+    with subprocess.Popen([program, *serve.split()], cwd=tmp_path) as node:
+        try:
+            admin = f"--endpoints {grpc} --ca tls/ca.crt --cert tls --deadline {TIMEOUT}s"
+            run(f"{admin} cluster status --wait {TIMEOUT}s")
+            for token, named in ((run(f"{admin} token create app --role viewer"), grpc), (None, "7401 by default")):
+                with (
+                    trivet.connect(http, ca=tmp_path / "tls", token=token, timeout=TIMEOUT) as db,
+                    pytest.raises(trivet.Invalid, match=f"gRPC port, {named}"),
+                ):
+                    db.table("t").get("k")
+        finally:
+            node.kill()
 
 
 def test_the_fixture_gives_an_empty_cluster(trivet_db):

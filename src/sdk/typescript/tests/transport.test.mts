@@ -1,9 +1,12 @@
 // Retries, failures of connections, TLS, and the life of the process.
 
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { test } from "node:test";
 
 import { type Metadata, type sendUnaryData, ServerCredentials, status as Code } from "@grpc/grpc-js";
@@ -180,6 +183,30 @@ test("the HTTP port as endpoint names the gRPC port", async (t) => {
   };
   const wrong = client(t, nodes[0]?.http_address ?? "");
   await rejects(wrong.table("t").get("k"), { message: new RegExp(`HTTP port .* gRPC port, ${ENDPOINT}`) });
+});
+
+test("the HTTP port of a secured node names the gRPC port", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "trivet-secured-"));
+  const [ca, cert] = [join(folder, "ca"), join(folder, "tls")];
+  await trivet(["cert", "ca", "--out", ca]);
+  await trivet(["cert", "node", "--ca", ca, "--host", "127.0.0.1", "--out", cert]);
+  const free = range(2).map(() => createServer().listen(0, "127.0.0.1"));
+  await Promise.all(free.map((server) => once(server, "listening")));
+  const [grpc = "", http = ""] = free.map((server) => `127.0.0.1:${(server.address() as AddressInfo).port}`);
+  for (const server of free) server.close();
+  const serve = `serve --id 1 --data data --listen ${grpc} --http ${http} --found 1=${grpc} --tls tls`;
+  const node = spawn(resolve(process.env.TRIVET_BINARY ?? ""), serve.split(" "), { cwd: folder, stdio: "ignore" });
+  const ended = once(node, "exit");
+  t.after(async () => {
+    node.kill("SIGKILL");
+    await ended;
+    rmSync(folder, { recursive: true });
+  });
+  const admin = ["--endpoints", grpc, "--ca", join(ca, "ca.crt"), "--cert", cert];
+  await trivet([...admin, "cluster", "status", "--wait", "60s"]);
+  const token = (await trivet([...admin, "token", "create", "app", "--role", "viewer"])).trim();
+  const wrong = client(t, http, { tls: { ca: readFileSync(join(ca, "ca.crt")) }, token });
+  await rejects(wrong.table("t").get("k"), { message: new RegExp(`gRPC port, ${grpc}`) });
 });
 
 test("TLS checks the node, and sends the certificate and the token", async (t) => {

@@ -17,7 +17,10 @@ PAGE_BYTES_MAX = 4 << 20
 
 def may_be_http_port(silence: NoAnswer) -> bool:
     """Whether gRPC has reached a server, and complains about its protocol or an HTTP status."""
-    return not silence.timed_out and re.search("http|alpn", str(silence), re.IGNORECASE) is not None
+    return (
+        not silence.timed_out
+        and re.search("http|alpn|no_application_protocol", str(silence), re.IGNORECASE) is not None
+    )
 
 
 def explain_http_port(endpoint: str, settings: Settings) -> str | None:

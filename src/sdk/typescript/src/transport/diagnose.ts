@@ -39,7 +39,9 @@ async function fetchJson(
 ): Promise<object | undefined> {
   const { host, port } = endpoint;
   const plain = net.connect({ host, port }).unref();
-  const socket = identity.tls ? tls.connect({ ...tlsOptions(endpoint, identity.tls), socket: plain }) : plain;
+  const socket = identity.tls
+    ? tls.connect({ ...tlsOptions(endpoint, identity.tls), ALPNProtocols: ["http/1.1"], socket: plain })
+    : plain;
   try {
     const headers = identity.token === undefined ? {} : { authorization: `Bearer ${identity.token}` };
     const request = http.get({ host, port, path, headers, signal, createConnection: () => socket });

@@ -241,7 +241,9 @@ export class Link {
   ): Promise<TrivetError> {
     const { address } = this.endpoint;
     if (detailsOf(status).reason !== undefined) return errorOfStatus(status, address, false);
-    if (/CERT|SIGNATURE|ISSUER|ERR_SSL/.test(socketError?.code ?? "")) {
+    // The HTTP port of a secured node refuses HTTP/2 in the handshake.
+    const code = socketError?.code ?? "";
+    if (/CERT|SIGNATURE|ISSUER|ERR_SSL/.test(code) && !code.includes("NO_APPLICATION_PROTOCOL")) {
       return failure(
         "UNAUTHENTICATED",
         `the TLS handshake with ${address} failed (${socketError?.message.trim() ?? ""}): check the option tls`,
