@@ -2,8 +2,10 @@
 
 mod actions;
 mod browser;
+mod charts;
 mod data;
 mod other_sites;
+mod slow;
 
 use std::time::Duration;
 

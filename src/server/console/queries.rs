@@ -6,22 +6,32 @@ use std::time::Duration;
 
 use axum::Json;
 use axum::extract::State;
-use axum::http::{StatusCode, Uri};
-use axum::response::{IntoResponse, Response};
+use axum::http::Uri;
 use trivet_base::types::{Error, NodeId, Reason, Result};
 use trivet_node::monitor::SAMPLES_KEPT_MS;
 use trivet_wire::admin::{SlowEntry, SlowFilter, SlowReport};
+use trivet_wire::proto::v1;
 
 use super::charts::Charts;
 use super::observer::{Observer, SLOW_CALLS_WITHIN};
-use crate::rest::decode;
+use crate::rest::{Caller, Refusal, decode};
 
 /// The number of slow calls in a response, unless the parameter `limit` is given.
 const SLOW_CALLS_DEFAULT: u32 = 200;
 
-/// `/api/v1/slow`, without keys and senders.
-pub(super) async fn slow(State(observer): State<Arc<Observer>>, uri: Uri) -> Result<Json<SlowReport>, Refusal> {
+/// `/api/v1/slow`. It has keys and senders only with `details=true`, and only as far as `Cluster.SlowCalls` shows them
+/// to this caller. A port that serves no data never shows them.
+pub(super) async fn slow(
+    State(observer): State<Arc<Observer>>,
+    caller: Result<Caller, Refusal>,
+    uri: Uri,
+) -> Result<Json<SlowReport>, Refusal> {
     let filter = filter_of(&uri)?;
+    if let (Ok(caller), Some(true)) = (caller, parameter(&uri, "details")?) {
+        let request = v1::SlowCallsRequest::from(filter);
+        let response: v1::SlowCallsResponse = caller.call("/trivet.v1.Cluster/SlowCalls", &request).await?;
+        return Ok(Json(response.into()));
+    }
     let (mut entries, missing) = Arc::unwrap_or_clone(observer.slow_entries().await.ok_or_else(stopping)?);
     entries.iter_mut().for_each(SlowEntry::hide);
     Ok(Json(SlowReport::of(entries, missing, &filter)))
@@ -60,22 +70,4 @@ fn parameter<T: FromStr>(uri: &Uri, name: &str) -> Result<Option<T>> {
 
 fn stopping() -> Error {
     Error::new(Reason::NotReady, "the node is stopping")
-}
-
-/// An error as an HTTP response.
-pub(super) struct Refusal(Error);
-
-impl From<Error> for Refusal {
-    fn from(error: Error) -> Refusal {
-        Refusal(error)
-    }
-}
-
-impl IntoResponse for Refusal {
-    fn into_response(self) -> Response {
-        let status =
-            if self.0.reason == Reason::NotReady { StatusCode::SERVICE_UNAVAILABLE } else { StatusCode::BAD_REQUEST };
-        (status, Json(serde_json::json!({ "reason": self.0.reason.as_str(), "message": self.0.message })))
-            .into_response()
-    }
 }
