@@ -18,7 +18,7 @@ use trivet_cli::common::identity::Identity;
 ///
 /// The node uses free ports. Its data are in a temporary directory, which is removed at the end. With COMMAND, the
 /// cluster runs as long as the command, and `trivet dev` exits with its exit code. The command finds the cluster by the
-/// environment variable TRIVET_ENDPOINTS, which `trivet` itself also reads.
+/// environment variable TRIVET_ENDPOINTS, which `trivet` itself also reads, or over HTTP by TRIVET_URL.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
     after_help = "Examples:\n  trivet dev\n  trivet dev -- cargo test\n  trivet dev -- sh -c 'trivet table create t --hash && trivet put t k v'\n  trivet dev --data ~/shop"
@@ -53,7 +53,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
             } else {
                 say!("export TRIVET_ENDPOINTS={}", cluster.endpoint());
                 eprintln!(
-                    "the node runs until you press Ctrl-C; metrics and health: http://{}",
+                    "the node runs until you press Ctrl-C; HTTP with JSON, console and metrics: http://{}",
                     cluster.http_address()
                 );
             }
@@ -63,6 +63,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         Some((program, rest)) => {
             let mut command = Command::new(program);
             command.args(rest).env("TRIVET_ENDPOINTS", cluster.endpoint()).kill_on_drop(true);
+            command.env("TRIVET_URL", format!("http://{}", cluster.http_address()));
             // These belong to another cluster: this one is open.
             for variable in Identity::VARIABLES {
                 command.env_remove(variable);
