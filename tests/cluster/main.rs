@@ -34,6 +34,7 @@ mod failures;
 mod follower;
 mod harness;
 mod histories;
+mod http;
 mod imports;
 mod large_answers;
 mod leases;

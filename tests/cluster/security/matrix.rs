@@ -15,8 +15,9 @@ use trivet::wire::{Channel, Credentials, Tls};
 
 use super::Secured;
 use super::model::{BUILT_IN, CREATED, calls, covers, view};
+use super::transports::{proto_json, unary};
 
-/// The paths of the HTTP port besides those of the console, with what they need.
+/// The paths of the HTTP port besides those of the console and of data, with what they need.
 const PATHS: &[(&str, &str)] = &[
     ("GET /livez", "open"),
     ("GET /readyz", "open"),
@@ -27,6 +28,63 @@ const PATHS: &[(&str, &str)] = &[
     ("GET /metrics", "monitor"),
     ("GET /a-path-of-the-future", "monitor"),
 ];
+
+/// The data routes that are no gRPC methods: the route, what follows its path, its body, and what it needs. `KEY` is a key
+/// of the table `t`.
+const DATA_ROUTES: &[(&str, &str, &str, &str)] = &[
+    ("GET /openapi.json", "", "", "identity"),
+    ("GET /v1/tables/{table}/rows/{key}", "", "", "read t KEY"),
+    ("PUT /v1/tables/{table}/rows/{key}", "", "1", "write t KEY"),
+    ("DELETE /v1/tables/{table}/rows/{key}", "", "", "write t KEY"),
+    ("POST /v1/tables/{table}/rows/{key}/increment", "", r#"{"by": 1}"#, "read t KEY, write t KEY"),
+    ("GET /v1/tables/{table}/rows", "", "", "read t"),
+    ("GET /v1/tables/{table}/rows", "?key={key}", "", "read t KEY"),
+    ("GET /v1/tables/{table}/rows", "?prefix={key}", "", "read t KEY"),
+    ("PUT /v1/tables/{table}/rows", "?key={key}", "1", "write t KEY"),
+    ("DELETE /v1/tables/{table}/rows", "?key={key}", "", "write t KEY"),
+    ("POST /v1/tables/{table}/increment", "?key={key}", r#"{"by": 1, "at_least": 0}"#, "read t KEY, write t KEY"),
+    ("GET /v1/tables/{table}/changes", "", "", "read t"),
+    ("GET /v1/tables/{table}/changes", "?prefix={key}", "", "read t KEY"),
+];
+
+/// The requests to the HTTP port as `(request, body, needs)`. Panics if a data route or a call of the console has no
+/// decision.
+fn http_requests() -> BTreeSet<(String, String, String)> {
+    let mut all = BTreeSet::new();
+    all.extend(PATHS.iter().map(|&(request, needs)| (request.to_owned(), String::new(), needs.to_owned())));
+    for path in trivet::console::ROUTES {
+        let needs = if path.starts_with("/console") { "tls" } else { "monitor" };
+        all.insert((format!("GET {path}"), String::new(), needs.to_owned()));
+    }
+    let calls = calls();
+    // The modelled calls of a method, for a path that leads to it. `also` is what the path itself needs.
+    let of_method = |path: &str, method: &str, also: &str| -> Vec<(String, String, String)> {
+        let Some(input) = unary(method).map(|method| method.input()) else { return Vec::new() };
+        let own = calls.iter().filter(|(called, ..)| called == method);
+        own.map(|(_, message, needs)| {
+            (format!("POST {path}"), proto_json(input.clone(), message).to_string(), format!("{also}{needs}"))
+        })
+        .collect()
+    };
+    for &(path, method) in trivet::console::CALLS {
+        let requests = of_method(path, method, "monitor, ");
+        assert!(!requests.is_empty(), "the console calls {method}: decide on it in model.rs");
+        all.extend(requests);
+    }
+    for (verb, path) in trivet::server::rest::routes() {
+        let mut requests = of_method(path, path, "");
+        for &(route, query, body, needs) in DATA_ROUTES.iter().filter(|route| route.0 == format!("{verb} {path}")) {
+            // A stream does not end, and the other bodies do not matter.
+            let request = format!("{route}{query}").replace("GET ", "HEAD ").replace("{table}", "t");
+            requests.extend(["eu/1", "us/1"].map(|key| {
+                (request.replace("{key}", &key.replace('/', "%2F")), body.to_owned(), needs.replace("KEY", key))
+            }));
+        }
+        assert!(!requests.is_empty(), "decide on {verb} {path} in DATA_ROUTES or in model.rs");
+        all.extend(requests);
+    }
+    all
+}
 
 struct Caller {
     name: &'static str,
@@ -155,10 +213,7 @@ async fn every_method_and_route_agrees_with_the_model_for_every_caller() {
     cluster.write("v.toml", &view("v"));
     cluster.admin("view create v.toml --wait=60s");
 
-    let console = trivet::console::ROUTES.iter();
-    let console =
-        console.map(|path| (format!("GET {path}"), if path.starts_with("/console") { "tls" } else { "monitor" }));
-    let paths: Vec<_> = PATHS.iter().map(|&(request, needs)| (request.to_owned(), needs)).chain(console).collect();
+    let paths = http_requests();
     let (address, calls, callers) = (cluster.0.node(1).address(), calls(), callers(&cluster));
     let endpoint = Endpoint::from_shared(format!("http://{address}")).expect("an address");
     let check = async |caller: &Caller| {
@@ -172,15 +227,17 @@ async fn every_method_and_route_agrees_with_the_model_for_every_caller() {
             );
         }
         // The HTTP port asks for no certificate.
-        for (request, needs) in paths.iter().filter(|_| caller.token.is_some() || caller.rights.is_none()) {
+        for (request, body, needs) in paths.iter().filter(|_| caller.token.is_some() || caller.rights.is_none()) {
             let header =
                 caller.token.as_ref().map(|token| format!("authorization: Bearer {token}\r\n")).unwrap_or_default();
-            let found = match cluster.http(caller.tls.is_some(), request, &header, "").await.0 {
+            let found = match cluster.http(caller.tls.is_some(), request, &header, body).await.0 {
                 401 => Code::Unauthenticated,
                 403 => Code::PermissionDenied,
                 _ => Code::Ok,
             };
-            wrong.extend((found != caller.expected(needs)).then(|| format!("{}: {request}: {found:?}", caller.name)));
+            wrong.extend(
+                (found != caller.expected(needs)).then(|| format!("{}: {request} {body}: {found:?}", caller.name)),
+            );
         }
         wrong
     };

@@ -9,6 +9,7 @@ mod identities;
 mod matrix;
 mod model;
 mod securing;
+mod transports;
 
 use std::sync::Arc;
 
