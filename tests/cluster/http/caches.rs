@@ -48,11 +48,7 @@ async fn behind_nginx_no_answer_is_too_old_and_no_degraded_answer_is_cached() {
     if Command::new("nginx").arg("-v").output().is_err() {
         return println!("skipped: the HTTP cache (it needs nginx)");
     }
-    let mut cluster = Cluster::of_nodes(3, |node| node.settings.push("http_public_tables=pri*".into()));
-    for id in cluster.ids() {
-        cluster.start(id);
-    }
-    cluster.healthy().await;
+    let mut cluster = super::open_cluster(3).await;
     cluster.create_hash_table("prices", 1).await;
     cluster.create_hash_table("carts", 1).await;
     let (leader, _) = cluster.leader("prices", "p").await;
@@ -62,7 +58,8 @@ async fn behind_nginx_no_answer_is_too_old_and_no_degraded_answer_is_cached() {
         assert_eq!(ask(direct, &format!("PUT /v1/tables/{row}"), &[], b"v").await.status, 204);
     }
     for row in ["prices/rows/fixed", "carts/rows/42?max_age=1h"].repeat(2) {
-        assert_eq!(ask(port, &format!("GET /v1/tables/{row}"), &[], b"").await.header("x-cache"), "MISS", "{row}");
+        let reply = ask(port, &format!("GET /v1/tables/{row}"), &[], b"").await;
+        assert!([200, 404].contains(&reply.status) && reply.header("x-cache") == "MISS", "{row}: {reply:?}");
     }
 
     // The row has the values 0, 1, 2 and so on. This list has the time at which each was acknowledged.

@@ -15,7 +15,7 @@ const WORKERS: u64 = 20;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn events_resume_after_a_split_and_repeated_increments_count_once_when_the_leader_dies() {
-    let mut cluster = Cluster::of(3).await;
+    let mut cluster = super::open_cluster(3).await;
     cluster.create_hash_table("t", 1).await;
     events_resume_on_another_node(&cluster).await;
 

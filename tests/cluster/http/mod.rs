@@ -14,6 +14,17 @@ use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use self::client::{Connection, ask};
 use crate::harness::{Cluster, http};
 
+/// A healthy cluster that also serves data to proxies and to HTTP/1.0. The tables `pri*` are public.
+async fn open_cluster(count: u64) -> Cluster {
+    let settings = ["http_data=on", "http_public_tables=pri*"].map(String::from);
+    let mut cluster = Cluster::of_nodes(count, |node| node.settings.extend(settings.clone()));
+    for id in cluster.ids() {
+        cluster.start(id);
+    }
+    cluster.healthy().await;
+    cluster
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn probes_answer_beside_4096_busy_connections() {
     let descriptors = getrlimit(Resource::Nofile).maximum;

@@ -19,7 +19,7 @@ pub fn uuid(ms: u64, number: u64) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_row_routes_agree_with_a_model_and_send_the_documented_headers() {
-    let mut cluster = Cluster::of(1).await;
+    let mut cluster = super::open_cluster(1).await;
     create_range_table(&cluster, "r").await;
     cluster.create_hash_table("t", 1).await;
     let port = cluster.node(1).http;
