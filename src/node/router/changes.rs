@@ -218,9 +218,17 @@ impl Page<'_> {
     /// The current entry of the table, if the table is still in service.
     fn still_there(&self, entry: &TableEntry) -> Result<Arc<TableEntry>> {
         let TableEntry { descriptor, .. } = entry;
-        let now = self.router.member.directory().table(descriptor.id).cloned();
+        let (directory, name) = (self.router.member.directory(), &descriptor.name);
+        let now = directory.table(descriptor.id).cloned();
         now.filter(|now| now.descriptor.state == TableState::Ready).ok_or_else(|| {
-            Error::new(Reason::UnknownTable, format!("table '{}' was dropped and has no more changes", descriptor.name))
+            if directory.table_by_name(name).is_none_or(|other| other.descriptor.id == descriptor.id) {
+                return Error::new(Reason::UnknownTable, format!("table '{name}' was dropped and has no more changes"));
+            }
+            let text = format!(
+                "table '{name}' was emptied, restored or replaced: discard the cursor or its checkpoint, and follow \
+                 after version 0, which returns all rows of the new table"
+            );
+            Error::new(Reason::InvalidCursor, text)
         })
     }
 

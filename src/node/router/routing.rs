@@ -14,7 +14,7 @@ use std::time::Duration;
 
 use parking_lot::RwLock;
 use tokio::sync::watch;
-use trivet_base::catalog::TableEntry;
+use trivet_base::catalog::{Directory, TableEntry};
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, Stopwatch, Wait, random_u64, timeout_at, waiting};
 use trivet_base::types::{
@@ -306,12 +306,15 @@ impl Routing {
                 }
             }
             // The range may have changed meanwhile.
-            if let Some(newer) = self.member.directory().table(entry.descriptor.id) {
+            let directory = self.member.directory();
+            if let Some(newer) = directory.table(entry.descriptor.id) {
                 entry = newer.clone();
                 if !policy.only_anchor && entry.shards.locate(anchor).epoch != descriptor.epoch {
                     return Err(std::mem::take(failures)
                         .last_word(Error::new(Reason::WrongEpoch, "the range of the shard has changed")));
                 }
+            } else if directory.is_dropped(entry.descriptor.id) {
+                return Err(std::mem::take(failures).last_word(dropped(&directory, table.name)));
             }
         }
     }
@@ -368,7 +371,8 @@ impl Routing {
             changes.borrow_and_update();
             let directory = self.member.directory();
             let now = directory.table(entry.descriptor.id).map(|table| table.shards.locate(anchor).epoch);
-            if now != Some(known.epoch) || timeout_at(deadline, changes.changed()).await.is_none() {
+            // A table that the catalog does not list has no new range. Returning at once would make the caller spin.
+            if now.is_some_and(|now| now != known.epoch) || timeout_at(deadline, changes.changed()).await.is_none() {
                 return;
             }
         }
@@ -406,6 +410,15 @@ impl Routing {
             None if hosted.is_some() => Target::Nowhere,
             None => others.find(|node| Some(*node) != failed).map_or(Target::Nowhere, Target::There),
         }
+    }
+}
+
+/// The error for a call whose table was dropped while it ran. After a truncation, a repeat reaches the new table.
+fn dropped(directory: &Directory, name: &str) -> Error {
+    if directory.table_by_name(name).is_some() {
+        Error::new(Reason::ShardNotHere, format!("the name {name} now belongs to another table: repeat the request"))
+    } else {
+        Error::new(Reason::UnknownTable, format!("table '{name}' was dropped; `trivet table list` shows the others"))
     }
 }
 
