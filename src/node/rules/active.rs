@@ -141,7 +141,8 @@ impl Active {
             Sharing::Key => [call.facts.table.as_bytes(), b"/", key].concat(),
             Sharing::All => Vec::new(),
         };
-        DailyClaim { rule: &self.name, subject, allowed: limit.calls, cost: call.cost, dry_run: call.dry_run }
+        let (cost, dry_run, observes) = (call.cost, call.dry_run, self.rule.observe);
+        DailyClaim { rule: &self.name, subject, allowed: limit.calls, cost, dry_run, observes }
     }
 
     /// Counts a call without keys for the limit, by what this node knows about the calls of the others.

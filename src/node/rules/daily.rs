@@ -13,7 +13,7 @@ use futures::future::BoxFuture;
 use parking_lot::Mutex;
 use quick_cache::unsync::Cache;
 use sha2::{Digest, Sha256};
-use trivet_base::runtime::{Clock, Instant, random_u64};
+use trivet_base::runtime::{Clock, Instant, random_u64, sleep};
 use trivet_base::types::{
     Action, Class, Error, Kind, Operation, QUOTAS_TABLE, Rank, Read, ReadLevel, Reason, Request, RequestId, Response,
     Result, Versioned, Write,
@@ -27,6 +27,10 @@ const DAY_MS: u64 = 86_400_000;
 const KEPT_MS: u64 = 2 * DAY_MS;
 /// A longer user or key is replaced by its hash in the key of its counter.
 const SUBJECT_BYTES_MAX: usize = 128;
+/// How long a call waits until the cluster has replaced a dropped table of counters.
+const TABLE_WAIT_MAX: Duration = Duration::from_secs(5);
+/// Pause between two looks for that table.
+const TABLE_PAUSE: Duration = Duration::from_millis(100);
 
 /// Executes requests for rows. The router does that, which lies above this module.
 pub(crate) trait Rows: Send + Sync {
@@ -46,6 +50,8 @@ pub struct DailyClaim<'a> {
     pub cost: u32,
     /// Decide, but count nothing.
     pub dry_run: bool,
+    /// The rule only observes, so the call does not wait for a missing table.
+    pub observes: bool,
 }
 
 impl DailyClaim<'_> {
@@ -128,7 +134,17 @@ impl DailyLimits {
                 operations: vec![Operation { key, action }],
             })
         };
-        match rows.execute(request, rank, deadline).await? {
+        let until = deadline.min(self.clock.now() + TABLE_WAIT_MAX);
+        let may_wait = || !claim.observes && self.clock.now() + TABLE_PAUSE < until;
+        let response = loop {
+            match rows.execute(request.clone(), rank, deadline).await {
+                Err(error) if matches!(error.reason, Reason::UnknownTable | Reason::ShardNotHere) && may_wait() => {
+                    sleep(TABLE_PAUSE).await;
+                }
+                response => break response?,
+            }
+        };
+        match response {
             Response::Values(values) => {
                 let used = number(values.into_iter().next().and_then(|answer| answer.body));
                 Ok((used.saturating_add(delta) <= max, used))
@@ -153,7 +169,8 @@ mod tests {
     #[test]
     fn each_calendar_day_in_utc_has_its_own_counter_with_a_short_key() {
         let row = |subject: &str, wall_ms| {
-            DailyClaim { rule: "api", subject: subject.into(), allowed: 1, cost: 1, dry_run: false }.row(wall_ms)
+            DailyClaim { rule: "api", subject: subject.into(), allowed: 1, cost: 1, dry_run: false, observes: false }
+                .row(wall_ms)
         };
         assert_eq!(row("user-42", DAY_MS - 1), "api/1970-01-01/user-42");
         assert_eq!(row("user-42", DAY_MS), "api/1970-01-02/user-42");
