@@ -1,11 +1,13 @@
 //! Restores rules and switches, and roles, users and tokens. Those that only the cluster has always stay.
 
 use trivet_base::access::{Policy, PolicyChange};
+use trivet_base::runtime::Clock;
 use trivet_base::types::{Error, Reason, Rule};
 use trivet_client::Client;
 use trivet_wire::access::{AccessChange, AuditedTables, RoleInfo};
-use trivet_wire::admin::{AccessEntry, RulesChange};
+use trivet_wire::admin::{AccessEntry, RuleSwitch, RulesChange};
 
+use super::rules::{as_decided, switches};
 use super::{Job, Request};
 use crate::backup::extras::{self, Access, RULES, Rules, USERS};
 use crate::backup::manifest::Backup;
@@ -17,6 +19,8 @@ use crate::common::text;
 pub struct Extras {
     /// The rules that the cluster lacks or that are replaced.
     pub rules: Rules,
+    /// Turns those of them that a plan of the cluster would keep in another state.
+    switches: Vec<RuleSwitch>,
     /// The roles, users, tokens and audited tables that the cluster lacks, each with its kind and name.
     access: Vec<(&'static str, String, Creation)>,
 }
@@ -38,7 +42,8 @@ impl Extras {
             let lacks_key = job.reader.keys.is_empty() && !backup.manifest.keys.is_empty();
             let advice = if lacks_key { "" } else { "\nto restore without the rules, add --no-rules" };
             let rules = plan_rules(job, backup, request.replace, notes).await;
-            planned.rules = rules.map_err(|stop| Stop { message: format!("{}{advice}", stop.message), ..stop })?;
+            (planned.rules, planned.switches) =
+                rules.map_err(|stop| Stop { message: format!("{}{advice}", stop.message), ..stop })?;
         } else if !request.no_rules {
             // The restore does not need the file, so it may be damaged.
             let stored = extras::read::<Rules>(job.reader, backup, RULES).await.unwrap_or_default().unwrap_or_default();
@@ -120,7 +125,8 @@ impl Extras {
     pub async fn apply(&self, client: &Client) -> Ended<()> {
         let admin = client.admin();
         if !self.rules.is_empty() {
-            let change = RulesChange { definitions: extras::encode(&self.rules)?, ..RulesChange::default() };
+            let (definitions, switches) = (extras::encode(&self.rules)?, self.switches.clone());
+            let change = RulesChange { definitions, switches, ..RulesChange::default() };
             admin.apply_rules(change).await.map_err(|error| Stop::from(error).about("the rules"))?;
         }
         for (kind, name, creation) in &self.access {
@@ -134,12 +140,23 @@ impl Extras {
     }
 }
 
-async fn plan_rules(job: &Job<'_>, backup: &Backup, replace: bool, notes: &mut Vec<String>) -> Ended<Rules> {
-    let Some(mut rules) = extras::read::<Rules>(job.reader, backup, RULES).await? else {
+async fn plan_rules(
+    job: &Job<'_>,
+    backup: &Backup,
+    replace: bool,
+    notes: &mut Vec<String>,
+) -> Ended<(Rules, Vec<RuleSwitch>)> {
+    let Some(saved) = extras::read::<Rules>(job.reader, backup, RULES).await? else {
         notes.push("an older release took this backup, so it has no rules and switches: apply them again".to_owned());
-        return Ok(Rules::new());
+        return Ok((Rules::new(), Vec::new()));
     };
-    let existing = extras::rules_of(job.client).await?;
+    let now_ms = Clock::system().wall_ms();
+    let (saved, existing) = (as_decided(saved, now_ms)?, as_decided(extras::rules_of(job.client).await?, now_ms)?);
+    let stays_on = |(name, rule): &(&String, &Rule)| rule.plan.is_some() && rule.on && !saved.contains_key(*name);
+    for (name, _) in existing.iter().filter(stays_on) {
+        notes.push(format!("the plan {name} is not in the backup and stays on: `trivet rule off {name}` ends it"));
+    }
+    let mut rules = saved.clone();
     rules.retain(|name, rule| existing.get(name) != Some(&*rule));
     let differing: Vec<&str> = existing.keys().filter(|name| rules.contains_key(*name)).map(String::as_str).collect();
     if !replace && !differing.is_empty() {
@@ -153,5 +170,6 @@ async fn plan_rules(job: &Job<'_>, backup: &Backup, replace: bool, notes: &mut V
         let change = RulesChange { definitions: extras::encode(&switches)?, dry_run: true, ..RulesChange::default() };
         job.client.admin().apply_rules(change).await?;
     }
-    Ok(rules)
+    let switches = switches(&rules, &saved, &existing, now_ms);
+    Ok((rules, switches))
 }

@@ -12,6 +12,7 @@
 //! | `check` | checks a plan against the files and the cluster |
 //! | `rows` | reads the rows of a table from a chain of backups, writes them, and compares them |
 //! | `extras` | restores rules and users |
+//! | `rules` | decides in which state rules are restored |
 //! | `apply` | executes a plan |
 
 mod apply;
@@ -20,6 +21,7 @@ mod check;
 mod extras;
 mod plan;
 mod rows;
+mod rules;
 mod state;
 #[cfg(test)]
 mod tests;
@@ -232,7 +234,8 @@ impl Job<'_> {
             self.compare(table).await?;
         }
         extras.apply(self.client).await?;
-        if super::extras::rules_of(self.client).await? != extras.rules {
+        let (found, now_ms) = (super::extras::rules_of(self.client).await?, Clock::system().wall_ms());
+        if rules::as_decided(found, now_ms)? != rules::as_decided(extras.rules, now_ms)? {
             return Err(Stop { exit: Exit::Mismatch, message: "the rules differ after the restore".to_owned() });
         }
         Ok(restored)
