@@ -35,6 +35,7 @@ mod follower;
 mod harness;
 mod histories;
 mod http;
+mod http_mistakes;
 mod imports;
 mod large_answers;
 mod leases;

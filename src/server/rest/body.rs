@@ -19,6 +19,11 @@ const BODY_TIMEOUT: Duration = Duration::from_secs(30);
 /// Bytes that JSON may need besides the keys and values of a batch.
 const JSON_OVERHEAD_BYTES: usize = 1 << 20;
 
+/// JSON without the byte order mark that some editors and shells write before it.
+pub(super) fn without_bom(json: &[u8]) -> &[u8] {
+    json.strip_prefix("\u{feff}".as_bytes()).unwrap_or(json)
+}
+
 /// The greatest length of a body, and the reason for refusing a longer one.
 #[derive(Clone, Copy)]
 pub(super) struct BodyLimit(usize, Reason);

@@ -91,7 +91,8 @@ impl Caller {
         if let Some(key) = &self.key {
             method.apply_key(&mut request, key)?;
         }
-        let answer = self.open(&method.path, &request).await?.only().await?;
+        let answer = async { self.open(&method.path, &request).await?.only().await };
+        let answer = answer.await.map_err(|error| method.explain(error))?;
         let kind = [(header::CONTENT_TYPE, HeaderValue::from_static("application/json"))];
         Ok((kind, method.print(answer).await?).into_response())
     }

@@ -12,7 +12,7 @@ use axum::body::Body;
 use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
 use futures::stream::{self, StreamExt};
-use trivet_base::types::{Error, Result};
+use trivet_base::types::{Error, Result, Timestamp};
 use trivet_wire::proto::v1::{self, changes_request};
 
 use super::caller::{Caller, decoded, single};
@@ -54,6 +54,11 @@ pub(super) async fn follow(
     // A client reconnects with its first URL, so the header overrides the parameters.
     if let Some(id) = single(headers, "last-event-id")?.filter(|id| !id.is_empty()) {
         (request.cursor, request.after) = (parse_cursor(id)?, None);
+    }
+    // The stream would skip all writes until that time, and look healthy meanwhile.
+    if let Some(after) = request.after.filter(|&after| !caller.gateway.services.clock().is_near(Timestamp(after))) {
+        let text = format!("version {after} lies in the future: send the version of a row, or leave `after` out");
+        return Err(Error::invalid(text).into());
     }
     let (first, source) = if request.cursor.is_empty() && request.after.is_none() {
         // The client needs an id before the first change. Otherwise it would reconnect at a later "now", and miss some.

@@ -7,10 +7,13 @@ use bytes::Bytes;
 use prost_reflect::{
     DescriptorPool, DynamicMessage, FieldDescriptor, Kind, MessageDescriptor, MethodDescriptor, SerializeOptions, Value,
 };
+use serde_json::{Value as Json, json};
 use tokio::sync::Semaphore;
 use trivet_base::runtime;
 use trivet_base::types::{Error, Result};
 use trivet_wire::proto::DESCRIPTORS;
+
+use super::body::without_bom;
 
 /// A longer message is converted on a thread for blocking work, so that it delays no other call.
 const INLINE_BYTES_MAX: usize = 64 << 10;
@@ -53,6 +56,17 @@ pub(super) fn find(path: &str) -> Result<&'static Unary> {
     METHODS.get(path).ok_or_else(|| Error::invalid(format!("{path} is no unary method: see /openapi.json")))
 }
 
+/// What a caller over HTTP uses in the place of a streaming method.
+pub(super) fn instead_of_stream(path: &str) -> Option<&'static str> {
+    match path {
+        "/trivet.queue.v1.Queue/Receive" => Some("/trivet.queue.v1.Queue/Take"),
+        "/trivet.v1.Kv/Scan" => Some("/trivet.v1.Kv/ScanPage"),
+        "/trivet.v1.Kv/Changes" => Some("/trivet.v1.Kv/ChangesPage, or GET /v1/tables/TABLE/changes"),
+        "/trivet.v1.Kv/Pipeline" => Some("one request for each call"),
+        _ => None,
+    }
+}
+
 impl Unary {
     /// Converts ProtoJSON to a request. An empty body is an empty message.
     pub(super) async fn parse(&self, json: Bytes) -> Result<DynamicMessage> {
@@ -61,11 +75,13 @@ impl Unary {
             return Ok(DynamicMessage::new(input));
         }
         convert(json.len(), move || {
-            let mut reader = serde_json::Deserializer::from_slice(&json);
+            let json = without_bom(&json);
+            let mut reader = serde_json::Deserializer::from_slice(json);
             let parsed = DynamicMessage::deserialize(input.clone(), &mut reader);
             parsed.and_then(|message| reader.end().map(|()| message)).map_err(|error| {
-                let name = input.full_name();
-                Error::invalid(format!("the body is no {name} in ProtoJSON, which has bytes in base64: {error}"))
+                let wrong = serde_json::from_slice::<Json>(json).ok().and_then(|json| wrong_field(&input, &json));
+                let why = wrong.map_or_else(|| error.to_string(), |(path, why)| format!("the field `{path}`: {why}"));
+                Error::invalid(format!("the body is no {} in ProtoJSON: {why}", input.full_name()))
             })
         })
         .await
@@ -83,6 +99,17 @@ impl Unary {
             Ok(writer.into_inner())
         })
         .await
+    }
+
+    /// Adds to the error about a missing request id how a caller over HTTP sends one.
+    pub(super) fn explain(&self, mut error: Error) -> Error {
+        if error.message.ends_with("the request id is missing")
+            && let Some((parent, field)) = path_of_request_id(&self.descriptor.input())
+        {
+            let names: Vec<&str> = parent.iter().chain([&field]).map(FieldDescriptor::json_name).collect();
+            error.message = format!("{}: send the header Idempotency-Key, or `{}`", error.message, names.join("."));
+        }
+        error
     }
 
     /// Whether a key protects the method against repeats.
@@ -107,6 +134,25 @@ impl Unary {
         holder.set_field(&field, Value::String(key.to_owned()));
         Ok(())
     }
+}
+
+/// The path of a field whose value does not have its type, and the reason. The parser's errors name no field.
+fn wrong_field(message: &MessageDescriptor, json: &Json) -> Option<(String, String)> {
+    json.as_object()?.iter().find_map(|(name, value)| {
+        let field = message.get_field_by_json_name(name).or_else(|| message.get_field_by_name(name))?;
+        let error = DynamicMessage::deserialize(message.clone(), json!({ (name.as_str()): value })).err()?;
+        let kind = field.kind();
+        let within = |place: String, value: &Json| {
+            let (path, why) = wrong_field(kind.as_message().filter(|_| !field.is_map())?, value)?;
+            Some((format!("{place}.{path}"), why))
+        };
+        let inner = match value.as_array() {
+            Some(items) => items.iter().enumerate().find_map(|(at, item)| within(format!("{name}[{at}]"), item)),
+            None => within(name.clone(), value),
+        };
+        let hint = if kind == Kind::Bytes { "; send bytes as a string in base64" } else { "" };
+        inner.or_else(|| Some((name.clone(), format!("{error}{hint}"))))
+    })
 }
 
 /// The text field `request_id` of a request, and the field that holds its message, if that is not the request itself.

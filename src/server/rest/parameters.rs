@@ -108,7 +108,11 @@ impl Parameters {
     }
 
     pub(super) fn flag(&self, name: &str) -> Result<bool> {
-        let flag = self.parsed(name, |text| text.parse().map_err(|_| format!("'{text}' is neither true nor false")));
+        let flag = self.parsed(name, |text| match text {
+            "true" | "1" => Ok(true),
+            "false" | "0" => Ok(false),
+            _ => Err(format!("'{text}' is no flag: send true, false, 1 or 0")),
+        });
         Ok(flag?.unwrap_or_default())
     }
 

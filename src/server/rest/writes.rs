@@ -9,6 +9,7 @@ use serde_json::{Map, Value, json};
 use trivet_base::types::{Error, Reason, Result};
 use trivet_wire::proto::v1::{self, condition::Test, operation::Action};
 
+use super::body::without_bom;
 use super::caller::Caller;
 use super::conditions::{self, entity_tag};
 use super::refusal::Refusal;
@@ -46,7 +47,15 @@ impl<'a> Write<'a> {
 
     pub(super) async fn increment(self, json: &[u8], ttl_ms: Option<u64>) -> Result<Response, Refusal> {
         // Through a map, because serde would also read a struct from an array.
-        let parsed = serde_json::from_slice::<Map<String, Value>>(json).map(Value::Object);
+        let parsed = serde_json::from_slice::<Map<String, Value>>(without_bom(json)).map(|mut fields| {
+            // Sums are returned as strings, so a caller may send its numbers in that form too.
+            for field in fields.values_mut() {
+                if let Some(number) = field.as_str().and_then(|text| text.parse::<i64>().ok()) {
+                    *field = number.into();
+                }
+            }
+            Value::Object(fields)
+        });
         let Increment { by, at_least, at_most } = parsed.and_then(serde_json::from_value).map_err(|error| {
             Error::invalid(format!(r#"the body is no increment such as {{"by": -1, "at_least": 0}}: {error}"#))
         })?;
