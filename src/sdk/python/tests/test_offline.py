@@ -35,6 +35,19 @@ ValueError table.put("k", 1, ttl=math.inf)
 TypeError  table.put("k", 1, ttl="1h")
 TypeError  table.put("k", 1, if_version="1")
 ValueError table.put("k", 1, if_version=1, if_absent=True)
+TypeError  table.put("k", 1, if_value=None)
+TypeError  table.put("k", 1, if_absent=None)
+TypeError  table.delete("k", if_version=None)
+TypeError  table.delete("k", if_value=None)
+TypeError  table.patch("k", set={"n": 1}, if_version=None)
+TypeError  table.batch().require("k", version=None, present=True)
+TypeError  db.batch().require("t", "k", value=None, present=True)
+TypeError  db.orders.transition("o", "paid", who="w", if_version=None)
+TypeError  table.scan(tag=None)
+TypeError  table.scan(prefix=None)
+TypeError  table.count(tag=None)
+TypeError  table.watch(prefix=None)
+ValueError table.put("k", [{1: 1, "1": 2}])
 TypeError  table.increment("k", 1.5)
 TypeError  table.increment("k", True)
 ValueError table.increment("k", 2**63)
@@ -106,6 +119,20 @@ def test_the_synchronous_client_refuses_coroutines(admin):
 
     with pytest.raises(TypeError, match="trivet.aio"):
         admin.transact(run)
+
+
+def test_a_synchronous_worker_with_a_coroutine_spares_the_jobs(admin, name):
+    async def handle(job):
+        pass
+
+    jobs = admin.queue(name)
+    jobs.put("k")
+    with pytest.raises(TypeError, match="trivet.aio"):
+        jobs.work(handle, until_empty=True)
+    assert jobs.get("k").attempts == 0
+    with pytest.raises(TypeError, match="trivet.aio"):
+        jobs.work(lambda job: handle(job), until_empty=True)
+    assert jobs.get("k").attempts == 1
 
 
 def test_each_reason_has_its_documented_kind():

@@ -5,6 +5,7 @@ import math
 import pickle
 import random
 from concurrent.futures import ThreadPoolExecutor
+from copy import deepcopy
 from datetime import datetime, timedelta, timezone
 from decimal import Decimal
 
@@ -85,6 +86,25 @@ def test_concurrent_updates_lose_nothing_and_keep_the_expiry(table):
     assert table.update("text", lambda old: f"{old}!").json == "None!" == table.get("text").json
     with pytest.raises(TypeError, match="returned None"):
         table.update("k", lambda cart: cart.update(n=0))
+
+
+def test_numbers_keep_their_digits(table):
+    long = "1234567890123.12345678901234567890"
+    stored = '{"p":LONG,"list":[12.50,1E+400,1.0,9223372036854775807],"n":1}'.replace("LONG", long)
+    table.put("k", stored)
+    table.update("k", lambda old: {**deepcopy(old), "n": old["n"] + 1})
+    row = table.get("k")
+    assert row.text == stored.replace('"n":1', '"n":2')
+    assert row.exact_json["p"] == Decimal(long) and str(row.exact_json["list"][0]) == "12.50"
+    table.put("copy", [row.json["p"], row.json["list"][0]])
+    assert table.get("copy").text == f"[{long},12.5]" and type(row.json["list"][0]) is float
+    assert table.update("new", lambda old: [old, Decimal(str(old)) * 2], default=Decimal("0.10")).text == "[0.10,0.20]"
+
+
+def test_none_is_no_version(table):
+    with pytest.raises(TypeError, match="if_absent=True"):
+        table.put("k", 1, if_version=None)
+    assert table.get("k") is None
 
 
 def test_an_update_that_always_conflicts_gives_up(table):

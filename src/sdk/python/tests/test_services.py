@@ -319,3 +319,15 @@ def test_check_counts_actions(db, cli, name, tmp_path):
     refused = db.on_behalf_of("ana").check(name, cost=2, key="k", address="127.0.0.1")
     assert not refused and refused.retry_after > 60 and db.check(name, user="ben")
     assert db.check("mistyped") == trivet.Decision(True, None, None, None, None, False)
+
+
+def test_closing_the_client_ends_its_watches(db, table):
+    watch, idle = table.watch(), table.watch()
+    table.put("k", 1)
+    assert watch.next().key == b"k"
+    with ThreadPoolExecutor(1) as pool:
+        rest = pool.submit(lambda: list(watch))
+        eventually(rest.running)
+        db.close()
+        assert rest.result(TIMEOUT) == []
+    assert list(idle.pages()) == [] and idle.next() is None

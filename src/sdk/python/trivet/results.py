@@ -1,10 +1,11 @@
 """The results of calls. Durations are seconds, and times are `datetime` objects in UTC."""
 
-import json
 from dataclasses import dataclass
 from datetime import datetime
 from decimal import Decimal
 from typing import Any, Generic, Literal, TypeVar
+
+from trivet._core import documents
 
 T = TypeVar("T")
 
@@ -33,7 +34,12 @@ class Row:
     @property
     def json(self) -> Any:
         """The value, parsed as JSON. Each use parses it again."""
-        return json.loads(self.value)
+        return documents.parse(self.value)
+
+    @property
+    def exact_json(self) -> Any:
+        """Like `json`, with a `Decimal` in place of each `float`."""
+        return documents.parse_decimals(self.value)
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,7 +67,12 @@ class _OptionalValue:
     @property
     def json(self) -> Any:
         """The value, parsed as JSON. `None` without a value."""
-        return None if self.value is None else json.loads(self.value)
+        return None if self.value is None else documents.parse(self.value)
+
+    @property
+    def exact_json(self) -> Any:
+        """Like `json`, with a `Decimal` in place of each `float`."""
+        return None if self.value is None else documents.parse_decimals(self.value)
 
 
 @dataclass(frozen=True, slots=True)
@@ -176,7 +187,12 @@ class Job:
     @property
     def json(self) -> Any:
         """The body, parsed as JSON."""
-        return json.loads(self.body)
+        return documents.parse(self.body)
+
+    @property
+    def exact_json(self) -> Any:
+        """Like `json`, with a `Decimal` in place of each `float`."""
+        return documents.parse_decimals(self.body)
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterable, Mapping
 
 from trivet._core import inputs, writes
-from trivet._core.inputs import Key, Seconds, Where
+from trivet._core.inputs import OMITTED, Key, Omitted, Seconds, Where
 from trivet._core.writes import Number
 from trivet._proto import kv, queue
 from trivet.errors import Conflict, Invalid, OutOfBounds
@@ -78,8 +78,8 @@ class TableWrites:
         self,
         key: Key,
         *,
-        version: int | None = None,
-        value: object = None,
+        version: int | Omitted = OMITTED,
+        value: object = OMITTED,
         absent: bool = False,
         present: bool = False,
         where: Where = (),
@@ -134,8 +134,8 @@ class Writes:
         table: str,
         key: Key,
         *,
-        version: int | None = None,
-        value: object = None,
+        version: int | Omitted = OMITTED,
+        value: object = OMITTED,
         absent: bool = False,
         present: bool = False,
         where: Where = (),

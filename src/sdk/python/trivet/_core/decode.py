@@ -7,6 +7,7 @@ from decimal import Decimal
 from typing import get_args
 
 from trivet import results
+from trivet._core import documents
 from trivet._proto import admin, kv, orders, queue
 from trivet.results import Row
 
@@ -59,7 +60,7 @@ def view_row(found: kv.ViewRow, header: kv.Header) -> results.ViewRow:
         found.version,
         age=age_of(header),
         degraded=header.degraded,
-        order_by=json.loads(found.order_by or b"{}"),
+        order_by=documents.parse(found.order_by or b"{}"),
         source=found.source,
         source_key=found.source_key,
         element=found.element if found.HasField("element") else None,
@@ -150,7 +151,7 @@ def order(found: orders.Order, version: int, duplicate: bool = False, archived: 
         status=_name(ORDER_STATUSES, found.status),
         amount=Decimal(found.amount),
         items=[results.Item(i.product_id, i.quantity, Decimal(i.price) if i.price else None) for i in found.items],
-        fields=json.loads(found.fields or "{}"),
+        fields=documents.parse(found.fields or "{}"),
         created=moment(found.created_ms),
         updated=moment(found.updated_ms),
         trace=[_step(step) for step in found.trace],

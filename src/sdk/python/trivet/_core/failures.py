@@ -158,3 +158,9 @@ def _varint(message: bytes, at: int) -> tuple[int, int]:
         if message[at - 1] < 128:
             return number, at
     raise ValueError("an integer is too long")
+
+
+class CoroutineRefused(TypeError):
+    """The synchronous client has got a function whose result it would have to await."""
+
+    function: object = None

@@ -4,11 +4,13 @@ import base64
 import json
 import math
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from datetime import datetime, timedelta
 from decimal import Decimal, InvalidOperation
-from typing import TypeVar
+from enum import Enum
+from typing import Final, TypeVar
 
+from trivet._core.documents import to_json
 from trivet._proto import kv
 
 T = TypeVar("T")
@@ -32,6 +34,25 @@ _TESTS = {
     ">": "greater",
     ">=": "greater_or_equal",
 }
+
+
+class Omitted(Enum):
+    """The default of a condition or filter. A `None` from a failed lookup must not turn one off."""
+
+    OMITTED = "omitted"
+
+
+OMITTED: Final = Omitted.OMITTED
+
+
+def condition(name: str, given: T) -> T:
+    """The operand of a condition."""
+    if given is None:
+        raise TypeError(
+            f"the {name} of a condition is None: omit the argument to write in any case, or require an absent key "
+            "with if_absent=True (absent=True in a batch)"
+        )
+    return given
 
 
 def wrong_type(name: str, wanted: str, given: object) -> TypeError:
@@ -85,33 +106,6 @@ def value(given: object) -> bytes:
     if len(encoded) > MESSAGE_BYTES_MAX:
         raise ValueError(f"the value has {len(encoded)} bytes, more than any node accepts: split it")
     return encoded
-
-
-_ENCODER = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"))
-
-
-def to_json(given: object) -> str:
-    """Compact JSON. A `Decimal` becomes a number with exactly its digits."""
-    try:
-        return _ENCODER.encode(given)
-    except TypeError:
-        try:
-            return _with_decimals(given)
-        except RecursionError:
-            raise ValueError("the value contains itself, or is nested too deeply") from None
-
-
-def _with_decimals(given: object) -> str:
-    if isinstance(given, Decimal):
-        if not given.is_finite():
-            raise ValueError(f"JSON has no number {given}")
-        return str(given)
-    if isinstance(given, Mapping):
-        # The encoder converts names that are not texts: {1: 0} gives '{"1":0}'.
-        return "{" + ",".join(_ENCODER.encode({k: 0})[1:-2] + _with_decimals(v) for k, v in given.items()) + "}"
-    if isinstance(given, (list, tuple)):
-        return "[" + ",".join(map(_with_decimals, given)) + "]"
-    return _ENCODER.encode(given)
 
 
 def integer(name: str, given: object, least: int = 0, most: int = UINT64_MAX) -> int:
@@ -206,14 +200,21 @@ def field_tests(where: Where) -> list[kv.FieldTest]:
 
 
 def set_bounds(
-    request: kv.ScanRequest | kv.ChangesRequest, tag: Key | None, prefix: Key | None, start: Key | None, end: Key | None
+    request: kv.ScanRequest | kv.ChangesRequest,
+    tag: Key | Omitted,
+    prefix: Key | Omitted,
+    start: Key | None,
+    end: Key | None,
 ) -> None:
     """Selects the keys of a scan or a watch."""
-    if (tag is not None) + (prefix is not None) + (start is not None or end is not None) > 1:
+    for name, given in (("tag", tag), ("prefix", prefix)):
+        if given is None:
+            raise TypeError(f"{name} is None: omit the argument to select the whole table")
+    if (tag is not OMITTED) + (prefix is not OMITTED) + (start is not None or end is not None) > 1:
         raise ValueError("give only one of tag, prefix, and start with end")
-    if tag is not None:
+    if tag is not OMITTED:
         request.tag = key(tag, "tag")
-    if prefix is not None:
+    if prefix is not OMITTED:
         request.prefix = key(prefix, "prefix", empty=True)
     if start is not None:
         setattr(request.range, "from", key(start, "start", empty=True))

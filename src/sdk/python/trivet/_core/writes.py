@@ -4,7 +4,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from decimal import Decimal
 
 from trivet._core import decode, inputs
-from trivet._core.inputs import Key, Seconds, Where
+from trivet._core.documents import to_json
+from trivet._core.inputs import OMITTED, Key, Omitted, Seconds, Where
 from trivet._proto import kv, queue
 from trivet.errors import AlreadyExists, Conflict, OutOfBounds
 from trivet.results import Written
@@ -15,14 +16,18 @@ PRIORITY_MAX = 9
 
 
 def conditions(
-    key: Key, version: int | None, absent: bool, value: object = None, present: bool = False, where: Where = ()
+    key: Key, version: int | Omitted, absent: bool, value: object = OMITTED, present: bool = False, where: Where = ()
 ) -> list[kv.Condition]:
     """The conditions on one key."""
     stored, found = inputs.key(key), []
-    if version is not None:
-        found.append(kv.Condition(key=stored, if_version=inputs.integer("the version", version)))
-    if value is not None:
-        found.append(kv.Condition(key=stored, if_value=inputs.value(value)))
+    for name, flag in (("absent", absent), ("present", present)):
+        if not isinstance(flag, bool):
+            raise inputs.wrong_type(f"the condition {name}", "a bool", flag)
+    if version is not OMITTED:
+        wanted = inputs.integer("the version", inputs.condition("version", version))
+        found.append(kv.Condition(key=stored, if_version=wanted))
+    if value is not OMITTED:
+        found.append(kv.Condition(key=stored, if_value=inputs.value(inputs.condition("value", value))))
     if present:
         found.append(kv.Condition(key=stored, if_present=True))
     found += [kv.Condition(key=stored, if_field=test) for test in inputs.field_tests(where)]
@@ -60,11 +65,11 @@ def patch(
     for name, given in (("set", fields), ("add", add)):
         if given is not None and not isinstance(given, Mapping):
             raise inputs.wrong_type(name, "a dict", given)
-    changes = [kv.FieldChange(path=_path(path), set=inputs.to_json(new)) for path, new in (fields or {}).items()]
+    changes = [kv.FieldChange(path=_path(path), set=to_json(new)) for path, new in (fields or {}).items()]
     for path, number in (add or {}).items():
         if isinstance(number, bool) or not isinstance(number, (int, float, Decimal)):
             raise inputs.wrong_type(f"add[{path!r}]", "a number", number)
-        changes.append(kv.FieldChange(path=_path(path), add=inputs.to_json(number)))
+        changes.append(kv.FieldChange(path=_path(path), add=to_json(number)))
     changes += [kv.FieldChange(path=_path(path), remove=True) for path in inputs.many("remove", remove)]
     if not changes:
         raise ValueError("the patch is empty: give set, add or remove")

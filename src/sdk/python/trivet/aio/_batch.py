@@ -9,7 +9,7 @@ from typing_extensions import Self
 from trivet._core import decode, inputs, methods, writes
 from trivet._core.buffer import Buffer, TableWrites, Writes, row_after
 from trivet._core.failures import is_verdict
-from trivet._core.inputs import Key
+from trivet._core.inputs import OMITTED, Key
 from trivet._core.options import Origin
 from trivet._core.retry import Backoff
 from trivet._io.aio import runtime
@@ -148,7 +148,7 @@ class Transaction(Writes):
         """Conditions that hold if no key has changed since it was read."""
         buffer = Buffer()
         for (table, key), row in self._read.items():
-            buffer.require(table, writes.conditions(key, row.version if row else None, row is None))
+            buffer.require(table, writes.conditions(key, row.version if row else OMITTED, row is None))
         return buffer
 
     async def _is_consistent(self) -> bool:

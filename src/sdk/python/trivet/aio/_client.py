@@ -6,6 +6,7 @@ from time import monotonic
 from typing import Literal, TypeVar
 
 from trivet._core import decode, inputs, methods, options
+from trivet._core.documents import to_json
 from trivet._core.failures import is_temporary
 from trivet._core.inputs import Key, Seconds
 from trivet._core.options import File, Origin
@@ -254,7 +255,7 @@ class Client(Handle):
         With `exist_ok`, an existing view stays as it is. With `replace`, the new view takes its place once it is ready.
         Raises `Unavailable` if the view is still being built after `wait`; `None` does not wait.
         """
-        text = inputs.to_json(definition) if isinstance(definition, Mapping) else inputs.text("definition", definition)
+        text = to_json(definition) if isinstance(definition, Mapping) else inputs.text("definition", definition)
         until = None if wait is None else monotonic() + inputs.seconds("wait", wait)
         request, made = admin.CreateViewRequest(definition=text, replace=replace), None
         try:

@@ -224,7 +224,7 @@ class Cores:
     def __init__(self, settings: Settings) -> None:
         self._settings = settings
         self._cores: dict[Hashable, tuple[int, Core]] = {}
-        self._closed = False
+        self.closed = False
         # The garbage collector may interrupt a thread that holds one of gRPC's locks.
         weakref.finalize(self, _close_later, self._cores).atexit = False
 
@@ -233,7 +233,7 @@ class Cores:
         context = runtime.context()
         found = self._cores.get(context)
         if found is None:
-            if self._closed:
+            if self.closed:
                 raise RuntimeError("the client is closed")
             _close(self._cores, filter(runtime.has_ended, list(self._cores)))
             found = self._cores.setdefault(context, (os.getpid(), Core(self._settings)))
@@ -241,7 +241,7 @@ class Cores:
 
     def close(self) -> None:
         """Closes all cores."""
-        self._closed = True
+        self.closed = True
         _close(self._cores, list(self._cores))
 
 

@@ -135,8 +135,8 @@ class Flight:
             life = entry.left(now, policy.stale_if_error) + 2 * policy.load_timeout
             claim, version = entry.encode(now + policy.load_timeout), entry.version
             try:
-                ttl = life / 1000
-                return old, await self._table.put(self._key, claim, ttl=ttl, if_version=version, if_absent=not version)
+                ttl, wanted = life / 1000, version or inputs.OMITTED
+                return old, await self._table.put(self._key, claim, ttl=ttl, if_version=wanted, if_absent=not version)
             except Conflict as conflict:
                 entry, refused = Entry.of(conflict.current), refused + 1
             except Error as error:

@@ -1,14 +1,13 @@
 """The orders service."""
 
-import json
 import uuid
 from collections.abc import Iterable, Mapping
 from datetime import datetime
 from decimal import Decimal
 from functools import partial
 
-from trivet._core import decode, inputs, methods
-from trivet._core.inputs import Money, Seconds
+from trivet._core import decode, documents, inputs, methods
+from trivet._core.inputs import OMITTED, Money, Omitted, Seconds
 from trivet._proto import orders
 from trivet.aio._pages import Pages
 from trivet.aio._reading import Reader
@@ -91,7 +90,7 @@ class Orders(Reader):
         raise Conflict("the checkout was refused, and nothing has changed")
 
     async def transition(
-        self, order_id: str, to: OrderStatus, *, who: str, note: str = "", if_version: int | None = None
+        self, order_id: str, to: OrderStatus, *, who: str, note: str = "", if_version: int | Omitted = OMITTED
     ) -> Order:
         """Changes the status of an order. Raises `Conflict` if its status or version does not allow the step."""
         request = orders.TransitionRequest(
@@ -99,7 +98,7 @@ class Orders(Reader):
             to=_status(to),
             who=inputs.text("who", who),
             note=inputs.text("note", note, empty=True),
-            if_version=None if if_version is None else inputs.integer("if_version", if_version),
+            if_version=None if if_version is OMITTED else inputs.integer("if_version", if_version),
             request_id=uuid.uuid4().hex,
         )
         answer = await self._cores.current().call(methods.TRANSITION, request, self._origin)
@@ -159,7 +158,7 @@ class Orders(Reader):
             if error.reason != "UNKNOWN_DOCUMENT":
                 raise
             return None
-        base, spec, price = (json.loads(part or "null") for part in (answer.base, answer.spec, answer.price))
+        base, spec, price = (documents.parse(part or "null") for part in (answer.base, answer.spec, answer.price))
         return Product(answer.product_id, base, spec, price, answer.version)
 
 
@@ -179,7 +178,7 @@ def _submission(
         business_key=inputs.text("the business key", key),
         user_id=inputs.text("the user", user),
         amount=inputs.money("amount", amount),
-        fields=inputs.to_json(fields) if fields else "",
+        fields=documents.to_json(fields) if fields else "",
         created_ms=None if created is None else inputs.moment("created", created),
     )
     listed = [Item(*pair) for pair in items.items()] if isinstance(items, Mapping) else inputs.many("items", items)

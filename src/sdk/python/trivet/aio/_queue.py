@@ -7,6 +7,7 @@ from time import monotonic
 from trivet._core import decode, inputs, methods, writes
 from trivet._core.inputs import Seconds
 from trivet._core.options import Origin
+from trivet._io.aio import runtime
 from trivet._proto import kv, queue
 from trivet.aio._core import Cores
 from trivet.aio._handle import Handle
@@ -62,7 +63,7 @@ class Queue(Handle):
         pause that doubles from a second to an hour. The worker waits for the end of an outage. It finishes its jobs and
         returns when the event `stop` is set, or with `until_empty` when no job is ready, leased or delayed.
         """
-        inputs.function("handler", handler)
+        runtime.check_callback("handler", handler)
         if stop is not None:
             inputs.function("stop.is_set", getattr(stop, "is_set", None))
         pause = None if retry_after is None else inputs.seconds("retry_after", retry_after)

@@ -8,7 +8,8 @@ from typing import Any, Literal
 
 from trivet._core import decode, inputs, methods, writes
 from trivet._core.cache_entry import Policy
-from trivet._core.inputs import Key, Seconds, Where
+from trivet._core.documents import parse_verbatim, to_json
+from trivet._core.inputs import OMITTED, Key, Omitted, Seconds, Where
 from trivet._core.options import Origin
 from trivet._core.retry import Backoff
 from trivet._core.writes import Number
@@ -82,15 +83,15 @@ class Table(Reader):
         value: object,
         *,
         ttl: Seconds | None = None,
-        if_version: int | None = None,
+        if_version: int | Omitted = OMITTED,
         if_absent: bool = False,
-        if_value: object = None,
+        if_value: object = OMITTED,
     ) -> int:
         """Sets a key, and returns its new version. Raises `Conflict` if a condition does not hold."""
         tests = writes.conditions(key, if_version, if_absent, if_value)
         return (await self._write(tests, writes.put(key, value, ttl))).version
 
-    async def delete(self, key: Key, *, if_version: int | None = None, if_value: object = None) -> int:
+    async def delete(self, key: Key, *, if_version: int | Omitted = OMITTED, if_value: object = OMITTED) -> int:
         """Removes a key if it exists, and returns the version. Raises `Conflict` if a condition does not hold."""
         return (await self._write(writes.conditions(key, if_version, False, if_value), writes.delete(key))).version
 
@@ -125,7 +126,7 @@ class Table(Reader):
         add: Mapping[str, Number] | None = None,
         remove: Iterable[str] = (),
         where: Where = (),
-        if_version: int | None = None,
+        if_version: int | Omitted = OMITTED,
     ) -> int:
         """Changes fields of a JSON object without a read, and returns the new version.
 
@@ -154,11 +155,12 @@ class Table(Reader):
     ) -> Row:
         """Replaces a JSON value by `change(value)`, and returns the new row.
 
-        An absent key has the value `default`. If another client writes the key meanwhile, `change` runs again. Without
-        `ttl`, the key keeps its expiry. Raises `Conflict` if the conflicts last until the timeout.
+        An absent key has the value `default`. If another client writes the key meanwhile, `change` runs again. Numbers
+        that it leaves alone keep their digits. Without `ttl`, the key gets its remaining time to live, so its expiry
+        moves by the duration of the write. Raises `Conflict` if the conflicts last until the timeout.
         """
-        stored, absent = inputs.key(key), inputs.to_json(default).encode()
-        inputs.function("change", change)
+        stored, absent = inputs.key(key), to_json(default).encode()
+        runtime.check_callback("change", change)
         inputs.ttl(ttl)
         deadline, pauses = monotonic() + self._origin.timeout, Backoff(0.001, 0.1)
         core, request = self._cores.current(), kv.GetRequest(table=self.name, key=stored)
@@ -167,13 +169,13 @@ class Table(Reader):
             row = decode.found_row(
                 stored, await core.call(methods.GET, request, self._origin, place, deadline=deadline)
             )
-            new = await runtime.call_back(change, (row or Row(stored, absent, 0)).json)
+            new = await runtime.call_back(change, parse_verbatim(row.value if row else absent))
             if new is None:
                 raise TypeError("the function of update() has returned None: return the new value")
-            value, life = inputs.to_json(new).encode(), ttl
+            value, life = to_json(new).encode(), ttl
             if ttl is None and row and row.expires:
                 life = max(0.001, (row.expires - datetime.now(timezone.utc)).total_seconds())
-            tests = writes.conditions(stored, row.version if row else None, row is None)
+            tests = writes.conditions(stored, row.version if row else OMITTED, row is None)
             try:
                 version = (await self._write(tests, writes.put(stored, value, life), deadline)).version
             except Conflict:
@@ -204,15 +206,15 @@ class Table(Reader):
         to the share `spread`. If the loader fails, the old value answers for another `stale_if_error` (by default
         `ttl`). During an outage of the cluster, the loader answers.
         """
-        inputs.function("loader", loader)
+        runtime.check_callback("loader", loader)
         stored, policy = inputs.key(key), Policy.of(ttl, absent_ttl, stale_if_error, load_timeout, spread)
         return await get_or_load(self, stored, loader, policy)
 
     def scan(
         self,
         *,
-        tag: Key | None = None,
-        prefix: Key | None = None,
+        tag: Key | Omitted = OMITTED,
+        prefix: Key | Omitted = OMITTED,
         start: Key | None = None,
         end: Key | None = None,
         reverse: bool = False,
@@ -234,7 +236,12 @@ class Table(Reader):
         return Pages(fetch, limit, cursor)
 
     async def count(
-        self, *, tag: Key | None = None, prefix: Key | None = None, start: Key | None = None, end: Key | None = None
+        self,
+        *,
+        tag: Key | Omitted = OMITTED,
+        prefix: Key | Omitted = OMITTED,
+        start: Key | None = None,
+        end: Key | None = None,
     ) -> int:
         """Counts the rows that `scan` would list."""
         request = kv.ScanRequest(table=self.name, count_only=True)
@@ -263,9 +270,7 @@ class Table(Reader):
         for part in partition:
             if not isinstance(part, str | Number):
                 raise inputs.wrong_type("a value of the partition", "a str or a number", part)
-        values = [
-            inputs.text("the value", v, empty=True) if isinstance(v, str) else inputs.to_json(v) for v in partition
-        ]
+        values = [inputs.text("the value", v, empty=True) if isinstance(v, str) else to_json(v) for v in partition]
         request = kv.LookupRequest(
             table=self.name, partition=values, conditions=inputs.field_tests(where), reverse=reverse
         )
@@ -295,8 +300,8 @@ class Table(Reader):
         *,
         cursor: str | None = None,
         after: int | datetime | None = None,
-        tag: Key | None = None,
-        prefix: Key | None = None,
+        tag: Key | Omitted = OMITTED,
+        prefix: Key | Omitted = OMITTED,
         start: Key | None = None,
         end: Key | None = None,
         previous: bool = False,

@@ -55,7 +55,7 @@ class Watch:
         return self._cursor
 
     def close(self) -> None:
-        """Ends the iteration within about a second. Any thread or task may call this."""
+        """Ends the iteration within about a second. Any thread or task may call this, or close the client."""
         self._closed = True
 
     async def __aenter__(self) -> "Watch":  # noqa: PYI034 (Python 3.10 lacks Self)
@@ -83,7 +83,7 @@ class Watch:
         until = math.inf if timeout is None else monotonic() + inputs.seconds("timeout", timeout)
         while not self._changes and await self._advance(until) and monotonic() < until:
             pass
-        if self._closed or not self._changes:
+        if self._is_closed() or not self._changes:
             return None
         change = self._changes.popleft()
         self._cursor = change.cursor
@@ -91,11 +91,14 @@ class Watch:
 
     async def pages(self) -> AsyncIterator[ChangePage]:
         """Iterates over pages, whose cursors are exact. Without changes, an empty page comes about once a second."""
-        while not self._closed and (self._changes or await self._advance(math.inf)):
+        while not self._is_closed() and (self._changes or await self._advance(math.inf)):
             assert self._last is not None
             changes, self._cursor = list(self._changes), self._last.cursor
             self._changes.clear()
             yield ChangePage(changes, self._last.cursor, self._last.age, self._last.complete_until)
+
+    def _is_closed(self) -> bool:
+        return self._closed or self._cores.closed
 
     async def _begin(self, core: Core) -> None:
         try:
@@ -109,18 +112,20 @@ class Watch:
 
     async def _advance(self, until: float) -> bool:
         """Gets a page. False if the watch was closed, or if an outage has lasted until this time."""
-        if self._begun:
+        if self._begun and not self._is_closed():
             await self._begun.wait()
             self._begun = None
             if self._changes:
                 return True
         pauses = Backoff(0.02, 1.0)
-        while not self._closed:
+        while not self._is_closed():
             try:
                 await self._fetch(min(WAIT, max(0.0, until - monotonic())), until)
                 return True
-            except Error as error:
-                if not is_temporary(error):
+            except (Error, RuntimeError) as error:
+                if self._is_closed():
+                    break
+                if not isinstance(error, Error) or not is_temporary(error):
                     raise
                 if monotonic() >= until:
                     break

@@ -6,7 +6,7 @@ from time import monotonic
 from typing import TYPE_CHECKING, Protocol
 
 from trivet._core import decode, methods
-from trivet._core.failures import NoAnswer, may_pass
+from trivet._core.failures import CoroutineRefused, NoAnswer, may_pass
 from trivet._core.retry import Backoff
 from trivet._io.aio import runtime
 from trivet._io.aio.link import Stream
@@ -224,7 +224,10 @@ class Worker:
         try:
             with delivery.block:
                 await runtime.call_back(self._handler, job)
-        except Exception as error:  # noqa: BLE001 (the job fails, and the worker continues)
+        except Exception as error:  # The job fails, and the worker continues.
+            if isinstance(error, CoroutineRefused) and error.function is self._handler:
+                # Each further attempt would fail too.
+                raise
             LOG.warning(
                 "job %s of queue %s has failed in attempt %d", job.key, self._queue.name, job.attempts, exc_info=True
             )

@@ -6,6 +6,9 @@ import inspect
 import os
 from collections.abc import Callable, Coroutine, Hashable
 
+from trivet._core import inputs
+
+check_callback = inputs.function
 Fifo = asyncio.Queue
 run_blocking = asyncio.to_thread
 sleep = asyncio.sleep

@@ -8,6 +8,9 @@ import time
 from collections.abc import Callable, Hashable
 from typing import TypeVar
 
+from trivet._core import inputs
+from trivet._core.failures import CoroutineRefused
+
 T = TypeVar("T")
 
 Event = threading.Event
@@ -35,12 +38,25 @@ def run_blocking(function: Callable[[], T]) -> T:
     return function()
 
 
+def check_callback(name: str, function: object) -> None:
+    """Checks a function of the application before `call_back` gets it."""
+    inputs.function(name, function)
+    if inspect.iscoroutinefunction(function) or inspect.iscoroutinefunction(type(function).__call__):
+        raise _refusal(function)
+
+
+def _refusal(function: object) -> CoroutineRefused:
+    error = CoroutineRefused("the function is a coroutine: use trivet.aio, or a function without async")
+    error.function = function
+    return error
+
+
 def call_back(function: Callable[..., object], *arguments: object, timeout: float | None = None) -> object:
     """Calls a function of the application. A thread cannot be interrupted, so the timeout has no effect."""
     result = function(*arguments)
     if inspect.iscoroutine(result):
         result.close()
-        raise TypeError("the function is a coroutine: use trivet.aio, or a function without async")
+        raise _refusal(function)
     return result
 
 
