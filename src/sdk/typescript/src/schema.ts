@@ -11,7 +11,8 @@ import {
   ViewService,
 } from "./generated/messages.js";
 import { CALL, type CallOptions, narrow, type Scope } from "./options.js";
-import { type Key, toJson } from "./rows/values.js";
+import { toJson } from "./rows/json.js";
+import type { Key } from "./rows/values.js";
 import { now, sleep } from "./time.js";
 import type { Store } from "./rows/store.js";
 import type { Core } from "./transport/core.js";

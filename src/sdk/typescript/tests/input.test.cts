@@ -65,7 +65,6 @@ test("wrong arguments are refused without a connection", async (t) => {
       undefined,
       NaN,
       { n: Infinity },
-      { n: 1n },
       [new Map()],
       { s: new Set() },
       { f: isInputError },

@@ -99,11 +99,39 @@ test("concurrent updates lose nothing and keep the expiry", async () => {
   const row = await counters.get("visits");
   deepEqual(row?.json, { count: 11 });
   ok(row.expiresMs !== undefined);
+});
 
-  await table.put("exact", '{"id": 9007199254740993, "count": 1}');
-  await rejects(counters.update("exact", add), /above 2\^53/);
-  await table.put("exact", '{"id": "9007199254740993", "count": 1}');
-  equal((await counters.update("exact", add)).json.count, 2);
+test("an update keeps the numbers that it leaves alone, or refuses", async () => {
+  const counters = db.table<{ n: number }>(table.name);
+  const add = (old: { n: number }) => ({ ...old, n: old.n + 1 });
+  const rest = '"id":9007199254740993,"a":[12.50,{"b":1.0},-0.0,1E3,0.00000010,null],"s":"1.10 \\" 1e999"';
+  await table.put("exact", `{${rest},"n":1.50}`);
+  equal((await counters.update("exact", add)).text, `{${rest},"n":2.5}`);
+  for (const number of ["1234567890123.12345678901234567890", "1e400", "1e-400", "9007199254740993.0"]) {
+    await table.put("exact", `{"p":${number},"n":1}`);
+    await rejects(counters.update("exact", add), /would round/);
+  }
+});
+
+test("an integer that a number would round is a bigint", async () => {
+  const value = { id: 2n ** 63n - 1n, list: [-(2n ** 53n), 2 ** 53 - 1, 0.1234567890123456, "9223372036854775807"] };
+  await table.put("big", value);
+  const row = await table.get("big");
+  ok(row?.text.startsWith('{"id":9223372036854775807,'));
+  deepEqual(row?.json, value);
+});
+
+test("a key that is not UTF-8 has no text", async () => {
+  const binary = await newTable();
+  const watch = binary.watch({ after: await binary.delete("start") });
+  await binary.put(Uint8Array.of(0xff), 1);
+  for await (const change of watch) {
+    throws(() => change.key, /keyBytes/);
+    throws(() => change.row?.key, /keyBytes/);
+    await binary.delete(change.keyBytes);
+    break;
+  }
+  equal(await binary.count(), 0);
 });
 
 test("patch, expire, history and rollback change one key", async () => {

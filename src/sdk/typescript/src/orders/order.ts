@@ -5,7 +5,7 @@ import { randomUUID } from "node:crypto";
 import * as check from "../check.js";
 import { Conflict } from "../errors.js";
 import type { CreateOrderRequestInit, Order as OrderMessage } from "../generated/messages.js";
-import { toJson } from "../rows/values.js";
+import { parseJson, toJson } from "../rows/json.js";
 
 const STATUSES = ["awaiting_payment", "paid", "shipped", "completed", "cancelled", "refunding", "refunded"] as const;
 
@@ -168,7 +168,7 @@ export function orderOf(order: OrderMessage, version: bigint, archived: boolean)
       quantity,
       price: price === "" ? undefined : price,
     })),
-    fields: JSON.parse(order.fields || "{}") as Order["fields"],
+    fields: parseJson(order.fields || "{}") as Order["fields"],
     trace: order.trace.map(({ from, to, atMs, who, note }) => ({
       from: from === 0 ? undefined : statusOf(from),
       to: statusOf(to),

@@ -8,6 +8,7 @@ import { type Header, OrdersService } from "../generated/messages.js";
 import { CALL, type CallOptions, LEVEL, type LevelOptions, narrow, type Scope } from "../options.js";
 import { PAGE, type PageOptions, Pages, pageSize } from "../pages.js";
 import { nullIfUnknown } from "../queues/queue.js";
+import { parseJson } from "../rows/json.js";
 import type { Store } from "../rows/store.js";
 import { encodeValue } from "../rows/values.js";
 import type { Effect } from "../transport/retry.js";
@@ -209,7 +210,7 @@ export class Orders {
     const scope = narrow(this.scope, options, LEVEL);
     const request = { productId: check.name("the id of a product", productId), level: scope.level };
     const found = await this.call(scope, OrdersService.GetProduct, request, "read").catch(nullIfUnknown);
-    const parse = (json: string | undefined): unknown => (json === undefined ? undefined : JSON.parse(json));
+    const parse = (json: string | undefined): unknown => (json === undefined ? undefined : parseJson(json));
     return (
       found && {
         id: productId,

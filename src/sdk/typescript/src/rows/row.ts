@@ -1,7 +1,8 @@
 // The rows that reads return.
 
 import type { Header, ViewRow as ViewRowMessage } from "../generated/messages.js";
-import { Content, parseJson } from "./values.js";
+import { parseJson } from "./json.js";
+import { Content, keyText } from "./values.js";
 
 /** @internal */
 export interface Stored {
@@ -42,9 +43,9 @@ export class Row<T = unknown> extends Content<T> {
     this.degraded = freshness?.degraded ?? false;
   }
 
-  /** The key as text. Use `keyBytes` for keys that are not UTF-8. */
+  /** The key as text. Throws a `TypeError` if it is not UTF-8: use `keyBytes` then. */
   get key(): string {
-    return this.keyBytes.toString();
+    return keyText(this.keyBytes);
   }
 
   /** @internal */
@@ -73,9 +74,9 @@ export class ViewRow<T = unknown> extends Row<T> {
     this.element = row.element;
   }
 
-  /** The key of the source's row as text. */
+  /** The key of the source's row as text. Throws a `TypeError` if it is not UTF-8. */
   get sourceKey(): string {
-    return this.sourceKeyBytes.toString();
+    return keyText(this.sourceKeyBytes, "sourceKeyBytes");
   }
 }
 

@@ -8,7 +8,8 @@ import { type PageOptions, Pages, pageSize } from "../pages.js";
 import { EMPTY } from "../wire/codec.js";
 import { type Revision, Row, rowOrNull, ViewRow } from "./row.js";
 import type { Store } from "./store.js";
-import { type Key, toJson } from "./values.js";
+import { toJson } from "./json.js";
+import type { Key } from "./values.js";
 import { type FieldTest, fieldTest } from "./writes.js";
 
 /** A scan of at most this many rows probably fills a page for a waiting user. Longer ones are bulk work. */

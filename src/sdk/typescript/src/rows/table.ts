@@ -7,6 +7,7 @@ import type { ConditionInit, OperationInit, WriteResponse } from "../generated/m
 import { CALL, type CallOptions, LEVEL, narrow, READ, type ReadOptions, type Scope } from "../options.js";
 import { PAGE, type PageOptions, type Pages } from "../pages.js";
 import { Contention } from "./contention.js";
+import { parseExactly, toJson } from "./json.js";
 import { type Revision, Row, rowOrNull, type ViewRow } from "./row.js";
 import {
   count,
@@ -21,7 +22,7 @@ import {
   type ScanOptions,
 } from "./scan.js";
 import { conflictOf, type Store } from "./store.js";
-import { encodeValue, type Key, parseExactly, toJson, type Value } from "./values.js";
+import { encodeValue, type Key, type Value } from "./values.js";
 import { Watch, WATCH, type WatchOptions } from "./watch.js";
 import * as writes from "./writes.js";
 
@@ -44,7 +45,7 @@ export interface PutOptions extends WriteOptions {
 export interface UpdateOptions<T = unknown> extends CallOptions {
   /** The argument of the function if the key is absent. Without it, an absent key gives `NotFound`. */
   default?: T | undefined;
-  /** A new time to live. By default, the row keeps its expiry. */
+  /** A new time to live. The default is the remaining one, so the expiry moves by the duration of the write. */
   ttlMs?: number | undefined;
 }
 
@@ -160,7 +161,8 @@ export class Table<T = unknown> {
 
   /**
    * Replaces a JSON value by the result of a function, and returns the new row. If another client writes the key
-   * meanwhile, the function runs again, so it should have no other effects.
+   * meanwhile, the function runs again, so it should have no other effects. Throws a `RangeError` if the value has a
+   * number that neither `number` nor `bigint` can hold.
    */
   async update(key: Key, change: (value: T) => T | PromiseLike<T>, options?: UpdateOptions<T>): Promise<Row<T>> {
     const contention = new Contention(narrow(this.scope, options, [...CALL, "default", "ttlMs"]));
@@ -176,7 +178,8 @@ export class Table<T = unknown> {
           "UNKNOWN_DOCUMENT",
           `${this.name} has no key ${JSON.stringify(bytes.toString())}: put it first, or pass default`,
         );
-      const value = Buffer.from(toJson("the result of the change", await change(parseExactly(old) as T)));
+      const { document, spelling } = parseExactly(old);
+      const value = Buffer.from(toJson("the result of the change", await change(document as T), spelling));
       const ttlMs =
         newTtlMs ?? (found?.expiresMs === undefined ? undefined : Math.max(found.expiresMs - Date.now(), 1));
       const condition = found ? { key: bytes, ifVersion: found.version } : { key: bytes, ifAbsent: true };

@@ -11,6 +11,7 @@ import { responsesOf } from "../transport/stream.js";
 import { type Row, rowOrNull } from "./row.js";
 import { boundsOf, type KeyRange } from "./scan.js";
 import type { Store } from "./store.js";
+import { keyText } from "./values.js";
 
 /** A node sends a page at least this often, even without changes. */
 const PAGE_EVERY_MS = 1000;
@@ -36,7 +37,7 @@ export interface WatchOptions extends KeyRange, CallOptions {
 
 /** A new version of a key. */
 export interface Change<T = unknown> {
-  /** The key as text. */
+  /** The key as text. Throws a `TypeError` if it is not UTF-8: use `keyBytes` then. */
   readonly key: string;
   readonly keyBytes: Buffer;
   readonly version: bigint;
@@ -195,7 +196,9 @@ export class Watch<T = unknown> implements AsyncIterable<Change<T>> {
     for (const { version } of changes) this.store.core.see(version);
     return {
       changes: changes.map((change, index) => ({
-        key: change.key.toString(),
+        get key() {
+          return keyText(change.key);
+        },
         keyBytes: change.key,
         version: change.version,
         row: rowOrNull<T>(change.key, change),

@@ -2,7 +2,8 @@
 
 import * as check from "../check.js";
 import type { ConditionInit, FieldChangeInit, FieldTestInit, OperationInit } from "../generated/messages.js";
-import { encodeValue, type Key, toJson, type Value } from "./values.js";
+import { toJson } from "./json.js";
+import { encodeValue, type Key, type Value } from "./values.js";
 
 /** A test of a field of a JSON object, such as `["address.city", "=", "Bonn"]` or `["coupon", "absent"]`. */
 export type FieldTest =
