@@ -110,7 +110,8 @@ async fn a_slow_disk_shows_in_the_slow_log_a_trace_the_alert_and_the_status_with
 
     let log = cluster.node(1).log_tail(1_000);
     assert!(log.lines().any(|line| ["slow call", "DISK_SLOW", trace].iter().all(|part| line.contains(part))), "{log}");
-    let all = format!("{log} {calls} {:?}", collector.spans());
+    assert!(call["key"] == "secret-key" && !calls.to_string().contains("secret-value"), "{calls}");
+    let all = format!("{log} {:?}", collector.spans());
     assert!(!all.contains("secret"), "{all}");
 }
 
