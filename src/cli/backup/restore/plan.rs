@@ -15,6 +15,13 @@ use crate::backup::manifest::{Backup, Backups, Settings, Table, View};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::{text, time};
 
+/// The tables that a restore of all tables leaves alone if the cluster has them, each with the reason.
+const KEPT: [(&str, &str); 3] = [
+    (LEASES_TABLE, "running programs hold the cluster's leases"),
+    (trivet_base::types::QUOTAS_TABLE, "it has the cluster's own counts of today"),
+    ("trivet.idempotency", "callers may still repeat the cluster's own idempotency keys"),
+];
+
 /// Part of the name under which a table or view is filled.
 const STAGING: &str = ".restoring-";
 /// Part of the name of a table or view that a restore has replaced.
@@ -137,13 +144,9 @@ impl<'a> Plan<'a> {
         for source in &state.tables {
             let is_meant = |name: &str| state.table(name).is_some_and(|meant| meant.name == source.name);
             let Some(name) = new_name(request, &source.name, is_meant) else { continue };
-            let is_leases = name == LEASES_TABLE && request.tables.is_empty();
-            if is_leases && existing.contains_key(name) {
-                plan.notes.push(format!("{name} is left out, because running programs hold the cluster's leases"));
-                continue;
-            }
-            if name == trivet_base::types::QUOTAS_TABLE && request.tables.is_empty() && existing.contains_key(name) {
-                plan.notes.push(format!("{name} is left out, because it has the cluster's own counts of today"));
+            let kept = KEPT.iter().find(|(kept, _)| name == *kept);
+            if let Some((_, why)) = kept.filter(|_| request.tables.is_empty() && existing.contains_key(name)) {
+                plan.notes.push(format!("{name} is left out, because {why}"));
                 continue;
             }
             plan.notes.extend(between::check_table(state, source)?);
@@ -318,11 +321,11 @@ impl<'a> Plan<'a> {
     }
 }
 
-/// The note about these tables of the cluster, which the backup lacks. It omits the leases and the tables of restores.
+/// The note about these tables of the cluster, which the backup lacks. It omits [`KEPT`] and the tables of restores.
 fn kept_note<'n>(tables: impl Iterator<Item = &'n str>) -> Option<String> {
     let queue_prefix = table_of_queue("");
     let mut kept: Vec<String> = tables
-        .filter(|name| *name != LEASES_TABLE && !is_staging(name) && !has_mark(name, REPLACED))
+        .filter(|name| KEPT.iter().all(|(kept, _)| name != kept) && !is_staging(name) && !has_mark(name, REPLACED))
         .map(|name| match name.strip_prefix(queue_prefix.as_str()) {
             Some(queue) => format!("queue {queue}"),
             None => format!("table {name}"),

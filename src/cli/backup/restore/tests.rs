@@ -185,6 +185,7 @@ async fn a_restore_that_cannot_succeed_changes_nothing() {
     setup.create("a", &[("k", "v")]).await;
     setup.create("large", &[("k", &"v".repeat(1_500_000))]).await;
     setup.create(LEASES_TABLE, &[("report", "{}")]).await;
+    setup.create("trivet.idempotency", &[]).await;
     setup.create("z", &[("k", "v")]).await;
     let backup = setup.back_up().await;
 
@@ -200,9 +201,10 @@ async fn a_restore_that_cannot_succeed_changes_nothing() {
     std::fs::write(&file, whole).expect("written");
 
     setup.create(LEASES_TABLE, &[]).await;
+    setup.create("trivet.idempotency", &[]).await;
     let (_, notes) = setup.restore(&without("large")).await.expect("restored");
     assert!(notes.contains("trivet.leases is left out"), "{notes}");
-    assert_eq!(setup.names().await, ["a", LEASES_TABLE, "z"]);
+    assert_eq!(setup.names().await, ["a", "trivet.idempotency", LEASES_TABLE, "z"]);
     setup.refuses(&tables("a=z"), "z already exists: choose another name with --table a=NEW_NAME").await;
 
     let keys = parse_public_keys(&["age1lh2f4nwaw6fxunfals5jgrtt6dfqfp06nyfqu23nnu68w7lazq4qxksvs7".to_owned()])
