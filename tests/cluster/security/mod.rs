@@ -123,6 +123,8 @@ impl Secured {
     /// whole response.
     pub async fn http(&self, tls: bool, request: &str, headers: &str, body: &str) -> (u16, String) {
         let stream = TcpStream::connect(("127.0.0.1", self.0.node(1).http)).await.expect("the port is open");
+        // Otherwise the request waits 40 ms for the acknowledgement of the handshake.
+        stream.set_nodelay(true).expect("an option");
         let mut stream = if tls {
             let roots = Pem::read(self.path("ca/ca.crt").as_ref(), None).expect("an authority").roots;
             let config = rustls::ClientConfig::builder_with_provider(provider()).with_safe_default_protocol_versions();
