@@ -109,6 +109,18 @@ async fn levels(node: &Node, directory: &Directory, mark: Option<Level>) -> Resu
     join_all(asked).await.into_iter().collect()
 }
 
+/// The result of a check of the feature level or the edition in `directory`. A node that has lost its disk knows neither
+/// until it has the catalog, so its refusal is only temporary.
+pub fn once_known<T>(directory: &Directory, checked: Result<T>) -> Result<T> {
+    match checked {
+        Err(_) if directory.cluster().is_none() => Err(Error::new(
+            Reason::NotReady,
+            "this node has not received the catalog yet: repeat the request, or ask another node",
+        )),
+        checked => checked,
+    }
+}
+
 /// A note if a higher feature level is available, or if raising it was interrupted.
 pub fn note(directory: &Directory) -> Option<String> {
     let LevelRow { level, next } = directory.level();

@@ -181,7 +181,10 @@ pub async fn create_table(node: &Node, request: NewTable, default_ttl_ms: Option
 pub fn check_default_ttl(node: &Node, default_ttl_ms: Option<u64>) -> Result<()> {
     match default_ttl_ms {
         None | Some(0) => Ok(()),
-        Some(_) => change::require_default_ttl(&node.directory()),
+        Some(_) => {
+            let directory = node.directory();
+            crate::levels::once_known(&directory, change::require_default_ttl(&directory))
+        }
     }
 }
 

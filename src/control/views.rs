@@ -53,7 +53,7 @@ const BACKGROUND_REPAIR: VerifyOptions = VerifyOptions { repair: true, gently: t
 pub async fn create_view(node: &Node, request: NewView) -> Result<ViewDetails> {
     let definition = Definition::parse_without_expressions(&request.definition)?;
     let directory = node.directory();
-    definition.check_level(directory.level().level)?;
+    crate::levels::once_known(&directory, definition.check_level(directory.level().level))?;
     let view = directory.table_by_name(&definition.name).and_then(|entry| entry.descriptor.view.as_ref());
     // An existing view can be rebuilt even if not all nodes know the functions that it calls.
     let is_known = request.replace && view.is_some_and(|view| view.definition == definition.to_json());
@@ -64,7 +64,7 @@ pub async fn create_view(node: &Node, request: NewView) -> Result<ViewDetails> {
         }
         definition.check_literals(edition).map(|()| definition)
     });
-    let definition = checked.await?;
+    let definition = crate::levels::once_known(&directory, checked.await)?;
     let name = definition.name.clone();
     let table = NewTable {
         replication: request.replication,
