@@ -68,7 +68,7 @@ pub struct On {
 
 /// Turns rules off. One that does not exist is created as a switch, which applications read by its name.
 ///
-/// The rules of a plan return to their own state. A rule keeps its share and its end.
+/// Turning a plan off restores its rules. A rule keeps its share and its end time.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet rule off recommendations --for 2h")]
 pub struct Off {

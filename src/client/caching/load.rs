@@ -35,7 +35,7 @@ pub(super) struct Load {
 
 /// The result of the attempt to claim a key.
 enum Claimed {
-    /// The key has this version until another client writes it.
+    /// This client holds the claim, and wrote it at this version.
     Version(Timestamp),
     /// Another client has stored a fresh value.
     Hit(Loaded),

@@ -51,7 +51,7 @@ impl Portion {
     }
 }
 
-/// A take in progress.
+/// Holds the state of one `take` call, including the jobs that it has leased so far.
 #[derive(Default)]
 pub(super) struct Taking {
     jobs: Vec<Job>,

@@ -26,7 +26,7 @@ pub struct Sample {
     pub calls_per_second: Option<f32>,
     /// Reads of tables that clients sent to this node.
     pub reads_per_second: Option<f32>,
-    /// Writes to tables that clients sent to this node.
+    /// Clients sent this many writes a second to this node.
     pub writes_per_second: Option<f32>,
     /// Calls that failed or were refused.
     pub failures_per_second: Option<f32>,

@@ -16,7 +16,7 @@ pub enum Keys<'a> {
     Of(&'a Request),
 }
 
-/// A call that rules decide about, or the part of a transaction that concerns one table.
+/// The node checks this call against the rules. A transaction has one `Call` for each table.
 #[derive(Clone, Copy, Debug)]
 pub struct Call<'a> {
     /// What the conditions of rules test.

@@ -138,7 +138,7 @@ impl Activity {
 }
 
 impl Busy {
-    /// Refuses a request for data that would take one of the reserved connections.
+    /// Refuses a data request if only the connections reserved for probes are free.
     pub(super) fn check_limit(&self) -> Result<()> {
         let limit = self.activity.all.max * BUSY_MAX / (BUSY_MAX + RESERVED);
         if self.others < limit {

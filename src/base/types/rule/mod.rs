@@ -44,7 +44,7 @@ pub struct Rule {
     /// Whether the rule is on.
     #[serde(default = "yes", skip_serializing_if = "Clone::clone")]
     pub on: bool,
-    /// The share of the users to whom the rule applies, in thousandths.
+    /// The rule applies to this many of every 1,000 users.
     #[serde(default = "all_users", skip_serializing_if = "is_all_users")]
     pub share_per_mille: u16,
     /// Refuses the calls.
