@@ -218,8 +218,12 @@ impl Browser {
         let text = self.value(&format!("(() => {without_data})()")).await.to_string();
         assert!(!["undefined", "NaN", "null", "[object"].iter().any(|broken| text.contains(broken)), "{name}: {text}");
         let log = self.post("/se/log", json!({ "type": "browser" })).await;
-        // Requests fail by intention while a node is down or the user is logged out.
-        let intended = |entry: &&Value| entry["source"] == "network" && entry.to_string().contains("/api/v1/");
+        // Calls fail by intention while the user is logged out. While the node is down, so does any request: the browser
+        // may load the page's icon again at any time.
+        let intended = |entry: &&Value| {
+            let message = entry.to_string();
+            entry["source"] == "network" && (message.contains("/api/v1/") || message.contains("net::ERR_CONNECTION_"))
+        };
         let errors: Vec<_> = log.as_array().expect("entries").iter().filter(|entry| !intended(entry)).collect();
         assert!(errors.is_empty(), "{name}: {errors:?}");
     }
