@@ -121,6 +121,12 @@ test("an integer that a number would round is a bigint", async () => {
   deepEqual(row?.json, value);
 });
 
+test("a large number keeps its value", async () => {
+  await table.put("large", [2 ** 60, -(2 ** 69), 1e100]);
+  deepEqual((await table.get("large"))?.json, [2n ** 60n, -(2n ** 69n), 1e100]);
+  deepEqual((await table.update("large", () => [2 ** 61])).json, [2n ** 61n]);
+});
+
 test("a key that is not UTF-8 has no text", async () => {
   const binary = await newTable();
   const watch = binary.watch({ after: await binary.delete("start") });

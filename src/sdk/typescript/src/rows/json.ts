@@ -22,15 +22,21 @@ export function toJson(what: string, value: unknown, spelling?: unknown): string
     if (typeof original === "bigint") return MARK + String(original);
     const lost = ArrayBuffer.isView(original) ? "bytes" : lostInJson(replaced, original);
     if (lost !== undefined) throw new TypeError(`${what} contains ${lost}, which JSON cannot represent`);
-    if (counterparts === undefined) return replaced;
+    if (counterparts === undefined) return withExactDigits(replaced);
     const old = counterparts.has(this)
       ? (counterparts.get(this) as Record<string, unknown> | null | undefined)?.[property]
       : spelling;
     if (typeof replaced === "object") counterparts.set(replaced, old);
-    return isMarked(old) && Number(old.slice(MARK.length)) === replaced ? old : replaced;
+    return isMarked(old) && Number(old.slice(MARK.length)) === replaced ? old : withExactDigits(replaced);
   }) as string | undefined;
   if (json === undefined) throw new TypeError(`${what} must not be undefined`);
   return json.replace(MARKED, "$1");
+}
+
+/** JavaScript pads the shortest digits of a large integer with zeros, which a reader takes for another integer. */
+function withExactDigits(value: unknown): unknown {
+  const isPadded = typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER && isBig(String(value));
+  return isPadded ? MARK + String(BigInt(value)) : value;
 }
 
 function lostInJson(value: unknown, original: unknown): string | undefined {
@@ -39,9 +45,8 @@ function lostInJson(value: unknown, original: unknown): string | undefined {
   if (value === null) return original instanceof Date ? "an invalid Date" : undefined;
   if (typeof value !== "object" || Array.isArray(value)) return undefined;
   const type = Object.prototype.toString.call(value).slice("[object ".length, -1);
-  return ["Map", "Set", "Promise", "ArrayBuffer", "Error", "RegExp"].includes(type)
-    ? `an object of the type ${type}`
-    : undefined;
+  // Other types, such as Map or Blob, keep their content outside their properties, so JSON would show only {}.
+  return type === "Object" ? undefined : `an object of the type ${type}`;
 }
 
 /**
