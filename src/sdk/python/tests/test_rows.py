@@ -88,6 +88,14 @@ def test_concurrent_updates_lose_nothing_and_keep_the_expiry(table):
         table.update("k", lambda cart: cart.update(n=0))
 
 
+def test_an_update_keeps_an_expiry_beyond_the_longest_ttl(table, cli):
+    cli("put", table.name, "k", "1", "--ttl", "40000d")
+    expires = table.get("k").expires
+    updated = table.update("k", lambda number: number + 1)
+    assert updated.json == 2 and updated.expires == table.get("k").expires
+    assert abs(updated.expires - expires) < timedelta(days=1)
+
+
 def test_numbers_keep_their_digits(table):
     long = "1234567890123.12345678901234567890"
     stored = '{"p":LONG,"list":[12.50,1E+400,1.0,9223372036854775807],"n":1}'.replace("LONG", long)

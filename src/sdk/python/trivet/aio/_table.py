@@ -172,16 +172,18 @@ class Table(Reader):
             new = await runtime.call_back(change, parse_verbatim(row.value if row else absent))
             if new is None:
                 raise TypeError("the function of update() has returned None: return the new value")
-            value, life = to_json(new).encode(), ttl
+            value = to_json(new).encode()
+            write = writes.put(stored, value, ttl)
             if ttl is None and row and row.expires:
-                life = max(0.001, (row.expires - datetime.now(timezone.utc)).total_seconds())
+                # Another client may have set a longer time than the argument `ttl` accepts.
+                write.put.ttl_ms = max(1, round((row.expires - datetime.now(timezone.utc)).total_seconds() * 1000))
             tests = writes.conditions(stored, row.version if row else OMITTED, row is None)
             try:
-                version = (await self._write(tests, writes.put(stored, value, life), deadline)).version
+                version = (await self._write(tests, write, deadline)).version
             except Conflict:
                 await pause_after_conflict(pauses, deadline, self._origin)
             else:
-                life_ms = inputs.ttl(life)
+                life_ms = write.put.ttl_ms
                 return Row(stored, value, version, decode.moment((version >> 16) + life_ms) if life_ms else None)
 
     def batch(self) -> TableBatch:
