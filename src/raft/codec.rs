@@ -174,7 +174,23 @@ pub fn encode_append(request: &AppendRequest, held: u64) -> Bytes {
             .map(|entry| entry.encoded.clone().unwrap_or_else(|| encode_entry(entry)))
             .collect(),
         held,
+        confirmation: false,
     })
+}
+
+/// Encodes the append request that only asks whether the receiver accepts this vote.
+pub fn encode_confirmation(vote: &Vote) -> Bytes {
+    encode(&proto::AppendRequest { vote: Some(vote_to_proto(vote)), confirmation: true, ..Default::default() })
+}
+
+/// The vote of a request from [`encode_confirmation`]. `None` for any other append request.
+pub fn decode_confirmation(bytes: Bytes) -> Option<Vote> {
+    match proto::AppendRequest::decode(bytes).ok()? {
+        proto::AppendRequest { confirmation: true, previous: None, entries, vote, .. } if entries.is_empty() => {
+            vote_from_proto(vote).ok()
+        }
+        _ => None,
+    }
 }
 
 /// Decodes an append request and the index of the last entry that all members hold.

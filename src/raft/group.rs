@@ -1,4 +1,4 @@
-//! The handle of one replica of one group: proposals, reads, members, and messages from other replicas.
+//! The handle of one replica of one group: proposals, status, and messages from other replicas.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::pin::pin;
@@ -6,9 +6,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use openraft::errors::{ClientWriteError, Fatal, ForwardToLeader, InitializeError, LinearizableReadError, RaftError};
+use openraft::errors::{ClientWriteError, Fatal, ForwardToLeader, InitializeError, RaftError};
 use openraft::type_config::async_runtime::watch::WatchReceiver;
-use openraft::{Instant as _, ReadPolicy, ServerState};
+use openraft::{Instant as _, ServerState};
 use prost::Message;
 use tokio::sync::{oneshot, watch};
 use trivet_base::runtime::{self, Clock, Task};
@@ -17,7 +17,8 @@ use trivet_storage::{Engine, Family, LogWriter, Lookup, Tier, log_keys};
 use trivet_wire::proto::internal as proto;
 
 use super::apply::{Applier, SnapshotFiles};
-use super::error::{GroupError, LeaderHint, ProposeError, ReadError, SnapshotError};
+use super::confirm::Confirmer;
+use super::error::{GroupError, LeaderHint, ProposeError, SnapshotError};
 use super::log::LogStore;
 use super::machine::{Cutter, Machine};
 use super::network::{Behind, Network};
@@ -58,6 +59,7 @@ pub(super) struct Inner {
     pub(super) behind: Behind,
     /// Whether this replica has recently received messages from a leader.
     pub(super) leader_activity: Arc<LeaderActivity>,
+    pub(super) confirmer: Confirmer,
     /// The background tasks of the replica.
     tasks: parking_lot::Mutex<Vec<Task<()>>>,
 }
@@ -83,6 +85,7 @@ impl Group {
             .map_err(|error| GroupError::Start(error.to_string()))?;
         let Options { shard, replica, timers, .. } = options;
         let behind = Behind::default();
+        let confirmer = Confirmer::new(transport.clone(), clock.clone());
         let network = Network::new(shard, replica, timers, log.clone(), behind.clone(), transport, clock.clone());
         let raft = Raft::new(options.replica.0, config, network, log.clone(), applier)
             .await
@@ -102,6 +105,7 @@ impl Group {
             transferring: tokio::sync::Mutex::new(()),
             behind,
             leader_activity: Arc::default(),
+            confirmer,
             tasks: parking_lot::Mutex::default(),
         });
         *inner.tasks.lock() = vec![keeper::spawn(&inner), pulse::spawn(&inner, &clock)];
@@ -159,27 +163,6 @@ impl Group {
                 Err(ProposeError::Undetermined)
             }
             Err(RaftError::Fatal(_)) => Err(ProposeError::Stopped),
-        }
-    }
-
-    /// Confirms with a quorum that this replica leads (ReadIndex), and waits until everything committed before the call
-    /// is applied here. A read of local state after that is linearizable. One call can serve all reads that arrived
-    /// before it.
-    pub async fn confirm(&self) -> Result<(), ReadError> {
-        let index = self.read_index().await?;
-        self.wait_applied(index).await.map_err(|_| ReadError::Stopped)
-    }
-
-    /// The first half of [`Group::confirm`]: confirms the leadership and returns an index. A replica that has applied
-    /// this index has a state that is no older than this call.
-    pub async fn read_index(&self) -> Result<u64, ReadError> {
-        match self.inner.raft.get_read_linearizer(ReadPolicy::ReadIndex).await {
-            Ok(linearizer) => Ok(linearizer.read_log_id().index()),
-            Err(RaftError::APIError(LinearizableReadError::ForwardToLeader(forward))) => {
-                Err(ReadError::NotLeader { leader: self.hint(&forward) })
-            }
-            Err(RaftError::APIError(LinearizableReadError::QuorumNotEnough(_))) => Err(ReadError::NoQuorum),
-            Err(RaftError::Fatal(_)) => Err(ReadError::Stopped),
         }
     }
 

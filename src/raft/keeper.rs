@@ -33,6 +33,7 @@ pub fn spawn(inner: &Arc<Inner>) -> Task<()> {
                     let report = server.borrow_and_update().clone();
                     publish(&inner, &report);
                     if changed.is_err() {
+                        inner.log.promises().note_vote(None);
                         return;
                     }
                 }

@@ -24,7 +24,7 @@
 //! - A leader that restarts must win an election like any other replica, because it may have lost entries that its
 //!   followers committed.
 //! - Only [`ProposeError::NotLeader`] means that a proposal certainly has no effect.
-//! - Linearizable reads confirm the leadership with a quorum each time (ReadIndex). There are no read leases, so there
+//! - Linearizable reads confirm the leadership with a quorum each time (`confirm`). There are no read leases, so there
 //!   is no grace period after a restart and no assumption about clocks.
 //! - The commit position is not stored. A restarted replica learns it from its leader.
 //! - A replica id is never reused. A replica refuses to start on another replica's log.
@@ -49,6 +49,7 @@
 mod apply;
 mod cache;
 mod codec;
+mod confirm;
 mod error;
 mod first_entry;
 mod former_names;
@@ -63,6 +64,7 @@ mod members;
 pub mod metrics;
 mod network;
 mod options;
+mod promises;
 mod pulse;
 mod receive;
 mod recovery;

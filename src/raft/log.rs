@@ -26,6 +26,7 @@ use trivet_storage::{self as storage, Engine, Family, LogChange, LogOp, LogWrite
 
 use super::cache::{Cache, Sizes};
 use super::options::LogBounds;
+use super::promises::Promises;
 use super::types::{Command, LogEntry, LogId, Payload, TypeConfig, Vote};
 use super::{codec, metrics};
 
@@ -57,6 +58,7 @@ struct Shared {
     full: Notify,
     /// Index of the last entry that every member of the group is known to hold; 0 if there is none.
     held: AtomicU64,
+    promises: Promises,
     closed: CancellationToken,
 }
 
@@ -116,6 +118,7 @@ impl LogStore {
             state: Mutex::new(state),
             full: Notify::new(),
             held: AtomicU64::new(0),
+            promises: Promises::new(vote),
             closed: CancellationToken::new(),
         };
         let log = LogStore { shared: Arc::new(shared) };
@@ -135,6 +138,11 @@ impl LogStore {
         let mut state = self.shared.state.lock();
         (first..end).for_each(|index| state.sizes.push(index, average));
         Ok(())
+    }
+
+    /// What the replica may have told others.
+    pub fn promises(&self) -> &Promises {
+        &self.shared.promises
     }
 
     /// Size of the log in bytes.
@@ -391,8 +399,14 @@ impl RaftLogStorage<TypeConfig> for LogStore {
     }
 
     async fn save_vote(&mut self, vote: &Vote) -> Result<(), io::Error> {
+        self.promises().note_vote(Some(*vote));
         self.submit_and_wait(LogChange::Vote(codec::encode_vote(vote))).await?;
         self.shared.state.lock().vote = Some(*vote);
+        Ok(())
+    }
+
+    async fn save_committed(&mut self, committed: Option<LogId>) -> Result<(), io::Error> {
+        self.promises().note_committed(committed);
         Ok(())
     }
 
@@ -405,6 +419,9 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         {
             let mut state = self.shared.state.lock();
             for entry in entries {
+                if matches!(entry.payload, Payload::Membership(_)) {
+                    self.promises().revise();
+                }
                 let (entry, bytes) = encoded(entry);
                 state.last = Some(entry.id);
                 state.sizes.push(entry.id.index, bytes.len() as u64);

@@ -134,6 +134,7 @@ impl Group {
             return Ok(());
         }
         self.inner.raft.trigger().transfer_leader(to.0).await.map_err(|_| TransferError::Stopped)?;
+        self.inner.log.promises().revise();
         let timers = self.inner.options.timers;
         // The target waits up to `election_min` for the last entries. If the target does not campaign by then, another
         // voter does within `election_max`.

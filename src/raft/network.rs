@@ -356,6 +356,7 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Appends<S> {
     fn send(&mut self, request: AppendRequest) {
         let previous = request.prev_log_id;
         let last = request.entries.last().map(|entry| entry.id).or(previous);
+        self.peer.network.log.promises().note_committed(request.leader_commit);
         let payload = codec::encode_append(&request, self.peer.network.log.held());
         let bytes = payload.len();
         let sent = self.peer.network.clock.now();

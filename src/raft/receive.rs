@@ -3,6 +3,8 @@
 //! Messages must reach openraft's core in the order of their arrival. The first step of every message's handler is to
 //! queue the message at the core. So this module polls the handler once, immediately on arrival, without another task
 //! or queue in between. Only then does a task wait for the response.
+//!
+//! A direct confirmation of the present leader changes nothing, so it does not reach the core (`confirm`).
 
 use std::future::Future;
 use std::pin::Pin;
@@ -23,6 +25,12 @@ type Handler = Pin<Box<dyn Future<Output = Result<Bytes, String>> + Send>>;
 
 /// Passes a message to the core, and sends the response through `answer`.
 pub fn dispatch(inner: &Inner, kind: Kind, payload: Bytes, answer: oneshot::Sender<Result<Bytes, String>>) {
+    if kind == Kind::Append
+        && codec::decode_confirmation(payload.clone()).is_some_and(|vote| inner.log.promises().has_vote(&vote))
+    {
+        let _ = answer.send(Ok(codec::encode_append_response(&AppendResponse::Success)));
+        return;
+    }
     let handler = match handler(inner, kind, payload) {
         Ok(handler) => handler,
         Err(error) => {

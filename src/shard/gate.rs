@@ -126,13 +126,17 @@ impl Gate {
                 if awaited {
                     self.awaited.note();
                 }
-                let index = self.group.read_index().await.map_err(|error| refusal(&error));
+                let index = if waiting.iter().any(|one| matches!(one, Waiting::Replica { .. })) {
+                    self.group.read_index_for_followers().await
+                } else {
+                    self.group.read_index().await
+                };
                 if awaited {
                     // The reader also waits for changes that were written during the confirmation, so record the time
                     // again.
                     self.awaited.note();
                 }
-                index
+                index.map_err(|error| refusal(&error))
             } else {
                 // During an election, each of two replicas may believe that the other one leads. Refuse requests of
                 // other replicas at once, so that the two do not wait for each other.

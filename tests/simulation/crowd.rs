@@ -1,13 +1,14 @@
 //! A crowd of one client's callers reads a hot key, so that they share their reads. Another client writes the key.
 //!
-//! Each read must return at least the newest version that any answer had shown when the read began.
+//! Each read must return at least the newest version that any answer had shown when the read began. Some callers
+//! read any replica, so that versions are shown which the leader has not applied yet.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
 use trivet::runtime::{Task, sleep};
-use trivet::types::Reason;
+use trivet::types::{ReadLevel, Reason};
 use trivet::wire::admin::NewTable;
 
 use super::entropy::Random;
@@ -16,6 +17,8 @@ use super::run::{Clients, Report};
 const TABLE: &str = "crowd";
 const KEY: &str = "hot";
 const READERS: u64 = 16;
+/// Further callers that accept any age.
+const STALE_READERS: u64 = 2;
 /// Maximum number of calls of each caller, and the longest pause between them.
 const CALLS_MAX: usize = 300;
 const PAUSE_MAX: Duration = Duration::from_millis(20);
@@ -28,7 +31,8 @@ pub fn begin(seed: u64, clients: &Clients, stop: &Arc<AtomicBool>, report: &Repo
         let (scope, client) = clients[usize::from(is_writer)].clone();
         let (newest, stop, report) = (newest.clone(), stop.clone(), report.clone());
         scope.spawn(async move {
-            let (table, mut random) = (client.table(TABLE), Random::new(seed, 500 + number));
+            let level = if number > READERS { ReadLevel::Any } else { ReadLevel::Linearizable };
+            let (table, mut random) = (client.table(TABLE).at(level), Random::new(seed, 500 + number));
             for _ in (0..CALLS_MAX).take_while(|_| !stop.load(Ordering::Relaxed)) {
                 sleep(random.span(Duration::ZERO, PAUSE_MAX)).await;
                 let known = newest.load(Ordering::Relaxed);
@@ -37,7 +41,7 @@ pub fn begin(seed: u64, clients: &Clients, stop: &Arc<AtomicBool>, report: &Repo
                     false => table.get(KEY).await.map(|answer| answer.body.map_or(0, |found| found.timestamp.0)),
                 };
                 match version {
-                    Ok(version) if version < known => {
+                    Ok(version) if version < known && level == ReadLevel::Linearizable => {
                         report.violation(format!("a caller of a hot key got version {version} after {known}"));
                     }
                     Ok(version) => {
@@ -54,5 +58,5 @@ pub fn begin(seed: u64, clients: &Clients, stop: &Arc<AtomicBool>, report: &Repo
             }
         })
     };
-    (0..=READERS).map(caller).collect()
+    (0..=READERS + STALE_READERS).map(caller).collect()
 }

@@ -29,6 +29,7 @@ mod oracle;
 mod plan;
 mod planted;
 mod queue;
+mod read_index;
 mod rules;
 mod run;
 mod scenario;

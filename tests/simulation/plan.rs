@@ -145,7 +145,7 @@ pub struct Plan {
     pub rules: Option<RulePlan>,
     /// Whether the clients keep recent answers in a near cache.
     pub near: bool,
-    /// Whether a crowd reads a hot key.
+    /// Whether a crowd reads a hot key, and the leaders check their read indexes.
     pub crowd: bool,
     /// Whether clients use a job queue.
     pub queue: bool,

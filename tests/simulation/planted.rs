@@ -42,6 +42,9 @@ macro_rules! found {
 found! {
     a_read_without_a_quorum_is_found: UnconfirmedRead;
     a_linearizable_read_from_a_follower_is_found: FollowerRead;
+    a_voter_that_confirms_a_replaced_leader_is_found: VoteIgnored;
+    a_read_index_behind_the_followers_is_found: IndexFromApplied;
+    a_batch_of_gets_with_an_earlier_confirmation_is_found: EarlierConfirmation;
     outcomes_lost_in_a_snapshot_are_found: OutcomesLostInSnapshot;
     an_acknowledgement_before_the_sync_is_found: AckBeforeSync;
     log_callbacks_out_of_order_are_found: CallbacksOutOfOrder;

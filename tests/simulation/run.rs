@@ -232,6 +232,9 @@ async fn phases(seed: u64, plan: Plan, report: &Report) -> Result<(), String> {
 
     let ruling = plan.rules.clone().map(|rules| Ruling::begin(rules, &clients, &stop, report));
     let crowd = if plan.crowd { crowd::begin(seed, &clients, &stop, report) } else { Vec::new() };
+    if plan.crowd {
+        super::read_index::begin(&cluster, &stop, report);
+    }
     let queueing =
         plan.queue.then(|| Queueing::begin(seed, (&cluster.network, cluster.addresses()), &clients, &stop, report));
 

@@ -65,6 +65,12 @@ fn exposing(bug: Bug, plan: Plan) -> Plan {
             .faults(&[Partition])
             .every_ms(1_000, 1_500)
             .lasting_ms(1_000, 1_500),
+        // A leader must resume after the election of another one, and ask a voter before it learns of that.
+        Bug::VoteIgnored => {
+            Plan { crowd: true, ..plan }.fast().faults(&[Pause]).every_ms(1_500, 2_000).lasting_ms(1_200, 1_500)
+        }
+        // Followers must apply an entry before the leader has written it.
+        Bug::IndexFromApplied | Bug::EarlierConfirmation => Plan { crowd: true, ..plan }.fast().faults(&[SlowDisk]),
         // A follower must lag behind an acknowledged write.
         Bug::FollowerRead => plan.faults(&[SlowDisk]),
         // A replica must miss more entries than the leader keeps.

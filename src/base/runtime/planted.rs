@@ -111,10 +111,20 @@ pub enum Bug {
     NewestSkipsLocks,
     /// A transaction in one log entry gives each of its shards another version.
     TornJoint,
+    /// A voter confirms a leader although it has voted for a later one.
+    VoteIgnored,
+    /// A leader reads at its applied index, although it has sent a later commit index to its followers.
+    IndexFromApplied,
+    /// A batch of gets relies on a confirmation of leadership that began before the gets arrived.
+    EarlierConfirmation,
+    /// A view skips the change of a group whose sums stay the same, although the value for its `min` or `max` changes.
+    UnmovedExtreme,
+    /// A replica of a view uses a cached group although the stored group has changed since.
+    StaleGroup,
 }
 
 impl Bug {
-    /// The planted faults outside transactions. Programs rely on the length; [`Bug::all`] has every fault.
+    /// The planted faults of release 0.3.0. Programs rely on the length; [`Bug::all`] has every fault.
     pub const ALL: [Bug; 34] = [
         Bug::UnconfirmedRead,
         Bug::FollowerRead,
@@ -152,8 +162,8 @@ impl Bug {
         Bug::GuestWrittenAfterLeaving,
     ];
 
-    /// The planted faults in transactions.
-    const OF_TRANSACTIONS: [Bug; 12] = [
+    /// The other planted faults.
+    const OTHERS: [Bug; 17] = [
         Bug::CommitWithoutVote,
         Bug::CommitBeforePrepare,
         Bug::TransactionTwice,
@@ -166,11 +176,16 @@ impl Bug {
         Bug::ChangesPassLock,
         Bug::NewestSkipsLocks,
         Bug::TornJoint,
+        Bug::VoteIgnored,
+        Bug::IndexFromApplied,
+        Bug::EarlierConfirmation,
+        Bug::UnmovedExtreme,
+        Bug::StaleGroup,
     ];
 
     /// All planted faults.
     pub fn all() -> impl Iterator<Item = Bug> {
-        Bug::ALL.into_iter().chain(Bug::OF_TRANSACTIONS)
+        Bug::ALL.into_iter().chain(Bug::OTHERS)
     }
 
     /// The name of the fault in `TRIVET_PLANTED`.
@@ -222,6 +237,11 @@ impl Bug {
             Bug::ChangesPassLock => "changes-pass-lock",
             Bug::NewestSkipsLocks => "newest-skips-locks",
             Bug::TornJoint => "torn-joint",
+            Bug::VoteIgnored => "vote-ignored",
+            Bug::IndexFromApplied => "index-from-applied",
+            Bug::EarlierConfirmation => "earlier-confirmation",
+            Bug::UnmovedExtreme => "unmoved-extreme",
+            Bug::StaleGroup => "stale-group",
         }
     }
 }

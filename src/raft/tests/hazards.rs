@@ -209,7 +209,7 @@ async fn a_leader_does_not_confirm_a_read_with_responses_to_earlier_requests() {
     cluster.net.faults.lock().swallow.extend(nodes.map(|node| (me, node)));
     let asked = {
         let group = group.clone();
-        runtime::spawn(async move { group.read_index().await })
+        runtime::spawn(async move { group.read_index_for_followers().await })
     };
     runtime::sleep(super::timers().heartbeat / 2).await;
     // The first follower's response commits the entry, and the leader announces that to the second follower. Then the

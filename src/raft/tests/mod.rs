@@ -1,6 +1,7 @@
 //! Setup for tests of groups in one process: a state machine that stores what it applies, an engine whose disk can
 //! stall or die, and a network whose links can fail.
 
+mod confirm;
 mod hazards;
 mod initial_state;
 mod load;
@@ -31,7 +32,7 @@ use trivet_wire::proto::internal::{SnapshotHeader, Vote};
 
 use super::{
     Cut, Cutter, Entry, Group, Kind, LogBounds, Machine, Options, Outgoing, Staged, Status, Timers, Transport,
-    TransportError,
+    TransportError, codec,
 };
 
 const SHARD: ShardId = ShardId(5);
@@ -327,6 +328,10 @@ struct Faults {
     /// Nodes whose responses to append requests are held back when they arrive.
     hold: HashSet<NodeId>,
     held: Vec<Held>,
+    /// A node whose links carry nothing but its own direct confirmations.
+    only_confirmations: Option<NodeId>,
+    /// The number of direct confirmations that were sent.
+    confirmations: u64,
 }
 
 /// A response that has arrived and is held back.
@@ -391,7 +396,10 @@ impl Transport for Link {
                 faults.swallowed.push(sender);
                 return receiver;
             }
-            if faults.cut.contains(&(me, to)) {
+            let confirms = frame.kind == Kind::Append && codec::decode_confirmation(frame.payload.clone()).is_some();
+            faults.confirmations += u64::from(confirms);
+            let is_filtered = faults.only_confirmations.is_some_and(|node| node == to || (node == me && !confirms));
+            if is_filtered || faults.cut.contains(&(me, to)) {
                 let _ = sender.send(unreachable());
                 return receiver;
             }
