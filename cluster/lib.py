@@ -62,6 +62,7 @@ class Cluster:
         self.environment = dict(
             os.environ,
             TRIVET_BIN=self.binary,
+            CLUSTER_CACHE_MB="auto",
             CLUSTER_GRPC_BASE=str(base),
             CLUSTER_HTTP_BASE=str(self.http_base),
             CLUSTER_SERVE_ARGUMENTS=" ".join(serve),

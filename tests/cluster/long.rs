@@ -23,9 +23,13 @@ fn can_set_quotas() -> bool {
 #[test]
 fn each_benchmark_script_prints_its_result_table() {
     let binary = binary_path().display().to_string();
-    let scripts: [(&str, &[&str], &str, usize); 14] = [
+    let compare = "--only counts,ycsb,large,views,long --peers none --rounds 1 --seconds 1 --keys 100 \
+                   --large-keys 1000 --long-seconds 5";
+    let compare: Vec<&str> = compare.split(' ').collect();
+    let scripts: [(&str, &[&str], &str, usize); 17] = [
         ("backups", &["--rows", "400", "--rounds", "1", "--seconds", "1"], " a backup | ", 2),
         ("backups", &["--rows", "400", "--rounds", "1", "--changes"], "| ratio | ", 2),
+        ("compare", &compare, " | trivet | ", 26),
         ("cost", &[&binary, "--rounds", "1", "--seconds", "1"], " | nodes | ", 3),
         ("cost", &[&binary, "--rounds", "1", "--orders", "100"], "| order create | ", 1),
         ("failover", &["--kills", "1", "--shards", "4", "--clients", "4"], "| 1 | 4 | ", 1),
@@ -36,12 +40,14 @@ fn each_benchmark_script_prints_its_result_table() {
         ("pauses", &["--times", "1", "--keys", "400", "--rate", "50"], " | 1 | ", 7),
         ("profile", &["--shards", "2", "--rounds", "1", "--seconds", "1", "--callers", "8"], "| put | 2 | ", 3),
         ("quota", &["--nodes", "1", "--cores", "1", "--rest", "0", "--seconds", "1", "--timeout", "40"], "| 1 | ", 1),
+        ("scale", &["--nodes", "1", "--cores", "0.5", "--seconds", "1", "--timeout", "1"], " | 1 node | ", 3),
         ("switch", &["--clients", "2", "--switches", "2", "--seconds", "1"], "still off", 1),
+        ("versus", &[&binary, &binary, "--rounds", "1", "--keys", "400", "--orders", "400"], " | new ÷ old | ", 9),
         ("views", &["--rounds", "1", "--seconds", "1", "--orders", "400", "--rows", "2000"], " | 100% |", 1),
     ];
     for (name, arguments, row, rows) in scripts {
-        if name == "quota" && !can_set_quotas() {
-            println!("skipped: cluster/quota (it needs root and writable cgroups)");
+        if ["quota", "scale"].contains(&name) && !can_set_quotas() {
+            println!("skipped: cluster/{name} (it needs root and writable cgroups)");
             continue;
         }
         let path = crate::harness::root().join("cluster").join(name);

@@ -1,0 +1,48 @@
+"""Turns measurements into rows of the goals that cluster/compare prints."""
+
+from collections.abc import Sequence
+from typing import Any
+
+from .memory import Memory
+from .rounds import Series
+from .workloads import CALLERS, SHARDS
+
+# The sizes for which the goals are stated.
+KEYS, LARGE_KEYS, LONG_SECONDS = 100_000, 1_000_000, 600
+MANY_SHARDS, MANY_SHARDS_RATIO = 64, 0.85
+VALKEY_RATIO = 2.5
+LARGE_GETS_RATIO = 5
+P99_RATIO = 0.5
+MIXED_CPU_RATIO, REKEYED_RATIO = 3.5, 0.5
+FEW_NODES, MANY_NODES, MANY_NODES_RATIO = 3, 9, 2.4
+LAST_PERIOD_RATIO = 0.7
+BEYOND_CACHES_MIB = 150
+
+
+def add_ratio(results: Any, name: str, figure: str, pair: Sequence[Series], **bounds: float | None) -> None:
+    """Adds a figure of the first series divided by that of the second. A failed call of either misses the goal."""
+    ratio = pair[0].ratios(pair[1])[figure] if len(pair) == 2 else None
+    results.goal(name, [] if ratio is None else [ratio], 2, "", failed=sum(one.failed for one in pair), **bounds)
+
+
+def add_put_ratios(calls: Any, cases: Sequence[Any]) -> None:
+    """Adds the goals of the group puts that do not concern etcd. `calls` has measured the `cases`."""
+    puts = [case for case in cases if (case.mix, case.clients) == ("write", CALLERS)]
+    by_shards = {case.shards: case for case in puts if not case.arguments}
+    valkey = next((case for case in puts if "--wait-aof" in case.arguments), None)
+    for name, pair, least in (
+        (f"{MANY_SHARDS} shards ÷ 1 shard", (by_shards.get(MANY_SHARDS), by_shards.get(1)), MANY_SHARDS_RATIO),
+        (f"{SHARDS} shards ÷ Valkey with WAITAOF 1 1", (by_shards.get(SHARDS), valkey), VALKEY_RATIO),
+    ):
+        ratio = calls.ratio(*pair, lambda report: report["all"]["ops_per_s"]) if all(pair) else None
+        calls.results.goal(f"puts, {CALLERS} clients, {name}", [] if ratio is None else [ratio], 2, "", least=least,
+                           failed=sum(map(calls.failed, pair)), applies=calls.wanted.keys == KEYS)
+
+
+def add_memory(results: Any, group: str, nodes: Sequence[Memory]) -> None:
+    worst = max(nodes, key=lambda node: node.peak - node.caches)
+    results.goal(f"peak memory of a node with {worst.caches:,} MiB of caches: {group}", [worst.peak], 0, " MiB",
+                 most=worst.caches + BEYOND_CACHES_MIB)
+    # Large caches that stay empty would hide what the rest of the process needs.
+    beyond = max(node.peak - node.cached for node in nodes)
+    results.notes.append(f"{group}: a node's peak memory exceeded the used part of its caches by up to {beyond:,.0f} MiB.")
