@@ -136,7 +136,8 @@ class Groups:
             if one.leading < size:
                 raise TimeoutError(f"only {one.leading} of {size} nodes led a shard; raise --spread-seconds")
             self.results.notes.append(f"scale: {size} nodes led {one.shards} shards and used {one.quota_used:.0%} of their "
-                                      f"quotas.{'' if one.calm else ' Balancing had not ended.'}")
+                                      f"quotas, after {one.transfers} transfers of leadership by this script."
+                                      f"{'' if one.calm else ' Balancing had not ended.'}")
             pair.append(one.series)
             nodes += one.memory
         goals.add_ratio(self.results, f"puts with {goals.MANY_NODES} nodes ÷ with {goals.FEW_NODES}, when all nodes lead",

@@ -1,5 +1,6 @@
 """Measures clusters of several sizes whose nodes have equal processor quotas."""
 
+import collections
 import dataclasses
 import os
 import sys
@@ -17,6 +18,7 @@ WORKLOADS = ("put", "get", "order")
 CORES, SECONDS, TIMEOUT, KEYS = 0.15, 10, 180, 20_000
 CALLERS = 1024  # enough to saturate every node, although throttling delays each call
 ORDER_CALLERS = 256  # more would overload the nodes, and calls would wait for many seconds
+STATUS_ATTEMPTS = 5  # a saturated node may not answer in time
 SHARDS_PER_NODE = 2
 CALM_SECONDS = 25  # a shard that has left a carrier joins the next one after 20 s
 MACHINE_SHARE_MAX = 0.75  # for all quotas together; the client needs the rest
@@ -30,17 +32,40 @@ class Scaled:
     shards: int
     leading: int  # the fewest nodes that led a shard before or after any round
     calm: bool  # the placement had stopped changing before the timeout
+    transfers: int  # leaderships that the script gave to nodes without one
     quota_used: float
     memory: list[memory.Memory]
 
 
 def shards_of(series: Series) -> list[Any]:
-    return [shard for table in series.workload.tables()
-            for shard in series.store.cluster.trivet("shard", "list", table, *stores.DEADLINE)]
+    # `shard list` does not name the present leader of every shard in a large cluster.
+    for _ in range(STATUS_ATTEMPTS):
+        if shards := series.store.cluster.shards():
+            return [shard for shard in shards if shard["table"] in series.workload.tables()]
+    raise TimeoutError(f"the cluster of {series.store.name} does not report its status")
 
 
 def leading_nodes(shards: list[Any]) -> int:
     return len({shard["leader"] for shard in shards} - {None})
+
+
+def use_all_nodes(series: Series) -> int:
+    """Transfers a leadership to each node that balancing has left without one. Returns the number of transfers."""
+    cluster, transfers = series.store.cluster, 0
+    for _ in range(2 * len(cluster.nodes)):
+        time.sleep(1)  # the catalog learns of a new leader with a delay
+        shards = shards_of(series)
+        led = collections.Counter(shard["leader"] for shard in shards)
+        choices = [(led[shard["leader"]], shard["id"], replica["node"]) for shard in shards for replica in shard["replicas"]
+                   if replica["voter"] and not led[replica["node"]] and led[shard["leader"]] > 1]
+        if not choices:
+            break
+        _, chosen, node = max(choices)
+        # A shard that is still changing may refuse; the next pass tries again.
+        transfer = cluster.begin("shard", "transfer", str(chosen), "--to", str(node), *stores.DEADLINE)
+        transfer.communicate()
+        transfers += transfer.returncode == 0
+    return transfers
 
 
 def lift_quotas(store: stores.Store) -> None:
@@ -85,7 +110,8 @@ class Scaling:
         while not calm and time.monotonic() - began < self.timeout:
             series.workload.run(series.store, min(SECONDS, self.timeout))
             shards = shards_of(series)
-            now = {shard["id"]: (shard["leader"], shard["carrier"], shard["replicas"]) for shard in shards}
+            now = {shard["id"]: (shard["leader"], shard["carrier"], {one["node"] for one in shard["replicas"]})
+                   for shard in shards}
             if now != placement:
                 placement, changed_at = now, time.monotonic()
             leading = leading_nodes(shards)
@@ -94,7 +120,7 @@ class Scaling:
         cluster.trivet("cluster", "pause", *stores.DEADLINE)
         return calm
 
-    def measure_placed(self, series: Series, calm: bool) -> Scaled:
+    def measure_placed(self, series: Series, calm: bool, transfers: int) -> Scaled:
         store = series.store
         if not series.workload.writes:
             # Only the present leaders need the rows in their caches.
@@ -104,7 +130,7 @@ class Scaling:
             series.samples.append(self.rounds.sample(series, traced=True, rest=False))
             seen.append(shards_of(series))
         used = sum(one.counts["cpu_us"] for one in series.samples) / 1e6 / sum(one.seconds for one in series.samples)
-        return Scaled(series, len(seen[-1]), min(map(leading_nodes, seen)), calm,
+        return Scaled(series, len(seen[-1]), min(map(leading_nodes, seen)), calm, transfers,
                       used / self.cores / len(store.pids), memory.of_nodes(store))
 
     def measure(self, nodes: int, only: Collection[str]) -> list[Scaled]:
@@ -113,11 +139,12 @@ class Scaling:
             series = [Series(workload, store) for name, workload in self.workloads(nodes).items() if name in only]
             prepare(series)
             store.cluster.limit(self.cores)
-            results, calm = [], False
+            results, calm, transfers = [], False, 0
             for one in series:
                 if store.first_time("spread", one.workload.table):
                     calm = self.spread(one)
-                results.append(self.measure_placed(one, calm))
+                    transfers = use_all_nodes(one)
+                results.append(self.measure_placed(one, calm, transfers))
             lift_quotas(store)
             for one in series:
                 views.verify(store, one.workload.tables()[1:])
