@@ -7,6 +7,7 @@
 
 mod busy;
 mod carriers;
+mod catalog_cache;
 mod changes;
 mod copies;
 mod elastic;

@@ -78,8 +78,17 @@ impl Directory {
         revision: Timestamp,
         rows: impl IntoIterator<Item = (Bytes, Timestamp, Bytes)>,
     ) -> Result<Directory> {
-        let mut directory =
-            Directory::empty().apply(rows.into_iter().map(|(key, version, value)| (key, version, Some(value))))?;
+        Directory::empty().advance(revision, rows.into_iter().map(|(key, version, value)| (key, version, Some(value))))
+    }
+
+    /// Like [`Directory::apply`], with all changes up to `revision`. The result has this revision even if no row has
+    /// it, as after a write whose conditions failed.
+    pub fn advance(
+        &self,
+        revision: Timestamp,
+        changes: impl IntoIterator<Item = (Bytes, Timestamp, Option<Bytes>)>,
+    ) -> Result<Directory> {
+        let mut directory = self.apply(changes)?;
         directory.revision = directory.revision.max(revision);
         Ok(directory)
     }

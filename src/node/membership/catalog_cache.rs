@@ -1,17 +1,22 @@
 //! Builds this node's catalog cache from the local replica of shard 0, which contains the catalog.
 //!
-//! Whenever that replica has applied entries or a snapshot, all rows are read again and the cache is replaced as a
-//! whole. The catalog is small and changes rarely, and reading all of it keeps the cache a pure function of the rows.
+//! The cache reads all rows once for each replica, and then follows the changes of that replica. A large cluster has
+//! both more rows and more changes, so reading all rows for each change would cost the square of its size on every node.
+//! If the replica cannot return the changes promptly and in one page, the cache reads all rows again.
+//!
+//! Invariant: each state of the cache holds exactly the rows of one revision. Rows of the catalog never expire, so only
+//! writes change them.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use trivet_base::catalog::Directory;
+use trivet_base::catalog::{Directory, change};
 use trivet_base::keyspace::Layout;
-use trivet_base::runtime::{sleep, spawn_blocking};
-use trivet_base::types::{Error, Result, ShardId, Timestamp};
-use trivet_shard::Shard;
+use trivet_base::runtime::{sleep, spawn_blocking, timeout};
+use trivet_base::types::{Error, Position, Result, ShardId, Timestamp};
+use trivet_shard::{FollowRequest, Shard};
+use trivet_storage::changes::{ChangedVersion, PageLimits};
 use trivet_storage::mvcc;
 
 use super::member::Member;
@@ -20,6 +25,11 @@ use super::member::Member;
 const PAGE_ROWS: usize = 1_024;
 /// Maximum number of bytes read in one step.
 const PAGE_BYTES: usize = 4 << 20;
+/// Maximum number of changed rows in one update: those of several of the largest writes.
+const CHANGES_MAX: usize = 4 * change::CHANGE_MAX;
+/// Longest wait for the changes. Recent changes are in memory. Others need a search, which may queue behind the searches
+/// of views and clients.
+const CHANGES_WAIT_MAX: Duration = Duration::from_millis(20);
 /// Wait after a failure to read the rows.
 const RETRY_WAIT: Duration = Duration::from_millis(200);
 
@@ -43,12 +53,18 @@ pub async fn run(member: Arc<Member>) {
 /// Updates the catalog cache from one replica of shard 0 until that replica stops.
 async fn follow(member: &Arc<Member>, system: &Shard) {
     let mut applied = system.applied();
+    // The member's cache may come from another replica, so it is no base for the changes of this one.
+    let mut known = None;
     loop {
         let seen = *applied.borrow_and_update();
-        match read(member, seen).await {
-            // If the present cache is newer, keep it: a new replica may not have received all rows yet.
-            Ok(directory) if directory.revision() < member.directory().revision() => {}
-            Ok(directory) => member.set_directory(directory),
+        match update(member, system, known.take(), seen).await {
+            Ok(directory) => {
+                let directory = known.insert(Arc::new(directory));
+                // If the present cache is newer, keep it: a new replica may not have received all rows yet.
+                if directory.revision() >= member.directory().revision() {
+                    member.set_directory(directory.clone());
+                }
+            }
             Err(error) => {
                 tracing::error!(%error, "cannot read the catalog; trying again");
                 sleep(RETRY_WAIT).await;
@@ -59,6 +75,45 @@ async fn follow(member: &Arc<Member>, system: &Shard) {
             return;
         }
     }
+}
+
+/// The catalog at `revision`. `known` is an earlier state of the same replica.
+async fn update(
+    member: &Member,
+    system: &Shard,
+    known: Option<Arc<Directory>>,
+    revision: Timestamp,
+) -> Result<Directory> {
+    let Some(known) = known else { return read(member, revision).await };
+    let Some(changes) = changes_between(member, system, known.revision(), revision).await else {
+        return read(member, revision).await;
+    };
+    let layout = Layout::system();
+    let row = |ChangedVersion { key, version, .. }| Ok((layout.decode(&key)?, version.timestamp, version.value));
+    known.advance(revision, changes.into_iter().map(row).collect::<Result<Vec<_>>>()?)
+}
+
+/// All changes of the catalog in `(after, upto]`; `None` if the replica does not return them all in time.
+async fn changes_between(
+    member: &Member,
+    system: &Shard,
+    after: Timestamp,
+    upto: Timestamp,
+) -> Option<Vec<ChangedVersion>> {
+    let (start, end) = Layout::system().table_range();
+    let request = FollowRequest {
+        start,
+        end,
+        position: Position::after(after),
+        with_replaced: false,
+        limits: PageLimits { changes_max: CHANGES_MAX, bytes_max: PAGE_BYTES },
+        until: Some(upto),
+        with_progress: true,
+    };
+    // With a deadline that has passed, the replica returns its first page and waits for no further write.
+    let page = system.changes(system.epoch(), request, member.clock().now());
+    let page = timeout(CHANGES_WAIT_MAX, page).await?.ok()?.body;
+    (page.position == Position::after(upto)).then_some(page.changes)
 }
 
 /// Reads all rows of the catalog at `revision`.

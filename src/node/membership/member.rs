@@ -142,14 +142,14 @@ impl Member {
         let _ = changes.wait_for(|&seen| seen >= revision).await;
     }
 
-    pub(super) fn set_directory(&self, directory: Directory) {
+    pub(super) fn set_directory(&self, directory: Arc<Directory>) {
         let revision = directory.revision();
         // The versions of a new table must be later than its creation.
         self.clock().observe(revision);
         for row in directory.nodes() {
             self.peers.set_address(row.id, &row.address);
         }
-        self.directory.store(Arc::new(directory));
+        self.directory.store(directory);
         self.directory_changed.send_replace(revision);
     }
 
