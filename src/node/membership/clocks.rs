@@ -12,9 +12,15 @@
 //! releases do not report their clock. For them, the `date` header of the gRPC response is used, which is precise to a
 //! second.
 //!
+//! Every member asks every other one. With TLS the connections stay open, because a handshake for each request would
+//! take a whole core in a cluster of little more than a hundred nodes.
+//!
 //! Out of scope: correcting the machine's clock, which is up to the operator.
 
-use std::collections::{BTreeMap, BTreeSet};
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -172,7 +178,7 @@ impl MemberClocks {
     async fn compare(&self) {
         let Some(keeper) = self.member.clock().keeper() else { return };
         let addresses = self.addresses_of_others();
-        let asked = addresses.iter().map(|address| self.clocks_at(address));
+        let asked = addresses.iter().map(|(address, &node)| self.clocks_at(address, node));
         let answers: BTreeMap<NodeId, Clocks> = join_all(asked).await.into_iter().flatten().collect();
         let others: Vec<Clocks> = answers.values().copied().collect();
         let (machine, before) = (lead_of(self.member.clock().machine_ms()), keeper.lead());
@@ -204,26 +210,37 @@ impl MemberClocks {
         self.judge.lock().is_confirmed().then(|| self.member.clock().wall_ms())
     }
 
-    /// The addresses of the other members. If the catalog does not list this node yet, they come from the node's start
-    /// options.
-    fn addresses_of_others(&self) -> BTreeSet<String> {
+    /// The addresses of the other members, each with the node that the catalog expects there. If the catalog does not
+    /// list this node yet, they come from the node's start options.
+    fn addresses_of_others(&self) -> BTreeMap<String, Option<NodeId>> {
         let directory = self.member.directory();
         if directory.node(self.member.id()).is_none() {
-            return self.member.given().into_iter().map(|given| given.address).collect();
+            return self.member.given().into_iter().map(|given| (given.address, None)).collect();
         }
         let others = directory.nodes().filter(|row| row.id != self.member.id());
-        others.map(|row| self.member.peers().address(row.id).unwrap_or_else(|| row.address.clone())).collect()
+        let peers = self.member.peers();
+        others.map(|row| (peers.address(row.id).unwrap_or_else(|| row.address.clone()), Some(row.id))).collect()
     }
 
-    /// Requests the clocks of the node at an address.
-    async fn clocks_at(&self, address: &str) -> Option<(NodeId, Clocks)> {
+    /// Requests the clocks of the member at an address, for at most [`ASK_TIMEOUT`].
+    async fn clocks_at(&self, address: &str, expected: Option<NodeId>) -> Option<(NodeId, Clocks)> {
+        let deadline = self.member.clock().now() + ASK_TIMEOUT;
+        // A connection stays open only with TLS, and only for requests that name their node.
+        if let Some(node) = expected.filter(|_| self.member.options().credentials.is_node())
+            && let Some(answer) = self.request(address, To::Node(node), ASK_TIMEOUT).await
+        {
+            return Some(answer);
+        }
+        // The open connection may have broken, or another member may have this address now.
+        let left = deadline.saturating_duration_since(self.member.clock().now());
+        if left.is_zero() { None } else { self.request(address, To::Member, left).await }
+    }
+
+    /// Sends one request for a member's clocks.
+    async fn request(&self, address: &str, to: To, within: Duration) -> Option<(NodeId, Clocks)> {
         let asked = self.member.clock().now();
-        let (body, date_ms) = self
-            .member
-            .peers()
-            .ask_dated(address, To::Member, Introduction::KIND, Bytes::new(), ASK_TIMEOUT)
-            .await
-            .ok()?;
+        let (body, date_ms) =
+            self.member.peers().ask_dated(address, to, Introduction::KIND, Bytes::new(), within).await.ok()?;
         let passed = self.member.clock().now().saturating_duration_since(asked) / 2;
         let passed_ms = i64::try_from(passed.as_millis()).unwrap_or(i64::MAX);
         let lead = |wall_ms: u64| lead_of(wall_ms).saturating_add(passed_ms);
