@@ -192,10 +192,8 @@ async fn plan_merge(
     let node = writer.node();
     let sizes = node.options().sizes;
     let now = node.clock().now();
-    let free = |shard: ShardId| {
-        let known = picture.shards.iter().find(|known| known.shard == shard)?;
-        (!known.is_busy() && known.leader.is_some()).then_some(known)
-    };
+    let free = picture.shards.iter().filter(|known| !known.is_busy() && known.leader.is_some());
+    let free: HashMap<ShardId, &ShardEntry> = free.map(|known| (known.shard, known)).collect();
     let due: Vec<(ShardId, ShardId)> = {
         let mut memory = history.lock();
         let mut small = HashMap::new();
@@ -203,7 +201,7 @@ async fn plan_merge(
         for table in directory.tables() {
             for pair in table.shards.iter().as_slice().windows(2) {
                 let [left, right] = pair else { continue };
-                let (Some(one), Some(other)) = (free(left.id), free(right.id)) else { continue };
+                let (Some(one), Some(other)) = (free.get(&left.id), free.get(&right.id)) else { continue };
                 let since = memory.small.get(&(left.id, right.id)).copied().unwrap_or(now);
                 let neighbours = Neighbours {
                     bytes: one.bytes + other.bytes,
