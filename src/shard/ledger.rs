@@ -63,13 +63,16 @@ pub(super) struct Ledger {
     followed: Option<Vec<Applied>>,
     /// The checksum marks among these entries: name, log index and state.
     marks: Vec<(u64, u64, State)>,
+    /// The cached groups, if the shard belongs to an aggregate.
+    groups: views::Groups,
 }
 
 impl Ledger {
     /// The ledger of a shard with this state.
     pub fn new(shard: ShardId, state: State) -> Ledger {
         let shared = Arc::new(Shared::new(state.clone()));
-        Ledger { shard, shared, state, published: None, open: false, followed: None, marks: Vec::new() }
+        let groups = views::Groups::default();
+        Ledger { shard, shared, state, published: None, open: false, followed: None, marks: Vec::new(), groups }
     }
 
     /// Prepares for entries. Returns false if the ledger has applied some since the last [`Ledger::publish`].
@@ -111,6 +114,7 @@ impl Ledger {
     /// Publishes the state of an installed snapshot.
     pub fn replace(&mut self, state: State, engine: &dyn Engine, now: Instant) {
         (self.state, self.published) = (state, None);
+        self.groups.invalidate();
         self.publish(engine, now);
     }
 
@@ -186,8 +190,8 @@ impl Ledger {
         }
         if let Some(view) = &command.view {
             let timestamp = stamped.max(self.state.last_timestamp.next());
-            self.state.last_timestamp = timestamp;
-            let (verdict, versions) = views::decide(view, timestamp, &mut self.state, &mut work.scratch)?;
+            let (verdict, versions) =
+                views::decide(view, timestamp, &mut self.state, &mut self.groups, &mut work.scratch)?;
             self.keep(timestamp, versions, None, work);
             return Ok(verdict);
         }

@@ -23,7 +23,11 @@
 //! View maintenance writes a version for every row that it touches, even if it deletes a row that does not exist. So
 //! the newest version of a row shows whether view maintenance has touched the row since a comparison.
 
+#[cfg(test)]
+mod cache_tests;
 mod codec;
+mod groups;
+mod known_rows;
 #[cfg(test)]
 mod tests;
 mod update;
@@ -34,6 +38,7 @@ use trivet_base::types::{Outcome, Partitioning, Position, TableId, Timestamp};
 use trivet_storage as storage;
 use trivet_storage::mvcc::Version;
 
+pub use self::groups::Groups;
 use super::outcomes::Verdict;
 use super::scratch::Scratch;
 use super::state::State;
@@ -122,10 +127,20 @@ impl ViewCommand {
 /// The outcome of a command and the versions that it writes, or an error of this node's storage.
 type Decision = storage::Result<(Verdict, Vec<(Bytes, Version)>)>;
 
-/// Evaluates one command at `timestamp`.
-pub fn decide(command: &ViewCommand, timestamp: Timestamp, state: &mut State, scratch: &mut Scratch<'_>) -> Decision {
+/// Evaluates one command at `timestamp`, which becomes the shard's last timestamp.
+pub fn decide(
+    command: &ViewCommand,
+    timestamp: Timestamp,
+    state: &mut State,
+    groups: &mut Groups,
+    scratch: &mut Scratch<'_>,
+) -> Decision {
+    if matches!(command, ViewCommand::Update(_)) {
+        groups.advance(state, timestamp);
+    }
+    state.last_timestamp = timestamp;
     match command {
-        ViewCommand::Update(update) => update.decide(timestamp, state, scratch),
+        ViewCommand::Update(update) => update.decide(timestamp, state, groups, scratch),
         ViewCommand::Repair(repair) => repair.decide(timestamp, state, scratch),
         ViewCommand::Reset(reset) => reset.decide(timestamp, state, scratch),
     }

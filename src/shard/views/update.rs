@@ -3,6 +3,8 @@
 //! A group needs its totals, and a member for each minimum and maximum. Every seek in the storage costs as much as many
 //! steps, and most groups are small. So one scan reads all hidden rows of a tag. Only the rows of a large group are read
 //! one by one. Both ways give the same rows, so the effect of a log entry does not depend on the way.
+//!
+//! The group cache (`groups`) answers most of these reads. If it lacks only a member, one seek finds that member.
 
 use std::cell::{Ref, RefCell};
 use std::collections::BTreeMap;
@@ -11,11 +13,11 @@ use bytes::Bytes;
 use trivet_base::keyspace::{Layout, Watermarks, prefix_end};
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Error, Reason, Result, ScanBounds, Timestamp};
-use trivet_projection::{self as projection, Effect, Members};
+use trivet_projection::{self as projection, Effect, Members, RowChange};
 use trivet_storage as storage;
 use trivet_storage::mvcc::ScanLimits;
 
-use super::{Decision, ViewUpdate, layout, outcome, version};
+use super::{Decision, Groups, ViewUpdate, layout, outcome, version};
 use crate::faults;
 use crate::scratch::Scratch;
 use crate::state::State;
@@ -24,7 +26,13 @@ use crate::state::State;
 const HIDDEN_MAX: ScanLimits = ScanLimits { rows_max: 24, bytes_max: 64 << 10, count_only: false };
 
 impl ViewUpdate {
-    pub(super) fn decide(&self, timestamp: Timestamp, state: &mut State, scratch: &mut Scratch<'_>) -> Decision {
+    pub(super) fn decide(
+        &self,
+        timestamp: Timestamp,
+        state: &mut State,
+        groups: &Groups,
+        scratch: &mut Scratch<'_>,
+    ) -> Decision {
         let Some(moved) = self.advance(&state.watermarks) else {
             return Ok((outcome(false, timestamp), Vec::new()));
         };
@@ -33,27 +41,29 @@ impl ViewUpdate {
             Ok(effects) => effects,
             Err(error) => return Ok((Err(error), Vec::new())),
         };
-        let rows = Rows::new(state, scratch, effects.iter().any(Effect::reads_members));
-        let changed = projection::apply(&effects, &rows);
-        if let Some(error) = rows.failed.into_inner() {
+        let rows = Rows::new(state, scratch, &effects);
+        let cached = groups.over(&rows);
+        let changed = projection::apply(&effects, &cached);
+        if let Some(error) = rows.failed.take() {
             return Err(error);
         }
-        let layout = rows.layout;
         let changed = match changed {
             Ok(changed) => changed,
             Err(error) => return Ok((Err(error), Vec::new())),
         };
-        let mut versions = Vec::with_capacity(changed.len());
-        for (key, value) in changed {
-            let key = layout.encode(&key);
+        let mut keys = Vec::with_capacity(changed.len());
+        for (key, _) in &changed {
+            let key = rows.layout.encode(key);
             if key < self.view.0 || self.view.1 <= key {
                 let text = "an effect of a view update is outside of the update's range";
                 return Ok((Err(Error::new(Reason::InvalidRequest, text)), Vec::new()));
             }
-            versions.push((key, version(timestamp, value)));
+            keys.push(key);
         }
+        cached.commit(&changed);
+        let versions = keys.into_iter().zip(changed).map(|(key, (_, value))| (key, version(timestamp, value)));
         state.watermarks = moved;
-        Ok((outcome(true, timestamp), versions))
+        Ok((outcome(true, timestamp), versions.collect()))
     }
 
     /// The watermarks after the update. `None` if the view is not at the position that the update expects.
@@ -84,6 +94,8 @@ struct Rows<'a, 'b> {
     failed: RefCell<Option<storage::Error>>,
     /// Whether to read the hidden rows of a tag together. The totals alone cost less with a lookup of their key.
     together: bool,
+    /// Whether the update merges documents. These have no totals, so the search for a member starts the scan.
+    merges: bool,
     hidden: RefCell<Hidden>,
 }
 
@@ -96,13 +108,14 @@ struct Hidden {
 }
 
 impl<'a, 'b> Rows<'a, 'b> {
-    fn new(state: &State, scratch: &'a mut Scratch<'b>, together: bool) -> Rows<'a, 'b> {
+    fn new(state: &State, scratch: &'a mut Scratch<'b>, effects: &[Effect]) -> Rows<'a, 'b> {
         Rows {
             layout: layout(state.table),
             horizon: state.horizon,
             scratch: RefCell::new(scratch),
             failed: RefCell::default(),
-            together,
+            together: effects.iter().any(Effect::reads_members),
+            merges: effects.iter().any(|effect| matches!(effect.change, RowChange::Merge { .. })),
             hidden: RefCell::default(),
         }
     }
@@ -125,10 +138,14 @@ impl<'a, 'b> Rows<'a, 'b> {
         Ok((start.clone(), end.clone()))
     }
 
-    /// All hidden rows with the tag of this key, by encoded key. `None` if they must be read one by one.
-    fn hidden_beside(&self, key: &[u8]) -> Result<Option<Ref<'_, BTreeMap<Bytes, Bytes>>>> {
-        let Some(prefix) = projection::hidden_prefix(key).filter(|_| self.together) else { return Ok(None) };
+    /// All hidden rows with the tag of this key, by encoded key. `None` if they must be read one by one, or if
+    /// they are not read yet and `may_scan` is false.
+    fn hidden_beside(&self, key: &[u8], may_scan: bool) -> Result<Option<Ref<'_, BTreeMap<Bytes, Bytes>>>> {
+        let Some(prefix) = projection::hidden_prefix(key) else { return Ok(None) };
         if self.hidden.borrow().prefix != prefix {
+            if !may_scan {
+                return Ok(None);
+            }
             let (start, end) = self.range(prefix)?;
             let rows = self.found(self.scratch.borrow_mut().rows(&start, &end, HIDDEN_MAX))?;
             *self.hidden.borrow_mut() = Hidden { prefix: prefix.to_vec(), rows };
@@ -144,7 +161,7 @@ impl<'a, 'b> Rows<'a, 'b> {
             Some(key) => start = prefix_end(&key).unwrap_or(end.clone()),
             None => {}
         }
-        let found = match self.hidden_beside(prefix)? {
+        let found = match self.hidden_beside(prefix, self.merges)? {
             Some(rows) => {
                 let mut within = rows.iter().filter(|(key, _)| start <= **key && **key < end);
                 let found = if last { within.next_back() } else { within.next() };
@@ -159,7 +176,7 @@ impl<'a, 'b> Rows<'a, 'b> {
 impl Members for Rows<'_, '_> {
     fn get(&self, key: &[u8]) -> Result<Option<Bytes>> {
         let encoded = self.layout.encode(key);
-        if let Some(rows) = self.hidden_beside(key)? {
+        if let Some(rows) = self.hidden_beside(key, self.together)? {
             return Ok(rows.get(&encoded).cloned());
         }
         let found = self.found(self.scratch.borrow_mut().newest(&encoded, Timestamp::MAX, self.horizon))?;
@@ -230,7 +247,7 @@ mod tests {
     }
 
     /// Applies effects, and returns the versions that they write at this timestamp.
-    fn apply(scratch: &mut Scratch<'_>, effects: Vec<Effect>, at: u64) -> Vec<(Bytes, Version)> {
+    fn apply(scratch: &mut Scratch<'_>, groups: &Groups, effects: Vec<Effect>, at: u64) -> Vec<(Bytes, Version)> {
         let (start, end) = layout(TABLE).table_range();
         let update = ViewUpdate {
             view: (start.clone(), end.clone()),
@@ -240,7 +257,7 @@ mod tests {
             effects: coalesce(effects).iter().map(Effect::encode).collect(),
         };
         let mut state = State::fresh(TABLE, start, end, Epoch(1));
-        let (verdict, versions) = update.decide(Timestamp(at), &mut state, scratch).expect("storage works");
+        let (verdict, versions) = update.decide(Timestamp(at), &mut state, groups, scratch).expect("storage works");
         assert!(verdict.expect("a valid update").applied);
         versions
     }
@@ -256,12 +273,28 @@ mod tests {
         let reads: Vec<usize> = (1..=20_u8)
             .map(|number| {
                 let effects = projector.effects(0, &[number], None, Some(br#"{"u":1,"a":2}"#)).effects;
-                storage.store(&apply(&mut Scratch::new(&storage), effects, number.into()));
+                storage.store(&apply(&mut Scratch::new(&storage), &Groups::default(), effects, number.into()));
                 storage.1.swap(0, Ordering::Relaxed)
             })
             .collect();
         // A large group takes the scan, and one read each for the totals, the minimum and the maximum.
         assert_eq!((reads[0], reads[5], reads[19]), (1, 1, 4));
+    }
+
+    #[test]
+    fn a_cached_group_reads_the_storage_only_when_it_has_lost_its_outermost_members() {
+        let projector = Projector::new(&definition(), Edition::NEWEST).expect("a definition");
+        let (storage, groups, mut at) = (Counting::new(), Groups::default(), 0);
+        let mut reads = |number: u8, is_added: bool| {
+            let document = format!(r#"{{"u":1,"a":{number}}}"#);
+            let (before, after) = ((!is_added).then_some(document.as_bytes()), is_added.then_some(document.as_bytes()));
+            at += 1;
+            let effects = projector.effects(0, &[number], before, after).effects;
+            storage.store(&apply(&mut Scratch::new(&storage), &groups, effects, at));
+            storage.1.swap(0, Ordering::Relaxed)
+        };
+        assert_eq!((1..=30).map(|number| reads(number, true)).sum::<usize>(), 1);
+        assert_eq!([15, 1, 2, 30, 29, 16].map(|number| reads(number, false)), [0, 0, 1, 0, 1, 0]);
     }
 
     proptest! {
@@ -282,7 +315,7 @@ mod tests {
                 let before = source.insert(key, after.clone()).flatten();
                 effects.extend(projector.effects(0, &[key], before.as_deref(), after.as_deref()).effects);
                 if then < 3 || at + 1 == changes.len() {
-                    let versions = apply(&mut scratch, std::mem::take(&mut effects), at as u64 + 1);
+                    let versions = apply(&mut scratch, &Groups::default(), std::mem::take(&mut effects), at as u64 + 1);
                     view.extend(versions.iter().map(|(key, version)| (key.clone(), version.value.clone())));
                     unstored.extend(versions.clone());
                     scratch.write(versions);
