@@ -121,6 +121,11 @@ pub trait Reader: Send + Sync + 'static {
 
     /// A cursor over the keys of `[start, end)` in total order, not positioned yet. It sees the state at its creation.
     fn cursor<'a>(&'a self, family: Family, start: &[u8], end: &[u8]) -> Box<dyn Cursor + 'a>;
+
+    /// Like [`Reader::cursor`], for background work that reads much data once. It leaves the caches as they are.
+    fn bulk_cursor<'a>(&'a self, family: Family, start: &[u8], end: &[u8]) -> Box<dyn Cursor + 'a> {
+        self.cursor(family, start, end)
+    }
 }
 
 /// Iterates over a range of keys. `entry` returns `None` outside of the range and after an error; `status` returns the

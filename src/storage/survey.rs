@@ -32,7 +32,7 @@ impl Survey {
         // The current key, and whether its newest version at or before the horizon has been seen.
         let mut key_in_hand: Option<Vec<u8>> = None;
         let mut settled = false;
-        let mut cursor = reader.cursor(Family::Data, start, end);
+        let mut cursor = reader.bulk_cursor(Family::Data, start, end);
         cursor.seek_first();
         while let Some((key, stored)) = cursor.entry() {
             let (encoded, timestamp) =

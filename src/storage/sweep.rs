@@ -41,7 +41,7 @@ fn sweep_span(engine: &dyn Engine, mut trimmable: Trimmable, start: &[u8], end: 
     // deleted.
     let mut key_in_hand: Option<Vec<u8>> = None;
     let mut doomed: Vec<Bytes> = Vec::new();
-    let mut cursor = engine.cursor(Family::Data, start, end);
+    let mut cursor = engine.bulk_cursor(Family::Data, start, end);
     cursor.seek_first();
     while let Some((key, stored)) = cursor.entry() {
         let (encoded, timestamp) =

@@ -23,6 +23,7 @@ mod mark;
 mod options;
 mod reader;
 mod rows;
+mod segment;
 mod space;
 
 use std::path::{Path, PathBuf};
@@ -42,7 +43,7 @@ pub use self::options::Options;
 use trivet_base::keyspace::side;
 use trivet_base::types::Level;
 
-use self::reader::{PointReads, RocksSnapshot};
+use self::reader::{Blocks, PointReads, RocksSnapshot};
 use self::rows::Rows;
 use super::{
     Batch, Cursor, Engine, Error, Family, Horizons, Lookup, Mutation, RESERVE_BYTES, RESERVE_PART, Ranges, Reader,
@@ -101,7 +102,7 @@ impl Rocks {
         let path = options.directory.clone();
         let mut directory = Directory::open(&path)?;
         let horizons = Arc::new(Horizons::new());
-        let cache = Cache::new_lru_cache(options.block_cache_bytes);
+        let cache = Cache::new_lru_cache(options.block_cache_capacity());
         let mut database_options = options::database(options);
         database_options.create_if_missing(directory.is_new);
         let families = options::families(options, &cache, &horizons);
@@ -243,7 +244,11 @@ impl Reader for Rocks {
     }
 
     fn cursor<'a>(&'a self, family: Family, start: &[u8], end: &[u8]) -> Box<dyn Cursor + 'a> {
-        reader::cursor(self.db(), self.database.family(family), None, start, end)
+        reader::cursor(self.db(), self.database.family(family), None, start, end, Blocks::Keep)
+    }
+
+    fn bulk_cursor<'a>(&'a self, family: Family, start: &[u8], end: &[u8]) -> Box<dyn Cursor + 'a> {
+        reader::cursor(self.db(), self.database.family(family), None, start, end, Blocks::Discard)
     }
 }
 

@@ -42,6 +42,12 @@ impl Options {
         }
     }
 
+    /// The capacity that keeps the block cache near its size. RocksDB does not count the allocator's rounding, which
+    /// can be a fifth of the memory of a block.
+    pub(super) fn block_cache_capacity(&self) -> usize {
+        self.block_cache_bytes - self.block_cache_bytes.saturating_sub(SMALL_CACHE_BYTES) / 5
+    }
+
     /// Size of a memtable of family `Raft`.
     pub(super) fn raft_memtable_bytes(&self) -> usize {
         (self.write_buffer_bytes / RAFT_MEMTABLE_PART).min(RAFT_MEMTABLE_BYTES_MAX)
@@ -54,6 +60,8 @@ impl Options {
     }
 }
 
+/// Up to this size of the block cache, the allocator's rounding is too small to need a reserve.
+const SMALL_CACHE_BYTES: usize = 64 << 20;
 /// Size of a block. With rows of about 300 bytes, a point read decompresses 25 rows. With blocks of 32 KiB, it would
 /// decompress 100.
 const BLOCK_BYTES: usize = 8 << 10;

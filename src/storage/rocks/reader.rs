@@ -89,16 +89,25 @@ pub(super) fn first_version(
     }
 }
 
+/// Whether a cursor adds the blocks that it reads to the block cache.
+#[derive(PartialEq, Eq)]
+pub(super) enum Blocks {
+    Keep,
+    Discard,
+}
+
 pub(super) fn cursor<'a>(
     db: &'a DB,
     family: &ColumnFamily,
     snapshot: Option<&Snapshot<'_>>,
     start: &[u8],
     end: &[u8],
+    blocks: Blocks,
 ) -> Box<dyn Cursor + 'a> {
     let is_empty = start >= end;
     let mut options = ReadOptions::default();
     options.set_total_order_seek(true);
+    options.fill_cache(blocks == Blocks::Keep);
     if !is_empty {
         options.set_iterate_lower_bound(start);
         options.set_iterate_upper_bound(end);
@@ -195,7 +204,8 @@ impl Reader for RocksSnapshot {
     }
 
     fn cursor<'a>(&'a self, family: Family, start: &[u8], end: &[u8]) -> Box<dyn Cursor + 'a> {
-        cursor(&self.database.db, self.database.family(family), Some(&self.snapshot), start, end)
+        // Checksums and transfers read a whole shard once.
+        cursor(&self.database.db, self.database.family(family), Some(&self.snapshot), start, end, Blocks::Discard)
     }
 }
 

@@ -1,57 +1,65 @@
-//! The row cache: the newest versions of keys that clients have read.
+//! The row cache: the newest versions of keys that were read.
 //!
 //! For each lookup, RocksDB searches two memtables, several indexes and a block. That takes several microseconds, even
 //! if all of it is in memory. This cache answers with one access to a hash table.
 //!
 //! Guarantee: a read that begins after a write has returned finds that write.
-//! - A reader that does not find its key in the cache reserves an entry for it. Then it reads RocksDB, and stores the
-//!   result in the reserved entry.
-//! - A writer first writes to RocksDB. Then it removes the cache entry of the key, even if the entry is only reserved.
-//!   A reader that finds its reservation removed does not store its result, which may be older than the write.
-//! - If the removed entry held a row, the writer stores the new row instead. Other rows are not cached when they are
-//!   written, because many are never read.
+//! - A reader that does not find its key in the cache notes the key's write counter. Then it reads RocksDB.
+//! - A writer first writes to RocksDB. Then it raises the counter. A reader that finds the counter raised does not store
+//!   its result, which may be older than the write.
+//! - If the key is cached, the writer stores the new row. Other rows are not cached when they are written, because many
+//!   are never read, and most are read on only one of their replicas.
 //!
 //! If the newest version of a key is a deletion or has expired, compaction can remove it from RocksDB while it stays in
 //! this cache. That changes no response, because readers treat such a version like a missing key.
 
-use std::time::Duration;
+use std::hash::BuildHasher;
 
-use bytes::{Bytes, BytesMut};
-use quick_cache::Weighter;
-use quick_cache::sync::{Cache, GuardResult};
+use bytes::Bytes;
+use parking_lot::{Mutex, MutexGuard};
+use quick_cache::DefaultHashBuilder;
+use trivet_base::keyspace::version;
+use trivet_base::runtime::spawn_blocking;
+use trivet_base::types::Timestamp;
 
 use super::super::{Batch, Family, Lookup, Mutation, Result, Tier};
 use super::reader::TIMESTAMP_BYTES;
+use super::segment::{COUNTERS, Segment};
 
-/// Larger rows are not cached. Each would evict hundreds of small ones.
-const ROW_BYTES_MAX: usize = 16 << 10;
-/// Memory that a row needs besides its keys and value, measured with 300,000 small rows: allocations, and places in the
-/// hash table and in the list of the cache.
-const AROUND_ROW_BYTES: usize = 300;
-/// Expected size of a row. It determines how many evicted keys the cache remembers.
-const ROW_BYTES_USUAL: usize = 512;
+/// Smallest size of a segment, unless the whole cache is smaller.
+const SEGMENT_BYTES_MIN: usize = 1 << 20;
+/// Maximum number of segments. Each has a lock and a hash table, and its readers wait while this table grows.
+const SEGMENTS_MAX: usize = 256;
 
 /// A stored version: its data key (the encoded key and the timestamp) and its value.
 type Row = (Bytes, Bytes);
 
-#[derive(Clone)]
-struct Bytewise;
-
-impl Weighter<Vec<u8>, Row> for Bytewise {
-    fn weight(&self, prefix: &Vec<u8>, (key, stored): &Row) -> u64 {
-        (prefix.len() + key.len() + stored.len() + AROUND_ROW_BYTES) as u64
-    }
+/// What the cache knew of a key when a lookup began.
+pub(super) enum Cached {
+    /// The newest version.
+    Hit(Row),
+    /// The key was not cached, and its write counter had this value.
+    Miss(u64),
 }
 
 /// The row cache. It finds a row by its encoded key.
 pub(super) struct Rows {
-    rows: Cache<Vec<u8>, Row, Bytewise>,
+    segments: Box<[Mutex<Segment>]>,
+    hasher: DefaultHashBuilder,
 }
 
 impl Rows {
     /// Creates a cache that uses at most `bytes` bytes of memory. With 0 it stores nothing.
     pub(super) fn new(bytes: usize) -> Rows {
-        Rows { rows: Cache::with_weighter(bytes / ROW_BYTES_USUAL, bytes as u64, Bytewise) }
+        let count = (bytes / SEGMENT_BYTES_MIN).clamp(1, SEGMENTS_MAX);
+        let segments = (0..count).map(|_| Mutex::new(Segment::new(bytes / count))).collect();
+        Rows { segments, hasher: DefaultHashBuilder::default() }
+    }
+
+    /// Locks the segment of an encoded key. Also returns the index of the key's write counter.
+    fn lock(&self, prefix: &[u8]) -> (MutexGuard<'_, Segment>, usize) {
+        let hash = self.hasher.hash_one(prefix) as usize;
+        (self.segments[hash / COUNTERS % self.segments.len()].lock(), hash % COUNTERS)
     }
 
     /// Finds the first data key at or after `from` that belongs to the encoded key `prefix`. If the cache cannot
@@ -63,68 +71,83 @@ impl Rows {
         prefix: &[u8],
         from: &[u8],
         tier: Tier,
-        read: impl Fn(&[u8]) -> Result<Lookup<Row>>,
+        mut read: impl FnMut(&[u8]) -> Result<Lookup<Row>>,
     ) -> Result<Lookup<Row>> {
-        if tier == Tier::Disk {
-            return match self.rows.get(prefix) {
-                Some(row) if row.0 >= from => Ok(Lookup::Found(row)),
-                _ => read(from),
-            };
+        match self.begin(prefix) {
+            Cached::Miss(_) if tier == Tier::Disk => read(from),
+            cached => self.finish(cached, prefix, from, read),
         }
-        let reserved = match self.rows.get_value_or_guard(prefix, Some(Duration::ZERO)) {
-            GuardResult::Value(row) if row.0 >= from => return Ok(Lookup::Found(row)),
-            GuardResult::Guard(reserved) => reserved,
-            // The read needs an older version than the cached one, or another reader has reserved the entry.
-            GuardResult::Value(_) | GuardResult::Timeout => return read(from),
+    }
+
+    /// Begins the lookup of an encoded key.
+    pub(super) fn begin(&self, prefix: &[u8]) -> Cached {
+        let (segment, counter) = self.lock(prefix);
+        match segment.get(prefix).cloned() {
+            Some(mut row) => Cached::Hit((row.split_to(prefix.len() + TIMESTAMP_BYTES), row)),
+            None => Cached::Miss(segment.writes[counter]),
+        }
+    }
+
+    /// Finishes a lookup, and caches the newest version. `read` must see a state of RocksDB from after [`Rows::begin`].
+    pub(super) fn finish(
+        &self,
+        cached: Cached,
+        prefix: &[u8],
+        from: &[u8],
+        mut read: impl FnMut(&[u8]) -> Result<Lookup<Row>>,
+    ) -> Result<Lookup<Row>> {
+        let newest = match cached {
+            Cached::Hit(row) => row,
+            Cached::Miss(writes) => {
+                let found = read(&version::key(prefix, Timestamp::MAX))?;
+                let Lookup::Found(row) = found else { return Ok(found) };
+                let (mut segment, counter) = self.lock(prefix);
+                if segment.writes[counter] == writes {
+                    segment.put(prefix, &row.0, &row.1);
+                }
+                row
+            }
         };
-        let mut first = BytesMut::with_capacity(prefix.len() + TIMESTAMP_BYTES);
-        first.extend_from_slice(prefix);
-        first.resize(prefix.len() + TIMESTAMP_BYTES, 0);
-        let newest = read(&first)?;
-        let Lookup::Found(row) = newest else { return Ok(newest) };
-        if row.0.len() + row.1.len() <= ROW_BYTES_MAX {
-            // An error means that a writer has removed the reservation.
-            let _ = reserved.insert(row.clone());
-        }
-        if row.0 >= from { Ok(Lookup::Found(row)) } else { read(from) }
+        if newest.0 >= from { Ok(Lookup::Found(newest)) } else { read(from) }
     }
 
     /// Updates the cache after RocksDB has written this batch. The write may return only after this call.
     pub(super) fn written(&self, batch: &Batch) {
         for change in &batch.changes {
             match change {
-                Mutation::Put(Family::Data, key, stored) => {
-                    if let Some((prefix, old)) = self.remove(key)
-                        && key.len() + stored.len() <= ROW_BYTES_MAX
-                    {
-                        // The lower data key belongs to the newer version, because keys contain inverted timestamps.
-                        let newest = if *key <= old.0 { (key.clone(), stored.clone()) } else { old };
-                        self.rows.insert(prefix, newest);
-                    }
-                }
-                Mutation::Delete(Family::Data, key) => {
-                    self.remove(key);
-                }
+                Mutation::Put(Family::Data, key, stored) => self.change(key, Some(stored)),
+                Mutation::Delete(Family::Data, key) => self.change(key, None),
                 Mutation::DeleteRange(Family::Data, ..) => self.clear(),
                 Mutation::Put(..) | Mutation::Delete(..) | Mutation::DeleteRange(..) => {}
             }
         }
     }
 
-    /// Removes and returns the entry of the key to which the data key `version` belongs.
-    fn remove(&self, version: &[u8]) -> Option<(Vec<u8>, Row)> {
-        let end = version.len().checked_sub(TIMESTAMP_BYTES)?;
-        self.rows.remove(&version[..end])
+    /// Registers that the version with this data key was stored or removed.
+    fn change(&self, key: &[u8], stored: Option<&[u8]>) {
+        let Some((prefix, _)) = version::split(key) else { return };
+        let (mut segment, counter) = self.lock(prefix);
+        segment.writes[counter] += 1;
+        let Some(stored) = stored else { return segment.remove(prefix) };
+        // The lower data key belongs to the newer version, because keys contain inverted timestamps.
+        if segment.get(prefix).is_some_and(|old| *key <= old[..key.len()]) {
+            segment.put(prefix, key, stored);
+        }
     }
 
-    /// Removes all rows. Call it after a change of a whole range, which is rare.
+    /// Removes all rows. Call it after a change of a whole range, which is rare. Freeing millions of rows takes long, so
+    /// it happens outside the locks, and on another thread if the caller belongs to a runtime.
     pub(super) fn clear(&self) {
-        self.rows.clear();
+        let taken = self.segments.iter().map(|segment| segment.lock().take());
+        let old: Vec<Segment> = taken.filter(|segment| segment.bytes() > 0).collect();
+        if !old.is_empty() && tokio::runtime::Handle::try_current().is_ok() {
+            spawn_blocking(move || drop(old));
+        }
     }
 
     /// Memory in use, in bytes.
     pub(super) fn bytes(&self) -> u64 {
-        self.rows.weight()
+        self.segments.iter().map(|segment| segment.lock().bytes()).sum()
     }
 }
 
@@ -199,16 +222,45 @@ mod tests {
         assert_eq!(rows.first_version(KEY, &new.0, Tier::Cache, none).unwrap(), Lookup::Found(new.clone()));
     }
 
-    #[test]
-    fn the_row_cache_stays_within_its_memory_limit() {
-        let rows = Rows::new(64 << 10);
-        for number in 0..10_000_u64 {
-            let key = number.to_be_bytes();
-            let from = [key, [0; 8]].concat();
-            let row = (Bytes::from(from.clone()), Bytes::from_static(&[7; 100]));
-            rows.first_version(&key, &from, Tier::Cache, |_| Ok(Lookup::Found(row.clone()))).unwrap();
+    /// Reads rows with encoded keys of 32 bytes. Returns the number of misses.
+    fn read_all(rows: &Rows, numbers: std::ops::Range<u64>, stored_bytes: usize) -> usize {
+        let (stored, mut misses) = (Bytes::from(vec![7; stored_bytes]), 0);
+        for key in numbers.map(|number| format!("{number:032}")) {
+            let read = |from: &[u8]| {
+                misses += 1;
+                Ok(Lookup::Found((Bytes::copy_from_slice(from), stored.clone())))
+            };
+            rows.first_version(key.as_bytes(), key.as_bytes(), Tier::Cache, read).unwrap();
         }
-        assert!((32 << 10..=64 << 10).contains(&rows.bytes()), "{} bytes", rows.bytes());
+        misses
+    }
+
+    #[test]
+    fn rows_and_index_stay_within_the_memory_limit_when_the_size_of_rows_changes() {
+        let rows = Rows::new(1 << 20);
+        for (numbers, stored_bytes) in [(0..10_000, 1), (10_000..20_000, 4_100)] {
+            read_all(&rows, numbers, stored_bytes);
+            assert!((900 << 10..=1 << 20).contains(&rows.bytes()), "{} bytes", rows.bytes());
+        }
+    }
+
+    #[tokio::test]
+    async fn a_mebibyte_holds_1500_usual_rows_until_the_cache_is_cleared() {
+        let rows = Rows::new(8 << 20);
+        // A value of 256 bytes with its origin.
+        let misses = || read_all(&rows, 0..12_000, 285);
+        assert_eq!([misses(), misses()], [12_000, 0]);
+        assert!((550..650).contains(&(rows.bytes() / 12_000)), "{} bytes", rows.bytes());
+        rows.clear();
+        assert_eq!((rows.bytes(), misses()), (0, 12_000));
+    }
+
+    #[test]
+    fn a_write_that_is_too_large_for_the_cache_removes_the_cached_row() {
+        let rows = Rows::new(1 << 20);
+        rows.first_version(KEY, KEY, Tier::Cache, |_| Ok(Lookup::Found(row(9, "old")))).unwrap();
+        rows.written(&put(&(row(8, "").0, vec![0; 20_000].into())));
+        assert!(matches!(rows.begin(KEY), Cached::Miss(_)));
     }
 
     #[test]
