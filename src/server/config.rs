@@ -57,9 +57,9 @@ pub struct Config {
     pub join: Vec<String>,
     /// The state of a node that joins a cluster for the first time: `serving` or `spare`. Later starts ignore it.
     pub join_as: NodeState,
-    /// Memory for blocks that were read from disk, in MiB.
+    /// Memory for blocks that were read from disk, in MiB. `trivet serve` defaults to 1/16 of the memory, up to 1,024.
     pub block_cache_mb: u64,
-    /// Memory for rows that were read lately, in MiB; 0 turns this cache off.
+    /// Memory for recently read rows, in MiB; 0 for none. `trivet serve` defaults to 1/8 of the memory, up to 1,024.
     pub row_cache_mb: u64,
     /// Memory for writes that RocksDB has not flushed to a file yet, in MiB. When it is full, further writes wait.
     pub write_buffer_mb: u64,

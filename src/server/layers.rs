@@ -17,7 +17,7 @@ use std::path::{Path, PathBuf};
 use toml::de::{DeTable, DeValue};
 use toml::{Spanned, Table, Value};
 
-use super::config::Config;
+use super::config::{Config, memory};
 use super::flags::Flags;
 
 /// Maximum size of the configuration file.
@@ -65,8 +65,13 @@ enum Origin {
     Flag(String),
 }
 
-/// Merges defaults, file, environment and flags. The path of the file comes from the flags or the environment.
+/// Merges defaults, file, environment and flags. The path of the file comes from the flags or the environment. A
+/// cache whose size none of them sets grows with the memory of the machine or its cgroup.
 pub fn load(flags: &Flags, environment: &dyn Fn(&str) -> Option<OsString>) -> Result<Config, ConfigError> {
+    merge_layers(flags, environment)?.finish(memory::available())
+}
+
+fn merge_layers(flags: &Flags, environment: &dyn Fn(&str) -> Option<OsString>) -> Result<Merged, ConfigError> {
     let file = flags.config.clone().or_else(|| environment("TRIVET_CONFIG").map(PathBuf::from));
     let defaults = table_of(&Config::default());
     let mut merged = Merged { table: defaults.clone(), origins: BTreeMap::new(), file: file.clone() };
@@ -91,7 +96,7 @@ pub fn load(flags: &Flags, environment: &dyn Fn(&str) -> Option<OsString>) -> Re
         };
         merged.add_text(key.trim(), text.trim(), Origin::Flag(format!("--set {}", key.trim())))?;
     }
-    merged.finish()
+    Ok(merged)
 }
 
 fn read(path: &Path) -> io::Result<String> {
@@ -173,11 +178,14 @@ impl Merged {
         Ok(())
     }
 
-    fn finish(self) -> Result<Config, ConfigError> {
+    fn finish(self, memory_bytes: Option<u64>) -> Result<Config, ConfigError> {
         let mut config = Config::deserialize_from(self.table.clone()).map_err(ConfigError::one)?;
         config.complete();
         let problems = config.problems();
         if problems.is_empty() {
+            if let Some(bytes) = memory_bytes {
+                memory::grow(&mut config, bytes, |key| self.origins.contains_key(key));
+            }
             return Ok(config);
         }
         let problems = problems.into_iter().map(|problem| match self.origins.get(problem.key) {
@@ -322,7 +330,8 @@ mod tests {
             let environment = self.environment;
             let lookup = |name: &str| environment.iter().find(|(key, _)| *key == name).map(|(_, v)| OsString::from(v));
             let prefix = format!("{}/", directory.path().display());
-            load(&flags, &lookup).map_err(|error| error.to_string().replace(&prefix, ""))
+            let loaded = merge_layers(&flags, &lookup).and_then(|merged| merged.finish(Some(4 << 30)));
+            loaded.map_err(|error| error.to_string().replace(&prefix, ""))
         }
     }
 
@@ -345,7 +354,18 @@ mod tests {
         assert_eq!(config.join_as, NodeState::Spare);
         assert_eq!((config.timers.drain_ms, config.limits.page_rows_max), (7, 9));
         assert_eq!(config.log.format, crate::ops::logs::Format::Json);
-        assert_eq!(config.block_cache_mb, Config::default().block_cache_mb);
+        assert_eq!(config.write_buffer_mb, Config::default().write_buffer_mb);
+    }
+
+    #[test]
+    fn a_cache_size_from_any_layer_stays_even_if_it_equals_the_default() {
+        let sizes = |layers: Layers| layers.load().map(|config| (config.block_cache_mb, config.row_cache_mb));
+        assert_eq!(sizes(Layers::default()), Ok((256, 512)));
+        assert_eq!(sizes(Layers { file: "row_cache_mb = 64", ..Layers::default() }), Ok((256, 64)));
+        let environment = &[("TRIVET_BLOCK_CACHE_MB", "64")];
+        assert_eq!(sizes(Layers { environment, ..Layers::default() }), Ok((64, 512)));
+        let flags = Flags { row_cache_mb: Some(64), set: vec!["block_cache_mb=64".into()], ..Layers::default().flags };
+        assert_eq!(sizes(Layers { flags, ..Layers::default() }), Ok((64, 64)));
     }
 
     #[test]

@@ -19,6 +19,8 @@ ROOT_STRUCT = "Config"
 REQUIRED = {"id": "1", "data": "data"}
 # The binary prints these keys with the value of another one, which replaces their empty default.
 COMPLETED = {"advertise"}
+# The defaults of these keys depend on the memory of the machine.
+SIZED = {"block_cache_mb", "row_cache_mb"}
 # The largest integer of TOML.
 LARGEST = 2**63 - 1
 
@@ -82,6 +84,13 @@ def variable(key: str) -> str:
     return "TRIVET_" + key.upper().replace(".", "_")
 
 
+def default_of(key: str, printed: object) -> str:
+    """Describes the default of a key, for which the binary has printed this value."""
+    if key in SIZED:
+        return "[automatic](../operate/deploy.md#machines)"
+    return "none" if key in REQUIRED else f"`{json.dumps('' if key in COMPLETED else printed)}`"
+
+
 def check(product: Product, changed: dict[str, str]) -> tuple[int, str]:
     """Returns the exit code and the output of `--check-config` with these keys set by their variables."""
     variables = {variable(key): value for key, value in (REQUIRED | changed).items()}
@@ -121,7 +130,7 @@ def page(product: Product) -> str:
             if not fields[name].comment:
                 missing.append(key)
             if not isinstance(value, dict):
-                default = "none" if key in REQUIRED else f"`{json.dumps('' if key in COMPLETED else value)}`"
+                default = default_of(key, value)
                 accepted = allowed(product, key, value, unchanged)
                 rows.append([f"`{key}`", default, accepted, f"`{variable(key)}`", escape(fields[name].comment)])
         return table(["key", "default", "allowed", "variable", "meaning"], rows)
