@@ -8,10 +8,12 @@ mod commands;
 use std::process::ExitCode;
 
 use clap::Parser;
+use tikv_jemallocator::Jemalloc;
+use trivet::ops::CountingAllocator;
 
 /// RocksDB and the server allocate from many threads at once. jemalloc keeps allocation fast and resident memory small.
 #[global_allocator]
-static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
+static ALLOCATOR: CountingAllocator<Jemalloc> = CountingAllocator(Jemalloc);
 
 fn main() -> ExitCode {
     if let Some(code) = trivet_cli::common::supervisor::run_if_requested() {

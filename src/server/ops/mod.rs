@@ -11,6 +11,7 @@
 //! `server` defines the checks. On a node with TLS, `guard` lets only callers with the right `monitor` read more than
 //! these. It passes the requests for data to `rest`.
 
+mod allocations;
 mod connections;
 mod declare;
 mod guard;
@@ -22,6 +23,7 @@ pub mod logs;
 mod process;
 mod recorder;
 
+pub use allocations::CountingAllocator;
 pub use declare::declare;
 pub use health::{Checks, Finding, Probes};
 pub use http::{Balancing, Endpoints, Http};

@@ -9,12 +9,14 @@
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use metrics::{Unit, describe_gauge, gauge};
+use metrics::{Unit, counter, describe_counter, describe_gauge, gauge};
 use metrics_exporter_prometheus::{Matcher, PrometheusBuilder, PrometheusHandle};
 use trivet_base::runtime;
 
 /// Gauge that is always 1. Its label gives the version of the running build.
 pub const BUILD_INFO: &str = "trivet_build_info";
+/// Memory allocations of the process, without those of RocksDB.
+pub const ALLOCATIONS: &str = "trivet_allocations_total";
 
 /// How often samples are added to buckets. At 100,000 calls per second, less than a megabyte of samples accumulates
 /// meanwhile.
@@ -56,6 +58,7 @@ pub struct Recorder {
 
 /// Describes the metrics of `ops`.
 pub fn describe() {
+    describe_counter!(ALLOCATIONS, "Memory allocations of the process, without those of RocksDB");
     describe_gauge!(BUILD_INFO, Unit::Count, "Always 1; the label gives the version of the running build.");
     set_build_info();
     metrics_process::Collector::default().describe();
@@ -87,6 +90,7 @@ impl Recorder {
     /// Updates the metrics of the process, and renders all metrics as Prometheus text.
     pub fn render(&self) -> String {
         metrics_process::Collector::default().collect();
+        counter!(ALLOCATIONS).absolute(super::allocations::total());
         set_build_info();
         self.handle.render() + &self.appendix.get().map(|text| text()).unwrap_or_default()
     }
@@ -109,7 +113,7 @@ fn builder() -> PrometheusBuilder {
 
 #[cfg(test)]
 mod tests {
-    use metrics::{counter, describe_histogram, histogram};
+    use metrics::{describe_histogram, histogram};
 
     use super::*;
 
@@ -136,6 +140,7 @@ mod tests {
             ] {
                 assert!(text.lines().any(|found| found == line), "{line} is missing in\n{text}");
             }
+            assert!(text.contains("counter\ntrivet_allocations_total "), "{text}");
             assert!(
                 text.contains("# TYPE process_resident_memory_bytes gauge\nprocess_resident_memory_bytes "),
                 "{text}"
