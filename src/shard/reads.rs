@@ -28,6 +28,7 @@
 //! requested time, nothing can be written at or before that time any more, neither in this shard nor in the children of
 //! its splits.
 
+mod lookups;
 mod sealed;
 
 use std::time::Duration;
@@ -38,13 +39,12 @@ use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, SEEN_AHEAD_MAX_MS, Wait, sleep, spawn_blocking, timeout_at, waiting};
 use trivet_base::types::{Epoch, Error, ReadLevel, Reason, Result, Timestamp, Versioned};
 use trivet_storage::mvcc::{self, Version};
-use trivet_storage::{Lookup, Tier};
 
+use self::lookups::Lookups;
 use super::age::Proof;
 use super::evaluate::{live, within_history};
 use super::gate::Waiting;
 use super::handle::{OVERLOADED_RETRY, Served, Shard};
-use super::metrics;
 use super::proposer::PendingKind;
 use super::scratch::is_settled;
 use super::state::State;
@@ -120,12 +120,8 @@ impl Shard {
             let (at, now_ms) = self.position(level, Span::Keys(keys), &state, deadline).await?;
             let mut values = Vec::with_capacity(keys.len());
             let (mut ran_out_ms, mut bytes) = (None, 0);
-            for key in keys {
-                let version = match mvcc::newest(&*self.engine, key, at, Tier::Cache)? {
-                    Lookup::Found(version) => Some(version),
-                    Lookup::Missing => None,
-                    Lookup::NeedsDisk => waiting(Wait::Disk, Box::pin(self.read_from_disk(key.clone(), at))).await?,
-                };
+            let mut lookups = Lookups::new(&self.engine, keys, at);
+            while let Some(version) = lookups.next().await? {
                 let version = version.filter(|version| version.value.is_some());
                 if let Some(version) = version.as_ref().filter(|version| !version.lives_at(now_ms)) {
                     ran_out_ms = ran_out_ms.max(version.expires_ms);
@@ -139,18 +135,6 @@ impl Shard {
                 return Ok(self.served_at(values, (level, at), &state, proof));
             }
         }
-    }
-
-    async fn read_from_disk(&self, key: Bytes, at: Timestamp) -> Result<Option<Version>> {
-        ::metrics::counter!(metrics::READS_FROM_DISK).increment(1);
-        let engine = self.engine.clone();
-        let lookup = spawn_blocking(move || mvcc::newest(&*engine, &key, at, Tier::Disk)).await.map_err(|_| {
-            Error::internal("a disk read did not finish: the node is stopping or has failed; see its log")
-        })??;
-        Ok(match lookup {
-            Lookup::Found(version) => Some(version),
-            Lookup::Missing | Lookup::NeedsDisk => None,
-        })
     }
 
     /// Reads one page of a range that lies within the shard.

@@ -1,11 +1,15 @@
 //! The interface of a storage engine: three families of ordered keys, atomic batches, and one write-ahead log.
 
+use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use bytes::Bytes;
-use trivet_base::types::Level;
+use trivet_base::keyspace::version;
+use trivet_base::types::{Level, Timestamp};
 
+use super::misses::Misses;
+use super::mvcc::{self, Version};
 use super::{Horizons, Result};
 
 /// Family of keys, called a column family in RocksDB.
@@ -103,7 +107,7 @@ pub enum Lookup<T> {
     Found(T),
     /// The key does not exist.
     Missing,
-    /// Memory and cache cannot answer; read again with [`Tier::Disk`].
+    /// Memory and cache cannot answer, or are unlikely to; read again with [`Tier::Disk`].
     NeedsDisk,
 }
 
@@ -192,6 +196,23 @@ pub trait Engine: Reader {
     fn reclaim(&self, unowned: &Ranges, urgent: bool) -> Result<bool> {
         let _ = (unowned, urgent);
         Ok(true)
+    }
+
+    /// Reads the newest version of each encoded key at or before its timestamp, and caches the rows. Passes the results
+    /// to `each` in order, until it breaks. Reads the disk.
+    fn newest_versions(
+        &self,
+        wanted: &[(Bytes, Timestamp)],
+        each: &mut dyn FnMut(Result<Option<Version>>) -> ControlFlow<()>,
+    ) {
+        let _ = wanted.iter().try_for_each(|(key, at)| {
+            each(self.first_version(key, &version::key(key, *at), Tier::Disk).and_then(mvcc::from_disk))
+        });
+    }
+
+    /// The reads that wait for the disk. An engine that never answers [`Lookup::NeedsDisk`] has none.
+    fn misses(&self) -> Option<&Arc<Misses>> {
+        None
     }
 
     /// A snapshot of the current state, kept for as long as the handle lives.

@@ -36,8 +36,8 @@
 //! current versions by [`mvcc::newest`], and writes the effects as one batch without a sync of its own.
 //!
 //! A read of one key is one seek, and bloom filters skip the files without the key. The async thread first looks only
-//! in memory and in the block cache ([`Tier::Cache`]). If these cannot answer, the read is repeated on a thread that
-//! may wait for the disk.
+//! in memory and in the block cache ([`Tier::Cache`]). If these cannot answer, the key joins a batch for a thread that
+//! may wait for the disk ([`misses`]).
 //!
 //! # Trimming and removal
 //!
@@ -64,6 +64,7 @@ mod log_queue;
 mod log_writer;
 mod memory;
 pub mod metrics;
+pub mod misses;
 pub mod mvcc;
 mod pace;
 mod rocks;

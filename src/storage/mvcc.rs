@@ -154,6 +154,15 @@ pub fn newest(reader: &dyn Reader, encoded: &[u8], at: Timestamp, tier: Tier) ->
     }
 }
 
+/// Decodes the result of [`Reader::first_version`] with [`Tier::Disk`].
+pub(super) fn from_disk(lookup: Lookup<(Bytes, Bytes)>) -> Result<Option<Version>> {
+    match lookup {
+        Lookup::Found((key, stored)) => Version::decode(split(&key)?.1, stored).map(Some),
+        Lookup::Missing => Ok(None),
+        Lookup::NeedsDisk => Err(Error::Io("a read from the disk ended without an answer; try again".into())),
+    }
+}
+
 /// Finds the version of a key that this request wrote between `from` and `to` (inclusive). Returns its timestamp and
 /// its origin. Every version of the interval is read, so keep the interval short. Reads the disk.
 pub fn written_by(

@@ -1,10 +1,9 @@
 //! Reads of the last state of a sealed replica, for clients that accept any age.
 
 use bytes::Bytes;
-use trivet_base::runtime::{Wait, waiting};
 use trivet_base::types::{ReadLevel, Result, Timestamp, Versioned};
 
-use super::{PageRequest, ShardPage};
+use super::{Lookups, PageRequest, ShardPage};
 use crate::evaluate::live;
 use crate::handle::{Served, Shard};
 use crate::state::State;
@@ -30,8 +29,8 @@ impl Shard {
         let now_ms = self.clock.wall_ms().max(state.last_timestamp.millis());
         let at = Span::Keys(keys).resolved(&state).max(state.horizon);
         let (mut values, mut bytes) = (Vec::with_capacity(keys.len()), 0);
-        for key in keys {
-            let version = waiting(Wait::Disk, Box::pin(self.read_from_disk(key.clone(), at))).await?;
+        let mut lookups = Lookups::new(&self.engine, keys, at);
+        while let Some(version) = lookups.next().await? {
             let value = live(version, now_ms);
             bytes += value.as_ref().map_or(0, |found| found.value.len());
             hold(bytes)?;

@@ -21,11 +21,14 @@ mod background;
 mod directory;
 mod mark;
 mod options;
+mod probes;
 mod reader;
 mod rows;
 mod segment;
 mod space;
+mod table;
 
+use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
@@ -40,11 +43,15 @@ use rocksdb::{
 use self::background::PACER;
 use self::directory::Directory;
 pub use self::options::Options;
-use trivet_base::keyspace::side;
-use trivet_base::types::Level;
+use trivet_base::keyspace::{side, version};
+use trivet_base::types::{Level, Timestamp};
 
+use self::probes::Probes;
 use self::reader::{Blocks, PointReads, RocksSnapshot};
 use self::rows::Rows;
+use self::table::Table;
+use super::misses::Misses;
+use super::mvcc::{self, Version};
 use super::{
     Batch, Cursor, Engine, Error, Family, Horizons, Lookup, Mutation, RESERVE_BYTES, RESERVE_PART, Ranges, Reader,
     Result, TableWriter, Tier, metrics, sweep,
@@ -78,6 +85,8 @@ pub struct Rocks {
     reads: PointReads,
     writes: WriteOptions,
     rows: Rows,
+    probes: Probes,
+    misses: Arc<Misses>,
     database: Arc<Database>,
     /// The newest sequence number that a finished sync covered.
     synced: AtomicU64,
@@ -119,6 +128,8 @@ impl Rocks {
             reads: PointReads::new(None),
             writes,
             rows: Rows::new(options.row_cache_bytes),
+            probes: Probes::default(),
+            misses: Misses::new(),
             database: Arc::new(Database { db, directory: Mutex::new(directory), cache, horizons }),
             synced: AtomicU64::new(synced),
             erased: AtomicU64::new(0),
@@ -238,9 +249,11 @@ impl Reader for Rocks {
     }
 
     fn first_version(&self, prefix: &[u8], from: &[u8], tier: Tier) -> Result<Lookup<(Bytes, Bytes)>> {
-        let data = self.database.family(Family::Data);
-        let read = |from: &[u8]| reader::first_version(self.db(), data, None, prefix, from, tier);
-        self.rows.first_version(prefix, from, tier, read)
+        self.rows.first_version(prefix, from, tier, |from| {
+            let read =
+                || reader::first_version(self.db(), self.database.family(Family::Data), None, prefix, from, tier);
+            if tier == Tier::Cache { self.probes.run(read) } else { read() }
+        })
     }
 
     fn cursor<'a>(&'a self, family: Family, start: &[u8], end: &[u8]) -> Box<dyn Cursor + 'a> {
@@ -295,6 +308,28 @@ impl Engine for Rocks {
 
     fn ensure_unbroken(&self) -> Result<()> {
         self.broken.get().cloned().map_or(Ok(()), Err)
+    }
+
+    fn newest_versions(
+        &self,
+        wanted: &[(Bytes, Timestamp)],
+        each: &mut dyn FnMut(Result<Option<Version>>) -> ControlFlow<()>,
+    ) {
+        // All lookups begin before the iterator exists. Otherwise its state could put a replaced row into the cache.
+        let begun: Vec<_> = wanted.iter().map(|(key, _)| self.rows.begin(key)).collect();
+        let create = || reader::versions(self.db(), self.database.family(Family::Data), None, Tier::Disk);
+        let mut iterator = None;
+        let _ = wanted.iter().zip(begun).try_for_each(|((key, at), cached)| {
+            let read = |from: &[u8]| reader::seek_version(iterator.get_or_insert_with(create), key, from);
+            let found = self.rows.finish(cached, key, &version::key(key, *at), read);
+            // A damaged block must not fail the keys of other readers.
+            iterator.take_if(|_| found.is_err());
+            each(found.and_then(mvcc::from_disk))
+        });
+    }
+
+    fn misses(&self) -> Option<&Arc<Misses>> {
+        Some(&self.misses)
     }
 
     fn snapshot(&self) -> Arc<dyn Reader> {
@@ -421,44 +456,5 @@ impl Engine for Rocks {
             (metrics::ROW_CACHE_BYTES, self.rows.bytes() as f64),
             (metrics::FREE_BYTES, self.free_bytes().map_or(f64::NAN, |free| free as f64)),
         ]
-    }
-}
-
-/// A table file that is being written.
-struct Table {
-    // Declared first, so that the writer is dropped before the options that it was made with.
-    writer: SstFileWriter<'static>,
-    path: PathBuf,
-    _options: Box<rocksdb::Options>,
-}
-
-impl Table {
-    fn create(options: rocksdb::Options, path: &Path) -> Result<Table> {
-        let options = Box::new(options);
-        let writer = SstFileWriter::create(&options);
-        // SAFETY: the writer borrows the boxed options. These do not move when the box does, and the order of the
-        // fields drops them after the writer. The longer lifetime never leaves this struct.
-        let writer = unsafe { std::mem::transmute::<SstFileWriter<'_>, SstFileWriter<'static>>(writer) };
-        let table = Table { writer, path: path.to_owned(), _options: options };
-        table.open()?;
-        Ok(table)
-    }
-
-    fn open(&self) -> Result<()> {
-        // SAFETY: `self` owns the writer, so the reference is valid during the call. `open` requires a borrow as long
-        // as the writer's own lifetime parameter.
-        let writer = unsafe { &*std::ptr::from_ref(&self.writer) };
-        writer.open(&self.path).map_err(Into::into)
-    }
-}
-
-impl TableWriter for Table {
-    fn add(&mut self, key: &[u8], value: &[u8]) -> Result<()> {
-        self.writer.put(key, value).map_err(Into::into)
-    }
-
-    fn finish(mut self: Box<Self>) -> Result<u64> {
-        self.writer.finish()?;
-        Ok(self.writer.file_size())
     }
 }

@@ -53,6 +53,33 @@ pub(super) fn first_version(
     from: &[u8],
     tier: Tier,
 ) -> Result<Lookup<(Bytes, Bytes)>> {
+    seek_version(&mut versions(db, data, snapshot, tier), prefix, from)
+}
+
+/// An iterator for any number of calls of [`seek_version`]. Without a snapshot, it sees the state at its creation.
+pub(super) fn versions<'a>(
+    db: &'a DB,
+    data: &ColumnFamily,
+    snapshot: Option<&Snapshot<'_>>,
+    tier: Tier,
+) -> DBRawIterator<'a> {
+    let mut options = ReadOptions::default();
+    options.set_prefix_same_as_start(true);
+    if tier == Tier::Cache {
+        options.set_read_tier(ReadTier::BlockCache);
+    }
+    if let Some(snapshot) = snapshot {
+        options.set_snapshot(snapshot);
+    }
+    db.raw_iterator_cf_opt(data, options)
+}
+
+/// Like [`Reader::first_version`], with an iterator from [`versions`].
+pub(super) fn seek_version(
+    iterator: &mut DBRawIterator<'_>,
+    prefix: &[u8],
+    from: &[u8],
+) -> Result<Lookup<(Bytes, Bytes)>> {
     // RocksDB's filter checks the prefix of the key passed to `seek`, so that key must be as long as a version's key.
     let length = prefix.len() + TIMESTAMP_BYTES;
     let mut padded = BytesMut::new();
@@ -63,15 +90,6 @@ pub(super) fn first_version(
         padded.resize(length, 0);
         &padded
     };
-    let mut options = ReadOptions::default();
-    options.set_prefix_same_as_start(true);
-    if tier == Tier::Cache {
-        options.set_read_tier(ReadTier::BlockCache);
-    }
-    if let Some(snapshot) = snapshot {
-        options.set_snapshot(snapshot);
-    }
-    let mut iterator = db.raw_iterator_cf_opt(data, options);
     iterator.seek(sought);
     while let Some((key, value)) = iterator.item() {
         if !key.starts_with(prefix) {

@@ -1,15 +1,17 @@
 //! Reads of data that is only in table files, and what they leave in the caches.
 
+use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use bytes::Bytes;
 use tempfile::TempDir;
 use trivet_base::keyspace::version;
+use trivet_base::runtime::spawn;
 use trivet_base::types::Timestamp;
 
 use super::open;
-use crate::mvcc::Version;
-use crate::{Batch, Engine, Family, Survey, metrics};
+use crate::mvcc::{self, Version};
+use crate::{Batch, Engine, Family, Lookup, Survey, Tier, metrics, misses};
 
 const KEYS: u64 = 200;
 /// Each value fills a block.
@@ -51,4 +53,41 @@ fn background_work_does_not_fill_the_block_cache() {
         assert!(survey.bytes > KEYS * VALUE_BYTES as u64);
     }
     assert!(gauge(&*store, metrics::BLOCK_CACHE_BYTES) < before + VALUE_BYTES);
+}
+
+#[tokio::test]
+async fn concurrent_misses_get_their_own_versions_and_fill_the_row_cache() {
+    let (_directory, store) = cold();
+    assert_eq!(mvcc::newest(&*store, &key(0), Timestamp::MAX, Tier::Cache), Ok(Lookup::NeedsDisk));
+    (0..KEYS).for_each(|number| put(&*store, number, 6));
+    let read = |step: u64| {
+        let (store, number, at) = (store.clone(), step * 37 % (2 * KEYS), 4 + step % 3);
+        spawn(async move {
+            let expected = (number < KEYS && at > 4).then(|| stored(number, at));
+            assert_eq!(misses::read(&store, &[key(number)], Timestamp(at)).await, Some(vec![Ok(expected)]));
+        })
+    };
+    for reader in (0..2 * KEYS).map(read).collect::<Vec<_>>() {
+        reader.await.unwrap();
+    }
+    assert!(gauge(&*store, metrics::ROW_CACHE_BYTES) > KEYS as usize * VALUE_BYTES);
+}
+
+#[tokio::test]
+async fn a_read_of_many_keys_ends_when_its_values_are_large() {
+    let (_directory, store) = cold();
+    let keys: Vec<_> = (0..KEYS).map(key).collect();
+    let expected = (0..32).map(|number| Ok(Some(stored(number, 5)))).collect();
+    assert_eq!(misses::read(&store, &keys, Timestamp::MAX).await, Some(expected));
+}
+
+#[test]
+fn a_batch_does_not_cache_a_row_that_was_replaced_while_it_read_another() {
+    let (_directory, store) = cold();
+    let mut write = Some(|| put(&*store, 1, 6));
+    store.newest_versions(&[0, 1].map(|number| (key(number), Timestamp::MAX)), &mut |_| {
+        write.take().inspect(|write| write());
+        ControlFlow::Continue(())
+    });
+    assert_eq!(mvcc::newest(&*store, &key(1), Timestamp::MAX, Tier::Disk), Ok(Lookup::Found(stored(1, 6))));
 }
