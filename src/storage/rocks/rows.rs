@@ -65,7 +65,8 @@ impl Rows {
     /// Finds the first data key at or after `from` that belongs to the encoded key `prefix`. If the cache cannot
     /// answer, `read` looks it up in RocksDB.
     ///
-    /// Only lookups with [`Tier::Cache`], which are reads of clients, add rows to the cache.
+    /// Reads of clients ([`Tier::Cache`]) add rows to the cache. So do lookups of the newest version, by which every
+    /// replica evaluates conditions. Other lookups look for history, which is rarely read again.
     pub(super) fn first_version(
         &self,
         prefix: &[u8],
@@ -73,8 +74,9 @@ impl Rows {
         tier: Tier,
         mut read: impl FnMut(&[u8]) -> Result<Lookup<Row>>,
     ) -> Result<Lookup<Row>> {
+        let wants_history = || version::split(from).is_none_or(|(_, at)| at != Timestamp::MAX);
         match self.begin(prefix) {
-            Cached::Miss(_) if tier == Tier::Disk => read(from),
+            Cached::Miss(_) if tier == Tier::Disk && wants_history() => read(from),
             cached => self.finish(cached, prefix, from, read),
         }
     }
@@ -261,6 +263,15 @@ mod tests {
         rows.first_version(KEY, KEY, Tier::Cache, |_| Ok(Lookup::Found(row(9, "old")))).unwrap();
         rows.written(&put(&(row(8, "").0, vec![0; 20_000].into())));
         assert!(matches!(rows.begin(KEY), Cached::Miss(_)));
+    }
+
+    #[test]
+    fn the_lookup_of_a_condition_caches_its_row_but_a_lookup_of_history_does_not() {
+        let rows = Rows::new(1 << 20);
+        for (from, is_cached) in [(row(9, "").0, false), (version::key(KEY, Timestamp::MAX), true)] {
+            rows.first_version(KEY, &from, Tier::Disk, |_| Ok(Lookup::Found(row(9, "old")))).unwrap();
+            assert_eq!(matches!(rows.begin(KEY), Cached::Hit(_)), is_cached);
+        }
     }
 
     #[test]
