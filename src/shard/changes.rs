@@ -28,7 +28,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use trivet_base::keyspace::version;
 use trivet_base::runtime::planted::{self, Bug};
-use trivet_base::runtime::{Instant, spawn_blocking, timeout_at};
+use trivet_base::runtime::{Instant, timeout_at};
 use trivet_base::types::{Epoch, Error, Position, Reason, Result, Step, Timestamp};
 use trivet_storage::changes::{self, ChangedVersion, Interval, PageLimits};
 use trivet_storage::mvcc::Version;
@@ -117,7 +117,8 @@ impl Shard {
             let (page, rest) = match self.look(epoch, &request)? {
                 Look::Page { page, more } if request.with_replaced => {
                     let last_position = page.position.clone();
-                    let page = self.with_replaced(page, &request).await?;
+                    let horizon = self.state().trimmable().expired_at();
+                    let page = self.shared.replaced.add_to(page, &request, &self.engine, horizon).await?;
                     let rest = if more || page.position != last_position { Rest::Here } else { Rest::None };
                     (page, rest)
                 }
@@ -255,34 +256,6 @@ impl Shard {
             Ok(ShardChanges { changes: found.changes, position })
         }))
     }
-
-    /// Adds the replaced versions to a page that was made from the tail. Shortens the page if it gets too large.
-    async fn with_replaced(&self, mut page: ShardChanges, request: &FollowRequest) -> Result<ShardChanges> {
-        if page.changes.is_empty() {
-            return Ok(page);
-        }
-        let (engine, bytes_max) = (self.engine.clone(), request.limits.bytes_max);
-        let horizon = self.state().trimmable().expired_at();
-        let looked_up = spawn_blocking(move || {
-            let mut bytes = 0;
-            for at in 0..page.changes.len() {
-                if bytes >= bytes_max {
-                    page.cut(at);
-                    break;
-                }
-                let change = &mut page.changes[at];
-                let replaced = changes::replaced_by(&*engine, &change.key, change.version.timestamp)?;
-                change.replaced = replaced.filter(|replaced| !is_settled(replaced, horizon));
-                bytes += change.bytes();
-            }
-            Ok(page)
-        });
-        looked_up.await.map_err(|_| {
-            Error::internal(
-                "a lookup of replaced versions did not finish: the node is stopping or has failed; see its log",
-            )
-        })?
-    }
 }
 
 /// The timestamp up to which the changes of the requested range are complete.
@@ -297,7 +270,7 @@ fn resolved(state: &State, request: &FollowRequest) -> Timestamp {
 impl ShardChanges {
     /// Shortens a page that was made from the tail: removes the change at index `at` and all later ones. `at` must not
     /// be 0. If this separates the changes of one command, a search of the versions returns the rest of them.
-    fn cut(&mut self, at: usize) {
+    pub(super) fn cut(&mut self, at: usize) {
         let (last, first_left) = (&self.changes[at - 1], &self.changes[at]);
         let upto = first_left.version.timestamp;
         let within = last.version.timestamp == upto;

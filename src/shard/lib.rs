@@ -25,7 +25,7 @@
 //!   keeps its own `ledger`, which applies its commands. `owners` finds the owner of a range on this node.
 //! - `transactions` applies batches over several shards, and keeps their locks.
 //! - `changes` returns changes to consumers, from the `tail` of recent commands or from `searches` of the stored
-//!   versions.
+//!   versions. `replaced` adds the versions that recent changes have replaced.
 //! - `views` applies the commands of view maintenance. View maintenance collects changes for a short time, unless a
 //!   reader waits for them (`awaited`).
 //! - `redating` keeps a shard writable after a wrong clock has left timestamps from the future in it.
@@ -74,6 +74,7 @@ mod reads;
 mod record;
 mod redating;
 mod registry;
+mod replaced;
 mod sample;
 mod scratch;
 mod searches;

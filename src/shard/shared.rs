@@ -10,6 +10,7 @@ use trivet_base::runtime::Instant;
 use trivet_base::types::Timestamp;
 use trivet_storage::Reader;
 
+use super::replaced::Replaced;
 use super::state::State;
 use super::tail::Tail;
 
@@ -40,6 +41,8 @@ pub struct Shared {
     pub marked: watch::Sender<u64>,
     /// Recent changes, for consumers that follow the shard. Locked while the applied state is replaced.
     pub tail: Mutex<Tail>,
+    /// Finds the versions that the changes in the tail have replaced.
+    pub replaced: Replaced,
     /// Whether the replica was stopped, or the guest has left its carrier. Set before the data may change or disappear.
     ended: AtomicBool,
 }
@@ -53,6 +56,7 @@ impl Shared {
             marks: Mutex::new(Vec::new()),
             marked: watch::Sender::new(0),
             tail: Mutex::default(),
+            replaced: Replaced::default(),
             ended: AtomicBool::new(false),
         }
     }

@@ -12,7 +12,7 @@
 //! - The tail costs nothing if no consumer follows the shard. Otherwise it holds at most [`TAIL_BYTES_MAX`], however
 //!   slow the consumers are. A consumer that is too slow for the tail has to search the versions.
 //!
-//! Out of scope: the versions that a change replaced. They are read from storage for consumers that request them.
+//! Out of scope: the versions that a change replaced (`replaced`).
 
 use std::collections::VecDeque;
 use std::sync::Arc;
