@@ -15,7 +15,7 @@
 //! | `cost` | limits the steps of one evaluation | from the third |
 //! | `tags` | the functions that only `partition_by` has | all |
 //!
-//! `run` evaluates an expression for a document.
+//! `run` evaluates an expression for a document. `shortcut` evaluates simple conditions without the crate `cel`.
 //! `evaluation` holds the state of one evaluation, and `selection` parses the fields that an expression needs.
 
 mod checks;
@@ -25,6 +25,7 @@ mod numbers;
 mod patterns;
 mod run;
 mod selection;
+mod shortcut;
 mod syntax;
 mod tags;
 #[cfg(test)]
@@ -44,6 +45,7 @@ use self::evaluation::EVALUATION;
 use self::patterns::Patterns;
 pub use self::run::Run;
 use self::selection::select;
+use self::shortcut::Shortcut;
 use self::syntax::{Uses, parse, parse_with_uses, parts};
 
 /// Replaces the names of [`TIMES`] in the first edition. No function has this name, so the call fails as unknown.
@@ -101,6 +103,8 @@ pub struct Filter {
     selected: Option<Vec<String>>,
     /// The compiled patterns. `None` if the expression calls no function that needs an `Evaluation`.
     patterns: Option<Arc<Patterns>>,
+    /// The same condition in a form that needs no interpreter, if it has one.
+    shortcut: Option<Shortcut>,
 }
 
 impl Filter {
@@ -113,6 +117,7 @@ impl Filter {
     /// Compiles an expression; an error says what is wrong with it.
     pub fn compile_for(expression: &str, usage: Usage, edition: Edition) -> Result<Filter> {
         let (mut expression, uses) = usage.parse(expression)?;
+        let shortcut = Shortcut::of(&expression);
         let mut fields = HashSet::new();
         let (mut selected, mut reads) = (Vec::new(), 0);
         let is_document = |part: &Expr| matches!(part, Expr::Ident(name) if name == "doc");
@@ -151,7 +156,8 @@ impl Filter {
             Ok(())
         })?;
         let selected = (selected.len() == reads).then_some(selected);
-        Ok(Filter { expression, usage, uses, fields, selected, patterns: has_state.then(|| Arc::new(patterns)) })
+        let patterns = has_state.then(|| Arc::new(patterns));
+        Ok(Filter { expression, usage, uses, fields, selected, patterns, shortcut })
     }
 
     /// Checks the syntax of an expression, without compiling it.
@@ -186,7 +192,14 @@ impl Filter {
     /// Whether a document belongs to the view; an error if the expression cannot be evaluated for it. The expression
     /// must not use `item`.
     pub fn passes(&self, key: &[u8], value: &[u8]) -> std::result::Result<bool, String> {
-        self.run_on(key, value)?.passes("")
+        self.passes_shortcut(key, value).map_or_else(|| self.run_on(key, value)?.passes(""), Ok)
+    }
+
+    /// The result of [`Self::passes`], if the shortcut gives one.
+    fn passes_shortcut(&self, key: &[u8], value: &[u8]) -> Option<bool> {
+        let shortcut = self.shortcut.as_ref().filter(|_| key.len() + value.len() <= shortcut::INPUT_BYTES_MAX)?;
+        // An unreadable document is bad even if the condition uses only the key.
+        shortcut.holds(std::str::from_utf8(key).ok()?, &self.read(value)?)
     }
 
     /// Reads a document, to evaluate the expression for its elements.

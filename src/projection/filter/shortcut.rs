@@ -1,0 +1,156 @@
+//! Evaluates the most common conditions without the interpreter, which allocates for every variable and call.
+//!
+//! A shortcut compares texts with `==`, `!=` and `startsWith`, and combines the results with `!`, `&&` and `||`. A text
+//! is a literal, `key`, or a field of `doc`. These operations mean the same in all editions.
+//!
+//! A shortcut gives the interpreter's result or none. It gives none if a field is missing or is not a text, so the
+//! interpreter alone decides which documents are bad.
+
+use cel::common::ast::{Expr, IdedExpr, LiteralValue, operators};
+use serde_json::Value;
+
+/// Maximum size of a key and its document together, in bytes. A shortcut counts no steps. Up to this size, even the
+/// longest expression stays below their limit: it has under 1,024 operands, and each takes at most 8,192 steps.
+pub const INPUT_BYTES_MAX: usize = 16 << 10;
+
+/// A condition on texts.
+pub enum Shortcut {
+    /// `a == b`
+    Equal(Operand, Operand),
+    /// `a.startsWith(b)`
+    StartsWith(Operand, Operand),
+    /// `!a`
+    Not(Box<Shortcut>),
+    /// `a && b`
+    And(Box<Shortcut>, Box<Shortcut>),
+    /// `a || b`
+    Or(Box<Shortcut>, Box<Shortcut>),
+}
+
+/// A text in a condition.
+pub enum Operand {
+    /// A text in the expression.
+    Literal(String),
+    /// The key of the row.
+    Key,
+    /// The field of the document at this path.
+    Field(Vec<String>),
+}
+
+impl Shortcut {
+    /// Translates an expression that still has CEL's own operators. `None` if a part of it needs the interpreter.
+    pub fn of(expression: &IdedExpr) -> Option<Shortcut> {
+        let Expr::Call(call) = &expression.expr else { return None };
+        let boxed = |part| Shortcut::of(part).map(Box::new);
+        let equal = |left, right| Some(Shortcut::Equal(Operand::of(left)?, Operand::of(right)?));
+        Some(match (call.func_name.as_str(), call.target.as_deref(), &call.args[..]) {
+            (operators::EQUALS, None, [left, right]) => equal(left, right)?,
+            (operators::NOT_EQUALS, None, [left, right]) => Shortcut::Not(Box::new(equal(left, right)?)),
+            (operators::LOGICAL_NOT, None, [inner]) => Shortcut::Not(boxed(inner)?),
+            (operators::LOGICAL_AND, None, [left, right]) => Shortcut::And(boxed(left)?, boxed(right)?),
+            (operators::LOGICAL_OR, None, [left, right]) => Shortcut::Or(boxed(left)?, boxed(right)?),
+            ("startsWith", Some(text), [prefix]) => Shortcut::StartsWith(Operand::of(text)?, Operand::of(prefix)?),
+            _ => return None,
+        })
+    }
+
+    /// Whether the condition holds. `None` if the interpreter must decide.
+    pub fn holds(&self, key: &str, document: &Value) -> Option<bool> {
+        Some(match self {
+            Shortcut::Equal(left, right) => left.text(key, document)? == right.text(key, document)?,
+            Shortcut::StartsWith(text, prefix) => text.text(key, document)?.starts_with(prefix.text(key, document)?),
+            Shortcut::Not(inner) => !inner.holds(key, document)?,
+            Shortcut::And(left, right) => left.holds(key, document)? && right.holds(key, document)?,
+            Shortcut::Or(left, right) => left.holds(key, document)? || right.holds(key, document)?,
+        })
+    }
+}
+
+impl Operand {
+    fn of(expression: &IdedExpr) -> Option<Operand> {
+        match &expression.expr {
+            Expr::Literal(LiteralValue::String(text)) => Some(Operand::Literal(text.inner().to_owned())),
+            Expr::Ident(name) if name == "key" => Some(Operand::Key),
+            Expr::Ident(name) if name == "doc" => Some(Operand::Field(Vec::new())),
+            Expr::Select(select) if !select.test => {
+                let Operand::Field(mut path) = Operand::of(&select.operand)? else { return None };
+                path.push(select.field.clone());
+                Some(Operand::Field(path))
+            }
+            _ => None,
+        }
+    }
+
+    fn text<'a>(&'a self, key: &'a str, document: &'a Value) -> Option<&'a str> {
+        match self {
+            Operand::Literal(text) => Some(text),
+            Operand::Key => Some(key),
+            Operand::Field(path) => path.iter().try_fold(document, |value, name| value.get(name))?.as_str(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+    use proptest::sample::select;
+    use trivet_base::types::Edition;
+
+    use super::super::Filter;
+
+    fn condition() -> impl Strategy<Value = String> {
+        let operand = || select(vec!["key", "doc.a", "doc.a", "doc.b", "doc.c.a", "doc", "''", "'a'", "'ä'", "'1'"]);
+        let comparison = (operand(), 0..3, operand()).prop_map(|(left, operator, right)| match operator {
+            0 => format!("{left} == {right}"),
+            1 => format!("{left} != {right}"),
+            _ => format!("{left}.startsWith({right})"),
+        });
+        comparison.prop_recursive(3, 8, 2, |inner| {
+            (inner.clone(), 0..4, inner).prop_map(|(left, operator, right)| match operator {
+                0 => format!("!({left})"),
+                1 => format!("({left}) && ({right})"),
+                2 => format!("{left} && {right}"),
+                _ => format!("{left} || {right}"),
+            })
+        })
+    }
+
+    fn document() -> impl Strategy<Value = String> {
+        let value = || {
+            prop_oneof![
+                5 => select(vec![r#""""#, r#""a""#, r#""\u0061""#, r#""äb""#, r#""1""#, r#""1.0""#]),
+                1 => select(vec!["1", "null", "true", r#"["a"]"#, "{}", "1e999", r#""\ud800""#]),
+            ]
+        };
+        (value(), value(), select(vec!["a", "b", "b", "c", "unused"]), value())
+            .prop_map(|(a, inner, name, last)| format!(r#"{{"a":{a},"c":{{"a":{inner}}},"{name}":{last}}}"#))
+    }
+
+    #[test]
+    fn the_usual_condition_on_orders_needs_no_interpreter() {
+        let text = "!key.startsWith('{') && doc.status != 'cancelled' && doc.status != 'refunded'";
+        let filter = Filter::compile(text, Edition::NEWEST).expect("an expression");
+        assert_eq!(filter.passes_shortcut(b"o", br#"{"status":"paid"}"#), Some(true));
+        assert_eq!(filter.passes_shortcut(b"o", br#"{"status":"refunded"}"#), Some(false));
+        assert_eq!(filter.passes_shortcut(b"{o}", b"{}"), Some(false));
+        assert_eq!(filter.passes_shortcut(b"o", b"{}"), None);
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { cases: 300, failure_persistence: None, ..ProptestConfig::default() })]
+
+        #[test]
+        fn a_shortcut_agrees_with_the_interpreter(
+            condition in condition(),
+            edition in select(vec![Edition::First, Edition::Second, Edition::Third, Edition::NEWEST]),
+            rows in prop::collection::vec((select(vec![&b"a"[..], b"ab", b"1", b"\xc3\xa4", b"\xc3"]), document()), 20),
+        ) {
+            let filter = Filter::compile(&condition, edition).expect("an expression");
+            prop_assert!(filter.shortcut.is_some());
+            for (key, document) in rows {
+                let interpreted = filter.run_on(key, document.as_bytes()).and_then(|mut run| run.passes(""));
+                prop_assert_eq!(filter.passes(key, document.as_bytes()), interpreted, "{:?} {}", key, document);
+            }
+        }
+    }
+}
