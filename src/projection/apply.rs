@@ -4,6 +4,8 @@
 //! written even if the row does not exist. So each row that an effect names gets a version with the effect's timestamp.
 
 use std::collections::BTreeMap;
+use std::fmt::{Display, Write};
+use std::ops::Bound;
 
 use bytes::Bytes;
 use serde_json::value::RawValue;
@@ -14,6 +16,9 @@ use super::decimal::Decimal;
 use super::document::push_text;
 use super::effect::{Effect, FunctionKind, GroupValue, RowChange};
 use super::key;
+
+/// Memory reserved at once for each value in the row of a group or in its totals, in bytes.
+const VALUE_BYTES_USUAL: usize = 24;
 
 /// The rows that a shard of the view holds.
 pub trait Members {
@@ -78,8 +83,9 @@ impl Totals {
     }
 
     fn encode(&self) -> Bytes {
-        let mut out = self.count.to_string();
-        self.sums.iter().for_each(|sum| out.push_str(&format!(" {sum}")));
+        let mut out = String::with_capacity(VALUE_BYTES_USUAL * (1 + self.sums.len()));
+        push(&mut out, self.count);
+        self.sums.iter().for_each(|sum| push(&mut out, format_args!(" {sum}")));
         out.into()
     }
 }
@@ -113,16 +119,10 @@ impl Above<'_> {
     /// would damage the row that their value is written into.
     fn edge(&self, prefix: &[u8], end: End) -> Result<Option<Bytes>> {
         let last = end == End::Last;
-        let from = Bytes::copy_from_slice(prefix);
-        let mut changed: Vec<(&Bytes, &Option<Bytes>)> =
-            self.changed.range(from..).take_while(|(key, _)| key.starts_with(prefix)).collect();
-        if last {
-            changed.reverse();
-        }
-        let above = changed.into_iter().find_map(|(key, value)| {
-            let value = value.clone().filter(is_json)?;
-            Some((key.clone(), value))
-        });
+        let from = self.changed.range::<[u8], _>((Bound::Included(prefix), Bound::Unbounded));
+        let changed = from.take_while(|(key, _)| key.starts_with(prefix));
+        let mut usable = changed.filter_map(|(key, value)| Some((key, value.as_ref().filter(|value| is_json(value))?)));
+        let above = if last { usable.last() } else { usable.next() };
         let mut beyond: Option<Bytes> = None;
         let stored = loop {
             let found = if last {
@@ -137,15 +137,16 @@ impl Above<'_> {
             }
         };
         Ok(match (above, stored) {
-            (Some(one), Some(other)) => Some(if (one.0 < other.0) != last { one.1 } else { other.1 }),
-            (one, other) => one.or(other).map(|(_, value)| value),
+            (Some(one), Some(other)) => Some(if (*one.0 < other.0) != last { one.1.clone() } else { other.1 }),
+            (Some((_, value)), None) => Some(value.clone()),
+            (None, other) => other.map(|(_, value)| value),
         })
     }
 
     fn group(&self, tag: &Bytes, label: &str, values: &[GroupValue], totals: &Totals) -> Result<Bytes> {
         let further = values.iter().filter(|value| value.what == FunctionKind::Label).map(|value| value.name.as_str());
         let labels: Vec<&str> = std::iter::once(label).chain(further).collect();
-        let mut out = String::new();
+        let mut out = String::with_capacity(VALUE_BYTES_USUAL * (1 + values.len()));
         for (label, value) in labels.iter().zip(key::values_of_tag(tag, labels.len())) {
             out.push(if out.is_empty() { '{' } else { ',' });
             push_text(&mut out, label);
@@ -154,25 +155,24 @@ impl Above<'_> {
         }
         let mut sums = totals.sums.iter().copied();
         let mut next_sum = || sums.next().unwrap_or_default();
-        for (place, values) in values.iter().enumerate() {
-            let value = match values.what {
-                FunctionKind::Label => continue,
-                FunctionKind::Count => totals.count.to_string(),
-                FunctionKind::Sum => next_sum().to_string(),
-                FunctionKind::Avg => {
-                    average(next_sum(), next_sum()).map_or_else(|| "null".to_owned(), |mean| mean.to_string())
-                }
+        for (place, value) in values.iter().enumerate().filter(|(_, value)| value.what != FunctionKind::Label) {
+            out.push(',');
+            push_text(&mut out, &value.name);
+            out.push(':');
+            match value.what {
+                FunctionKind::Label => {}
+                FunctionKind::Count => push(&mut out, totals.count),
+                FunctionKind::Sum => push(&mut out, next_sum()),
+                FunctionKind::Avg => match average(next_sum(), next_sum()) {
+                    Some(mean) => push(&mut out, mean),
+                    None => out.push_str("null"),
+                },
                 FunctionKind::Min | FunctionKind::Max => {
                     let prefix = key::under(tag, &key::members_of(place));
-                    let end = if values.what == FunctionKind::Max { End::Last } else { End::First };
-                    let found = self.edge(&prefix, end)?;
-                    found.map_or_else(|| "null".to_owned(), |raw| String::from_utf8_lossy(&raw).into_owned())
+                    let end = if value.what == FunctionKind::Max { End::Last } else { End::First };
+                    out.push_str(&String::from_utf8_lossy(self.edge(&prefix, end)?.as_deref().unwrap_or(b"null")));
                 }
-            };
-            out.push(',');
-            push_text(&mut out, &values.name);
-            out.push(':');
-            out.push_str(&value);
+            }
         }
         out.push('}');
         Ok(out.into())
@@ -197,6 +197,10 @@ impl Above<'_> {
         out.push(b'}');
         Ok(Some(out.into()))
     }
+}
+
+fn push(out: &mut String, value: impl Display) {
+    write!(out, "{value}").expect("a string accepts any text");
 }
 
 fn is_json(value: &Bytes) -> bool {

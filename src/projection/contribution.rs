@@ -16,6 +16,9 @@ use super::key::{self, VIEW_KEY_BYTES_MAX};
 use super::order::ordering;
 use super::source::{PartitionValue, Source};
 
+/// Memory reserved at once for the part of a key after its tag, in bytes.
+const REST_BYTES_USUAL: usize = 80;
+
 /// An error says why a document is bad. It names fields and contains no values.
 type Result<T> = std::result::Result<T, String>;
 
@@ -178,13 +181,13 @@ impl Contributor {
         elements: &[Element<'a>],
     ) -> Result<()> {
         for together in elements.chunks(if self.declared.distinct { elements.len() } else { 1 }) {
-            let mut rest = String::new();
+            let mut rest = String::with_capacity(REST_BYTES_USUAL);
             for order in &self.declared.order_by {
                 rest.push(':');
                 let scalar = input.fields.scalar(&order.path, &together[0])?;
                 rest.push_str(&order_of(&scalar, order.descending, &order.path)?);
             }
-            rest.push_str(&format!("{}/{}", self.number_in_keys, percent_encoded(input.key)));
+            rest.extend([self.number_in_keys.as_str(), "/", &percent_encoded(input.key)]);
             if self.declared.has_row_per_element() {
                 rest.push_str(&format!("/{:03}", together[0].index));
             }

@@ -116,9 +116,14 @@ impl fmt::Display for Decimal {
             (whole, parts) => ("-", whole.wrapping_add(1).unsigned_abs(), SCALE - parts),
         };
         write!(f, "{sign}{whole}")?;
-        let fraction = format!("{parts:018}");
-        let fraction = fraction.trim_end_matches('0');
-        if fraction.is_empty() { Ok(()) } else { write!(f, ".{fraction}") }
+        if parts == 0 {
+            return Ok(());
+        }
+        let (mut fraction, mut digits) = (parts, DIGITS);
+        while fraction.is_multiple_of(10) {
+            (fraction, digits) = (fraction / 10, digits - 1);
+        }
+        write!(f, ".{fraction:0digits$}")
     }
 }
 

@@ -1,7 +1,7 @@
 //! Changes of rows of a view. They are self-contained, because the shard that applies them does not know the view's
 //! definition.
 
-use std::collections::HashMap;
+use std::collections::hash_map::{Entry, HashMap};
 
 use bytes::{Buf, BufMut, Bytes};
 use trivet_base::types::{Error, Result};
@@ -112,7 +112,8 @@ impl Effect {
 
     /// The stored form.
     pub fn encode(&self) -> Bytes {
-        let mut out = vec![FORMAT];
+        let mut out = Vec::with_capacity(self.bytes());
+        out.push(FORMAT);
         put_bytes(&mut out, &self.tag);
         match &self.change {
             RowChange::Put { rest, value } => {
@@ -244,10 +245,12 @@ pub fn coalesce(effects: Vec<Effect>) -> Vec<Effect> {
             RowChange::Put { rest, .. } | RowChange::Delete { rest } => (&mut rows, Some(rest.clone())),
             RowChange::Group { .. } | RowChange::Merge { .. } => (&mut groups, None),
         };
-        match places.get(&(effect.tag.clone(), rest.clone())) {
-            Some(&place) if list[place].takes_up(&effect.change) => list[place].take_up(effect.change),
-            _ => {
-                places.insert((effect.tag.clone(), rest), list.len());
+        match places.entry((effect.tag.clone(), rest)) {
+            Entry::Occupied(place) if list[*place.get()].takes_up(&effect.change) => {
+                list[*place.get()].take_up(effect.change)
+            }
+            place => {
+                place.insert_entry(list.len());
                 list.push(effect);
             }
         }
