@@ -37,6 +37,8 @@
 mod busy;
 mod copies;
 mod even;
+#[cfg(test)]
+mod large;
 mod leadership;
 mod load;
 mod model;
