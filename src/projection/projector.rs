@@ -1,9 +1,10 @@
 //! Compiled definitions, which turn a change of one source row into effects on rows of the view.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Edition, Result};
 
 use super::contribution::{Contribution, Contributor};
@@ -61,7 +62,8 @@ impl Projector {
     }
 
     /// Projects a change of one row of source number `source`. `before` and `after` are the row's values, `None` if
-    /// there is no row. A bad document counts as no row.
+    /// there is no row. A bad document counts as no row. Rows and groups to which both values contribute the same get
+    /// no effect.
     pub fn effects(&self, source: usize, key: &[u8], before: Option<&[u8]>, after: Option<&[u8]>) -> Projected {
         let mut projected = Projected::default();
         let was = before.and_then(|value| self.contributions(source, key, value).ok()).unwrap_or_default();
@@ -74,26 +76,32 @@ impl Projector {
             }
         };
         let effects = &mut projected.effects;
+        let mut old_rows = BTreeMap::new();
         if !was.is_empty() {
-            let kept: BTreeSet<(&Bytes, &Bytes)> = rows_of(&is).map(|(tag, rest, _)| (tag, rest)).collect();
-            for (tag, rest, _) in rows_of(&was).filter(|&(tag, rest, _)| !kept.contains(&(tag, rest))) {
-                effects.push(Effect { tag: tag.clone(), change: RowChange::Delete { rest: rest.clone() } });
+            let new_rows: BTreeMap<_, _> = rows_of(&is).collect();
+            for (row @ (tag, rest), value) in rows_of(&was) {
+                if new_rows.contains_key(&row) {
+                    old_rows.insert(row, value);
+                } else {
+                    effects.push(Effect { tag: tag.clone(), change: RowChange::Delete { rest: rest.clone() } });
+                }
             }
         }
-        for (tag, rest, value) in rows_of(&is) {
+        for ((tag, rest), value) in rows_of(&is).filter(|(row, value)| old_rows.get(row) != Some(value)) {
             let change = RowChange::Put { rest: rest.clone(), value: value.clone() };
             effects.push(Effect { tag: tag.clone(), change });
         }
+        let (removed, added) = (except(&was, &is), except(&is, &was));
         match self.kind {
             Kind::Rekeyed => {}
             Kind::Aggregate => {
-                for (part, sign) in was.iter().map(|part| (part, -1)).chain(is.iter().map(|part| (part, 1_i64))) {
+                for (part, sign) in removed.map(|part| (part, -1)).chain(added.map(|part| (part, 1_i64))) {
                     let sums = part.sums.iter().map(|&sum| if sign < 0 { sum.negated() } else { sum }).collect();
                     effects.push(Effect { tag: part.tag.clone(), change: self.group_change(sign * part.count, sums) });
                 }
             }
             Kind::Merged => {
-                let mut tags: Vec<&Bytes> = was.iter().chain(&is).map(|part| &part.tag).collect();
+                let mut tags: Vec<&Bytes> = removed.chain(added).map(|part| &part.tag).collect();
                 tags.dedup();
                 for tag in tags {
                     effects.push(Effect { tag: tag.clone(), change: self.group_change(0, Vec::new()) });
@@ -180,7 +188,17 @@ impl Projector {
     }
 }
 
-/// The rows of some contributions: the tag, the rest of the key, and the value.
-fn rows_of(parts: &[Contribution]) -> impl Iterator<Item = (&Bytes, &Bytes, &Bytes)> {
-    parts.iter().flat_map(|part| part.rows.iter().map(move |(rest, value)| (&part.tag, rest, value)))
+/// The rows of some contributions: the tag with the rest of the key, and the value.
+fn rows_of(parts: &[Contribution]) -> impl Iterator<Item = ((&Bytes, &Bytes), &Bytes)> {
+    parts.iter().flat_map(|part| part.rows.iter().map(move |(rest, value)| ((&part.tag, rest), value)))
+}
+
+/// The contributions that have no equal among `others`, which are in the order of their tags.
+fn except<'a>(parts: &'a [Contribution], others: &'a [Contribution]) -> impl Iterator<Item = &'a Contribution> {
+    parts.iter().filter(|part| {
+        let Ok(place) = others.binary_search_by(|other| other.tag.cmp(&part.tag)) else { return true };
+        let other = &others[place];
+        let ignores_members = planted::is(Bug::UnmovedExtreme) && !part.sums.is_empty();
+        part.count != other.count || part.sums != other.sums || (part.rows != other.rows && !ignores_members)
+    })
 }

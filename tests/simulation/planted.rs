@@ -66,6 +66,8 @@ found! {
     a_view_update_applied_twice_is_found: IntakeTwice;
     a_token_compared_with_versions_of_the_view_is_found: TokenOfTheView;
     a_view_that_stops_at_a_replaced_document_is_found: StopAtReplaced;
+    a_group_that_misses_its_new_maximum_is_found: UnmovedExtreme;
+    a_stale_group_in_the_cache_is_found: StaleGroup;
     a_node_that_follows_a_wrong_clock_is_found: ClockFollowedAnywhere;
     a_write_refused_after_it_was_sent_is_found: RefusedAfterSending;
     a_client_that_returns_to_older_rules_is_found: OlderRules;

@@ -121,6 +121,13 @@ fn exposing(bug: Bug, plan: Plan) -> Plan {
         // The new leader of a source must send an update while that of the old leader is not yet applied.
         Bug::WatermarkFallsBack | Bug::IntakeTwice => plan.views(false).sync_ms(20).faults(&[Transfer, SlowDisk]),
         Bug::StopAtReplaced => plan.views(true),
+        // An order must change only its time, and a read must come before the next change of its group.
+        Bug::UnmovedExtreme => plan.views(false).fast(),
+        // A running replica of a view must miss more entries than the leader keeps, and apply more after the snapshot.
+        Bug::StaleGroup => {
+            let plan = Plan { storm: ms(8_000), ..plan }.views(false).fast().short_logs();
+            plan.faults(&[Partition, Snapshot, Pause]).every_ms(800, 1_500).lasting_ms(500, 1_500)
+        }
         // While one clock is hours off, the others must agree.
         Bug::ClockFollowedAnywhere => Plan { jump_ms: 2_000, ..plan }.faults(&[Hours]),
         // Calls must wait so long that the client refuses some, while others are unanswered.

@@ -19,6 +19,7 @@ use trivet::types::{
 };
 
 use super::extra::{self, Extra};
+use super::naive::Order;
 use super::{
     BY_USER, Fate, PAGES, PROFILES, STATS, STOCK, Seen, Shared, ViewPlan, ViewRead, Writing, table_of, user_key,
 };
@@ -27,6 +28,10 @@ use crate::run::Report;
 
 /// One of this many orders has a time to live.
 const EXPIRING_ONE_IN: usize = 6;
+/// Of a thousand writes that replace an order, this many keep its user.
+const KEEPS_USER_PER_MILLE: u64 = 500;
+/// Of a thousand writes that keep the user, this many keep the amount. Independently, half of them keep the time.
+const KEEPS_AMOUNT_PER_MILLE: u64 = 750;
 /// Shortest time to live.
 const TTL_MIN: Duration = Duration::from_millis(5);
 /// Longest time to live.
@@ -75,12 +80,20 @@ impl Clerk {
         format!("u{}", self.random.below(self.plan.users))
     }
 
+    /// The order that the last write of this key has sent, unless the views leave it out.
+    fn last_order(&self, key: &Bytes) -> Option<Order> {
+        let book = self.book.lock();
+        super::naive::order(book.writes.iter().rfind(|writing| writing.key == *key)?.document.as_ref()?)
+    }
+
     /// Composes the document with number `w`.
     fn compose(&mut self, key: &Bytes, w: usize) -> String {
         if table_of(key) == STOCK {
             return w.to_string();
         }
-        let user = self.user();
+        // An order that keeps some fields leaves some rows and groups of the views unchanged.
+        let kept = self.last_order(key).filter(|_| self.random.per_mille(KEEPS_USER_PER_MILLE));
+        let user = kept.as_ref().map_or_else(|| self.user(), |order| order.user.clone());
         self.concerned.push(user.clone());
         if table_of(key) == PROFILES {
             let level = self.random.below(100);
@@ -89,7 +102,14 @@ impl Clerk {
                 _ => format!(r#"{{"user":"{user}","level":{level},"w":{w}}}"#),
             };
         }
-        let (placed, cents) = (self.random.within(1, 9_999), self.random.within(1, 9_999_999));
+        let placed = match &kept {
+            Some(order) if self.random.per_mille(500) => order.placed,
+            _ => self.random.within(1, 9_999),
+        };
+        let cents = match &kept {
+            Some(order) if self.random.per_mille(KEEPS_AMOUNT_PER_MILLE) => order.cents,
+            _ => self.random.within(1, 9_999_999),
+        };
         let state = *self.random.pick(&["awaiting_payment", "paid", "paid", "shipped", "shipped", "test"]);
         let items = match self.plan.extra() {
             Some(Extra::Items { .. } | Extra::Sales { .. }) => format!(r#","items":{}"#, extra::items(placed, cents)),
