@@ -17,6 +17,7 @@ use trivet_storage::{Engine, Family, LogWriter, Lookup, Tier, log_keys};
 use trivet_wire::proto::internal as proto;
 
 use super::apply::{Applier, SnapshotFiles};
+use super::commit_delay::FollowerReads;
 use super::confirm::Confirmer;
 use super::error::{GroupError, LeaderHint, ProposeError, SnapshotError};
 use super::log::LogStore;
@@ -60,6 +61,7 @@ pub(super) struct Inner {
     /// Whether this replica has recently received messages from a leader.
     pub(super) leader_activity: Arc<LeaderActivity>,
     pub(super) confirmer: Confirmer,
+    pub(super) follower_reads: FollowerReads,
     /// The background tasks of the replica.
     tasks: parking_lot::Mutex<Vec<Task<()>>>,
 }
@@ -87,6 +89,7 @@ impl Group {
         let behind = Behind::default();
         let confirmer = Confirmer::new(transport.clone(), clock.clone());
         let network = Network::new(shard, replica, timers, log.clone(), behind.clone(), transport, clock.clone());
+        let follower_reads = network.follower_reads.clone();
         let raft = Raft::new(options.replica.0, config, network, log.clone(), applier)
             .await
             .map_err(|error| GroupError::Start(error.to_string()))?;
@@ -106,6 +109,7 @@ impl Group {
             behind,
             leader_activity: Arc::default(),
             confirmer,
+            follower_reads,
             tasks: parking_lot::Mutex::default(),
         });
         *inner.tasks.lock() = vec![keeper::spawn(&inner), pulse::spawn(&inner, &clock)];

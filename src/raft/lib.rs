@@ -49,6 +49,7 @@
 mod apply;
 mod cache;
 mod codec;
+mod commit_delay;
 mod confirm;
 mod error;
 mod first_entry;

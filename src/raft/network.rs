@@ -5,7 +5,7 @@
 //! sets a timeout for each response. Otherwise a link that silently loses messages would stop replication forever.
 //!
 //! An append request without entries only announces the commit index, and the next request with entries announces it
-//! too. So an empty request waits briefly, and is dropped if a request with entries follows. Because of this delay,
+//! too. So an empty request waits (`commit_delay`), and is dropped if a request with entries follows. Because of this,
 //! followers may apply entries later. A read at a follower that must see a certain version then waits longer, or asks
 //! the leader.
 //!
@@ -43,6 +43,7 @@ use trivet_base::types::{NodeId, ReplicaId, ShardId};
 use trivet_wire::proto::internal as proto;
 
 use super::apply::SnapshotFiles;
+use super::commit_delay::{CommitDelay, FollowerReads};
 use super::log::LogStore;
 use super::options::Timers;
 use super::runtime::with_clock_limit;
@@ -54,10 +55,6 @@ use super::{codec, metrics};
 const WINDOW_REQUESTS: usize = 32;
 /// Bytes in flight to one replica at which no further request is sent.
 const WINDOW_BYTES: usize = 4 << 20;
-
-/// How long an empty append request waits for one with entries. This must stay well below the time for which a read at
-/// a follower waits for its version (`shard::reads`). Otherwise all such reads would send a request to the leader.
-const COMMIT_ONLY_DELAY: Duration = Duration::from_millis(1);
 
 type RpcError = RPCError<TypeConfig>;
 
@@ -93,6 +90,8 @@ pub struct Network {
     /// this index to the followers.
     log: LogStore,
     behind: Behind,
+    /// Says whether followers need the commit index soon.
+    pub follower_reads: FollowerReads,
     transport: Arc<dyn Transport>,
     clock: Clock,
 }
@@ -108,7 +107,8 @@ impl Network {
         transport: Arc<dyn Transport>,
         clock: Clock,
     ) -> Network {
-        Network { group, from, append_timeout: 2 * timers.election_max, log, behind, transport, clock }
+        let (append_timeout, follower_reads) = (2 * timers.election_max, FollowerReads::default());
+        Network { group, from, append_timeout, log, behind, follower_reads, transport, clock }
     }
 }
 
@@ -276,7 +276,7 @@ impl NetStreamAppend<TypeConfig> for Peer {
             deadline: None,
             timer: None,
             ended: false,
-            flowing: false,
+            commit_delay: CommitDelay::default(),
             commit_notice: None,
         });
         std::future::ready(Ok(stream)).boxed()
@@ -313,9 +313,7 @@ struct Appends<S> {
     /// Wakes the task at or before `deadline`. It is set again only when it expires, not for every response.
     timer: Option<Timer>,
     ended: bool,
-    /// Whether this stream has sent entries. Until then, empty requests are sent at once, because openraft uses them to
-    /// find out where the follower's log ends.
-    flowing: bool,
+    commit_delay: CommitDelay,
     /// A request that only announces a commit index, with a timer. It is sent when the timer expires, unless a request
     /// with entries comes first.
     commit_notice: Option<(AppendRequest, Timer)>,
@@ -330,17 +328,7 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Appends<S> {
             }
             let stamped_by = answerable_by(&self.in_flight);
             match with_clock_limit(stamped_by, || input.poll_next_unpin(context)) {
-                Poll::Ready(Some(request)) if request.entries.is_empty() && self.flowing => {
-                    // A later commit index replaces the earlier one, but does not restart the timer.
-                    let timer = self.commit_notice.take().map(|(_, timer)| timer);
-                    let timer = timer.unwrap_or_else(|| Box::pin(runtime::sleep(COMMIT_ONLY_DELAY)));
-                    self.commit_notice = Some((request, timer));
-                }
-                Poll::Ready(Some(request)) => {
-                    self.flowing |= !request.entries.is_empty();
-                    self.commit_notice = None;
-                    self.send(request);
-                }
+                Poll::Ready(Some(request)) => self.send_or_delay(request),
                 Poll::Ready(None) => self.input = None,
                 Poll::Pending => break,
             }
@@ -351,6 +339,18 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Appends<S> {
         {
             self.send(request);
         }
+    }
+
+    fn send_or_delay(&mut self, request: AppendRequest) {
+        let timer = self.commit_notice.take().map(|(_, timer)| timer);
+        if !request.entries.is_empty() {
+            self.commit_delay.note_entries(self.peer.network.clock.now());
+        } else if let Some(delay) = self.commit_delay.next(&self.peer.network.follower_reads) {
+            // A later commit index replaces the earlier one, but does not restart the timer.
+            self.commit_notice = Some((request, timer.unwrap_or_else(|| Box::pin(runtime::sleep(delay)))));
+            return;
+        }
+        self.send(request);
     }
 
     fn send(&mut self, request: AppendRequest) {
