@@ -45,6 +45,8 @@ pub enum Waiting {
     Reader {
         /// Receives the proof.
         proven: oneshot::Sender<Result<Proof, Error>>,
+        /// The number of reads for which the reader waits.
+        reads: u32,
         /// Whether the reader waits until views have applied the changes that the proof covers ([`Awaited`]).
         awaited: bool,
     },
@@ -66,6 +68,11 @@ impl Waiting {
             Waiting::Reader { awaited, .. } | Waiting::Replica { awaited, .. } => *awaited,
             Waiting::Later => false,
         }
+    }
+
+    /// The number of reads that the entry stands for.
+    fn reads(&self) -> f64 {
+        if let Waiting::Reader { reads, .. } = self { (*reads).into() } else { 1.0 }
     }
 
     /// Whether the reader no longer waits.
@@ -117,7 +124,7 @@ impl Gate {
             if waiting.is_empty() {
                 continue;
             }
-            ::metrics::histogram!(metrics::GATE_READS).record(waiting.len() as f64);
+            ::metrics::histogram!(metrics::GATE_READS).record(waiting.iter().map(Waiting::reads).sum::<f64>());
             let asked = self.clock.now();
             self.proofs.begin(asked);
             let leads = self.group.watch().borrow().is_leader();

@@ -28,6 +28,7 @@
 //! requested time, nothing can be written at or before that time any more, neither in this shard nor in the children of
 //! its splits.
 
+mod cached;
 mod lookups;
 mod sealed;
 
@@ -241,7 +242,7 @@ impl Shard {
         if !needs_proof {
             return Ok(known);
         }
-        let proof = self.prove(deadline, false).await?;
+        let proof = self.prove(1, deadline, false).await?;
         // If the range has changed meanwhile, the proof is for the new range.
         if proof.epoch == epoch { Ok(Some(proof)) } else { Err(self.wrong_epoch()) }
     }
@@ -296,17 +297,17 @@ impl Shard {
     ///
     /// Errors: `TOO_STALE`, naming the leader, if this replica cannot prove its freshness.
     pub async fn catch_up(&self, deadline: Instant, awaited: bool) -> Result<()> {
-        self.prove(deadline, awaited).await.map(|_| ())
+        self.prove(1, deadline, awaited).await.map(|_| ())
     }
 
     /// Waits at the gate for a proof. Afterwards, the state of this replica, whatever its role, contains every write
     /// acknowledged before the call.
-    async fn prove(&self, deadline: Instant, awaited: bool) -> Result<Proof> {
+    async fn prove(&self, reads: u32, deadline: Instant, awaited: bool) -> Result<Proof> {
         if planted::is(Bug::UnconfirmedRead) && self.is_leader() {
             return Ok(Proof { asked: self.clock.now(), epoch: self.state().epoch });
         }
         let (reader, proven) = oneshot::channel();
-        self.line.gate.try_send(Waiting::Reader { proven: reader, awaited }).map_err(|_| {
+        self.line.gate.try_send(Waiting::Reader { proven: reader, reads, awaited }).map_err(|_| {
             Error::new(Reason::Overloaded, "too many reads wait for this shard; slow down")
                 .with_retry_after(OVERLOADED_RETRY)
         })?;

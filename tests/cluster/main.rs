@@ -15,6 +15,7 @@ mod bad_bytes;
 mod bad_disks;
 mod bad_documents;
 mod bad_neighbours;
+mod batched_gets;
 mod batches;
 mod bench;
 mod carriers;

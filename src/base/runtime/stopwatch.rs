@@ -113,11 +113,16 @@ impl Stopwatch {
         TRACE.set(trace);
         let polled = poll();
         TRACE.set(None);
-        let now = clock.now();
+        self.begin(WAIT.get(), clock.now());
+        self.place = PLACE.get();
+        polled
+    }
+
+    /// Ends the current wait and begins another.
+    pub fn begin(&mut self, wait: Wait, now: Instant) {
         let waited = &mut self.waited_us[self.wait as usize];
         *waited = waited.saturating_add(micros(now.saturating_duration_since(self.last)));
-        (self.last, self.wait, self.place) = (now, WAIT.get(), PLACE.get());
-        polled
+        (self.last, self.wait) = (now, wait);
     }
 
     /// The last shard to which the call was routed.

@@ -273,6 +273,12 @@ impl<'a, F> Measured<'a, F> {
         self
     }
 
+    /// Records a wait that the call has shared with others, from `since` until now.
+    pub fn after(mut self, wait: Wait, since: Instant) -> Measured<'a, F> {
+        self.call.watch.begin(wait, since);
+        self
+    }
+
     /// Adds the `tracestate` that came with the caller's trace context. The span of the call keeps it.
     pub fn with_trace_state(mut self, state: Option<String>) -> Measured<'a, F> {
         if let (Some(traced), Some(state)) = (&mut self.call.trace, state) {

@@ -59,7 +59,7 @@ pub struct Router {
     pub(super) key_formats: KeyFormats,
     pub(super) fitness: Arc<Fitness>,
     pub(super) transactions: Arc<Transactions>,
-    requests: Requests,
+    pub(super) requests: Requests,
     /// The bytes of values that reads of many keys hold.
     reading_bytes: AtomicUsize,
     /// When each unknown table name was last looked up.

@@ -4,6 +4,8 @@ use metrics::Counter;
 
 /// Requests forwarded to another node.
 pub const FORWARDED: &str = "trivet_door_forwarded_total";
+/// Gets that were answered in a batch.
+pub const BATCHED_GETS: &str = "trivet_door_batched_gets_total";
 /// Requests, by kind.
 pub const REQUESTS: &str = "trivet_door_requests_total";
 
@@ -11,6 +13,7 @@ pub const REQUESTS: &str = "trivet_door_requests_total";
 pub fn describe() {
     metrics::describe_counter!(FORWARDED, "Requests forwarded to the node that can answer them");
     metrics::describe_counter!(REQUESTS, "Requests for data by kind");
+    metrics::describe_counter!(BATCHED_GETS, "Linearizable gets that were answered from memory, in batches");
     Requests::look_up();
 }
 
@@ -21,6 +24,8 @@ pub(super) struct Requests {
     pub(super) scan: Counter,
     pub(super) history: Counter,
     pub(super) changes: Counter,
+    /// The handle of [`BATCHED_GETS`].
+    pub(super) batched: Counter,
 }
 
 impl Requests {
@@ -33,6 +38,7 @@ impl Requests {
             scan: of("scan"),
             history: of("history"),
             changes: of("changes"),
+            batched: metrics::counter!(BATCHED_GETS),
         }
     }
 }

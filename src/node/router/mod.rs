@@ -6,6 +6,7 @@
 //!   to a node that can answer.
 //! - `routing`: makes the attempts for one request, and chooses the error if all of them fail.
 //! - `writing`: batches and transactions.
+//! - `cached`: gets that a local leader answers together, from memory.
 //! - `budget`: limits the memory of reads of many keys.
 //! - `paging`: scans, page by page; `changes`: the changes of a table, page by page.
 //! - `lookup`: scans of a view that select rows by their values.
@@ -16,6 +17,7 @@
 
 mod beginning;
 mod budget;
+mod cached;
 mod changes;
 mod entry_point;
 mod freshness;
@@ -27,6 +29,7 @@ mod routing;
 mod writing;
 
 pub use budget::ANSWER_BYTES_MAX;
+pub use cached::CachedGet;
 pub use entry_point::{Router, mismatched};
 pub use freshness::{Freshness, SourceLag};
 pub use newest::{NewestAsk, NewestOfOneAsk, answer_one, answer_several, newest_of_shards};

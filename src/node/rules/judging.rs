@@ -70,6 +70,11 @@ impl ActiveRules {
         self.has_exact_limits && self.of_table(facts.table).iter().any(limits)
     }
 
+    /// Whether any rule concerns a call.
+    pub fn concern(&self, facts: &Facts<'_>) -> bool {
+        self.of_table(facts.table).iter().any(|active| active.concerns(facts))
+    }
+
     /// Whether a rule refuses all such calls.
     pub fn refuses(&self, facts: &Facts<'_>) -> bool {
         self.of_table(facts.table)

@@ -125,6 +125,11 @@ impl Rules {
         active.judge(&self.call(facts, deadline), &self.counters.quotas)
     }
 
+    /// Whether any rule or trial concerns a call. If none does, [`Rules::judge`] admits the call and counts nothing.
+    pub fn concern(&self, facts: &Facts<'_>) -> bool {
+        self.active.load().concern(facts)
+    }
+
     /// Whether a rule with `refuse` concerns a call. Unlike [`Rules::judge`], it counts nothing and ignores limits.
     pub fn refuses(&self, facts: &Facts<'_>) -> bool {
         self.active.load().refuses(facts)

@@ -114,6 +114,12 @@ impl Permit {
         self.meets(Need::See(self.keeper.member.directory().granted_name(table)))
     }
 
+    /// Whether the caller has the rights for a request. Unlike [`Permit::allow`], it records nothing.
+    pub fn would_allow(&self, table: &str, request: &Request) -> bool {
+        let directory = self.keeper.member.directory();
+        self.principal(&directory).and_then(|caller| data::require(&caller, &directory, table, request)).is_ok()
+    }
+
     /// Checks a request for rows, and records it if it is an audited write.
     pub async fn allow(&self, table: &str, request: &Request) -> Result<()> {
         let directory = self.keeper.member.directory();

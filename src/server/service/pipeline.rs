@@ -4,7 +4,7 @@
 //! channel of its own. Instead, each stream is one state machine, polled by the task that writes the connection's
 //! frames. Each poll starts the calls that have arrived, advances every call that can continue, and sends all answers
 //! that are ready in one message. Calls that wait for the same proposal or the same confirmation of leadership are
-//! woken together, so their answers are sent together.
+//! woken together, so their answers are sent together. Plain gets even share one future (`gets`).
 //!
 //! Overload: if calls that can continue wait too long for their turn, the node asks the client to have fewer calls in
 //! progress on this stream ([`Window`]). To measure the wait, a probe runs among the calls: it sleeps for a short time,
@@ -15,41 +15,40 @@
 //!
 //! Limits: a stream has at most [`CALLS_MAX`] calls and [`BYTES_MAX`] bytes of requests in progress. At the limit, the
 //! node stops reading from the stream, and HTTP/2's flow control makes the sender wait. If more than [`FLUSH_BYTES`] of
-//! answers or more than [`FLUSH_GETS`] gets are ready, they are sent in several messages.
+//! answers or [`FLUSH_GETS`] gets are ready, further answers go into the next message.
 //!
 //! The stream ends when the client has closed its side and every answer is sent. When the node stops, it still reads
 //! calls for [`LINGER`] and refuses each of them, so that the callers know that these calls had no effect. Then the
 //! stream ends with NOT_READY. When the client disconnects, its calls are dropped. To find out the outcomes of its
 //! writes, the client repeats them with the same request ids.
 
+mod gets;
+mod work;
+
 use std::collections::VecDeque;
 use std::future::Future;
 use std::net::IpAddr;
-use std::pin::{Pin, pin};
+use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
 use futures::stream::{FuturesUnordered, Stream, StreamExt};
 use prost::Message;
-use tokio::sync::watch;
 use tokio_util::sync::WaitForCancellationFutureOwned;
 use tonic::Status;
 use trivet_base::limits::Window;
-use trivet_base::runtime::{self, Instant, Wait, waiting};
-use trivet_base::types::{Class, Timestamp};
-use trivet_node::router;
+use trivet_base::runtime::{self, Instant};
+use trivet_base::types::Timestamp;
 use trivet_node::security::Permit;
 use trivet_wire::proto::v1::{self, Answer, Call, PipelineRequest, PipelineResponse};
-use trivet_wire::{self as wire, IncomingCall, to_failure, to_status};
+use trivet_wire::{self as wire, to_failure, to_status};
 
-use super::deadline;
+use self::gets::{Gets, PlainGet};
+use self::work::{Done, Finished, Started, Work, serve_call};
 use super::edge::{Edge, stopping_error};
-use super::measure::SentBy;
 use super::metrics::Method;
-use super::parts::{ASK_FOR_LESS, Caller, Recheck, SizeLimit};
-use super::steering::{Asker, Steered};
-use super::subjects::RowCall;
+use super::parts::{ASK_FOR_LESS, Caller, SizeLimit};
 
 /// Maximum number of calls in progress on one stream. This is enough for hundreds of concurrent callers. A higher limit
 /// would not help, because one log entry contains no more commands than this.
@@ -62,6 +61,8 @@ pub const FLUSH_BYTES: usize = 1 << 20;
 /// Once this many gets are answered, the stream sends them before it continues. One confirmation of leadership wakes all
 /// waiting gets. If they left in one message, client and node would take turns, and each would idle while the other works.
 pub const FLUSH_GETS: usize = 32;
+/// Maximum number of batches of gets that are being filled. With many more Raft groups, few gets share one anyway.
+const OPEN_BATCHES_MAX: usize = 8;
 /// How long a probe sleeps.
 const PROBE_INTERVAL: Duration = Duration::from_millis(20);
 /// How long a stopping node still reads calls in order to refuse them: some round trips.
@@ -84,12 +85,12 @@ where
         incoming: Some(incoming),
         waiting: VecDeque::new(),
         running: FuturesUnordered::new(),
+        calls: 0,
         running_bytes: 0,
         window: Window::new(edge.clock().now()),
         announced: Window::FIRST,
         probing: false,
         active: false,
-        following: false,
         may_have_new_rules: true,
         rules_sent: 0,
         flushing: false,
@@ -101,157 +102,6 @@ where
     };
     pipeline.follow_rules();
     pipeline
-}
-
-/// An entry of a stream.
-struct Started {
-    edge: Edge,
-    work: Work,
-    size: usize,
-    /// When the call arrived, or when the probe ends its sleep.
-    at: Instant,
-}
-
-enum Work {
-    /// Executes a call from this address. It is boxed, because its future keeps this value until the end.
-    Call(Box<Call>, Option<IpAddr>, Option<Arc<Permit>>),
-    /// Measures how long calls wait for their turn.
-    Probe,
-    /// Waits until the rules change.
-    Rules(watch::Receiver<u64>),
-}
-
-/// How an entry has ended.
-#[allow(clippy::large_enum_variant, reason = "nearly all entries are calls")]
-enum Done {
-    Answer(Answer),
-    Probe,
-    Rules,
-}
-
-/// An entry that has ended.
-struct Finished {
-    done: Done,
-    size: usize,
-    method: Option<Method>,
-    at: Instant,
-}
-
-async fn serve_call(started: Started) -> Finished {
-    let Started { edge, work, size, at } = started;
-    let (call, address, permit) = match work {
-        Work::Call(call, address, permit) => (call, address, permit),
-        // These futures are boxed, because every call's future has space for them.
-        Work::Probe => {
-            Box::pin(runtime::sleep_until(at)).await;
-            return Finished { done: Done::Probe, size, method: None, at };
-        }
-        Work::Rules(mut changes) => {
-            Box::pin(async move {
-                if changes.changed().await.is_err() {
-                    std::future::pending::<()>().await;
-                }
-            })
-            .await;
-            return Finished { done: Done::Rules, size, method: None, at };
-        }
-    };
-    let conditions = match &call.call {
-        Some(v1::call::Call::Write(write)) => write.conditions.len() as u32,
-        Some(v1::call::Call::Transact(transaction)) => transaction.conditions.len() as u32,
-        _ => 0,
-    };
-    // Taken apart, because the future would otherwise keep the whole call.
-    let IncomingCall {
-        id,
-        question,
-        single,
-        unless_version,
-        partial,
-        patience: timeout,
-        forwarded,
-        table: table_id,
-        rank,
-        user,
-        older,
-        trace,
-    } = wire::call(*call, edge.limits());
-    let (method, result) = match question {
-        Ok((table, request)) => {
-            let method = Method::of(&request);
-            let deadline = at + deadline::granted(timeout);
-            let rank = rank.unwrap_or_else(|| edge.processor().any_rank(Class::of(&request)));
-            let recheck = Recheck::of(permit.as_ref().filter(|_| !forwarded), &request);
-            // The future does not keep the values of this block while the call runs.
-            let steered = {
-                let allowed = match &permit {
-                    None => Ok(()),
-                    Some(permit) if forwarded => permit.admit_node(),
-                    Some(permit) => {
-                        permit.count();
-                        permit.allow(&table, &request).await
-                    }
-                };
-                if let Err(error) = allowed {
-                    edge.meters().failed(&error);
-                    Err(error)
-                } else if forwarded {
-                    // The node that received the call from the client has applied the rules.
-                    Ok(Steered::unchanged(rank))
-                } else {
-                    let asker = Asker { user: Some(&*user).filter(|user| !user.is_empty()), address };
-                    edge.steer_request(&table, &request, asker, rank, deadline).await
-                }
-            };
-            let result = match steered {
-                Ok(Steered { rank, fallback, wait }) => {
-                    let context = router::Context { deadline, forwarded, table: table_id, rank };
-                    let size_limit = SizeLimit::on_stream(partial);
-                    let sent_by = if forwarded { SentBy::Node } else { SentBy::Client };
-                    let subject =
-                        RowCall::of(&table, &request, Asker { user: Some(&user), address }, permit.as_deref());
-                    match older {
-                        None if wait.is_zero() => {
-                            let work = pin!(size_limit.ask(&edge, &table, request, context));
-                            edge.measure(method, at, sent_by, trace, work).about(&subject).await
-                        }
-                        // Few calls get here, so they do not enlarge the future of every call.
-                        _ => {
-                            let (edge, table) = (&edge, &table);
-                            let work = Box::pin(async move {
-                                if !wait.is_zero() {
-                                    waiting(Wait::Queue, pin!(runtime::sleep(wait))).await;
-                                }
-                                match older {
-                                    Some(age) => {
-                                        size_limit.ask_or_older(edge, table, request, context, age, fallback).await
-                                    }
-                                    None => size_limit.ask(edge, table, request, context).await,
-                                }
-                            });
-                            edge.measure(method, at, sent_by, trace, work).about(&subject).await
-                        }
-                    }
-                }
-                Err(error) => Err(error),
-            };
-            match recheck {
-                Some(recheck) => (Some(method), recheck.allow(&table, result).await),
-                None => (Some(method), result),
-            }
-        }
-        Err(error) => {
-            edge.meters().failed(&error);
-            (None, Err(error))
-        }
-    };
-    let mut answer = wire::answer(id, single, result);
-    match &mut answer.answer {
-        Some(v1::answer::Answer::Write(response)) => wire::name_failed_operation(response, conditions),
-        Some(v1::answer::Answer::Get(response)) => response.omit_known_value(unless_version),
-        _ => {}
-    }
-    Finished { done: Done::Answer(answer), size, method, at }
 }
 
 enum Stop {
@@ -268,6 +118,8 @@ struct Pipeline<S, F, Fut> {
     /// Calls that were received, but cannot start yet because of the limits, and when they arrived.
     waiting: VecDeque<(Call, Instant)>,
     running: FuturesUnordered<Fut>,
+    /// Number of running calls.
+    calls: usize,
     running_bytes: usize,
     window: Window,
     /// The window that the client knows.
@@ -276,8 +128,6 @@ struct Pipeline<S, F, Fut> {
     probing: bool,
     /// Whether a call has been started since the probe began.
     active: bool,
-    /// Whether an entry waits until the rules change.
-    following: bool,
     /// Whether the rules may be newer than those that the client knows.
     may_have_new_rules: bool,
     /// The revision of the rules that the client knows.
@@ -299,32 +149,67 @@ where
     F: Fn(Started) -> Fut,
     Fut: Future<Output = Finished>,
 {
-    /// Number of running calls.
-    fn calls(&self) -> usize {
-        self.running.len() - usize::from(self.probing) - usize::from(self.following)
+    fn is_full(&self) -> bool {
+        self.calls >= CALLS_MAX || self.running_bytes >= BYTES_MAX
     }
 
-    fn is_full(&self) -> bool {
-        self.calls() >= CALLS_MAX || self.running_bytes >= BYTES_MAX
+    /// Starts the calls of the last message, as far as the limits allow.
+    fn start_waiting(&mut self) {
+        let mut batches: VecDeque<Gets> = VecDeque::new();
+        // If no call is running, the next one may start even if it is larger than the limit. Otherwise it would never be
+        // answered.
+        while (self.calls == 0 || !self.is_full())
+            && let Some((call, at)) = self.waiting.pop_front()
+        {
+            let Some(get) = PlainGet::of(&call, &self.edge, self.address, self.permit.as_deref()) else {
+                self.start(call, at);
+                continue;
+            };
+            let position = batches.iter().position(|gets| gets.accepts(&get, FLUSH_GETS)).unwrap_or_else(|| {
+                batches.push_back(Gets::new(at));
+                batches.len() - 1
+            });
+            let size = self.count(&call);
+            batches[position].push(call, get, size);
+            if batches.len() > OPEN_BATCHES_MAX {
+                self.start_batches(batches.pop_front());
+            }
+        }
+        self.start_batches(batches);
+    }
+
+    fn start_batches(&mut self, batches: impl IntoIterator<Item = Gets>) {
+        for gets in batches {
+            let (size, at) = (gets.bytes, gets.at);
+            let work = Work::Gets(Box::new(gets), self.address, self.permit.clone());
+            self.running.push((self.serve)(Started { edge: self.edge.clone(), work, size, at }));
+        }
     }
 
     fn start(&mut self, call: Call, at: Instant) {
-        let size = call.encoded_len();
-        self.running_bytes += size;
+        let size = self.count(&call);
         let work = Work::Call(Box::new(call), self.address, self.permit.clone());
         self.running.push((self.serve)(Started { edge: self.edge.clone(), work, size, at }));
+    }
+
+    /// Counts a call as running, and returns its size.
+    fn count(&mut self, call: &Call) -> usize {
+        let size = call.encoded_len();
+        self.calls += 1;
+        self.running_bytes += size;
         self.active = true;
         if !self.probing {
             self.window.begin(self.edge.clock().now());
             self.probe();
         }
-        let calls = self.calls();
+        let calls = self.calls;
         assert!(calls <= CALLS_MAX, "{calls} calls are in progress on one stream, more than {CALLS_MAX}");
         self.window.note_calls(calls);
+        size
     }
 
     fn probe(&mut self) {
-        assert!(!self.probing, "a second probe starts, which would count as one of {} calls", self.calls());
+        assert!(!self.probing, "a second probe starts");
         let at = self.edge.clock().now() + PROBE_INTERVAL;
         self.running.push((self.serve)(Started { edge: self.edge.clone(), work: Work::Probe, size: 0, at }));
         (self.probing, self.active) = (true, false);
@@ -336,7 +221,6 @@ where
             let (edge, work) = (self.edge.clone(), Work::Rules(rules.changes()));
             let at = self.edge.clock().now();
             self.running.push((self.serve)(Started { edge, work, size: 0, at }));
-            self.following = true;
         }
     }
 
@@ -361,12 +245,12 @@ where
     fn end_probe(&mut self, due: Instant) {
         let now = self.edge.clock().now();
         self.probing = false;
-        self.window.note_calls(self.calls());
+        self.window.note_calls(self.calls);
         if let Some(shortest) = self.window.note_wait(now.saturating_duration_since(due), now) {
             self.edge.meters().turn_wait.record(shortest);
             self.edge.entry_point().note_wait(shortest);
         }
-        if self.active || self.window.is_tight(self.calls()) {
+        if self.active || self.window.is_tight(self.calls) {
             self.probe();
         }
     }
@@ -374,13 +258,7 @@ where
     /// Starts the calls that have arrived, as far as the limits allow.
     fn poll_incoming(&mut self, cx: &mut Context<'_>) {
         loop {
-            // If no call is running, the next one may start even if it is larger than the limit. Otherwise it would
-            // never be answered.
-            while (self.calls() == 0 || !self.is_full())
-                && let Some((call, at)) = self.waiting.pop_front()
-            {
-                self.start(call, at);
-            }
+            self.start_waiting();
             if self.is_full() || !self.waiting.is_empty() {
                 return;
             }
@@ -404,39 +282,43 @@ where
 
     /// Collects the answers that are ready, up to the size of one message.
     fn poll_running(&mut self, cx: &mut Context<'_>) -> Vec<Answer> {
-        let (mut answers, mut bytes, mut gets, mut now) = (Vec::new(), 0, 0, None);
+        let (mut answers, mut bytes, mut gets, mut now) = (Vec::<Answer>::new(), 0, 0, None);
         while bytes < FLUSH_BYTES
             && !self.flushing
             && let Poll::Ready(Some(finished)) = self.running.poll_next_unpin(cx)
         {
-            let mut answer = match finished.done {
-                Done::Answer(answer) => answer,
-                Done::Probe => {
-                    self.end_probe(finished.at);
-                    continue;
+            let known = answers.len();
+            self.running_bytes -= finished.size;
+            match finished.done {
+                Done::Answer(answer) => answers.push(answer),
+                Done::Gets(batch) => {
+                    answers.extend(batch.answers);
+                    self.calls -= batch.returned.len();
+                    batch.returned.into_iter().for_each(|call| self.start(call, finished.at));
                 }
+                Done::Probe => self.end_probe(finished.at),
                 Done::Rules => {
-                    self.following = false;
                     self.follow_rules();
                     self.may_have_new_rules = true;
-                    continue;
                 }
-            };
-            self.running_bytes -= finished.size;
-            self.window.note_answer();
-            if let Some(method) = finished.method {
-                let now = *now.get_or_insert_with(|| self.edge.clock().now());
-                self.edge.meters().answered(method, now - finished.at);
             }
-            if let Err(error) = SizeLimit::on_stream(false).check(answer.encoded_len(), ASK_FOR_LESS) {
-                answer.answer = Some(trivet_wire::proto::v1::answer::Answer::Failure(to_failure(&error)));
+            for answer in &mut answers[known..] {
+                self.calls -= 1;
+                self.window.note_answer();
+                if let Some(method) = finished.method {
+                    let now = *now.get_or_insert_with(|| self.edge.clock().now());
+                    self.edge.meters().answered(method, now - finished.at);
+                }
+                let size = answer.encoded_len();
+                match SizeLimit::on_stream(false).check(size, ASK_FOR_LESS) {
+                    Ok(()) => bytes += size,
+                    Err(error) => answer.answer = Some(v1::answer::Answer::Failure(to_failure(&error))),
+                }
+                gets += usize::from(matches!(finished.method, Some(Method::Get)));
             }
-            bytes += answer.encoded_len();
-            gets += usize::from(matches!(finished.method, Some(Method::Get)));
-            self.flushing = gets == FLUSH_GETS;
-            answers.push(answer);
+            self.flushing = gets >= FLUSH_GETS;
         }
-        assert!(gets <= FLUSH_GETS, "one message answers {gets} gets, more than {FLUSH_GETS}");
+        assert!(gets < 2 * FLUSH_GETS, "one message answers {gets} gets, as many as two full batches");
         answers
     }
 
@@ -488,7 +370,7 @@ where
                 let window = u32::try_from(window).unwrap_or(u32::MAX);
                 return Poll::Ready(Some(Ok(PipelineResponse { answers, window, rules })));
             }
-            if this.calls() > 0 {
+            if this.calls > 0 {
                 // The task is woken when a running call completes. Then it can also start calls that the limits have
                 // delayed.
                 this.poll_stop(cx);

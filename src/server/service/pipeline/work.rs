@@ -1,0 +1,182 @@
+//! The entries that run on a stream: calls, batches of gets, the probe, and the wait for new rules.
+
+use std::net::IpAddr;
+use std::pin::pin;
+use std::sync::Arc;
+
+use tokio::sync::watch;
+use trivet_base::runtime::{self, Instant, Wait, waiting};
+use trivet_base::types::Class;
+use trivet_node::router;
+use trivet_node::security::Permit;
+use trivet_wire::proto::v1::{self, Answer, Call};
+use trivet_wire::{self as wire, IncomingCall};
+
+use super::gets::{Answered, Gets};
+use crate::service::deadline;
+use crate::service::edge::Edge;
+use crate::service::measure::SentBy;
+use crate::service::metrics::Method;
+use crate::service::parts::{Recheck, SizeLimit};
+use crate::service::steering::{Asker, Steered};
+use crate::service::subjects::RowCall;
+
+/// An entry of a stream.
+pub(super) struct Started {
+    pub edge: Edge,
+    pub work: Work,
+    pub size: usize,
+    /// When the call arrived, or when the probe ends its sleep.
+    pub at: Instant,
+}
+
+/// What an entry does.
+pub(super) enum Work {
+    /// Executes a call from this address. It is boxed, because its future keeps this value until the end.
+    Call(Box<Call>, Option<IpAddr>, Option<Arc<Permit>>),
+    /// Executes a batch of gets.
+    Gets(Box<Gets>, Option<IpAddr>, Option<Arc<Permit>>),
+    /// Measures how long calls wait for their turn.
+    Probe,
+    /// Waits until the rules change.
+    Rules(watch::Receiver<u64>),
+}
+
+/// How an entry has ended.
+#[allow(clippy::large_enum_variant, reason = "nearly all entries are calls")]
+pub(super) enum Done {
+    Answer(Answer),
+    Gets(Answered),
+    Probe,
+    Rules,
+}
+
+/// An entry that has ended.
+pub(super) struct Finished {
+    pub done: Done,
+    pub size: usize,
+    pub method: Option<Method>,
+    pub at: Instant,
+}
+
+/// Runs an entry to its end.
+pub(super) async fn serve_call(started: Started) -> Finished {
+    let Started { edge, work, size, at } = started;
+    let (call, address, permit) = match work {
+        Work::Call(call, address, permit) => (call, address, permit),
+        // These futures are boxed, because every call's future has space for them.
+        Work::Gets(gets, address, permit) => {
+            let answered = Box::pin(gets.serve(&edge, address, permit)).await;
+            return Finished { done: Done::Gets(answered), size, method: Some(Method::Get), at };
+        }
+        Work::Probe => {
+            Box::pin(runtime::sleep_until(at)).await;
+            return Finished { done: Done::Probe, size, method: None, at };
+        }
+        Work::Rules(mut changes) => {
+            Box::pin(async move {
+                if changes.changed().await.is_err() {
+                    std::future::pending::<()>().await;
+                }
+            })
+            .await;
+            return Finished { done: Done::Rules, size, method: None, at };
+        }
+    };
+    let conditions = match &call.call {
+        Some(v1::call::Call::Write(write)) => write.conditions.len() as u32,
+        Some(v1::call::Call::Transact(transaction)) => transaction.conditions.len() as u32,
+        _ => 0,
+    };
+    // Taken apart, because the future would otherwise keep the whole call.
+    let IncomingCall {
+        id,
+        question,
+        single,
+        unless_version,
+        partial,
+        patience: timeout,
+        forwarded,
+        table: table_id,
+        rank,
+        user,
+        older,
+        trace,
+    } = wire::call(*call, edge.limits());
+    let (method, result) = match question {
+        Ok((table, request)) => {
+            let method = Method::of(&request);
+            let deadline = at + deadline::granted(timeout);
+            let rank = rank.unwrap_or_else(|| edge.processor().any_rank(Class::of(&request)));
+            let recheck = Recheck::of(permit.as_ref().filter(|_| !forwarded), &request);
+            // The future does not keep the values of this block while the call runs.
+            let steered = {
+                let allowed = match &permit {
+                    None => Ok(()),
+                    Some(permit) if forwarded => permit.admit_node(),
+                    Some(permit) => {
+                        permit.count();
+                        permit.allow(&table, &request).await
+                    }
+                };
+                if let Err(error) = allowed {
+                    edge.meters().failed(&error);
+                    Err(error)
+                } else if forwarded {
+                    // The node that received the call from the client has applied the rules.
+                    Ok(Steered::unchanged(rank))
+                } else {
+                    let asker = Asker { user: Some(&*user).filter(|user| !user.is_empty()), address };
+                    edge.steer_request(&table, &request, asker, rank, deadline).await
+                }
+            };
+            let result = match steered {
+                Ok(Steered { rank, fallback, wait }) => {
+                    let context = router::Context { deadline, forwarded, table: table_id, rank };
+                    let size_limit = SizeLimit::on_stream(partial);
+                    let sent_by = if forwarded { SentBy::Node } else { SentBy::Client };
+                    let subject =
+                        RowCall::of(&table, &request, Asker { user: Some(&user), address }, permit.as_deref());
+                    match older {
+                        None if wait.is_zero() => {
+                            let work = pin!(size_limit.ask(&edge, &table, request, context));
+                            edge.measure(method, at, sent_by, trace, work).about(&subject).await
+                        }
+                        // Few calls get here, so they do not enlarge the future of every call.
+                        _ => {
+                            let (edge, table) = (&edge, &table);
+                            let work = Box::pin(async move {
+                                if !wait.is_zero() {
+                                    waiting(Wait::Queue, pin!(runtime::sleep(wait))).await;
+                                }
+                                match older {
+                                    Some(age) => {
+                                        size_limit.ask_or_older(edge, table, request, context, age, fallback).await
+                                    }
+                                    None => size_limit.ask(edge, table, request, context).await,
+                                }
+                            });
+                            edge.measure(method, at, sent_by, trace, work).about(&subject).await
+                        }
+                    }
+                }
+                Err(error) => Err(error),
+            };
+            match recheck {
+                Some(recheck) => (Some(method), recheck.allow(&table, result).await),
+                None => (Some(method), result),
+            }
+        }
+        Err(error) => {
+            edge.meters().failed(&error);
+            (None, Err(error))
+        }
+    };
+    let mut answer = wire::answer(id, single, result);
+    match &mut answer.answer {
+        Some(v1::answer::Answer::Write(response)) => wire::name_failed_operation(response, conditions),
+        Some(v1::answer::Answer::Get(response)) => response.omit_known_value(unless_version),
+        _ => {}
+    }
+    Finished { done: Done::Answer(answer), size, method, at }
+}
