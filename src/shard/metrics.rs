@@ -12,7 +12,7 @@ pub const PROPOSAL_GUESTS: &str = "trivet_shard_proposal_guests";
 pub const GATE_READS: &str = "trivet_shard_gate_reads";
 /// Requests for a proof of age that followers and learners have sent to their leader.
 pub const PROOFS_ASKED: &str = "trivet_shard_proofs_asked_total";
-/// Reads that had to go to the disk.
+/// Keys read on a thread that may wait for the disk.
 pub const READS_FROM_DISK: &str = "trivet_shard_reads_from_disk_total";
 /// Commands refused because the shard's queue or the log writer's queue was full.
 pub const OVERLOADED: &str = "trivet_shard_overloaded_total";
@@ -35,7 +35,7 @@ pub fn describe() {
         PROOFS_ASKED,
         "Requests for a proof of how old their data is, sent by followers and learners to their leader"
     );
-    metrics::describe_counter!(READS_FROM_DISK, "Reads that the block cache could not answer");
+    metrics::describe_counter!(READS_FROM_DISK, "Keys read on a thread that may wait for the disk");
     metrics::describe_histogram!(
         QUEUE_WAIT,
         metrics::Unit::Seconds,
