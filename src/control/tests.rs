@@ -11,6 +11,7 @@ mod catalog_cache;
 mod changes;
 mod copies;
 mod elastic;
+mod large_clusters;
 mod merges;
 mod reads;
 mod recovery;

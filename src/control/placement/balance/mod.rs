@@ -37,8 +37,6 @@
 mod busy;
 mod copies;
 mod even;
-#[cfg(test)]
-mod large;
 mod leadership;
 mod load;
 mod model;
@@ -47,7 +45,7 @@ mod processors;
 mod repair;
 mod shares;
 #[cfg(test)]
-mod simulation;
+pub(crate) mod simulation;
 #[cfg(test)]
 mod tests;
 

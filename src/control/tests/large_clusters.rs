@@ -1,19 +1,21 @@
 //! Measures the catalog, the reports and the plans of simulated clusters with up to 100 nodes and 10,000 shards, for
 //! `docs/internals/large-clusters.md`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::hint::black_box;
 
 use trivet_base::catalog::{Directory, RowKey, encode_row};
 use trivet_base::keyspace::Layout;
 use trivet_base::runtime::Clock;
-use trivet_base::types::{Epoch, Incarnation, ReplicaDescriptor, ReplicaRole, ShardDescriptor, TableId, Timestamp};
+use trivet_base::types::{
+    Epoch, Incarnation, NodeId, ReplicaDescriptor, ReplicaRole, ShardDescriptor, ShardId, TableId, Timestamp,
+};
 use trivet_node::peers::ask::{decode, encode};
 use trivet_node::{NodeReport, ShardReport};
 
-use super::simulation::Cluster;
-use super::*;
+use crate::placement::balance::simulation::Cluster;
+use crate::placement::balance::{Inventory, NodeState, ReplicaEntry, ShardEntry, plan};
 use crate::requests::led_by;
 
 const SHARDS_PER_NODE: u64 = 100;
