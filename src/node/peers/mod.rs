@@ -21,6 +21,8 @@
 mod addresses;
 pub mod ask;
 mod calls;
+#[cfg(test)]
+pub(crate) mod fake;
 mod former_names;
 mod links;
 pub mod metrics;

@@ -1,79 +1,33 @@
-//! Counts the TLS handshakes that comparisons of the clocks begin.
+//! A node reuses its TLS connections when it compares clocks.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use futures::StreamExt;
-use tokio::net::TcpListener;
-use tokio_stream::wrappers::TcpListenerStream;
-use tonic::{Request, Response, Status, Streaming};
 use trivet_base::catalog::{Directory, NodeRow, change};
-use trivet_base::runtime::{Clock, spawn};
+use trivet_base::runtime::Clock;
 use trivet_base::types::{ClusterId, Incarnation, Timestamp};
 use trivet_storage::Memory;
+use trivet_wire::Tls;
 use trivet_wire::pem::Pem;
-use trivet_wire::proto::internal::peer_server::{Peer, PeerServer};
-use trivet_wire::proto::internal::{AskRequest, AskResponse, FrameBatch, SnapshotChunk, SnapshotDone};
 use trivet_wire::tls::NODE_NAME;
-use trivet_wire::{Tls, to_status};
 
 use super::*;
 use crate::membership::{Bootstrap, MemberOptions};
-use crate::security::is_handshake;
+use crate::peers::fake;
 
 const CLUSTER: ClusterId = ClusterId(7);
 
-type Reply<T> = std::result::Result<Response<T>, Status>;
-
-/// A member that only reports its clock.
-struct Other(NodeId);
-
-#[tonic::async_trait]
-impl Peer for Other {
-    type FramesStream = futures::stream::Empty<std::result::Result<FrameBatch, Status>>;
-
-    async fn frames(&self, _: Request<Streaming<FrameBatch>>) -> Reply<Self::FramesStream> {
-        Err(Status::unimplemented("no replicas"))
-    }
-
-    async fn snapshot(&self, _: Request<Streaming<SnapshotChunk>>) -> Reply<SnapshotDone> {
-        Err(Status::unimplemented("no replicas"))
-    }
-
-    async fn ask(&self, request: Request<AskRequest>) -> Reply<AskResponse> {
-        if ![0, self.0.0].contains(&request.get_ref().to_node) {
-            return Err(to_status(&Error::new(Reason::NotReady, "this is not the requested node")));
-        }
-        let answer = IdentityAnswer {
-            node: self.0,
-            cluster: Some(CLUSTER),
-            incarnation: Incarnation(1),
-            address: String::new(),
-            others: Vec::new(),
-            machine_ms: Some(Clock::system().machine_ms()),
-            wall_ms: None,
-        };
-        Ok(Response::new(AskResponse { body: ask::encode(&answer) }))
-    }
-}
-
-/// Starts another member. Returns its address and its count of handshakes. It ends each handshake, and the caller falls
-/// back to plaintext, so the tests need no certificates.
+/// Starts a member that reports its clock. Returns its address and its count of handshakes.
 async fn start_other(node: NodeId) -> (String, Arc<AtomicUsize>) {
-    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
-    let address = listener.local_addr().expect("an address").to_string();
-    let handshakes = Arc::new(AtomicUsize::new(0));
-    let counted = handshakes.clone();
-    let plaintext = TcpListenerStream::new(listener).filter_map(move |stream| {
-        let counted = counted.clone();
-        async move {
-            let mut head = [0];
-            stream.as_ref().ok()?.peek(&mut head).await.ok()?;
-            counted.fetch_add(usize::from(is_handshake(&head)), Ordering::Relaxed);
-            (!is_handshake(&head)).then_some(stream)
-        }
-    });
-    spawn(tonic::transport::Server::builder().add_service(PeerServer::new(Other(node))).serve_with_incoming(plaintext));
-    (address, handshakes)
+    let answer = move || IdentityAnswer {
+        node,
+        cluster: Some(CLUSTER),
+        incarnation: Incarnation(1),
+        address: String::new(),
+        others: Vec::new(),
+        machine_ms: Some(Clock::system().machine_ms()),
+        wall_ms: None,
+    };
+    fake::start(node, move || ask::encode(&answer())).await
 }
 
 /// The clocks of node 1, which uses TLS and whose catalog lists node 2 at this address.
