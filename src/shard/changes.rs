@@ -26,14 +26,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use trivet_base::keyspace::version;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, timeout_at};
 use trivet_base::types::{Epoch, Error, Position, Reason, Result, Step, Timestamp};
-use trivet_storage::changes::{self, ChangedVersion, Interval, PageLimits};
+use trivet_storage::changes::{self, ChangedVersion, Interval};
 use trivet_storage::mvcc::Version;
 
 use super::age::Proof;
+use super::changes_page::{FollowRequest, ShardChanges};
 use super::handle::{Served, Shard};
 use super::scratch::is_settled;
 use super::searches::{Search, Subject};
@@ -43,36 +43,6 @@ use super::tail::Applied;
 /// While consumers follow a shard, the replica renews its proof of age (see `age`) at this interval. So an empty page
 /// proves to the consumer that nothing has changed.
 const FOLLOWED_PROVEN: Duration = Duration::from_millis(500);
-
-/// A request for one page of changes.
-#[derive(Clone, Debug)]
-pub struct FollowRequest {
-    /// Start of the range of encoded keys, which is within the shard.
-    pub start: Bytes,
-    /// End of the range.
-    pub end: Bytes,
-    /// The consumer's position.
-    pub position: Position,
-    /// Whether each change includes the version that it replaced.
-    pub with_replaced: bool,
-    /// Size limits of the page.
-    pub limits: PageLimits,
-    /// Return no changes after this version.
-    pub until: Option<Timestamp>,
-    /// Whether to answer as soon as the position advances, even if no key has changed. View maintenance needs this,
-    /// because reads of a view wait until the view has reached the newest timestamp of its sources. Some writes advance
-    /// this timestamp without a change, such as the deletion of a missing key.
-    pub with_progress: bool,
-}
-
-/// A page of changes.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ShardChanges {
-    /// The changes. Empty if only the position has advanced, or if the deadline has passed.
-    pub changes: Vec<ChangedVersion>,
-    /// The consumer's next position.
-    pub position: Position,
-}
 
 /// The result of [`Shard::look`]: what is available without waiting.
 enum Look {
@@ -264,19 +234,6 @@ fn resolved(state: &State, request: &FollowRequest) -> Timestamp {
         state.last_timestamp
     } else {
         state.resolved_within(&request.start, &request.end)
-    }
-}
-
-impl ShardChanges {
-    /// Shortens a page that was made from the tail: removes the change at index `at` and all later ones. `at` must not
-    /// be 0. If this separates the changes of one command, a search of the versions returns the rest of them.
-    pub(super) fn cut(&mut self, at: usize) {
-        let (last, first_left) = (&self.changes[at - 1], &self.changes[at]);
-        let upto = first_left.version.timestamp;
-        let within = last.version.timestamp == upto;
-        let step = within.then(|| Step { upto, before: version::key(&last.key, upto), whole: false });
-        self.position = Position { after: upto.previous(), step };
-        self.changes.truncate(at);
     }
 }
 

@@ -49,6 +49,7 @@ mod age;
 mod awaited;
 mod carrier;
 mod changes;
+mod changes_page;
 mod checksum;
 mod command;
 mod evaluate;
@@ -92,7 +93,7 @@ mod trimming;
 mod views;
 
 pub use carrier::Departure;
-pub use changes::{FollowRequest, ShardChanges};
+pub use changes_page::{FollowRequest, ShardChanges};
 pub use checksum::Checksum;
 pub use command::{Command, WriteSettings};
 #[doc(hidden)]

@@ -19,14 +19,14 @@ use trivet_storage::Engine;
 use trivet_storage::changes::{self, ChangedVersion};
 use trivet_storage::mvcc::Version;
 
-use super::changes::{FollowRequest, ShardChanges};
+use super::changes_page::{FollowRequest, ShardChanges};
 use super::scratch::is_settled;
 
 /// Maximum memory of the cached versions of all replicas in this process, in bytes.
 const CACHE_BYTES_MAX: usize = 12 << 20;
 /// Larger versions are not cached. Each would evict hundreds of small ones.
 const VERSION_BYTES_MAX: usize = 64 << 10;
-/// Approximate memory of an entry of the cache, besides the bytes of its key and value.
+/// Approximate overhead of a cache entry, in bytes.
 const ENTRY_BYTES: usize = 256;
 
 static CACHE: LazyLock<Mutex<Recent>> = LazyLock::new(Mutex::default);

@@ -18,7 +18,7 @@ use trivet_base::runtime::{Instant, Pool, spawn};
 use trivet_base::types::{Epoch, Error, Position, Result, Timestamp};
 use trivet_storage::changes::PageLimits;
 
-use super::changes::{FollowRequest, ShardChanges};
+use super::changes_page::{FollowRequest, ShardChanges};
 
 /// The threads of all searches of a node. A search keeps a core busy, so more threads would only slow down the calls.
 static THREADS: Pool = Pool::new(2);
