@@ -84,3 +84,26 @@ async fn rights_rules_and_expiries_hold_for_each_get_of_a_message() {
         assert_eq!(seen, cases.map(|(_, _, expected)| expected));
     }
 }
+
+#[tokio::test]
+async fn cached_rows_follow_a_rename_and_end_with_a_truncation() {
+    let (cluster, _, client) = start().await;
+    // The first round fills the cache and confirms the leader, so that the second one is batched.
+    let all_return = async |name: &str, expected: Seen| {
+        let table = client.table(name);
+        for _ in 0..2 {
+            let seen = join_all((0..GETS).map(|number| get(&table, number.to_string()))).await;
+            assert_eq!(seen, vec![expected.clone(); GETS], "table {name}");
+        }
+    };
+    for number in 0..GETS {
+        client.table("t").put(number.to_string(), "v").await.expect("written");
+    }
+    all_return("t", Ok(Some(b"v".to_vec()))).await;
+    cluster.admin("table rename t u");
+    cluster.admin("table create t --range");
+    all_return("u", Ok(Some(b"v".to_vec()))).await;
+    all_return("t", Ok(None)).await;
+    cluster.admin("table truncate u --yes");
+    all_return("u", Ok(None)).await;
+}
