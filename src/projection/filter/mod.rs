@@ -195,7 +195,7 @@ impl Filter {
         self.passes_shortcut(key, value).map_or_else(|| self.run_on(key, value)?.passes(""), Ok)
     }
 
-    /// The result of [`Self::passes`], if the shortcut gives one.
+    /// Evaluates the condition without the interpreter. Returns `None` if the interpreter must decide.
     fn passes_shortcut(&self, key: &[u8], value: &[u8]) -> Option<bool> {
         let shortcut = self.shortcut.as_ref().filter(|_| key.len() + value.len() <= shortcut::INPUT_BYTES_MAX)?;
         // An unreadable document is bad even if the condition uses only the key.

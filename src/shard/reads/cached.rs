@@ -12,7 +12,7 @@ use crate::handle::{Served, Shard};
 use crate::transactions::Span;
 
 impl Shard {
-    /// Reads an encoded key at the applied state, with the age of the newest proof.
+    /// Reads the newest applied value of an encoded key from memory. The response states the replica's proven age.
     ///
     /// Returns `None` if [`Shard::read`] would wait or fail: for example, if the key is not in memory, is locked, or has
     /// just expired.

@@ -82,7 +82,7 @@ proptest! {
         let (mut scratch, mut groups, mut source) = (Scratch::new(&*storage), Groups::default(), BTreeMap::new());
         for (at, (changes, way)) in (1..).map(Timestamp).zip(steps) {
             let effects = changes.into_iter().flat_map(|(key, document)| {
-                // A member keeps its key but changes its value if only the form of the number changes.
+                // `1` and `1.0` give a member the same key, but different values.
                 let after = document.map(|(user, amount, has_point)| {
                     format!(r#"{{"u":{user},"a":{amount}{}}}"#, if has_point { ".0" } else { "" }).into_bytes()
                 });

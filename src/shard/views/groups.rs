@@ -31,7 +31,7 @@ const CACHE_BYTES_MAX: usize = 24 << 20;
 const GROUP_BYTES_MAX: usize = 16 << 10;
 /// Expected size of a group. It determines how many evicted keys the cache remembers.
 const GROUP_BYTES_USUAL: usize = 512;
-/// Approximate memory of an entry of the cache, besides the bytes of its key and the rows of its group.
+/// Approximate overhead of a cache entry, in bytes.
 const ENTRY_BYTES: usize = 224;
 
 /// A generation, and the prefix of a group's hidden rows.
