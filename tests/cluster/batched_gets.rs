@@ -34,7 +34,7 @@ async fn start() -> (Secured, String, Client) {
     (cluster, token, client)
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread")]
 async fn batched_gets_count_like_other_gets() {
     let (cluster, token, client) = start().await;
     let (table, sent) = (client.table("t"), Cell::new(0));
@@ -53,7 +53,7 @@ async fn batched_gets_count_like_other_gets() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread")]
 async fn rights_rules_and_expiries_hold_for_each_get_of_a_message() {
     let (cluster, _, owner) = start().await;
     cluster.admin("role create europe --table t --prefix eu/ --allow read");
@@ -85,7 +85,7 @@ async fn rights_rules_and_expiries_hold_for_each_get_of_a_message() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread")]
 async fn cached_rows_follow_a_rename_and_end_with_a_truncation() {
     let (cluster, _, client) = start().await;
     // The first round fills the cache and confirms the leader, so that the second one is batched.
