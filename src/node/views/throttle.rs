@@ -15,7 +15,7 @@
 //!
 //! A worker that has caught up also waits a short time between two pages, so that changes collect: a page with one
 //! change costs the nodes as much as a page with twenty. The wait ends early if a reader waits for the changes. A page
-//! sends an update to every range of the view. So under very many writes, the wait grows with the number of ranges.
+//! sends an update to every range of the view. So under many writes, the wait grows with the number of ranges.
 
 use std::time::Duration;
 
@@ -52,8 +52,8 @@ const APPLY_RATE_MIN: f64 = 1.5;
 const COPY_RATE_MIN: f64 = 0.75;
 /// Time between two pages of a worker that has caught up with a busy source, so that changes collect.
 const BATCH_INTERVAL: Duration = Duration::from_millis(50);
-/// A source shard is flooded if clients write more keys per second than this, as they do in an import.
-const FLOODED_PER_SECOND: f64 = 500.0;
+/// A source shard is flooded if clients write more keys per second than this. Nearly every interval then has a page.
+const FLOODED_PER_SECOND: f64 = 100.0;
 /// Time between two pages of a flooded source, for each range of the view.
 const FLOODED_RANGE_INTERVAL: Duration = Duration::from_millis(30);
 /// Longest time between two pages of a flooded source. It is well below [`BEHIND`].
@@ -260,11 +260,12 @@ mod tests {
     }
 
     #[test]
-    fn a_view_worker_collects_changes_longer_for_many_ranges_under_very_many_writes() {
+    fn a_view_worker_collects_changes_longer_for_many_ranges_under_many_writes() {
         let last = Clock::system().now();
         let waits = |written, ranges| pace_of(1_000, written, Some(10)).1.gathers_until(last, ranges) - last;
         assert_eq!([1, 4, 8, 512].map(|ranges| waits(1_000, ranges).as_millis()), [50, 120, 240, 250]);
-        assert_eq!(waits(400, 8), BATCH_INTERVAL);
+        assert_eq!(waits(80, 8), BATCH_INTERVAL);
+        assert_eq!(waits(150, 4).as_millis(), 120);
     }
 
     #[test]
