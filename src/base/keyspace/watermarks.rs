@@ -57,6 +57,11 @@ impl Watermark {
         found
     }
 
+    /// Whether this section has reached exactly this position in the whole range of a source.
+    fn is_at(&self, (start, end): (&Bytes, &Bytes), at: &Position) -> bool {
+        self.within(start, end).iter().all(|part| part.position.as_ref() == Some(at))
+    }
+
     /// Sets the position of `[start, end)` of a source.
     fn set(&mut self, start: &Bytes, end: &Bytes, position: &Position) {
         let mut parts = Vec::with_capacity(self.parts.len() + 2);
@@ -133,8 +138,7 @@ impl Watermarks {
     /// Whether the whole view range `[view.0, view.1)` has reached exactly this position in the whole source range
     /// `[source.0, source.1)`.
     pub fn is_at(&self, view: (&Bytes, &Bytes), source: (&Bytes, &Bytes), at: &Position) -> bool {
-        let within = |section: &Watermark| section.within(source.0, source.1);
-        self.sections(view.0, view.1).iter().flat_map(within).all(|part| part.position.as_ref() == Some(at))
+        self.sections(view.0, view.1).iter().all(|section| section.is_at(source, at))
     }
 
     /// Moves the view range `[view.0, view.1)` from one position to another in the source range `[source.0, source.1)`.
@@ -146,6 +150,16 @@ impl Watermarks {
         from: &Position,
         to: &Position,
     ) -> bool {
+        // Nearly every update concerns the only section of its shard. That section needs no copies.
+        if let [only] = &mut self.sections[..]
+            && (&only.start, &only.end) == view
+        {
+            let is_at = only.is_at(source, from);
+            if is_at {
+                only.set(source.0, source.1, to);
+            }
+            return is_at;
+        }
         if !self.is_at(view, source, from) {
             return false;
         }
