@@ -106,6 +106,11 @@ impl Written {
         self.last = self.last.max(timestamp);
     }
 
+    /// Whether the first version was written after `moment`. False if the summary knows no version.
+    pub fn began_after(&self, moment: Timestamp) -> bool {
+        self.before == Timestamp::ZERO && moment < self.since
+    }
+
     /// Whether a version may have been written after `after` and at or before `upto`.
     pub(super) fn any_between(&self, after: Timestamp, upto: Timestamp) -> bool {
         self.until(upto) > after
@@ -390,13 +395,16 @@ mod tests {
         let gone = |state: &State| state.trimmed.within(b"a", b"z");
         state.raise_horizon(at(10 * hour));
         assert_eq!(gone(&state), Timestamp::ZERO, "nothing was ever written");
+        assert!(!state.written.began_after(state.horizon));
         state.written.note(at(11 * hour));
+        assert_eq!([10, 11].map(|hours| state.written.began_after(at(hours * hour))), [true, false]);
         state.raise_horizon(at(12 * hour));
         assert_eq!(gone(&state), at(11 * hour), "this version may be trimmed, and none came since");
         // The shard is written to again after a long pause. A horizon within the pause trims no further changes.
         state.written.note(at(20 * hour));
         state.written.note(at(20 * hour + 1_000));
         state.raise_horizon(at(19 * hour));
+        assert!(!state.written.began_after(state.horizon));
         assert_eq!(gone(&state), at(11 * hour));
         state.raise_horizon(at(20 * hour + 500));
         assert_eq!(gone(&state), at(20 * hour + 500));

@@ -65,9 +65,12 @@ pub async fn run(host: Arc<Host>) {
     host.member.life().run_until_stopping(sweep).await;
 }
 
-/// Whether there may be new garbage since the last scan of the shard.
+/// Whether there may be new garbage since the last scan of the shard. Versions after the horizon are never garbage.
 fn is_due(shard: &Shard, seen: Option<Timestamp>) -> bool {
     let state = shard.state();
+    if state.written.began_after(state.horizon) {
+        return false;
+    }
     let Some(seen) = seen else { return state.horizon > Timestamp::ZERO };
     // No more garbage appears once the horizon has reached the last write.
     let at_rest = state.horizon >= state.last_timestamp;
