@@ -17,7 +17,7 @@ use bytes::Bytes;
 use prost::Message;
 use tokio::sync::{mpsc, oneshot};
 use trivet_base::runtime::planted::{self, Bug};
-use trivet_base::runtime::{Clock, timeout_at};
+use trivet_base::runtime::{Clock, timeout_at, yield_now};
 use trivet_base::types::{Error, Reason};
 use trivet_raft::{Group, Kind, Outgoing, ReadError, Transport};
 use trivet_wire::proto::internal::{ConfirmQuestion, ConfirmedIndex};
@@ -38,6 +38,10 @@ const TIMEOUT: Duration = Duration::from_secs(1);
 const ENTRIES_BEHIND_MAX: u64 = 4_096;
 /// Retry delay for readers when no quorum responds.
 const NO_QUORUM_RETRY: Duration = Duration::from_millis(100);
+/// Smallest number of readers that the gate wakes together. Fewer responses would not pay for their system call.
+const WAVE_READERS_MIN: usize = 16;
+/// Maximum number of waves for one proof. Each delays the next confirmation by a turn of the scheduler.
+const WAVES_MAX: usize = 4;
 
 /// An entry in the gate's queue.
 pub enum Waiting {
@@ -168,9 +172,7 @@ impl Gate {
             if let Ok(proof) = &proof {
                 self.proofs.note(*proof);
             }
-            for reader in readers.drain(..) {
-                let _ = reader.send(proof.clone());
-            }
+            wake_in_waves(&mut readers, &proof).await;
         }
     }
 
@@ -240,5 +242,40 @@ fn refusal(error: &ReadError) -> Error {
         ReadError::NoQuorum => Error::new(Reason::NoQuorum, "a quorum of the shard's replicas does not respond")
             .with_retry_after(NO_QUORUM_RETRY),
         ReadError::Stopped => Error::new(Reason::NotReady, "the replica has stopped"),
+    }
+}
+
+/// Sends the result to all readers, and lets each wave of them respond before it wakes the next. If all responses left
+/// together, a client with many unary calls and the node would take turns, and each would idle while the other works.
+async fn wake_in_waves<T: Clone>(readers: &mut Vec<oneshot::Sender<T>>, result: &T) {
+    let wave = readers.len().div_ceil(WAVES_MAX).max(WAVE_READERS_MIN);
+    for (woken, reader) in readers.drain(..).enumerate() {
+        if woken > 0 && woken % wave == 0 {
+            yield_now().await;
+        }
+        let _ = reader.send(result.clone());
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::pin::pin;
+
+    use futures::FutureExt;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn many_readers_wake_in_a_few_waves_and_few_readers_at_once() {
+        for (count, expected) in [(1, vec![1]), (16, vec![16]), (40, vec![16, 16, 8]), (1_000, vec![250; 4])] {
+            let (mut readers, mut proofs): (Vec<_>, Vec<_>) = (0..count).map(|_| oneshot::channel()).unzip();
+            let mut waking = pin!(wake_in_waves(&mut readers, &()));
+            let (mut waves, mut is_done) = (Vec::new(), false);
+            while !is_done {
+                is_done = waking.as_mut().now_or_never().is_some();
+                waves.push(proofs.iter_mut().filter_map(|proof| proof.try_recv().ok()).count());
+            }
+            assert_eq!(waves, expected);
+        }
     }
 }
