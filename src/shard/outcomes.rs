@@ -33,6 +33,8 @@ use super::state::REQUEST_RETENTION_MS;
 
 /// Maximum number of outcomes in memory per replica: several seconds of a busy shard's writes, about 2 MB.
 pub const RECENT_OUTCOMES_MAX: usize = 8_192;
+/// Maximum size of the values that these outcomes report for unmet conditions, in bytes.
+const OBSERVED_BYTES_MAX: usize = 4 << 20;
 
 /// Minimum history window of a table whose versions carry outcomes. Such a version must not be trimmed before its
 /// request has expired. With a window this long, the request has normally expired by then. If it has not, the state
@@ -203,6 +205,8 @@ pub struct RecentOutcomes {
     records: BTreeMap<ByAge, Record>,
     covered_from_ms: u64,
     records_max: usize,
+    /// The size of the values in `records`.
+    observed_bytes: usize,
 }
 
 /// Result of a lookup in the cache.
@@ -225,6 +229,7 @@ impl RecentOutcomes {
             records: BTreeMap::new(),
             covered_from_ms: if issued_max_ms == 0 { 0 } else { issued_max_ms.saturating_add(1) },
             records_max,
+            observed_bytes: 0,
         }
     }
 
@@ -246,23 +251,39 @@ impl RecentOutcomes {
 
     /// Adds a record, which may not be stored yet. The cache holds the record at least until the next
     /// [`trim`](RecentOutcomes::trim), whatever its age.
-    pub fn insert(&mut self, (anchor, request): OutcomeKey, record: Record) {
-        self.records.insert((request.issued_ms, request, anchor), record);
+    pub fn insert(&mut self, (anchor, request): OutcomeKey, mut record: Record) {
+        // Key and value are copied, because a slice would keep its whole log entry in memory.
+        if let Some(value) = observed_value(&mut record) {
+            *value = Bytes::copy_from_slice(value);
+            self.observed_bytes += value.len();
+        }
+        let replaced = self.records.insert((request.issued_ms, request, Bytes::copy_from_slice(&anchor)), record);
+        self.note_removed(replaced);
     }
 
-    /// Drops the oldest records if there are too many. Call it only when all inserted records are stored, because
-    /// dropped records are looked up on the disk.
+    fn note_removed(&mut self, mut record: Option<Record>) {
+        self.observed_bytes -= record.as_mut().and_then(observed_value).map_or(0, |value| value.len());
+    }
+
+    /// Drops the oldest records if they are too many or too large. Call it only when all inserted records are stored,
+    /// because dropped records are looked up on the disk.
     pub fn trim(&mut self) {
         while let Some((&(issued_ms, ..), _)) = self.records.first_key_value() {
-            if self.records.len() > self.records_max {
+            if self.records.len() > self.records_max || self.observed_bytes > OBSERVED_BYTES_MAX {
                 // The other records of this millisecond go too, because the cache no longer covers it.
                 self.covered_from_ms = self.covered_from_ms.max(issued_ms.saturating_add(1));
             } else if issued_ms >= self.covered_from_ms {
                 break;
             }
-            self.records.pop_first();
+            let oldest = self.records.pop_first();
+            self.note_removed(oldest.map(|(_, record)| record));
         }
     }
+}
+
+/// The value that a record reports for an unmet condition.
+fn observed_value(record: &mut Record) -> Option<&mut Bytes> {
+    Some(&mut record.verdict.as_mut().ok()?.observed.as_mut()?.current.as_mut()?.value)
 }
 
 #[cfg(test)]
@@ -307,6 +328,22 @@ mod tests {
             let record = Record { fingerprint: 6, decided: Timestamp(3), verdict };
             assert_eq!(Record::decode(record.encode()).unwrap(), record);
         }
+    }
+
+    #[test]
+    fn recent_outcomes_keep_no_log_entry_and_few_large_values_in_memory() {
+        let entry = Bytes::from(vec![7; OBSERVED_BYTES_MAX / 2]);
+        let key = |number| (entry.slice(..4), at(number, number).1);
+        let mut cache = RecentOutcomes::new(0, 100);
+        for number in 1..=3 {
+            let current = Some(Versioned { timestamp: Timestamp(2), value: entry.clone(), expires_ms: None });
+            let unmet = Outcome { observed: Some(Observed { condition: 0, current }), ..Outcome::default() };
+            cache.insert(key(number), Record { verdict: Ok(unmet), ..record() });
+            cache.trim();
+        }
+        assert!(entry.is_unique());
+        assert_eq!(cache.find(&key(1)), Recent::Unknown);
+        assert!(matches!(cache.find(&key(2)), Recent::Seen(_)));
     }
 
     #[test]

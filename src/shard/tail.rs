@@ -40,6 +40,15 @@ pub struct Applied {
 }
 
 impl Applied {
+    /// Copies the keys and values. They are slices of a log entry, which may hold far more writes of other shards.
+    fn detach(&mut self) {
+        for (key, version) in &mut self.versions {
+            let mut copy = Bytes::from([&key[..], version.value.as_deref().unwrap_or_default()].concat());
+            *key = copy.split_to(key.len());
+            version.value = version.value.is_some().then_some(copy);
+        }
+    }
+
     fn bytes(&self) -> usize {
         let one =
             |(key, version): &(Bytes, Version)| CHANGE_BYTES + key.len() + version.value.as_ref().map_or(0, Bytes::len);
@@ -75,10 +84,11 @@ impl Tail {
             self.kept = None;
             return;
         }
-        for command in applied {
+        for mut command in applied {
             if command.timestamp <= kept.from {
                 continue;
             }
+            command.detach();
             kept.bytes += command.bytes();
             // A transaction finishes late, and may have the timestamp of another command.
             let later = kept.commands.iter().rev().take_while(|other| other.timestamp >= command.timestamp).count();
@@ -170,6 +180,21 @@ mod tests {
         tail.restart(Timestamp(20));
         assert_eq!(times(tail.after(Timestamp(7), Timestamp(20), now, ALL)), None, "the changes up to 20 are unknown");
         assert_eq!(times(tail.after(Timestamp(20), Timestamp(20), now, ALL)), Some(vec![]));
+    }
+
+    #[test]
+    fn recent_changes_keep_no_log_entry_in_memory() {
+        let (now, entry) = (Clock::system().now(), Bytes::from(b"keyvalue".to_vec()));
+        let command = || {
+            let change = |value| (entry.slice(..3), Version { timestamp: Timestamp(1), value, expires_ms: None });
+            let values = [Some(entry.slice(3..)), Some(Bytes::new()), None];
+            Applied { timestamp: Timestamp(1), versions: values.map(change).into() }
+        };
+        let mut tail = Tail::default();
+        tail.after(Timestamp(0), Timestamp(0), now, ALL);
+        tail.push(vec![command()], now);
+        assert!(entry.is_unique());
+        assert_eq!(tail.after(Timestamp(0), Timestamp(1), now, ALL), Some((vec![Arc::new(command())], false)));
     }
 
     #[test]
