@@ -6,6 +6,7 @@ use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use trivet_base::runtime;
 
+use super::config::memory;
 use super::{Config, Error, Flags, load, print, running};
 use crate::ops::logs;
 
@@ -16,9 +17,12 @@ const SECOND_SIGNAL_EXIT: i32 = 1;
 /// node, or when the node cannot continue. With `--check-config`, only prints the effective configuration.
 pub fn serve(flags: &Flags) -> Result<(), Error> {
     let mut config = load(flags, &|name| std::env::var_os(name))?;
-    let memory_warning = crate::ops::memory_limit().and_then(|limit| super::config::memory::fit(&mut config, limit));
+    let memory_warning = memory::available().and_then(|limit| memory::fit(&mut config, limit));
     if flags.check_config {
         config.security(&trivet_base::runtime::Clock::system())?;
+        if let Some(warning) = memory_warning {
+            let _ = writeln!(io::stderr(), "warning: {warning}");
+        }
         return match io::stdout().write_all(print(&config).as_bytes()) {
             Err(source) if source.kind() != io::ErrorKind::BrokenPipe => {
                 Err(Error::System { what: "the configuration cannot be printed".into(), source })

@@ -126,6 +126,8 @@ async fn errors_about_unknown_or_invalid_settings_name_the_setting() {
     );
     check(&good).ok();
     assert!(!directory.path().join("node").exists(), "--check-config creates no directory");
+    let too_large = check(&format!("{good}row_cache_mb = 1048576\nblock_cache_mb = 100000\n"));
+    assert!(too_large.err.contains("warning: this node may need more than"), "{}", too_large.err);
 
     let by_environment =
         finish(binary().args(["serve", "--check-config", "--config"]).arg(&file).env("TRIVET_LISTEN", "x"));

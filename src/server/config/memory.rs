@@ -1,4 +1,4 @@
-//! Sizes the caches of a node. They grow with the available memory, and shrink to fit a small cgroup, because the kernel
+//! Sizes the caches of a node. They grow with the available memory, and shrink if there is little, because the kernel
 //! kills a process that exceeds its limit.
 
 use super::Config;
@@ -69,8 +69,8 @@ pub fn fit(config: &mut Config, limit_bytes: u64) -> Option<String> {
     let needed = PROCESS_MB + sizes.iter().map(|(size, _)| **size).sum::<u64>();
     (needed > limit_mb).then(|| {
         format!(
-            "this node may need more than {needed} MiB, but its cgroup allows {limit_mb} MiB: raise the limit, or \
-             lower block_cache_mb, row_cache_mb and write_buffer_mb"
+            "this node may need more than {needed} MiB, but its machine or cgroup allows {limit_mb} MiB: add memory, \
+             or lower block_cache_mb, row_cache_mb and write_buffer_mb"
         )
     })
 }
