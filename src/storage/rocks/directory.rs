@@ -27,7 +27,7 @@ fn format_of(level: Level) -> String {
 /// A store's directory, locked for this process.
 pub(super) struct Directory {
     path: PathBuf,
-    _lock: File,
+    _lock: Lock,
     /// Whether the store is being created.
     pub(super) is_new: bool,
     pub(super) mark: Mark,
@@ -168,7 +168,17 @@ fn sync_above(path: &Path) -> io::Result<()> {
     Ok(())
 }
 
-fn lock(directory: &Path) -> Result<File> {
+/// The locked file of a directory.
+struct Lock(File);
+
+impl Drop for Lock {
+    /// Unlocks the file. Closing it is not enough: a child process shares the lock between its fork and its exec.
+    fn drop(&mut self) {
+        let _ = rustix::fs::flock(&self.0, rustix::fs::FlockOperation::Unlock);
+    }
+}
+
+fn lock(directory: &Path) -> Result<Lock> {
     let path = directory.join("LOCK");
     let file = File::options()
         .create(true)
@@ -177,7 +187,7 @@ fn lock(directory: &Path) -> Result<File> {
         .open(&path)
         .map_err(|error| Error::io("cannot open", &path, error))?;
     match rustix::fs::flock(&file, rustix::fs::FlockOperation::NonBlockingLockExclusive) {
-        Ok(()) => Ok(file),
+        Ok(()) => Ok(Lock(file)),
         Err(rustix::io::Errno::WOULDBLOCK) => Err(Error::Locked(directory.to_owned())),
         Err(error) => Err(Error::io("cannot lock", &path, error.into())),
     }
@@ -192,6 +202,16 @@ mod tests {
     thread_local! {
         /// Directories synced by this thread.
         pub(super) static SYNCED: RefCell<Vec<PathBuf>> = const { RefCell::new(Vec::new()) };
+    }
+
+    #[test]
+    fn a_copy_of_the_descriptor_does_not_keep_a_closed_store_locked() {
+        let root = tempfile::tempdir().unwrap();
+        let first = lock(root.path()).unwrap();
+        let _inherited = first.0.try_clone().unwrap();
+        assert!(matches!(lock(root.path()), Err(Error::Locked(_))));
+        drop(first);
+        assert!(lock(root.path()).is_ok());
     }
 
     #[test]
