@@ -245,8 +245,8 @@ fn refusal(error: &ReadError) -> Error {
     }
 }
 
-/// Sends the result to all readers, and lets each wave of them respond before it wakes the next. If all responses left
-/// together, a client with many unary calls and the node would take turns, and each would idle while the other works.
+/// Sends the result to the readers in waves, and yields between them. A client can then process the responses of one
+/// wave while the node prepares the next.
 async fn wake_in_waves<T: Clone>(readers: &mut Vec<oneshot::Sender<T>>, result: &T) {
     let wave = readers.len().div_ceil(WAVES_MAX).max(WAVE_READERS_MIN);
     for (woken, reader) in readers.drain(..).enumerate() {

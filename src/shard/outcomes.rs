@@ -265,8 +265,8 @@ impl RecentOutcomes {
         self.observed_bytes -= record.as_mut().and_then(observed_value).map_or(0, |value| value.len());
     }
 
-    /// Drops the oldest records if they are too many or too large. Call it only when all inserted records are stored,
-    /// because dropped records are looked up on the disk.
+    /// Drops the oldest records until the cache is within its limits. Store all inserted records first, because the
+    /// shard reads a dropped record from the disk.
     pub fn trim(&mut self) {
         while let Some((&(issued_ms, ..), _)) = self.records.first_key_value() {
             if self.records.len() > self.records_max || self.observed_bytes > OBSERVED_BYTES_MAX {

@@ -106,7 +106,7 @@ impl Written {
         self.last = self.last.max(timestamp);
     }
 
-    /// Whether the first version was written after `moment`. False if the summary knows no version.
+    /// Whether the shard's first write came after `moment`. False if no write is recorded.
     pub fn began_after(&self, moment: Timestamp) -> bool {
         self.before == Timestamp::ZERO && moment < self.since
     }

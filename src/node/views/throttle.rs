@@ -52,7 +52,7 @@ const APPLY_RATE_MIN: f64 = 1.5;
 const COPY_RATE_MIN: f64 = 0.75;
 /// Time between two pages of a worker that has caught up with a busy source, so that changes collect.
 const BATCH_INTERVAL: Duration = Duration::from_millis(50);
-/// A source shard is flooded if clients write more keys per second than this. Nearly every interval then has a page.
+/// A source shard is flooded if clients write more keys per second than this. Its worker then collects larger pages.
 const FLOODED_PER_SECOND: f64 = 100.0;
 /// Time between two pages of a flooded source, for each range of the view.
 const FLOODED_RANGE_INTERVAL: Duration = Duration::from_millis(30);
