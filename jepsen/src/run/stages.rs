@@ -28,8 +28,11 @@ use crate::nemesis::{Misbehaved, Nemesis, Prevented, Stage, Struck};
 use crate::report::{self, Judged};
 use crate::workload::{Context, Workload};
 
-/// The workloads run for this long before the first fault.
+/// The workloads run for at least this long before the first fault.
 const QUIET_START: Duration = Duration::from_secs(3);
+/// Time limit for the first shards to join a carrier, and the pause between two checks.
+const JOINED_WITHIN: Duration = Duration::from_secs(30);
+const JOINED_CHECK_EVERY: Duration = Duration::from_millis(200);
 /// Seconds from the start of one fault to the start of the next one of the same nemesis. If a fault lasts longer, the
 /// next one comes later.
 const BETWEEN: std::ops::Range<f64> = 5.0..10.0;
@@ -93,8 +96,9 @@ pub(super) async fn make(run: Run, ground: &Arc<Machine>) -> Result<Row> {
     say(clock, &format!("{} nodes, {} workloads", run.nodes, run.workloads.len()));
 
     tokio::time::sleep(QUIET_START).await;
+    let mut problems = Vec::from_iter(wait_for_guests(&run, &cluster).await);
     let struck = strike(&run, &cluster, clock).await;
-    let mut problems = struck.problems;
+    problems.extend(struck.problems);
 
     cluster.heal().await?;
     let healed_ns = clock.now_ns();
@@ -126,10 +130,6 @@ pub(super) async fn make(run: Run, ground: &Arc<Machine>) -> Result<Row> {
     problems.extend(invariants::logs(&cluster, &run.nemeses));
     let changes = invariants::changes_of_guests(&cluster);
     say(clock, &format!("the guests of carriers have changed {changes} times"));
-    // With three nodes, all shards have the same members.
-    if changes == 0 && run.nodes == 3 && run.workloads.len() > 1 && !run.wants.older {
-        problems.push("vacuous: no shard has joined a carrier".to_owned());
-    }
 
     let faults: Vec<FaultSpan> = struck.made.iter().map(span).collect();
     write_faults(&directory, &faults)?;
@@ -238,6 +238,20 @@ fn begin(workloads: &[Arc<dyn Workload>], contexts: &[Context]) -> Vec<Working> 
         (workload.name(), tokio::spawn(async move { workload.run(context).await }))
     };
     workloads.iter().zip(contexts).map(start).collect()
+}
+
+/// Waits until shards have joined a carrier, or returns a problem. A join needs all members, so frequent faults could
+/// prevent it for the whole run.
+async fn wait_for_guests(run: &Run, cluster: &Cluster) -> Option<String> {
+    // With three nodes, all shards have the same members.
+    let is_expected = run.nodes == 3 && run.workloads.len() > 1 && !run.wants.older;
+    let joined = async {
+        while is_expected && invariants::changes_of_guests(cluster) == 0 {
+            tokio::time::sleep(JOINED_CHECK_EVERY).await;
+        }
+    };
+    let is_late = tokio::time::timeout(JOINED_WITHIN, joined).await.is_err();
+    is_late.then(|| "vacuous: no shard has joined a carrier before the first fault".to_owned())
 }
 
 /// Waits until the workloads have ended, and returns their problems.
