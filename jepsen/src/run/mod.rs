@@ -2,7 +2,7 @@
 //!
 //! A run has these stages ([`stages`]):
 //! 1. Bootstrap a cluster and create the tables.
-//! 2. Start all workloads, and let the nemeses strike until the time is over.
+//! 2. Start all workloads, and let the nemeses strike until the time is over ([`strikes`]).
 //! 3. End all faults and wait until the cluster is healthy.
 //! 4. Stop the workloads. Each of them then reads its data through every node.
 //! 5. Judge the run.
@@ -15,10 +15,12 @@
 //! A [`plan`] lists runs to make one after the other. The [`table`] has one row for each run.
 
 mod invariants;
+mod parameters;
 mod paths;
 mod plan;
 mod pulse;
 mod stages;
+mod strikes;
 mod table;
 
 use std::collections::BTreeMap;
@@ -31,9 +33,10 @@ use clap::Args;
 use trivet::types::Level;
 
 use crate::cluster::{Machine, Needs};
+use crate::history::Stopwatch;
 use crate::nemesis::{self, Nemesis};
 use crate::workload::{self, Workload};
-use stages::Run;
+use parameters::Run;
 
 /// Added to the seed of a repeated run, so that it makes other random choices.
 const AGAIN: u64 = 1_000;
@@ -285,4 +288,9 @@ async fn all_runs(arguments: &Arguments, ground: &Arc<Machine>) -> Result<bool> 
         bail!("no run could be made on this machine; the lines above say why");
     }
     Ok(bad.is_empty())
+}
+
+/// Prints the progress.
+fn say(clock: Stopwatch, what: &str) {
+    eprintln!("  {:6.1} s  {what}", clock.now_ns() as f64 / 1e9);
 }

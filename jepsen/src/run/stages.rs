@@ -1,30 +1,27 @@
 //! One run, from an empty cluster to a verdict.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 use futures::future::join_all;
-use rand::RngExt;
-use rand::SeedableRng;
-use rand::rngs::SmallRng;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
-use tokio::time::Instant;
 use trivet::client::Options;
 use trivet::types::Level;
 use trivet::wire::admin::NewView;
 
 use super::invariants::{self, RECOVERED_WITHIN};
+use super::parameters::Run;
 use super::paths::Paths;
 use super::pulse::{self, Pulse};
+use super::say;
+use super::strikes::{Strike, counted, span, strike, too_few};
 use super::table::Row;
 use crate::check::Verdict;
-use crate::cluster::{Access, Cluster, HEALTHY_WITHIN, Machine, Needs, Scraper};
+use crate::cluster::{Access, Cluster, HEALTHY_WITHIN, Machine, Scraper};
 use crate::history::{FaultSpan, History, Kind, Recorder, Stopwatch, write_faults};
-use crate::nemesis::{Misbehaved, Nemesis, Prevented, Stage, Struck};
 use crate::report::{self, Judged};
 use crate::workload::{Context, Workload};
 
@@ -33,51 +30,12 @@ const QUIET_START: Duration = Duration::from_secs(3);
 /// Time limit for the first shards to join a carrier, and the pause between two checks.
 const JOINED_WITHIN: Duration = Duration::from_secs(30);
 const JOINED_CHECK_EVERY: Duration = Duration::from_millis(200);
-/// Seconds from the start of one fault to the start of the next one of the same nemesis. If a fault lasts longer, the
-/// next one comes later.
-const BETWEEN: std::ops::Range<f64> = 5.0..10.0;
-/// Shortest pause between two faults of the same nemesis.
-const REST: Duration = Duration::from_secs(1);
-/// Bounds of the maximum duration of a fault, in seconds. Within these bounds, the maximum is a twelfth of the run, or
-/// less if many nemeses strike (see [`crowding_factor`]).
-const LONGEST: std::ops::Range<u64> = 4..30;
 /// The workloads continue for this long after the cluster is healthy again.
 const QUIET_END: Duration = Duration::from_secs(3);
 /// Time limit for a workload to end after the stop signal, and for its final reads.
 const END_WITHIN: Duration = Duration::from_secs(60);
-/// A strike (one fault by a nemesis) counts only if at least this many operations were in flight during the fault or in
-/// the second after it.
-const OVERLAP_MIN: usize = 20;
-const AFTERMATH_NS: u64 = 1_000_000_000;
 /// Runs of at most this many seconds count as short: their histories need fewer operations (see [`Workload::floors`]).
 const SHORT_SECONDS: u64 = 120;
-
-/// The parameters of one run.
-#[derive(Clone)]
-pub(super) struct Run {
-    pub name: String,
-    pub workloads: Vec<Arc<dyn Workload>>,
-    pub nemeses: Vec<Arc<dyn Nemesis>>,
-    pub wants: Needs,
-    pub nodes: u64,
-    pub seconds: u64,
-    pub seed: u64,
-    pub rate: f64,
-    /// Directory for the run's histories, logs and reports.
-    pub directory: PathBuf,
-    /// Whether the directory is kept even if the run passes.
-    pub keep: bool,
-}
-
-/// The name of a nemesis, and one of its strikes.
-type Strike = (&'static str, Struck);
-
-/// All strikes of the nemeses, and the problems that occurred.
-#[derive(Default)]
-struct Strikes {
-    made: Vec<Strike>,
-    problems: Vec<String>,
-}
 
 /// Makes one run and returns its row for the table.
 pub(super) async fn make(run: Run, ground: &Arc<Machine>) -> Result<Row> {
@@ -188,11 +146,6 @@ pub(super) async fn make(run: Run, ground: &Arc<Machine>) -> Result<Row> {
     Ok(row)
 }
 
-/// Prints the progress.
-fn say(clock: Stopwatch, what: &str) {
-    eprintln!("  {:6.1} s  {what}", clock.now_ns() as f64 / 1e9);
-}
-
 async fn create_tables(access: &Access, workloads: &[Arc<dyn Workload>]) -> Result<()> {
     let client = access.client(Options::default()).await?;
     let tables = workloads.iter().flat_map(|workload| workload.tables());
@@ -284,102 +237,6 @@ async fn finish(workloads: &[Arc<dyn Workload>], contexts: &[Context]) -> Vec<St
     problems
 }
 
-/// Lets all nemeses strike until the time is over.
-async fn strike(run: &Run, cluster: &Arc<Cluster>, clock: Stopwatch) -> Strikes {
-    let until = Instant::now() + Duration::from_secs(run.seconds);
-    let longest = (run.seconds / 12).clamp(LONGEST.start, LONGEST.end) / crowding_factor(run);
-    let longest = Duration::from_secs(longest.max(LONGEST.start));
-    let mut tasks = Vec::new();
-    for (number, nemesis) in run.nemeses.iter().enumerate() {
-        let stage = Stage { cluster: cluster.clone(), clock, longest, crowded: crowding_factor(run) > 1 };
-        let random = SmallRng::seed_from_u64(run.seed.wrapping_mul(7_919).wrapping_add(number as u64));
-        tasks.push((nemesis.name(), tokio::spawn(strikes_of(nemesis.clone(), stage, random, until))));
-    }
-    if tasks.is_empty() {
-        tokio::time::sleep_until(until).await;
-    }
-    let mut all = Strikes::default();
-    for (name, task) in tasks {
-        match task.await {
-            Ok(its) => {
-                all.made.extend(its.made);
-                all.problems.extend(its.problems);
-            }
-            Err(error) => all.problems.push(format!("harness: nemesis {name}: {error}")),
-        }
-    }
-    all.made.sort_by_key(|(_, struck)| struck.from_ns);
-    all
-}
-
-async fn strikes_of(nemesis: Arc<dyn Nemesis>, stage: Stage, mut random: SmallRng, until: Instant) -> Strikes {
-    let mut strikes = Strikes::default();
-    let mut next = Instant::now() + Duration::from_secs_f64(random.random_range(0.0..2.0));
-    while next < until {
-        tokio::time::sleep_until(next).await;
-        next += Duration::from_secs_f64(random.random_range(BETWEEN));
-        match nemesis.strike(&stage, &mut random).await {
-            Ok(struck) => {
-                let took = (struck.to_ns - struck.from_ns) as f64 / 1e9;
-                say(stage.clock, &format!("{} {} for {took:.1} s: {}", nemesis.name(), struck.target, struck.proof));
-                strikes.made.push((nemesis.name(), struck));
-            }
-            Err(error) if error.is::<Prevented>() => say(stage.clock, &format!("{}: {error:#}", nemesis.name())),
-            Err(error) => {
-                say(stage.clock, &format!("{}: {error:#}", nemesis.name()));
-                let kind = if error.is::<Misbehaved>() { "I8" } else { "I9" };
-                strikes.problems.push(format!("{kind}: {}: {error:#}", nemesis.name()));
-                // The failed strike may have left a fault behind, so this nemesis stops. The others continue.
-                break;
-            }
-        }
-        next = next.max(Instant::now() + REST);
-    }
-    strikes
-}
-
-fn span((name, struck): &Strike) -> FaultSpan {
-    FaultSpan { name: (*name).to_owned(), target: struck.target.clone(), from_ns: struck.from_ns, to_ns: struck.to_ns }
-}
-
-/// Reduces the maximum duration of faults and the required number of strikes: both are divided by this factor. It is 1
-/// for up to three nemeses and grows by 1 with each further one. Many nemeses delay each other, because each locks the
-/// nodes that it strikes. And with long faults, they would always cut off some majority, so no write would succeed and
-/// the run would test nothing.
-fn crowding_factor(run: &Run) -> u64 {
-    run.nemeses.len().saturating_sub(2).max(1) as u64
-}
-
-/// For each nemesis: the number of its strikes that had enough operations in flight.
-fn counted(nemeses: &[Arc<dyn Nemesis>], made: &[Strike], histories: &[History]) -> BTreeMap<String, usize> {
-    let mut counts: BTreeMap<String, usize> = nemeses.iter().map(|nemesis| (nemesis.name().to_owned(), 0)).collect();
-    for (name, struck) in made {
-        let (from, to) = (struck.from_ns, struck.to_ns.saturating_add(AFTERMATH_NS));
-        let operations = histories.iter().flat_map(|history| &history.operations);
-        let under_way = operations.filter(|op| op.start <= to && op.end.is_none_or(|end| end >= from)).count();
-        if under_way >= OVERLAP_MIN {
-            *counts.entry((*name).to_owned()).or_default() += 1;
-        }
-    }
-    counts
-}
-
-fn too_few(run: &Run, strikes: &BTreeMap<String, usize>) -> Vec<String> {
-    let mut problems = Vec::new();
-    let waits = crowding_factor(run);
-    for nemesis in &run.nemeses {
-        let least = (run.seconds / (nemesis.pace().as_secs().max(1) * waits)).max(1);
-        let seen = strikes.get(nemesis.name()).copied().unwrap_or(0) as u64;
-        if seen < least {
-            let name = nemesis.name();
-            problems.push(format!(
-                "vacuous: {name} made {seen} strikes with at least {OVERLAP_MIN} operations in flight; needed: {least}"
-            ));
-        }
-    }
-    problems
-}
-
 async fn judge(workloads: &[Arc<dyn Workload>], histories: &[History]) -> Result<Vec<Verdict>> {
     let mut tasks = Vec::new();
     for (workload, history) in workloads.iter().zip(histories) {
@@ -446,20 +303,7 @@ fn unknown(histories: &[History]) -> usize {
 /// Prints the result. Removes the directory of the run if the run passed and `keep` is not set, otherwise writes the
 /// reports.
 fn leave(run: &Run, directory: &std::path::Path, row: &Row, strikes: &[Strike], judged: Vec<Judged<'_>>) -> Result<()> {
-    let names: Vec<&str> = run.workloads.iter().map(|workload| workload.name()).collect();
-    let recorded = report::Run {
-        seed: run.seed,
-        command: format!(
-            "jepsen/run --time {} --nodes {} --seed {} --rate {} --workload {} --nemesis {}",
-            run.seconds,
-            row.nodes,
-            run.seed,
-            run.rate,
-            names.join(","),
-            run.name.replace('+', ",")
-        ),
-        directory: directory.to_owned(),
-    };
+    let recorded = report::Run { seed: run.seed, command: run.command(), directory: directory.to_owned() };
     for judged in &judged {
         if let Verdict::Valid { summary } = judged.verdict {
             eprintln!("            {}: {summary}", judged.history.name);
