@@ -113,7 +113,7 @@ pub fn run(verb: Verb, global: &Global) -> Ended {
             let mut params = parameters(&format!("Trivet authority {:08x}", random_u64() as u32), Vec::new(), expires)?;
             params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
             params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
-            let key = KeyPair::generate()?;
+            let key = new_key()?;
             files::write(&out.join(CA_KEY_FILE), &key.serialize_pem(), PRIVATE)?;
             files::write(&out.join(CA_FILE), &params.self_signed(&key)?.pem(), PUBLIC)?;
             let until = shown(params.not_after.unix_timestamp());
@@ -135,6 +135,12 @@ pub fn run(verb: Verb, global: &Global) -> Ended {
         }
         Verb::Show { path } => show(&path, global),
     }
+}
+
+/// Creates a key on the curve P-256. With P-384, the default of rcgen, the handshakes of the clients that reconnect after
+/// a restart can take most of a node's processor time.
+fn new_key() -> Ended<KeyPair> {
+    Ok(KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?)
 }
 
 fn parameters(common_name: &str, hosts: Vec<String>, lifetime: Duration) -> Ended<CertificateParams> {
@@ -171,7 +177,7 @@ impl Issue {
         }
         (params.is_ca, params.key_usages) = (IsCa::ExplicitNoCa, vec![KeyUsagePurpose::DigitalSignature]);
         params.use_authority_key_identifier_extension = true;
-        let key = KeyPair::generate()?;
+        let key = new_key()?;
         let certificate = params.signed_by(&key, &Issuer::from_ca_cert_der(&authority, ca_key)?)?;
         verify(certificate.der(), &authority, (params.not_before + BACKDATED).unix_timestamp())?;
         files::write(&self.out.join(CA_FILE), &(files::read(&ca)? + "\n"), PUBLIC)?;

@@ -176,6 +176,22 @@ const AUTHORITY: &str = "-addext basicConstraints=critical,CA:TRUE";
 const LEAF: &str = "-subj /CN=node -days 90 -CA ca.crt -CAkey ca.key -addext subjectAltName=DNS:node.trivet";
 
 #[tokio::test(flavor = "multi_thread")]
+async fn new_keys_use_p256_and_work_with_an_authority_that_uses_p384() {
+    if Command::new("openssl").arg("version").output().is_err() {
+        return println!("skipped: certificates from openssl, which is not installed");
+    }
+    let cluster = Secured::prepare(Cluster::unstarted(1));
+    issue(&cluster, "older", "ca", &format!("P-384 -subj /CN=authority {AUTHORITY}"));
+    cluster.run("cert node --ca older --out tls --force").ok();
+    cluster.run("cert client app --ca ca --out app").ok();
+    for file in ["ca/ca.crt", "tls/tls.crt", "app/tls.crt"] {
+        let shown = Command::new("openssl").args(["x509", "-text", "-in"]).arg(cluster.path(file)).output().unwrap();
+        assert!(String::from_utf8_lossy(&shown.stdout).contains("NIST CURVE: P-256"), "{file}");
+    }
+    cluster.start().admin("table create t --hash");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn unsupported_certificates_and_authorities_are_explained() {
     if Command::new("openssl").arg("version").output().is_err() {
         return println!("skipped: certificates from openssl, which is not installed");
