@@ -27,6 +27,8 @@ impl Level {
     pub const TRANSACTIONS: Level = Level(3);
     /// From this level on, all nodes know address ranges, actions, limits per key or day, plans and `auto_off` in rules.
     pub const RULES: Level = Level(3);
+    /// From this level on, all nodes keep the tables and the history that links need.
+    pub const LINKS: Level = Level(3);
     /// The newest level that this build knows. New clusters begin with it.
     pub const NEWEST: Level = Level::TRANSACTIONS;
 

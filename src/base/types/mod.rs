@@ -14,6 +14,7 @@ mod ids;
 mod increment;
 mod level;
 mod limits;
+mod link;
 mod lookup;
 mod older;
 mod outage;
@@ -38,6 +39,10 @@ pub use ids::{ClusterId, Epoch, Incarnation, NodeId, ReplicaId, ShardId, Slot, T
 pub use increment::BoundedIncrement;
 pub use level::Level;
 pub use limits::{Limits, SHARDS_MAX};
+pub use link::{
+    ConnectionKind, ConnectionOffer, LINKS_TABLE, Link, LinkAction, LinkId, LinkReport, LinkRequests, LinkRow,
+    LinkSource, LinkState, LinkStatus, LinkTarget, OnBadRow, RUNNERS_TAG, RunnerOffer,
+};
 pub use lookup::{Lookup, ViewKey, ViewRow};
 pub use outage::{KnownOutage, in_words, lost_majority, nodes_are_down};
 pub use position::{Position, Step};

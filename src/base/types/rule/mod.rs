@@ -318,7 +318,7 @@ impl Rule {
     }
 }
 
-fn check_name(name: &str, what: &str) -> Result<()> {
+pub(super) fn check_name(name: &str, what: &str) -> Result<()> {
     let allowed = |character: char| character.is_ascii_alphanumeric() || matches!(character, '-' | '_' | '.');
     if name.is_empty() || name.len() > NAME_BYTES_MAX || !name.chars().all(allowed) {
         let text = format!("'{name}' cannot name {what}: use 1 to {NAME_BYTES_MAX} letters, digits, '-', '_' and '.'");

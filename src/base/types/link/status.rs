@@ -1,0 +1,96 @@
+//! What a runner reports about a link, and what the cluster concludes from it.
+
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+use super::{LinkRequests, LinkRow};
+use crate::types::Timestamp;
+
+/// A link whose status is older than this many milliseconds has no runner. A change of runners takes less.
+const STATUS_AGE_MS_MAX: u64 = 10_000;
+
+/// What a link is doing.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum LinkState {
+    /// The link is new, and has sent nothing yet.
+    #[default]
+    Starting,
+    /// The link sends all rows.
+    Sweeping,
+    /// The link sends changes.
+    Following,
+    /// An operator has paused the link.
+    Paused,
+    /// The link cannot continue without an operator.
+    Stopped,
+    /// No runner reports on the link.
+    NotRunning,
+}
+
+impl LinkState {
+    /// The name of the state, as in JSON.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            LinkState::Starting => "starting",
+            LinkState::Sweeping => "sweeping",
+            LinkState::Following => "following",
+            LinkState::Paused => "paused",
+            LinkState::Stopped => "stopped",
+            LinkState::NotRunning => "not_running",
+        }
+    }
+}
+
+/// The status that a runner writes every second.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct LinkStatus {
+    /// What the link is doing.
+    pub state: LinkState,
+    /// The name of the runner.
+    pub runner: String,
+    /// The link has delivered, or recorded as a dead letter, all writes that were acknowledged this many milliseconds
+    /// before the status was written. Until the first sweep ends, this is the time since the link was created.
+    pub lag_ms: u64,
+    /// The number of rows and changes that the link has sent, without repetitions.
+    pub rows: u64,
+    /// The number of dead letters.
+    pub bad_rows: u64,
+    /// Why the link has stopped, or why it is retrying. `None` while it works.
+    pub error: Option<String>,
+    /// The requests of operators that the runner has handled. A sweep counts when it begins.
+    pub handled: LinkRequests,
+    /// The link needs the table's history from this version on. Zero before the first sweep.
+    pub keep_from: Timestamp,
+}
+
+/// A link with its last status.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LinkReport {
+    /// The name of the link.
+    pub name: String,
+    /// Its row in the catalog.
+    pub row: LinkRow,
+    /// Its last status, or the default if no runner has written one.
+    pub status: LinkStatus,
+    /// The milliseconds since the status was written, or else since the link was created.
+    pub status_age_ms: u64,
+}
+
+impl LinkReport {
+    /// What the link is doing now.
+    pub fn state(&self) -> LinkState {
+        match (self.status_age_ms > STATUS_AGE_MS_MAX, self.row.paused) {
+            (false, _) => self.status.state,
+            (true, true) => LinkState::Paused,
+            (true, false) => LinkState::NotRunning,
+        }
+    }
+
+    /// The lag now. It grows while no runner reports.
+    pub fn lag(&self) -> Duration {
+        Duration::from_millis(self.status.lag_ms.saturating_add(self.status_age_ms))
+    }
+}
