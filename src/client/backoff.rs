@@ -7,26 +7,28 @@ use trivet_base::runtime::random_u64;
 /// Computes the pauses. The step doubles after each pause, up to a limit. A pause lasts between half a step and a whole
 /// one.
 #[derive(Clone, Debug)]
-pub(super) struct Backoff {
+pub struct Backoff {
     first: Duration,
     longest: Duration,
     step: Duration,
 }
 
 impl Backoff {
-    pub(super) fn new(first: Duration, longest: Duration) -> Backoff {
+    /// Pauses whose step grows from `first` to `longest`.
+    pub fn new(first: Duration, longest: Duration) -> Backoff {
         Backoff { first, longest, step: first }
     }
 
     /// The next pause.
-    pub(super) fn next(&mut self) -> Duration {
+    #[allow(clippy::should_implement_trait, reason = "the pauses never end")]
+    pub fn next(&mut self) -> Duration {
         let pause = jitter(self.step);
         self.step = (self.step * 2).min(self.longest);
         pause
     }
 
     /// Starts again with the first step.
-    pub(super) fn reset(&mut self) {
+    pub fn reset(&mut self) {
         self.step = self.first;
     }
 }

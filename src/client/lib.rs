@@ -89,6 +89,8 @@ use std::time::Duration;
 
 pub use access::login;
 pub use admin::Admin;
+#[doc(hidden)]
+pub use backoff::Backoff;
 pub use caching::{Caching, LoadError, Loaded, Source};
 pub use changes::{Changes, Followed};
 #[cfg(test)]

@@ -66,7 +66,12 @@ struct Stored {
 impl Client {
     /// Returns a handle to the leases. The first acquisition creates their table.
     pub fn leases(&self) -> Leases {
-        Leases { rows: OwnTable::new(self, LEASES_TABLE) }
+        self.leases_in(LEASES_TABLE)
+    }
+
+    /// Like [`Client::leases`], in another table. Only callers with rights on that table can take these leases.
+    pub fn leases_in(&self, table: &str) -> Leases {
+        Leases { rows: OwnTable::new(self, table) }
     }
 }
 
