@@ -186,7 +186,7 @@ impl Admin {
     /// Empties a table: an empty one with the same name and settings takes its place at once. The rows and their
     /// history are lost.
     ///
-    /// Errors: `UNKNOWN_TABLE`, `TABLE_IN_USE` if views are derived from the table, `INVALID_REQUEST` for a view, and
+    /// Errors: `UNKNOWN_TABLE`, `TABLE_IN_USE` if views or links need the table, `INVALID_REQUEST` for a view, and
     /// `RESULT_UNDETERMINED` if the node failed during the call.
     pub async fn truncate_table(&self, name: &str, dry_run: bool) -> Result<TableDetails> {
         self.ask(None, |node, until| async move { node.truncate_table(name, dry_run, until).await }).await

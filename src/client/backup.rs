@@ -16,8 +16,8 @@ impl Admin {
     /// Renames tables and views, all together or not at all. One may get the name that another gives up.
     ///
     /// Errors: `UNKNOWN_TABLE` if a table no longer has its name; `TABLE_EXISTS`; `TABLE_IN_USE` for a view that is
-    /// being replaced; `INVALID_REQUEST`, also for too many tables and from nodes of older releases;
-    /// `RESULT_UNDETERMINED` if the node failed during the call.
+    /// being replaced, or a table that links need; `INVALID_REQUEST`, also for too many tables and from nodes of older
+    /// releases; `RESULT_UNDETERMINED` if the node failed during the call.
     pub async fn rename_tables(&self, tables: &[Renaming]) -> Result<()> {
         self.ask(None, |node, until| async move { node.rename_tables(tables, until).await }).await
     }

@@ -64,6 +64,7 @@ pub mod following;
 mod former_names;
 mod hot;
 mod known_rules;
+mod links;
 mod lookup;
 mod map;
 mod near;

@@ -14,6 +14,7 @@ use crate::balance::{BalanceAsk, Balancer};
 use crate::guests::{self, LeaveAsk};
 use crate::holds::{self, HoldAsk};
 use crate::levels::{self, UpgradeAsk};
+use crate::links::{self, LinkAsk};
 use crate::merges::{self, MergeAsk};
 use crate::moves::{self, MoveAsk};
 use crate::node_states::{self, BalancingAsk, DecommissionAsk, NodeStateAsk};
@@ -58,6 +59,7 @@ async fn answer_at_once(
         RulesAsk::KIND => lead(writer, body, |ask| rules::change_rules_here(writer, ask)).await,
         AccessAsk::KIND => lead(writer, body, |ask| access::change_access_here(writer, ask)).await,
         HoldAsk::KIND => lead(writer, body, |ask| holds::hold_here(writer, ask)).await,
+        LinkAsk::KIND => lead(writer, body, |ask| links::change_here(writer, ask)).await,
         ChangeViewAsk::KIND => lead(writer, body, |ask| views::change_view_here(writer, ask)).await,
         SplitAsk::KIND => lead(writer, body, |ask| splits::split_here(writer, ask)).await,
         MergeAsk::KIND => lead(writer, body, |ask| merges::merge_here(writer, ask)).await,

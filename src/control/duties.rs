@@ -7,13 +7,13 @@ use std::time::Duration;
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 use trivet_base::catalog::change;
-use trivet_base::runtime::{Instant, sleep, timeout};
-use trivet_base::types::{NodeId, Result, TableId};
+use trivet_base::runtime::{Instant, sleep, spawn, timeout};
+use trivet_base::types::{LINKS_TABLE, NodeId, Result, TableId};
 
 use crate::requests::report_of;
 use crate::views::{look_after_view, unready_views};
 use crate::writer::{CatalogWriter, STEP_TIMEOUT};
-use crate::{copies, recovery};
+use crate::{copies, links, recovery};
 
 /// Interval between checks of the catalog.
 const LOOK_WAIT: Duration = Duration::from_millis(100);
@@ -28,14 +28,22 @@ const VIEWS_AT_ONCE: usize = 4;
 /// Does the catalog's automatic work until the node begins to stop.
 pub async fn run(writer: Arc<CatalogWriter>) {
     let node = writer.node();
+    let mut for_links = None;
     while !node.member().life().is_stopping() {
         sleep(LOOK_WAIT).await;
         if !node.member().leads_system() {
             continue;
         }
+        // This work has its own task, because it waits for a table. A cluster that never had a runner needs none.
+        if for_links.is_none() && node.directory().name_is_taken(LINKS_TABLE) {
+            for_links = Some(spawn(links::duty::run(writer.clone())));
+        }
         if let Err(error) = look(&writer).await {
             tracing::debug!(%error, "automatic work on the catalog failed; retrying");
         }
+    }
+    if let Some(task) = for_links {
+        let _ = task.await;
     }
 }
 

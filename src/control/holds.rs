@@ -11,6 +11,7 @@ use trivet_node::peers::ask::Question;
 use trivet_wire::admin::HistoryHold;
 
 use crate::age::age_text;
+use crate::printable::printable;
 use crate::requests::ask_leader;
 use crate::revisions::wait_until_known;
 use crate::writer::CatalogWriter;
@@ -67,8 +68,7 @@ pub fn notes(directory: &Directory, now_ms: u64) -> Vec<String> {
     let note = |(place, hold): (&str, &HoldRow)| {
         let late = age_text(Duration::from_millis(now_ms - hold.until_ms));
         // Any user with the right `backup` chooses this name, and clients of 0.3.0 print it as it is.
-        let shown = |c: char| if c.is_control() { c.escape_default().to_string() } else { c.to_string() };
-        let place: String = place.chars().map(shown).collect();
+        let place = printable(place);
         format!(
             "the next backup to {place} is {late} overdue: run `trivet backup` again. It may contain all rows, because \
              the history since the last one is no longer kept"

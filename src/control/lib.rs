@@ -10,12 +10,13 @@
 //!
 //! - `writer`: changes the catalog as its leader; `requests`: asks other nodes; `revisions`: waits for catalog caches.
 //! - `guests`: has a guest leave its carrier; `copies`: counts present and desired voters; `arrivals`: waits for nodes
-//!   that are still starting; `shards`: leaders, checksums and descriptions of shards; `age`: ages as text.
+//!   that are still starting; `shards`: leaders, checksums and descriptions of shards; `age`: ages as text;
+//!   `printable`: escapes the text of callers.
 //! - `tables`: creates and drops tables; `alter`: renames, changes and empties them; `documents`: reports documents
 //!   that a view cannot use; `views`: creates, describes and compares views; `moves`, `splits` and `merges` of shards.
 //! - `members`: nodes that join or return; `node_states`: node states that operators request; `levels`: raises the
 //!   feature level; `holds`: keeps history for backups; `rules`: changes rules; `access`: roles, users, tokens and
-//!   logins.
+//!   logins; `links`: creates and changes links, and reads what their runners report.
 //! - Automatic work. `sizes`: splits and merges shards; `carriers`: lets shards share logs; `balance`: runs these two,
 //!   and moves replicas and leaderships; `recovery`: completes a recovery from a lost quorum; `duties`: bootstraps the
 //!   catalog, replaces wiped replicas, finishes drops; `editions`: has views repaired after their rules have changed;
@@ -45,10 +46,12 @@ mod former_names;
 mod guests;
 mod holds;
 mod levels;
+mod links;
 mod members;
 mod merges;
 mod moves;
 mod node_states;
+mod printable;
 mod problems;
 mod recovery;
 mod requests;
@@ -74,7 +77,9 @@ use futures::future::BoxFuture;
 use trivet_base::access::Policy;
 use trivet_base::catalog::NodeState;
 use trivet_base::runtime::{Instant, Task, spawn};
-use trivet_base::types::{Error, NodeId, Problem, Result, RuleSet, ShardDescriptor, ShardId, TableId};
+use trivet_base::types::{
+    Error, Link, LinkAction, LinkReport, NodeId, Problem, Result, RuleSet, ShardDescriptor, ShardId, TableId,
+};
 use trivet_node::Node;
 use trivet_node::peers::ask::Answers;
 use trivet_node::security::Permit;
@@ -207,7 +212,7 @@ impl Control {
     /// Empties a table: an empty one with the same settings and shards takes its place in one write, and the former one
     /// is dropped. Returns when every shard has a leader.
     ///
-    /// Errors: `UNKNOWN_TABLE`, `TABLE_IN_USE` if views are derived from the table, `INVALID_REQUEST` for a view.
+    /// Errors: `UNKNOWN_TABLE`, `TABLE_IN_USE` if views or links need the table, `INVALID_REQUEST` for a view.
     pub fn truncate_table<'a>(&'a self, name: &'a str, dry_run: bool) -> BoxFuture<'a, Result<TableDetails>> {
         Box::pin(alter::truncate_table(&self.node, name, dry_run))
     }
@@ -358,6 +363,36 @@ impl Control {
     /// many holds.
     pub fn hold_history(&self, hold: HistoryHold) -> BoxFuture<'_, Result<()>> {
         Box::pin(holds::hold_history(&self.node, hold))
+    }
+
+    /// All links in this node's catalog cache, by name, each with its newest status.
+    ///
+    /// Errors: `NOT_READY` until this node has the catalog; the reason why the statuses could not be read in a second.
+    pub fn links(&self) -> BoxFuture<'_, Result<Vec<LinkReport>>> {
+        Box::pin(links::reports(&self.node))
+    }
+
+    /// Like [`Control::links`], with every change of a link that was acknowledged before the call. Runners need that,
+    /// because they ask different nodes, and an older list would undo a pause. Fails while the catalog has no leader.
+    pub fn newest_links(&self) -> BoxFuture<'_, Result<Vec<LinkReport>>> {
+        Box::pin(async {
+            revisions::wait_for_newest(&self.node).await?;
+            self.links().await
+        })
+    }
+
+    /// Creates a link, and waits until the nodes that respond know it. Returns false if an equal link exists.
+    ///
+    /// Errors: `UNKNOWN_TABLE`; `INVALID_REQUEST`, also if no runner permits the link.
+    pub fn create_link<'a>(&'a self, name: &'a str, link: Link) -> BoxFuture<'a, Result<bool>> {
+        Box::pin(links::create_link(&self.node, name, link))
+    }
+
+    /// Records an action for a link, and waits until the nodes that respond know it. The runner acts afterwards.
+    ///
+    /// Errors: `UNKNOWN_DOCUMENT`; `INVALID_REQUEST` for a sweep or retry of a paused link.
+    pub fn change_link<'a>(&'a self, name: &'a str, action: LinkAction) -> BoxFuture<'a, Result<()>> {
+        Box::pin(links::change_link(&self.node, name, action))
     }
 
     /// Changes the rules, all together or not at all. For a dry run, all nodes observe the new rules for ten seconds.

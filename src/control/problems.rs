@@ -1,7 +1,7 @@
 //! Finds the problems of the cluster, in the catalog and in the reports of nodes.
 //!
 //! The status uses the reports of all nodes. The metrics of a node use only what this node knows, so they cost no
-//! request and need no quorum.
+//! request and need no quorum. Only the problems of links need a read, which ends after a second.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -14,7 +14,7 @@ use trivet_node::membership::Bootstrap;
 use trivet_node::monitor::metrics::show_problems;
 use trivet_node::{Node, NodeReport, ShardReport};
 
-use crate::{copies, holds};
+use crate::{copies, holds, links};
 
 /// Interval at which the gauges of problems are updated.
 const SHOW_EVERY: Duration = Duration::from_secs(2);
@@ -24,7 +24,8 @@ pub async fn run(node: Arc<Node>) {
     let show = async {
         loop {
             sleep(SHOW_EVERY).await;
-            show_problems(&problems_seen_here(&node));
+            let of_links = links::problems(&node).await;
+            show_problems(&[problems_seen_here(&node), of_links].concat());
         }
     };
     node.member().life().run_until_stopping(show).await;

@@ -15,7 +15,7 @@ use trivet_wire::admin::{ClusterStatus, NodeDetails, TableDetails, Topology};
 use crate::balance::balance;
 use crate::problems::{self, problems_in_catalog};
 use crate::tables::tables;
-use crate::{clocks, copies, holds, levels, recovery};
+use crate::{clocks, copies, holds, levels, links, recovery};
 use reports::Reports;
 use shards::ShardProblems;
 
@@ -54,8 +54,8 @@ fn nodes(node: &Node, alive: impl Fn(NodeId) -> bool) -> Vec<NodeDetails> {
 /// The current status, as the nodes report it.
 pub async fn status(node: &Node) -> ClusterStatus {
     // Without a leader of the catalog there is no balance report. The problems are reported all the same.
-    let ((directory, reports), balance) =
-        futures::join!(reports::collect(node), timeout(NOTES_TIMEOUT, balance(node, None)));
+    let ((directory, reports), balance, of_links) =
+        futures::join!(reports::collect(node), timeout(NOTES_TIMEOUT, balance(node, None)), links::problems(node));
     let ids: Vec<NodeId> = directory.nodes().map(|row| row.id).collect();
     let balance = balance.and_then(Result::ok);
     let mut findings = problems_in_catalog(node, &directory);
@@ -91,6 +91,7 @@ pub async fn status(node: &Node) -> ClusterStatus {
         }
     }
     findings.extend(of_shards.into_problems(&directory));
+    findings.extend(of_links);
     tables.retain(|table| table.table.id != TableId::SYSTEM);
     let tables = tables.into_iter().map(|table| copies::details(&table.table, table.shards)).collect();
     let mut nodes = nodes(node, |id| reports.contains_key(&id));

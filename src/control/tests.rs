@@ -12,6 +12,7 @@ mod changes;
 mod copies;
 mod elastic;
 mod large_clusters;
+mod links;
 mod merges;
 mod reads;
 mod recovery;

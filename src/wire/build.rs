@@ -15,6 +15,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         "trivet/v1/admin.proto",
         "trivet/v1/auth.proto",
         "trivet/v1/backup.proto",
+        "trivet/v1/link.proto",
         "trivet/v1/errors.proto",
         "trivet/orders/v1/orders.proto",
         "trivet/queue/v1/queue.proto",

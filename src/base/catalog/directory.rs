@@ -12,8 +12,8 @@ use super::rows::{
 use crate::access::Policy;
 use crate::keyspace::{Layout, ShardMap};
 use crate::types::{
-    ClusterId, Edition, Incarnation, NodeId, ReplicaDescriptor, ReplicaRole, Result, Rule, ShardDescriptor, ShardId,
-    TableDescriptor, TableId, TableState, Timestamp,
+    ClusterId, Edition, Incarnation, LinkRow, NodeId, ReplicaDescriptor, ReplicaRole, Result, Rule, ShardDescriptor,
+    ShardId, TableDescriptor, TableId, TableState, Timestamp,
 };
 
 /// One state of the catalog cache: all rows with their versions, and indexes derived from them. It never changes.
@@ -27,6 +27,7 @@ pub struct Directory {
     recovery: Option<Stored<RecoveryRow>>,
     level: Option<Stored<LevelRow>>,
     holds: BTreeMap<String, Stored<HoldRow>>,
+    links: BTreeMap<String, Stored<LinkRow>>,
     rules: BTreeMap<String, Stored<Rule>>,
     policy: Policy,
     /// The versions of the policy's rows.
@@ -171,6 +172,16 @@ impl Directory {
         self.holds.iter().map(|(place, stored)| (place.as_str(), &stored.row))
     }
 
+    /// All links, by name.
+    pub fn links(&self) -> impl Iterator<Item = (&str, &LinkRow)> {
+        self.links.iter().map(|(name, stored)| (name.as_str(), &stored.row))
+    }
+
+    /// The row of a link.
+    pub fn link(&self, name: &str) -> Option<&LinkRow> {
+        self.links.get(name).map(|stored| &stored.row)
+    }
+
     /// All rules, by name.
     pub fn rules(&self) -> impl Iterator<Item = (&str, &Rule)> {
         self.rules.iter().map(|(name, stored)| (name.as_str(), &stored.row))
@@ -181,10 +192,12 @@ impl Directory {
         &self.policy
     }
 
-    /// The version from which the history of a table is kept for backups, if it is.
+    /// The version from which the history of a table is kept for backups and links, if it is.
     pub fn held_from(&self, table: TableId, now_ms: u64) -> Option<Timestamp> {
         let holds = self.holds().map(|(_, hold)| hold);
-        holds.filter(|hold| hold.until_ms > now_ms && hold.tables.contains(&table)).map(|hold| hold.from).min()
+        let holds = holds.filter(|hold| hold.until_ms > now_ms && hold.tables.contains(&table));
+        let links = self.links().filter(|(_, row)| row.table == table);
+        holds.map(|hold| hold.from).chain(links.map(|(_, row)| row.keep_from)).min()
     }
 
     /// When a table was created; zero if the catalog does not say.
@@ -339,6 +352,7 @@ impl Directory {
             RowKey::Recovery => self.recovery.as_ref().map(|stored| stored.version),
             RowKey::Level => self.level.as_ref().map(|stored| stored.version),
             RowKey::Hold(place) => self.holds.get(place).map(|stored| stored.version),
+            RowKey::Link(name) => self.links.get(name).map(|stored| stored.version),
             RowKey::Rule(name) => self.rules.get(name).map(|stored| stored.version),
             RowKey::Access(path) => self.access.get(path).copied(),
             RowKey::Table(id) => self.descriptors.get(id).map(|stored| stored.version),
@@ -373,6 +387,7 @@ impl Directory {
             RowKey::Recovery => self.recovery = read(key, version, value)?,
             RowKey::Level => self.level = read(key, version, value)?,
             RowKey::Hold(place) => replace(&mut self.holds, place.clone(), read(key, version, value)?),
+            RowKey::Link(name) => replace(&mut self.links, name.clone(), read(key, version, value)?),
             // A rule of a newer release that this build cannot read has no effect here.
             RowKey::Rule(name) => replace(&mut self.rules, name.clone(), read(key, version, value).unwrap_or_default()),
             RowKey::Access(path) => {

@@ -17,6 +17,7 @@
 //! recovery                           RecoveryRow      the last recovery from a lost quorum, and its open entries
 //! level                              LevelRow         the feature level of the cluster
 //! hold/{place}                       HoldRow          history that the backups in a place still need
+//! link/{name}                        LinkRow          a link, and the history that it still needs
 //! rule/{name}                        Rule             what happens to some calls, or a switch of an application
 //! access/…                           Policy           roles, users and tokens; clients cannot read the values
 //! ```

@@ -39,6 +39,8 @@ pub enum RowKey {
     Shard(TableId, ShardId),
     /// The next free id of a kind: a number.
     Counter(Counter),
+    /// One link: [`LinkRow`](crate::types::LinkRow).
+    Link(String),
 }
 
 /// Kinds of ids that the catalog allocates. No id is allocated twice.
@@ -77,6 +79,7 @@ impl RowKey {
             RowKey::Recovery => "recovery".to_owned(),
             RowKey::Level => "level".to_owned(),
             RowKey::Hold(place) => format!("hold/{place}"),
+            RowKey::Link(name) => format!("link/{name}"),
             RowKey::Rule(name) => format!("rule/{name}"),
             RowKey::Access(path) => format!("access/{path}"),
             RowKey::Table(id) => format!("table/{:010}", id.0),
@@ -110,6 +113,7 @@ impl RowKey {
             "recovery" => Some(RowKey::Recovery),
             "level" => Some(RowKey::Level),
             "hold" => Some(RowKey::Hold(rest.to_owned())),
+            "link" => Some(RowKey::Link(rest.to_owned())),
             "rule" => Some(RowKey::Rule(rest.to_owned())),
             "access" => Some(RowKey::Access(rest.to_owned())),
             "table" => rest.parse().ok().map(|id| RowKey::Table(TableId(id))),
@@ -400,6 +404,7 @@ mod tests {
             (RowKey::Recovery, "recovery"),
             (RowKey::Level, "level"),
             (RowKey::Hold("s3://a/b".into()), "hold/s3://a/b"),
+            (RowKey::Link("orders-out".into()), "link/orders-out"),
             (RowKey::Rule("new-cart".into()), "rule/new-cart"),
             (RowKey::Shard(TableId(3), ShardId(12)), "shard/0000000003/00000000000000000012"),
             (RowKey::Counter(Counter::Replica), "counter/replica"),
@@ -447,6 +452,7 @@ mod tests {
             Just(RowKey::Level),
             "[a-z/:.]{1,12}".prop_map(RowKey::Hold),
             "[a-z.-]{1,12}".prop_map(RowKey::Rule),
+            "[a-z.-]{1,12}".prop_map(RowKey::Link),
             any::<u32>().prop_map(|id| RowKey::Table(TableId(id))),
             "[a-z0-9_./-]{1,12}".prop_map(RowKey::TableName),
             (any::<u32>(), any::<u64>()).prop_map(|(table, id)| RowKey::Shard(TableId(table), ShardId(id))),

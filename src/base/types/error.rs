@@ -101,7 +101,7 @@ reasons! {
     InvalidCursor = 14, "INVALID_CURSOR", Invalid;
     /// Some changes after the cursor were trimmed: read the data again and follow changes from then on.
     CursorTrimmed = 15, "CURSOR_TRIMMED", Invalid;
-    /// Views are derived from the table: drop them first.
+    /// Views or links need the table: drop them first.
     TableInUse = 16, "TABLE_IN_USE", Invalid;
     /// A patch of a key that is absent or holds no JSON object, or of a field that the patch cannot change.
     NotADocument = 17, "NOT_A_DOCUMENT", Invalid;

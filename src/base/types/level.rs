@@ -55,7 +55,9 @@ impl Level {
                 Some("backups keep the history that they still need (`trivet backup --hold`); users, roles and tokens")
             }
             Level::CARRIERS => Some("shards on the same nodes share one log, which makes many shards as fast as one"),
-            Level::TRANSACTIONS => Some("transactions over shards, patches of documents, and new kinds of views"),
+            Level::TRANSACTIONS => {
+                Some("transactions over shards, patches of documents, new kinds of views, and links")
+            }
             _ => None,
         }
     }

@@ -24,6 +24,7 @@ mod backup;
 pub(crate) mod fake;
 mod flight;
 mod link;
+mod link_service;
 mod queue;
 #[cfg(test)]
 mod tests;

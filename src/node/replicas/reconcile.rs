@@ -157,7 +157,7 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
     let now = host.member.clock().now();
     if maintains {
         memory.maintained = Some(now);
-        // On a nearly full disk, free space is more important than the next backup.
+        // On a nearly full disk, free space is more important than the next backup or a lagging link.
         let wall_ms = host.member.clock().wall_ms();
         let held = |shard: &Shard| {
             let from = directory.held_from(directory.shard(shard.id())?.table, wall_ms)?;

@@ -13,7 +13,7 @@ use tonic::metadata::MetadataMap;
 use tonic::{Request, Response, Status};
 use trivet_base::catalog::NodeState;
 use trivet_base::runtime::timeout_at;
-use trivet_base::types::{Error, Limits, NodeId, Reason, Result, ShardId};
+use trivet_base::types::{Error, LINKS_TABLE, Limits, NodeId, Reason, Result, ShardId};
 use trivet_client::queue::{LEASES_TABLE, table_of_queue};
 use trivet_control::Control;
 use trivet_wire::admin::{NewTable, NewView, SlowFilter, SlowReport, SplitPoint};
@@ -134,10 +134,11 @@ impl Edge {
     }
 }
 
-/// Returns the requested default time to live, unless the table holds a queue or the leases. Their rows depend on each
-/// other, so none may expire by itself.
+/// Returns the requested default time to live, unless the table holds a queue, the leases or the state of links. Their
+/// rows depend on each other, so none may expire by itself.
 fn default_ttl(table: &str, ttl_ms: Option<u64>) -> Result<Option<u64>> {
-    if ttl_ms.is_some_and(|ttl_ms| ttl_ms > 0) && (table == LEASES_TABLE || table.starts_with(&table_of_queue(""))) {
+    let must_last = [LEASES_TABLE, LINKS_TABLE].contains(&table) || table.starts_with(&table_of_queue(""));
+    if must_last && ttl_ms.is_some_and(|ttl_ms| ttl_ms > 0) {
         let text = format!("{table} holds jobs or leases, which a default time to live would damage: leave it out");
         return Err(Error::invalid(text));
     }

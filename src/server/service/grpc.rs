@@ -36,6 +36,7 @@ use super::guard::guarded;
 use super::in_process::InProcess;
 use super::kv::Kv;
 use super::library::Library;
+use super::link::Links;
 use super::listen::{self, Connections};
 use super::orders::Orders;
 use super::parts::Caller;
@@ -79,7 +80,7 @@ const ENDLESS_METHODS: [&str; 2] = ["/trivet.v1.Kv/Pipeline", "/trivet.internal.
 /// The health name that says whether the node can answer reads at the level `any`.
 const HEALTH_OF_ANY: &str = "trivet.level.any";
 /// The names under which health is reported: one for each service, and the empty name for the whole server.
-const HEALTH_NAMES: [&str; 11] = [
+const HEALTH_NAMES: [&str; 12] = [
     "",
     "trivet.v1.Kv",
     "trivet.v1.Table",
@@ -88,6 +89,7 @@ const HEALTH_NAMES: [&str; 11] = [
     "trivet.v1.Rule",
     "trivet.v1.Auth",
     "trivet.v1.Backup",
+    "trivet.v1.Link",
     "trivet.orders.v1.Orders",
     "trivet.queue.v1.Queue",
     "trivet.queue.v1.Leases",
@@ -338,6 +340,7 @@ fn routes(edge: &Edge, library: &Library, health: &HealthReporter) -> io::Result
     routes
         .add_service(bounded!(edge, v1::auth_server::AuthServer::new(Auth(edge.clone()))))
         .add_service(bounded!(edge, v1::backup_server::BackupServer::new(Backup(edge.clone()))))
+        .add_service(bounded!(edge, v1::link_server::LinkServer::new(Links(edge.clone()))))
         .add_service(bounded!(edge, OrdersServer::new(Orders(library.clone()))))
         .add_service(bounded!(edge, QueueServer::new(Queues(library.clone()))))
         .add_service(bounded!(edge, LeasesServer::new(Queues(library.clone()))))

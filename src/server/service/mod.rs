@@ -18,8 +18,8 @@
 //!   errors that tonic itself returns. `older` serves reads that accept an older state during an outage.
 //! - `coalescing` sends the responses to many unary calls in one system call.
 //!
-//! Administrative calls (`admin`, `auth`, `rule`) are admitted in the same way and go to `control`. `orders` and
-//! `queue` have the same port, but reach the tables through a client, as applications do (`library`). The port also
+//! Administrative calls (`admin`, `auth`, `link`, `rule`) are admitted in the same way and go to `control`. `orders`
+//! and `queue` have the same port, but reach the tables through a client, as applications do (`library`). The port also
 //! serves grpc.health.v1, reflection, and the traffic between nodes, which the module `node` handles.
 //!
 //! The HTTP port calls the same services through `in_process`, and `idempotency` gives request ids to its writes.
@@ -49,6 +49,7 @@ mod importance;
 mod in_process;
 mod kv;
 mod library;
+mod link;
 mod listen;
 mod measure;
 pub mod metrics;

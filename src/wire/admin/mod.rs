@@ -1,7 +1,7 @@
 //! Plain forms of administrative data: tables to create (`table_requests`), tables and shards (`tables`), nodes,
 //! topology and cluster status (`cluster`), checksums (`checksums`), splits (`splits`), balance (`balance`), feature
 //! levels and history holds (`levels`), rules (`rules`), slow calls and table loads (`monitoring`, `slow`),
-//! views (`views`, `documents`), and what backups and restores need (`backup`).
+//! views (`views`, `documents`), links (`links`), and what backups and restores need (`backup`).
 //!
 //! Servers fill these types from the catalog and from their replicas. Clients use them for routing and for reports. On
 //! the wire, a shard lists its members, but not their incarnations (the ids of their data directories). So the
@@ -15,6 +15,7 @@ mod cluster;
 mod documents;
 mod former_names;
 mod levels;
+mod links;
 mod monitoring;
 mod rules;
 mod slow;

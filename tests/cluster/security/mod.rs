@@ -6,6 +6,7 @@ mod capture;
 mod certificates;
 mod data_routes;
 mod identities;
+mod links;
 mod matrix;
 mod model;
 mod securing;

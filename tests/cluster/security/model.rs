@@ -123,6 +123,11 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
     }
     add(backup, "ExportAccess ImportAccess", vec![], "users");
 
+    let (links, definition) = ("trivet.v1.Link", r#"{"from": {"table": "t2"}, "to": {"connection": "c"}}"#);
+    add(links, "ListLinks", vec![], "identity");
+    add(links, "CreateLink", with!(CreateLinkRequest { name: "out", definition: definition }), "cluster, read t2");
+    add(links, "ChangeLink", with!(ChangeLinkRequest { name: "out", action: LinkAction::Pause }), "cluster");
+
     let (shop, both) = ("trivet.orders.v1.Orders", "read orders, read orders_archive");
     add(shop, "CreateOrder", vec![], &format!("{both}, write orders, read order_keys, write order_keys"));
     let changed = ["orders", "order_keys", "product_stock", "user_balances", "queue.order_timeouts"];

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::links::refuse_linked;
 use super::tables::{READ_REPLICAS_MAX, REPLICATION_MAX, default_ttl, restart_history, unknown_table};
 use super::{Draft, Write};
 use crate::catalog::directory::{Directory, TableEntry};
@@ -43,7 +44,7 @@ pub struct Renaming {
 /// the definitions of the views that are derived from it change in the same write.
 ///
 /// Errors: `UNKNOWN_TABLE`; `TABLE_EXISTS` if the new name is taken; `INVALID_REQUEST`; `READ_ONLY_TABLE` for the system
-/// table; `TABLE_IN_USE` for a new name while the view is being replaced.
+/// table; `TABLE_IN_USE` for a new name while the view is being replaced, or while links need the table.
 pub fn alter_table(
     directory: &Directory,
     name: &str,
@@ -142,6 +143,7 @@ fn rename(draft: &mut Draft<'_>, tables: Vec<(TableDescriptor, &str)>) -> Result
     let replaces = |entry: &TableDescriptor| entry.view.as_ref().and_then(|view| view.replaces);
     for (table, new) in &tables {
         check_table_name(new)?;
+        refuse_linked(directory, table)?;
         if directory.name_is_taken(new) && !names.contains_key(*new) {
             return Err(Error::new(Reason::TableExists, format!("there is a table {new} already")));
         }

@@ -18,6 +18,7 @@ mod copies;
 mod former_names;
 mod holds;
 mod levels;
+mod links;
 mod merges;
 mod nodes;
 mod recovery;
@@ -40,6 +41,7 @@ pub use copies::{REPLICATION_DEFAULT, add_replica, note_desired, remove_replica}
 pub use former_names::*;
 pub use holds::hold_history;
 pub use levels::{check_level, set_level};
+pub use links::{advance_links, change_link, check_link, create_link, no_runner};
 pub use merges::{abandon_merge, begin_merge, finish_merge};
 pub use nodes::{
     SYSTEM_HISTORY_MS, SYSTEM_TABLE, SYSTEM_VOTERS_MAX, admit_node, bootstrap_cluster, join_node, remove_node,

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
+use super::links::refuse_linked;
 use super::{Draft, Write};
 use crate::catalog::directory::{Directory, TableEntry};
 use crate::catalog::rows::{Counter, HistoryRow, RowKey, encode_row};
@@ -318,7 +319,7 @@ pub fn unknown_table(name: &str) -> Error {
     Error::new(Reason::UnknownTable, format!("there is no table {name}; `trivet table list` shows them"))
 }
 
-/// Finds a table that may be dropped: not the system table, and not a source of views.
+/// Finds a table that may be dropped: not the system table, and none that views or links need.
 fn droppable<'a>(directory: &'a Directory, name: &str) -> Result<&'a TableDescriptor> {
     let descriptor = directory.named(name).and_then(|id| directory.descriptor(id));
     let descriptor = descriptor.ok_or_else(|| unknown_table(name))?;
@@ -328,6 +329,7 @@ fn droppable<'a>(directory: &'a Directory, name: &str) -> Result<&'a TableDescri
             "the system table holds the state of the cluster and cannot be dropped",
         ));
     }
+    refuse_linked(directory, descriptor)?;
     let derived: Vec<&str> = (directory.tables())
         .filter(|entry| entry.descriptor.view.as_ref().is_some_and(|view| view.sources.contains(&descriptor.id)))
         .map(|entry| entry.descriptor.name.as_str())

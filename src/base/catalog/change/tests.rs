@@ -1,6 +1,8 @@
 //! Tests the changes against a model of the system table: which rows they write, and that only one of two conflicting
 //! changes takes effect.
 
+mod links;
+
 use std::collections::BTreeMap;
 use std::error::Error as StdError;
 use std::fmt::Write as _;

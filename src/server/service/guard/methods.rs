@@ -117,6 +117,9 @@ const METHODS: &[(&str, Decision)] = &[
     // The export changes nothing, but it reveals hashes, so the audit log records it.
     ("/trivet.v1.Backup/ExportAccess", by!(v1::ExportAccessRequest, |scope, asked| scope.changes(Users, &asked))),
     ("/trivet.v1.Backup/ImportAccess", by!(v1::ImportAccessRequest, import_access)),
+    ("/trivet.v1.Link/ListLinks", Decision::Identity),
+    ("/trivet.v1.Link/CreateLink", by!(v1::CreateLinkRequest, create_link)),
+    ("/trivet.v1.Link/ChangeLink", by!(v1::ChangeLinkRequest, operate)),
     // The next three services reach their tables with the node's certificate, so the guard checks these tables.
     ("/trivet.orders.v1.Orders/CreateOrder", by!(orders::CreateOrderRequest, create_order)),
     ("/trivet.orders.v1.Orders/Checkout", by!(orders::CheckoutRequest, checkout)),
@@ -270,6 +273,14 @@ fn create_view(scope: &Scope<'_>, request: v1::CreateViewRequest) -> Checked {
     let definition = Definition::parse_without_expressions(&request.definition)?;
     scope.reads(&definition.source_tables())?;
     scope.defines(&definition.name, &request)
+}
+
+/// A link copies its table. The audit log records only valid definitions, because others may contain a secret.
+fn create_link(scope: &Scope<'_>, request: v1::CreateLinkRequest) -> Checked {
+    scope.looks(Need::Cluster(Cluster))?;
+    let link = request.link()?;
+    scope.reads(&[&link.from.table])?;
+    Ok(Some(format!("{} {link:?}", request.name)))
 }
 
 /// The result shows rows of the view and keys of its sources.

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use tonic::Extensions;
 use trivet_base::access::{Keys, Need, Right};
+use trivet_base::types::{LINKS_TABLE, Link};
 use trivet_control::without_key;
 use trivet_node::security::Permit;
 use trivet_wire::admin::{BalanceReport, SlowEntry};
@@ -28,6 +29,12 @@ impl Visible {
     /// Whether the caller may read all rows of this table.
     pub fn rows(&self, table: &str) -> bool {
         self.meets(Need::Table(Right::Read, table, Keys::ALL))
+    }
+
+    /// Whether the caller may see a link. A reader of the runners' table sees all: that table has their statuses and
+    /// names their tables, and a runner must be able to report that it may not read one.
+    pub fn link(&self, link: &Link) -> bool {
+        self.table(&link.from.table) || self.rows(LINKS_TABLE)
     }
 
     /// Removes the keys and fields of documents from a description, unless the caller may read the view's sources.

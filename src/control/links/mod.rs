@@ -1,0 +1,84 @@
+//! Creates and changes links, and reads what their runners report.
+//!
+//! Nodes never call a runner. They write the desired state to the catalog, and runners write to the table
+//! `trivet.links` (`table`): their connections (`offers`), and the status of each link (`reports`, `problems`). `duty`
+//! releases the history and the rows that links no longer need.
+//!
+//! Runners are ordinary clients, so that table may contain anything. It may also be unavailable, so no request for it
+//! runs during a change of the catalog.
+
+pub mod duty;
+mod offers;
+mod problems;
+mod reports;
+pub mod table;
+
+use trivet_base::catalog::change;
+use trivet_base::runtime::random_u64;
+use trivet_base::types::{ConnectionKind, Link, LinkAction, LinkId, Result, Timestamp};
+use trivet_node::Node;
+use trivet_node::peers::ask::Question;
+
+use crate::printable::printable;
+use crate::requests::ask_leader;
+use crate::revisions::{wait_for_newest, wait_until_known};
+use crate::writer::CatalogWriter;
+pub use problems::problems;
+pub use reports::reports;
+
+/// A request between nodes to change a link.
+#[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum LinkAsk {
+    /// Create a link that a runner permits.
+    Create { name: String, link: Link, kind: ConnectionKind },
+    /// Record an action.
+    Change { name: String, action: LinkAction },
+}
+
+impl Question for LinkAsk {
+    const KIND: &'static str = "link";
+    /// Whether the catalog has changed, and its revision.
+    type Answer = (bool, Timestamp);
+}
+
+/// Creates a link. Returns false if an equal link exists.
+pub async fn create_link(node: &Node, name: &str, link: Link) -> Result<bool> {
+    wait_for_newest(node).await?;
+    let directory = node.directory();
+    if crate::levels::once_known(&directory, change::check_link(&directory, name, &link))?.is_none() {
+        wait_until_known(node, directory.revision()).await;
+        return Ok(false);
+    }
+    let kind = offers::wait_for_permission(node, &link).await?;
+    request(node, LinkAsk::Create { name: name.to_owned(), link, kind }).await
+}
+
+/// Records an action for a link.
+pub async fn change_link(node: &Node, name: &str, action: LinkAction) -> Result<()> {
+    // The error repeats an unknown name. Valid names are printable as they are.
+    request(node, LinkAsk::Change { name: printable(name), action }).await.map(drop)
+}
+
+/// Has the leader of shard 0 make a change, and waits until the nodes that respond know it.
+pub async fn request(node: &Node, question: LinkAsk) -> Result<bool> {
+    let (changed, revision) = ask_leader(node, &question).await?;
+    wait_until_known(node, revision).await;
+    Ok(changed)
+}
+
+/// Writes the change, on the leader of shard 0.
+pub async fn change_here(writer: &CatalogWriter, question: LinkAsk) -> Result<(bool, Timestamp)> {
+    let now_ms = writer.node().clock().wall_ms();
+    let written = writer.write_if_due(|directory| match &question {
+        LinkAsk::Create { name, link, kind } => {
+            change::create_link(directory, name, link, *kind, LinkId(random_u64()), now_ms)
+        }
+        LinkAsk::Change { name, action } => change::change_link(directory, name, *action),
+    });
+    let changed = written.await?;
+    if changed {
+        tracing::info!(change = ?question, "changed a link");
+    }
+    Ok((changed, writer.revision()))
+}

@@ -1,0 +1,82 @@
+//! Checks a new link against the connections that the runners offer.
+
+use std::time::Duration;
+
+use trivet_base::catalog::change::no_runner;
+use trivet_base::runtime::sleep;
+use trivet_base::types::{ConnectionKind, LINKS_TABLE, Link, RUNNERS_TAG, Result, RunnerOffer, ScanBounds};
+use trivet_node::Node;
+
+use super::table;
+
+/// How long a new link waits for a runner that has just started, or whose connections file has just changed.
+const OFFER_TIMEOUT: Duration = Duration::from_secs(3);
+/// Interval between checks.
+const LOOK_WAIT: Duration = Duration::from_millis(100);
+/// Maximum number of pages of offers.
+const PAGES_MAX: usize = 8;
+
+/// Waits until a runner permits the link. Returns the kind of its connection.
+pub async fn wait_for_permission(node: &Node, link: &Link) -> Result<ConnectionKind> {
+    let deadline = node.clock().now() + OFFER_TIMEOUT;
+    loop {
+        let permitted = offers(node).await.and_then(|offers| permission(&offers, link));
+        if permitted.is_ok() || node.clock().now() >= deadline {
+            return permitted;
+        }
+        sleep(LOOK_WAIT).await;
+    }
+}
+
+/// The readable offers. Those of runners that have ended expire.
+async fn offers(node: &Node) -> Result<Vec<RunnerOffer>> {
+    let (mut offers, mut cursor) = (Vec::new(), None);
+    if !node.directory().name_is_taken(LINKS_TABLE) {
+        return Ok(offers);
+    }
+    for _ in 0..PAGES_MAX {
+        let page = table::page(node, ScanBounds::Tag(RUNNERS_TAG.into()), cursor).await?;
+        offers.extend(page.rows.into_iter().filter_map(|row| serde_json::from_slice::<RunnerOffer>(&row.value?).ok()));
+        cursor = page.cursor;
+        if cursor.is_none() {
+            break;
+        }
+    }
+    Ok(offers)
+}
+
+/// The answer of the runner that comes closest to permitting the link.
+fn permission(offers: &[RunnerOffer], link: &Link) -> Result<ConnectionKind> {
+    let closeness = |offer: &&RunnerOffer| {
+        let connection = offer.connections.get(&link.to.connection)?;
+        Some((connection.tables.contains(&link.from.table), connection.kind != ConnectionKind::Webhook))
+    };
+    let closest = offers.iter().max_by_key(closeness).ok_or_else(no_runner)?;
+    closest.permits(link).map(|()| closest.connections[&link.to.connection].kind)
+}
+
+#[cfg(test)]
+mod tests {
+    use trivet_base::types::ConnectionOffer;
+
+    use super::*;
+
+    #[test]
+    fn the_runner_that_comes_closest_to_a_link_decides() {
+        let link = r#"{"from": {"table": "t"}, "to": {"connection": "lake", "path": "x"}}"#;
+        let link: Link = serde_json::from_str(link).expect("a link");
+        let mut offers = Vec::new();
+        for (refusal_so_far, name, table, kind) in [
+            ("`trivet link run", "other", "t", ConnectionKind::Files),
+            ("there is no connection 'lake'", "lake", "other", ConnectionKind::Files),
+            ("does not allow the table 't'", "lake", "t", ConnectionKind::Webhook),
+            ("is a webhook", "lake", "t", ConnectionKind::S3),
+        ] {
+            let error = permission(&offers, &link).expect_err(refusal_so_far);
+            assert!(error.message.contains(refusal_so_far), "{error}");
+            let connections = [(name.into(), ConnectionOffer { kind, tables: vec![table.into()] })].into();
+            offers.insert(offers.len() / 2, RunnerOffer { connections });
+        }
+        assert_eq!(permission(&offers, &link), Ok(ConnectionKind::S3));
+    }
+}

@@ -1,0 +1,37 @@
+//! Combines the links in the catalog with the statuses that their runners have written.
+
+use trivet_base::types::{Error, LINKS_TABLE, LinkReport, LinkRow, LinkStatus, Reason, Result, Versioned};
+use trivet_node::Node;
+
+use super::table;
+use crate::printable::printable;
+
+/// All links in this node's catalog cache, each with its newest status. Without links, it reads nothing.
+pub async fn reports(node: &Node) -> Result<Vec<LinkReport>> {
+    let directory = node.directory();
+    // A runner would conclude from an empty list that its links were dropped.
+    if directory.cluster().is_none() {
+        return Err(Error::new(Reason::NotReady, "this node has not read the catalog yet; use another node"));
+    }
+    let keys = directory.links().map(|(_, row)| row.id.status_key()).collect();
+    let statuses = table::read(node, keys).await?;
+    let now_ms = node.clock().wall_ms();
+    Ok(directory.links().zip(statuses).map(|((name, row), stored)| report(name, row, stored, now_ms)).collect())
+}
+
+/// The report on one link. An unreadable status counts as none.
+pub(super) fn report(name: &str, row: &LinkRow, stored: Option<Versioned>, now_ms: u64) -> LinkReport {
+    let parsed = stored.map(|stored| (serde_json::from_slice::<LinkStatus>(&stored.value), stored.timestamp));
+    let (mut status, written_ms) = match parsed {
+        None => (LinkStatus::default(), row.created_ms),
+        Some((Ok(status), version)) => (status, version.millis()),
+        Some((Err(_), _)) => {
+            let error =
+                format!("the status in {LINKS_TABLE} cannot be read: run the same release on runners and nodes");
+            (LinkStatus { error: Some(error), ..LinkStatus::default() }, row.created_ms)
+        }
+    };
+    status.runner = printable(&status.runner);
+    status.error = status.error.as_deref().map(printable);
+    LinkReport { name: name.to_owned(), row: row.clone(), status, status_age_ms: now_ms.saturating_sub(written_ms) }
+}
