@@ -16,7 +16,7 @@
 //!
 //! | file | job |
 //! |---|---|
-//! | `place`, `bucket` | read and write files in a directory or a bucket |
+//! | `place` | reads and writes files in a directory or a bucket |
 //! | `seal` | JSON files with a checksum |
 //! | `manifest` | the contents of a backup, and which earlier backups it continues |
 //! | `order` | the order in which backups were taken |
@@ -39,7 +39,6 @@
 //!
 //! Not included: settings of the cluster and of its nodes. Rows get new versions when they are restored.
 
-mod bucket;
 mod check;
 mod cipher;
 mod claim;

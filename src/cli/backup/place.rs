@@ -8,17 +8,26 @@ use std::path::{Path as FilePath, PathBuf};
 use std::sync::Arc;
 
 use bytes::Bytes;
+use clap::ValueEnum;
 use futures::TryStreamExt;
 use object_store::local::LocalFileSystem;
 use object_store::path::Path;
-use object_store::{Error, ObjectMeta, ObjectStore, ObjectStoreExt, PutPayload};
+use object_store::{Error, ObjectMeta, ObjectStore, ObjectStoreExt, PutMode, PutPayload};
+use trivet_link::bucket::{Bucket, explain};
 
-pub use super::bucket::Credentials;
-use super::bucket::{Bucket, explain};
 use crate::common::exit::{Ended, Exit, Stop};
 
 /// Start of the name of an S3 place.
 const S3: &str = "s3://";
+
+/// Where credentials for S3 come from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum Credentials {
+    /// The environment variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
+    Env,
+    /// The role of this cloud machine
+    Instance,
+}
 
 /// A directory or bucket with backups.
 #[derive(Clone)]
@@ -102,7 +111,7 @@ impl Place {
                 let (bucket, prefix) = rest.split_once('/').unwrap_or((rest, ""));
                 let root = Path::parse(prefix.trim_end_matches('/')).map_err(|error| cannot(error.to_string()))?;
                 let canonical = format!("{S3}{bucket}/{root}").trim_end_matches('/').to_owned();
-                let bucket = Bucket::open(bucket, credentials, variables).map_err(cannot)?;
+                let bucket = Bucket::open(bucket, credentials == Credentials::Instance, variables).map_err(cannot)?;
                 (Medium::Bucket(Arc::new(bucket)), root, canonical)
             }
             None if name.contains("://") || name.is_empty() => {
@@ -164,7 +173,7 @@ impl Place {
         let (path, content) = (self.path(name), PutPayload::from(content));
         let written = match &self.medium {
             Medium::Directory(_, store) => store.put(&path, content).await.map(|_| ()),
-            Medium::Bucket(bucket) => bucket.put(&path, content).await,
+            Medium::Bucket(bucket) => bucket.put(&path, content, PutMode::Overwrite).await,
         };
         written.map_err(|error| self.error("write", name, &error))
     }

@@ -16,8 +16,9 @@ use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::{text, time};
 
 /// The tables that a restore of all tables leaves alone if the cluster has them, each with the reason.
-const KEPT: [(&str, &str); 3] = [
+const KEPT: [(&str, &str); 4] = [
     (LEASES_TABLE, "running programs hold the cluster's leases"),
+    (trivet_base::types::LINKS_TABLE, "it has the positions of the cluster's own links"),
     (trivet_base::types::QUOTAS_TABLE, "it has the cluster's own counts of today"),
     ("trivet.idempotency", "callers may still repeat the cluster's own idempotency keys"),
 ];

@@ -1,6 +1,6 @@
-//! Restores that damage or a rule prevents.
+//! Restores that damage, a rule or a link prevents.
 
-use trivet_base::types::{Class, Limits};
+use trivet_base::types::{Class, LINKS_TABLE, Limits, Link, LinkAction};
 
 use super::super::Request;
 use super::super::state::time_of;
@@ -62,5 +62,22 @@ async fn the_check_finds_the_rules_that_refuse_the_writes_of_a_restore() {
         assert_eq!(exit, if outcome == "refuses" { Exit::Denied } else { Exit::Ok }, "{rule}: {said}");
         assert_eq!(said.contains(&format!("the rule closed {outcome}")), !outcome.is_empty(), "{rule}: {said}");
     }
+    setup.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_restore_replaces_neither_a_linked_table_nor_the_positions_of_links() {
+    let setup = Setup::new(Limits::default()).await;
+    setup.create("t", &[("k", "v")]).await;
+    let offer = r#"{"connections":{"search":{"kind":"webhook","tables":["t"]}}}"#;
+    setup.create(LINKS_TABLE, &[("{runners}/one", offer)]).await;
+    setup.back_up().await;
+    let link: Link = toml::from_str("from.table = 't'\nto.connection = 'search'").expect("a link");
+    setup.client.admin().create_link("out", &link).await.expect("created");
+    let replace = Request { replace: true, ..Request::default() };
+    setup.refuses(&replace, "the link out needs t").await;
+    setup.client.admin().change_link("out", LinkAction::Drop).await.expect("dropped");
+    let (_, notes) = setup.restore(&replace).await.expect("restored");
+    assert!(notes.contains("trivet.links is left out"), "{notes}");
     setup.stop().await;
 }

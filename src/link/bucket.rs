@@ -5,15 +5,15 @@
 //! - A download may take any time while it advances. The library cannot see an upload advance, so large uploads have
 //!   a client of their own with a long timeout.
 //!
-//! The `AWS_` variables of the environment override these settings.
+//! For backups, the `AWS_` variables of the environment override these settings. Links bring their own HTTP client.
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use clap::ValueEnum;
 use object_store::aws::{AmazonS3Builder, AmazonS3ConfigKey as Key, Checksum};
+use object_store::client::{HttpClient, HttpConnector};
 use object_store::path::Path;
-use object_store::{Certificate, ClientOptions, ObjectStore, ObjectStoreExt, PutPayload};
+use object_store::{Certificate, ClientOptions, Error, ObjectStore, PutMode, PutPayload, RetryConfig};
 use parking_lot::Mutex;
 
 /// How long the bucket may be silent during a download or a small request.
@@ -25,21 +25,17 @@ const LARGE_BYTES: usize = 256 << 10;
 /// Maximum length of the text of an error, in characters. A proxy can answer with a whole web page.
 const ERROR_CHARS_MAX: usize = 1_000;
 
-/// Where credentials for S3 come from.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum Credentials {
-    /// The environment variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
-    Env,
-    /// The role of this cloud machine
-    Instance,
-}
-
 /// A bucket.
 pub struct Bucket {
+    builders: Builders,
+    clients: Mutex<Clients>,
+}
+
+struct Builders {
     name: String,
     settings: Vec<(Key, String)>,
-    options: ClientOptions,
-    clients: Mutex<Clients>,
+    usual: AmazonS3Builder,
+    large_uploads: AmazonS3Builder,
 }
 
 #[derive(Clone)]
@@ -50,11 +46,10 @@ struct Clients {
 }
 
 impl Bucket {
-    /// Opens a bucket with the settings in these environment variables. Sends no request.
-    pub fn open(name: &str, credentials: Credentials, variables: &[(String, String)]) -> Result<Bucket, String> {
-        if !is_plain(name) {
-            return Err("the name of a bucket consists of letters, digits, '.', '-' and '_'".to_owned());
-        }
+    /// Opens a bucket with the settings in these environment variables. Sends no request. With `allows_instance`, the
+    /// role of this cloud machine replaces missing keys.
+    pub fn open(name: &str, allows_instance: bool, variables: &[(String, String)]) -> Result<Bucket, String> {
+        check_name(name)?;
         let (mut settings, mut options) = (Vec::new(), ClientOptions::new());
         for (variable, value) in variables.iter().filter(|(name, value)| name.starts_with("AWS_") && !value.is_empty())
         {
@@ -68,7 +63,7 @@ impl Bucket {
         let value = |key: Key| settings.iter().rfind(|(of, _)| *of == key).map(|(_, value)| value.as_str());
         let has_keys = value(Key::AccessKeyId).is_some() && value(Key::SecretAccessKey).is_some();
         // Without keys, the library would ask the metadata service of a cloud machine. That needs the user's choice.
-        if credentials == Credentials::Env && !has_keys {
+        if !allows_instance && !has_keys {
             return Err("set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or use the role of a cloud machine with \
                         --credentials instance"
                 .to_owned());
@@ -79,8 +74,28 @@ impl Bucket {
         }
         // An error means that a provider is installed already.
         let _ = trivet_base::runtime::cryptography().install_default();
-        let clients = Mutex::new(Clients::new(name, &settings, &options, true)?);
-        Ok(Bucket { name: name.to_owned(), settings, options, clients })
+        let builder = |options| AmazonS3Builder::new().with_client_options(options);
+        let usual = builder(options.clone().with_timeout_disabled().with_read_timeout(SILENCE_MAX));
+        let large_uploads = builder(options.with_timeout(UPLOAD_MAX));
+        Bucket::new(Builders { name: name.to_owned(), settings, usual, large_uploads })
+    }
+
+    /// Opens a bucket whose name and settings are checked. `http` finishes its HTTP clients. The caller retries failed
+    /// requests.
+    pub(crate) fn with_http(
+        name: &str,
+        settings: Vec<(Key, String)>,
+        http: impl Fn(reqwest::ClientBuilder) -> Result<reqwest::Client, String>,
+    ) -> Result<Bucket, String> {
+        let once = RetryConfig { max_retries: 0, ..RetryConfig::default() };
+        let builder = |client| AmazonS3Builder::new().with_http_connector(Connector(client)).with_retry(once.clone());
+        let usual = builder(http(reqwest::Client::builder().read_timeout(SILENCE_MAX))?);
+        let large_uploads = builder(http(reqwest::Client::builder().timeout(UPLOAD_MAX))?);
+        Bucket::new(Builders { name: name.to_owned(), settings, usual, large_uploads })
+    }
+
+    fn new(builders: Builders) -> Result<Bucket, String> {
+        Ok(Bucket { clients: Mutex::new(builders.build(true)?), builders })
     }
 
     /// The client for all requests except uploads.
@@ -89,50 +104,59 @@ impl Bucket {
     }
 
     /// Uploads a file.
-    pub async fn put(&self, path: &Path, content: PutPayload) -> object_store::Result<()> {
+    pub async fn put(&self, path: &Path, content: PutPayload, mode: PutMode) -> object_store::Result<()> {
         let clients = self.clients.lock().clone();
-        let Err(error) = clients.put(path, content.clone()).await else { return Ok(()) };
+        let Err(error) = clients.put(path, content.clone(), mode.clone()).await else { return Ok(()) };
         // The library has the status of a response only in the text of its error.
         let is_rejected =
             ["400 Bad Request", "501 Not Implemented"].iter().any(|status| explain(&error).contains(status));
         if clients.checksums
             && is_rejected
-            && let Ok(plain) = Clients::new(&self.name, &self.settings, &self.options, false)
-            && plain.put(path, content).await.is_ok()
+            && let Ok(plain) = self.builders.build(false)
+            && let answer @ (Ok(()) | Err(Error::AlreadyExists { .. })) = plain.put(path, content, mode).await
         {
             *self.clients.lock() = plain;
-            return Ok(());
+            return answer;
         }
         Err(error)
     }
 }
 
-impl Clients {
-    fn new(
-        name: &str,
-        settings: &[(Key, String)],
-        options: &ClientOptions,
-        checksums: bool,
-    ) -> Result<Clients, String> {
-        let build = |options: ClientOptions| -> Result<Arc<dyn ObjectStore>, String> {
-            let mut builder = AmazonS3Builder::new().with_client_options(options).with_disable_bulk_delete(true);
+impl Builders {
+    fn build(&self, checksums: bool) -> Result<Clients, String> {
+        let Builders { name, settings, usual, large_uploads } = self;
+        let build = |builder: &AmazonS3Builder| -> Result<Arc<dyn ObjectStore>, String> {
+            let mut builder = builder.clone().with_disable_bulk_delete(true);
             if checksums {
                 builder = builder.with_checksum_algorithm(Checksum::SHA256);
             }
             let builder = settings.iter().fold(builder, |builder, (key, value)| builder.with_config(*key, value));
             Ok(Arc::new(builder.with_bucket_name(name).build().map_err(|error| explain(&error))?))
         };
-        Ok(Clients {
-            usual: build(options.clone().with_timeout_disabled().with_read_timeout(SILENCE_MAX))?,
-            large_uploads: build(options.clone().with_timeout(UPLOAD_MAX))?,
-            checksums,
-        })
+        Ok(Clients { usual: build(usual)?, large_uploads: build(large_uploads)?, checksums })
     }
+}
 
-    async fn put(&self, path: &Path, content: PutPayload) -> object_store::Result<()> {
+impl Clients {
+    async fn put(&self, path: &Path, content: PutPayload, mode: PutMode) -> object_store::Result<()> {
         let store = if content.content_length() < LARGE_BYTES { &self.usual } else { &self.large_uploads };
-        store.put(path, content).await.map(|_| ())
+        store.put_opts(path, content, mode.into()).await.map(|_| ())
     }
+}
+
+/// Gives the library a finished HTTP client.
+#[derive(Debug)]
+struct Connector(reqwest::Client);
+
+impl HttpConnector for Connector {
+    fn connect(&self, _: &ClientOptions) -> object_store::Result<HttpClient> {
+        Ok(HttpClient::new(self.0.clone()))
+    }
+}
+
+/// Checks the name of a bucket.
+pub(crate) fn check_name(name: &str) -> Result<(), &'static str> {
+    is_plain(name).then_some(()).ok_or("the name of a bucket consists of letters, digits, '.', '-' and '_'")
 }
 
 fn is_plain(name: &str) -> bool {
@@ -140,7 +164,7 @@ fn is_plain(name: &str) -> bool {
 }
 
 /// Refuses the values on which the library panics when it builds a request. Errors never repeat a secret.
-fn check(key: Key, variable: &str, value: &str) -> Result<(), String> {
+pub(crate) fn check(key: Key, variable: &str, value: &str) -> Result<(), String> {
     let is_one_word = value.bytes().all(|byte| byte.is_ascii_graphic());
     let is_url = || {
         let has_scheme = value.starts_with("https://") || value.starts_with("http://");
@@ -199,7 +223,7 @@ mod tests {
             (variable, value),
         ];
         let variables = variables.map(|(name, value)| (name.to_owned(), value.to_owned()));
-        Bucket::open(bucket, Credentials::Env, &variables).err()
+        Bucket::open(bucket, false, &variables).err()
     }
 
     #[test]

@@ -1,0 +1,96 @@
+//! The connections file: the systems that a runner may reach, and the tables that may go to each.
+//!
+//! Any value in the file may be a secret, even by mistake. So errors name only connections, fields and line numbers.
+//! Only the sinks open the files and directories that a connection names, so a missing one affects no other connection.
+
+mod fields;
+mod secrets;
+mod target;
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::path::Path;
+
+use trivet_base::types::{ConnectionOffer, Error, Link, Result, RunnerOffer};
+
+use self::fields::Fields;
+pub use self::secrets::{Reloaded, Secrets};
+pub use self::target::{S3, Target, Webhook};
+
+/// Maximum size of the file. The offer is smaller, and must fit into one row.
+const FILE_BYTES_MAX: u64 = 256 << 10;
+/// Maximum number of connections.
+const CONNECTIONS_MAX: usize = 256;
+
+/// The connections of a runner. The default has none, and so permits no link.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Connections(BTreeMap<String, Connection>);
+
+/// One connection.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Connection {
+    /// The other system.
+    pub target: Target,
+    tables: Vec<String>,
+}
+
+impl Connection {
+    fn offer(&self) -> ConnectionOffer {
+        ConnectionOffer { kind: self.target.kind(), tables: self.tables.clone() }
+    }
+}
+
+impl fmt::Debug for Connection {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.offer().fmt(f)
+    }
+}
+
+impl Connections {
+    /// Reads a connections file. Relative paths in it count from its folder.
+    ///
+    /// Errors: `INVALID_REQUEST`.
+    pub fn read(path: &Path) -> Result<Connections> {
+        let read = secrets::read(path, FILE_BYTES_MAX).and_then(|bytes| parse(&bytes, path.parent().unwrap_or(path)));
+        read.map_err(|why| Error::invalid(format!("cannot use the connections file {}: {why}", path.display())))
+    }
+
+    /// The connections without their addresses and secrets.
+    pub fn offer(&self) -> RunnerOffer {
+        RunnerOffer { connections: self.0.iter().map(|(name, it)| (name.clone(), it.offer())).collect() }
+    }
+
+    /// The connection of a link, if the link may use it.
+    ///
+    /// Errors: `INVALID_REQUEST`.
+    pub(crate) fn for_link(&self, link: &Link) -> Result<&Connection> {
+        let name = &link.to.connection;
+        let connections = self.0.get(name).map(|it| (name.clone(), it.offer())).into_iter().collect();
+        RunnerOffer { connections }.permits(link).map(|()| &self.0[name])
+    }
+}
+
+fn parse(bytes: &[u8], folder: &Path) -> Result<Connections, String> {
+    let text = std::str::from_utf8(bytes).map_err(|_| "it is not UTF-8: save it in that encoding")?;
+    let file = text.parse::<toml::Table>().map_err(|error| {
+        let before = text.bytes().take(error.span().map_or(0, |span| span.start));
+        let line = 1 + before.filter(|byte| *byte == b'\n').count();
+        format!("line {line} is not valid TOML: check its quotes and brackets, and that it repeats no name")
+    })?;
+    if file.len() > CONNECTIONS_MAX {
+        return Err(format!("it has more than {CONNECTIONS_MAX} connections: divide them among several runners"));
+    }
+    let mut connections = BTreeMap::new();
+    for (name, value) in file {
+        let toml::Value::Table(table) = value else {
+            return Err("a field belongs to no connection: begin each connection with a line such as [search]".into());
+        };
+        Link::check_connection_name(&name).map_err(|error| error.message)?;
+        let (fields, failed) = (Fields { table, folder }, |why| format!("connection '{name}': {why}"));
+        let (target, tables) = (Target::parse(&fields).map_err(failed)?, fields.tables().map_err(failed)?);
+        connections.insert(name, Connection { target, tables });
+    }
+    Ok(Connections(connections))
+}

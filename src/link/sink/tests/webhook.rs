@@ -1,0 +1,178 @@
+//! Tests of the sink for webhooks.
+
+use std::collections::BTreeMap;
+use std::pin::pin;
+use std::sync::Arc;
+
+use parking_lot::Mutex;
+
+use super::server::{Reply, Request, Server, serve, tls};
+use super::*;
+
+fn setup(server: &Server, more: &str) -> Setup {
+    Setup::new(&format!("url = '{}/{SECRET}?{SECRET}'\nallow_http = true\nsecret_file = 'secret'\n{more}", server.url))
+}
+
+fn versions(request: &Request) -> Vec<u64> {
+    serde_json::from_slice::<Value>(&request.body).unwrap()["records"].as_array().unwrap().iter().map(version).collect()
+}
+
+async fn send(setup: &Setup, records: Vec<Record>) -> Result<Sent, Failure> {
+    soon(setup.resumed(0).await.send(&records, &at(records.len() as u64))).await
+}
+
+/// A receiver that answers with these statuses, and then accepts all requests.
+async fn scripted(statuses: Vec<u16>) -> Server {
+    let mut statuses = statuses.into_iter();
+    serve(None, move |_| Reply::Status(statuses.next().unwrap_or(200))).await
+}
+
+#[tokio::test]
+async fn requests_carry_the_current_token_and_a_signature_with_the_current_secret() {
+    let server = scripted(vec![]).await;
+    let mut setup = setup(&server, "token_file = 'token'");
+    setup.context.clock = Clock::manual(1_700_000_000_999).0;
+    let mut sink = setup.resumed(0).await;
+    // `openssl dgst -sha256 -hmac` computes the same signatures.
+    for (secret, signature) in [
+        ("one\n", "sha256=2b2924354823bcace22c0b901c629f568d915ccdb8c282908302a30c84403f06"),
+        ("two\r\n", "sha256=5d134f4fd4de1d2546c6b4cb195b66aeb4451c66b4d6a404fe507c5ff41dbac7"),
+    ] {
+        setup.write("secret", secret);
+        setup.write("token", secret);
+        assert_eq!(soon(sink.send(&[Record::SweepBegin(Timestamp(7))], &at(1))).await, DELIVERED);
+        let request = server.requests.lock().pop().unwrap();
+        assert!(request.head.starts_with("POST /hunter2?hunter2 "));
+        assert_eq!(request.body, br#"{"link":"out","records":[{"type":"sweep_begin","table":"t","version":"7"}]}"#);
+        assert_eq!(
+            ["content-type", "trivet-timestamp", "trivet-signature", "authorization"].map(|name| request.header(name)),
+            ["application/json", "1700000000", signature, &format!("Bearer {}", secret.trim())].map(Some)
+        );
+    }
+}
+
+#[tokio::test]
+async fn batches_are_bounded_and_small_calls_need_few_requests() {
+    let server = scripted(vec![]).await;
+    let setup = setup(&server, "");
+    for (count, bytes, expected) in
+        [(0, 1, 0..=0), (500, 1, 1..=1), (4_500, 1, 9..=16), (2, 524_280, 2..=2), (1, 1 << 20, 1..=1)]
+    {
+        assert_eq!(send(&setup, rows(0..count, bytes)).await, DELIVERED);
+        let sizes: Vec<usize> = server.requests.lock().drain(..).map(|request| versions(&request).len()).collect();
+        assert!(expected.contains(&sizes.len()) && sizes.iter().all(|size| *size <= 500), "{sizes:?}");
+        assert_eq!(sizes.iter().sum::<usize>() as u64, count);
+    }
+}
+
+#[tokio::test]
+async fn only_bad_rows_are_refused_and_keys_keep_their_order_under_failures() {
+    let bad = [(0, 400), (1, 413), (700, 422), (1_199, 400)];
+    let (accepted, mut count) = (Arc::new(Mutex::new(Vec::new())), 0);
+    let shared = accepted.clone();
+    let reply = move |request: &Request| {
+        count += 1;
+        let versions = versions(request);
+        match (count, bad.iter().find(|(version, _)| versions.contains(version))) {
+            (2, _) => Reply::Close,
+            (10 | 20 | 30 | 40, _) => Reply::Status([307, 401, 429, 500][count / 10 - 1]),
+            (_, Some((_, status))) => Reply::Status(*status),
+            (_, None) => {
+                shared.lock().extend(versions);
+                Reply::Status(202)
+            }
+        }
+    };
+    let sent = send(&setup(&serve(None, reply).await, ""), rows(0..1_200, 1)).await;
+    let Ok(Sent::Delivered(refused)) = sent else { panic!("{sent:?}") };
+    assert_eq!(refused.iter().map(|row| row.index as u64).collect::<Vec<_>>(), bad.map(|(version, _)| version));
+    assert_eq!(refused[0].reason, "the receiver answered 400 Bad Request");
+    let mut newest = BTreeMap::new();
+    assert!(accepted.lock().iter().all(|&version| newest.insert(version % 97, version) < Some(version)));
+    assert_eq!(accepted.lock().len(), 1_200 - bad.len());
+}
+
+#[tokio::test]
+async fn a_receiver_that_refuses_everything_causes_no_dead_letter_whenever_it_is_repaired() {
+    for refusals in 1..=6 {
+        let setup = setup(&scripted(vec![400; refusals]).await, "");
+        assert_eq!(send(&setup, rows(0..2, 1)).await, DELIVERED, "{refusals}");
+        assert_eq!(setup.context.error.get().is_some_and(|why| why.contains("empty list")), refusals > 2);
+    }
+}
+
+#[tokio::test]
+async fn a_refused_marker_stops_the_link() {
+    let setup = setup(&scripted(vec![422, 200, 422]).await, "");
+    assert_stops(send(&setup, vec![Record::SweepEnd(Timestamp(1))]).await, "trivet link resume out");
+}
+
+#[tokio::test]
+async fn one_lane_probes_a_receiver_that_is_down() {
+    let status = Arc::new(Mutex::new(503));
+    let shared = status.clone();
+    let server = serve(None, move |_| Reply::Status(*shared.lock())).await;
+    let setup = setup(&server, "");
+    let mut call = pin!(send(&setup, rows(0..3_500, 1)));
+    let ends_with_probes = || {
+        let requests = server.requests.lock();
+        requests.len() > 8 && requests.windows(2).rev().take(3).all(|pair| pair[0].body == pair[1].body)
+    };
+    until(&mut call, ends_with_probes).await;
+    assert!(server.requests.lock().len() <= 16, "eight lanes, four retries before the fifth failure, four probes");
+    *status.lock() = 200;
+    assert_eq!(call.await, DELIVERED);
+}
+
+#[tokio::test]
+async fn the_sink_waits_as_long_as_the_receiver_requests() {
+    let mut first = Some(Reply::Full(429, "Retry-After: 200\r\n", Vec::new()));
+    let server = serve(None, move |_| first.take().unwrap_or(Reply::Status(200))).await;
+    let setup = setup(&server, "");
+    let (mut sink, records, after) = (setup.open(), rows(0..1, 1), at(1));
+    let mut call = sink.send(&records, &after);
+    setup.until_error(&mut call, "429").await;
+    tokio::time::pause();
+    assert_eq!(timeout(Duration::from_secs(150), &mut call).await, None);
+    assert_eq!(server.requests.lock().len(), 1);
+    sleep(Duration::from_secs(50)).await;
+    tokio::time::resume();
+    assert_eq!(soon(call).await, DELIVERED);
+}
+
+#[tokio::test]
+async fn the_check_posts_once_and_says_what_to_correct() {
+    for (status, words) in [(307, "no redirect"), (400, "empty list"), (401, "`token_file`"), (599, "answered 599:")] {
+        let server = scripted(vec![status]).await;
+        setup(&server, "").assert_check_says(words).await;
+        assert_eq!(server.requests.lock().iter().map(|it| versions(it).len()).collect::<Vec<_>>(), [0]);
+    }
+    setup(&serve(None, |_| Reply::Close).await, "").assert_check_says("cannot reach the receiver").await;
+    setup(&serve(None, |_| Reply::Silence).await, "timeout = '20ms'").assert_check_says("timed out").await;
+    let setup = setup(&serve(None, |_| Reply::Endless).await, "token_file = 'hunter2'\ntimeout = '10m'");
+    setup.assert_check_says("cannot use `token_file`").await;
+    for (token, words) in [("\n", "is empty"), ("hunter2\n\n", "line break")] {
+        setup.write(SECRET, token);
+        setup.assert_check_says(words).await;
+    }
+    setup.write(SECRET, "token");
+    assert_eq!(setup.check().await, Ok(()), "an endless response is not read to its end");
+}
+
+#[tokio::test]
+async fn tls_verifies_the_authority_and_the_name() {
+    let ((right, right_pem), (other, other_pem)) = (tls("127.0.0.1"), tls("other.invalid"));
+    let misnamed = setup(&serve(Some(other), |_| Reply::Status(200)).await, "ca_file = 'ca'");
+    misnamed.write("ca", &other_pem);
+    misnamed.assert_check_says("another name").await;
+    let server = serve(Some(right), |_| Reply::Status(200)).await;
+    setup(&server, "").assert_check_says("set `ca_file`").await;
+    let setup = setup(&server, "ca_file = 'ca'");
+    for (ca, words) in [(SECRET, "no usable certificate"), (&other_pem, "`ca_file`")] {
+        setup.write("ca", ca);
+        setup.assert_check_says(words).await;
+    }
+    setup.write("ca", &right_pem);
+    assert_eq!(setup.check().await, Ok(()));
+    assert_eq!(server.requests.lock().len(), 1);
+}

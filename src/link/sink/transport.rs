@@ -1,0 +1,42 @@
+//! The HTTP client of all sinks, and their pauses between retries.
+
+use std::time::Duration;
+
+use reqwest::redirect::Policy;
+use reqwest::{Certificate, Client, ClientBuilder};
+use trivet_client::Backoff;
+
+use crate::connections::Secrets;
+
+/// The first and the longest pause after a failure.
+const PAUSE_FIRST: Duration = Duration::from_millis(50);
+const PAUSE_MAX: Duration = Duration::from_secs(30);
+/// How long it may take to connect.
+const CONNECT_MAX: Duration = Duration::from_secs(10);
+
+/// The pauses between the attempts of one request.
+pub fn pauses() -> Backoff {
+    Backoff::new(PAUSE_FIRST, PAUSE_MAX)
+}
+
+/// Finishes a client that follows no redirect and uses no proxy. It trusts the authorities of `ca_file`, or else those
+/// of the machine. Blocks while it reads them.
+pub fn client(builder: ClientBuilder, uses_tls: bool, secrets: &Secrets) -> Result<Client, String> {
+    // An error means that a provider is installed already.
+    let _ = trivet_base::runtime::cryptography().install_default();
+    let builder = builder.redirect(Policy::none()).no_proxy().http1_only().connect_timeout(CONNECT_MAX);
+    let builder = builder.user_agent(concat!("trivet/", env!("CARGO_PKG_VERSION")));
+    let Some(pem) = &secrets.ca else {
+        let builder = if uses_tls { builder } else { builder.tls_certs_only([]) };
+        let advice = "this machine trusts no authority: install the package ca-certificates, or set `ca_file`";
+        return builder.build().map_err(|_| advice.into());
+    };
+    let authorities = Certificate::from_pem_bundle(pem).ok().filter(|found| !found.is_empty());
+    let client = authorities.and_then(|found| builder.tls_certs_only(found).build().ok());
+    client.ok_or_else(|| "`ca_file` holds no usable certificate: store that of the authority in PEM format".into())
+}
+
+/// A signature or a checksum as text.
+pub fn hex(bytes: impl AsRef<[u8]>) -> String {
+    bytes.as_ref().iter().map(|byte| format!("{byte:02x}")).collect()
+}

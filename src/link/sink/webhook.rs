@@ -1,0 +1,163 @@
+//! The sink for webhooks.
+//!
+//! A call divides its records among *lanes* by the hash of their keys. Each lane has one batch in flight, and the call
+//! ends after all lanes. So the versions of a key stay in order, although small calls use fewer lanes.
+//!
+//! A refused batch is halved until one record remains. That record counts as refused only if the receiver then accepts
+//! an empty list and refuses the record again. So a receiver that refuses everything causes no dead letter, not even at
+//! the moment of its repair.
+
+use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::Ordering::Relaxed;
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::future::{BoxFuture, try_join_all};
+use parking_lot::Mutex;
+use tokio::sync::RwLock;
+use trivet_base::runtime::{Instant, sleep, sleep_until};
+
+use super::interface::{Context, Failure, Refused, Sent, Sink};
+use super::receiver::{Answer, BATCH_BYTES_MAX, BATCH_RECORDS_MAX, Receiver};
+use super::transport;
+use crate::connections::Webhook;
+use crate::position::Position;
+use crate::record::Record;
+
+/// Maximum number of requests in flight.
+const LANES_MAX: usize = 8;
+/// After this many failures in a row, one lane probes the receiver and the others wait.
+const FAILURES_MAX: usize = 5;
+
+/// Posts the records of a link.
+pub struct WebhookSink {
+    receiver: Receiver,
+    context: Context,
+    /// The failures of all lanes since the last accepted request.
+    failures: AtomicUsize,
+    /// Requests share this lock. The lane that probes holds it alone, also during its pauses.
+    turn: RwLock<()>,
+    /// The end of the pause that the receiver has requested. It holds for all lanes.
+    quiet_until: Mutex<Instant>,
+}
+
+/// The requests that decide about a single record.
+#[derive(Clone, Copy)]
+enum Step {
+    First,
+    Empty,
+    Again,
+}
+
+impl WebhookSink {
+    /// The sink of a link to this webhook.
+    pub fn new(webhook: &Webhook, context: Context) -> WebhookSink {
+        let receiver = Receiver::new(webhook, &context.name, context.clock.clone());
+        let quiet_until = Mutex::new(context.clock.now());
+        WebhookSink { receiver, context, failures: AtomicUsize::new(0), turn: RwLock::new(()), quiet_until }
+    }
+
+    /// Sends the records with these indexes, in order.
+    async fn send_lane(&self, records: &[Record], lane: Vec<usize>) -> Result<Vec<Refused>, Failure> {
+        let (mut stack, mut refused) = (vec![lane.as_slice()], Vec::new());
+        while let Some(part) = stack.pop() {
+            let Some(&index) = part.first() else { continue };
+            let (body, count) = self.receiver.body(&self.context.link.from.table, part.iter().map(|at| &records[*at]));
+            stack.push(&part[count..]);
+            match self.deliver(body, count == 1).await {
+                Ok(()) => {}
+                Err(_) if count > 1 => stack.extend([&part[count / 2..count], &part[..count / 2]]),
+                Err(reason) if matches!(records[index], Record::Row(_)) => refused.push(Refused { index, reason }),
+                Err(reason) => {
+                    return Err(Failure::Stop(format!(
+                        "{reason} to a marker: make it accept the types sweep_begin and sweep_end, then run `trivet \
+                         link resume {}`",
+                        self.context.name
+                    )));
+                }
+            }
+        }
+        Ok(refused)
+    }
+
+    /// Posts a batch until the receiver accepts or refuses it. The error is the reason of the refusal.
+    async fn deliver(&self, body: Bytes, is_single: bool) -> Result<(), String> {
+        let (mut pauses, mut step, mut probing) = (transport::pauses(), Step::First, None);
+        let is_down = || self.failures.load(Relaxed) >= FAILURES_MAX;
+        loop {
+            let quiet_until = *self.quiet_until.lock();
+            if self.context.clock.now() < quiet_until {
+                sleep_until(quiet_until).await;
+                continue;
+            }
+            let shared = if probing.is_none() { Some(self.turn.read().await) } else { None };
+            if shared.is_some() && is_down() {
+                drop(shared);
+                let alone = self.turn.write().await;
+                probing = is_down().then_some(alone);
+                continue;
+            }
+            let answer = match step {
+                Step::First | Step::Again => self.receiver.post(body.clone()).await,
+                Step::Empty => self.receiver.post_empty().await,
+            };
+            drop(shared);
+            if matches!(answer, Answer::Accepted) {
+                self.failures.store(0, Relaxed);
+                probing = None;
+                pauses.reset();
+            }
+            step = match (answer, step) {
+                (Answer::Accepted, Step::Empty) => Step::Again,
+                (Answer::Accepted, _) => return Ok(()),
+                (Answer::Refused(_), Step::First) if is_single => Step::Empty,
+                (Answer::Refused(why), Step::Empty) => {
+                    self.fail(why, pauses.next()).await;
+                    Step::First
+                }
+                (Answer::Refused(reason), _) => return Err(reason),
+                (Answer::Failed(why, requested), _) => {
+                    let until = (self.context.clock.now() + requested).max(*self.quiet_until.lock());
+                    *self.quiet_until.lock() = until;
+                    self.fail(why, pauses.next()).await;
+                    step
+                }
+            };
+        }
+    }
+
+    async fn fail(&self, why: String, pause: Duration) {
+        self.failures.fetch_add(1, Relaxed);
+        self.context.error.set(why);
+        sleep(pause).await;
+    }
+}
+
+impl Sink for WebhookSink {
+    fn resume(&mut self, saved: Position) -> BoxFuture<'_, Result<Position, Failure>> {
+        Box::pin(async { Ok(saved) })
+    }
+
+    fn send<'a>(&'a mut self, records: &'a [Record], _: &'a Position) -> BoxFuture<'a, Result<Sent, Failure>> {
+        Box::pin(async move {
+            let lanes = try_join_all(lanes(records).into_iter().map(|lane| self.send_lane(records, lane))).await?;
+            let mut refused: Vec<Refused> = lanes.into_iter().flatten().collect();
+            refused.sort_unstable_by_key(|row| row.index);
+            Ok(Sent::Delivered(refused))
+        })
+    }
+}
+
+/// The indexes of the records of each lane.
+fn lanes(records: &[Record]) -> Vec<Vec<usize>> {
+    let bytes: usize = records.iter().map(Record::bytes).sum();
+    let batches = records.len().div_ceil(BATCH_RECORDS_MAX).max(bytes.div_ceil(BATCH_BYTES_MAX));
+    // Lanes fill unevenly. With a spare one, they rarely need a second request.
+    let count = if batches > 1 { LANES_MAX.min(batches + 1) } else { 1 };
+    let mut lanes = vec![Vec::new(); count];
+    for (index, record) in records.iter().enumerate() {
+        let hash = if let Record::Row(row) = record { crc32fast::hash(&row.key) } else { 0 };
+        lanes[hash as usize % count].push(index);
+    }
+    lanes
+}
