@@ -58,6 +58,31 @@ tests:
           - { labels: '{alertname="TrivetNodeDown"}', value: 1 }
           - { labels: '{alertname="TrivetUnreachable", instance="n3"}', value: 1 }
 
+  - name: each problem of links alerts once for the cluster, and a short time without a runner does not
+    interval: 1m
+    input_series:
+      - series: 'trivet_problems{job="trivet", instance="n1", code="LINK_NOT_RUNNING"}'
+        values: 1 1 0 1 1 1
+      - series: 'trivet_problems{job="trivet", instance="n1", code="LINK_LAGS"}'
+        values: 1x5
+      - series: 'trivet_problems{job="trivet", instance="n2", code="LINK_LAGS"}'
+        values: 1x5
+      - series: 'trivet_problems{job="trivet", instance="n1", code="LINK_STOPPED"}'
+        values: 1 1 0x3
+      - series: 'trivet_problems{job="trivet", instance="n1", code="LINK_BAD_ROWS"}'
+        values: 2 2 0x3
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples:
+          - { labels: '{alertname="TrivetLinkStopped"}', value: 1 }
+          - { labels: '{alertname="TrivetLinkBadRows"}', value: 1 }
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="TrivetLinkNotRunning"}', value: 1 }
+          - { labels: '{alertname="TrivetLinkLags"}', value: 1 }
+
   - name: a few refusals do not alert, and many do
     interval: 1m
     input_series:

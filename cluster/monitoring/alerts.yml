@@ -193,6 +193,42 @@ groups:
           summary: "The cluster accepts calls without an identity."
           remedy: "Give credentials to the clients that `trivet auth callers` lists, then run `trivet auth enforce`."
 
+      - alert: TrivetLinkNotRunning
+        expr: max by (job, code) (trivet_problems{code="LINK_NOT_RUNNING"}) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "No runner has reported on a link for 10 s."
+          remedy: "Start a runner that has the link's connection, with `trivet link run` or the node setting `links.connections`. If one is running, read its log."
+
+      - alert: TrivetLinkLags
+        expr: max by (job, code) (trivet_problems{code="LINK_LAGS"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A link is further behind its table than its `max_lag` allows."
+          remedy: "Check with `trivet link describe` that the link advances. Repair its target, or run `trivet link resume` if it is paused."
+
+      - alert: TrivetLinkStopped
+        expr: max by (job, code) (trivet_problems{code="LINK_STOPPED"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A link cannot continue without an operator."
+          remedy: "Remove the cause that `trivet link describe` names, and run `trivet link resume`. If the link's history was trimmed, run `trivet link sweep`."
+
+      - alert: TrivetLinkBadRows
+        expr: max by (job, code) (trivet_problems{code="LINK_BAD_ROWS"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The target of a link has refused rows."
+          remedy: "List them with `trivet link bad`. Correct the rows or the target, and run `trivet link retry`."
+
       - alert: TrivetUnreachable
         expr: up{job=~"trivet.*"} == 0
         for: 2m

@@ -16,6 +16,7 @@ use trivet_base::types::{Limits, NodeId, check_table_name, split_address, split_
 use trivet_node::monitor::Collector;
 use trivet_node::security::TrustedProxies;
 
+use super::links::Links;
 use super::tls::{Audit, Tls};
 use crate::ops::logs;
 use crate::rest::HttpData;
@@ -85,6 +86,8 @@ pub struct Config {
     pub tls: Tls,
     /// The audit log.
     pub audit: Audit,
+    /// The link runner of this node.
+    pub links: Links,
 }
 
 /// Automatic verification of views: the node compares them with their sources in the background.
@@ -217,6 +220,7 @@ impl Default for Config {
             limits: Limits::default(),
             tls: Tls::default(),
             audit: Audit::default(),
+            links: Links::default(),
         }
     }
 }
@@ -400,6 +404,9 @@ impl Config {
         }
         if self.tls.dir.as_os_str().is_empty() && !self.tls.console_dir.as_os_str().is_empty() {
             problem("tls.console_dir", "has no effect without TLS: set tls.dir too".into());
+        }
+        if let Err(why) = self.links.check_token(!self.tls.dir.as_os_str().is_empty()) {
+            problem("links.token_file", why.into());
         }
         if let Err(why) = logs::check(&self.log.level) {
             problem("log.level", why);

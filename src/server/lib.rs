@@ -9,6 +9,7 @@
 //!   binds both ports first, so that a port in use is found before anything is changed. /readyz shows the progress.
 //!   Stopping uses the opposite order.
 //! - [`signals`](run): runs a node as a process until a signal stops it.
+//! - [`links`](Links): the link runner beside that process, and the metrics of links.
 //!
 //! Invariants: a part serves only while the parts that it depends on are running. A signal never loses an acknowledged
 //! write. A second signal ends the process at once.
@@ -25,6 +26,7 @@ mod config;
 mod flags;
 mod instructions;
 mod layers;
+mod links;
 pub mod metrics;
 mod monitoring;
 mod running;
@@ -38,6 +40,7 @@ pub use config::{Config, Log, Timers};
 pub use flags::Flags;
 pub use instructions::check_processor;
 pub use layers::{ConfigError, load, print};
+pub use links::Links;
 pub use running::{Listeners, Running, start, start_on};
 pub use signals::{run, serve};
 pub use tls::{Audit, Plaintext, Tls};

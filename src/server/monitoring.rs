@@ -1,4 +1,4 @@
-//! Starts the slow log, the traces, and the metrics of problems and tables.
+//! Starts the slow log, the traces, and the metrics of problems, tables and links.
 
 use std::sync::Arc;
 
@@ -7,6 +7,7 @@ use trivet_node::Node;
 use trivet_node::monitor::{Collector, MonitorOptions};
 
 use super::config::Config;
+use super::links::Series;
 use crate::ops::Recorder;
 
 /// Starts monitoring. It ends when the node stops.
@@ -18,6 +19,9 @@ pub(super) fn start(config: &Config, node: &Arc<Node>, control: &Arc<Control>, r
         sample_one_in: config.trace.sample_one_in,
     });
     control.show_problems();
+    let links = Series::start(node.clone(), control.clone());
     let node = Arc::downgrade(node);
-    recorder.append(move || node.upgrade().map(|node| node.monitor().table_metrics()).unwrap_or_default());
+    recorder.append(move || {
+        node.upgrade().map(|node| node.monitor().table_metrics() + &links.render()).unwrap_or_default()
+    });
 }

@@ -19,6 +19,7 @@ use trivet_raft as raft;
 use trivet_storage::{self as storage, Engine, LogWriter, Rocks};
 
 use super::config::{self, Config, Split};
+use super::links::Supervisor;
 use super::{ConfigError, Error, metrics};
 use crate::ops::{self, Balancing, Checks, Endpoints, Http, Probes, Recorder};
 use crate::rest::Gateway;
@@ -231,6 +232,12 @@ impl Running {
     /// The checks of /readyz.
     pub fn ready(&self) -> &Checks {
         &self.ready.all
+    }
+
+    /// Starts the link runner, if the configuration has one.
+    pub(super) fn start_link_runner(&self) -> Option<Supervisor> {
+        let endpoint = reachable(&self.config.advertise, &self.config.advertise, self.grpc_addr().port());
+        self.config.links.is_on().then(|| Supervisor::start(&self.config, &endpoint, self.clock.clone()))
     }
 
     /// Stops the node in order: it reports that it is not ready, gives load balancers time to notice that, and

@@ -7,7 +7,8 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 use trivet_base::runtime;
 
 use super::config::memory;
-use super::{Config, Error, Flags, load, print, running};
+use super::links::Supervisor;
+use super::{Config, Error, Flags, Running, load, print, running};
 use crate::ops::logs;
 
 /// The exit code of a process ended by a second signal.
@@ -15,12 +16,14 @@ const SECOND_SIGNAL_EXIT: i32 = 1;
 
 /// Runs `trivet serve`: reads the configuration and runs a node on a new runtime. Returns when a signal has stopped the
 /// node, or when the node cannot continue. With `--check-config`, only prints the effective configuration.
+///
+/// With `links.connections`, it starts the binary of this process again, with the arguments of `trivet link run`.
 pub fn serve(flags: &Flags) -> Result<(), Error> {
     let mut config = load(flags, &|name| std::env::var_os(name))?;
     let memory_warning = memory::available().and_then(|limit| memory::fit(&mut config, limit));
     if flags.check_config {
         config.security(&trivet_base::runtime::Clock::system())?;
-        if let Some(warning) = memory_warning {
+        for warning in memory_warning.into_iter().chain(config.links.check_files().err()) {
             let _ = writeln!(io::stderr(), "warning: {warning}");
         }
         return match io::stdout().write_all(print(&config).as_bytes()) {
@@ -43,11 +46,15 @@ pub fn serve(flags: &Flags) -> Result<(), Error> {
         .enable_all()
         .build()
         .map_err(|source| Error::System { what: "the runtime cannot start".into(), source })?;
-    runtime.block_on(run(config))
+    runtime.block_on(run_with(config, Running::start_link_runner))
 }
 
-/// Runs a node until SIGTERM or SIGINT stops it, or until it cannot continue.
+/// Runs a node until SIGTERM or SIGINT stops it, or until it cannot continue. It starts no link runner.
 pub async fn run(config: Config) -> Result<(), Error> {
+    run_with(config, |_| None).await
+}
+
+async fn run_with(config: Config, start_runner: fn(&Running) -> Option<Supervisor>) -> Result<(), Error> {
     let system = |source| Error::System { what: "signals cannot be received".into(), source };
     let mut signals = Signals::new().map_err(system)?;
     let running = tokio::select! {
@@ -57,6 +64,7 @@ pub async fn run(config: Config) -> Result<(), Error> {
             return Ok(());
         }
     };
+    let runner = start_runner(&running);
     let mut fatal = running.node().fatal();
     let cause = tokio::select! {
         name = signals.next() => {
@@ -71,6 +79,10 @@ pub async fn run(config: Config) -> Result<(), Error> {
         tracing::warn!(signal = name, "received a second signal: the process ends at once");
         std::process::exit(SECOND_SIGNAL_EXIT);
     });
+    // The runner may need this node to save its positions and release its leases.
+    if let Some(runner) = runner {
+        runner.stop().await;
+    }
     running.stop().await;
     impatient.abort();
     match cause {

@@ -4,6 +4,7 @@ mod actions;
 mod browser;
 mod charts;
 mod data;
+mod links;
 mod other_sites;
 mod slow;
 

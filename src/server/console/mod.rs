@@ -8,6 +8,7 @@
 //! - `picture`: the cluster at one moment; `events`: sentences about the differences between two pictures.
 //! - `history`: samples of this node's metrics; `copies`: those of the other nodes; `charts`: the series of all.
 //! - `ages`: how old the views are; `queries`: the routes of slow calls and charts, which take parameters.
+//! - `links`: the status of the links, which does need a quorum.
 //! - `routes`: serves these as JSON, and the files of `web/`, which browsers run as they are.
 //! - `calls`: the gRPC methods that the pages may call.
 //!
@@ -19,6 +20,7 @@ mod charts;
 mod copies;
 mod events;
 mod history;
+mod links;
 mod observer;
 mod picture;
 mod queries;

@@ -20,6 +20,7 @@ use super::charts::{Charts, Window};
 use super::copies::Copies;
 use super::events::Events;
 use super::history::{Point, Reading, Sampler};
+use super::links::LinkList;
 use super::picture::Picture;
 
 /// How long an answer is shared. Pages refresh once a second.
@@ -81,6 +82,7 @@ pub(super) struct Observer {
     clock: Clock,
     survey: Shared<Survey>,
     tables: Shared<Tables>,
+    links: Shared<LinkList>,
     slow_entries: Shared<SlowEntries>,
     copies: Shared<Copies>,
 }
@@ -94,6 +96,7 @@ impl Observer {
             clock: node.clock().clone(),
             survey: Shared::default(),
             tables: Shared::default(),
+            links: Shared::default(),
             slow_entries: Shared::default(),
             copies: Shared::default(),
         });
@@ -153,6 +156,11 @@ impl Observer {
             Tables { loads, views }
         })
         .await
+    }
+
+    /// The links with their status.
+    pub async fn links(&self) -> Option<Arc<LinkList>> {
+        self.share(&self.links, |_, control, _| async move { LinkList::of(control.links().await) }).await
     }
 
     /// The slow calls of all nodes, with their keys.

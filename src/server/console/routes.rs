@@ -42,8 +42,8 @@ macro_rules! routes {
 }
 
 routes! {
-    scripts: "api.js", "chart.js", "dom.js", "format.js", "history.js", "login.js", "main.js", "map.js", "overview.js",
-        "parts.js", "slow.js", "tables.js",
+    scripts: "api.js", "chart.js", "dom.js", "format.js", "history.js", "links.js", "login.js", "main.js", "map.js",
+        "overview.js", "parts.js", "slow.js", "tables.js",
         "actions/dialog.js", "actions/drain.js", "actions/pause.js", "actions/revive.js", "actions/switch.js",
         "browse/bytes.js", "browse/definition.js", "browse/find.js", "browse/key.js", "browse/loader.js",
         "browse/order.js", "browse/queues.js", "browse/rows.js", "browse/rule.js", "browse/rules.js",
@@ -56,6 +56,7 @@ routes! {
     "/api/v1/charts" => super::queries::charts,
     "/api/v1/cluster" => cluster,
     "/api/v1/history" => history,
+    "/api/v1/links" => links,
     "/api/v1/slow" => super::queries::slow,
     "/api/v1/tables" => tables,
 }
@@ -79,6 +80,10 @@ async fn cluster(State(observer): State<Arc<Observer>>) -> Response {
 
 async fn history(State(observer): State<Arc<Observer>>) -> Response {
     Json(observer.past().await).into_response()
+}
+
+async fn links(State(observer): State<Arc<Observer>>) -> Response {
+    observer.links().await.map_or_else(stopping, |links| Json(&*links).into_response())
 }
 
 async fn tables(State(observer): State<Arc<Observer>>) -> Response {

@@ -109,7 +109,9 @@ async fn a_node_shows_every_metric_of_the_rules_and_the_dashboard_and_every_code
             words.filter(|word| word.starts_with("trivet_") || word.starts_with("process_")).collect();
         assert!(!names.is_empty(), "{query} names no metric");
         for name in names {
-            assert!(page.lines().any(|line| line.split([' ', '{']).next() == Some(name)), "the node lacks {name}");
+            // The metrics of links have a type, but no series without a link.
+            let mut lines = page.lines().map(|line| line.trim_start_matches("# TYPE "));
+            assert!(lines.any(|line| line.split([' ', '{']).next() == Some(name)), "the node lacks {name}");
         }
     }
 }

@@ -12,6 +12,7 @@ import { loadRules, rules } from './browse/rules.js';
 import { h, update } from './dom.js';
 import { time } from './format.js';
 import { chartsRequest, history } from './history.js';
+import { links } from './links.js';
 import { login } from './login.js';
 import { map } from './map.js';
 import { overview } from './overview.js';
@@ -35,11 +36,12 @@ const PAGES = [
   { hash: '#key', name: 'Key', draw: key, load: loadKey, under: '#tables' },
   { hash: '#queues', name: 'Queues', draw: queues, load: loadQueues, live: true },
   { hash: '#queue', name: 'Queue', draw: queue, load: loadQueue, live: true, under: '#queues' },
+  { hash: '#links', name: 'Links', draw: links, needs: 'links' },
   { hash: '#rules', name: 'Rules', draw: rules, load: loadRules, live: true },
   { hash: '#slow', name: 'Slow calls', draw: slow, needs: slowRequest },
   { hash: '#history', name: 'History', draw: history, needs: chartsRequest },
 ];
-const NO_PAGES = { tables: null, slow: null, charts: null, pointed: null };
+const NO_PAGES = { tables: null, links: null, slow: null, charts: null, pointed: null };
 const LOGGED_OUT = { ...NO_PAGES, cluster: null, session: null, logoutFailure: null, done: null };
 
 // The newest responses by name, the `failure` of the last refresh, and what the user has chosen.
