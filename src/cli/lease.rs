@@ -105,10 +105,7 @@ async fn hold(args: Run, global: &Global) -> Ended {
 /// while it runs, an outage can only end the lease.
 async fn try_to_hold(args: &Run, until: Instant, global: &Global) -> Ended<End> {
     let leases = global.connect().await?.leases();
-    let holder = args.holder.clone().unwrap_or_else(|| {
-        let host = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
-        format!("{}:{}", host.trim(), std::process::id())
-    });
+    let holder = args.holder.clone().unwrap_or_else(default_holder);
     let wait = until.saturating_duration_since(Clock::system().now());
     let lease = match leases.acquire(&args.name, &holder, args.lease, wait).await? {
         Acquired::Granted(lease) => lease,
@@ -117,6 +114,12 @@ async fn try_to_hold(args: &Run, until: Instant, global: &Global) -> Ended<End> 
         }
     };
     leases.hold_with_expiry(&lease, args.lease, |expiry| execute(&args.command, lease.token, expiry)).await?
+}
+
+/// The name of this process for people: HOST:PID.
+pub fn default_holder() -> String {
+    let host = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
+    format!("{}:{}", host.trim(), std::process::id())
 }
 
 /// Runs a command until all its processes have ended, and passes signals on to it.

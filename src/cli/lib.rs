@@ -31,6 +31,7 @@ mod export;
 #[doc(hidden)]
 pub mod import;
 mod lease;
+mod link;
 mod loads;
 mod lookup;
 mod merge;

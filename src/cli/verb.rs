@@ -8,8 +8,8 @@ use crate::backup::StartCluster;
 use crate::common::exit::Ended;
 use crate::common::global::Global;
 use crate::{
-    backup, batch, bench, cluster, data, edit, export, import, lease, lookup, node, orders, queue, rollback, rule,
-    scan, security, shard, slow, snapshot, table, view, watch,
+    backup, batch, bench, cluster, data, edit, export, import, lease, link, lookup, node, orders, queue, rollback,
+    rule, scan, security, shard, slow, snapshot, table, view, watch,
 };
 
 #[allow(missing_docs, reason = "clap prints the comments of the arguments' types, which a comment here would replace")]
@@ -44,6 +44,8 @@ pub enum Verb {
     Queue(queue::Verb),
     #[command(subcommand)]
     Lease(lease::Verb),
+    #[command(subcommand)]
+    Link(link::Verb),
     #[command(subcommand)]
     Shard(shard::Verb),
     #[command(subcommand)]
@@ -113,6 +115,7 @@ async fn dispatch(verb: Verb, global: &Global, start_cluster: StartCluster) -> E
         Verb::Order(verb) => orders::run(verb, global).await,
         Verb::Queue(verb) => queue::run(verb, global).await,
         Verb::Lease(verb) => lease::run(verb, global).await,
+        Verb::Link(verb) => link::run(verb, global).await,
         Verb::Shard(verb) => shard::run(verb, global).await,
         Verb::Node(verb) => node::run(verb, global).await,
         Verb::Rule(verb) => rule::run(verb, global).await,

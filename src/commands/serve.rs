@@ -1,17 +1,11 @@
 //! `trivet serve`: runs a node.
 
 use trivet::replicas::DECOMMISSIONED;
-use trivet_cli::common::exit::{Ended, Exit, Stop};
+use trivet_cli::common::exit::{Ended, Exit, Stop, abort_on_panic};
 
 /// Runs a node until it receives a signal to stop.
 pub fn run(flags: &trivet::server::Flags) -> Ended {
-    // A panic ends the whole process, not only the task that panicked. The other nodes replace a node that is down.
-    // They would not replace a node that still runs after a part of it has failed.
-    let print_panic = std::panic::take_hook();
-    std::panic::set_hook(Box::new(move |panic| {
-        print_panic(panic);
-        std::process::abort();
-    }));
+    abort_on_panic();
     trivet::server::serve(flags).map_err(|error| {
         let exit = if error.exit_code() == Exit::Usage as u8 { Exit::Usage } else { Exit::Error };
         match error {

@@ -4,11 +4,13 @@ import http.client
 import json
 import re
 import subprocess
+import tempfile
 import threading
 import time
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from dataclasses import dataclass, field
+from pathlib import Path
 
 from markup import document, escape, table
 from product import (
@@ -21,22 +23,24 @@ from product import (
 
 POLL_SECONDS = 0.2
 VIEW = 'name = "example_view"\nkind = "rekeyed"\n[[sources]]\ntable = "example_table"\npartition_by = "a"'
-# A metric shows the label of a table, view, rule or queue only once the node has one. These commands create one of
-# each; the second item is the standard input.
+LINK = '[links.example_link]\nfrom.table = "example_table"\nto.connection = "files"'
+# A metric shows the label of a table, view, rule, queue or link only once the node has one. These commands create one
+# of each; the second item is the standard input.
 EXAMPLES = [
     ("table create example_table --hash", ""),
     ("view create -", VIEW),
     ("rule apply -", '[example_rule]\nmatch = { table = "example_table" }\nlimit = "1000/s"'),
     ("queue put example_queue job body", ""),
     ('put example_table key {"a":1}', ""),
+    ("link create -", LINK),
 ]
-EXAMPLE_NAMES = ['"example_table"', '"example_view"', '"example_rule"', '"example_queue"']
+EXAMPLE_NAMES = ['"example_table"', '"example_view"', '"example_rule"', '"example_queue"', '"example_link"']
 
 INTRODUCTION = """\
 Each node serves these metrics at `GET /metrics` on its HTTP port, as Prometheus text.
 [Monitoring](../operate/monitoring.md#metrics) says which of them to watch.
 
-A histogram has the series `_bucket`, `_sum` and `_count`. Labels that name a view, rule or queue appear once the
+A histogram has the series `_bucket`, `_sum` and `_count`. Labels that name a view, rule, queue or link appear once the
 node has one. The metrics `trivet_client_…` count the calls that the node itself makes as a client,
 for example for orders and queues."""
 
@@ -87,6 +91,18 @@ def node(product: Product) -> Iterator[dict[str, str]]:
             watchdog.cancel()
 
 
+@contextmanager
+def runner(product: Product, endpoints: str) -> Iterator[None]:
+    """Runs the links of a node, with a connection to a temporary directory."""
+    with tempfile.TemporaryDirectory() as folder:
+        file = Path(folder, "connections.toml")
+        file.write_text(f'[files]\nurl = "file://{folder}"\ntables = ["example_table"]')
+        options = ["--endpoints", endpoints, "--connections", str(file), "--until-stdin-closes"]
+        command = [str(product.binary), "link", "run", *options]
+        with subprocess.Popen(command, env={}, stdin=subprocess.PIPE, stderr=subprocess.DEVNULL):
+            yield
+
+
 def scrape(address: str) -> str:
     """Returns the metrics of the node at this address."""
     with closing(http.client.HTTPConnection(address, timeout=TIMEOUT_SECONDS)) as connection:
@@ -96,7 +112,7 @@ def scrape(address: str) -> str:
 
 def observe(product: Product) -> dict[str, Metric]:
     """Returns the metrics of a node that has one example of everything that labels name."""
-    with node(product) as addresses:
+    with node(product) as addresses, runner(product, addresses["endpoints"]):
         options = ["--endpoints", addresses["endpoints"], "--deadline", f"{TIMEOUT_SECONDS // 2}s"]
         for command, given in EXAMPLES:
             product.run(*options, *command.split(), given=given)

@@ -32,6 +32,16 @@ impl From<Exit> for std::process::ExitCode {
     }
 }
 
+/// Lets a panic end the whole process, not only its task. Other processes replace one that is down. They would not
+/// replace one that still runs after a part of it has failed.
+pub fn abort_on_panic() {
+    let print_panic = std::panic::take_hook();
+    std::panic::set_hook(Box::new(move |panic| {
+        print_panic(panic);
+        std::process::abort();
+    }));
+}
+
 /// Why a command did not succeed: a message for people and an exit code for scripts.
 #[derive(Debug)]
 pub struct Stop {

@@ -1,0 +1,132 @@
+//! `trivet link check` and `trivet link create`, which read definitions from a file.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use trivet_base::types::Link;
+use trivet_link::Connections;
+
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::files;
+use crate::common::global::Global;
+
+/// Maximum size of a file with definitions.
+const FILE_BYTES_MAX: usize = 256 << 10;
+
+/// Tests from this machine whether the targets of links accept records. It needs no cluster, and sends no row.
+#[derive(Clone, Debug, clap::Args)]
+#[command(after_help = "Example:\n  trivet link check shop.toml --connections /etc/trivet/connections.toml")]
+pub struct Check {
+    /// File with the links; '-' reads the standard input
+    file: PathBuf,
+    /// File with the connections
+    #[arg(long, value_name = "FILE")]
+    connections: PathBuf,
+}
+
+/// Creates the links in a file. Each sends all rows of its table, and then their changes.
+///
+/// A runner with the link's connection must be running. A link that exists with the same definition stays as it is, so
+/// the command can be repeated. docs/build/links.md describes the fields.
+#[derive(Clone, Debug, clap::Args)]
+#[command(
+    after_help = "Examples:\n  trivet link create shop.toml\n  echo '[links.orders-out]\n  from = { table = \"orders\" }\n  to = { connection = \"search\" }' | trivet link create -"
+)]
+pub struct Create {
+    /// File with the links; '-' reads the standard input
+    file: PathBuf,
+}
+
+/// The content of a file with definitions.
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Definitions {
+    /// The links, by name.
+    #[serde(default)]
+    pub links: BTreeMap<String, Link>,
+}
+
+/// Runs `link check`.
+pub async fn check(args: Check, global: &Global) -> Ended {
+    let (links, connections) = (read(&args.file)?, Connections::read(&args.connections)?);
+    let (mut rows, mut exit) = (Vec::new(), Exit::Ok);
+    for (name, link) in &links {
+        let error = trivet_link::check(&connections, name, link).await.err().map(|error| error.message);
+        if let Some(error) = &error {
+            eprintln!("trivet: link {name}: {error}");
+            exit = Exit::Error;
+        } else if !global.json() {
+            say!("link {name}: the connection {} works", link.to.connection);
+        }
+        rows.push(json!({"name": name, "error": error}));
+    }
+    if global.json() {
+        global.say_rows(rows)?;
+    }
+    Ok(exit)
+}
+
+/// Runs `link create`.
+pub async fn create(args: Create, global: &Global) -> Ended {
+    let links = read(&args.file)?;
+    let admin = global.connect().await?.admin();
+    for (name, link) in &links {
+        match admin.create_link(name, link).await? {
+            created if global.json() => say!("{}", json!({"name": name, "created": created})),
+            true => say!("created link {name}"),
+            false => say!("link {name} exists already"),
+        }
+    }
+    Ok(Exit::Ok)
+}
+
+fn read(file: &Path) -> Ended<BTreeMap<String, Link>> {
+    parse(&files::read_text(file, FILE_BYTES_MAX)?).map_err(|why| Stop::error(why).about(file.display()))
+}
+
+fn parse(text: &str) -> Result<BTreeMap<String, Link>, String> {
+    let Definitions { links } = toml::from_str(text).map_err(|error| {
+        // The library would repeat the line and the value, which may be a URL with a password.
+        let before = text.bytes().take(error.span().map_or(0, |span| span.start));
+        let line = 1 + before.filter(|byte| *byte == b'\n').count();
+        match error.message().rsplit_once(", expected ") {
+            Some((found, expected)) if found.starts_with("invalid type") => format!("line {line}: expected {expected}"),
+            _ => format!("line {line}: {}", error.message()),
+        }
+    })?;
+    if links.is_empty() {
+        return Err("the file has no link: begin one with [links.NAME]".to_owned());
+    }
+    links.iter().try_for_each(|(name, link)| link.check(name)).map_err(|error| error.message)?;
+    Ok(links)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const START: &str = "[links.out]\nfrom = { table = 'orders' }\n";
+
+    #[test]
+    fn a_printed_definition_can_be_read_again() {
+        let links = parse(&format!("{START}to = {{ connection = 'lake', path = 'a/b' }}\nmax_lag = '1m'")).unwrap();
+        assert_eq!(parse(&toml::to_string(&Definitions { links: links.clone() }).unwrap()), Ok(links));
+    }
+
+    #[test]
+    fn errors_name_the_mistake_and_repeat_no_password() {
+        for (line, expected) in [
+            ("to = 'https://a:hunter2@b'", "line 3: expected a table such as"),
+            ("to = { url = 'https://a:hunter2@b' }", "line 3: unknown field `url`"),
+            ("to = https://a:hunter2@b", "line 3: "),
+            ("to = { connection = 'https://a:hunter2@b' }", "connections file"),
+            ("", "missing field `to`"),
+        ] {
+            let error = parse(&format!("{START}{line}")).unwrap_err();
+            assert!(error.contains(expected) && !error.contains("hunter2"), "{error}");
+        }
+        assert!(parse("").unwrap_err().contains("[links.NAME]"));
+    }
+}

@@ -1,0 +1,81 @@
+//! The subcommands of `trivet link`: `define` checks and creates links, `steer` changes them and waits for their
+//! runner, `show` prints them, and `runner` runs them.
+
+mod define;
+mod runner;
+mod show;
+mod steer;
+
+use clap::Subcommand;
+use trivet_base::types::{Error, LinkAction, LinkReport, Reason, Result};
+use trivet_client::Client;
+
+use crate::common::exit::Ended;
+use crate::common::global::Global;
+
+/// Send the rows and changes of tables to webhooks, files and S3.
+#[derive(Clone, Debug, Subcommand)]
+pub enum Verb {
+    Run(runner::Args),
+    Check(define::Check),
+    Create(define::Create),
+    /// Lists the links with their state and lag.
+    #[command(after_help = "Example:\n  trivet link list")]
+    List,
+    /// Shows the status and the definition of a link.
+    #[command(after_help = "Example:\n  trivet link describe orders-out")]
+    Describe(Named),
+    /// Waits until a link has delivered all writes that were acknowledged before this command.
+    ///
+    /// The exit code is 6 if the link has dead letters, 1 if it is paused or has stopped, and 4 after the timeout.
+    #[command(after_help = "Example:\n  trivet link wait orders-out --timeout 1h")]
+    Wait(steer::Args),
+    /// Pauses a link. Its table keeps the unsent changes for up to a day beyond its history window.
+    #[command(after_help = "Example:\n  trivet link pause orders-out")]
+    Pause(steer::Args),
+    /// Continues a link that is paused or has stopped.
+    #[command(after_help = "Example:\n  trivet link resume orders-out")]
+    Resume(steer::Args),
+    /// Sends all rows again, between two markers, in place of the unsent changes.
+    ///
+    /// The command returns when the sweep has begun. `trivet link wait` waits for its end.
+    #[command(after_help = "Example:\n  trivet link sweep orders-out")]
+    Sweep(steer::Args),
+    /// Lists the dead letters of a link: the keys whose newest record the receiver has refused.
+    #[command(after_help = "Example:\n  trivet link bad orders-out")]
+    Bad(Named),
+    /// Sends the current rows of the dead letters again. The exit code is 6 if dead letters remain.
+    #[command(after_help = "Example:\n  trivet link retry orders-out")]
+    Retry(steer::Args),
+    Drop(steer::Drop),
+}
+
+#[derive(Clone, Debug, clap::Args)]
+pub struct Named {
+    /// Name of the link
+    name: String,
+}
+
+/// Runs a `link` subcommand.
+pub async fn run(verb: Verb, global: &Global) -> Ended {
+    match verb {
+        Verb::Run(args) => runner::run(args, global).await,
+        Verb::Check(args) => define::check(args, global).await,
+        Verb::Create(args) => define::create(args, global).await,
+        Verb::List => show::list(global).await,
+        Verb::Describe(link) => show::describe(&link.name, global).await,
+        Verb::Bad(link) => show::dead_letters(&link.name, global).await,
+        Verb::Wait(args) => steer::wait(args, global).await,
+        Verb::Pause(args) => steer::request(args, LinkAction::Pause, global).await,
+        Verb::Resume(args) => steer::request(args, LinkAction::Resume, global).await,
+        Verb::Sweep(args) => steer::request(args, LinkAction::Sweep, global).await,
+        Verb::Retry(args) => steer::request(args, LinkAction::Retry, global).await,
+        Verb::Drop(args) => steer::drop(args, global).await,
+    }
+}
+
+async fn find(client: &Client, name: &str) -> Result<LinkReport> {
+    let unknown =
+        || Error::new(Reason::UnknownDocument, format!("there is no link '{name}'; `trivet link list` shows them"));
+    client.admin().links().await?.into_iter().find(|link| link.name == name).ok_or_else(unknown)
+}

@@ -1,0 +1,150 @@
+//! The runner: offers its connections to the cluster, and has a `worker` for each link that they permit.
+//!
+//! A worker that holds the lease of its link makes a `claim` on the saved `progress`, and runs the `pump`.
+
+mod claim;
+mod progress;
+mod pump;
+#[cfg(test)]
+mod tests;
+mod warnings;
+mod worker;
+
+use std::collections::BTreeMap;
+use std::convert::Infallible;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use tokio::sync::watch;
+use trivet_base::runtime::{Clock, Task, sleep, spawn, spawn_blocking, timeout};
+use trivet_base::types::{Error, LINKS_TABLE, LinkId, LinkReport, RUNNERS_TAG, Reason, Result, RunnerOffer};
+use trivet_client::Client;
+use trivet_wire::admin::NewTable;
+
+use self::warnings::Warnings;
+use self::worker::{Desired, Worker};
+use crate::connections::Connections;
+use crate::sink::{Context, LastError};
+
+/// How often the runner reads the list of links and its connections file, and how long it waits for the list.
+const POLL_EVERY: Duration = Duration::from_millis(500);
+const POLL_MAX: Duration = Duration::from_secs(5);
+/// How often the runner renews its offer, and how long an offer lasts.
+const OFFER_EVERY: Duration = Duration::from_secs(2);
+const OFFER_LASTS: Duration = Duration::from_secs(10);
+/// How long an ending runner waits until its workers have saved their positions and released their leases.
+const END_MAX: Duration = Duration::from_secs(3);
+/// The history window of the table of links, in milliseconds. Nothing reads the old versions.
+const HISTORY_MS: u64 = 60_000;
+
+/// Runs the links of a cluster.
+pub struct Runner {
+    /// A client with the rights to read the linked tables, and to create, read and write the table of links.
+    pub client: Client,
+    /// The name of the runner in the status of its links.
+    pub name: String,
+    /// The connections file. The runner follows its changes.
+    pub file: PathBuf,
+    /// The clock.
+    pub clock: Clock,
+}
+
+type Workers = BTreeMap<LinkId, (watch::Sender<Desired>, Task<()>)>;
+
+impl Runner {
+    /// Runs until `end` completes. `connections` is the present content of the file.
+    ///
+    /// Errors: `UNAUTHENTICATED` and `WRONG_CLUSTER`, which only a new client can correct.
+    pub async fn run(&self, connections: Connections, end: impl Future) -> Result<()> {
+        let (connections, mut workers) = (watch::Sender::new(connections), Workers::new());
+        let result = tokio::select! {
+            never = self.keep_reading(&connections) => match never {},
+            never = self.keep_offering(connections.subscribe()) => match never {},
+            error = self.keep_working(connections.subscribe(), &mut workers) => Err(error),
+            _ = end => Ok(()),
+        };
+        let tasks: Vec<Task<()>> = workers.into_values().map(|(_, task)| task).collect();
+        let table = self.client.table(LINKS_TABLE);
+        // If this fails, the offer and the leases expire.
+        timeout(END_MAX, futures::future::join(futures::future::join_all(tasks), table.delete(self.key()))).await;
+        result
+    }
+
+    async fn keep_reading(&self, connections: &watch::Sender<Connections>) -> Infallible {
+        let mut warnings = Warnings::default();
+        loop {
+            sleep(POLL_EVERY).await;
+            let file = self.file.clone();
+            let Ok(read) = spawn_blocking(move || Connections::read(&file)).await else { continue };
+            let error = read.map(|read| update(connections, read)).err();
+            warnings.note(error.map(|error| format!("the runner keeps its connections: {}", error.message)));
+        }
+    }
+
+    async fn keep_offering(&self, mut connections: watch::Receiver<Connections>) -> Infallible {
+        let mut warnings = Warnings::default();
+        loop {
+            let offer = connections.borrow_and_update().offer();
+            let error = self.offer(&offer).await.err();
+            let pause = if error.is_some() { POLL_EVERY } else { OFFER_EVERY };
+            // Another runner is creating the table.
+            let error = error.filter(|error| error.reason != Reason::TableExists);
+            warnings.note(error.map(|error| format!("the runner cannot offer its connections: {}", error.message)));
+            timeout(pause, connections.changed()).await;
+        }
+    }
+
+    async fn offer(&self, offer: &RunnerOffer) -> Result<()> {
+        let table = self.client.table(LINKS_TABLE);
+        let put = || table.put_ttl(self.key(), claim::to_json(offer), OFFER_LASTS);
+        match put().await {
+            Err(error) if error.reason == Reason::UnknownTable => {}
+            result => return result.map(drop),
+        }
+        self.client.admin().create_table(NewTable { history_ms: HISTORY_MS, ..NewTable::hash(LINKS_TABLE, 1) }).await?;
+        put().await.map(drop)
+    }
+
+    fn key(&self) -> String {
+        format!("{{{RUNNERS_TAG}}}/{}", self.name)
+    }
+
+    async fn keep_working(&self, connections: watch::Receiver<Connections>, workers: &mut Workers) -> Error {
+        let (mut links, mut warnings) = (Vec::new(), Warnings::default());
+        loop {
+            let error = self.client.admin().within(POLL_MAX).links().await.map(|listed| links = listed).err();
+            match error {
+                Some(error) if matches!(error.reason, Reason::Unauthenticated | Reason::WrongCluster) => return error,
+                error => warnings.note(error.map(|error| format!("the runner cannot list links: {}", error.message))),
+            }
+            self.reconcile(&links, &connections.borrow(), workers);
+            sleep(POLL_EVERY).await;
+        }
+    }
+
+    /// Starts, informs and ends workers.
+    fn reconcile(&self, links: &[LinkReport], connections: &Connections, workers: &mut Workers) {
+        let mut former = std::mem::take(workers);
+        for LinkReport { name, row, .. } in links {
+            // The check keeps files below the connection's directory, whatever the catalog says.
+            let Ok(connection) = row.link.check(name).and_then(|()| connections.for_link(&row.link)) else { continue };
+            let desired = Desired { paused: row.paused, requests: row.requests, connection: connection.clone() };
+            let (sender, task) = former.remove(&row.id).unwrap_or_else(|| {
+                let (sender, desired) = watch::channel(desired.clone());
+                let (name, link, clock) = (name.clone(), row.link.clone(), self.clock.clone());
+                let context = Context { name, id: row.id, link, clock, error: LastError::default() };
+                (
+                    sender,
+                    spawn(Worker { client: self.client.clone(), runner: self.name.clone(), context, desired }.run()),
+                )
+            });
+            update(&sender, desired);
+            workers.insert(row.id, (sender, task));
+        }
+    }
+}
+
+/// Sends a value if it differs from the last one.
+fn update<T: PartialEq>(sender: &watch::Sender<T>, value: T) {
+    sender.send_if_modified(|known| std::mem::replace(known, value) != *known);
+}
