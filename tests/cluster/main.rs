@@ -41,6 +41,8 @@ mod imports;
 mod large_answers;
 mod leases;
 mod limits;
+mod link_nodes;
+mod links;
 mod load;
 mod long;
 mod lookups;
