@@ -9,6 +9,8 @@ from day import Day, Part, Reason, expect, must, pick
 
 # How often a step names something that may not exist.
 MISTYPED_SHARE = 0.05
+# Link runners create and write this table. It is no part of the model.
+LINKS_TABLE = "trivet.links"
 
 _identities = itertools.count(1)
 
@@ -117,4 +119,4 @@ class Catalog(Part):
 
 def listing(day: Day) -> dict[str, Any]:
     """The output of `table list`, by name."""
-    return {table["name"]: table for table in day.demand("table", "list").json()}
+    return {table["name"]: table for table in day.demand("table", "list").json() if table["name"] != LINKS_TABLE}

@@ -35,6 +35,8 @@ class Cluster:
         self.reservation = reserve_address()
         self.host: str = self.reservation.getsockname()[0]
         self.nodes: dict[int, subprocess.Popen[bytes]] = {}
+        # Other processes that live as long as the cluster, by name.
+        self.companions: dict[str, subprocess.Popen[bytes]] = {}
         self.generation = 0
         self.addresses = {node: f"{self.host}:{RESERVED_PORT + node}" for node in range(1, size + 1)}
         shell.environment["TRIVET_ENDPOINTS"] = ",".join(self.addresses.values())
@@ -61,25 +63,36 @@ class Cluster:
         self._start(node)
         self._wait_until_healthy()
 
+    def accompany(self, name: str, words: list[str]) -> None:
+        """Starts a command that must run until the cluster ends."""
+        self.shell.transcript.append(f"trivet {' '.join(words)} &")
+        with (self.shell.directory / f"{name}.log").open("ab") as log:
+            self.companions[name] = self.shell.start(words, log, log)
+
     def check(self) -> None:
-        """Fails if a node has ended or panicked."""
+        """Fails if a process has ended or panicked."""
         for node, process in self.nodes.items():
             log = self._log(node).read_text("utf-8", "replace")
             if "panicked at" in log:
                 raise Fault("a node panics", log[log.index("panicked at") :][:300])
             if process.poll() is not None:
                 raise Fault("a node ends by itself", f"node {node}, exit code {process.returncode}: {log[-300:]}")
+        for name, process in self.companions.items():
+            if process.poll() is not None:
+                log = (self.shell.directory / f"{name}.log").read_text("utf-8", "replace")
+                raise Fault(f"a {name} ends by itself", f"exit code {process.returncode}: {log[-300:]}")
 
     def logged_bytes(self) -> int:
         """The size of the logs. It grows when the cluster creates a table."""
         return sum(self._log(node).stat().st_size for node in self.nodes)
 
     def kill_all(self) -> None:
-        """Ends all nodes at once."""
-        for process in self.nodes.values():
+        """Ends all processes at once."""
+        for process in [*self.companions.values(), *self.nodes.values()]:
             process.kill()
             process.wait()
         self.nodes.clear()
+        self.companions.clear()
 
     def close(self) -> None:
         """Ends all nodes, and frees the address."""

@@ -90,7 +90,7 @@ class Answer:
 
 def command_of(words: Sequence[str]) -> str:
     """The name of a command without its arguments, such as `table drop`."""
-    has_verb = words[0] in ("table", "view", "rule", "queue", "cluster") or words[1:2] in (["list"], ["verify"])
+    has_verb = words[0] in ("table", "view", "rule", "queue", "link", "cluster") or words[1:2] in (["list"], ["verify"])
     return " ".join(words[: 2 if has_verb else 1])
 
 

@@ -13,9 +13,13 @@ import report
 from catalog import Catalog
 from clock import Window
 from day import judge, may, must
+from features.backups import TakeBackup
 from features.history import History, NoteTime, Rollback, compare_history
-from features.rows import Delete, Put, Read, Wait
-from features.tables import CreateTable, Table, TruncateTable, Version
+from features.links import CreateLink, DropLink, PauseLink, ResumeLink, replayed
+from features.nodes import Restart
+from features.restores import Restore
+from features.rows import Delete, Import, Put, Read, Wait
+from features.tables import CreateTable, RenameTable, Table, TruncateTable, Version
 from features.views import CreateView, Definition, DropView, ReadView
 from features.watches import ContinueWatch, Follower, StartWatch
 from runner import Finding, Script, Settings, replay
@@ -139,6 +143,25 @@ class ExpiredRows(unittest.TestCase):
         steps += [StartWatch("w1", "carts", "t1"), *expire, Delete("carts", "k1"), *read]
         steps += [*expire, Rollback("carts", "k1", "t1"), *read, DropView("by_user"), *expire, *read]
         steps += [TruncateTable("carts"), *expire, History("carts", "k1")]
+        settings = Settings(Path(os.environ["TRIVET_BINARY"]).absolute(), 120, long=False, keep_going=False)
+        self.assertEqual(replay(settings, Script(1, steps)).findings, {})
+
+
+class LinkedTables(unittest.TestCase):
+    def test_only_a_sweep_may_repeat_a_version_and_it_removes_older_rows(self):
+        def put(key, version):
+            return {"type": "put", "key": key, "value": "v", "version": version, "expires_ms": None}
+
+        sweep = [{"type": "sweep_begin", "version": "2"}, put("b", "2"), {"type": "sweep_end", "version": "2"}]
+        self.assertEqual(replayed([put("a", "1"), put("b", "2"), *sweep], 0), [{"key": "b", "value": "v"}])
+        self.assertRaises(Fault, replayed, [*sweep, put("b", "2")], 0)
+
+    def test_the_binary_agrees_during_and_after_a_link(self):
+        replacements = [TruncateTable("carts"), Restore(replace=True), RenameTable("carts", "sales")]
+        steps = [CreateTable("carts"), Put("carts", "k1"), TakeBackup("t1"), CreateLink("lake", "carts")]
+        steps += [PauseLink("lake"), Import("carts"), Delete("carts", "k1"), *replacements, ResumeLink("lake")]
+        steps += [Rollback("carts", "k1", "t1"), NoteTime("t2"), TakeBackup("t3"), Restart(), DropLink("lake")]
+        steps += [*replacements, Restore(moment="t2", new_cluster=True)]
         settings = Settings(Path(os.environ["TRIVET_BINARY"]).absolute(), 120, long=False, keep_going=False)
         self.assertEqual(replay(settings, Script(1, steps)).findings, {})
 

@@ -11,7 +11,7 @@ from random import Random
 from typing import Any
 
 import clock
-from catalog import Catalog
+from catalog import LINKS_TABLE, Catalog
 from clock import HOUR, SECOND
 from day import (
     Day,
@@ -197,7 +197,7 @@ class TakeBackup(Step):
             detail = f"{time} at {clock.show(moment.window.end)}"
             day.harmless.append(Fault("a backup is not dated by when it was taken", detail))
         found = sorted(name for name in summary["tables"] + summary["views"] if not name.endswith(".next"))
-        expect(found, backup.names, "a backup has wrong tables")
+        expect([name for name in found if name != LINKS_TABLE], backup.names, "a backup has wrong tables")
         for file in files(day, self.place, backup) if self.encrypted else []:
             if file.read_bytes().startswith(ZSTD_MAGIC):
                 day.harmless.append(Fault("an encrypted backup has a plain file", file.name))

@@ -23,7 +23,7 @@ from features.backups import (
     key_options,
 )
 from features.tables import NAMES as TABLE_NAMES
-from features.tables import Table
+from features.tables import Table, linked
 from features.views import NAMES as VIEW_NAMES
 
 REFUSALS = (1, 2, 3, 6)
@@ -256,6 +256,8 @@ class Restore(Step):
         for name, choices in plan.choices.items():
             if self.new_name(name) in catalog.entries and not self.replace:
                 plan.reasons += (must if name in plan.required else may)(True, "the name is taken", *REFUSALS)
+            if linked(catalog, self.new_name(name)):
+                plan.reasons += (must if name in plan.required else may)(True, "the table has links", *REFUSALS)
             sources = (source for choice in choices for source in choice.sources().values())
             if any(source not in plan.required and source not in catalog.entries for source in sources):
                 plan.reasons += may(True, "the source of a view can be missing", *REFUSALS)

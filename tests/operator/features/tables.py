@@ -46,6 +46,7 @@ class Table(Entry):
         # The first versions come from a restore, which leaves out those that have expired.
         self.restored_count = 0
         self.deletions = ExpiryDeletions()
+        self.links: frozenset[str] = frozenset()
 
     def frozen(self) -> "Table":
         table = copy.copy(self)
@@ -133,9 +134,15 @@ def existing(day: Day, name: str) -> Table:
     return table
 
 
+def linked(catalog: Catalog, name: str) -> list[Reason]:
+    """The reason to keep a table that has links, and its name."""
+    table = catalog.all(Table).get(name)
+    return must(table and table.links, "the table has links", "TABLE_IN_USE")
+
+
 def in_use(catalog: Catalog, name: str) -> list[Reason]:
-    """The reason to keep a table that has views."""
-    return must(catalog.derived_from(name), "views are derived from the table", "TABLE_IN_USE")
+    """The reasons to keep a table that has views or links."""
+    return must(catalog.derived_from(name), "views are derived from the table", "TABLE_IN_USE") + linked(catalog, name)
 
 
 @dataclass(frozen=True)
@@ -206,7 +213,7 @@ class RenameTable(Step):
 
     def run(self, day: Day) -> bool:
         catalog = day.stored[Catalog]
-        reasons = catalog.unknown(self.name) + catalog.taken(self.new_name)
+        reasons = catalog.unknown(self.name) + catalog.taken(self.new_name) + linked(catalog, self.name)
         if not day.attempt(["table", "rename", self.name, self.new_name], reasons):
             return False
         catalog.entries[self.new_name] = catalog.entries.pop(self.name)
