@@ -26,7 +26,7 @@ fn each_benchmark_script_prints_its_result_table() {
     let compare = "--only counts,ycsb,large,views,long --peers none --rounds 1 --seconds 1 --keys 100 \
                    --large-keys 1000 --long-seconds 5";
     let compare: Vec<&str> = compare.split(' ').collect();
-    let scripts: [(&str, &[&str], &str, usize); 17] = [
+    let scripts: [(&str, &[&str], &str, usize); 18] = [
         ("backups", &["--rows", "400", "--rounds", "1", "--seconds", "1"], " a backup | ", 2),
         ("backups", &["--rows", "400", "--rounds", "1", "--changes"], "| ratio | ", 2),
         ("compare", &compare, " | trivet | ", 26),
@@ -36,6 +36,7 @@ fn each_benchmark_script_prints_its_result_table() {
         ("hot", &["--rounds", "1", "--seconds", "1", "--callers", "64", "--cores", "0"], "shared, first", 3),
         ("idle", &["--groups", "8", "--seconds", "1"], " | 9 | ", 3),
         ("jobs", &["--jobs", "5000", "--kills", "1", "--takes", "2", "--lease", "2s"], "| lost jobs | 0 |", 1),
+        ("links", &["--rows", "2000", "--rate", "200", "--seconds", "1"], ", records/s | ", 4),
         ("lookups", &["--rounds", "1", "--seconds", "1"], " times |", 2),
         ("pauses", &["--times", "1", "--keys", "400", "--rate", "50"], " | 1 | ", 7),
         ("profile", &["--shards", "2", "--rounds", "1", "--seconds", "1", "--callers", "8"], "| put | 2 | ", 3),
