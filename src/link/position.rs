@@ -19,6 +19,9 @@ pub struct Position {
     /// The cursor of the scan or of the changes. Empty at the start of a phase.
     #[serde(with = "hex_bytes")]
     pub cursor: Vec<u8>,
+    /// For files: the number of the last manifest before the position.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub manifest: Option<u64>,
 }
 
 /// The steps of a link, in their order.

@@ -79,6 +79,9 @@ pub async fn create(args: Create, global: &Global) -> Ended {
             false => say!("link {name} exists already"),
         }
     }
+    for name in links.keys() {
+        super::steer::check_start(name, global).await?;
+    }
     Ok(Exit::Ok)
 }
 

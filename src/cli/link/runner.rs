@@ -7,10 +7,11 @@ use std::pin::pin;
 use std::time::Duration;
 
 use trivet_base::runtime::{Clock, sleep, spawn_blocking};
+use trivet_base::types::ClusterId;
 use trivet_client::Client;
 use trivet_link::{Connections, Runner};
 
-use crate::common::exit::{Ended, Exit, abort_on_panic};
+use crate::common::exit::{Ended, Exit, Stop, abort_on_panic};
 use crate::common::global::Global;
 use crate::common::output::ErrorWriter;
 use crate::common::signals::Signals;
@@ -18,6 +19,8 @@ use crate::lease::default_holder;
 
 /// Pause between attempts to connect to the cluster.
 const CONNECT_EVERY: Duration = Duration::from_millis(500);
+/// Pause between checks that the endpoints still belong to the same cluster.
+const IDENTIFY_EVERY: Duration = Duration::from_secs(10);
 /// Maximum length of the name of a runner, in bytes.
 const NAME_BYTES_MAX: usize = 100;
 
@@ -65,8 +68,22 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         () = &mut end => return Ok(Exit::Ok),
     };
     let name = args.name.unwrap_or_else(default_holder);
-    Runner { client, name, file: args.connections, clock: Clock::system() }.run(connections, end).await?;
+    let runner = Runner { client, name, file: args.connections, clock: Clock::system() };
+    tokio::select! {
+        ended = runner.run(connections, end) => ended?,
+        stop = until_replaced(runner.client.cluster(), global) => return Err(stop),
+    }
     Ok(Exit::Ok)
+}
+
+/// Waits until another cluster answers at the endpoints, as after a restore. A client would retry its calls without end.
+async fn until_replaced(cluster: ClusterId, global: &Global) -> Stop {
+    loop {
+        sleep(IDENTIFY_EVERY).await;
+        if global.connect().await.is_ok_and(|client| client.cluster() != cluster) {
+            return Stop::error("another cluster answers at the endpoints: start the runner again to run its links");
+        }
+    }
 }
 
 async fn end_of_input(is_watched: bool) {

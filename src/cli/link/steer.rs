@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use serde_json::json;
 use trivet_base::runtime::{Clock, Instant, sleep};
-use trivet_base::types::{LinkAction, LinkReport, LinkState};
+use trivet_base::types::{LinkAction, LinkReport, LinkState, Timestamp};
 use trivet_client::Client;
 
 use super::{find, show};
@@ -14,6 +14,10 @@ use crate::common::{text, time};
 
 /// How often a waiting command reads the status.
 const POLL_EVERY: Duration = Duration::from_millis(100);
+/// How long `link create` waits for the start of a link.
+const START_MAX: Duration = Duration::from_secs(5);
+/// A runner reports every second. After this many milliseconds without a status, it has probably ended.
+const SILENT_MS: u64 = 2_500;
 /// Longest timeout: a week.
 const TIMEOUT_MAX: Duration = Duration::from_secs(7 * 86_400);
 
@@ -47,6 +51,17 @@ pub async fn drop(Drop { name, yes }: Drop, global: &Global) -> Ended {
     global.connect().await?.admin().change_link(&name, LinkAction::Drop).await?;
     say!("{}", if global.json() { json!({"dropped": name}).to_string() } else { format!("dropped link {name}") });
     Ok(Exit::Ok)
+}
+
+/// Waits briefly for the start of a link. Fails if it stops before its first record, as in the folder of another link.
+pub async fn check_start(name: &str, global: &Global) -> Ended<()> {
+    let watch = Watch::new(Args { name: name.to_owned(), timeout: START_MAX }, global).await?;
+    match watch.until("started", |link| link.state() != LinkState::Starting || link.status.error.is_some()).await {
+        Ok(link) if link.state() == LinkState::Stopped && link.status.keep_from == Timestamp::ZERO => {
+            refuse_stop(&link)
+        }
+        _ => Ok(()),
+    }
 }
 
 /// Runs `link wait`.
@@ -141,8 +156,13 @@ impl Watch {
 fn unavailable(link: &LinkReport, goal: &str) -> Stop {
     let (connection, table) = (&link.row.link.to.connection, &link.row.link.from.table);
     let why = match (link.state(), &link.status.error) {
-        (LinkState::NotRunning, _) => format!("start a runner whose connection {connection} allows the table {table}"),
+        _ if link.status_age_ms > SILENT_MS => {
+            format!("start a runner whose connection {connection} allows the table {table}")
+        }
         (_, Some(error)) => error.clone(),
+        (LinkState::Following, None) => {
+            "try a longer --timeout; files count only when they close, after `to.interval` (60s by default)".to_owned()
+        }
         (state, None) => format!("it is {}; try a longer --timeout", state.as_str()),
     };
     Stop { exit: Exit::Unavailable, message: format!("link {} has not {goal}: {why}", link.name) }

@@ -1,6 +1,7 @@
 //! The runner: offers its connections to the cluster, and has a `worker` for each link that they permit.
 //!
-//! A worker that holds the lease of its link makes a `claim` on the saved `progress`, and runs the `pump`.
+//! A worker that holds the lease of its link makes a `claim` on the saved `progress`, and runs the `pump`. The
+//! lease only avoids double work: the claim and the sinks stay correct if two runners believe that they have a link.
 
 mod claim;
 mod progress;

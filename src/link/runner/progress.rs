@@ -18,6 +18,8 @@ pub struct Progress {
     pub letters: Letters,
     /// The requests of operators that are handled.
     pub handled: LinkRequests,
+    /// Whether the target has yet to accept the link.
+    is_new: bool,
     paused: bool,
     /// Why the link has stopped.
     stopped: Option<String>,
@@ -31,7 +33,17 @@ impl Progress {
     pub fn new(status: LinkStatus, position: Position, letters: Letters, now: Instant) -> Progress {
         let LinkStatus { state, lag_ms, error, handled, .. } = status;
         let (paused, stopped) = (state == LinkState::Paused, error.filter(|_| state == LinkState::Stopped));
-        Progress { position, letters, handled, paused, stopped, lag: Duration::from_millis(lag_ms), lag_at: now }
+        let is_new = position.records == 0;
+        Progress {
+            position,
+            letters,
+            handled,
+            is_new,
+            paused,
+            stopped,
+            lag: Duration::from_millis(lag_ms),
+            lag_at: now,
+        }
     }
 
     /// Applies the commands of operators, and returns whether the link is to send. Each new request ends a stop.
@@ -43,6 +55,11 @@ impl Progress {
         self.handled = LinkRequests { retries: self.handled.retries, ..requests };
         self.paused = paused;
         !paused && self.stopped.is_none()
+    }
+
+    /// Notes the position at which the target continues.
+    pub fn resume(&mut self, position: Position) {
+        (self.position, self.is_new) = (position, false);
     }
 
     /// Stops the link until a request follows these.
@@ -80,6 +97,7 @@ impl Progress {
         let (state, error) = match &self.stopped {
             _ if self.paused => (LinkState::Paused, None),
             Some(why) => (LinkState::Stopped, Some(why.clone())),
+            None if self.is_new => (LinkState::Starting, context.error.get()),
             None if is_sweeping => (LinkState::Sweeping, context.error.get()),
             None => (LinkState::Following, context.error.get()),
         };

@@ -6,6 +6,7 @@ use bytes::Bytes;
 use futures::FutureExt;
 use futures::future::try_join;
 use parking_lot::Mutex;
+use tokio::sync::Notify;
 use trivet_base::types::LinkRequests;
 use trivet_client::Client;
 
@@ -26,6 +27,8 @@ pub struct Pump<'a> {
     pub context: &'a Context,
     /// Where the pump notes deliveries.
     pub progress: &'a Mutex<Progress>,
+    /// Requests a save of the progress.
+    pub changed: &'a Notify,
     /// The sink.
     pub sink: Box<dyn Sink>,
 }
@@ -35,7 +38,8 @@ impl Pump<'_> {
     pub async fn run(mut self, requests: LinkRequests) -> Result<Infallible, Failure> {
         let saved = self.progress.lock().position.clone();
         let mut position = self.sink.resume(saved).await?;
-        self.progress.lock().position = position.clone();
+        self.progress.lock().resume(Position { manifest: self.sink.manifest(), ..position.clone() });
+        self.changed.notify_one();
         if self.progress.lock().handled.retries != requests.retries {
             self.retry(&mut position).await?;
             self.progress.lock().handled.retries = requests.retries;
@@ -52,9 +56,10 @@ impl Pump<'_> {
         }
     }
 
-    async fn deliver(&mut self, chunk: Chunk) -> Result<(), Failure> {
+    async fn deliver(&mut self, mut chunk: Chunk) -> Result<(), Failure> {
         let sent = self.sink.send(&chunk.records, &chunk.after).await?;
         self.context.error.clear();
+        chunk.after.manifest = self.sink.manifest();
         match sent {
             Sent::Delivered(refused) => self.progress.lock().note(chunk, refused, self.context),
             Sent::Buffered => Ok(()),

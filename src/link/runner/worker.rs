@@ -135,7 +135,7 @@ impl Worker {
             tokio::select! {
                 biased;
                 received = receiver.changed() => if received.is_err() { return },
-                why = self.pump_until_stopped(&desired, progress), if is_active => {
+                why = self.pump_until_stopped(&desired, progress, changed), if is_active => {
                     progress.lock().stop(why, desired.requests);
                 }
             }
@@ -143,10 +143,10 @@ impl Worker {
     }
 
     /// Returns why the link has stopped.
-    async fn pump_until_stopped(&self, desired: &Desired, progress: &Mutex<Progress>) -> String {
+    async fn pump_until_stopped(&self, desired: &Desired, progress: &Mutex<Progress>, changed: &Notify) -> String {
         let mut pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
         loop {
-            match self.pump(desired, progress).await {
+            match self.pump(desired, progress, changed).await {
                 Err(Failure::Stop(why)) => return why,
                 Err(Failure::Restart(why)) => self.context.error.set(why),
             }
@@ -154,8 +154,13 @@ impl Worker {
         }
     }
 
-    async fn pump(&self, desired: &Desired, progress: &Mutex<Progress>) -> Result<Infallible, Failure> {
+    async fn pump(
+        &self,
+        desired: &Desired,
+        progress: &Mutex<Progress>,
+        changed: &Notify,
+    ) -> Result<Infallible, Failure> {
         let sink = sink::open(&desired.connection, self.context.clone())?;
-        Pump { client: &self.client, context: &self.context, progress, sink }.run(desired.requests).await
+        Pump { client: &self.client, context: &self.context, progress, changed, sink }.run(desired.requests).await
     }
 }

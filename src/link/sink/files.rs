@@ -7,7 +7,8 @@
 //!
 //! All runners that continue at the same record compete for the name of one manifest, and the losers continue at the
 //! winner's position. So the chain of manifests has each record once. Consumers may delete old files, but must keep the
-//! newest manifest, because the runner may not have saved its position yet.
+//! newest manifest, because the runner may not have saved its position yet. Without that manifest, the target may
+//! have lost data, so the sink continues only with a sweep.
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
@@ -35,6 +36,10 @@ pub struct FileSink<S> {
     context: Context,
     /// The number of the first record that no manifest covers.
     first: u64,
+    /// The manifest that the next one continues. `None` if the next one begins a sweep.
+    last: Option<u64>,
+    /// Whether the sink has found that manifest since it was resumed.
+    is_checked: bool,
     open: Option<OpenFile>,
     /// The size at which a file closes.
     pub(super) bytes_max: u64,
@@ -52,7 +57,7 @@ struct OpenFile {
 impl<S: Store> FileSink<S> {
     /// The sink of a link to this store.
     pub fn new(store: S, context: Context) -> FileSink<S> {
-        FileSink { store, context, first: 0, open: None, bytes_max: FILE_BYTES_MAX }
+        FileSink { store, context, first: 0, last: None, is_checked: false, open: None, bytes_max: FILE_BYTES_MAX }
     }
 
     async fn append(&mut self, records: &[Record]) {
@@ -75,12 +80,29 @@ impl<S: Store> FileSink<S> {
         }
     }
 
+    /// Fails if the target has lost the end of the chain.
+    async fn check_last(&mut self) -> Result<(), Failure> {
+        self.store.expect_folder(self.last.is_some());
+        if let Some(last) = self.last
+            && self.retry(|| self.store.manifest(last)).await.is_none()
+        {
+            return Err(Failure::Restart(format!(
+                "the target has lost {}: put it back, or run `trivet link sweep {}` to send all rows again",
+                Manifest::name(last),
+                self.context.name
+            )));
+        }
+        self.is_checked = true;
+        Ok(())
+    }
+
     /// Writes a file, and then its manifest.
     async fn publish(&mut self, file: OpenFile, after: &Position) -> Result<(), Failure> {
         let (first, next) = (self.first, after.records);
         if next.checked_sub(first) != Some(file.records) {
             return Err(Failure::Restart(format!("{} records do not lead from {first} to {next}", file.records)));
         }
+        self.check_last().await?;
         let own = Manifest {
             format: FORMAT,
             link: self.context.name.clone(),
@@ -91,11 +113,11 @@ impl<S: Store> FileSink<S> {
             next,
             bytes: file.bytes,
             sha256: transport::hex(file.checksum.finish()),
-            position: after.clone(),
+            position: Position { manifest: None, ..after.clone() },
         };
         let content = PutPayload::from_iter(file.chunks);
         self.retry(|| self.store.put(&own.file, content.clone(), PutMode::Overwrite)).await;
-        self.store.expect_folder();
+        self.store.expect_folder(true);
         let stored = Manifest::parse(first, &self.retry(|| self.create(&own)).await).map_err(Failure::Stop)?;
         if stored.file != own.file {
             // One attempt is enough, because a file without a manifest only takes space.
@@ -103,7 +125,7 @@ impl<S: Store> FileSink<S> {
             self.position_of(stored)?;
             return Err(Failure::Restart(format!("another runner has written {}", Manifest::name(first))));
         }
-        self.first = next;
+        (self.first, self.last) = (next, Some(first));
         Ok(())
     }
 
@@ -153,21 +175,26 @@ impl<S: Store> FileSink<S> {
 impl<S: Store> Sink for FileSink<S> {
     fn resume(&mut self, mut position: Position) -> BoxFuture<'_, Result<Position, Failure>> {
         Box::pin(async move {
+            self.last = position.manifest;
             loop {
                 self.first = position.records;
-                if self.first > 0 {
-                    self.store.expect_folder();
-                }
                 let Some((first, content)) = self.retry(|| self.following(self.first)).await else {
                     return Ok(position);
                 };
                 position = self.position_of(Manifest::parse(first, &content).map_err(Failure::Stop)?)?;
+                self.last = Some(first);
             }
         })
     }
 
     fn send<'a>(&'a mut self, records: &'a [Record], after: &'a Position) -> BoxFuture<'a, Result<Sent, Failure>> {
         Box::pin(async move {
+            if matches!(records, [Record::SweepBegin(_)]) {
+                self.last = None;
+            }
+            if !self.is_checked {
+                self.check_last().await?;
+            }
             self.append(records).await;
             let (ends_sweep, now) = (matches!(records.last(), Some(Record::SweepEnd(_))), self.context.clock.now());
             if let Some(file) = self.open.take_if(|it| ends_sweep || it.bytes >= self.bytes_max || now >= it.closes) {
@@ -175,5 +202,9 @@ impl<S: Store> Sink for FileSink<S> {
             }
             Ok(if self.open.is_some() { Sent::Buffered } else { Sent::Delivered(Vec::new()) })
         })
+    }
+
+    fn manifest(&self) -> Option<u64> {
+        self.last
     }
 }

@@ -22,6 +22,11 @@ pub trait Sink: Send {
     /// Sends the records that lead to the position `after`. They are rows, in the order of versions for each key, or a
     /// single marker. Without changes, the runner calls this with no records about twice a second.
     fn send<'a>(&'a mut self, records: &'a [Record], after: &'a Position) -> BoxFuture<'a, Result<Sent, Failure>>;
+
+    /// The value of [`Position::manifest`] after a resumption or a delivery.
+    fn manifest(&self) -> Option<u64> {
+        None
+    }
 }
 
 /// The result of [`Sink::send`].

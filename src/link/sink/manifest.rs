@@ -65,8 +65,8 @@ impl Manifest {
     /// The error for a link that finds this manifest of another link.
     pub fn foreign(&self) -> String {
         format!(
-            "{} belongs to another link, perhaps a dropped one: empty the folder and resume the link, or create the \
-             link with another `to.path`",
+            "{} belongs to another link, perhaps a dropped one: move the folder away and resume the link, or drop the \
+             link and create it with another `to.path`",
             Manifest::name(self.first)
         )
     }

@@ -22,8 +22,8 @@ const OWN_THREAD_BYTES: usize = 1 << 20;
 
 /// The files of a link. A request that fails or is dropped may still take effect.
 pub trait Store: Send + Sync {
-    /// Notes that the link has written to its folder. From now on, a missing folder is an error.
-    fn expect_folder(&mut self) {}
+    /// Sets whether a missing folder is an error.
+    fn expect_folder(&mut self, _is_expected: bool) {}
 
     /// Writes a file durably, and completely or not at all. `false`: it conflicts with another one of this name.
     fn put(&self, name: &str, content: PutPayload, mode: PutMode) -> impl Future<Output = Result<bool, String>> + Send;
@@ -91,7 +91,7 @@ impl Folder {
                 return Err("the directory of `url` does not exist or is not accessible: create or mount it".into());
             }
             if let Some(path) = expected.filter(|path| !directory.join(path).is_dir()) {
-                return Err(format!("the link's folder {path} has vanished: mount its directory, or create it again"));
+                return Err(format!("the link's folder {path} has vanished: mount it, or run `trivet link sweep`"));
             }
             LocalFileSystem::new_with_prefix(directory).map_err(|error| cause::of_directory(&error))
         });
@@ -108,8 +108,8 @@ impl Folder {
 }
 
 impl Store for Folder {
-    fn expect_folder(&mut self) {
-        self.is_expected = true;
+    fn expect_folder(&mut self, is_expected: bool) {
+        self.is_expected = is_expected;
     }
 
     async fn put(&self, name: &str, content: PutPayload, mode: PutMode) -> Result<bool, String> {

@@ -33,7 +33,7 @@ async fn a_runner_exits_when_another_cluster_has_its_endpoints() {
     })
     .await;
     cluster.kill(1);
-    cluster.wipe(1);
+    std::fs::remove_dir_all(&cluster.node(1).directory).expect("removed");
     cluster.start(1);
     let ended = wait(runner, HEALTHY_WITHIN);
     assert!(ended.code == 1 && ended.said().contains("another"), "{ended:?}");

@@ -78,7 +78,9 @@ async fn the_sink_waits_for_a_directory_that_has_vanished_or_is_an_empty_mount_p
     setup.until_error(&mut call, "does not exist").await;
     fs::create_dir(&directory).expect("the sink has not created it");
     setup.until_error(&mut call, "has vanished").await;
-    setup.until_error(setup.open().resume(at(2)), "has vanished").await;
+    let mut next = setup.open();
+    next.resume(Position { manifest: Some(0), ..at(2) }).await.unwrap();
+    setup.until_error(next.send(&[], &at(2)), "has vanished").await;
     fs::rename(&away, &directory).expect("the sink has left it empty");
     assert_eq!((call.await, consumed(&directory)), (DELIVERED, 4));
 }
@@ -101,4 +103,24 @@ async fn the_check_leaves_nothing_behind_and_finds_unusable_folders() {
     setup.assert_check_says("`to.path`").await;
     let connection = setup.connections.for_link(&setup.context.link).unwrap();
     assert_stops(open(connection, setup.context.clone()).map(drop), "`to.path`");
+}
+
+#[tokio::test]
+async fn only_a_sweep_continues_after_the_loss_of_the_newest_manifest() {
+    let (setup, directory, _guard) = setup();
+    let mut sink = setup.resumed(0).await;
+    assert_eq!((send_file(&mut sink, 0..2).await, send_file(&mut sink, 2..4).await), (DELIVERED, DELIVERED));
+    let saved = Position { manifest: sink.manifest(), ..at(4) };
+    fs::remove_file(directory.join("out").join(Manifest::name(2))).unwrap();
+    let mut next = setup.open();
+    next.resume(saved.clone()).await.unwrap();
+    for sent in [send_file(&mut sink, 4..6).await, next.send(&[], &at(4)).await] {
+        assert!(matches!(&sent, Err(Failure::Restart(why)) if why.contains("link sweep out")), "{sent:?}");
+    }
+
+    fs::remove_dir_all(directory.join("out")).unwrap();
+    let mut sweeping = setup.open();
+    sweeping.resume(saved).await.unwrap();
+    assert_eq!(sweeping.send(&[Record::SweepBegin(Default::default())], &at(5)).await, Ok(Sent::Buffered));
+    assert_eq!((send_file(&mut sweeping, 5..7).await, sweeping.manifest()), (DELIVERED, Some(4)));
 }

@@ -17,7 +17,7 @@ use trivet_base::runtime::{Clock, sleep, timeout};
 use trivet_base::types::{LinkId, Row, Timestamp};
 
 use super::{Context, Failure, LastError, Sent, Sink, check, open};
-use crate::Connections;
+use crate::connections::Connections;
 use crate::position::Position;
 use crate::record::Record;
 
