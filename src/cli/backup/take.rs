@@ -10,7 +10,7 @@ use parking_lot::Mutex;
 use tokio::signal::unix::{SignalKind, signal};
 use trivet_base::catalog::change::name_of_next;
 use trivet_base::runtime::Clock;
-use trivet_base::types::{TableId, Timestamp};
+use trivet_base::types::{LINKS_TABLE, TableId, Timestamp};
 use trivet_client::Client;
 use trivet_wire::admin::TableDetails;
 
@@ -243,7 +243,9 @@ impl Taker<'_> {
     async fn select(&self) -> Ended<Selection> {
         let (admin, names) = (self.client.admin(), &self.options.tables);
         let wanted = |name: &String| (names.is_empty() && !is_staging(name)) || names.contains(name);
-        let all = admin.tables().await?;
+        let mut all = admin.tables().await?;
+        // The positions of links are useless without the links, and their short history would limit `restore --as-of`.
+        all.retain(|details| details.table.name != LINKS_TABLE || !names.is_empty());
         let existing: Vec<String> = all.iter().map(|details| details.table.name.clone()).collect();
         if let Some(name) = names.iter().find(|name| !existing.contains(name)) {
             return Err(Stop { exit: Exit::NotFound, message: format!("there is no table or view '{name}'") });

@@ -78,6 +78,6 @@ async fn a_restore_replaces_neither_a_linked_table_nor_the_positions_of_links() 
     setup.refuses(&replace, "the link out needs t").await;
     setup.client.admin().change_link("out", LinkAction::Drop).await.expect("dropped");
     let (_, notes) = setup.restore(&replace).await.expect("restored");
-    assert!(notes.contains("trivet.links is left out"), "{notes}");
+    assert!(!notes.contains(LINKS_TABLE), "the backup lacks it, which needs no note: {notes}");
     setup.stop().await;
 }
