@@ -44,7 +44,11 @@ pub const CRATES: &[Crate] = &[
         needs: "base wire client",
         layers: &["bucket position record", "connections", "sink", "letters reader", "runner", "link"],
     },
-    Crate { name: "cli", needs: "base wire client projection link", layers: &["common", "cli", "backup bench", "verb"] },
+    Crate {
+        name: "cli",
+        needs: "base wire client projection link",
+        layers: &["common", "cli", "backup bench", "verb"],
+    },
 ];
 
 /// Folders under `src/` whose code does no I/O, starts no tasks, reads no clock and does not use protobuf.
