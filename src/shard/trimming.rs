@@ -1,4 +1,4 @@
-//! Trims the history of a shard, except for the part that new views and backups still have to read.
+//! Trims the history of a shard, except for the part that new views, backups and links still have to read.
 //!
 //! The leader advances the horizon of its shard in steps, each by an entry of the log, so that all replicas trim the
 //! same history. The horizon stays behind the current time by the table's history window, and it does not pass *pinned*
@@ -9,7 +9,7 @@
 //! cleaned up if the worker disappears. Pins are not replicated, so a new leader has none. Normally the workers renew
 //! their pins with the new leader before it advances the horizon. Otherwise they have to start building their views
 //! again. No pin, however old, holds back more than [`PINNED_MAX_MS`] of history beyond the window. The same limit
-//! applies to history that the catalog holds for backups.
+//! applies to history that the catalog holds for backups and links.
 
 use std::collections::HashMap;
 use std::sync::atomic::Ordering;
@@ -43,7 +43,7 @@ impl Pins {
     }
 
     /// The latest horizon that the pins and `held` allow, at most `wanted`, which is the horizon without them. `held` is
-    /// the start of the history that backups still need.
+    /// the start of the history that backups and links still need.
     fn bound(&self, wanted: Timestamp, held: Option<Timestamp>, now: Instant) -> Timestamp {
         let mut pins = self.0.lock();
         pins.retain(|_, (_, renewed)| now.saturating_duration_since(*renewed) < PIN_LASTS);
@@ -63,7 +63,7 @@ impl Shard {
     /// Regular maintenance: drops old checksum marks and searches and, on the leader, measures the shard's size and
     /// proposes to trim history.
     ///
-    /// `held` is the start of the history that backups still need.
+    /// `held` is the start of the history that backups and links still need.
     pub async fn maintain(&self, held: Option<Timestamp>, deadline: Instant) {
         let now = self.clock.now();
         self.shared.marks.lock().retain(|mark| now.saturating_duration_since(mark.noted) < CHECKSUM_MARK_AGE_MAX);

@@ -192,7 +192,7 @@ impl Directory {
         &self.policy
     }
 
-    /// The version from which the history of a table is kept for backups and links, if it is.
+    /// The oldest version of a table that a backup or a link still needs. `None` if none needs its history.
     pub fn held_from(&self, table: TableId, now_ms: u64) -> Option<Timestamp> {
         let holds = self.holds().map(|(_, hold)| hold);
         let holds = holds.filter(|hold| hold.until_ms > now_ms && hold.tables.contains(&table));

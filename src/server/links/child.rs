@@ -30,7 +30,7 @@ pub(super) fn command(config: &Config, endpoint: &str) -> Command {
     let file = |path: &Path| Path::new(".").join(path);
     command.arg0("trivet").args(["link", "run", "--connections"]).arg(file(&config.links.connections));
     command.args(["--name", &format!("node-{}", config.id.0), "--until-stdin-closes", "--endpoints", endpoint]);
-    // These variables may carry the identity of the operator who has started the node.
+    // The runner must not inherit an operator's credentials from the node's environment.
     for (name, _) in std::env::vars_os().filter(|(name, _)| name.as_encoded_bytes().starts_with(b"TRIVET_")) {
         command.env_remove(name);
     }
