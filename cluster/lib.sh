@@ -42,7 +42,7 @@ prerequisites() {
 }
 
 # Installs the programs that the tests use: Python, Node.js, Go and Java for clients, a browser for the console, promtool,
-# proxies, an emulator.
+# proxies, databases, an emulator.
 test_prerequisites() {
   local missing=() pair
   python3 -c 'import ensurepip, venv' 2>/dev/null || missing+=(python3 python3-venv)
@@ -63,21 +63,50 @@ test_prerequisites() {
     mkdir -p "$tools" && cd "$tools" && { apt-get download -q promtool || apt-get download -q prometheus; } &&
       dpkg-deb --extract ./*.deb . && rm ./*.deb
   ) >/dev/null 2>&1 || say "note: promtool is missing; it comes with Prometheus"
-  # The proxies are only unpacked too. Their libraries start nothing, so root installs these.
-  local proxy libraries
+  local proxy
   for proxy in haproxy nginx; do
-    command -v $proxy >/dev/null || (
-      mkdir -p "$tools" && cd "$tools" && apt-get download -q $proxy && dpkg-deb --extract ./${proxy}_*.deb . &&
-        libraries=$(dpkg-deb --field ./${proxy}_*.deb Depends | tr ',' '\n' | awk '$1 ~ /^lib/ { print $1 }') &&
-        rm ./${proxy}_*.deb && { usr/sbin/$proxy -v || install_packages $libraries; } || { rm -f usr/sbin/$proxy; false; }
-    ) >/dev/null 2>&1 || say "note: $proxy is missing"
+    command -v $proxy >/dev/null || unpack_packages usr/sbin/$proxy $proxy || say "note: $proxy is missing"
   done
+  install_mariadb || say "note: MariaDB is missing"
+  install_postgres || say "note: PostgreSQL is missing"
 }
+
+# unpack_packages PROGRAM PACKAGE…: unpacks Debian's packages in the cache, because installing them would start a server.
+# Their libraries start nothing, so root installs these. Fails and removes the program if it cannot run.
+unpack_packages() (
+  local program=$1 tools=${XDG_CACHE_HOME:-$HOME/.cache}/trivet/tools package libraries=()
+  shift
+  mkdir -p "$tools" && cd "$tools" || exit 1
+  apt-get download -q "$@" || { apt-get update -q && apt-get download -q "$@"; } || exit 1
+  for package in "$@"; do
+    dpkg-deb --extract ./"$package"_*.deb . || exit 1
+    mapfile -t -O ${#libraries[@]} libraries < <(dpkg-deb --field ./"$package"_*.deb Depends | tr ',' '\n' | awk '$1 ~ /^lib/ { print $1 }')
+    rm ./"$package"_*.deb
+  done
+  dpkg --status "${libraries[@]}" || install_packages "${libraries[@]}" || [[ $(ldd "$program") != *'not found'* ]] ||
+    { rm -f "$program"; false; }
+) >/dev/null 2>&1
+
+# These three provide the servers and clients that cluster/databases.py starts.
+install_mariadb() {
+  "$ROOT/cluster/databases.py" find mariadb >/dev/null 2>&1 || unpack_packages usr/sbin/mariadbd mariadb-server-core mariadb-client-core
+}
+install_postgres() {
+  "$ROOT/cluster/databases.py" find postgres >/dev/null 2>&1 && return
+  local version
+  version=$(apt-cache depends postgresql 2>/dev/null | sed -n 's/^ *Depends: postgresql-\([0-9]*\)$/\1/p')
+  unpack_packages "usr/lib/postgresql/$version/bin/postgres" "postgresql-$version" "postgresql-client-$version"
+}
+# Debian has no MySQL.
+install_mysql() {
+  "$ROOT/cluster/databases.py" find mysql ||
+    micromamba create -q -y -p "${XDG_CACHE_HOME:-$HOME/.cache}/trivet/mysql" --override-channels -c conda-forge mysql-server=8.4 mysql-client=8.4
+} >/dev/null 2>&1
 
 # All builds, tests and checks share one target directory, one profile and one RocksDB.
 build_environment() {
   export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/trivet/target}
-  export MAKEFILES=$ROOT/cluster/jemalloc.mk
+  export MAKEFILES=$ROOT/cluster/libraries.mk
   if [ -z "${ROCKSDB_LIB_DIR:-}" ]; then
     if ROCKSDB_LIB_DIR=$("$ROOT/cluster/rocksdb"); then
       export ROCKSDB_LIB_DIR ROCKSDB_STATIC=1

@@ -1,4 +1,4 @@
-//! Links, tested from outside: real runners send to a webhook and to a directory that the test owns.
+//! Links, tested from outside: real runners use webhooks, directories, databases and brokers that the test owns.
 
 mod connections;
 mod faults;
@@ -9,5 +9,6 @@ mod long;
 mod receiver;
 mod records;
 mod replaced;
+mod servers;
 mod site;
 mod writers;

@@ -44,12 +44,17 @@ impl Site {
     /// Creates the table with this many shards, and starts the runner `first`.
     pub async fn on(cluster: Cluster, shards: u32) -> Site {
         cluster.create_hash_table("t", shards).await;
+        Site::with(cluster, "").await
+    }
+
+    /// Starts the runner `first` with these further connections, in TOML. Creates no table.
+    pub async fn with(cluster: Cluster, connections: &str) -> Site {
         std::fs::create_dir(cluster.root().join("out")).expect("a directory");
         let receiver = Receiver::start().await;
         let mut site = Site { cluster, receiver, runners: BTreeMap::new(), printed: Mutex::default() };
         site.write("secret", &format!("{SECRET}\n"));
         site.write("token", &format!("{TOKEN}\n"));
-        site.write("connections.toml", &site.connections("t"));
+        site.write("connections.toml", &(site.connections("t") + connections));
         site.start_runner("first").await;
         site
     }
@@ -67,7 +72,7 @@ impl Site {
     /// Replaces a file atomically, because a runner may be reading it.
     pub fn write(&self, name: &str, text: &str) {
         let path = self.cluster.root().join(name);
-        let draft = path.with_extension("draft");
+        let draft = path.with_extension(format!("{:x}", trivet::runtime::random_u64()));
         std::fs::write(&draft, text).and_then(|()| std::fs::rename(draft, path)).expect("written");
     }
 
@@ -93,14 +98,27 @@ impl Site {
         assert!(finished.code == code && finished.said().contains(words), "{line}: {finished:?}");
     }
 
+    /// Runs `link create`, and leaves the definition in `links.toml`.
     pub fn create(&self, definition: &str) -> Finished {
         self.write("links.toml", definition);
-        self.run("link create links.toml")
+        self.run_on_file("link create", definition)
     }
 
     #[track_caller]
     pub fn describe(&self, link: &str) -> Value {
         self.run(&format!("link describe {link} -o json")).json()
+    }
+
+    /// Runs `link check` on a definition.
+    pub fn check(&self, definition: &str) -> Finished {
+        self.run_on_file("link check --connections connections.toml", definition)
+    }
+
+    /// Each call has its own file, so that calls can run at once.
+    fn run_on_file(&self, line: &str, definition: &str) -> Finished {
+        let name = format!("links-{:x}.toml", trivet::runtime::random_u64());
+        self.write(&name, definition);
+        self.run(&format!("{line} {name}"))
     }
 
     /// Runs `link wait`.
@@ -196,14 +214,22 @@ impl Site {
         assert_same(&found, &content(&table.scan(ScanBounds::All).collect().await.expect("scanned")), link);
     }
 
-    fn log(&self) -> String {
+    /// The log of all runners.
+    pub fn log(&self) -> String {
         std::fs::read_to_string(self.cluster.root().join("runners.log")).unwrap_or_default()
     }
 
     /// Searches the catalog, the table of the links, all logs and all outputs so far.
     #[track_caller]
     pub fn assert_hidden(&self, secrets: &[&str]) {
-        for line in ["scan system -o json", "scan trivet.links -o json", "link list", "link describe hook"] {
+        self.assert_hidden_by("hook", secrets);
+    }
+
+    /// Like [`Site::assert_hidden`], with the description of this link.
+    #[track_caller]
+    pub fn assert_hidden_by(&self, link: &str, secrets: &[&str]) {
+        let describe = format!("link describe {link}");
+        for line in ["scan system -o json", "scan trivet.links -o json", "link list", &describe] {
             assert!(!self.run(line).ok().is_empty(), "{line}");
         }
         let texts = [self.printed.lock().clone(), self.log(), self.cluster.node(1).log_tail(usize::MAX)];
