@@ -1,4 +1,4 @@
-//! Dead letters: the keys whose newest record the target has refused.
+//! Dead letters: the keys whose newest record the target has refused, or whose row a source cannot deliver.
 //!
 //! A dead letter has no value, so it is small and cannot bring an old value back. It disappears when the target accepts
 //! the same or a newer version of its key, or the end of a newer sweep.
@@ -19,16 +19,19 @@ pub const LETTERS_MAX: usize = 10_000;
 /// The names of the rows of dead letters begin with this.
 const PREFIX: &str = "bad/";
 
-/// A row that the target has refused.
+/// A row that a link could not copy.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DeadLetter {
     /// The key of the row.
     #[serde(with = "hex_bytes")]
     pub key: Vec<u8>,
-    /// The version of the refused record.
+    /// The version of the refused record, or that of the fed table when the link met the row.
     pub version: Timestamp,
-    /// Why the target has refused it.
+    /// What is wrong with it.
     pub reason: String,
+    /// For a row of a database: its server and its table.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
 }
 
 impl DeadLetter {
@@ -69,6 +72,7 @@ pub fn row_key(link: LinkId, key: &[u8]) -> Bytes {
 pub struct Letters {
     by_key: BTreeMap<Vec<u8>, DeadLetter>,
     unsaved: BTreeSet<Vec<u8>>,
+    is_saving: bool,
 }
 
 impl Letters {
@@ -90,11 +94,7 @@ impl Letters {
             match record {
                 Record::Row(row) => is_complete &= self.note_row(row, reasons.remove(&index)),
                 Record::SweepBegin(_) => {}
-                Record::SweepEnd(version) => {
-                    let older = self.by_key.values().filter(|letter| letter.version < *version);
-                    self.unsaved.extend(older.map(|letter| letter.key.clone()));
-                    self.by_key.retain(|_, letter| letter.version >= *version);
-                }
+                Record::SweepEnd(version) => self.retain(|letter| letter.version >= *version),
             }
         }
         assert!(reasons.is_empty(), "a sink refuses only rows that it was given");
@@ -102,22 +102,58 @@ impl Letters {
     }
 
     fn note_row(&mut self, row: &Row, reason: Option<String>) -> bool {
-        match (self.by_key.get(&row.key[..]), reason) {
-            (None, None) => return true,
+        let (key, version) = (&row.key[..], row.timestamp);
+        match reason {
             // The record is a repetition from before the letter.
-            (Some(letter), _) if letter.version > row.timestamp => return true,
-            (None, Some(_)) if self.by_key.len() >= LETTERS_MAX => return false,
-            (Some(_), None) => self.by_key.remove(&row.key[..]),
-            (_, Some(reason)) => self
-                .by_key
-                .insert(row.key.to_vec(), DeadLetter { key: row.key.to_vec(), version: row.timestamp, reason }),
-        };
-        self.unsaved.insert(row.key.to_vec());
+            _ if self.by_key.get(key).is_some_and(|letter| letter.version > version) => {}
+            Some(reason) => return self.add(DeadLetter { key: key.to_vec(), version, reason, from: None }),
+            None => self.remove(key, None),
+        }
         true
+    }
+
+    /// Whether a key has a letter.
+    pub fn contains(&self, key: &[u8]) -> bool {
+        self.by_key.contains_key(key)
+    }
+
+    /// Adds or replaces the letter of a key. Returns false if [`LETTERS_MAX`] prevents that.
+    pub fn add(&mut self, letter: DeadLetter) -> bool {
+        let fits = self.by_key.len() < LETTERS_MAX || self.contains(&letter.key);
+        if fits {
+            self.unsaved.insert(letter.key.clone());
+            self.by_key.insert(letter.key.clone(), letter);
+        }
+        fits
+    }
+
+    /// Removes the letter of a key, unless it is about a row of another source table.
+    pub fn remove(&mut self, key: &[u8], from: Option<&str>) {
+        if self.by_key.get(key).is_some_and(|letter| letter.from.as_deref() == from) {
+            self.by_key.remove(key);
+            self.unsaved.insert(key.to_vec());
+        }
+    }
+
+    /// Removes the letters that fail a test.
+    pub fn retain(&mut self, stays: impl Fn(&DeadLetter) -> bool) {
+        self.unsaved.extend(self.by_key.values().filter(|letter| !stays(letter)).map(|letter| letter.key.clone()));
+        self.by_key.retain(|_, letter| stays(letter));
+    }
+
+    /// Whether the stored letters may differ from these.
+    pub fn are_unsaved(&self) -> bool {
+        self.is_saving || !self.unsaved.is_empty()
+    }
+
+    /// Notes that the result of [`Letters::take_unsaved`] is stored.
+    pub fn note_saved(&mut self) {
+        self.is_saving = false;
     }
 
     /// The keys that have changed since the last call, each with its letter if it has one.
     pub fn take_unsaved(&mut self) -> Vec<(Vec<u8>, Option<DeadLetter>)> {
+        self.is_saving = self.are_unsaved();
         let with_letter = |key: Vec<u8>| (key.clone(), self.by_key.get(&key).cloned());
         std::mem::take(&mut self.unsaved).into_iter().map(with_letter).collect()
     }
@@ -186,7 +222,7 @@ mod tests {
 
     #[test]
     fn a_repetition_has_the_current_value_unless_a_newer_change_follows() {
-        let letter = DeadLetter { key: b"1".to_vec(), version: Timestamp(5), reason: String::new() };
+        let letter = DeadLetter { key: b"1".to_vec(), version: Timestamp(5), reason: String::new(), from: None };
         let current =
             |version| Some(Versioned { timestamp: Timestamp(version), value: "v".into(), expires_ms: Some(9) });
         let put = Row { key: "1".into(), timestamp: Timestamp(5), value: Some("v".into()), expires_ms: Some(9) };

@@ -1,9 +1,9 @@
-//! Links: copies the rows of a table to another system, and then follows their changes.
+//! Links: copies rows between a table and another system, and then follows their changes.
 //!
 //! ```text
-//!  table --reader--> records --sink--> webhook, files, S3
-//!                       |
-//!                    position, status, dead letters --> the table trivet.links
+//!  MySQL, PostgreSQL, Kafka --source--> events --feed--> table
+//!  table --reader--> records --sink--> webhook, files, S3, MySQL, PostgreSQL, Kafka
+//!  progress, dead letters --> the table trivet.links
 //! ```
 //!
 //! The crate uses only the client, and runs in a process of its own, the *runner*. So no row and no answer of another
@@ -13,17 +13,29 @@
 //! Invariants
 //! - The saved position never passes a record that is neither delivered nor a saved dead letter.
 //! - One runner sends the versions of a key in order. After a restart, it may repeat those after the saved position.
+//! - Each change of a source takes effect once, because the shards store rows and position together.
 
 pub mod bucket;
 mod connections;
+mod context;
+mod feed;
+#[cfg(feature = "kafka")]
+mod kafka;
 mod letters;
+mod mysql;
 mod position;
+mod postgres;
+mod progress;
 mod reader;
 mod record;
 mod runner;
 mod sink;
+pub mod source;
+mod sql;
+mod systems;
 
 pub use connections::Connections;
+pub use context::{Context, Failure, LastError};
 pub use letters::{DeadLetter, dead_letters};
 pub use runner::Runner;
-pub use sink::check;
+pub use systems::check;

@@ -6,6 +6,8 @@ use reqwest::Url;
 use toml::Value;
 use trivet_base::types::check_table_name;
 
+use super::secrets::SecretFiles;
+
 /// Maximum number of tables of a connection.
 const TABLES_MAX: usize = 1_000;
 /// Maximum length of a text, in bytes.
@@ -44,15 +46,43 @@ impl Fields<'_> {
         Ok(self.text(name)?.map(|path| self.folder.join(path)))
     }
 
-    /// An optional URL. It has no user and no password, and uses plain HTTP only with `allow_http`.
+    /// The files with secrets.
+    pub fn secret_files(&self) -> Result<SecretFiles, String> {
+        Ok(SecretFiles {
+            secret: self.path("secret_file")?,
+            token: self.path("token_file")?,
+            password: self.path("password_file")?,
+            ca: self.path("ca_file")?,
+        })
+    }
+
+    /// An optional `true` or `false`.
+    pub fn flag(&self, name: &str) -> Result<Option<bool>, String> {
+        let flag = |value: &Value| value.as_bool().ok_or(format!("`{name}` must be true or false, without quotes"));
+        self.table.get(name).map(flag).transpose()
+    }
+
+    /// The flag `tls`, which is true by default.
+    pub fn uses_tls(&self) -> Result<bool, String> {
+        let uses_tls = self.flag("tls")?.unwrap_or(true);
+        if !uses_tls && self.table.contains_key("ca_file") {
+            return Err("`ca_file` has no effect with `tls = false`: remove one of them".into());
+        }
+        Ok(uses_tls)
+    }
+
+    /// An optional URL. It has no password, has a user only for a login, and uses plain HTTP only with `allow_http`.
     pub fn url(&self, name: &str) -> Result<Option<Url>, String> {
-        let allows_http = self.table.get("allow_http").map_or(Some(false), Value::as_bool);
-        let allows_http = allows_http.ok_or("`allow_http` must be true or false, without quotes")?;
+        let allows_http = self.flag("allow_http")?.unwrap_or(false);
         let Some(text) = self.text(name)? else { return Ok(None) };
         // The parser would drop line breaks, and read `file:out` as `/out`.
         let url = Url::parse(text).ok().filter(|_| text.contains("://") && !text.contains(char::is_control));
         let url = url.ok_or_else(|| format!("`{name}` is not a URL: write it like https://example.org"))?;
-        if !url.username().is_empty() || url.password().is_some() {
+        let has_login = matches!(url.scheme(), "mysql" | "mariadb" | "postgres" | "postgresql" | "kafka");
+        if has_login && url.password().is_some() {
+            return Err(format!("`{name}` contains a password: move it to a file, and name that in `password_file`"));
+        }
+        if !has_login && (!url.username().is_empty() || url.password().is_some()) {
             return Err(format!("`{name}` contains a user or a password: remove them, and keep secrets in files"));
         }
         if url.scheme() == "http" && !allows_http {

@@ -1,13 +1,17 @@
-//! The connections file: the systems that a runner may reach, and the tables that may go to each.
+//! The connections file: the systems that a runner may reach, and the tables that may use each.
 //!
 //! Any value in the file may be a secret, even by mistake. So errors name only connections, fields and line numbers.
-//! Only the sinks open the files and directories that a connection names, so a missing one affects no other connection.
+//! Only links open the files and directories that a connection names, so a missing one affects no other connection.
 
+mod database;
 mod fields;
+#[cfg(feature = "kafka")]
+mod kafka;
 mod secrets;
 mod target;
 #[cfg(test)]
 mod tests;
+mod tls;
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -15,7 +19,10 @@ use std::path::Path;
 
 use trivet_base::types::{ConnectionOffer, Error, Link, Result, RunnerOffer};
 
+pub use self::database::Database;
 use self::fields::Fields;
+#[cfg(feature = "kafka")]
+pub use self::kafka::Kafka;
 pub use self::secrets::{Reloaded, Secrets};
 pub use self::target::{S3, Target, Webhook};
 
@@ -57,18 +64,25 @@ impl Connections {
         read.map_err(|why| Error::invalid(format!("cannot use the connections file {}: {why}", path.display())))
     }
 
+    /// Reads the text of a connections file. Relative paths in it count from the working directory.
+    ///
+    /// Errors: `INVALID_REQUEST`.
+    pub fn parse(text: &str) -> Result<Connections> {
+        parse(text.as_bytes(), Path::new("")).map_err(Error::invalid)
+    }
+
     /// The connections without their addresses and secrets.
     pub fn offer(&self) -> RunnerOffer {
         RunnerOffer { connections: self.0.iter().map(|(name, it)| (name.clone(), it.offer())).collect() }
     }
 
-    /// The connection of a link, if the link may use it.
+    /// The connections of a link by name, if the link may use them.
     ///
     /// Errors: `INVALID_REQUEST`.
-    pub(crate) fn for_link(&self, link: &Link) -> Result<&Connection> {
-        let name = &link.to.connection;
-        let connections = self.0.get(name).map(|it| (name.clone(), it.offer())).into_iter().collect();
-        RunnerOffer { connections }.permits(link).map(|()| &self.0[name])
+    pub(crate) fn for_link(&self, link: &Link) -> Result<BTreeMap<String, Connection>> {
+        let find = |name: &String| Some((name.clone(), self.0.get(name)?.clone()));
+        let used = Connections(link.connections().iter().filter_map(find).collect());
+        used.offer().permits(link).map(|_| used.0)
     }
 }
 

@@ -23,6 +23,8 @@ pub struct SecretFiles {
     pub secret: Option<PathBuf>,
     /// `token_file`.
     pub token: Option<PathBuf>,
+    /// `password_file`.
+    pub password: Option<PathBuf>,
     /// `ca_file`.
     pub ca: Option<PathBuf>,
 }
@@ -34,11 +36,19 @@ pub struct Secrets {
     pub secret: Option<Vec<u8>>,
     /// The bearer token.
     pub token: Option<Vec<u8>>,
+    /// The password of a login.
+    pub password: Option<Vec<u8>>,
     /// The certificates of the trusted authorities, in PEM format.
     pub ca: Option<Vec<u8>>,
 }
 
 impl SecretFiles {
+    /// Reads the files.
+    pub async fn load(&self) -> Result<Secrets, String> {
+        let files = self.clone();
+        spawn_blocking(move || files.read()).await.map_err(|_| "reading the secrets was interrupted")?
+    }
+
     fn read(&self) -> Result<Secrets, String> {
         let one = |field: &str, path: &Option<PathBuf>, bytes_max| {
             let Some(path) = path else { return Ok(None) };
@@ -51,12 +61,13 @@ impl SecretFiles {
         Ok(Secrets {
             secret: one("secret_file", &self.secret, SECRET_BYTES_MAX)?,
             token: one("token_file", &self.token, SECRET_BYTES_MAX)?,
+            password: one("password_file", &self.password, SECRET_BYTES_MAX)?,
             ca: one("ca_file", &self.ca, CA_BYTES_MAX)?,
         })
     }
 }
 
-/// A client that is built from secrets, and built again when they change.
+/// Caches a client, and rebuilds it when its secrets change.
 pub struct Reloaded<T>(Arc<Load<T>>);
 
 type Load<T> = dyn Fn() -> Result<Arc<T>, String> + Send + Sync;

@@ -9,6 +9,7 @@ use object_store::path::Path;
 use reqwest::Url;
 use trivet_base::types::{ConnectionKind, parse_duration};
 
+use super::database::Database;
 use super::fields::Fields;
 use super::secrets::SecretFiles;
 use crate::bucket;
@@ -26,6 +27,13 @@ pub enum Target {
     Files(PathBuf),
     /// A bucket.
     S3(S3),
+    /// MySQL or MariaDB.
+    Mysql(Database),
+    /// PostgreSQL.
+    Postgres(Database),
+    /// Kafka.
+    #[cfg(feature = "kafka")]
+    Kafka(super::Kafka),
 }
 
 /// The settings of a webhook.
@@ -61,35 +69,39 @@ impl Target {
             Target::Webhook(_) => ConnectionKind::Webhook,
             Target::Files(_) => ConnectionKind::Files,
             Target::S3(_) => ConnectionKind::S3,
+            Target::Mysql(_) => ConnectionKind::Mysql,
+            Target::Postgres(_) => ConnectionKind::Postgres,
+            #[cfg(feature = "kafka")]
+            Target::Kafka(_) => ConnectionKind::Kafka,
         }
     }
 
     pub(super) fn parse(fields: &Fields<'_>) -> Result<Target, String> {
-        let forms = "write it like https://example.org/hook, file:///var/lib/out or s3://BUCKET/PREFIX";
+        let forms = "begin it with https://, file:///, s3://, mysql://, postgres:// or kafka://";
         let url = fields.url("url")?.ok_or_else(|| format!("`url` is missing: {forms}"))?;
         let is_folder = url.query().is_none() && url.fragment().is_none() && url.port().is_none();
         match (url.scheme(), url.to_file_path()) {
             ("https" | "http", _) => webhook(url, fields).map(Target::Webhook),
+            ("mysql" | "mariadb", _) => Database::parse(&url, 3306, fields).map(Target::Mysql),
+            ("postgres" | "postgresql", _) => Database::parse(&url, 5432, fields).map(Target::Postgres),
+            #[cfg(feature = "kafka")]
+            ("kafka", _) => super::Kafka::parse(&url, fields).map(Target::Kafka),
+            #[cfg(not(feature = "kafka"))]
+            ("kafka", _) => Err("this build lacks Kafka: use the Debian package or the container, or build with \
+                                 `cluster/up --kafka` or `cargo build --release --features kafka`"
+                .into()),
             ("s3", _) if is_folder => s3(&url, fields).map(Target::S3),
             ("file", Ok(directory)) if is_folder => {
                 fields.only("a directory", &["url", "tables"]).map(|()| Target::Files(directory))
             }
-            _ => Err(format!("`url` names no webhook, directory or bucket: {forms}")),
+            _ => Err(format!("`url` names no webhook, directory, bucket, database or broker: {forms}")),
         }
     }
 }
 
-fn secret_files(fields: &Fields<'_>) -> Result<SecretFiles, String> {
-    Ok(SecretFiles {
-        secret: fields.path("secret_file")?,
-        token: fields.path("token_file")?,
-        ca: fields.path("ca_file")?,
-    })
-}
-
 fn webhook(url: Url, fields: &Fields<'_>) -> Result<Webhook, String> {
     fields.only("a webhook", &["url", "tables", "secret_file", "token_file", "ca_file", "timeout", "allow_http"])?;
-    let files = secret_files(fields)?;
+    let files = fields.secret_files()?;
     if files.secret.is_none() {
         return Err("`secret_file` is missing: name a file with the secret that signs the requests".into());
     }
@@ -114,7 +126,7 @@ fn s3(url: &Url, fields: &Fields<'_>) -> Result<S3, String> {
             settings.push((key, value.to_owned()));
         }
     }
-    let files = secret_files(fields)?;
+    let files = fields.secret_files()?;
     // Without keys, the library asks the metadata service of a cloud machine. That needs the operator's choice.
     match (fields.text("credentials")?, fields.text("access_key_id")?, &files.secret) {
         (None, Some(_), Some(_)) | (Some("instance"), None, None) => {

@@ -1,19 +1,19 @@
 //! The runner: offers its connections to the cluster, and has a `worker` for each link that they permit.
 //!
-//! A worker that holds the lease of its link makes a `claim` on the saved `progress`, and runs the `pump`. The
-//! lease only avoids double work: the claim and the sinks stay correct if two runners believe that they have a link.
+//! A worker that holds the lease of its link claims the saved progress. It then runs the `pump` of a sink, or feeds a
+//! table. The lease only avoids double work: all parts stay correct if two runners believe that they have a link.
 
-mod claim;
-mod progress;
 mod pump;
 #[cfg(test)]
 mod tests;
+mod upkeep;
 mod warnings;
 mod worker;
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::sync::watch;
@@ -25,7 +25,10 @@ use trivet_wire::admin::NewTable;
 use self::warnings::Warnings;
 use self::worker::{Desired, Worker};
 use crate::connections::Connections;
-use crate::sink::{Context, LastError};
+use crate::context::{Context, LastError};
+use crate::progress::to_json;
+use crate::source::Sources;
+use crate::systems::Systems;
 
 /// How often the runner reads the list of links and its connections file, and how long it waits for the list.
 const POLL_EVERY: Duration = Duration::from_millis(500);
@@ -40,7 +43,7 @@ const HISTORY_MS: u64 = 60_000;
 
 /// Runs the links of a cluster.
 pub struct Runner {
-    /// A client with the rights to read the linked tables, and to create, read and write the table of links.
+    /// The client. It needs the rights for the linked tables and for the table of links.
     pub client: Client,
     /// The name of the runner in the status of its links.
     pub name: String,
@@ -50,6 +53,8 @@ pub struct Runner {
     pub clock: Clock,
 }
 
+/// Sources that replace those of the connections.
+type Replaced = Option<Arc<dyn Sources>>;
 type Workers = BTreeMap<LinkId, (watch::Sender<Desired>, Task<()>)>;
 
 impl Runner {
@@ -57,11 +62,20 @@ impl Runner {
     ///
     /// Errors: `UNAUTHENTICATED` and `WRONG_CLUSTER`, which only a new client can correct.
     pub async fn run(&self, connections: Connections, end: impl Future) -> Result<()> {
+        self.serve(connections, None, end).await
+    }
+
+    /// Like [`Runner::run`], with other sources behind the connections. It does not read the file.
+    pub async fn run_with(&self, connections: Connections, sources: Arc<dyn Sources>, end: impl Future) -> Result<()> {
+        self.serve(connections, Some(sources), end).await
+    }
+
+    async fn serve(&self, connections: Connections, sources: Replaced, end: impl Future) -> Result<()> {
         let (connections, mut workers) = (watch::Sender::new(connections), Workers::new());
         let result = tokio::select! {
-            never = self.keep_reading(&connections) => match never {},
+            never = self.keep_reading(&connections), if sources.is_none() => match never {},
             never = self.keep_offering(connections.subscribe()) => match never {},
-            error = self.keep_working(connections.subscribe(), &mut workers) => Err(error),
+            error = self.keep_working(connections.subscribe(), &sources, &mut workers) => Err(error),
             _ = end => Ok(()),
         };
         let tasks: Vec<Task<()>> = workers.into_values().map(|(_, task)| task).collect();
@@ -97,7 +111,7 @@ impl Runner {
 
     async fn offer(&self, offer: &RunnerOffer) -> Result<()> {
         let table = self.client.table(LINKS_TABLE);
-        let put = || table.put_ttl(self.key(), claim::to_json(offer), OFFER_LASTS);
+        let put = || table.put_ttl(self.key(), to_json(offer), OFFER_LASTS);
         match put().await {
             Err(error) if error.reason == Reason::UnknownTable => {}
             result => return result.map(drop),
@@ -110,7 +124,12 @@ impl Runner {
         format!("{{{RUNNERS_TAG}}}/{}", self.name)
     }
 
-    async fn keep_working(&self, connections: watch::Receiver<Connections>, workers: &mut Workers) -> Error {
+    async fn keep_working(
+        &self,
+        connections: watch::Receiver<Connections>,
+        sources: &Replaced,
+        workers: &mut Workers,
+    ) -> Error {
         let (mut links, mut warnings) = (Vec::new(), Warnings::default());
         loop {
             let error = self.client.admin().within(POLL_MAX).links().await.map(|listed| links = listed).err();
@@ -118,26 +137,23 @@ impl Runner {
                 Some(error) if matches!(error.reason, Reason::Unauthenticated | Reason::WrongCluster) => return error,
                 error => warnings.note(error.map(|error| format!("the runner cannot list links: {}", error.message))),
             }
-            self.reconcile(&links, &connections.borrow(), workers);
+            self.reconcile(&links, &connections.borrow(), sources, workers);
             sleep(POLL_EVERY).await;
         }
     }
 
     /// Starts, informs and ends workers.
-    fn reconcile(&self, links: &[LinkReport], connections: &Connections, workers: &mut Workers) {
+    fn reconcile(&self, links: &[LinkReport], connections: &Connections, sources: &Replaced, workers: &mut Workers) {
         let mut former = std::mem::take(workers);
         for LinkReport { name, row, .. } in links {
-            // The check keeps files below the connection's directory, whatever the catalog says.
-            let Ok(connection) = row.link.check(name).and_then(|()| connections.for_link(&row.link)) else { continue };
-            let desired = Desired { paused: row.paused, requests: row.requests, connection: connection.clone() };
+            let Ok(systems) = Systems::of(connections, name, &row.link) else { continue };
+            let desired = Desired { paused: row.paused, requests: row.requests, systems };
             let (sender, task) = former.remove(&row.id).unwrap_or_else(|| {
                 let (sender, desired) = watch::channel(desired.clone());
                 let (name, link, clock) = (name.clone(), row.link.clone(), self.clock.clone());
-                let context = Context { name, id: row.id, link, clock, error: LastError::default() };
-                (
-                    sender,
-                    spawn(Worker { client: self.client.clone(), runner: self.name.clone(), context, desired }.run()),
-                )
+                let context = Context { name, id: row.id, link, token: 0, clock, error: LastError::default() };
+                let (client, runner, sources) = (self.client.clone(), self.name.clone(), sources.clone());
+                (sender, spawn(Worker { client, runner, context, desired, sources }.run()))
             });
             update(&sender, desired);
             workers.insert(row.id, (sender, task));

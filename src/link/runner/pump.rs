@@ -10,9 +10,9 @@ use tokio::sync::Notify;
 use trivet_base::types::LinkRequests;
 use trivet_client::Client;
 
-use super::progress::Progress;
 use crate::letters::DeadLetter;
 use crate::position::{Phase, Position};
+use crate::progress::{Progress, Saver};
 use crate::reader::{Chunk, Reader};
 use crate::sink::{Context, Failure, Sent, Sink};
 
@@ -29,6 +29,8 @@ pub struct Pump<'a> {
     pub progress: &'a Mutex<Progress>,
     /// Requests a save of the progress.
     pub changed: &'a Notify,
+    /// Saves the progress at once.
+    pub saver: &'a Saver,
     /// The sink.
     pub sink: Box<dyn Sink>,
 }

@@ -7,17 +7,16 @@ use trivet_base::types::{LINKS_TABLE, Limits, Link, LinkId, LinkRequests, LinkSo
 use trivet_server::testing::Cluster;
 use trivet_wire::admin::NewTable;
 
-use super::claim::Claim;
-use super::progress::Progress;
 use crate::letters::{LETTERS_MAX, Letters};
 use crate::position::{Phase, Position};
+use crate::progress::{Claim, Progress};
 use crate::reader::{Chunk, Reader};
 use crate::record::Record;
 use crate::sink::{Context, Failure, LastError, Refused};
 
 fn context() -> Context {
-    let link = Link { from: LinkSource { table: "rows".into() }, ..Link::default() };
-    Context { name: "out".into(), id: LinkId(1), link, clock: Clock::system(), error: LastError::default() }
+    let link = Link { from: LinkSource { table: "rows".into(), ..LinkSource::default() }, ..Link::default() };
+    Context { name: "out".into(), id: LinkId(1), link, token: 1, clock: Clock::system(), error: LastError::default() }
 }
 
 fn progress(status: LinkStatus) -> Progress {

@@ -1,22 +1,24 @@
-//! The task of one link in one runner: it waits for the lease, runs the pump as the operator wants, and saves.
+//! The task of one link in one runner: it waits for the lease, runs the link as the operator wants, and saves.
 
 use std::convert::Infallible;
 use std::future::pending;
+use std::sync::Arc;
 use std::time::Duration;
 
-use parking_lot::Mutex;
 use tokio::sync::{Notify, watch};
 use trivet_base::runtime::{sleep, timeout};
 use trivet_base::types::{Class, LINKS_TABLE, LinkRequests, Result};
 use trivet_client::queue::Acquired;
 use trivet_client::{Backoff, Client};
 
-use super::claim::Claim;
-use super::progress::Progress;
 use super::pump::Pump;
+use super::upkeep;
 use super::warnings::Warnings;
-use crate::connections::Connection;
-use crate::sink::{self, Context, Failure};
+use crate::context::{Context, Failure};
+use crate::feed;
+use crate::progress::{Claim, Saver};
+use crate::source::Sources;
+use crate::systems::Systems;
 
 /// How long the lease of a link lasts after its last renewal.
 const LEASE: Duration = Duration::from_secs(5);
@@ -24,19 +26,19 @@ const LEASE: Duration = Duration::from_secs(5);
 const STANDBY_EVERY: Duration = Duration::from_millis(500);
 /// How often a worker saves its progress.
 const SAVE_EVERY: Duration = Duration::from_secs(1);
-/// First and longest pause before the pump starts again.
+/// First and longest pause before the link starts again.
 const PAUSE_FIRST: Duration = Duration::from_millis(100);
 const PAUSE_LONGEST: Duration = Duration::from_secs(5);
 
-/// The desired state of a link. Each change restarts the pump. The worker ends when the sender is dropped.
+/// The desired state of a link. Each change restarts the link. The worker ends when the sender is dropped.
 #[derive(Clone, PartialEq)]
 pub struct Desired {
     /// Whether an operator has paused the link.
     pub paused: bool,
     /// The requests of operators.
     pub requests: LinkRequests,
-    /// The link's connection.
-    pub connection: Connection,
+    /// The systems behind the link's connections.
+    pub systems: Systems,
 }
 
 /// Runs one link.
@@ -49,6 +51,8 @@ pub struct Worker {
     pub context: Context,
     /// Its desired state.
     pub desired: watch::Receiver<Desired>,
+    /// Sources that replace those of the connections.
+    pub sources: Option<Arc<dyn Sources>>,
 }
 
 impl Worker {
@@ -59,9 +63,17 @@ impl Worker {
             warnings.note(self.run_if_free().await.err().map(|error| error.message));
             timeout(STANDBY_EVERY, desired.changed()).await;
             if desired.has_changed().is_err() {
-                return;
+                break;
             }
         }
+        if self.context.link.is_source() {
+            let last = desired.borrow().clone();
+            upkeep::remove_if_dropped(&self.client, self.sources(&last), &self.context).await;
+        }
+    }
+
+    fn sources<'a>(&'a self, desired: &'a Desired) -> &'a dyn Sources {
+        self.sources.as_deref().unwrap_or(&desired.systems)
     }
 
     async fn run_if_free(&self) -> Result<()> {
@@ -87,36 +99,29 @@ impl Worker {
             return Ok(());
         };
         let claim = Claim::new(critical, self.context.id, token).await?;
-        let progress = Mutex::new(claim.load(report.row.created_ms, &self.context.clock).await?);
+        let progress = claim.load(report.row.created_ms, &self.context.clock).await?;
+        let saver = Saver::new(claim, progress, &self.runner, &self.context);
         tracing::info!(link = self.context.name, "this runner has the link");
         let changed = Notify::new();
         let obey = async {
-            self.obey(&progress, &changed).await;
+            self.obey(&saver, &changed).await;
             changed.notify_one();
             pending().await
         };
         tokio::select! {
             biased;
             never = obey => never,
-            ended = self.keep_saving(&claim, &progress, &changed) => ended,
+            ended = self.keep_saving(&saver, &changed) => ended,
         }
     }
 
     /// Saves the progress regularly, after each change of the state, and at the end of the worker.
-    async fn keep_saving(&self, claim: &Claim, progress: &Mutex<Progress>, changed: &Notify) -> Result<()> {
+    async fn keep_saving(&self, saver: &Saver, changed: &Notify) -> Result<()> {
         let mut warnings = Warnings::of_link(&self.context.name);
         loop {
             timeout(SAVE_EVERY, changed.notified()).await;
             let is_last = self.desired.has_changed().is_err();
-            let (letters, position, status) = {
-                let mut progress = progress.lock();
-                (
-                    progress.letters.take_unsaved(),
-                    progress.position.clone(),
-                    progress.status(&self.runner, &self.context),
-                )
-            };
-            claim.save(&letters, &position, &status).await?;
+            let (_, status) = saver.store().await?;
             warnings.note(status.error);
             if is_last {
                 return Ok(());
@@ -124,43 +129,50 @@ impl Worker {
         }
     }
 
-    /// Starts and stops the pump, until the worker is to end.
-    async fn obey(&self, progress: &Mutex<Progress>, changed: &Notify) {
+    /// Starts and stops the link, until the worker is to end.
+    async fn obey(&self, saver: &Saver, changed: &Notify) {
         let mut receiver = self.desired.clone();
         loop {
             let desired = receiver.borrow_and_update().clone();
-            let is_active = progress.lock().obey(desired.paused, desired.requests);
+            let is_active = saver.progress.lock().obey(desired.paused, desired.requests);
             self.context.error.clear();
             changed.notify_one();
+            let measure = upkeep::keep_measuring(self.sources(&desired), &self.context, saver);
             tokio::select! {
                 biased;
                 received = receiver.changed() => if received.is_err() { return },
-                why = self.pump_until_stopped(&desired, progress, changed), if is_active => {
-                    progress.lock().stop(why, desired.requests);
+                why = self.work_until_stopped(&desired, saver, changed), if is_active => {
+                    saver.progress.lock().stop(why, desired.requests);
                 }
+                never = measure, if self.context.link.is_source() => match never {},
             }
         }
     }
 
     /// Returns why the link has stopped.
-    async fn pump_until_stopped(&self, desired: &Desired, progress: &Mutex<Progress>, changed: &Notify) -> String {
+    async fn work_until_stopped(&self, desired: &Desired, saver: &Saver, changed: &Notify) -> String {
         let mut pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
         loop {
-            match self.pump(desired, progress, changed).await {
+            let began = self.context.clock.now();
+            match self.work(desired, saver, changed).await {
                 Err(Failure::Stop(why)) => return why,
                 Err(Failure::Restart(why)) => self.context.error.set(why),
+            }
+            if self.context.clock.now() > began + PAUSE_LONGEST {
+                pauses.reset();
             }
             sleep(pauses.next()).await;
         }
     }
 
-    async fn pump(
-        &self,
-        desired: &Desired,
-        progress: &Mutex<Progress>,
-        changed: &Notify,
-    ) -> Result<Infallible, Failure> {
-        let sink = sink::open(&desired.connection, self.context.clone())?;
-        Pump { client: &self.client, context: &self.context, progress, changed, sink }.run(desired.requests).await
+    async fn work(&self, desired: &Desired, saver: &Saver, changed: &Notify) -> Result<Infallible, Failure> {
+        // Only the runner with the claim can save. So the version of a save fences all earlier starts, also its own.
+        let (version, _) = saver.store().await?;
+        let (client, context) = (&self.client, &Context { token: version.0, ..self.context.clone() });
+        if context.link.is_source() {
+            return Box::pin(feed::run(client, self.sources(desired), context, saver, desired.requests.sweeps)).await;
+        }
+        let sink = desired.systems.sink(context.clone())?;
+        Pump { client, context, progress: &saver.progress, saver, changed, sink }.run(desired.requests).await
     }
 }

@@ -19,7 +19,7 @@ use trivet_base::types::{
 };
 use trivet_client::{Client, Table};
 
-use super::progress::Progress;
+use super::Progress;
 use crate::letters::{self, DeadLetter, Letters, dead_letters};
 use crate::position::Position;
 
@@ -28,7 +28,7 @@ const POSITION: &str = "position";
 /// Maximum number of dead letters in one write.
 const LETTERS_PER_WRITE: usize = 100;
 
-/// The right to save the progress of a link.
+/// Saves the progress of a link until another runner claims it.
 pub struct Claim {
     client: Client,
     table: Table,
@@ -65,13 +65,14 @@ impl Claim {
         Ok(Progress::new(status, position, letters, now))
     }
 
-    /// Saves the changed dead letters, and then the position behind them. After an error, the link needs a new claim.
+    /// Saves the changed dead letters, and then the position behind them. Returns the version of the position. After an
+    /// error, the link needs a new claim.
     pub async fn save(
         &self,
         changed: &[(Vec<u8>, Option<DeadLetter>)],
         position: &Position,
         status: &LinkStatus,
-    ) -> Result<()> {
+    ) -> Result<Timestamp> {
         for part in changed.chunks(LETTERS_PER_WRITE) {
             let rows = part.iter().map(|(key, letter)| set(letters::row_key(self.link, key), letter.as_ref()));
             self.write(rows.collect()).await?;
@@ -79,10 +80,10 @@ impl Claim {
         self.write(vec![set(self.link.key(POSITION), Some(position)), set(self.link.status_key(), Some(status))]).await
     }
 
-    async fn write(&self, operations: Vec<Operation>) -> Result<()> {
+    async fn write(&self, operations: Vec<Operation>) -> Result<Timestamp> {
         let conditions = vec![Condition { key: self.link.key(OWNER), test: Test::Version(self.version) }];
         let outcome = self.table.batch(Write { request: None, conditions, operations }).await?.body;
-        if outcome.applied { Ok(()) } else { Err(replaced()) }
+        if outcome.applied { Ok(outcome.timestamp) } else { Err(replaced()) }
     }
 }
 

@@ -1,10 +1,18 @@
-//! The state of a running link, as a value without I/O.
+//! The progress of a running link: its position, its dead letters and its status.
+//!
+//! [`Progress`] is a value without I/O. The `saver` stores it in the table of links, under a `claim` that fences former
+//! runners. A link from a source keeps its real position in the shards of its table, and only reports here.
+
+mod claim;
+mod saver;
 
 use std::time::Duration;
 
 use trivet_base::runtime::Instant;
-use trivet_base::types::{LinkRequests, LinkState, LinkStatus, OnBadRow};
+use trivet_base::types::{LinkRequests, LinkState, LinkStatus, OnBadRow, RetainedLog, Timestamp, Verification};
 
+pub use self::claim::{Claim, to_json};
+pub use self::saver::Saver;
 use crate::letters::{LETTERS_MAX, Letters};
 use crate::position::{Phase, Position};
 use crate::reader::Chunk;
@@ -18,6 +26,12 @@ pub struct Progress {
     pub letters: Letters,
     /// The requests of operators that are handled.
     pub handled: LinkRequests,
+    /// The log that a source keeps for the link.
+    pub retained: Option<RetainedLog>,
+    requested: LinkRequests,
+    verification: Option<Verification>,
+    mismatches: u64,
+    collisions: u64,
     /// Whether the target has yet to accept the link.
     is_new: bool,
     paused: bool,
@@ -31,13 +45,18 @@ pub struct Progress {
 impl Progress {
     /// Continues after this status, whose lag refers to the time `now`.
     pub fn new(status: LinkStatus, position: Position, letters: Letters, now: Instant) -> Progress {
-        let LinkStatus { state, lag_ms, error, handled, .. } = status;
+        let LinkStatus { state, lag_ms, error, handled, retained, verification, mismatches, collisions, .. } = status;
         let (paused, stopped) = (state == LinkState::Paused, error.filter(|_| state == LinkState::Stopped));
         let is_new = position.records == 0;
         Progress {
             position,
             letters,
             handled,
+            retained,
+            requested: handled,
+            verification,
+            mismatches,
+            collisions,
             is_new,
             paused,
             stopped,
@@ -46,15 +65,46 @@ impl Progress {
         }
     }
 
-    /// Applies the commands of operators, and returns whether the link is to send. Each new request ends a stop.
+    /// Applies the commands of operators, and returns whether the link is to run. Each new request ends a stop, except
+    /// one for a verification.
     pub fn obey(&mut self, paused: bool, requests: LinkRequests) -> bool {
-        if requests != self.handled {
+        if requests != (LinkRequests { verifies: requests.verifies, ..self.handled }) {
             self.stopped = None;
         }
-        // A retry counts as handled when it has ended.
-        self.handled = LinkRequests { retries: self.handled.retries, ..requests };
-        self.paused = paused;
+        // A retry or a verification counts as handled when it has ended.
+        let LinkRequests { retries, verifies, .. } = if self.stopped.is_some() { requests } else { self.handled };
+        (self.handled, self.requested, self.paused) =
+            (LinkRequests { retries, verifies, ..requests }, requests, paused);
         !paused && self.stopped.is_none()
+    }
+
+    /// The number of requests for a retry, if one is not handled yet.
+    pub fn needs_retry(&self) -> Option<u64> {
+        Some(self.requested.retries).filter(|retries| *retries != self.handled.retries)
+    }
+
+    /// Whether an operator waits for a verification.
+    pub fn needs_verification(&self) -> bool {
+        self.requested.verifies != self.handled.verifies
+    }
+
+    /// Notes the result of a verification. It began after the last request, because each request restarts the link.
+    pub fn verified(&mut self, result: Verification) {
+        self.handled.verifies = self.requested.verifies;
+        self.verification = Some(Verification { request: self.requested.verifies, ..result });
+    }
+
+    /// Notes the totals of a link from a source, and whether its table needs no copy.
+    pub fn note_feed(&mut self, rows: u64, mismatches: u64, collisions: u64, is_complete: bool) {
+        let position = &mut self.position;
+        position.phase = if is_complete { Phase::Changes } else { Phase::Rows };
+        (position.records, position.rows, position.sweeps) = (position.records + 1, rows, self.handled.sweeps);
+        (self.mismatches, self.collisions, self.is_new) = (mismatches, collisions, false);
+    }
+
+    /// Notes that the table has all that its sources had committed at one of its versions, and at this time.
+    pub fn note_mark(&mut self, version: Timestamp, complete_at: Instant) {
+        (self.position.version, self.lag, self.lag_at) = (version, Duration::ZERO, complete_at);
     }
 
     /// Notes the position at which the target continues.
@@ -111,6 +161,10 @@ impl Progress {
             error,
             handled: self.handled,
             keep_from: self.position.version,
+            mismatches: self.mismatches,
+            collisions: self.collisions,
+            retained: self.retained,
+            verification: self.verification.clone(),
         }
     }
 }

@@ -1,0 +1,41 @@
+//! The settings of a connection to MySQL, MariaDB or PostgreSQL.
+
+use percent_encoding::percent_decode_str;
+use reqwest::Url;
+
+use super::fields::Fields;
+use super::secrets::SecretFiles;
+
+/// The settings of a database server.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Database {
+    /// The name or the address of the host, without brackets.
+    pub host: String,
+    /// The port.
+    pub port: u16,
+    /// The user.
+    pub user: String,
+    /// The database in the URL.
+    pub name: Option<String>,
+    /// Whether the connection requires TLS with a verified name. Otherwise it uses no TLS.
+    pub uses_tls: bool,
+    /// The password, and the trusted authorities.
+    pub files: SecretFiles,
+}
+
+impl Database {
+    pub(super) fn parse(url: &Url, port_default: u16, fields: &Fields<'_>) -> Result<Database, String> {
+        fields.only("a database", &["url", "tables", "password_file", "ca_file", "tls"])?;
+        let wrong =
+            || format!("write `url` like {}://USER@HOST:{port_default}/DATABASE, without options", url.scheme());
+        let decoded = |text| percent_decode_str(text).decode_utf8().map(String::from).map_err(|_| wrong());
+        let host = url.host_str().unwrap_or_default().trim_matches(['[', ']']).to_owned();
+        let (user, name) = (decoded(url.username())?, decoded(url.path().trim_start_matches('/'))?);
+        if host.is_empty() || user.is_empty() || url.query().is_some() || url.fragment().is_some() {
+            return Err(wrong());
+        }
+        let (uses_tls, files) = (fields.uses_tls()?, fields.secret_files()?);
+        let (port, name) = (url.port().unwrap_or(port_default), Some(name).filter(|name| !name.is_empty()));
+        Ok(Database { host, port, user, name, uses_tls, files })
+    }
+}

@@ -1,0 +1,141 @@
+//! Applies the events of the logs.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use serde_json::value::RawValue;
+
+use super::writer::{Stored, Writer};
+use crate::context::Failure;
+use crate::source::{Event, EventKind, SourceKey, SourceRow};
+
+impl Writer<'_> {
+    /// Applies events, each with the number of its server. `names` is the number of names in `from.tables`.
+    pub async fn apply(&mut self, mut events: Vec<(usize, Event)>, names: usize) -> Result<(), Failure> {
+        let mut rest = &mut events[..];
+        while !rest.is_empty() {
+            let (length, mut keys) = (rest.len().min(self.slice_rows()), Vec::new());
+            rest[..length].iter_mut().for_each(|(_, event)| self.prepare(event, &mut keys));
+            let (stored, mut done) = (self.read(keys).await?, 0);
+            while done < length && !self.is_full() {
+                let (server, event) = &mut rest[done];
+                self.add_event(*server, *server * names, event, &stored)?;
+                done += 1;
+            }
+            rest = &mut rest[done..];
+            if rest.is_empty() || self.is_full() {
+                self.flush().await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Screens the row of an event, and lists the keys whose stored values it needs.
+    fn prepare(&self, event: &mut Event, keys: &mut Vec<Bytes>) {
+        let EventKind::Changed { old, new, .. } = &mut event.kind else { return };
+        old.as_mut().map(|key| self.screen_key(key));
+        new.iter_mut().for_each(|row| self.screen(row));
+        old.take_if(|old| new.as_ref().is_some_and(|row| row.key == *old));
+        if self.origins.are_several() || new.as_ref().is_some_and(|row| !row.kept.is_empty()) {
+            keys.extend(old.iter().chain(new.iter().map(|row| &row.key)).filter_map(SourceKey::valid).cloned());
+        }
+    }
+
+    /// Adds an event to the open batch. `first` is the number of the server's first table.
+    fn add_event(&mut self, server: usize, first: usize, event: &mut Event, stored: &Stored) -> Result<(), Failure> {
+        let Event { span, kind } = event;
+        if self.position.cursors[server].contains(span) {
+            return Ok(());
+        }
+        // If some range has the event, the plan and the dead letters have it too.
+        let is_new = !self.ahead[server].contains(span);
+        let is_needed = |writer: &Writer<'_>, key: &SourceKey| {
+            is_new || key.valid().is_some_and(|key| !writer.ranges.position_of(key).cursors[server].contains(span))
+        };
+        match kind {
+            EventKind::Changed { table, old, new } => {
+                self.position.plan.counts.rows += u64::from(is_new);
+                if let Some(key) = old.as_ref().filter(|key| is_needed(self, key)) {
+                    self.add_change(first + *table, key, Ok(None), stored)?;
+                }
+                if let Some(row) = new.as_mut().filter(|row| is_needed(self, &row.key)) {
+                    self.fill(row, stored);
+                    self.add_change(first + *table, &row.key, row.value.as_ref().map(Some), stored)?;
+                }
+            }
+            EventKind::Altered(tables) if is_new => {
+                tables.iter().for_each(|table| self.position.plan.make_stale(first + table));
+            }
+            EventKind::Altered(_) | EventKind::Passed => {}
+        }
+        self.position.cursors[server].add(span);
+        Ok(())
+    }
+
+    /// A bad row loses its old value, so that no outdated document gets a fresh age.
+    fn add_change(
+        &mut self,
+        table: usize,
+        key: &SourceKey,
+        document: Result<Option<&Bytes>, &String>,
+        stored: &Stored,
+    ) -> Result<(), Failure> {
+        if let Err(reason) = document {
+            self.add_letter(table, key, reason)?;
+            self.has_bad_row = true;
+        } else {
+            self.saver.progress.lock().letters.remove(key.as_bytes(), self.origins.name(table));
+        }
+        let Some(key) = key.valid() else {
+            self.keyless_changes += 1;
+            return Ok(());
+        };
+        let (value, document) = (self.value(stored, key), document.unwrap_or_default());
+        let edit = self.origins.edit(value, table, document, true);
+        let is_of_another_table = document.is_none() && value.is_some() && edit.value.as_ref() == value;
+        if !is_of_another_table {
+            self.push(key.clone(), edit);
+        }
+        Ok(())
+    }
+
+    /// Fills the fields that the log lacks from the stored document.
+    fn fill(&self, row: &mut SourceRow, stored: &Stored) {
+        if let (Some(key), Ok(document), false) = (row.key.valid(), &row.value, row.kept.is_empty()) {
+            row.value = with_kept(document, &row.kept, self.value(stored, key).map_or(&[], |value| value));
+            self.screen(row);
+        }
+    }
+}
+
+/// Replaces the values of some fields by those of the stored document. All other bytes stay.
+fn with_kept(document: &[u8], kept: &[String], stored: &[u8]) -> Result<Bytes, String> {
+    let fields = |json| serde_json::from_slice::<BTreeMap<String, &RawValue>>(json).unwrap_or_default();
+    let (new, old, mut replacements) = (fields(document), fields(stored), BTreeMap::new());
+    for name in kept {
+        let (Some(placeholder), Some(value)) = (new.get(name), old.get(name)) else {
+            return Err(format!("the change omits the field '{name}', and the table has no earlier value of it"));
+        };
+        let start = placeholder.get().as_ptr().addr() - document.as_ptr().addr();
+        replacements.insert(start, (start + placeholder.get().len(), value.get()));
+    }
+    let mut filled = document.to_vec();
+    for (start, (end, value)) in replacements.into_iter().rev() {
+        filled.splice(start..end, value.bytes());
+    }
+    Ok(filled.into())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn kept_fields_get_their_stored_values_with_all_digits() {
+        let (document, kept) = (br#"{"z":"?", "m":1.10,"a":null}"#, ["a", "z"].map(String::from));
+        let filled = with_kept(document, &kept, br#"{"a":[0.10],"m":2,"z":123456789012345678901234567890}"#);
+        assert_eq!(filled.unwrap(), r#"{"z":123456789012345678901234567890, "m":1.10,"a":[0.10]}"#);
+        assert!(with_kept(document, &kept, br#"{"a":1}"#).unwrap_err().contains("'z'"));
+        assert!(with_kept(document, &kept, b"").is_err());
+    }
+}

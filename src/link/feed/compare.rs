@@ -1,0 +1,155 @@
+//! Compares rows of the sources with the table, and repairs or counts the differences.
+//!
+//! A difference counts only if its key has no version after the snapshot that preceded the read. Otherwise the log has
+//! changed the key, and the row that was read may be the older one.
+
+use bytes::Bytes;
+use futures::{StreamExt, TryStreamExt, stream};
+use trivet_base::types::{Difference, Timestamp, Verification};
+
+use super::writer::{Stored, Writer};
+use crate::context::Failure;
+use crate::source::{SourceKey, SourceRow};
+
+/// Maximum number of histories that are read at once.
+const HISTORIES_MAX: usize = 64;
+
+/// What a source table had under a key.
+pub struct Finding {
+    /// The table.
+    pub table: usize,
+    /// The key.
+    pub key: SourceKey,
+    /// The document, none, or why the row is bad.
+    pub value: Result<Option<Bytes>, String>,
+}
+
+/// A key to look up in a source table.
+pub struct Probe {
+    /// The table. `None` if the document comes from no table of the link.
+    pub table: Option<usize>,
+    /// The key.
+    pub key: Bytes,
+    /// A document with the primary key of the row.
+    pub document: Bytes,
+}
+
+impl Finding {
+    fn document(&self) -> Option<&Bytes> {
+        self.value.as_ref().ok()?.as_ref()
+    }
+}
+
+impl Writer<'_> {
+    /// The finding that a table has this row.
+    pub fn finding(&self, table: usize, mut row: SourceRow) -> Finding {
+        self.screen(&mut row);
+        Finding { table, key: row.key, value: row.value.map(Some) }
+    }
+
+    async fn read_for(&self, findings: &[Finding]) -> Result<Stored, Failure> {
+        self.read(findings.iter().filter_map(|finding| finding.key.valid()).cloned().collect()).await
+    }
+
+    /// Corrects the table. Returns the number of corrected rows, and the keys that still differ because of a later
+    /// version. With several tables, the sweep must read these again: the version may come from another table.
+    pub async fn repair(&mut self, mut findings: &[Finding], seen: Timestamp) -> Result<(u64, Vec<Probe>), Failure> {
+        let (mut corrected, mut probes) = (0, Vec::new());
+        while !findings.is_empty() {
+            let slice = &findings[..findings.len().min(self.slice_rows())];
+            let (mut stored, mut done, mut is_whole) = (self.read_for(slice).await?, 0, true);
+            while done < slice.len() && !self.is_full() {
+                is_whole &= self.add_repair(&slice[done], &stored, seen)?;
+                done += 1;
+            }
+            let mut written = self.batch.rows.clone();
+            self.batch.seen = Some(seen);
+            // A read does not show deletions, so only the shard knows all later versions.
+            is_whole &= self.flush().await?;
+            if !is_whole {
+                stored = self.read_for(&slice[..done]).await?;
+                written.retain(|key, value| self.value(&stored, key) == value.as_ref());
+                probes.extend(slice[..done].iter().filter_map(|finding| self.probe(finding, &stored)));
+            }
+            corrected += written.len() as u64;
+            findings = &findings[done..];
+        }
+        Ok((corrected, probes))
+    }
+
+    /// Adds the correction of a key to the open batch. Returns false if a later version prevents that.
+    fn add_repair(&mut self, finding: &Finding, stored: &Stored, seen: Timestamp) -> Result<bool, Failure> {
+        let later = stored.get(finding.key.as_bytes()).filter(|stored| stored.timestamp > seen);
+        if let Err(reason) = &finding.value
+            && !self.origins.holders(later.map(|later| &later.value)).contains(&finding.table)
+        {
+            self.has_bad_row |= self.add_letter(finding.table, &finding.key, reason)?;
+        }
+        let Some(key) = finding.key.valid() else { return Ok(true) };
+        let value = self.value(stored, key);
+        let edit = self.origins.edit(value, finding.table, finding.document(), false);
+        if edit.value.as_ref() == value {
+            return Ok(true);
+        }
+        if later.is_none() {
+            self.push(key.clone(), edit);
+        }
+        Ok(later.is_none())
+    }
+
+    fn probe(&self, finding: &Finding, stored: &Stored) -> Option<Probe> {
+        let key = finding.key.valid().filter(|_| self.origins.are_several())?;
+        let value = self.value(stored, key);
+        let differs = self.origins.edit(value, finding.table, finding.document(), false).value.as_ref() != value;
+        let document = finding.document().or(value).filter(|_| differs)?;
+        Some(Probe { table: Some(finding.table), key: key.clone(), document: document.clone() })
+    }
+
+    /// Counts the differences. A row is also missing if the row of another table has its key.
+    pub async fn verify(
+        &self,
+        findings: &[Finding],
+        seen: Timestamp,
+        result: &mut Verification,
+    ) -> Result<(), Failure> {
+        for slice in findings.chunks(self.slice_rows()) {
+            let (stored, mut absent) = (self.read_for(slice).await?, Vec::new());
+            for finding in slice {
+                let key = finding.key.as_bytes();
+                let is_reported = finding.value.is_err() && self.saver.progress.lock().letters.contains(key);
+                result.rows += u64::from(finding.value != Ok(None));
+                match (finding.key.valid(), stored.get(key)) {
+                    _ if is_reported => {}
+                    (None, _) => result.note(Difference::Missing, key),
+                    (Some(key), None) if finding.value != Ok(None) => absent.push(self.unless_changed(key, seen)),
+                    (Some(_), Some(stored)) if stored.timestamp <= seen => {
+                        self.difference(finding, &stored.value).into_iter().for_each(|kind| result.note(kind, key));
+                    }
+                    (Some(_), _) => {}
+                }
+            }
+            let missing: Vec<_> = stream::iter(absent).buffered(HISTORIES_MAX).try_collect().await?;
+            missing.into_iter().flatten().for_each(|key| result.note(Difference::Missing, &key));
+        }
+        Ok(())
+    }
+
+    fn difference(&self, finding: &Finding, value: &Bytes) -> Option<Difference> {
+        if finding.document() == Some(value) {
+            return None;
+        }
+        let edit = self.origins.edit(Some(value), finding.table, finding.document(), false);
+        let differs = edit.value.as_ref() != Some(value);
+        match finding.value {
+            Ok(None) => differs.then_some(Difference::Extra),
+            _ if self.origins.holders(Some(value)).first() != Some(&finding.table) => Some(Difference::Missing),
+            _ => differs.then_some(Difference::Different),
+        }
+    }
+
+    /// The key, if it has no version after `seen`.
+    async fn unless_changed(&self, key: &Bytes, seen: Timestamp) -> Result<Option<Bytes>, Failure> {
+        let newest = self.table.history_page(key.clone(), None, 1).await?.body.rows;
+        Ok(newest.iter().all(|version| version.timestamp <= seen).then(|| key.clone()))
+    }
+}

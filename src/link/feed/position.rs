@@ -1,0 +1,160 @@
+//! The position that each range of a fed table stores.
+//!
+//! A table of a source has the number `server * names + name`, by the order of `from.connections` and `from.tables`.
+
+use serde::{Deserialize, Serialize};
+use trivet_base::types::{Timestamp, hex_bytes};
+
+use crate::source::Cursor;
+
+/// The position of one range.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Position {
+    /// For each server, the part of its log that the range has.
+    pub cursors: Vec<Cursor>,
+    /// The plan at the last feed of the range.
+    pub plan: Plan,
+}
+
+/// The state of the whole link. Every feed contains it, so it is never older than the rows of any range.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Plan {
+    /// The token with which the link has begun, or has begun again. Cursors of different generations are unrelated.
+    pub generation: u64,
+    /// The number of requests to begin again that this generation serves.
+    pub sweeps: u64,
+    /// The number of the batch within the generation.
+    pub sequence: u64,
+    /// The number of the last batch that all ranges have.
+    pub floor: u64,
+    /// The tables that exist.
+    pub present: TableSet,
+    /// For each server, a checksum of the schemas of its tables.
+    pub schemas: Vec<u32>,
+    /// The tables that wait for a copy.
+    pub stale: TableSet,
+    /// Whether Trivet's table was empty at the start, and no table has become stale since. Then it has no extra rows.
+    pub was_empty: bool,
+    /// The running copy.
+    pub copy: Option<Sweep>,
+    /// The running repair.
+    pub repair: Option<Sweep>,
+    /// When the first copy or the last repair has ended.
+    pub swept: Timestamp,
+    /// The size of the largest document so far.
+    pub largest: usize,
+    /// The totals.
+    pub counts: Counts,
+}
+
+/// The totals of a link.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Counts {
+    /// The changes and copied rows.
+    pub rows: u64,
+    /// The rows that repairs have corrected.
+    pub mismatches: u64,
+    /// How often a further table had the key of a row.
+    pub collisions: u64,
+}
+
+/// A running sweep.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Sweep {
+    /// Its tables.
+    pub tables: TableSet,
+    /// Dead letters with an earlier version are from before the sweep.
+    pub began: Timestamp,
+    /// The number of requests for a repair that it serves.
+    pub retries: u64,
+    /// Its next step.
+    pub step: Step,
+}
+
+/// A step of a sweep.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Step {
+    /// Read the next chunk of this table, or else the first chunk of a later one.
+    Rows(usize, Option<String>),
+    /// Look up the page of Trivet's rows after this cursor.
+    Keys(#[serde(with = "hex_bytes")] Vec<u8>),
+    /// End the sweep.
+    End,
+}
+
+impl Plan {
+    /// Whether the table has all rows, as far as the logs are applied.
+    pub fn is_complete(&self) -> bool {
+        self.stale.is_empty() && self.copy.is_none()
+    }
+
+    /// Notes that a table needs a new copy. Running sweeps skip it.
+    pub fn make_stale(&mut self, table: usize) {
+        self.stale.set(table, true);
+        self.was_empty = false;
+        self.copy.iter_mut().chain(&mut self.repair).for_each(|sweep| sweep.tables.set(table, false));
+    }
+
+    /// Orders the plans of one link by age.
+    pub fn order(&self) -> (u64, u64) {
+        (self.generation, self.sequence)
+    }
+}
+
+/// A set of tables, with one bit for each.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TableSet(#[serde(with = "hex_bytes")] Vec<u8>);
+
+impl TableSet {
+    /// Whether the set has this table.
+    pub fn contains(&self, table: usize) -> bool {
+        self.0.get(table / 8).is_some_and(|byte| byte >> (table % 8) & 1 == 1)
+    }
+
+    /// Whether the set has no table.
+    pub fn is_empty(&self) -> bool {
+        self.0.iter().all(|byte| *byte == 0)
+    }
+
+    /// The tables in order.
+    pub fn iter(&self) -> impl Iterator<Item = usize> {
+        (0..8 * self.0.len()).filter(|table| self.contains(*table))
+    }
+
+    fn set(&mut self, table: usize, is_member: bool) {
+        self.0.resize(self.0.len().max(table / 8 + 1), 0);
+        self.0[table / 8] = self.0[table / 8] & !(1 << (table % 8)) | u8::from(is_member) << (table % 8);
+    }
+}
+
+impl FromIterator<usize> for TableSet {
+    fn from_iter<I: IntoIterator<Item = usize>>(tables: I) -> TableSet {
+        let mut set = TableSet::default();
+        tables.into_iter().for_each(|table| set.set(table, true));
+        set
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_stored_position_keeps_its_meaning() {
+        let stored = r#"{"cursors":[{"0-1":[[[0,0],[9,2]]]}],"plan":{"generation":7,"sweeps":1,"sequence":5,"floor":4,
+            "present":"0302","schemas":[8],"stale":"","was_empty":true,
+            "copy":{"tables":"0302","began":6,"retries":0,"step":{"rows":[1,"[3]"]}},
+            "repair":{"tables":"02","began":2,"retries":1,"step":{"keys":"ff"}},
+            "swept":1,"largest":256,"counts":{"rows":3,"mismatches":2,"collisions":1}}}"#;
+        let mut position: Position = serde_json::from_str(stored).unwrap();
+        assert_eq!(serde_json::to_string(&position).unwrap(), stored.replace([' ', '\n'], ""));
+
+        position.plan.make_stale(1);
+        let Plan { stale, copy, repair, .. } = position.plan;
+        let sets = [stale, copy.unwrap().tables, repair.unwrap().tables];
+        assert_eq!(sets.map(|set| set.iter().collect::<Vec<_>>()), [vec![1], vec![0, 9], vec![]]);
+    }
+}

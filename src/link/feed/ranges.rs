@@ -1,0 +1,159 @@
+//! Claims the ranges of a table, and sends each its part of a batch.
+//!
+//! After a split, a merge or a lost answer, the runner claims again. The positions show which ranges have the batch.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::{StreamExt, stream};
+use trivet_base::keyspace::Layout;
+use trivet_base::runtime::sleep;
+use trivet_base::types::{FEED_POSITION_BYTES_MAX, FedRange, Feed, Timestamp};
+use trivet_client::{Backoff, Claimed, Table};
+
+use super::position::Position;
+use crate::context::{Context, Failure};
+use crate::progress::to_json;
+
+/// Maximum number of feeds in flight.
+const FEEDS_MAX: usize = 64;
+/// How often a batch is sent before the link starts again.
+const ATTEMPTS_MAX: usize = 10;
+/// First and longest pause between these attempts.
+const PAUSE_FIRST: Duration = Duration::from_millis(10);
+const PAUSE_LONGEST: Duration = Duration::from_secs(1);
+
+/// Rows that take effect together in each range.
+#[derive(Default)]
+pub struct Batch {
+    /// The last value of each key.
+    pub rows: BTreeMap<Bytes, Option<Bytes>>,
+    /// An upper bound of the size of the rows.
+    pub bytes: usize,
+    /// As [`Feed::seen`].
+    pub seen: Option<Timestamp>,
+    /// Whether ranges without rows get a feed too.
+    pub is_for_all: bool,
+}
+
+/// The version of an acknowledged feed of each range, by the bounds of the range.
+pub type Versions = BTreeMap<(Bytes, Bytes), Timestamp>;
+
+/// The claimed ranges of a table.
+pub struct Ranges {
+    table: Table,
+    context: Context,
+    layout: Layout,
+    ranges: Vec<(FedRange, Position)>,
+    /// The last feed of each range.
+    pub versions: Versions,
+    /// The marks that the next feeds carry.
+    pub marks: Versions,
+    /// The greatest version of a feed.
+    pub newest: Timestamp,
+    /// The longest key that the cluster accepts.
+    pub key_bytes_max: usize,
+    /// The longest value that the cluster accepts.
+    pub value_bytes_max: usize,
+}
+
+impl Ranges {
+    /// Claims all ranges. Afterwards, no feed of an earlier start takes effect.
+    pub async fn claim(table: &Table, context: &Context) -> Result<Ranges, Failure> {
+        let Claimed { layout, ranges, key_bytes_max, value_bytes_max } = table.claim(context.id, context.token).await?;
+        let decode = |range: FedRange| match &range.position[..] {
+            [] => Ok((range, Position::default())),
+            json => serde_json::from_slice(json).map(|position| (range, position)),
+        };
+        let ranges = ranges.into_iter().map(decode).collect::<Result<Vec<_>, _>>();
+        let ranges = ranges.map_err(|_| Failure::Restart("this runner cannot read the position: upgrade it".into()))?;
+        assert!(!ranges.is_empty(), "the ranges of a claim cover the table");
+        let (table, context, (versions, marks, newest)) = (table.clone(), context.clone(), Default::default());
+        Ok(Ranges { table, context, layout, ranges, versions, marks, newest, key_bytes_max, value_bytes_max })
+    }
+
+    /// The position of each range.
+    pub fn positions(&self) -> impl Iterator<Item = &Position> {
+        self.ranges.iter().map(|(_, position)| position)
+    }
+
+    /// The position of the range that has this key.
+    pub fn position_of(&self, key: &[u8]) -> &Position {
+        &self.ranges[self.index_of(&self.layout.encode(key))].1
+    }
+
+    fn index_of(&self, encoded: &[u8]) -> usize {
+        self.ranges.partition_point(|(range, _)| range.end <= encoded)
+    }
+
+    /// Writes a batch that leads to `to`. Returns false if a shard may have skipped a row.
+    pub async fn write(&mut self, batch: &Batch, to: &Position) -> Result<bool, Failure> {
+        let (mut pauses, mut attempts) = (Backoff::new(PAUSE_FIRST, PAUSE_LONGEST), 1);
+        loop {
+            match self.attempt(batch, to).await {
+                Ok(skipped) => return Ok(skipped == 0 && attempts == 1),
+                Err(Failure::Restart(_)) if attempts < ATTEMPTS_MAX => attempts += 1,
+                Err(failure) => return Err(failure),
+            }
+            sleep(pauses.next()).await;
+            let claimed = Ranges::claim(&self.table, &self.context).await?;
+            let order = |ranges: &Ranges, key: &[u8]| ranges.ranges[ranges.index_of(key)].1.plan.order();
+            let mut starts = self.ranges.iter().chain(&claimed.ranges).map(|(range, _)| &range.start);
+            if starts.any(|start| order(&claimed, start) < order(self, start)) {
+                return Err(Failure::Restart(format!("a shard of {} has lost writes", self.table.name())));
+            }
+            (self.ranges, self.versions) = (claimed.ranges, Versions::new());
+        }
+    }
+
+    /// Feeds the ranges that lack their parts of the batch. Returns the number of skipped rows.
+    async fn attempt(&mut self, batch: &Batch, to: &Position) -> Result<u32, Failure> {
+        let mut parts = vec![Vec::new(); self.ranges.len()];
+        for (key, value) in &batch.rows {
+            parts[self.index_of(&self.layout.encode(key))].push((key.clone(), value.clone()));
+        }
+        let (table, mut calls) = (&self.table, Vec::new());
+        for (index, rows) in parts.into_iter().enumerate() {
+            if self.ranges[index].1.plan.order() < to.plan.order() && (batch.is_for_all || !rows.is_empty()) {
+                let (feed, position) = self.empty_feed(index, to)?;
+                let feed = Feed { rows, seen: batch.seen, ..feed };
+                calls.push(async move { (index, position, feed.to.clone(), table.feed(feed).await) });
+            }
+        }
+        let answers: Vec<_> = stream::iter(calls).buffer_unordered(FEEDS_MAX).collect().await;
+        let mut result = Ok(0);
+        for (index, position, stored, answer) in answers {
+            match answer {
+                Ok(fed) if fed.applied => {
+                    let (range, known) = &mut self.ranges[index];
+                    (range.position, *known) = (stored, position);
+                    self.versions.insert((range.start.clone(), range.end.clone()), fed.version);
+                    self.newest = self.newest.max(fed.version);
+                    result = result.map(|skipped| skipped + fed.skipped);
+                }
+                Ok(_) => result = Err(Failure::Restart(format!("a shard of {} has refused a feed", table.name()))),
+                Err(error) => result = Err(error.into()),
+            }
+        }
+        result
+    }
+
+    /// The feed that moves a range to `to`, and its position afterwards. A range that is ahead stays ahead.
+    fn empty_feed(&self, index: usize, to: &Position) -> Result<(Feed, Position), Failure> {
+        let (FedRange { start, end, position: from }, known) = self.ranges[index].clone();
+        let (mut position, mut mark) = (to.clone(), Some(Timestamp::ZERO));
+        if known.plan.generation == to.plan.generation {
+            position.cursors = to.cursors.iter().zip(&known.cursors).map(|(to, known)| to.union(known)).collect();
+            mark = self.marks.get(&(start.clone(), end.clone())).copied();
+        }
+        let (link, token, to) = (self.context.id, self.context.token, to_json(&position));
+        if to.len() > FEED_POSITION_BYTES_MAX {
+            return Err(Failure::Stop(format!(
+                "the position of the link exceeds {} KiB: link fewer servers or partitions to one table",
+                FEED_POSITION_BYTES_MAX >> 10
+            )));
+        }
+        Ok((Feed { link, token, start, end, from, to, mark, ..Feed::default() }, position))
+    }
+}

@@ -1,0 +1,117 @@
+//! The connected sources of a link, and the checks of their tables against its definition.
+
+use futures::future::{join_all, try_join_all};
+use trivet_base::types::Template;
+
+use crate::context::{Context, Failure};
+use crate::source::{Call, Cursor, Schema, Scope, Shape, Source, Sources, Tables};
+
+/// The schema of each table of each server, or `None` if the server lacks it.
+pub type Schemas = Vec<Option<Schema>>;
+
+/// The sources, in the order of `from.connections`.
+pub struct Servers {
+    scopes: Vec<Scope>,
+    /// The source of each connection.
+    pub sources: Vec<Box<dyn Source>>,
+    /// The number of names in `from.tables`.
+    pub names: usize,
+}
+
+impl Servers {
+    /// Connects to all sources.
+    pub async fn connect(sources: &dyn Sources, context: &Context) -> Result<Servers, Failure> {
+        let scopes = Scope::all(context);
+        let mut servers = Servers { names: scopes[0].tables.len(), scopes, sources: Vec::new() };
+        let calls = servers.scopes.iter().map(|scope| sources.connect(scope.clone())).collect();
+        servers.sources = servers.all(calls).await?;
+        Ok(servers)
+    }
+
+    /// Adds the name of a server's connection to the failure of a call.
+    pub async fn named<T>(&self, server: usize, call: Call<'_, T>) -> Result<T, Failure> {
+        call.await.map_err(|failure| failure.at(&self.scopes[server].connection))
+    }
+
+    /// Makes one call for each server at once. The failure is that of the first server that has one.
+    pub async fn all<T>(&self, calls: Vec<Call<'_, T>>) -> Result<Vec<T>, Failure> {
+        let named: Vec<_> = calls.into_iter().enumerate().map(|(server, call)| self.named(server, call)).collect();
+        join_all(named).await.into_iter().collect()
+    }
+
+    /// The end of the log of each chosen server. The others get an empty cursor.
+    pub async fn ends(&self, is_chosen: impl Fn(usize) -> bool) -> Result<Vec<Cursor>, Failure> {
+        let end = |server: usize| match is_chosen(server) {
+            true => self.named(server, self.sources[server].end()),
+            false => self.named(server, Box::pin(async { Ok(Cursor::default()) })),
+        };
+        try_join_all((0..self.sources.len()).map(end).collect::<Vec<_>>()).await
+    }
+
+    /// Whether the sources are databases.
+    pub fn have_tables(&self) -> bool {
+        self.names > 0
+    }
+
+    /// The tables of a database.
+    pub fn tables(&self, server: usize) -> &dyn Tables {
+        self.sources[server].tables().expect("only links from databases name tables")
+    }
+
+    /// The value of `_from` for each table.
+    pub fn origins(&self) -> Vec<String> {
+        self.scopes.iter().flat_map(|scope| (0..self.names).map(|name| scope.origin(name))).collect()
+    }
+
+    /// Reads the schemas. Stops the link if its key cannot identify the rows of a table.
+    pub async fn describe(&self) -> Result<Schemas, Failure> {
+        let calls = self.sources.iter().filter_map(|source| Some(source.tables()?.describe())).collect();
+        let schemas = self.all(calls).await?.concat();
+        assert_eq!(schemas.len(), self.names * self.scopes.len(), "a source describes each table of its scope");
+        for (table, schema) in schemas.iter().enumerate() {
+            let (scope, Some(schema)) = (&self.scopes[table / self.names], schema) else { continue };
+            check_key(scope, table % self.names, schema).map_err(|failure| failure.at(&scope.connection))?;
+        }
+        Ok(schemas)
+    }
+
+    /// Refuses names in the definition of a new link that match nothing, because they are probably misspelled.
+    pub fn check_new(&self, schemas: &Schemas) -> Result<(), Failure> {
+        if !self.have_tables() {
+            return Ok(());
+        }
+        let Scope { context, tables, .. } = &self.scopes[0];
+        let advice = "correct `from.tables`, or grant the user the right to read";
+        if let Some(name) =
+            (0..self.names).find(|name| schemas[*name..].iter().step_by(self.names).all(Option::is_none))
+        {
+            return Err(Failure::Stop(format!("no connection has the table {}: {advice} it", tables[name])));
+        }
+        if let Some(server) = schemas.chunks(self.names).position(|own| own.iter().all(Option::is_none)) {
+            let text = format!("the server has none of the tables: {advice} them");
+            return Err(Failure::Stop(text).at(&self.scopes[server].connection));
+        }
+        let columns = || schemas.iter().flatten().flat_map(|schema| &schema.columns);
+        let is_unknown = |name: &&String| !columns().any(|column| column.to_lowercase() == name.to_lowercase());
+        match context.link.to.exclude.iter().find(is_unknown) {
+            Some(name) => Err(Failure::Stop(format!("no table has the column '{name}': correct `to.exclude`"))),
+            None => Ok(()),
+        }
+    }
+}
+
+fn check_key(scope: &Scope, name: usize, schema: &Schema) -> Result<(), Failure> {
+    let table = &scope.tables[name];
+    Shape::new(scope, name, schema.columns.clone())?;
+    if schema.primary.is_empty() {
+        return Err(Failure::Stop(format!("{table} has no primary key: add one")));
+    }
+    let template = Template::parse(scope.context.link.to.key.as_deref().unwrap_or_default()).map_err(Failure::Stop)?;
+    if schema.primary.iter().all(|column| template.fields().any(|field| field == column)) {
+        return Ok(());
+    }
+    Err(Failure::Stop(format!(
+        "`to.key` must contain the primary key of {table}: create the link with a key such as \"{{{}}}\"",
+        schema.primary.join("}/{")
+    )))
+}

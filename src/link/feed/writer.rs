@@ -1,0 +1,148 @@
+//! Collects the rows of a batch, and writes them after their dead letters.
+
+use std::collections::HashMap;
+
+use bytes::Bytes;
+use trivet_base::types::{FEED_BYTES_MAX, FEED_ROWS_MAX, OnBadRow, Versioned};
+use trivet_client::Table;
+
+use super::origins::{Edit, Origins};
+use super::position::{Counts, Position};
+use super::ranges::{Batch, Ranges};
+use crate::context::{Context, Failure};
+use crate::letters::{DeadLetter, LETTERS_MAX};
+use crate::progress::Saver;
+use crate::source::{CHUNK_ROWS_MAX, Cursor, SourceKey, SourceRow};
+
+/// Maximum size of the stored values that are read at once.
+const READ_BYTES_MAX: usize = 32 << 20;
+/// The dead letter of a key that is too long shows this many of its characters.
+const KEY_CHARS_SHOWN: usize = 100;
+
+/// Stored values, by key.
+pub type Stored = HashMap<Bytes, Versioned>;
+
+/// The only writer of a table. After a failure, the link starts again with a new one.
+pub struct Writer<'a> {
+    /// The link.
+    pub context: &'a Context,
+    /// Its dead letters and its status.
+    pub saver: &'a Saver,
+    /// Its table.
+    pub table: Table,
+    /// The ranges of the table.
+    pub ranges: Ranges,
+    /// The source tables.
+    pub origins: Origins,
+    /// The position after the open batch. Between batches, each range has all its rows up to there.
+    pub position: Position,
+    /// For each server, the part of its log that some range had at the start.
+    pub ahead: Vec<Cursor>,
+    /// The open batch.
+    pub batch: Batch,
+    /// Whether the open batch has a new dead letter.
+    pub has_bad_row: bool,
+    /// How many rows without a key the logs have changed.
+    pub keyless_changes: u64,
+}
+
+impl Writer<'_> {
+    /// How many rows to handle at once, so that the stored values of their old and new keys need little memory.
+    pub fn slice_rows(&self) -> usize {
+        (READ_BYTES_MAX / (2 * self.position.plan.largest.max(1))).clamp(1, CHUNK_ROWS_MAX)
+    }
+
+    /// Reads the values of these keys before the open batch.
+    pub async fn read(&self, keys: Vec<Bytes>) -> Result<Stored, Failure> {
+        let answers = self.table.batch_get(&keys).await?;
+        Ok(keys.into_iter().zip(answers).filter_map(|(key, answer)| Some((key, answer.body?))).collect())
+    }
+
+    /// The value of a key after the open batch.
+    pub fn value<'s>(&'s self, stored: &'s Stored, key: &Bytes) -> Option<&'s Bytes> {
+        self.batch.rows.get(key).map_or_else(|| stored.get(key).map(|it| &it.value), Option::as_ref)
+    }
+
+    /// Replaces a key that the cluster would refuse by its description, and returns the reason.
+    pub fn screen_key(&self, key: &mut SourceKey) -> Option<String> {
+        let (length, most) = (key.as_bytes().len(), self.ranges.key_bytes_max);
+        if matches!(key, SourceKey::Missing(_)) || (1..=most).contains(&length) {
+            return None;
+        }
+        let (text, checksum) = (String::from_utf8_lossy(key.as_bytes()), crc32fast::hash(key.as_bytes()));
+        *key = SourceKey::Missing(format!("{text:.KEY_CHARS_SHOWN$}… ({checksum:08x})"));
+        Some(format!("the key has {length} bytes; 1 to {most} are allowed"))
+    }
+
+    /// Turns a row that the cluster would refuse into a bad one.
+    pub fn screen(&self, row: &mut SourceRow) {
+        let (length, most) = (row.value.as_ref().map_or(0, Bytes::len), self.ranges.value_bytes_max);
+        if let Some(why) = self.screen_key(&mut row.key) {
+            row.value = Err(why);
+        } else if length > most {
+            row.value = Err(format!("the document has {length} bytes; at most {most} are allowed"));
+        }
+    }
+
+    /// Records the dead letter of a row. Returns whether its key had none.
+    pub fn add_letter(&self, table: usize, key: &SourceKey, reason: &str) -> Result<bool, Failure> {
+        let (key, from) = (key.as_bytes().to_vec(), self.origins.name(table).map(String::from));
+        let letters = &mut self.saver.progress.lock().letters;
+        let is_new = !letters.contains(&key);
+        match letters.add(DeadLetter { key, version: self.ranges.newest, reason: reason.to_owned(), from }) {
+            true => Ok(is_new),
+            false => Err(self.stop_at_letters(&format!("the link has {LETTERS_MAX} dead letters"), "sweep")),
+        }
+    }
+
+    fn stop_at_letters(&self, cause: &str, command: &str) -> Failure {
+        let name = &self.context.name;
+        Failure::Stop(format!(
+            "{cause}: see `trivet link bad {name}`, correct the rows, and run `trivet link {command} {name}`"
+        ))
+    }
+
+    /// Adds the new state of a key to the open batch.
+    pub fn push(&mut self, key: Bytes, edit: Edit) {
+        let (plan, length) = (&mut self.position.plan, edit.value.as_ref().map_or(0, Bytes::len));
+        plan.largest = plan.largest.max(length);
+        plan.counts.collisions += u64::from(edit.is_collision);
+        edit.orphans.into_iter().for_each(|table| plan.make_stale(table));
+        self.batch.bytes += key.len() + length;
+        self.batch.rows.insert(key, edit.value);
+    }
+
+    /// Whether the open batch may lack the space for one more change, which can have two keys.
+    pub fn is_full(&self) -> bool {
+        let change_bytes_max = 2 * (self.ranges.key_bytes_max + self.ranges.value_bytes_max);
+        self.batch.rows.len() + 2 > FEED_ROWS_MAX || self.batch.bytes + change_bytes_max > FEED_BYTES_MAX
+    }
+
+    /// Writes the open batch. Returns false if a shard may have skipped a row.
+    pub async fn flush(&mut self) -> Result<bool, Failure> {
+        let mut batch = std::mem::take(&mut self.batch);
+        let stops = std::mem::take(&mut self.has_bad_row) && self.context.link.on_bad_row == OnBadRow::Stop;
+        batch.is_for_all |= stops;
+        if batch.rows.is_empty() && !batch.is_for_all {
+            return Ok(true);
+        }
+        if self.saver.progress.lock().letters.are_unsaved() {
+            self.saver.save().await?;
+        }
+        self.position.plan.sequence += 1;
+        let is_whole = self.ranges.write(&batch, &self.position).await?;
+        let plan = &mut self.position.plan;
+        if batch.is_for_all {
+            plan.floor = plan.sequence;
+        }
+        let Counts { rows, mismatches, collisions } = plan.counts;
+        self.saver.progress.lock().note_feed(rows, mismatches, collisions, plan.is_complete());
+        if stops { Err(self.stop_at_letters("a source has a bad row", "resume")) } else { Ok(is_whole) }
+    }
+
+    /// Gives all ranges the position and their marks.
+    pub async fn flush_all(&mut self) -> Result<(), Failure> {
+        self.batch.is_for_all = true;
+        self.flush().await.map(drop)
+    }
+}
