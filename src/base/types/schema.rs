@@ -4,6 +4,8 @@ use super::{Edition, Epoch, Error, Incarnation, NodeId, Reason, ReplicaId, Resul
 
 /// Longest table name, in bytes.
 pub const TABLE_NAME_BYTES_MAX: usize = 128;
+/// The name of the table of a queue begins with this.
+pub const QUEUE_TABLE_PREFIX: &str = "queue.";
 
 /// Checks a table name: 1 to [`TABLE_NAME_BYTES_MAX`] characters of `a-z A-Z 0-9 _ - .`, the first a letter or a digit.
 /// Other characters would be awkward in a shell, a URL, a path or a metric label.
@@ -307,10 +309,15 @@ fn is_zero(number: &u32) -> bool {
 pub mod hex_bytes {
     use serde::{Deserialize, Deserializer, Serializer, de::Error};
 
+    /// The bytes as lower-case hex digits.
+    pub fn encode(bytes: &[u8]) -> String {
+        let digit = |value: u8| char::from(b"0123456789abcdef"[usize::from(value)]);
+        bytes.iter().flat_map(|byte| [digit(byte >> 4), digit(byte & 15)]).collect()
+    }
+
     /// Writes the bytes as hex.
     pub fn serialize<S: Serializer>(bytes: &[u8], serializer: S) -> Result<S::Ok, S::Error> {
-        let text: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
-        serializer.serialize_str(&text)
+        serializer.serialize_str(&encode(bytes))
     }
 
     /// Reads bytes from hex.

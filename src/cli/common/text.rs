@@ -9,6 +9,7 @@ use std::fmt::Display;
 
 use bytes::Bytes;
 use serde_json::{Map, Value};
+pub use trivet_base::types::hex_bytes::encode as hex;
 
 /// Formats bytes as one line for people: text with control characters escaped, or `0x` and hex digits.
 pub fn show(bytes: &[u8]) -> String {
@@ -97,15 +98,6 @@ pub fn compact_json(json: &str) -> String {
 pub fn count<N: Display + PartialEq + From<u8>>(number: N, thing: &str) -> String {
     let plural = if number == N::from(1) { "" } else { "s" };
     format!("{number} {thing}{plural}")
-}
-
-/// Formats bytes as lower-case hex digits.
-pub fn hex(bytes: &[u8]) -> String {
-    const DIGITS: &[u8; 16] = b"0123456789abcdef";
-    bytes
-        .iter()
-        .flat_map(|byte| [DIGITS[usize::from(byte >> 4)] as char, DIGITS[usize::from(byte & 15)] as char])
-        .collect()
 }
 
 /// Parses hex digits, with or without a leading `0x`.

@@ -15,6 +15,7 @@ use futures::future::BoxFuture;
 use object_store::{PutMode, PutPayload};
 use ring::digest;
 use trivet_base::runtime::{Instant, random_u64, sleep, yield_now};
+use trivet_base::types::hex_bytes;
 
 use super::interface::{Context, Failure, Sent, Sink};
 use super::manifest::{FORMAT, Manifest};
@@ -112,7 +113,7 @@ impl<S: Store> FileSink<S> {
             first,
             next,
             bytes: file.bytes,
-            sha256: transport::hex(file.checksum.finish()),
+            sha256: hex_bytes::encode(file.checksum.finish().as_ref()),
             position: Position { manifest: None, ..after.clone() },
         };
         let content = PutPayload::from_iter(file.chunks);

@@ -7,6 +7,7 @@ use reqwest::header::{AUTHORIZATION, CONTENT_TYPE, HeaderMap, HeaderValue, RETRY
 use reqwest::{Client, Url};
 use ring::hmac;
 use trivet_base::runtime::Clock;
+use trivet_base::types::hex_bytes;
 
 use super::{cause, transport};
 use crate::connections::{Reloaded, Secrets, Webhook};
@@ -119,7 +120,8 @@ impl Receiver {
         signature.update(format!("{seconds}.").as_bytes());
         signature.update(&body);
         let request = client.post(self.url.clone()).header("trivet-timestamp", seconds);
-        let request = request.header("trivet-signature", format!("sha256={}", transport::hex(signature.sign())));
+        let request =
+            request.header("trivet-signature", format!("sha256={}", hex_bytes::encode(signature.sign().as_ref())));
         let sent = request.body(body).send().await;
         sent.map_err(|error| format!("cannot reach the receiver: {}", cause::of_connection(&error.without_url())))
     }

@@ -19,8 +19,8 @@ pub fn pauses() -> Backoff {
     Backoff::new(PAUSE_FIRST, PAUSE_MAX)
 }
 
-/// Finishes a client that follows no redirect and uses no proxy. It trusts the authorities of `ca_file`, or else those
-/// of the machine. Blocks while it reads them.
+/// Builds an HTTP client that follows no redirect and uses no proxy. It trusts the certificates in `ca_file`, or else
+/// the system's. The call blocks while it loads the system's certificates.
 pub fn client(builder: ClientBuilder, uses_tls: bool, secrets: &Secrets) -> Result<Client, String> {
     // An error means that a provider is installed already.
     let _ = trivet_base::runtime::cryptography().install_default();
@@ -34,9 +34,4 @@ pub fn client(builder: ClientBuilder, uses_tls: bool, secrets: &Secrets) -> Resu
     let authorities = Certificate::from_pem_bundle(pem).ok().filter(|found| !found.is_empty());
     let client = authorities.and_then(|found| builder.tls_certs_only(found).build().ok());
     client.ok_or_else(|| "`ca_file` holds no usable certificate: store that of the authority in PEM format".into())
-}
-
-/// A signature or a checksum as text.
-pub fn hex(bytes: impl AsRef<[u8]>) -> String {
-    bytes.as_ref().iter().map(|byte| format!("{byte:02x}")).collect()
 }

@@ -3,6 +3,7 @@
 use sha2::{Digest, Sha256};
 use trivet_base::access::Credential;
 use trivet_base::runtime::secret_bytes;
+use trivet_base::types::hex_bytes::encode as hex;
 use trivet_base::types::{Error, Reason, Result};
 
 /// The beginning of every token, by which scanners can find a leaked one.
@@ -47,9 +48,4 @@ pub(super) fn credential(text: &str) -> Result<Credential> {
 
 fn hash(text: &str) -> String {
     hex(&Sha256::digest(text))
-}
-
-fn hex(bytes: &[u8]) -> String {
-    let digit = |value: u8| char::from(b"0123456789abcdef"[usize::from(value)]);
-    bytes.iter().flat_map(|byte| [digit(byte >> 4), digit(byte & 15)]).collect()
 }

@@ -65,7 +65,7 @@ impl State {
 
     fn receive(&mut self, records: Vec<Record>) -> Reply {
         let fails = self.random.as_mut().is_some_and(|random| random.random_bool(FAILING_SHARE));
-        // The failures take turns, so that a short test meets all of them.
+        // Choose the least used kind of failure, so that a short test covers every kind.
         let failure = FAILURES.into_iter().min_by_key(|failure| self.replies.get(failure)).filter(|_| fails);
         let is_bad = records.iter().filter_map(Record::row).any(|row| row.value == Some(BAD_VALUE.into()));
         let usual = if is_bad && !self.is_lenient { Reply::Status(422) } else { Reply::Apply };

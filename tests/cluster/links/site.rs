@@ -156,7 +156,7 @@ impl Site {
         .await;
     }
 
-    /// Starts a runner, and waits for its offer.
+    /// Starts a runner, and waits until it has listed its connections.
     pub async fn start_runner(&mut self, name: &str) {
         let log = std::fs::File::options().create(true).append(true).open(self.cluster.root().join("runners.log"));
         let log = log.expect("a log file");
@@ -167,13 +167,20 @@ impl Site {
         self.offers(name, "connections").await;
     }
 
-    /// Waits until the offer of a runner contains these words.
+    /// Waits until the row in which a runner lists its connections contains these words.
     pub async fn offers(&self, runner: &str, words: &str) {
         eventually("the runner offers its connections", || async {
             let offer = self.run(&format!("get trivet.links {{runners}}/{runner}"));
             if offer.out.contains(words) { Ok(()) } else { Err(offer) }
         })
         .await;
+    }
+
+    /// The shards of a table, in the order of their keys.
+    pub async fn shard_ids(&self, table: &str) -> Vec<u64> {
+        let mut shards = self.cluster.shards(table).await;
+        shards.sort_by(|one, other| one.start.cmp(&other.start));
+        shards.iter().map(|shard| shard.id).collect()
     }
 
     pub fn signal(&self, runner: &str, signal: Signal) {

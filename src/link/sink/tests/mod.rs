@@ -16,7 +16,8 @@ use tempfile::TempDir;
 use trivet_base::runtime::{Clock, sleep, timeout};
 use trivet_base::types::{LinkId, Row, Timestamp};
 
-use super::{Context, Failure, LastError, Sent, Sink, check, open};
+use super::{Context, Failure, LastError, Sent, Sink};
+use crate::systems::{Systems, check};
 use crate::connections::Connections;
 use crate::position::Position;
 use crate::record::Record;
@@ -34,7 +35,7 @@ struct Setup {
 
 fn context() -> Context {
     let link = toml::from_str("from.table = 't'\nto.connection = 'c'").unwrap();
-    Context { name: "out".into(), id: LinkId(171), link, clock: Clock::system(), error: LastError::default() }
+    Context { name: "out".into(), id: LinkId(171), link, token: 1, clock: Clock::system(), error: LastError::default() }
 }
 
 impl Setup {
@@ -50,7 +51,7 @@ impl Setup {
     }
 
     fn open(&self) -> Box<dyn Sink> {
-        open(self.connections.for_link(&self.context.link).unwrap(), self.context.clone()).unwrap()
+        Systems::of(&self.connections, "out", &self.context.link).unwrap().sink(self.context.clone()).unwrap()
     }
 
     /// A sink that continues at this record.

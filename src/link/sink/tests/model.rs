@@ -92,7 +92,8 @@ async fn live(model: &Model, saved: &mut u64) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Starts sinks until one finishes. Returns the saved position, and the numbers of drops and of lost races.
+/// Restarts the sink until all records are saved. Returns the saved position, how often the test cancelled the sink,
+/// and how often another runner wrote a manifest first.
 async fn runner(model: &Model) -> [u64; 3] {
     let (mut saved, mut drops, mut races) = (0, 0, 0);
     while saved < RECORDS {
