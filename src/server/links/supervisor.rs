@@ -5,11 +5,12 @@ use std::time::{Duration, SystemTime};
 use tokio::process::Command;
 use tokio_util::sync::CancellationToken;
 use trivet_base::runtime::{Clock, Task, sleep, spawn, spawn_blocking};
+use trivet_client::Backoff;
 
 use super::{Links, child};
 use crate::config::Config;
 
-/// The pause before a restart doubles within these bounds.
+/// The first and the longest step of the pauses before restarts.
 const PAUSE_MIN: Duration = Duration::from_millis(500);
 const PAUSE_MAX: Duration = Duration::from_secs(30);
 /// After a runner has lived this long, the pause is the shortest one again.
@@ -40,15 +41,18 @@ impl Supervisor {
 }
 
 async fn supervise(mut command: Command, links: Links, clock: Clock, stopping: CancellationToken) {
-    let mut pause = Duration::ZERO;
+    let mut pauses = Backoff::new(PAUSE_MIN, PAUSE_MAX);
     while !stopping.is_cancelled() {
         let (begun, token) = (clock.now(), token_time(&links).await);
         let interrupted = || async {
             stopping.run_until_cancelled(token_changes(&links, token)).await;
         };
         if let Err(why) = run_once(&mut command, links.clone(), interrupted()).await {
-            pause = next_pause(pause, clock.now() - begun);
-            tracing::warn!("the link runner {why}; the node tries again in {pause:?}");
+            if clock.now() - begun >= STABLE_AFTER {
+                pauses.reset();
+            }
+            let pause = pauses.next();
+            tracing::warn!("the link runner {why}; the node tries again in {pause:.1?}");
             tokio::select! {
                 () = sleep(pause) => {}
                 () = interrupted() => {}
@@ -66,10 +70,6 @@ async fn run_once(command: &mut Command, links: Links, stop: impl Future<Output 
     ended.map_or(Ok(()), |status| Err(format!("has ended with {status}")))
 }
 
-fn next_pause(last: Duration, lived: Duration) -> Duration {
-    if lived >= STABLE_AFTER { PAUSE_MIN } else { (2 * last).clamp(PAUSE_MIN, PAUSE_MAX) }
-}
-
 /// When the token was written. `None` without the file.
 async fn token_time(links: &Links) -> Option<SystemTime> {
     tokio::fs::metadata(&links.token_file).await.ok()?.modified().ok()
@@ -84,17 +84,4 @@ async fn token_changes(links: &Links, known: Option<SystemTime>) {
         sleep(TOKEN_INTERVAL).await;
     }
     tracing::info!("links.token_file has changed, so the link runner restarts");
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn pauses_grow_up_to_their_bound_until_a_runner_is_stable() {
-        let pauses = std::iter::successors(Some(Duration::ZERO), |last| Some(next_pause(*last, Duration::ZERO)));
-        let pauses_ms: Vec<u128> = pauses.skip(1).take(8).map(|pause| pause.as_millis()).collect();
-        assert_eq!(pauses_ms, [500, 1_000, 2_000, 4_000, 8_000, 16_000, 30_000, 30_000]);
-        assert_eq!(next_pause(PAUSE_MAX, STABLE_AFTER), PAUSE_MIN);
-    }
 }
