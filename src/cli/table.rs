@@ -146,7 +146,8 @@ pub struct Rename {
 
 /// Deletes all rows of a table at once, with their history. This cannot be undone.
 ///
-/// An empty table with the same settings takes its place. If views are derived from the table, use `del --prefix`.
+/// An empty table with the same settings takes its place. A table with views or links cannot be truncated: use
+/// `del --prefix`, or delete the rows in the source if a link feeds the table.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet table truncate sessions --yes")]
 pub struct Truncate {
