@@ -23,7 +23,6 @@ mod load;
 mod records;
 pub mod rows;
 mod table;
-pub mod template;
 
 use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
@@ -34,13 +33,12 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use serde_json::json;
 use tokio::sync::mpsc;
 use trivet_base::runtime::{Clock, Task, spawn_blocking};
-use trivet_base::types::{Action, Operation, Write};
+use trivet_base::types::{Action, Operation, Template, Write};
 
 use self::cell::Mark;
 use self::decode::Encoding;
 use self::load::{Load, Loaded, Position};
 use self::rows::{Format, Row, Rows, Shape};
-use self::template::Template;
 use super::checkpoint::Checkpoint;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;

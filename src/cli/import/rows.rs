@@ -7,13 +7,13 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use bytes::Bytes;
+use trivet_base::types::Template;
 
 use super::cell::Mark;
 use super::decode::{Encoding, Text};
 use super::documents::Documents;
 use super::records::{Lines, pass_line};
 use super::table::Table;
-use super::template::Template;
 
 /// Input formats.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]

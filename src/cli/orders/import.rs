@@ -9,13 +9,13 @@ use indicatif::ProgressBar;
 use serde_json::json;
 use tokio::sync::mpsc;
 use trivet_base::runtime::{Clock, spawn_blocking};
+use trivet_base::types::Template;
 use trivet_client::orders::{IMPORT_DOCUMENTS_MAX, Imported, Orders};
 
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::text;
 use crate::import::rows::{Format, Row, Rows, Shape};
-use crate::import::template::Template;
 
 /// Number of groups that are imported at the same time, and that are read ahead.
 const GROUPS_AT_ONCE: usize = 4;

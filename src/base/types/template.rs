@@ -88,6 +88,39 @@ impl Template {
         }
         Ok(key.freeze())
     }
+
+    /// Whether text separates all fields, so that [`Template::values`] can split keys.
+    pub fn is_reversible(&self) -> bool {
+        !self.parts.windows(2).any(|pair| matches!(pair, [Segment::Field(_), Segment::Field(_)]))
+    }
+
+    /// Splits a key into the values of [`Template::fields`], or returns `None` if it does not fit the template.
+    ///
+    /// Each field but the last takes as few characters as possible. The values build the same key again, so two keys
+    /// never have the same values.
+    pub fn values<'a>(&self, key: &'a str) -> Option<Vec<&'a str>> {
+        let (mut rest, mut values) = (key, Vec::new());
+        for (index, part) in self.parts.iter().enumerate() {
+            let length = match (part, &self.parts[index + 1..]) {
+                (Segment::Text(text), _) => {
+                    rest = rest.strip_prefix(text)?;
+                    continue;
+                }
+                (_, []) => rest.len(),
+                (_, [Segment::Text(last)]) => rest.strip_suffix(last)?.len(),
+                (_, [Segment::Text(next), ..]) => {
+                    let first = rest.chars().next()?.len_utf8();
+                    first + rest[first..].find(next)?
+                }
+                (_, [Segment::Field(_), ..]) => return None,
+            };
+            values.push(Some(&rest[..length]).filter(|value| !value.is_empty())?);
+            rest = &rest[length..];
+        }
+        let named = || self.fields().zip(&values);
+        let repeats_agree = named().all(|one| named().all(|other| one.0 != other.0 || one.1 == other.1));
+        repeats_agree.then_some(values)
+    }
 }
 
 #[cfg(test)]
@@ -109,6 +142,26 @@ mod tests {
         assert_eq!(key("u/{user}/{order}!").as_deref(), Ok("u/42/o7!"));
         assert_eq!(key("{{{user}}}:cart").as_deref(), Ok("{42}:cart"));
         assert_eq!(key("{{{user}}}:{order}").as_deref(), Ok("{42}:o7"));
+    }
+
+    #[test]
+    fn a_key_splits_into_the_values_that_build_it() {
+        for (template, key, expected) in [
+            ("{a}", "x/y", Some(vec!["x/y"])),
+            ("u/{a}/{b}!", "u/é/2/3!!", Some(vec!["é", "2/3!"])),
+            ("{a}-{b}", "-1--2", Some(vec!["-1", "-2"])),
+            ("{{{a}}}:{a}", "{7}:7", Some(vec!["7", "7"])),
+            ("{{{a}}}:{a}", "{7}:8", None),
+            ("u/{a}", "v/1", None),
+            ("{a}!", "1", None),
+            ("{a}/{b}", "1/", None),
+            ("{a}/{b}", "", None),
+            ("{a}{b}", "12", None),
+        ] {
+            let parsed = Template::parse(template).unwrap();
+            assert_eq!(parsed.values(key), expected, "{template} {key}");
+            assert_eq!(parsed.is_reversible(), template != "{a}{b}");
+        }
     }
 
     #[test]
