@@ -40,6 +40,8 @@ pub struct Directory {
     /// Derived from the rows above: the tables that serve requests.
     tables: BTreeMap<TableId, Arc<TableEntry>>,
     by_name: HashMap<String, Arc<TableEntry>>,
+    /// Derived from `links`: the name of the link that feeds each table.
+    fed: BTreeMap<TableId, String>,
 }
 
 /// A table that serves requests, with everything needed to find the shard of a key.
@@ -180,6 +182,12 @@ impl Directory {
     /// The row of a link.
     pub fn link(&self, name: &str) -> Option<&LinkRow> {
         self.links.get(name).map(|stored| &stored.row)
+    }
+
+    /// The source link that feeds a table, with its name. No other writer may change such a table.
+    pub fn feeding_link(&self, table: TableId) -> Option<(&str, &LinkRow)> {
+        let name = self.fed.get(&table)?;
+        Some((name, self.link(name)?))
     }
 
     /// All rules, by name.
@@ -387,7 +395,11 @@ impl Directory {
             RowKey::Recovery => self.recovery = read(key, version, value)?,
             RowKey::Level => self.level = read(key, version, value)?,
             RowKey::Hold(place) => replace(&mut self.holds, place.clone(), read(key, version, value)?),
-            RowKey::Link(name) => replace(&mut self.links, name.clone(), read(key, version, value)?),
+            RowKey::Link(name) => {
+                replace(&mut self.links, name.clone(), read(key, version, value)?);
+                let sources = self.links().filter(|(_, row)| row.link.is_source());
+                self.fed = sources.map(|(name, row)| (row.table, name.to_owned())).collect();
+            }
             // A rule of a newer release that this build cannot read has no effect here.
             RowKey::Rule(name) => replace(&mut self.rules, name.clone(), read(key, version, value).unwrap_or_default()),
             RowKey::Access(path) => {

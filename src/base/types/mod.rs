@@ -9,6 +9,7 @@ mod attempts;
 mod duration;
 mod edition;
 mod error;
+mod feed;
 mod fields;
 mod ids;
 mod increment;
@@ -24,6 +25,8 @@ mod rank;
 mod request;
 mod rule;
 mod schema;
+mod source_age;
+mod template;
 mod text;
 mod timestamp;
 mod trace;
@@ -34,14 +37,16 @@ pub use attempts::Attempts;
 pub use duration::{parse_duration, show_duration_ms};
 pub use edition::Edition;
 pub use error::{Error, Kind, Reason, Result};
+pub use feed::{Claim, ClaimedShard, FEED_BYTES_MAX, FEED_POSITION_BYTES_MAX, FEED_ROWS_MAX, Fed, FedRange, Feed};
 pub use fields::{Comparison, FieldChange, FieldEdit, FieldTest};
 pub use ids::{ClusterId, Epoch, Incarnation, NodeId, ReplicaId, ShardId, Slot, TableId};
 pub use increment::BoundedIncrement;
 pub use level::Level;
 pub use limits::{Limits, SHARDS_MAX};
 pub use link::{
-    ConnectionKind, ConnectionOffer, LINKS_TABLE, Link, LinkAction, LinkId, LinkReport, LinkRequests, LinkRow,
-    LinkSource, LinkState, LinkStatus, LinkTarget, OnBadRow, RUNNERS_TAG, RunnerOffer,
+    Cascades, ConnectionKind, ConnectionOffer, Difference, LINKS_TABLE, Link, LinkAction, LinkId, LinkReport,
+    LinkRequests, LinkRow, LinkSource, LinkState, LinkStatus, LinkTarget, OnBadRow, RUNNERS_TAG, RetainedLog,
+    RunnerOffer, SourceTable, TopicFormat, Verification,
 };
 pub use lookup::{Lookup, ViewKey, ViewRow};
 pub use outage::{KnownOutage, in_words, lost_majority, nodes_are_down};
@@ -60,9 +65,10 @@ pub use rule::{
 #[doc(hidden)]
 pub use schema::hex_bytes;
 pub use schema::{
-    ExchangeIntent, MergeIntent, Partitioning, ReplicaDescriptor, ReplicaRole, ShardDescriptor, SplitIntent,
-    TABLE_NAME_BYTES_MAX, TableDescriptor, TableRef, TableState, ViewDescriptor, check_table_name,
+    ExchangeIntent, MergeIntent, Partitioning, QUEUE_TABLE_PREFIX, ReplicaDescriptor, ReplicaRole, ShardDescriptor,
+    SplitIntent, TABLE_NAME_BYTES_MAX, TableDescriptor, TableRef, TableState, ViewDescriptor, check_table_name,
 };
+pub use template::Template;
 pub use text::{percent_decoded, percent_encoded};
 pub use timestamp::Timestamp;
 pub use trace::TraceParent;

@@ -108,16 +108,20 @@ codes! {
     AuthNotEnforced = "AUTH_NOT_ENFORCED", Warning, "The cluster accepts calls without an identity.",
         "Give credentials to the clients that `trivet auth callers` lists, then run `trivet auth enforce`.";
     LinkNotRunning = "LINK_NOT_RUNNING", Warning, "No runner has reported on a link for 10 s.",
-        "Start a runner that has the link's connection, with `trivet link run` or the node setting \
+        "Start a runner that has the link's connections, with `trivet link run` or the node setting \
          `links.connections`. If one is running, read its log.";
-    LinkLags = "LINK_LAGS", Warning, "A link is further behind its table than its `max_lag` allows.",
-        "Check with `trivet link describe` that the link advances. Repair its target, or run `trivet link resume` if \
-         it is paused.";
+    LinkLags = "LINK_LAGS", Warning, "A link is further behind its source than its `max_lag` allows.",
+        "Check with `trivet link describe` that the link advances. Repair the other system, or run `trivet link resume` \
+         if it is paused.";
     LinkStopped = "LINK_STOPPED", Warning, "A link cannot continue without an operator.",
-        "Remove the cause that `trivet link describe` names, and run `trivet link resume`. If the link's history was \
-         trimmed, run `trivet link sweep`.";
-    LinkBadRows = "LINK_BAD_ROWS", Warning, "The target of a link has refused rows.",
-        "List them with `trivet link bad`. Correct the rows or the target, and run `trivet link retry`.";
+        "Remove the cause that `trivet link describe` names, and run `trivet link resume`. If the history or log \
+         that the link needs is gone, run `trivet link sweep`.";
+    LinkBadRows = "LINK_BAD_ROWS", Warning, "A link could not copy some rows.",
+        "List them with `trivet link bad`. Correct the rows or the target, and run `trivet link retry`. For a topic \
+         as the source, produce corrected records.";
+    LinkRetainsLog = "LINK_RETAINS_LOG", Warning, "PostgreSQL keeps at least half of the log that it allows for a link.",
+        "Let the link continue, end long transactions in the database, or raise `max_slot_wal_keep_size`. At the limit, \
+         the link stops and needs `trivet link sweep`.";
 }
 
 impl ProblemCode {

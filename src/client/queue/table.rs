@@ -14,7 +14,7 @@ use trivet_wire::admin::NewTable;
 use crate::{Client, Table};
 
 /// The name of a queue's table is this prefix and the name of the queue.
-pub(super) const PREFIX: &str = "queue.";
+pub(super) const PREFIX: &str = trivet_base::types::QUEUE_TABLE_PREFIX;
 /// How often a step is repeated because other clients have changed its rows.
 pub(super) const CONFLICTS_MAX: usize = 16;
 /// Pause before a renewal or a report is repeated during an outage.

@@ -31,7 +31,7 @@ pub use reports::reports;
 #[serde(rename_all = "snake_case")]
 pub enum LinkAsk {
     /// Create a link that a runner permits.
-    Create { name: String, link: Link, kind: ConnectionKind },
+    Create { name: String, link: Box<Link>, kind: ConnectionKind },
     /// Record an action.
     Change { name: String, action: LinkAction },
 }
@@ -51,7 +51,7 @@ pub async fn create_link(node: &Node, name: &str, link: Link) -> Result<bool> {
         return Ok(false);
     }
     let kind = offers::wait_for_permission(node, &link).await?;
-    request(node, LinkAsk::Create { name: name.to_owned(), link, kind }).await
+    request(node, LinkAsk::Create { name: name.to_owned(), link: Box::new(link), kind }).await
 }
 
 /// Records an action for a link.

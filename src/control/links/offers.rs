@@ -16,7 +16,7 @@ const LOOK_WAIT: Duration = Duration::from_millis(100);
 /// Maximum number of pages of offers.
 const PAGES_MAX: usize = 8;
 
-/// Waits until a runner permits the link. Returns the kind of its connection.
+/// Waits until a runner permits the link. Returns the kind of its connections.
 pub async fn wait_for_permission(node: &Node, link: &Link) -> Result<ConnectionKind> {
     let deadline = node.clock().now() + OFFER_TIMEOUT;
     loop {
@@ -48,11 +48,13 @@ async fn offers(node: &Node) -> Result<Vec<RunnerOffer>> {
 /// The answer of the runner that comes closest to permitting the link.
 fn permission(offers: &[RunnerOffer], link: &Link) -> Result<ConnectionKind> {
     let closeness = |offer: &&RunnerOffer| {
-        let connection = offer.connections.get(&link.to.connection)?;
-        Some((connection.tables.contains(&link.from.table), connection.kind != ConnectionKind::Webhook))
+        let known = link.connections().iter().filter(|name| offer.connections.contains_key(*name));
+        let allowing = known.clone().filter(|name| offer.kind_for(name, link.table()).is_ok());
+        (known.count(), allowing.count(), offer.permits(link).is_ok())
     };
     let closest = offers.iter().max_by_key(closeness).ok_or_else(no_runner)?;
-    closest.permits(link).map(|()| closest.connections[&link.to.connection].kind)
+    closest.permits(link)?;
+    closest.kind_for(&link.connections()[0], link.table())
 }
 
 #[cfg(test)]

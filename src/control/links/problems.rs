@@ -4,6 +4,7 @@ use trivet_base::types::{LINKS_TABLE, LinkReport, LinkState, Problem, ProblemCod
 use trivet_node::Node;
 
 use super::reports::reports;
+use crate::printable::printable;
 
 /// The problems of all links.
 pub async fn problems(node: &Node) -> Vec<Problem> {
@@ -21,17 +22,18 @@ pub async fn problems(node: &Node) -> Vec<Problem> {
 fn of_link(report: &LinkReport) -> Vec<Problem> {
     let LinkReport { name, row, status, status_age_ms } = report;
     let seconds = |seconds: u64| show_duration_ms(seconds.saturating_mul(1_000));
-    let error = status.error.as_ref().map(|error| format!("; its last error: {error}")).unwrap_or_default();
+    let error = status.error.as_ref().map(|error| printable(&error.replace('\n', " ")));
+    let error = error.map(|error| format!("; its last error: {error}")).unwrap_or_default();
     let progress = match report.state() {
         LinkState::NotRunning => {
-            let (age, connection) = (seconds(status_age_ms / 1_000), &row.link.to.connection);
+            let (age, connection) = (seconds(status_age_ms / 1_000), row.link.connections().join(" and "));
             Some((ProblemCode::LinkNotRunning, format!("has had no runner with the connection {connection} for {age}")))
         }
         LinkState::Stopped => Some((ProblemCode::LinkStopped, "has stopped".to_owned())),
         _ if report.lag() > row.link.max_lag() => {
             let paused = if row.paused { "paused, and " } else { "" };
-            let (lag, table) = (seconds(report.lag().as_secs()), &row.link.from.table);
-            Some((ProblemCode::LinkLags, format!("is {paused}{lag} behind {table}")))
+            let (lag, [source, _]) = (seconds(report.lag().as_secs()), row.link.ends());
+            Some((ProblemCode::LinkLags, format!("is {paused}{lag} behind {source}")))
         }
         _ => None,
     };
@@ -42,7 +44,12 @@ fn of_link(report: &LinkReport) -> Vec<Problem> {
     };
     let progress = progress.map(|(code, text)| Problem::new(code, format!("the link {name} {text}{error}")));
     let letters = letters.map(|text| Problem::new(ProblemCode::LinkBadRows, format!("the link {name} has {text}")));
-    progress.into_iter().chain(letters).collect()
+    let log = status.retained.filter(|log| log.is_high()).map(|log| {
+        let (kept, limit) = (log.bytes >> 20, log.bytes_max >> 20);
+        let text = format!("the link {name} makes its database keep {kept} MiB of log, of at most {limit} MiB");
+        Problem::new(ProblemCode::LinkRetainsLog, text)
+    });
+    progress.into_iter().chain(letters).chain(log).collect()
 }
 
 #[cfg(test)]
@@ -66,7 +73,7 @@ mod tests {
     }
 
     #[test]
-    fn a_link_has_at_most_one_warning_besides_that_about_dead_letters() {
+    fn a_link_has_at_most_one_warning_besides_those_about_dead_letters_and_log() {
         for (status, written_ms, paused, expected) in [
             (json!({ "state": "following", "lag_ms": 60_000 }), NOW_MS, false, ""),
             (json!({ "state": "following", "lag_ms": 60_000 }), NOW_MS - 1, false, "LINK_LAGS"),
@@ -80,6 +87,9 @@ mod tests {
                 false,
                 "LINK_STOPPED LINK_BAD_ROWS",
             ),
+            (json!({ "retained": { "bytes": 49, "bytes_max": 100 } }), NOW_MS, false, ""),
+            (json!({ "retained": { "bytes": 50, "bytes_max": 100 } }), NOW_MS, true, "LINK_RETAINS_LOG"),
+            (json!({ "retained": { "bytes": 50, "bytes_max": 0 } }), NOW_MS, false, ""),
             (json!({ "state": 7 }), NOW_MS, false, "LINK_NOT_RUNNING"),
         ] {
             let problems = found(&status, written_ms, paused);
@@ -93,7 +103,7 @@ mod tests {
     fn the_error_of_a_runner_is_escaped_and_shortened() {
         let status = json!({ "lag_ms": 90_500, "error": format!("503\n\x1b{}", "é".repeat(10_000)) });
         let sentence = found(&status, NOW_MS, true).remove(0).sentence;
-        let start = r"the link out is paused, and 1m30s behind t; its last error: 503\n\u{1b}é";
+        let start = r"the link out is paused, and 1m30s behind t; its last error: 503 \u{1b}é";
         assert!(sentence.starts_with(start) && sentence.ends_with('…') && sentence.len() < 1_200, "{sentence}");
     }
 }

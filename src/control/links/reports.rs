@@ -1,10 +1,15 @@
 //! Combines the links in the catalog with the statuses that their runners have written.
 
-use trivet_base::types::{Error, LINKS_TABLE, LinkReport, LinkRow, LinkStatus, Reason, Result, Versioned};
+use trivet_base::types::{
+    Error, LINKS_TABLE, LinkReport, LinkRow, LinkStatus, Reason, Result, Verification, Versioned,
+};
 use trivet_node::Node;
 
 use super::table;
 use crate::printable::printable;
+
+/// Maximum number of lines of an error. `link check` shows all of them.
+const ERROR_LINES_MAX: usize = 24;
 
 /// All links in this node's catalog cache, each with its newest status. Without links, it reads nothing.
 pub async fn reports(node: &Node) -> Result<Vec<LinkReport>> {
@@ -32,6 +37,17 @@ pub(super) fn report(name: &str, row: &LinkRow, stored: Option<Versioned>, now_m
         }
     };
     status.runner = printable(&status.runner);
-    status.error = status.error.as_deref().map(printable);
+    status.error = status.error.as_deref().map(printable_lines);
+    if let Some(Verification { examples, .. }) = &mut status.verification {
+        *examples = examples.iter().take(Verification::EXAMPLES_MAX).map(|example| printable(example)).collect();
+    }
     LinkReport { name: name.to_owned(), row: row.clone(), status, status_age_ms: now_ms.saturating_sub(written_ms) }
+}
+
+/// An error keeps its lines, because an operator copies statements from it.
+fn printable_lines(text: &str) -> String {
+    let mut lines = text.lines();
+    let mut shown: Vec<String> = lines.by_ref().take(ERROR_LINES_MAX).map(printable).collect();
+    shown.extend(lines.next().map(|_| "… `trivet link check` shows the rest".to_owned()));
+    shown.join("\n")
 }

@@ -107,7 +107,7 @@ fn the_status_of_the_cluster_says_why_that_of_a_link_cannot_be_read() {
     let mut house = House::founded();
     house.create(1, "t", 1);
     house.create(1, LINKS_TABLE, 1);
-    let question = LinkAsk::Create { name: "out".into(), link: link(), kind: ConnectionKind::Files };
+    let question = LinkAsk::Create { name: "out".into(), link: link().into(), kind: ConnectionKind::Files };
     until(&house, "a link", async |control| links::request(&control.node, question.clone()).await.is_ok());
     house.crash(1);
     house.crash(2);

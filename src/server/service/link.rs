@@ -18,7 +18,7 @@ impl link_server::Link for Links {
     async fn list_links(&self, request: Request<v1::ListLinksRequest>) -> Answered<v1::ListLinksResponse> {
         let visible = Visible::to(request.extensions());
         let list = async |control: &Control| {
-            let links = control.newest_links().await?.into_iter().filter(|report| visible.link(&report.row.link));
+            let links = control.newest_links().await?.into_iter().filter_map(|report| visible.link(report));
             Ok(v1::ListLinksResponse { links: links.map(Into::into).collect() })
         };
         self.0.administer(request.metadata(), Effect::None, list).await

@@ -1,8 +1,8 @@
 //! The messages of the service `trivet.v1.Link`, and their conversion from and to plain values.
 
 use trivet_base::types::{
-    Error, Link, LinkAction, LinkId, LinkReport, LinkRequests, LinkRow, LinkState, LinkStatus, Result, TableId,
-    Timestamp,
+    ConnectionKind, Error, Link, LinkAction, LinkId, LinkReport, LinkRequests, LinkRow, LinkState, LinkStatus, Result,
+    RetainedLog, TableId, Timestamp, Verification,
 };
 
 use crate::proto::v1;
@@ -59,29 +59,53 @@ macro_rules! convert {
     };
 }
 
-convert!(LinkAction: Pause, Resume, Sweep, Retry, Drop; "the action is unknown: set one such as LINK_ACTION_PAUSE");
+convert!(
+    LinkAction: Pause, Resume, Sweep, Retry, Verify, Drop;
+    "the action is unknown: set one such as LINK_ACTION_PAUSE"
+);
+convert!(ConnectionKind: Webhook, Files, S3, Mysql, Postgres, Kafka; "a connection has an unknown kind");
 convert!(
     LinkState: Starting, Sweeping, Following, Paused, Stopped, NotRunning;
     "a link has an unknown state: upgrade this client"
 );
 
-impl From<LinkRequests> for v1::LinkRequests {
-    fn from(LinkRequests { sweeps, retries, resumes }: LinkRequests) -> v1::LinkRequests {
-        v1::LinkRequests { sweeps, retries, resumes }
-    }
+/// Converts between a plain struct and a message with the same fields.
+macro_rules! convert_fields {
+    ($plain:ident, $sent:ident: $($field:ident),*) => {
+        impl From<$plain> for v1::$sent {
+            fn from($plain { $($field),* }: $plain) -> v1::$sent {
+                v1::$sent { $($field),* }
+            }
+        }
+
+        impl From<v1::$sent> for $plain {
+            fn from(v1::$sent { $($field),* }: v1::$sent) -> $plain {
+                $plain { $($field),* }
+            }
+        }
+    };
 }
 
-impl From<v1::LinkRequests> for LinkRequests {
-    fn from(v1::LinkRequests { sweeps, retries, resumes }: v1::LinkRequests) -> LinkRequests {
-        LinkRequests { sweeps, retries, resumes }
-    }
-}
+convert_fields!(LinkRequests, LinkRequests: sweeps, retries, resumes, verifies);
+convert_fields!(RetainedLog, RetainedLog: bytes, bytes_max);
+convert_fields!(Verification, LinkVerification: request, rows, missing, extra, different, examples);
 
 impl From<LinkStatus> for v1::LinkStatus {
     fn from(status: LinkStatus) -> v1::LinkStatus {
-        let LinkStatus { state, runner, lag_ms, rows, bad_rows, error, handled, keep_from } = status;
-        let (state, handled) = (v1::LinkState::from(state).into(), Some(handled.into()));
-        v1::LinkStatus { state, runner, lag_ms, rows, bad_rows, error, handled, keep_from: keep_from.0 }
+        v1::LinkStatus {
+            state: v1::LinkState::from(status.state).into(),
+            handled: Some(status.handled.into()),
+            keep_from: status.keep_from.0,
+            runner: status.runner,
+            lag_ms: status.lag_ms,
+            rows: status.rows,
+            bad_rows: status.bad_rows,
+            error: status.error,
+            mismatches: status.mismatches,
+            collisions: status.collisions,
+            retained: status.retained.map(Into::into),
+            verification: status.verification.map(Into::into),
+        }
     }
 }
 
@@ -89,9 +113,20 @@ impl TryFrom<v1::LinkStatus> for LinkStatus {
     type Error = Error;
 
     fn try_from(status: v1::LinkStatus) -> Result<LinkStatus> {
-        let (state, handled) = (status.state().try_into()?, status.handled.unwrap_or_default().into());
-        let v1::LinkStatus { runner, lag_ms, rows, bad_rows, error, keep_from, .. } = status;
-        Ok(LinkStatus { state, runner, lag_ms, rows, bad_rows, error, handled, keep_from: Timestamp(keep_from) })
+        Ok(LinkStatus {
+            state: status.state().try_into()?,
+            handled: status.handled.unwrap_or_default().into(),
+            keep_from: Timestamp(status.keep_from),
+            runner: status.runner,
+            lag_ms: status.lag_ms,
+            rows: status.rows,
+            bad_rows: status.bad_rows,
+            error: status.error,
+            mismatches: status.mismatches,
+            collisions: status.collisions,
+            retained: status.retained.map(Into::into),
+            verification: status.verification.map(Into::into),
+        })
     }
 }
 
@@ -103,6 +138,7 @@ impl From<LinkReport> for v1::LinkInfo {
             name: report.name,
             id: report.row.id.0,
             definition: json(&report.row.link),
+            kind: report.row.kind.map(v1::ConnectionKind::from).unwrap_or_default().into(),
             table_id: report.row.table.0,
             created_ms: report.row.created_ms,
             paused: report.row.paused,
@@ -118,12 +154,13 @@ impl TryFrom<v1::LinkInfo> for LinkReport {
     type Error = Error;
 
     fn try_from(info: v1::LinkInfo) -> Result<LinkReport> {
-        let name = info.name;
+        let (kind, name) = (info.kind().try_into().ok(), info.name);
         let too_new =
             |error| Error::invalid(format!("the link '{name}' cannot be read ({error}): upgrade this client"));
         let row = LinkRow {
             id: LinkId(info.id),
             link: serde_json::from_str(&info.definition).map_err(too_new)?,
+            kind,
             table: TableId(info.table_id),
             created_ms: info.created_ms,
             paused: info.paused,
@@ -147,9 +184,19 @@ mod tests {
 
     #[test]
     fn a_link_report_survives_the_wire() {
-        let (link, requests) = (parse(VALID).expect("valid"), LinkRequests { sweeps: 1, retries: 2, resumes: 3 });
+        let (link, requests) =
+            (parse(VALID).expect("valid"), LinkRequests { sweeps: 1, retries: 2, resumes: 3, verifies: 4 });
         let (id, table, keep_from) = (LinkId(u64::MAX), TableId(4), Timestamp(5));
-        let row = LinkRow { id, link, table, created_ms: 6, paused: true, requests, keep_from };
+        let row = LinkRow {
+            id,
+            link,
+            kind: Some(ConnectionKind::S3),
+            table,
+            created_ms: 6,
+            paused: true,
+            requests,
+            keep_from,
+        };
         let status = LinkStatus {
             state: LinkState::Following,
             runner: "r1".into(),
@@ -159,6 +206,10 @@ mod tests {
             error: Some("503".into()),
             handled: LinkRequests { sweeps: 0, ..requests },
             keep_from: Timestamp(10),
+            mismatches: 11,
+            collisions: 12,
+            retained: Some(RetainedLog { bytes: 13, bytes_max: 14 }),
+            verification: Some(Verification { request: 4, examples: vec!["extra: k".into()], ..Default::default() }),
         };
         let report = LinkReport { name: "out".into(), row, status, status_age_ms: 60_000 };
         let info = v1::LinkInfo::from(report.clone());

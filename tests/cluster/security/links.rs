@@ -22,9 +22,14 @@ async fn callers_see_the_links_of_their_tables_and_changes_are_recorded_without_
     assert_eq!(admin.change_link("out", LinkAction::Pause).await, Ok(()));
     assert!(admin.create_link("wrong", &link("a", "shop:hunter2@localhost")).await.is_err());
 
-    for (role, seen) in [("shop", 1), ("other", 0), ("runner", 1), ("viewer", 1)] {
+    let id = admin.links().await.expect("links")[0].row.id;
+    cluster.admin(&format!("put trivet.links {{{id}}}/status {}", json!({"verification": {"examples": ["key"]}})));
+
+    for (role, seen, keys) in [("shop", 1, 1), ("other", 0, 0), ("runner", 1, 1), ("viewer", 1, 0)] {
         let links = cluster.client(&cluster.token(role, role)).await.admin().links().await.expect(role);
         assert_eq!(links.len(), seen, "{role}");
+        let examples = links.iter().flat_map(|report| &report.status.verification).flat_map(|found| &found.examples);
+        assert_eq!(examples.count(), keys, "{role}");
         assert!(links.iter().all(|report| report.row.paused && report.row.link == link("a", "search")));
     }
     let log = cluster.read("node1/audit.log");

@@ -126,6 +126,8 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
     let (links, definition) = ("trivet.v1.Link", r#"{"from": {"table": "t2"}, "to": {"connection": "c"}}"#);
     add(links, "ListLinks", vec![], "identity");
     add(links, "CreateLink", with!(CreateLinkRequest { name: "out", definition: definition }), "cluster, read t2");
+    let source = r#"{"from": {"connections": ["c"], "topic": "t1"}, "to": {"table": "t2"}}"#;
+    add(links, "CreateLink", with!(CreateLinkRequest { name: "in", definition: source }), "cluster, write t2");
     add(links, "ChangeLink", with!(ChangeLinkRequest { name: "out", action: LinkAction::Pause }), "cluster");
 
     let (shop, both) = ("trivet.orders.v1.Orders", "read orders, read orders_archive");
@@ -212,6 +214,13 @@ fn rows(mut add: impl FnMut(&str, Vec<u8>, &str)) {
     }
     add("Pipeline", piped(call::Call::Get(get("t", "eu/1")), true), "node");
     add("Get", get("system", "cluster").encode_to_vec(), "monitor");
+    let claim = ClaimRequest { table: "t".into(), ..ClaimRequest::default() };
+    add("Claim", claim.encode_to_vec(), "schema t");
+    add("Pipeline", piped(call::Call::Claim(claim), false), "schema t");
+    let feed =
+        FeedRequest { table: "t".into(), rows: vec![FedRow { key: "eu/1".into(), value: None }], ..Default::default() };
+    add("Feed", feed.encode_to_vec(), "write t");
+    add("Pipeline", piped(call::Call::Feed(Box::new(feed)), false), "write t");
     add("Snapshot", vec![], "identity");
     add("Snapshot", with!(SnapshotRequest { tables: ["t".into(), "h".into()] }), "see t, see h");
 

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::links::refuse_linked;
+use super::links::{refuse_expiry, refuse_linked};
 use super::tables::{READ_REPLICAS_MAX, REPLICATION_MAX, default_ttl, restart_history, unknown_table};
 use super::{Draft, Write};
 use crate::catalog::directory::{Directory, TableEntry};
@@ -44,7 +44,8 @@ pub struct Renaming {
 /// the definitions of the views that are derived from it change in the same write.
 ///
 /// Errors: `UNKNOWN_TABLE`; `TABLE_EXISTS` if the new name is taken; `INVALID_REQUEST`; `READ_ONLY_TABLE` for the system
-/// table; `TABLE_IN_USE` for a new name while the view is being replaced, or while links need the table.
+/// table; `TABLE_IN_USE` for a new name while the view is being replaced, or while links need the table, and for a
+/// time to live while a link feeds it.
 pub fn alter_table(
     directory: &Directory,
     name: &str,
@@ -84,6 +85,7 @@ pub fn alter_table(
     table.history_ms = request.history_ms.unwrap_or(table.history_ms);
     if request.default_ttl_ms.is_some() {
         table.default_ttl_ms = default_ttl(directory, request.default_ttl_ms, table.view.is_some())?;
+        refuse_expiry(directory, &table)?;
     }
     let mut draft = Draft::new(directory);
     if let Some(new) = request.name.as_deref().filter(|new| *new != name) {

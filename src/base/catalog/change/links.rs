@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use super::link_conflicts::{refuse_cycle, refuse_shared_folder, refuse_shared_table};
 use super::{Draft, Write};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::RowKey;
 use crate::types::{
-    ConnectionKind, Error, LINKS_TABLE, Level, Link, LinkAction, LinkId, LinkRequests, LinkRow, Reason, Result,
-    TableDescriptor, TableId, Timestamp,
+    ConnectionKind, Error, LINKS_TABLE, Level, Link, LinkAction, LinkId, LinkRequests, LinkRow, QUEUE_TABLE_PREFIX,
+    Reason, Result, TableDescriptor, TableId, Timestamp,
 };
 
 /// Maximum number of links. Every runner reads all their statuses twice a second.
@@ -31,15 +32,31 @@ pub fn check_link<'a>(directory: &'a Directory, name: &str, link: &Link) -> Resu
     if directory.links().count() >= LINKS_MAX {
         return Err(Error::invalid(format!("there can be at most {LINKS_MAX} links: drop one first")));
     }
-    let source = &link.from.table;
-    let table = &directory.table_by_name(source).ok_or_else(|| super::unknown_table(source))?.descriptor;
-    if table.id == TableId::SYSTEM || source.starts_with("trivet.") {
-        return Err(Error::invalid(format!("{source} holds the cluster's own state: link one of your tables")));
+    let table = &directory.table_by_name(link.table()).ok_or_else(|| super::unknown_table(link.table()))?.descriptor;
+    if let Some(why) = unsuitable(table, link) {
+        return Err(Error::invalid(format!("{} {why}", table.name)));
     }
-    if table.view.is_some() {
-        return Err(Error::invalid(format!("{source} is a view: link the tables that it is derived from")));
-    }
+    refuse_shared_table(directory, link)?;
+    refuse_cycle(directory, name, link)?;
     Ok(Some(table))
+}
+
+/// Why a link cannot use this table, if it cannot.
+fn unsuitable(table: &TableDescriptor, link: &Link) -> Option<&'static str> {
+    Some(match link.is_source() {
+        _ if table.id == TableId::SYSTEM || table.name.starts_with("trivet.") => {
+            "holds the cluster's own state: link one of your tables"
+        }
+        _ if table.view.is_some() => "is a view: link the tables that it is derived from",
+        true if table.name.starts_with(QUEUE_TABLE_PREFIX) => {
+            "holds a queue, which its workers must change: feed another table"
+        }
+        true if table.default_ttl_ms.is_some() => {
+            "has a default time to live, but only the source may delete the rows of a link: run `trivet table \
+             alter` with `--ttl never`"
+        }
+        _ => return None,
+    })
 }
 
 /// The error for a new link in a cluster without a runner.
@@ -50,7 +67,7 @@ pub fn no_runner() -> Error {
     )
 }
 
-/// Creates a link to a connection of this `kind`. Returns `None` if an equal link exists.
+/// Creates a link with connections of this `kind`. Returns `None` if an equal link exists.
 ///
 /// Errors: those of [`check_link`]; `INVALID_REQUEST` without [`LINKS_TABLE`], or if another link uses the folder.
 pub fn create_link(
@@ -63,12 +80,13 @@ pub fn create_link(
 ) -> Result<Option<Write>> {
     let Some(table) = check_link(directory, name, link)? else { return Ok(None) };
     let statuses = &directory.table_by_name(LINKS_TABLE).ok_or_else(no_runner)?.descriptor;
-    if kind != ConnectionKind::Webhook {
+    if kind.has_folders() {
         refuse_shared_folder(directory, name, link)?;
     }
     let row = LinkRow {
         id,
         link: link.clone(),
+        kind: Some(kind),
         table: table.id,
         created_ms: now_ms,
         paused: false,
@@ -77,30 +95,16 @@ pub fn create_link(
     };
     let mut draft = Draft::new(directory);
     draft.put(&RowKey::Link(name.to_owned()), &row);
-    // The new versions of these rows defeat every drop, renaming and new link that was computed without this link.
+    // The new versions of these rows defeat every drop, alteration and new link that was computed without this link.
     for unchanged in [table, statuses] {
         draft.put(&RowKey::Table(unchanged.id), unchanged);
     }
     draft.finish().map(Some)
 }
 
-fn refuse_shared_folder(directory: &Directory, name: &str, link: &Link) -> Result<()> {
-    let connection = &link.to.connection;
-    for (other, row) in directory.links().filter(|(_, row)| row.link.to.connection == *connection) {
-        let taken = row.link.path(other);
-        if taken.split('/').zip(link.path(name).split('/')).all(|(one, another)| one == another) {
-            return Err(Error::invalid(format!(
-                "the link '{other}' writes to the folder '{taken}' of the connection '{connection}': set `to.path` of \
-                 '{name}' to another folder, neither inside nor above that one"
-            )));
-        }
-    }
-    Ok(())
-}
-
 /// Records an action of an operator. Returns `None` if nothing changes.
 ///
-/// Errors: `UNKNOWN_DOCUMENT`; `INVALID_REQUEST` for a sweep or retry of a paused link.
+/// Errors: `UNKNOWN_DOCUMENT`; `INVALID_REQUEST` if the link is paused or does not support the action.
 pub fn change_link(directory: &Directory, name: &str, action: LinkAction) -> Result<Option<Write>> {
     let Some(mut row) = directory.link(name).cloned() else {
         let text = format!("there is no link '{name}'; `trivet link list` shows them");
@@ -109,7 +113,19 @@ pub fn change_link(directory: &Directory, name: &str, action: LinkAction) -> Res
     let (key, mut draft) = (RowKey::Link(name.to_owned()), Draft::new(directory));
     match action {
         LinkAction::Pause if row.paused => return Ok(None),
-        LinkAction::Sweep | LinkAction::Retry if row.paused => {
+        LinkAction::Verify if row.link.sql_tables().is_none() => {
+            return Err(Error::invalid(format!(
+                "the link '{name}' has no database to compare with: `trivet link wait {name}` checks that it has \
+                 copied everything"
+            )));
+        }
+        LinkAction::Retry if row.link.from.topic.is_some() => {
+            return Err(Error::invalid(format!(
+                "the link '{name}' cannot read single records of its topic again: produce corrected records, or run \
+                 `trivet link sweep {name}`"
+            )));
+        }
+        LinkAction::Sweep | LinkAction::Retry | LinkAction::Verify if row.paused => {
             return Err(Error::invalid(format!("the link '{name}' is paused: run `trivet link resume {name}` first")));
         }
         LinkAction::Pause => row.paused = true,
@@ -119,6 +135,7 @@ pub fn change_link(directory: &Directory, name: &str, action: LinkAction) -> Res
         }
         LinkAction::Sweep => row.requests.sweeps += 1,
         LinkAction::Retry => row.requests.retries += 1,
+        LinkAction::Verify => row.requests.verifies += 1,
         LinkAction::Drop => {
             draft.delete(&key);
             return draft.finish().map(Some);
@@ -151,5 +168,16 @@ pub(super) fn refuse_linked(directory: &Directory, table: &TableDescriptor) -> R
         [name] => format!("the link {name} needs {}: run `trivet link drop {name}` first", table.name),
         _ => format!("links need {}: first run `trivet link drop` for {}", table.name, names.join(", ")),
     };
+    Err(Error::new(Reason::TableInUse, text))
+}
+
+/// Refuses a default time to live for a table that a link feeds.
+pub(super) fn refuse_expiry(directory: &Directory, table: &TableDescriptor) -> Result<()> {
+    let Some((name, _)) = table.default_ttl_ms.and(directory.feeding_link(table.id)) else { return Ok(()) };
+    let text = format!(
+        "the link {name} feeds {}, so its rows cannot expire: delete them in the source, or run `trivet link drop \
+         {name}` first",
+        table.name
+    );
     Err(Error::new(Reason::TableInUse, text))
 }

@@ -18,6 +18,7 @@ mod copies;
 mod former_names;
 mod holds;
 mod levels;
+mod link_conflicts;
 mod links;
 mod merges;
 mod nodes;

@@ -1,6 +1,7 @@
 //! Tests the changes against a model of the system table: which rows they write, and that only one of two conflicting
 //! changes takes effect.
 
+mod link_conflicts;
 mod links;
 
 use std::collections::BTreeMap;

@@ -1,22 +1,19 @@
-//! The definition of a link, and its row in the catalog.
+//! The definition of a link. One of its ends is a table of Trivet: a *source link* feeds it, and a *sink* sends its rows.
 
-use std::fmt;
-use std::ops::RangeInclusive;
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use crate::types::rule::check_name;
-use crate::types::{Error, Result, TableId, Timestamp, check_table_name, parse_duration, show_duration_ms};
+use super::SourceTable;
+use crate::types::{Result, parse_duration};
 
-/// Maximum length of `to.path`, in bytes.
-const PATH_BYTES_MAX: usize = 200;
-/// The default of `to.interval`, and the allowed values in milliseconds.
+/// The default of `to.interval`.
 const INTERVAL_DEFAULT: Duration = Duration::from_secs(60);
-const INTERVAL_MS: RangeInclusive<u64> = 100..=3_600_000;
-/// The default of `max_lag`, and the allowed values in milliseconds.
+/// The default of `max_lag`.
 const LAG_DEFAULT: Duration = Duration::from_secs(300);
-const LAG_MS: RangeInclusive<u64> = 5_000..=86_400_000;
+/// The default of `from.sweep_every`.
+const SWEEP_EVERY_DEFAULT: Duration = Duration::from_secs(86_400);
 
 /// The definition of a link, as an operator writes it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -26,7 +23,7 @@ pub struct Link {
     pub from: LinkSource,
     /// Where the rows go.
     pub to: LinkTarget,
-    /// What the link does if the target refuses a row.
+    /// What the link does with a row that it cannot copy.
     #[serde(default)]
     pub on_bad_row: OnBadRow,
     /// The lag above which the cluster reports a problem, such as "5m".
@@ -38,15 +35,60 @@ pub struct Link {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table such as { table = \"orders\" }")]
 pub struct LinkSource {
-    /// The name of a table.
+    /// For a sink: the name of Trivet's table. Otherwise empty.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
     pub table: String,
+    /// For a source link: the names of connections of the runners.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub connections: Vec<String>,
+    /// For databases: the tables, such as `shop.orders_{0..63}`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tables: Option<String>,
+    /// For Kafka: the topic.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub topic: Option<String>,
+    /// For Kafka: the format of the records. `None`: JSON.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub format: Option<TopicFormat>,
+    /// For Kafka records without a schema: the types of columns, such as `decimal(2)`.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub types: BTreeMap<String, String>,
+    /// For MySQL: accepts tables that foreign keys change without a record in the log.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cascades: Option<Cascades>,
+    /// For PostgreSQL: the publication that contains the tables.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub publication: Option<String>,
+    /// For databases: the time between repairing sweeps, such as "24h".
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sweep_every: Option<String>,
+}
+
+/// The format of the records of a topic.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum TopicFormat {
+    /// The value is the document, and null deletes it.
+    #[default]
+    Json,
+    /// The value is a change event of Debezium.
+    Debezium,
+}
+
+/// How a link finds the rows that a cascading foreign key has changed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Cascades {
+    /// The next sweep repairs them.
+    Sweep,
 }
 
 /// The target of a link.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table such as { connection = \"search\" }")]
 pub struct LinkTarget {
-    /// The name of a connection of the runners.
+    /// For a sink: the name of a connection of the runners. Otherwise empty.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
     pub connection: String,
     /// For files and S3: the folder below the connection's directory. `None`: the name of the link.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -54,9 +96,21 @@ pub struct LinkTarget {
     /// For files and S3: how long a file collects records, such as "60s".
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interval: Option<String>,
+    /// For a source link: the name of Trivet's table. For a sink into a database: `schema.name`. Otherwise empty.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub table: String,
+    /// The template that relates Trivet's keys to columns, such as `{order_id}`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub key: Option<String>,
+    /// The columns or fields that the link does not copy.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub exclude: Vec<String>,
+    /// For a sink into Kafka: the topic.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub topic: Option<String>,
 }
 
-/// What a link does if the target refuses a row.
+/// What a link does with a row that it cannot copy.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum OnBadRow {
@@ -68,40 +122,53 @@ pub enum OnBadRow {
 }
 
 impl Link {
-    /// Checks the link and its name, without the catalog and the connections.
-    ///
-    /// Errors: `INVALID_REQUEST`.
-    pub fn check(&self, name: &str) -> Result<()> {
-        check_name(name, "a link")?;
-        self.check_fields(name).map_err(|error| Error::invalid(format!("link '{name}': {}", error.message)))
+    /// Whether the link feeds its table from another system.
+    pub fn is_source(&self) -> bool {
+        !self.from.connections.is_empty()
     }
 
-    fn check_fields(&self, name: &str) -> Result<()> {
-        check_table_name(&self.from.table)?;
-        Link::check_connection_name(&self.to.connection)?;
-        check_duration("to.interval", self.to.interval.as_deref(), INTERVAL_MS)?;
-        check_duration("max_lag", self.max_lag.as_deref(), LAG_MS)?;
-        if name.starts_with(['.', '-']) {
-            return Err(Error::invalid("begin its name with a letter or a digit"));
-        }
-        let path = self.path(name);
-        let is_plain = |part: &str| !part.starts_with('.') && check_name(part, "a folder").is_ok();
-        if path.len() > PATH_BYTES_MAX || !path.split('/').all(is_plain) {
-            return Err(Error::invalid(format!(
-                "`to.path` must be a folder below the connection's directory, such as \"shop/orders\": use at most \
-                 {PATH_BYTES_MAX} letters, digits, '-', '_', '.' and '/', and begin no part with '.'"
-            )));
-        }
-        Ok(())
+    /// The name of Trivet's table.
+    pub fn table(&self) -> &str {
+        if self.is_source() { &self.to.table } else { &self.from.table }
     }
 
-    /// Checks the name of a connection. The error does not repeat it, because it may be a URL with a password.
+    /// The names of the connections. There is at least one.
+    pub fn connections(&self) -> &[String] {
+        if self.is_source() { &self.from.connections } else { std::slice::from_ref(&self.to.connection) }
+    }
+
+    /// The tables of the database at the other end, as the definition names them. `None` for other systems.
+    pub fn sql_tables(&self) -> Option<&str> {
+        if self.is_source() { self.from.tables.as_deref() } else { Some(&*self.to.table).filter(|it| !it.is_empty()) }
+    }
+
+    /// The topic at the other end. `None` for other systems.
+    pub fn topic(&self) -> Option<&str> {
+        self.from.topic.as_deref().or(self.to.topic.as_deref())
+    }
+
+    /// The source and the target for people to read, such as `db0,db1/shop.orders_{0..63}` and `orders`.
+    pub fn ends(&self) -> [String; 2] {
+        let object = self.sql_tables().or(self.topic()).map(|name| format!("/{name}")).unwrap_or_default();
+        let (own, other) = (self.table().to_owned(), self.connections().join(",") + &object);
+        if self.is_source() { [other, own] } else { [own, other] }
+    }
+
+    /// The tables that `from.tables` stands for. Empty without that field.
     ///
     /// Errors: `INVALID_REQUEST`.
-    pub fn check_connection_name(name: &str) -> Result<()> {
-        let text = "a connection has a short name of letters, digits, '-', '_' and '.': write its URL only into the \
-                    field `url` of the connections file";
-        check_name(name, "a connection").map_err(|_| Error::invalid(text))
+    pub fn source_tables(&self) -> Result<Vec<SourceTable>> {
+        self.from.tables.as_deref().map_or(Ok(Vec::new()), |text| SourceTable::expand(text, self.connections().len()))
+    }
+
+    /// Whether `to.exclude` names this column, in any case.
+    pub fn excludes(&self, column: &str) -> bool {
+        self.to.exclude.iter().any(|excluded| equal_in_any_case(excluded, column))
+    }
+
+    /// The time between repairing sweeps.
+    pub fn sweep_every(&self) -> Duration {
+        duration_of(self.from.sweep_every.as_deref()).unwrap_or(SWEEP_EVERY_DEFAULT)
     }
 
     /// The folder of the files of the link with this name.
@@ -124,70 +191,6 @@ fn duration_of(text: Option<&str>) -> Option<Duration> {
     parse_duration(text?).ok()
 }
 
-fn check_duration(field: &str, text: Option<&str>, allowed_ms: RangeInclusive<u64>) -> Result<()> {
-    let Some(text) = text else { return Ok(()) };
-    let duration = parse_duration(text).map_err(|why| Error::invalid(format!("`{field}`: {why}")))?;
-    if u64::try_from(duration.as_millis()).is_ok_and(|ms| allowed_ms.contains(&ms)) {
-        return Ok(());
-    }
-    let (least, most) = (show_duration_ms(*allowed_ms.start()), show_duration_ms(*allowed_ms.end()));
-    Err(Error::invalid(format!("`{field}` must lie between {least} and {most}")))
-}
-
-/// A random number that distinguishes a link from all others with its name, also in other clusters.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(transparent)]
-pub struct LinkId(pub u64);
-
-impl fmt::Display for LinkId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:016x}", self.0)
-    }
-}
-
-/// How often operators have requested each action. The runner counts the requests that it has handled in the same way.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct LinkRequests {
-    /// Requests to send all rows again.
-    pub sweeps: u64,
-    /// Requests to send the dead letters again.
-    pub retries: u64,
-    /// Requests to continue after a pause or a stop.
-    pub resumes: u64,
-}
-
-/// A command for an existing link.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum LinkAction {
-    /// Send nothing until the link is resumed.
-    Pause,
-    /// Continue after a pause or a stop.
-    Resume,
-    /// Send all rows again.
-    Sweep,
-    /// Send the rows of the dead letters again.
-    Retry,
-    /// Remove the link. The target keeps its data.
-    Drop,
-}
-
-/// A link in the catalog.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LinkRow {
-    /// The id of the link.
-    pub id: LinkId,
-    /// Its definition.
-    pub link: Link,
-    /// The table that the definition names.
-    pub table: TableId,
-    /// When the link was created, in milliseconds since 1970.
-    pub created_ms: u64,
-    /// Whether an operator has paused the link.
-    pub paused: bool,
-    /// The requests of operators.
-    pub requests: LinkRequests,
-    /// The table keeps its history from this version on. It follows [`super::LinkStatus::keep_from`].
-    pub keep_from: Timestamp,
+fn equal_in_any_case(one: &str, other: &str) -> bool {
+    one.chars().flat_map(char::to_lowercase).eq(other.chars().flat_map(char::to_lowercase))
 }

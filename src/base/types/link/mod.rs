@@ -1,17 +1,24 @@
 //! Links as plain values.
 //!
-//! A link copies the rows of a table to another system, and then follows their changes. The catalog stores what the
-//! operator wants ([`LinkRow`]). A *runner*, a process outside the nodes, does the work and writes what it has done
-//! ([`LinkStatus`]) to the table [`LINKS_TABLE`]. Neither contains an address or a secret.
+//! A link copies rows between a table and another system, and then follows their changes. The catalog stores what
+//! the operator wants ([`LinkRow`]). A *runner*, a process outside the nodes, does the work and writes what it has
+//! done ([`LinkStatus`]) to the table [`LINKS_TABLE`]. Neither contains an address or a secret.
 
+mod check;
 mod definition;
 mod keys;
 mod offer;
+mod row;
 mod status;
+mod tables;
 #[cfg(test)]
 mod tests;
+mod verification;
 
-pub use definition::{Link, LinkAction, LinkId, LinkRequests, LinkRow, LinkSource, LinkTarget, OnBadRow};
+pub use definition::{Cascades, Link, LinkSource, LinkTarget, OnBadRow, TopicFormat};
 pub use keys::{LINKS_TABLE, RUNNERS_TAG};
 pub use offer::{ConnectionKind, ConnectionOffer, RunnerOffer};
-pub use status::{LinkReport, LinkState, LinkStatus};
+pub use row::{LinkAction, LinkId, LinkRequests, LinkRow};
+pub use status::{LinkReport, LinkState, LinkStatus, RetainedLog};
+pub use tables::SourceTable;
+pub use verification::{Difference, Verification};

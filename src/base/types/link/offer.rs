@@ -17,6 +17,51 @@ pub enum ConnectionKind {
     Files,
     /// A bucket.
     S3,
+    /// A MySQL or MariaDB server.
+    Mysql,
+    /// A database of a PostgreSQL server.
+    Postgres,
+    /// A Kafka cluster.
+    Kafka,
+}
+
+impl ConnectionKind {
+    /// Whether links write files into folders of such a connection.
+    pub fn has_folders(self) -> bool {
+        matches!(self, ConnectionKind::Files | ConnectionKind::S3)
+    }
+
+    fn in_words(self) -> &'static str {
+        match self {
+            ConnectionKind::Webhook => "a webhook",
+            ConnectionKind::Files => "a directory",
+            ConnectionKind::S3 => "a bucket",
+            ConnectionKind::Mysql => "MySQL",
+            ConnectionKind::Postgres => "PostgreSQL",
+            ConnectionKind::Kafka => "Kafka",
+        }
+    }
+
+    /// What must change in a link so that it fits this kind. `None` if it fits.
+    fn correction(self, link: &Link) -> Option<&'static str> {
+        use ConnectionKind::{Files, Kafka, Mysql, Postgres, S3, Webhook};
+        let Link { from, to, .. } = link;
+        Some(match self {
+            Webhook | Files | S3 if link.is_source() => "name only databases or Kafka in `from.connections`",
+            Webhook | Files | S3 if to.topic.is_some() => "remove `to.topic`, which is for Kafka",
+            Webhook | Files | S3 if !to.table.is_empty() => "remove `to.table` and `to.key`, which are for databases",
+            Webhook if to.path.is_some() || to.interval.is_some() => {
+                "remove `to.path` and `to.interval`, which are for files"
+            }
+            Mysql | Postgres if from.topic.is_some() => "set `from.tables` in place of `from.topic`",
+            Mysql | Postgres if link.sql_tables().is_none() => "set `to.table` and `to.key`",
+            Mysql if from.publication.is_some() => "remove `from.publication`, which is for PostgreSQL",
+            Postgres if from.cascades.is_some() => "remove `from.cascades`, because its log contains cascaded changes",
+            Kafka if from.tables.is_some() => "set `from.topic` in place of `from.tables`",
+            Kafka if link.topic().is_none() => "set `to.topic`",
+            _ => return None,
+        })
+    }
 }
 
 /// A connection without its address and its secrets.
@@ -40,20 +85,35 @@ impl RunnerOffer {
     ///
     /// Errors: `INVALID_REQUEST`.
     pub fn permits(&self, link: &Link) -> Result<()> {
-        let (name, table) = (&link.to.connection, &link.from.table);
+        let mut first = None;
+        for name in link.connections() {
+            let kind = self.kind_for(name, link.table())?;
+            let is = format!("the connection '{name}' is {}", kind.in_words());
+            let (other, expected) = *first.get_or_insert((name, kind));
+            if kind != expected {
+                let text =
+                    format!("{is}, but '{other}' is {}: give a link connections of one kind", expected.in_words());
+                return Err(Error::invalid(text));
+            }
+            if let Some(correction) = kind.correction(link) {
+                return Err(Error::invalid(format!("{is}: {correction}")));
+            }
+        }
+        Ok(())
+    }
+
+    /// The kind of a connection, if it allows this table.
+    ///
+    /// Errors: `INVALID_REQUEST`.
+    pub fn kind_for(&self, name: &str, table: &str) -> Result<ConnectionKind> {
         let Some(connection) = self.connections.get(name) else {
             return Err(Error::invalid(format!("there is no connection '{name}': add it to the connections file")));
         };
-        if !connection.tables.contains(table) {
+        if !connection.tables.iter().any(|allowed| allowed == table) {
             return Err(Error::invalid(format!(
                 "the connection '{name}' does not allow the table '{table}': add it to `tables` in the connections file"
             )));
         }
-        if connection.kind == ConnectionKind::Webhook && (link.to.path.is_some() || link.to.interval.is_some()) {
-            return Err(Error::invalid(format!(
-                "the connection '{name}' is a webhook: remove `to.path` and `to.interval`, which are for files"
-            )));
-        }
-        Ok(())
+        Ok(connection.kind)
     }
 }

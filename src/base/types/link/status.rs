@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::{LinkRequests, LinkRow};
+use super::{LinkRequests, LinkRow, Verification};
 use crate::types::Timestamp;
 
 /// A link whose status is older than this many milliseconds has no runner. A change of runners takes less.
@@ -14,12 +14,12 @@ const STATUS_AGE_MS_MAX: u64 = 10_000;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum LinkState {
-    /// The link is new, and has sent nothing yet.
+    /// The link is new, and has copied nothing yet.
     #[default]
     Starting,
-    /// The link sends all rows.
+    /// The link copies all rows.
     Sweeping,
-    /// The link sends changes.
+    /// The link copies changes.
     Following,
     /// An operator has paused the link.
     Paused,
@@ -54,7 +54,7 @@ pub struct LinkStatus {
     /// The link has delivered, or recorded as a dead letter, all writes that were acknowledged this many milliseconds
     /// before the status was written. Until the first sweep ends, this is the time since the link was created.
     pub lag_ms: u64,
-    /// The number of rows and changes that the link has sent, without repetitions.
+    /// The number of rows and changes that the link has copied, without repetitions.
     pub rows: u64,
     /// The number of dead letters.
     pub bad_rows: u64,
@@ -64,6 +64,31 @@ pub struct LinkStatus {
     pub handled: LinkRequests,
     /// The link needs the table's history from this version on. Zero before the first sweep.
     pub keep_from: Timestamp,
+    /// The number of rows that repairs have corrected.
+    pub mismatches: u64,
+    /// How often a row had the same key as a row of another table of the source.
+    pub collisions: u64,
+    /// For PostgreSQL as a source: the log that a server keeps for the link.
+    pub retained: Option<RetainedLog>,
+    /// The result of the last comparison that an operator has requested.
+    pub verification: Option<Verification>,
+}
+
+/// The log that a database keeps for a link.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct RetainedLog {
+    /// Its size.
+    pub bytes: u64,
+    /// The size at which the database discards it. Zero if there is no limit.
+    pub bytes_max: u64,
+}
+
+impl RetainedLog {
+    /// Whether the log has reached half of its limit.
+    pub fn is_high(self) -> bool {
+        self.bytes_max > 0 && self.bytes >= self.bytes_max.div_ceil(2)
+    }
 }
 
 /// A link with its last status.

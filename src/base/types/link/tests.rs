@@ -2,12 +2,14 @@
 
 use std::time::Duration;
 
+use serde_json::{Value, json};
+
 use super::*;
 use crate::types::{TableId, Timestamp};
 
 fn link() -> Link {
     let to = LinkTarget { connection: "search".into(), ..LinkTarget::default() };
-    Link { from: LinkSource { table: "orders".into() }, to, ..Link::default() }
+    Link { from: LinkSource { table: "orders".into(), ..LinkSource::default() }, to, ..Link::default() }
 }
 
 #[test]
@@ -63,7 +65,7 @@ fn a_key_names_its_link() {
 #[test]
 fn an_old_status_adds_to_the_lag_and_means_that_no_runner_works() {
     let (id, table, requests, keep_from) = (LinkId(1), TableId(1), LinkRequests::default(), Timestamp::ZERO);
-    let row = LinkRow { id, link: link(), table, created_ms: 0, paused: false, requests, keep_from };
+    let row = LinkRow { id, link: link(), kind: None, table, created_ms: 0, paused: false, requests, keep_from };
     let status = LinkStatus { state: LinkState::Following, lag_ms: 500, ..LinkStatus::default() };
     let mut report = LinkReport { name: "out".into(), row, status, status_age_ms: 1_500 };
     assert_eq!((report.state(), report.lag()), (LinkState::Following, Duration::from_secs(2)));
@@ -71,4 +73,116 @@ fn an_old_status_adds_to_the_lag_and_means_that_no_runner_works() {
     assert_eq!(report.state(), LinkState::NotRunning);
     report.row.paused = true;
     assert_eq!(report.state(), LinkState::Paused);
+}
+
+/// The smallest link of each sort: from a database, from a topic, to a database, to a topic, and to anything else.
+fn smallest() -> [Value; 5] {
+    [
+        json!({"from": {"connections": ["c"], "tables": "s.t"}, "to": {"table": "t", "key": "{id}"}}),
+        json!({"from": {"connections": ["c"], "topic": "t"}, "to": {"table": "t"}}),
+        json!({"from": {"table": "t"}, "to": {"connection": "c", "table": "s.t", "key": "{id}"}}),
+        json!({"from": {"table": "t"}, "to": {"connection": "c", "topic": "t"}}),
+        json!({"from": {"table": "t"}, "to": {"connection": "c"}}),
+    ]
+}
+
+fn with(sort: usize, field: &str, value: impl Into<Value>) -> Link {
+    let (mut link, (end, field)) = (smallest()[sort].take(), field.split_once('.').unwrap());
+    link[end][field] = value.into();
+    serde_json::from_value(link).unwrap()
+}
+
+fn offer_of(kinds: &[ConnectionKind]) -> RunnerOffer {
+    let offers = kinds.iter().map(|&kind| ConnectionOffer { kind, tables: vec!["t".into()] });
+    RunnerOffer { connections: ["c".into(), "d".into()].into_iter().zip(offers).collect() }
+}
+
+#[test]
+fn each_field_fits_only_its_direction_and_its_kinds_of_connections() {
+    use ConnectionKind::*;
+    for (field, value, expected) in [
+        ("to.exclude", json!([]), "0Mysql 0Postgres 1Kafka 2Mysql 2Postgres 3Kafka 4Webhook 4Files 4S3"),
+        ("to.exclude", json!(["card"]), "0Mysql 0Postgres 1Kafka 2Mysql 2Postgres"),
+        ("to.key", json!("{a}/{b}"), "0Mysql 0Postgres 1Kafka 2Mysql 2Postgres"),
+        ("to.key", json!("{_from}/{b}"), "0Mysql 0Postgres 2Mysql 2Postgres"),
+        ("to.key", Value::Null, "1Kafka 3Kafka 4Webhook 4Files 4S3"),
+        ("to.connection", json!("c"), "2Mysql 2Postgres 3Kafka 4Webhook 4Files 4S3"),
+        ("to.topic", json!("t"), "3Kafka 4Kafka"),
+        ("to.path", json!("x"), "4Files 4S3"),
+        ("to.interval", json!("1s"), "4Files 4S3"),
+        ("from.connections", json!(["c", "d"]), "0Mysql 0Postgres 1Kafka"),
+        ("from.tables", json!("a.b"), "0Mysql 0Postgres"),
+        ("from.sweep_every", json!("30d"), "0Mysql 0Postgres"),
+        ("from.cascades", json!("sweep"), "0Mysql"),
+        ("from.publication", json!("p"), "0Postgres"),
+        ("from.topic", json!("t"), "1Kafka"),
+        ("from.types", json!({"price": "decimal(2)"}), "1Kafka"),
+        ("from.format", json!("debezium"), "1Kafka"),
+    ] {
+        let mut accepted = Vec::new();
+        for sort in 0..smallest().len() {
+            let link = with(sort, field, value.clone());
+            assert_eq!(serde_json::from_value::<Link>(json!(link)).unwrap(), link);
+            for kind in [Webhook, Files, S3, Mysql, Postgres, Kafka] {
+                if link.check("l").and_then(|()| offer_of(&[kind, kind]).permits(&link)).is_ok() {
+                    accepted.push(format!("{sort}{kind:?}"));
+                }
+            }
+        }
+        assert_eq!(accepted.join(" "), expected, "{field} = {value}");
+    }
+    let two = with(0, "from.connections", json!(["c", "d"]));
+    assert!(offer_of(&[Mysql]).permits(&two).unwrap_err().message.contains("no connection 'd'"));
+    assert!(offer_of(&[Mysql, Postgres]).permits(&two).unwrap_err().message.contains("one kind"));
+}
+
+#[test]
+fn wrong_values_are_refused_with_the_next_step() {
+    for (link, words) in [
+        (with(0, "from.connections", json!(["c", "c"])), "twice"),
+        (with(0, "from.connections", (0..17).map(|n| format!("c{n}")).collect::<Value>()), "at most 16"),
+        (with(0, "from.connections", json!([])), "or `from.connections`"),
+        (with(0, "from.table", "s.t"), "in `from.tables`"),
+        (with(0, "from.sweep_every", "999ms"), "between 1s and 30d"),
+        (with(0, "from.publication", ""), "one publication"),
+        (with(0, "to.key", "id"), "has no field"),
+        (with(0, "to.key", "{a}{b}"), "between the fields"),
+        (with(0, "to.exclude", json!(["ID"])), "from `to.exclude`"),
+        (with(1, "from.topic", "^orders.*"), "one topic"),
+        (with(2, "to.table", "s.t_{0..3}"), "SCHEMA.NAME"),
+    ] {
+        let error = link.check("l").expect_err(words);
+        assert!(error.message.contains(words), "{error}");
+    }
+}
+
+#[test]
+fn a_pattern_stands_for_all_combinations_of_its_groups() {
+    for (pattern, expected) in [
+        ("shop.größe `x`", "shop.größe `x`"),
+        ("s.t{9..11}", "s.t9 s.t10 s.t11"),
+        ("s.t{09..10}", "s.t09 s.t10"),
+        ("s{0..1}.t{,_old}x", "s0.tx s0.t_oldx s1.tx s1.t_oldx"),
+        ("{a.x, b.y}", "a.x b.y"),
+    ] {
+        let tables = with(0, "from.tables", pattern).source_tables().unwrap();
+        assert_eq!(tables.iter().map(ToString::to_string).collect::<Vec<_>>().join(" "), expected);
+    }
+    for wrong in "|t|.t|a.b.c|s.\n|s.{|s.t}|s.t{}|s.{a}|s.{3..1}|s.{+1..2}|s.{a,{b,c}}|s.{1,11}{1,11}".split('|') {
+        assert!(with(0, "from.tables", wrong).check("l").unwrap_err().message.contains("`from.tables`"), "{wrong}");
+    }
+    assert_eq!(SourceTable::expand("s{0..63}.t{0..63}", 2).unwrap().len(), 4_096);
+    for large in ["s{0..63}.t{0..64}", "s.t{0..18446744073709551615}", &"{a,b}".repeat(100)] {
+        assert!(SourceTable::expand(large, 2).unwrap_err().message.contains("8192"), "{large}");
+    }
+}
+
+#[test]
+fn a_verification_counts_all_differences_and_keeps_few_short_examples() {
+    let mut found = Verification::default();
+    found.note(Difference::Missing, b"\xc3\xa4\xff");
+    found.note(Difference::Extra, &[b'k'; 5_000]);
+    (0..20).for_each(|_| found.note(Difference::Different, b"k"));
+    assert_eq!((found.missing, found.extra, found.differences(), found.examples.len()), (1, 1, 22, 10));
+    assert_eq!(found.examples[..2], [r"missing: ä\xff".to_owned(), format!("extra: {}…", "k".repeat(100))]);
 }

@@ -68,6 +68,8 @@ const METHODS: &[(&str, Decision)] = &[
     ("/trivet.v1.Kv/Rollback", Decision::Rows),
     ("/trivet.v1.Kv/Changes", Decision::Rows),
     ("/trivet.v1.Kv/ChangesPage", Decision::Rows),
+    ("/trivet.v1.Kv/Claim", Decision::Rows),
+    ("/trivet.v1.Kv/Feed", Decision::Rows),
     ("/trivet.v1.Kv/Pipeline", Decision::Rows),
     ("/trivet.v1.Kv/Snapshot", by!(v1::SnapshotRequest, snapshot)),
     ("/trivet.internal.Peer/Frames", Decision::Nodes),
@@ -275,11 +277,12 @@ fn create_view(scope: &Scope<'_>, request: v1::CreateViewRequest) -> Checked {
     scope.defines(&definition.name, &request)
 }
 
-/// A link copies its table. The audit log records only valid definitions, because others may contain a secret.
+/// A link reads or writes its table. The audit log records only valid definitions, because others may contain a secret.
 fn create_link(scope: &Scope<'_>, request: v1::CreateLinkRequest) -> Checked {
     scope.looks(Need::Cluster(Cluster))?;
     let link = request.link()?;
-    scope.reads(&[&link.from.table])?;
+    let right = if link.is_source() { Write } else { Read };
+    scope.looks(Need::Table(right, scope.directory.granted_name(link.table()), Keys::ALL))?;
     Ok(Some(format!("{} {link:?}", request.name)))
 }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use tonic::Extensions;
 use trivet_base::access::{Keys, Need, Right};
-use trivet_base::types::{LINKS_TABLE, Link};
+use trivet_base::types::{LINKS_TABLE, LinkReport};
 use trivet_control::without_key;
 use trivet_node::security::Permit;
 use trivet_wire::admin::{BalanceReport, SlowEntry};
@@ -31,10 +31,15 @@ impl Visible {
         self.meets(Need::Table(Right::Read, table, Keys::ALL))
     }
 
-    /// Whether the caller may see a link. A reader of the runners' table sees all: that table has their statuses and
-    /// names their tables, and a runner must be able to report that it may not read one.
-    pub fn link(&self, link: &Link) -> bool {
-        self.table(&link.from.table) || self.rows(LINKS_TABLE)
+    /// A link, if the caller may see it. A reader of the runners' table sees all: that table has their statuses and
+    /// names their tables, and a runner must be able to report that it may not read one. Other callers see keys only
+    /// if they may read the link's table.
+    pub fn link(&self, mut report: LinkReport) -> Option<LinkReport> {
+        let (table, sees_all) = (report.row.link.table(), self.rows(LINKS_TABLE));
+        if let Some(found) = report.status.verification.as_mut().filter(|_| !sees_all && !self.rows(table)) {
+            found.examples.clear();
+        }
+        (sees_all || self.table(table)).then_some(report)
     }
 
     /// Removes the keys and fields of documents from a description, unless the caller may read the view's sources.

@@ -12,16 +12,16 @@ const PATHS: [&str; 4] = ["x", "x/y", "xy", "z"];
 const ACTIONS: [LinkAction; 5] =
     [LinkAction::Pause, LinkAction::Resume, LinkAction::Sweep, LinkAction::Retry, LinkAction::Drop];
 
-fn apply(model: &mut Model, build: impl FnOnce(&Directory) -> Result<Option<Write>>) -> Result<bool> {
+pub(super) fn apply(model: &mut Model, build: impl FnOnce(&Directory) -> Result<Option<Write>>) -> Result<bool> {
     Ok(build(&model.directory())?.is_some_and(|write| model.write(&write).is_some()))
 }
 
-fn new_table(directory: &Directory, request: NewTable) -> Result<Option<Write>> {
+pub(super) fn new_table(directory: &Directory, request: NewTable) -> Result<Option<Write>> {
     create_table(directory, &request, around(directory, 1)).map(|creation| Some(creation.write))
 }
 
 /// A catalog with the first three of [`TABLES`].
-fn catalog() -> Model {
+pub(super) fn catalog() -> Model {
     let mut model = founded(1);
     for name in &TABLES[..3] {
         apply(&mut model, |directory| new_table(directory, table(name, 1, 1))).expect("a table");
@@ -31,8 +31,8 @@ fn catalog() -> Model {
 }
 
 fn link(table: &str, path: &str) -> Link {
-    let to = LinkTarget { connection: "lake".into(), path: Some(path.into()), interval: None };
-    Link { from: LinkSource { table: table.into() }, to, ..Link::default() }
+    let to = LinkTarget { connection: "lake".into(), path: Some(path.into()), ..LinkTarget::default() };
+    Link { from: LinkSource { table: table.into(), ..LinkSource::default() }, to, ..Link::default() }
 }
 
 fn new_link(directory: &Directory, name: &str, link: &Link) -> Result<Option<Write>> {
@@ -90,7 +90,7 @@ fn requests_are_counted_and_a_paused_link_refuses_work() {
     }
     let directory = model.directory();
     let row = directory.link("out").expect("a link");
-    assert_eq!((row.paused, row.requests), (false, LinkRequests { sweeps: 1, retries: 2, resumes: 3 }));
+    assert_eq!((row.paused, row.requests), (false, LinkRequests { sweeps: 1, retries: 2, resumes: 3, verifies: 0 }));
     assert_eq!(reason(change_link(&directory, "other", pause)), Reason::UnknownDocument);
 }
 

@@ -1,0 +1,80 @@
+//! A link in the catalog: its id, and the requests of operators.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+use super::{ConnectionKind, Link};
+use crate::types::{TableId, Timestamp};
+
+/// A random number that distinguishes a link from all others with its name, also in other clusters.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct LinkId(pub u64);
+
+impl LinkId {
+    /// The name of the link's replication slot on the PostgreSQL server with this index in `from.connections`.
+    pub fn slot(self, connection_index: usize) -> String {
+        format!("trivet_{self}_{connection_index}")
+    }
+}
+
+impl fmt::Display for LinkId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{:016x}", self.0)
+    }
+}
+
+/// How often operators have requested each action. The runner counts the requests that it has handled in the same way.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct LinkRequests {
+    /// Requests to copy all rows again.
+    pub sweeps: u64,
+    /// Requests to retry the dead letters.
+    pub retries: u64,
+    /// Requests to continue after a pause or a stop.
+    pub resumes: u64,
+    /// Requests to compare the table with the database.
+    pub verifies: u64,
+}
+
+/// A command for an existing link.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum LinkAction {
+    /// Copy nothing until the link is resumed.
+    Pause,
+    /// Continue after a pause or a stop.
+    Resume,
+    /// Copy all rows again.
+    Sweep,
+    /// Send the rows of the dead letters again. A link from a database repairs all rows that differ.
+    Retry,
+    /// Compare the table with the database, and change neither.
+    Verify,
+    /// Remove the link. The target keeps its data.
+    Drop,
+}
+
+/// A link in the catalog.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LinkRow {
+    /// The id of the link.
+    pub id: LinkId,
+    /// Its definition.
+    pub link: Link,
+    /// The kind that its connections had when it was created, if known.
+    #[serde(default)]
+    pub kind: Option<ConnectionKind>,
+    /// The table that the definition names.
+    pub table: TableId,
+    /// When the link was created, in milliseconds since 1970.
+    pub created_ms: u64,
+    /// Whether an operator has paused the link.
+    pub paused: bool,
+    /// The requests of operators.
+    pub requests: LinkRequests,
+    /// The table keeps its history from this version on. It follows [`super::LinkStatus::keep_from`].
+    pub keep_from: Timestamp,
+}
