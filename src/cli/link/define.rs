@@ -15,7 +15,9 @@ use crate::common::global::Global;
 /// Maximum size of a file with definitions.
 const FILE_BYTES_MAX: usize = 256 << 10;
 
-/// Tests from this machine whether the targets of links accept records. It needs no cluster, and sends no row.
+/// Tests the other systems of links from this machine. It needs no cluster, and copies no row.
+///
+/// For a database, it checks settings, rights and tables, and prints the statements that correct them.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet link check shop.toml --connections /etc/trivet/connections.toml")]
 pub struct Check {
@@ -26,13 +28,13 @@ pub struct Check {
     connections: PathBuf,
 }
 
-/// Creates the links in a file. Each sends all rows of its table, and then their changes.
+/// Creates the links in a file. Each copies all rows of its source, and then their changes.
 ///
-/// A runner with the link's connection must be running. A link that exists with the same definition stays as it is, so
-/// the command can be repeated. docs/build/links.md describes the fields.
+/// The link's table must exist, and a runner with its connections must be running. A link that exists with the same
+/// definition stays as it is, so the command can be repeated. docs/build/links.md describes the fields.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
-    after_help = "Examples:\n  trivet link create shop.toml\n  echo '[links.orders-out]\n  from = { table = \"orders\" }\n  to = { connection = \"search\" }' | trivet link create -"
+    after_help = "Examples:\n  trivet link create shop.toml\n  echo '[links.orders-out]\n  from = { table = \"orders\" }\n  to = { connection = \"search\" }' | trivet link create -\n  echo '[links.orders-in]\n  from = { connections = [\"db0\"], tables = \"shop.orders_{0..63}\" }\n  to = { table = \"orders\", key = \"{order_id}\" }' | trivet link create -"
 )]
 pub struct Create {
     /// File with the links; '-' reads the standard input
@@ -58,7 +60,10 @@ pub async fn check(args: Check, global: &Global) -> Ended {
             eprintln!("trivet: link {name}: {error}");
             exit = Exit::Error;
         } else if !global.json() {
-            say!("link {name}: the connection {} works", link.to.connection);
+            match link.connections() {
+                [one] => say!("link {name}: the connection {one} works"),
+                several => say!("link {name}: the connections {} work", several.join(", ")),
+            }
         }
         rows.push(json!({"name": name, "error": error}));
     }
@@ -95,6 +100,10 @@ fn parse(text: &str) -> Result<BTreeMap<String, Link>, String> {
         let before = text.bytes().take(error.span().map_or(0, |span| span.start));
         let line = 1 + before.filter(|byte| *byte == b'\n').count();
         match error.message().rsplit_once(", expected ") {
+            Some(("unknown field `connection`", expected)) if expected.contains("`connections`") => {
+                format!("line {line}: `from` takes a list: write `connections = [\"NAME\"]` in place of `connection`")
+            }
+            Some((_, "a sequence")) => format!("line {line}: expected a list in brackets, such as [\"NAME\"]"),
             Some((found, expected)) if found.starts_with("invalid type") => format!("line {line}: expected {expected}"),
             _ => format!("line {line}: {}", error.message()),
         }
@@ -125,6 +134,8 @@ mod tests {
             ("to = { url = 'https://a:hunter2@b' }", "line 3: unknown field `url`"),
             ("to = https://a:hunter2@b", "line 3: "),
             ("to = { connection = 'https://a:hunter2@b' }", "connections file"),
+            ("to = {}\n[links.in]\nfrom.connection = 'hunter2'", "line 5: `from` takes a list"),
+            ("to.exclude = 'hunter2'", "line 3: expected a list"),
             ("", "missing field `to`"),
         ] {
             let error = parse(&format!("{START}{line}")).unwrap_err();

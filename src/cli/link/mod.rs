@@ -1,10 +1,12 @@
-//! The subcommands of `trivet link`: `define` checks and creates links, `steer` changes them and waits for their
-//! runner, `show` prints them, and `runner` runs them.
+//! The subcommands of `trivet link`: `define` checks and creates links, `steer` changes them, `verify` compares them
+//! with their databases, `watch` waits for their runner, `show` prints them, and `runner` runs them.
 
 mod define;
 mod runner;
 mod show;
 mod steer;
+mod verify;
+mod watch;
 
 use clap::Subcommand;
 use trivet_base::types::{Error, LinkAction, LinkReport, Reason, Result};
@@ -13,7 +15,7 @@ use trivet_client::Client;
 use crate::common::exit::Ended;
 use crate::common::global::Global;
 
-/// Send the rows and changes of tables to webhooks, files and S3.
+/// Feed tables from MySQL, PostgreSQL and Kafka, or send them there and to webhooks, files and S3.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Verb {
     Run(runner::Args),
@@ -25,26 +27,34 @@ pub enum Verb {
     /// Shows the status and the definition of a link.
     #[command(after_help = "Example:\n  trivet link describe orders-out")]
     Describe(Named),
-    /// Waits until a link has delivered all writes that were acknowledged before this command.
+    /// Waits until a link has copied all changes that its source had committed before this command.
     ///
     /// The exit code is 6 if the link has dead letters, 1 if it is paused or has stopped, and 4 after the timeout.
     #[command(after_help = "Example:\n  trivet link wait orders-out --timeout 1h")]
     Wait(steer::Args),
-    /// Pauses a link. Its table keeps the unsent changes for up to a day beyond its history window.
+    Verify(verify::Args),
+    /// Pauses a link.
+    ///
+    /// A table keeps unsent changes for up to a day beyond its history window. A database or topic that feeds a table
+    /// keeps them only as long as its own settings allow.
     #[command(after_help = "Example:\n  trivet link pause orders-out")]
     Pause(steer::Args),
-    /// Continues a link that is paused or has stopped.
+    /// Continues a link that is paused or has stopped, at the same position.
     #[command(after_help = "Example:\n  trivet link resume orders-out")]
     Resume(steer::Args),
-    /// Sends all rows again, between two markers, in place of the unsent changes.
+    /// Gives up the position of a link, and copies all rows again.
     ///
-    /// The command returns when the sweep has begun. `trivet link wait` waits for its end.
+    /// Use it if the history or log that the link needs is gone. The target keeps its old rows meanwhile. The command
+    /// returns when the sweep has begun, and `trivet link wait` waits for its end. It is refused while the link is paused.
     #[command(after_help = "Example:\n  trivet link sweep orders-out")]
     Sweep(steer::Args),
-    /// Lists the dead letters of a link: the keys whose newest record the receiver has refused.
+    /// Lists the dead letters of a link: the keys whose newest row it could not copy, with the reason.
     #[command(after_help = "Example:\n  trivet link bad orders-out")]
     Bad(Named),
-    /// Sends the current rows of the dead letters again. The exit code is 6 if dead letters remain.
+    /// Copies the current rows of the dead letters again. The exit code is 6 if dead letters remain.
+    ///
+    /// A link from a database reads all its tables for that, and repairs every row that differs. The command is refused
+    /// while the link is paused, and for a link from a topic.
     #[command(after_help = "Example:\n  trivet link retry orders-out")]
     Retry(steer::Args),
     Drop(steer::Drop),
@@ -66,6 +76,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         Verb::Describe(link) => show::describe(&link.name, global).await,
         Verb::Bad(link) => show::dead_letters(&link.name, global).await,
         Verb::Wait(args) => steer::wait(args, global).await,
+        Verb::Verify(args) => verify::run(args, global).await,
         Verb::Pause(args) => steer::request(args, LinkAction::Pause, global).await,
         Verb::Resume(args) => steer::request(args, LinkAction::Resume, global).await,
         Verb::Sweep(args) => steer::request(args, LinkAction::Sweep, global).await,

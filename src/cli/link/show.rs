@@ -1,7 +1,7 @@
 //! `trivet link list`, `describe` and `bad`.
 
 use serde_json::{Map, Value, json};
-use trivet_base::types::LinkReport;
+use trivet_base::types::{LinkReport, Verification};
 use trivet_link::DeadLetter;
 
 use super::define::Definitions;
@@ -11,7 +11,7 @@ use crate::common::global::Global;
 use crate::common::{text, time};
 use crate::render::Table;
 
-const COLUMNS: [&str; 8] = ["link", "table", "connection", "state", "lag", "rows", "dead letters", "runner"];
+const COLUMNS: [&str; 8] = ["link", "from", "to", "state", "lag", "rows", "dead letters", "runner"];
 /// A lag of at least this many milliseconds is shown in whole seconds.
 const COARSE_MS: u64 = 10_000;
 
@@ -30,6 +30,9 @@ pub async fn list(global: &Global) -> Ended {
             if let Some(error) = &link.status.error {
                 say!("{}: {error}", link.name);
             }
+            if let Some(hint) = collisions(link) {
+                say!("{}: {hint}", link.name);
+            }
         }
     }
     Ok(Exit::Ok)
@@ -43,8 +46,10 @@ pub async fn describe(name: &str, global: &Global) -> Ended {
         return Ok(Exit::Ok);
     }
     let mut table = Table::new(&[]);
-    for (label, cell) in COLUMNS.into_iter().zip(cells(&link)).chain(link.status.error.map(|error| ("error", error))) {
-        table.row(vec![label.to_owned(), cell]);
+    for (label, cell) in COLUMNS.into_iter().zip(cells(&link)).chain(details(&link)) {
+        for (index, line) in cell.split('\n').enumerate() {
+            table.row(vec![if index == 0 { label } else { "" }.to_owned(), line.to_owned()]);
+        }
     }
     let definition = toml::to_string(&Definitions { links: [(link.name, link.row.link)].into() });
     say_text!("{}\n{}", table.render(), definition.map_err(|error| Stop::error(error.to_string()))?);
@@ -61,7 +66,8 @@ pub async fn dead_letters(name: &str, global: &Global) -> Ended {
         say!("link {name} has no dead letters");
     } else {
         let mut table = Table::new(&["key", "version", "reason"]);
-        for DeadLetter { key, version, reason } in letters {
+        for DeadLetter { key, version, reason, from } in letters {
+            let reason = from.map(|table| table + ": ").unwrap_or_default() + &reason;
             table.row(vec![text::show(&key), version.to_string(), reason]);
         }
         say_text!("{}", table.render());
@@ -74,11 +80,11 @@ fn lag_ms(link: &LinkReport) -> u64 {
 }
 
 fn cells(link: &LinkReport) -> [String; COLUMNS.len()] {
-    let lag_ms = lag_ms(link);
+    let (lag_ms, [from, to]) = (lag_ms(link), link.row.link.ends());
     [
         link.name.clone(),
-        link.row.link.from.table.clone(),
-        link.row.link.to.connection.clone(),
+        from,
+        to,
         link.state().as_str().to_owned(),
         if lag_ms < COARSE_MS { format!("{lag_ms}ms") } else { time::show_duration_ms(lag_ms / 1_000 * 1_000) },
         link.status.rows.to_string(),
@@ -87,13 +93,55 @@ fn cells(link: &LinkReport) -> [String; COLUMNS.len()] {
     ]
 }
 
+/// The parts of a status that only some links have.
+fn details(link: &LinkReport) -> impl Iterator<Item = (&'static str, String)> {
+    let LinkReport { row, status, .. } = link;
+    let retained = status.retained.map(|log| match log.bytes_max {
+        0 => format!("{} MiB, without a limit", log.bytes >> 20),
+        limit => format!("{} MiB of at most {} MiB", log.bytes >> 20, limit >> 20),
+    });
+    let repaired = (row.link.from.tables.is_some() || status.mismatches > 0).then(|| status.mismatches.to_string());
+    let details = [
+        ("repaired rows", repaired),
+        ("retained log", retained),
+        ("last verify", status.verification.as_ref().map(verification)),
+        ("warning", collisions(link)),
+        ("error", status.error.clone()),
+    ];
+    details.into_iter().filter_map(|(label, text)| Some((label, text?)))
+}
+
+/// The warning for a link that has seen the same key in several tables.
+pub fn collisions(link: &LinkReport) -> Option<String> {
+    let count = text::count(Some(link.status.collisions).filter(|count| *count > 0)?, "collision");
+    Some(format!(
+        "{count} of keys, where one row hides another: if the ids of the tables overlap, create the link with \
+         `{{_from}}` in `to.key`"
+    ))
+}
+
+/// The result of a verification, and a line for each example.
+pub fn verification(found: &Verification) -> String {
+    let Verification { rows, missing, extra, different, examples, .. } = found;
+    let result = match found.differences() {
+        0 => "no differences".to_owned(),
+        _ => format!("{missing} missing, {extra} extra, {different} different"),
+    };
+    let summary = format!("compared {}, {result}", text::count(*rows, "row"));
+    examples.iter().fold(summary, |text, example| text + "\n  " + example)
+}
+
 /// A link as JSON.
 pub fn to_json(link: &LinkReport) -> Value {
     let LinkReport { name, row, status, .. } = link;
     json!({
-        "name": name, "id": row.id.to_string(), "table": row.link.from.table, "connection": row.link.to.connection,
+        "name": name, "id": row.id.to_string(), "direction": if row.link.is_source() { "source" } else { "sink" },
+        "kind": row.kind, "table": row.link.table(), "connections": row.link.connections(),
         "state": link.state(), "runner": status.runner, "lag_ms": lag_ms(link), "rows": status.rows,
-        "bad_rows": status.bad_rows, "error": status.error, "definition": row.link,
+        "bad_rows": status.bad_rows, "mismatches": status.mismatches, "collisions": status.collisions,
+        "retained_bytes": status.retained.map(|log| log.bytes),
+        "retained_bytes_max": status.retained.map(|log| log.bytes_max),
+        "verification": status.verification, "error": status.error, "definition": row.link,
     })
 }
 
@@ -102,5 +150,6 @@ fn letter_json(letter: DeadLetter) -> Value {
     text::insert(&mut object, "key", &letter.key);
     object.insert("version".into(), letter.version.to_string().into());
     object.insert("reason".into(), letter.reason.into());
+    object.insert("from".into(), letter.from.into());
     object.into()
 }

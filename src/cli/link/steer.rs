@@ -3,23 +3,16 @@
 use std::time::Duration;
 
 use serde_json::json;
-use trivet_base::runtime::{Clock, Instant, sleep};
-use trivet_base::types::{LinkAction, LinkReport, LinkState, Timestamp};
-use trivet_client::Client;
+use trivet_base::types::{ConnectionKind, LinkAction, LinkReport, LinkRow, LinkState, Timestamp};
 
+use super::watch::{Watch, delivered, refuse_dead_letters, refuse_stop};
 use super::{find, show};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::{text, time};
+use crate::common::time;
 
-/// How often a waiting command reads the status.
-const POLL_EVERY: Duration = Duration::from_millis(100);
 /// How long `link create` waits for the start of a link.
 const START_MAX: Duration = Duration::from_secs(5);
-/// A runner reports every second. After this many milliseconds without a status, it has probably ended.
-const SILENT_MS: u64 = 2_500;
-/// Longest timeout: a week.
-const TIMEOUT_MAX: Duration = Duration::from_secs(7 * 86_400);
 
 #[derive(Clone, Debug, clap::Args)]
 pub struct Args {
@@ -30,13 +23,16 @@ pub struct Args {
     timeout: Duration,
 }
 
-/// Drops a link with its position and its dead letters. The table and the target keep their data.
+/// Drops a link with its position and its dead letters. The table and the other system keep their rows.
+///
+/// A table that the link has fed accepts writes again. For PostgreSQL as a source, the runner removes the replication
+/// slots, and the command prints the statements for the case that it cannot.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet link drop orders-out --yes")]
 pub struct Drop {
     /// Name of the link
     name: String,
-    /// Confirm that unsent changes are never to be sent
+    /// Confirm that pending changes are never to be copied
     #[arg(long)]
     yes: bool,
 }
@@ -48,38 +44,62 @@ pub async fn drop(Drop { name, yes }: Drop, global: &Global) -> Ended {
             "the link {name} loses its position and its dead letters; add --yes to confirm"
         )));
     }
-    global.connect().await?.admin().change_link(&name, LinkAction::Drop).await?;
-    say!("{}", if global.json() { json!({"dropped": name}).to_string() } else { format!("dropped link {name}") });
+    let client = global.connect().await?;
+    // An operator must be able to drop a link whose status is unavailable.
+    let found = find(&client, &name).await;
+    client.admin().change_link(&name, LinkAction::Drop).await?;
+    if found.is_err() {
+        eprintln!("trivet: the link could not be read; if PostgreSQL was its source, check `pg_replication_slots`");
+    }
+    let slots = found.map(|link| slots(&link.row)).unwrap_or_default();
+    if global.json() {
+        let slots: Vec<_> = slots.iter().map(|(server, slot)| json!({"connection": server, "slot": slot})).collect();
+        say!("{}", json!({"dropped": name, "slots": slots}));
+        return Ok(Exit::Ok);
+    }
+    say!("dropped link {name}");
+    if !slots.is_empty() {
+        say!("its runner removes the replication slots; if no runner is running or reaches a server, run there:");
+    }
+    for (connection, slot) in slots {
+        say!("  SELECT pg_drop_replication_slot('{slot}');  -- on {connection}");
+    }
     Ok(Exit::Ok)
 }
 
-/// Waits briefly for the start of a link. Fails if it stops before its first record, as in the folder of another link.
+/// The connections on which the link has a replication slot, each with the name of the slot.
+fn slots(row: &LinkRow) -> Vec<(String, String)> {
+    let servers = row.link.from.connections.iter().filter(|_| row.kind == Some(ConnectionKind::Postgres));
+    servers.enumerate().map(|(index, connection)| (connection.clone(), row.id.slot(index))).collect()
+}
+
+/// Waits briefly for the start of a link, and prints its error. Fails if it stops before its first row, as in the
+/// folder of another link.
 pub async fn check_start(name: &str, global: &Global) -> Ended<()> {
-    let watch = Watch::new(Args { name: name.to_owned(), timeout: START_MAX }, global).await?;
-    match watch.until("started", |link| link.state() != LinkState::Starting || link.status.error.is_some()).await {
-        Ok(link) if link.state() == LinkState::Stopped && link.status.keep_from == Timestamp::ZERO => {
-            refuse_stop(&link)
-        }
-        _ => Ok(()),
+    let watch = Watch::new(name.to_owned(), START_MAX, global).await?;
+    let has_started = |link: &LinkReport| link.state() != LinkState::Starting || link.status.error.is_some();
+    let Ok(link) = watch.until("started", has_started).await else { return Ok(()) };
+    match (link.state(), &link.status.error) {
+        (LinkState::Stopped, _) if link.status.keep_from == Timestamp::ZERO => return refuse_stop(&link),
+        (LinkState::Stopped, Some(error)) => eprintln!("trivet: link {name} has stopped: {error}"),
+        (_, Some(error)) => eprintln!("trivet: link {name} keeps trying: {error}"),
+        (_, None) => {}
     }
+    Ok(())
 }
 
 /// Runs `link wait`.
 pub async fn wait(args: Args, global: &Global) -> Ended {
-    let link = Watch::new(args, global).await?.until_delivered().await?;
+    let link = Watch::new(args.name, args.timeout, global).await?.until_delivered().await?;
     refuse_stop(&link)?;
     refuse_dead_letters(&link)?;
-    print(&link, "has delivered all writes", global)
+    print(&link, &format!("has {}", delivered(&link)), global)
 }
 
 /// Runs `link pause`, `resume`, `sweep` and `retry`.
 pub async fn request(args: Args, action: LinkAction, global: &Global) -> Ended {
-    let watch = Watch::new(args, global).await?;
-    watch.client.admin().change_link(&watch.name, action).await?;
-    let mut link = watch.until("confirmed the request, which stays in force", |link| is_handled(link, action)).await?;
-    if link.state() == LinkState::NotRunning {
-        return Err(unavailable(&link, "confirmed the request, which stays in force"));
-    }
+    let watch = Watch::new(args.name, args.timeout, global).await?;
+    let mut link = watch.perform(action).await?;
     if action == LinkAction::Retry {
         if link.status.bad_rows > 0 {
             // A corrected row arrives as a change.
@@ -92,98 +112,12 @@ pub async fn request(args: Args, action: LinkAction, global: &Global) -> Ended {
     }
     let result = match action {
         LinkAction::Pause => "is paused",
+        LinkAction::Sweep if link.row.link.is_source() => "copies all rows again",
         LinkAction::Sweep => "sends all rows again",
         LinkAction::Retry => "has no dead letters",
-        LinkAction::Resume | LinkAction::Drop => "continues",
+        _ => "continues",
     };
     print(&link, result, global)
-}
-
-/// Whether the runner has handled all requests of this kind, or there is no runner to wait for.
-fn is_handled(link: &LinkReport, action: LinkAction) -> bool {
-    let (requested, handled) = (link.row.requests, link.status.handled);
-    match action {
-        _ if link.state() == LinkState::NotRunning => true,
-        LinkAction::Pause => link.state() == LinkState::Paused,
-        LinkAction::Sweep => handled.sweeps == requested.sweeps,
-        LinkAction::Retry => handled.retries == requested.retries,
-        LinkAction::Resume | LinkAction::Drop => handled.resumes == requested.resumes,
-    }
-}
-
-/// Reads the status of one link until a deadline.
-struct Watch {
-    client: Client,
-    name: String,
-    clock: Clock,
-    deadline: Instant,
-}
-
-impl Watch {
-    async fn new(Args { name, timeout }: Args, global: &Global) -> Ended<Watch> {
-        let clock = Clock::system();
-        let deadline = clock.now() + timeout.min(TIMEOUT_MAX);
-        Ok(Watch { client: global.connect().await?, name, clock, deadline })
-    }
-
-    /// Waits until the link has reached `goal`, also through an outage.
-    async fn until(&self, goal: &str, is_reached: impl Fn(&LinkReport) -> bool) -> Ended<LinkReport> {
-        loop {
-            let stop = match find(&self.client, &self.name).await {
-                Ok(link) if is_reached(&link) => return Ok(link),
-                Ok(link) => unavailable(&link, goal),
-                Err(error) => Stop::from(error),
-            };
-            if stop.exit != Exit::Unavailable || self.clock.now() >= self.deadline {
-                return Err(stop);
-            }
-            sleep(POLL_EVERY).await;
-        }
-    }
-
-    /// Waits until the link has passed a new snapshot, is paused or has stopped. The result depends on no clock.
-    async fn until_delivered(&self) -> Ended<LinkReport> {
-        let table = find(&self.client, &self.name).await?.row.link.from.table;
-        let version = self.client.snapshot(&[&table]).await?;
-        self.until("delivered all writes", |LinkReport { row, status, .. }| {
-            let has_passed = status.state == LinkState::Following && status.keep_from >= version;
-            row.paused || (status.handled == row.requests && (has_passed || status.state == LinkState::Stopped))
-        })
-        .await
-    }
-}
-
-fn unavailable(link: &LinkReport, goal: &str) -> Stop {
-    let (connection, table) = (&link.row.link.to.connection, &link.row.link.from.table);
-    let why = match (link.state(), &link.status.error) {
-        _ if link.status_age_ms > SILENT_MS => {
-            format!("start a runner whose connection {connection} allows the table {table}")
-        }
-        (_, Some(error)) => error.clone(),
-        (LinkState::Following, None) => {
-            "try a longer --timeout; files count only when they close, after `to.interval` (60s by default)".to_owned()
-        }
-        (state, None) => format!("it is {}; try a longer --timeout", state.as_str()),
-    };
-    Stop { exit: Exit::Unavailable, message: format!("link {} has not {goal}: {why}", link.name) }
-}
-
-fn refuse_stop(LinkReport { name, row, status, .. }: &LinkReport) -> Ended<()> {
-    if row.paused {
-        return Err(Stop::error(format!("link {name} is paused: run `trivet link resume {name}`")));
-    }
-    if status.state == LinkState::Stopped {
-        return Err(Stop::error(format!("link {name} has stopped: {}", status.error.as_deref().unwrap_or_default())));
-    }
-    Ok(())
-}
-
-fn refuse_dead_letters(LinkReport { name, status, .. }: &LinkReport) -> Ended<()> {
-    if status.bad_rows == 0 {
-        return Ok(());
-    }
-    let letters = text::count(status.bad_rows, "dead letter");
-    Err(Stop { exit: Exit::Mismatch, message: format!("link {name} has {letters}: see `trivet link bad {name}`") })
 }
 
 fn print(link: &LinkReport, result: &str, global: &Global) -> Ended {

@@ -1,14 +1,22 @@
 //! Links, tested from outside: real runners use webhooks, directories, databases and brokers that the test owns.
 
+pub mod commands;
 mod connections;
 mod faults;
+mod feeds;
 mod files;
+mod kafka;
 mod letters;
 mod lifecycle;
 mod long;
+mod mysql;
+mod postgres;
 mod receiver;
 mod records;
 mod replaced;
-mod servers;
+pub mod servers;
 mod site;
+mod source_age;
+mod sources;
+mod write_behind;
 mod writers;
