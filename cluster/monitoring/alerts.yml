@@ -200,7 +200,7 @@ groups:
           severity: warning
         annotations:
           summary: "No runner has reported on a link for 10 s."
-          remedy: "Start a runner that has the link's connection, with `trivet link run` or the node setting `links.connections`. If one is running, read its log."
+          remedy: "Start a runner that has the link's connections, with `trivet link run` or the node setting `links.connections`. If one is running, read its log."
 
       - alert: TrivetLinkLags
         expr: max by (job, code) (trivet_problems{code="LINK_LAGS"}) > 0
@@ -208,8 +208,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A link is further behind its table than its `max_lag` allows."
-          remedy: "Check with `trivet link describe` that the link advances. Repair its target, or run `trivet link resume` if it is paused."
+          summary: "A link is further behind its source than its `max_lag` allows."
+          remedy: "Check with `trivet link describe` that the link advances. Repair the other system, or run `trivet link resume` if it is paused."
 
       - alert: TrivetLinkStopped
         expr: max by (job, code) (trivet_problems{code="LINK_STOPPED"}) > 0
@@ -218,7 +218,7 @@ groups:
           severity: warning
         annotations:
           summary: "A link cannot continue without an operator."
-          remedy: "Remove the cause that `trivet link describe` names, and run `trivet link resume`. If the link's history was trimmed, run `trivet link sweep`."
+          remedy: "Remove the cause that `trivet link describe` names, and run `trivet link resume`. If the history or log that the link needs is gone, run `trivet link sweep`."
 
       - alert: TrivetLinkBadRows
         expr: max by (job, code) (trivet_problems{code="LINK_BAD_ROWS"}) > 0
@@ -226,8 +226,17 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The target of a link has refused rows."
-          remedy: "List them with `trivet link bad`. Correct the rows or the target, and run `trivet link retry`."
+          summary: "A link could not copy some rows."
+          remedy: "List them with `trivet link bad`. Correct the rows or the target, and run `trivet link retry`. For a topic as the source, produce corrected records."
+
+      - alert: TrivetLinkRetainsLog
+        expr: max by (job, code) (trivet_problems{code="LINK_RETAINS_LOG"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "PostgreSQL keeps at least half of the log that it allows for a link."
+          remedy: "Let the link continue, end long transactions in the database, or raise `max_slot_wal_keep_size`. At the limit, the link stops and needs `trivet link sweep`."
 
       - alert: TrivetUnreachable
         expr: up{job=~"trivet.*"} == 0
@@ -255,6 +264,24 @@ groups:
         annotations:
           summary: "Rows of a view differed from its sources."
           remedy: "Check the repair with `trivet view verify`, and report the lines about it in the node's log."
+
+      - alert: TrivetLinkMismatch
+        expr: max by (job, link) (increase(trivet_link_mismatches_total[1h])) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A link has repaired rows that differed from its database."
+          remedy: "Look for writes that bypass the database's log, such as cascades in MySQL. Check the repair with `trivet link verify`."
+
+      - alert: TrivetLinkCollisions
+        expr: max by (job, link) (increase(trivet_link_collisions_total[1h])) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Rows of several source tables have the same key, so one hides the others."
+          remedy: "If the ids of the tables overlap, create the link with `{_from}` in `to.key`. Rows that move between tables need no action."
 
       - alert: TrivetSpansDropped
         expr: rate(trivet_spans_dropped_total[5m]) > 0

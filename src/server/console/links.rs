@@ -1,7 +1,7 @@
 //! The links with their status, for the page "Links".
 
 use serde::Serialize;
-use trivet_base::types::{LinkReport, LinkState, Result};
+use trivet_base::types::{LinkReport, LinkState, Result, RetainedLog};
 
 /// The response of `/api/v1/links`.
 #[derive(Default, Serialize)]
@@ -17,10 +17,17 @@ struct Entry {
     lag_ms: u128,
     max_lag_ms: u128,
     name: String,
-    table: String,
-    connection: String,
+    is_source: bool,
+    from: String,
+    to: String,
     rows: u64,
     bad_rows: u64,
+    mismatches: u64,
+    collisions: u64,
+    /// The differences that the last verification has found.
+    differences: Option<u64>,
+    /// The log that the database keeps, if it has reached half of its limit.
+    high_log: Option<RetainedLog>,
     runner: String,
     error: Option<String>,
 }
@@ -36,15 +43,21 @@ impl LinkList {
 
 impl Entry {
     fn of(report: LinkReport) -> Entry {
+        let [from, to] = report.row.link.ends();
         Entry {
             state: report.state(),
             lag_ms: report.lag().as_millis(),
             max_lag_ms: report.row.link.max_lag().as_millis(),
             name: report.name,
-            table: report.row.link.from.table,
-            connection: report.row.link.to.connection,
+            is_source: report.row.link.is_source(),
+            from,
+            to,
             rows: report.status.rows,
             bad_rows: report.status.bad_rows,
+            mismatches: report.status.mismatches,
+            collisions: report.status.collisions,
+            differences: report.status.verification.map(|found| found.differences()),
+            high_log: report.status.retained.filter(|log| log.is_high()),
             runner: report.status.runner,
             error: report.status.error,
         }

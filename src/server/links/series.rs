@@ -48,9 +48,19 @@ impl Series {
             text + "\n"
         };
         [
-            metric("trivet_link_lag_seconds", "gauge", "Lag behind the table", |link| link.lag().as_secs_f64()),
-            metric("trivet_link_rows_total", "counter", "Rows and changes sent", |link| link.status.rows as f64),
+            metric("trivet_link_lag_seconds", "gauge", "Lag behind the source", |link| link.lag().as_secs_f64()),
+            metric("trivet_link_rows_total", "counter", "Rows and changes copied", |link| link.status.rows as f64),
             metric("trivet_link_bad_rows", "gauge", "Dead letters", |link| link.status.bad_rows as f64),
+            metric("trivet_link_mismatches_total", "counter", "Rows repaired", |link| link.status.mismatches as f64),
+            metric(
+                "trivet_link_collisions_total",
+                "counter",
+                "Rows with the key of another source table's row",
+                |link| link.status.collisions as f64,
+            ),
+            metric("trivet_link_retained_bytes", "gauge", "Log that PostgreSQL keeps", |link| {
+                link.status.retained.unwrap_or_default().bytes as f64
+            }),
         ]
         .concat()
     }

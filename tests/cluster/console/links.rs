@@ -4,6 +4,7 @@ use super::browser::Browser;
 use super::{is_positive, open, start_all};
 use crate::harness::Cluster;
 use crate::link_nodes::{assert_delivers, create_link, prepare, run};
+use crate::links::commands::{create_source, troubled};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_console_shows_a_link_and_its_error() {
@@ -31,4 +32,11 @@ async fn the_console_shows_a_link_and_its_error() {
     browser.shows("[data-name=State]", "Retrying").await;
     browser.shows(".notice.warn", "out: ").await;
     browser.check("links").await;
+
+    let id = create_source(&cluster, trivet).await;
+    trivet(&format!("put trivet.links {{{id}}}/status {}", troubled())).ok();
+    browser.until("[data-name=From]", "both sources", |shown| shown == ["db0,db1/shop.t{0..3}", "t"]).await;
+    let notes = ["1 difference", "{_from}", "of log for it", "repaired 3 rows"];
+    browser.until(".notice", "all notes", |shown| notes.iter().all(|note| shown.concat().contains(note))).await;
+    browser.check("source-link").await;
 }
