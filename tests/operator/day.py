@@ -7,6 +7,7 @@ import copy
 import itertools
 import time
 from collections.abc import Callable, Iterable
+from contextlib import ExitStack
 from dataclasses import dataclass
 from random import Random
 from typing import ClassVar, TypeVar, cast
@@ -124,6 +125,8 @@ class Day:
         self.moments: dict[str, Moment] = {}
         # Faults after which the model still matches the cluster.
         self.harmless: list[Fault] = []
+        # Other servers, which end with the day.
+        self.servers = ExitStack()
         self.step_began_ms = 0
         self._labels = itertools.count(1)
 

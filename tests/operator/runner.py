@@ -123,6 +123,7 @@ def run_day(settings: Settings, nodes: int, steps: Callable[[Day], Iterable[Step
         note([*day.harmless, fault])
     finally:
         day.cluster.close()
+        day.servers.close()
         shutil.rmtree(directory, ignore_errors=True)
     return result
 

@@ -14,11 +14,13 @@ from catalog import Catalog
 from clock import Window
 from day import judge, may, must
 from features.backups import TakeBackup
+from features.edits import Expire, Patch, SetDefaultTtl
 from features.history import History, NoteTime, Rollback, compare_history
 from features.links import CreateLink, DropLink, PauseLink, ResumeLink, replayed
 from features.nodes import Restart
 from features.restores import Restore
 from features.rows import Delete, Import, Put, Read, Wait
+from features.sources import ChangeSource, DropSource, FeedTable
 from features.tables import CreateTable, RenameTable, Table, TruncateTable, Version
 from features.views import CreateView, Definition, DropView, ReadView
 from features.watches import ContinueWatch, Follower, StartWatch
@@ -164,6 +166,18 @@ class LinkedTables(unittest.TestCase):
         steps += [*replacements, Restore(moment="t2", new_cluster=True)]
         settings = Settings(Path(os.environ["TRIVET_BINARY"]).absolute(), 120, long=False, keep_going=False)
         self.assertEqual(replay(settings, Script(1, steps)).findings, {})
+
+    def test_the_binary_agrees_during_and_after_a_link_from_a_database(self):
+        replacements = [TruncateTable("carts"), Restore(replace=True), RenameTable("carts", "sales")]
+        steps = [FeedTable("carts"), NoteTime("t1"), TakeBackup("t2"), *replacements, SetDefaultTtl("carts", clock.HOUR)]
+        steps += [CreateView("by_user", ["carts"]), ChangeSource("k1"), Put("carts", "k1"), Import("carts"), Restart()]
+        steps += [ChangeSource("k4", 7, cure="verify"), Rollback("carts", "k1", "t1"), StartWatch("w1", "carts", "t1")]
+        steps += [ReadView("by_user"), DropView("by_user"), DropSource(), Put("carts", "k1"), *replacements]
+        steps += [Patch("sales", "k2"), Expire("sales", "k3", clock.HOUR), FeedTable("sales"), History("sales", "k2")]
+        settings = Settings(Path(os.environ["TRIVET_BINARY"]).absolute(), 120, long=False, keep_going=False)
+        result = replay(settings, Script(1, steps))
+        self.assertEqual(result.findings, {})
+        self.assertEqual(result.counts["FeedTable", "done"], 2, "this test needs MariaDB")
 
 
 class Shrinking(unittest.TestCase):

@@ -18,7 +18,7 @@ from features.rows import (
     draw_target,
     read,
 )
-from features.tables import Table, Version, draw_table, existing
+from features.tables import Table, Version, draw_table, existing, fed_table, unwritable
 
 
 def require(day: Day) -> None:
@@ -62,7 +62,7 @@ class Patch(Step):
         is_enough = isinstance(document, dict) and document.get("amount", 0) >= self.amount
         words = ["patch", self.table, self.key, "--add", f"amount=-{self.amount}", "--if", f"amount>={self.amount}"]
         words += ["--set", f'user="{self.user}"'] if self.user else ["--remove", "user"]
-        if not day.attempt(words, must(not is_enough, "the condition does not hold", 3)):
+        if not day.attempt(words, must(not is_enough, "the condition does not hold", 3) + unwritable(day, self.table)):
             return False
         document["amount"] -= self.amount
         if self.user:
@@ -94,7 +94,7 @@ class BoundedIncrement(Step):
         value = str(row.value) if row else "0"
         total = int(value) + self.amount if value.isdigit() else 0
         reasons = must(not value.isdigit(), "the value is no integer", "NOT_AN_INTEGER")
-        reasons += must(not 0 <= total <= self.maximum, "the sum is out of bounds", 3)
+        reasons += must(not 0 <= total <= self.maximum, "the sum is out of bounds", 3) + unwritable(day, self.table)
         words = ["incr", self.table, self.key, str(self.amount), "--min", "0", "--max", str(self.maximum)]
         answer = day.attempt([*words, *option("--ttl", self.ttl_ms and clock.duration(self.ttl_ms))], reasons)
         if not answer:
@@ -123,7 +123,7 @@ class Expire(Step):
         existing(day, self.table)
         row = current(day, self.table, self.key)
         words = ["expire", self.table, self.key, clock.duration(self.ttl_ms) if self.ttl_ms else "never"]
-        answer = day.attempt(words, must(not row, "the key has no value", 3))
+        answer = day.attempt(words, must(not row, "the key has no value", 3) + unwritable(day, self.table))
         if not answer or not row:
             return False
         record(day, self.table, replace(row, expiry=answer.window.later(self.ttl_ms) if self.ttl_ms else None))
@@ -144,7 +144,10 @@ class SetDefaultTtl(Step):
 
     def run(self, day: Day) -> bool:
         table = existing(day, self.table)
-        day.demand("table", "alter", self.table, "--ttl", clock.duration(self.ttl_ms) if self.ttl_ms else "never")
+        words = ["table", "alter", self.table, "--ttl", clock.duration(self.ttl_ms) if self.ttl_ms else "never"]
+        reasons = must(self.ttl_ms and self.table == fed_table(day), "a link feeds the table", "TABLE_IN_USE")
+        if not day.attempt(words, reasons):
+            return False
         table.default_ttl_ms = self.ttl_ms
         return True
 
@@ -172,6 +175,7 @@ class Transact(Step):
         lines: list[dict[str, object]] = [{"table": self.table, "if": self.key, "absent": True}]
         lines += [{"table": name, "put": key, "value": self.value} for name, key in targets]
         reasons = must(current(day, self.table, self.key), "the key has a value", 3)
+        reasons += unwritable(day, self.table) + unwritable(day, self.other_table)
         file = day.shell.write("transaction.jsonl", "\n".join(map(json.dumps, lines)))
         answer = day.attempt(["transact", file], reasons)
         for table, (name, key) in zip(tables, targets, strict=True):
@@ -209,7 +213,10 @@ class RollbackRows(Step):
             return False
         shown = sorted((line["now"] or line["would_become"])["key"] for line in preview.lines())
         expect(shown, keys, "`rollback --dry-run` shows wrong keys")
-        report = day.demand(*words).json()
+        answer = day.attempt(words, unwritable(day, self.table) if keys else [])
+        if not answer:
+            return False
+        report = answer.json()
         restored = sum(key in then for key in keys)
         expect((report["restored"], report["deleted"]), (restored, len(keys) - restored), "`rollback` counts wrongly")
         table.versions += [then.get(key, Version(key, None)) for key in keys]

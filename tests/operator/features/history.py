@@ -12,7 +12,7 @@ from day import Day, Moment, Reason, Skip, Step, expect, judge, may, must, pick
 from shell import POLL_SECONDS, Fault, Variable
 
 from features.rows import draw_key, draw_target, is_absent_key, read, record_deletion
-from features.tables import Table, draw_table, existing
+from features.tables import Table, draw_table, existing, unwritable
 
 
 def past(day: Day, name: str, moment: Moment) -> tuple[Table, list[Reason]]:
@@ -200,7 +200,7 @@ class Rollback(Step):
                 returns = row is not None and not (row.expiry and row.expiry.is_before(preview.window))
                 expect(preview.json()["would_become"]["found"], returns, "`rollback --dry-run` shows a wrong state")
         answer = day.shell.run(*words)
-        if not judge(answer, past(day, self.table, moment)[1]):
+        if not judge(answer, past(day, self.table, moment)[1] + unwritable(day, self.table)):
             return False
         if row and not (row.expiry and row.expiry.is_before(answer.window)):
             table.versions.append(row)

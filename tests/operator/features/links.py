@@ -12,7 +12,7 @@ from day import Day, Part, Reason, Skip, Step, expect, must, pick
 from shell import Answer, Fault
 
 from features.tables import NAMES as TABLE_NAMES
-from features.tables import draw_table, existing
+from features.tables import SOURCE_LINK, draw_table, existing, fed_table
 
 NAMES = ("audit", "lake")
 DIRECTORY = "linked"
@@ -100,6 +100,8 @@ class Links(Part):
             return
         listed = {one["name"]: (one["table"], one["state"] == "paused") for one in day.demand("link", "list").json()}
         expected = {name: (link.table, link.paused_at is not None) for name, link in self.named.items()}
+        if fed := fed_table(day):
+            expected[SOURCE_LINK] = (fed, False)
         expect(listed, expected, "`link list` shows wrong links")
         for name in self.named:
             WaitForLink(name).run(day)
@@ -118,9 +120,14 @@ def ensure_runner(day: Day) -> None:
     directory.mkdir(exist_ok=True)
     file = day.shell.write("connections.toml", f'[disk]\nurl = "{directory.as_uri()}"\ntables = {json.dumps(TABLE_NAMES)}')
     day.cluster.accompany(RUNNER, ["link", "run", "--connections", file, "--name", RUNNER])
+    await_offer(day, "disk")
+
+
+def await_offer(day: Day, connection: str) -> None:
+    """Waits until the runner offers a connection."""
     with day.shell.quietly():
         offer = ("get", LINKS_TABLE, f"{{runners}}/{RUNNER}")
-        day.eventually(lambda: day.shell.run(*offer).exit_code == 0, "a runner never offers its connections")
+        day.eventually(lambda: connection in day.shell.run(*offer).output, "a runner never offers its connections")
 
 
 def draw_link(day: Day, random: Random, *, paused: bool = False) -> str:

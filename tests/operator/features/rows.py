@@ -10,7 +10,7 @@ from clock import HOUR, SECOND
 from day import Day, Moment, Step, expect, judge, must, option
 from shell import Answer
 
-from features.tables import QUIET, Table, Version, draw_table, existing
+from features.tables import QUIET, Table, Version, draw_table, existing, unwritable
 
 KEYS = ("k1", "k2", "k3", "k4", "k5")
 USERS = ("ana", "ben", "cem")
@@ -87,7 +87,7 @@ class Put(Step):
 
     def run(self, day: Day) -> bool:
         words = ["put", self.table, self.key, self.value, *option("--ttl", self.ttl_ms and clock.duration(self.ttl_ms))]
-        answer = day.attempt(words, day.stored[Catalog].unknown(self.table))
+        answer = day.attempt(words, unwritable(day, self.table))
         if not answer:
             return False
         table = existing(day, self.table)
@@ -115,7 +115,8 @@ class Delete(Step):
     def run(self, day: Day) -> bool:
         keys = [key for key in KEYS if self.prefix and key.startswith(self.key) and current(day, self.table, key)]
         words = ["del", self.table, self.key, *option("--prefix", self.prefix)]
-        answer = day.attempt(words, day.stored[Catalog].unknown(self.table))
+        writes = keys or not self.prefix
+        answer = day.attempt(words, unwritable(day, self.table) if writes else day.stored[Catalog].unknown(self.table))
         if not answer:
             return False
         if self.prefix:
@@ -139,7 +140,7 @@ class PutIfAbsent(Step):
         return cls(draw_target(day, random), random.choice(KEYS), draw_document(random))
 
     def run(self, day: Day) -> bool:
-        reasons = day.stored[Catalog].unknown(self.table)
+        reasons = unwritable(day, self.table)
         reasons += must(current(day, self.table, self.key), "the key has a value", 3)
         answer = day.attempt(["cas", self.table, self.key, self.value, "--absent"], reasons)
         if not answer:
@@ -164,7 +165,7 @@ class Increment(Step):
     def run(self, day: Day) -> bool:
         stored = current(day, self.table, self.key)
         row = stored or Version(self.key, "0")
-        reasons = day.stored[Catalog].unknown(self.table)
+        reasons = unwritable(day, self.table)
         reasons += must(not str(row.value).isdigit(), "the value is no integer", "NOT_AN_INTEGER")
         answer = day.attempt(["incr", self.table, self.key, str(self.amount)], reasons)
         if not answer:
@@ -197,9 +198,10 @@ class Import(Step):
         form = f'{{"id":"i%d","user":"u%d","shop":1,"amount":7,"at":"{TIMES[2]}","text":"%0{self.padding_bytes + 1}d"}}'
         documents = {f"i{number}": form % (number, number % 50, 0) for number in range(1, self.rows + 1)}
         shown = f"seq {self.rows} | awk '{{ printf {json.dumps(form + chr(10))}, $1, $1 % 50, 0 }}'"
-        answer = day.demand(
-            "import", self.table, day.shell.write("rows.jsonl", "\n".join(documents.values()), shown), "--key", "{id}"
-        )
+        file = day.shell.write("rows.jsonl", "\n".join(documents.values()), shown)
+        answer = day.attempt(["import", self.table, file, "--key", "{id}"], unwritable(day, self.table))
+        if not answer:
+            return False
         table.versions += [Version(key, value, table.new_expiry(answer)) for key, value in documents.items()]
         return True
 

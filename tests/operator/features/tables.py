@@ -17,6 +17,8 @@ QUIET = "archive"
 NAMES = ("stock", "carts", "sales", QUIET, "stock_old", "manifest.json")
 NAME_WEIGHTS = (8, 8, 8, 8, 2, 1)
 SHORT_HISTORY_MS = 3 * SECOND
+# The name of the link that feeds a table from a database.
+SOURCE_LINK = "intake"
 
 
 @dataclass(frozen=True)
@@ -138,6 +140,16 @@ def linked(catalog: Catalog, name: str) -> list[Reason]:
     """The reason to keep a table that has links, and its name."""
     table = catalog.all(Table).get(name)
     return must(table and table.links, "the table has links", "TABLE_IN_USE")
+
+
+def fed_table(day: Day) -> str | None:
+    """The name of the table that a database feeds."""
+    return next((name for name, table in day.stored[Catalog].all(Table).items() if SOURCE_LINK in table.links), None)
+
+
+def unwritable(day: Day, name: str) -> list[Reason]:
+    """The reasons to refuse any write to a table."""
+    return day.stored[Catalog].unknown(name) + must(name == fed_table(day), "a link feeds the table", "READ_ONLY_TABLE")
 
 
 def in_use(catalog: Catalog, name: str) -> list[Reason]:

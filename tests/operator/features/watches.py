@@ -12,7 +12,7 @@ from day import Day, Part, Reason, Skip, Step, judge, may, must, option, pick
 from shell import Answer, Fault
 
 from features.history import await_deletions, draw_moment
-from features.tables import Table, Version, draw_table, existing
+from features.tables import Table, Version, draw_table, existing, fed_table
 
 REFUSALS = ("CURSOR_TRIMMED", "INVALID_CURSOR", "WRONG_CLUSTER")
 
@@ -90,6 +90,8 @@ class Followers(Part):
 def ensure_change(day: Day, name: str, table: Table, *, needed: bool) -> None:
     """Writes a row if no change is pending, because a watch ends only at its limit."""
     if needed:
+        if name == fed_table(day):
+            raise Skip
         answer = day.demand("put", name, "k1", "{}")
         table.versions.append(Version("k1", "{}", table.new_expiry(answer)))
 
