@@ -1,0 +1,127 @@
+//! Builds the key and the document of a row from the parts of a record.
+
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use trivet_base::types::{Link, Template};
+
+use super::object::{Object, text};
+use super::schema::{Encoding, TYPE_NAMES};
+use super::values::{convert, is_unavailable, write_object};
+
+/// A reason repeats at most this many characters of the name of a field.
+const NAME_CHARS_MAX: usize = 100;
+
+/// An object of a record, with the encodings of its fields.
+#[derive(Clone, Copy)]
+pub struct Fields<'a>(pub &'a Object<'a>, pub &'a Encoding);
+
+/// The key of a record.
+pub enum RecordKey<'a> {
+    /// The record has none.
+    Absent,
+    /// A single value.
+    Plain(Bytes),
+    /// Named fields.
+    Fields(Fields<'a>),
+}
+
+/// The rules of one link.
+#[derive(Clone)]
+pub struct Mapping {
+    /// The definition.
+    pub link: Link,
+    template: Option<Template>,
+    declared: BTreeMap<String, Encoding>,
+}
+
+impl Mapping {
+    /// Parses the template and the types of a link.
+    pub fn new(link: &Link) -> Result<Mapping, String> {
+        let types = &link.from.types;
+        let declared = types.iter().filter_map(|(field, name)| Some((field.clone(), Encoding::declared(name)?)));
+        let declared: BTreeMap<_, _> = declared.collect();
+        let unknown: Vec<&str> = types.keys().filter(|it| !declared.contains_key(*it)).map(String::as_str).collect();
+        if !unknown.is_empty() {
+            return Err(format!("`from.types` has an unknown type for '{}': use {TYPE_NAMES}", unknown.join("', '")));
+        }
+        Ok(Mapping { link: link.clone(), template: link.to.key.as_deref().map(Template::parse).transpose()?, declared })
+    }
+
+    /// The key that follows from the key of a record alone, as for a tombstone.
+    pub fn key_of_record(&self, key: &RecordKey<'_>) -> Result<Bytes, String> {
+        match (key, &self.template) {
+            (RecordKey::Plain(bytes), Some(template)) if template.fields().min() == template.fields().max() => {
+                let text = str::from_utf8(bytes).map_err(|_| "the key of the record is not UTF-8")?;
+                template.key(|_| Ok(Cow::Borrowed(text)))
+            }
+            (RecordKey::Plain(bytes), _) => Ok(bytes.clone()),
+            (RecordKey::Fields(fields), Some(template)) => template.key(|name| self.key_field(*fields, name)),
+            (RecordKey::Fields(fields), None) => {
+                let texts = fields.0.0.iter().map(|(name, json)| key_text(json, self.encoding(*fields, name)));
+                let mut texts = texts.collect::<Option<Vec<_>>>().ok_or("a field of the record's key is unusable")?;
+                if texts.len() > 1 {
+                    texts.iter_mut().for_each(|text| *text = text.replace('%', "%25").replace('/', "%2F"));
+                }
+                let key = Some(texts.join("/")).filter(|key| !key.is_empty());
+                Ok(key.ok_or("the key of the record is empty")?.into())
+            }
+            (RecordKey::Absent, _) => Err("the record has no key: give it one, or set `to.key`".into()),
+        }
+    }
+
+    /// The key of a row. The fields of the record's key take precedence, because a deletion may have no others.
+    pub fn key_of_row(&self, key: &RecordKey<'_>, row: Fields<'_>) -> Result<Bytes, String> {
+        let Some(template) = &self.template else { return self.key_of_record(key) };
+        template.key(|name| match key {
+            RecordKey::Fields(fields) if fields.0.get(name).is_some() => self.key_field(*fields, name),
+            _ => self.key_field(row, name),
+        })
+    }
+
+    fn key_field(&self, fields: Fields<'_>, name: &str) -> Result<Cow<'static, str>, String> {
+        let json = fields.0.get(name).ok_or_else(|| format!("the record lacks the field '{name}' of `to.key`"))?;
+        let text = key_text(json, self.encoding(fields, name));
+        text.map(Cow::Owned).ok_or_else(|| format!("the field '{name}' of `to.key` is neither a text nor a number"))
+    }
+
+    fn encoding<'a>(&'a self, fields: Fields<'a>, name: &str) -> &'a Encoding {
+        self.declared.get(name).unwrap_or_else(|| fields.1.field(name))
+    }
+
+    /// The fields that have Debezium's placeholder instead of a value.
+    pub fn kept(&self, row: Fields<'_>) -> Vec<String> {
+        let kept = row
+            .0
+            .0
+            .iter()
+            .filter(|(name, json)| is_unavailable(json, self.encoding(row, name)) && !self.link.excludes(name));
+        kept.map(|(name, _)| name.clone()).collect()
+    }
+
+    /// The document of a row with this JSON. It has the same bytes, unless a field is excluded or converted.
+    pub fn document(&self, json: &str, row: Fields<'_>, has_kept: bool) -> Result<Bytes, String> {
+        let stays = |name: &str| !self.link.excludes(name) && *self.encoding(row, name) == Encoding::Plain;
+        if !has_kept && row.0.0.iter().all(|(name, _)| stays(name)) {
+            return Ok(Bytes::copy_from_slice(json.as_bytes()));
+        }
+        let fields = row.0.0.iter().filter(|(name, _)| !self.link.excludes(name)).map(|(name, json)| {
+            let encoding = self.encoding(row, name);
+            (name.as_str(), if has_kept && is_unavailable(json, encoding) { "null" } else { *json }, encoding)
+        });
+        let mut out = Vec::with_capacity(json.len());
+        write_object(fields, &mut out).map_err(|name| {
+            format!("the field '{name:.NAME_CHARS_MAX$}' does not fit its type: correct `from.types`, or exclude it")
+        })?;
+        Ok(out.into())
+    }
+}
+
+/// A value as a part of a key.
+pub fn key_text(json: &str, encoding: &Encoding) -> Option<String> {
+    let mut out = Vec::new();
+    convert(json, encoding, &mut out).filter(|()| !is_unavailable(json, encoding))?;
+    let json = String::from_utf8(out).ok()?;
+    if json.starts_with(['"', '{', '[', 'n']) { text(&json) } else { Some(json) }
+}

@@ -1,0 +1,68 @@
+//! A record of a topic, and the headers that a link writes.
+
+use std::ffi::CStr;
+
+use trivet_base::types::{LinkId, Row, Timestamp};
+
+const VERSION: &CStr = c"trivet-version";
+const EXPIRES: &CStr = c"trivet-expires-ms";
+const LINK: &CStr = c"trivet-link";
+const TOKEN: &CStr = c"trivet-token";
+
+/// A record that a consumer has fetched.
+#[derive(Clone, Copy, Default)]
+pub struct Message<'a> {
+    /// Its partition.
+    pub partition: usize,
+    /// Its offset.
+    pub offset: u64,
+    /// The time of the producer or of the broker.
+    pub time_ms: i64,
+    /// Its key.
+    pub key: Option<&'a [u8]>,
+    /// Its value. A tombstone has none.
+    pub value: Option<&'a [u8]>,
+    /// The writer and the version of the row, if a link has written the record.
+    pub stamp: Option<(Writer, Timestamp)>,
+}
+
+/// What a consumer receives.
+#[derive(Clone, Copy)]
+pub enum Fetched<'a> {
+    /// A committed record.
+    Record(Message<'a>),
+    /// This partition has no further record before this offset. Transaction markers and compaction leave such gaps.
+    End(usize, u64),
+    /// This partition lacks the offset of the consumer.
+    Lost(usize),
+}
+
+/// One start of a link that writes to a topic. Tokens are versions, so a later start is greater, even of another link.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Writer {
+    /// The fencing token.
+    pub token: u64,
+    /// The link.
+    pub link: LinkId,
+}
+
+impl Writer {
+    /// Whether this writer is a successor of another one. A successor sends all records whose delivery was not saved
+    /// before its start. So a reader can ignore the former writer after the successor's first record in a partition.
+    pub fn replaces(self, other: Writer) -> bool {
+        self.link == other.link && self.token > other.token
+    }
+
+    /// The headers of the record of a row.
+    pub fn headers(self, row: &Row) -> impl Iterator<Item = (&'static CStr, String)> {
+        [(VERSION, row.timestamp.to_string()), (LINK, self.link.to_string()), (TOKEN, self.token.to_string())]
+            .into_iter()
+            .chain(row.expires_ms.map(|ms| (EXPIRES, ms.to_string())))
+    }
+}
+
+/// Reads the writer and the version from the headers of a record.
+pub fn stamp<'a>(header: impl Fn(&CStr) -> Option<&'a [u8]>) -> Option<(Writer, Timestamp)> {
+    let number = |name, radix| u64::from_str_radix(str::from_utf8(header(name)?).ok()?, radix).ok();
+    Some((Writer { token: number(TOKEN, 10)?, link: LinkId(number(LINK, 16)?) }, Timestamp(number(VERSION, 10)?)))
+}

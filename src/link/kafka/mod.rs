@@ -1,0 +1,26 @@
+//! Links from and to Kafka. Only builds with the cargo feature `kafka` have this module.
+//!
+//! | file | job |
+//! |---|---|
+//! | `native` | the calls of librdkafka, the allow list of brokers, and all unsafe code |
+//! | `topic` | opens clients, and requests the partitions and offsets of a topic |
+//! | `message` | a record of a topic, and the headers that a link writes |
+//! | `source` | a topic as the source of a link |
+//! | `progress` | turns records into events, and keeps what a cursor knows about a topic |
+//! | `format` | turns the bytes of a record into a key and a document |
+//! | `sink` | a topic as the target of a link |
+//! | `stale` | finds the keys that a sweep has not sent |
+
+mod format;
+mod message;
+mod native;
+mod progress;
+mod sink;
+mod source;
+mod stale;
+#[cfg(test)]
+mod tests;
+mod topic;
+
+pub use self::sink::{check, sink};
+pub use self::source::source;

@@ -1,0 +1,214 @@
+//! A topic as the target of a link.
+//!
+//! A row becomes a record with the same key and value, and a deletion a tombstone. A call ends when Kafka has
+//! acknowledged all its records. Consumers of a topic know no markers, so the end of a sweep becomes tombstones for the
+//! keys that the table no longer has.
+//!
+//! Kafka refuses a whole batch because of one record. The sink then halves the refused rows until a single one remains.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use trivet_base::runtime::Instant;
+use trivet_base::types::{Row, Timestamp};
+
+use super::message::{Fetched, Writer};
+use super::native::{Client, Code, Edge, Right, Role};
+use super::stale::Search;
+use super::topic::Topic;
+use crate::connections::Kafka;
+use crate::context::{Context, Failure};
+use crate::position::Position;
+use crate::record::Record;
+use crate::sink::{Refused, Sent, Sink};
+
+/// Maximum number of records in the queue of the producer.
+const QUEUED_MAX: usize = 10_000;
+/// Maximum memory for the keys of a search.
+const SEARCH_BYTES_MAX: usize = 128 << 20;
+/// The status shows an error after Kafka was silent for this long.
+const SILENCE_SHOWN: Duration = Duration::from_secs(3);
+/// The link restarts after Kafka was silent for this long.
+const SILENCE_MAX: Duration = Duration::from_secs(40);
+
+/// Creates the sink of a link. Opens no file and no connection.
+pub fn sink(kafka: &Kafka, context: Context) -> Result<Box<dyn Sink>, Failure> {
+    Ok(Box::new(TopicSink { kafka: kafka.clone(), context, producer: None }))
+}
+
+/// Checks that the topic exists, that its leaders answer, and that the user has the rights. Sends no record.
+pub async fn check(kafka: &Kafka, context: Context) -> Result<(), Failure> {
+    connect(kafka, &context, Role::Producer).await.map(drop)
+}
+
+/// Returns a client, and the ends of the partitions.
+async fn connect(kafka: &Kafka, context: &Context, role: Role) -> Result<(Topic, Vec<u64>), Failure> {
+    let topic = Topic::open(kafka, context.link.to.topic.as_deref().unwrap_or_default(), role).await?;
+    let found = topic.describe(&[Right::RD_KAFKA_ACL_OPERATION_READ, Right::RD_KAFKA_ACL_OPERATION_WRITE]).await?;
+    let ends = topic.offsets(found.partitions, Edge::End).await?;
+    Ok((topic, ends))
+}
+
+struct TopicSink {
+    kafka: Kafka,
+    context: Context,
+    producer: Option<Topic>,
+}
+
+/// Rows with their indexes in the records of a call.
+type Rows = Vec<(usize, Row)>;
+
+impl TopicSink {
+    async fn send_rows(&self, rows: Rows) -> Result<Vec<Refused>, Failure> {
+        let mut stack: Vec<Rows> = rows.chunks(QUEUED_MAX).rev().map(<[_]>::to_vec).collect();
+        let mut refused = Vec::new();
+        while let Some(mut part) = stack.pop() {
+            let failed = self.deliver(part.clone()).await?;
+            if part.len() <= 1 || failed.is_empty() {
+                refused.extend(failed.into_iter().map(|(index, reason)| Refused { index, reason: reason.into() }));
+                continue;
+            }
+            // Kafka may have accepted a later version of a refused key, which must be its last record again.
+            let mut keys = BTreeSet::new();
+            part.retain(|(index, row)| {
+                keys.extend(failed.get(index).map(|_| row.key.clone()));
+                keys.contains(&row.key)
+            });
+            stack.extend([part.split_off(part.len() / 2), part]);
+        }
+        Ok(refused)
+    }
+
+    /// Sends rows once. Returns the indexes of the refused ones, with the reasons.
+    async fn deliver(&self, rows: Rows) -> Result<BTreeMap<usize, &'static str>, Failure> {
+        let topic = self.producer.as_ref().expect("the runner resumes before it sends");
+        let (writer, mut pending) = (Writer { token: self.context.token, link: self.context.id }, rows.len());
+        let produce = move |client: &Client| {
+            rows.iter().for_each(|(index, row)| client.produce(*index, row, writer));
+            Ok(())
+        };
+        topic.run(produce).await?;
+        let (mut failed, mut answered_at) = (BTreeMap::new(), self.context.clock.now());
+        while pending > 0 {
+            let reports = topic.run(Client::reports).await?;
+            self.watch(&mut answered_at, !reports.is_empty(), || topic.explain(Code::MessageTimedOut))?;
+            pending -= reports.len();
+            for (index, code) in reports.into_iter().filter(|(_, code)| *code != Code::NoError) {
+                failed.insert(index, refusal(code).ok_or_else(|| Failure::Restart(topic.explain(code)))?);
+            }
+        }
+        Ok(failed)
+    }
+
+    /// Reports a silence of Kafka, and fails after a long one.
+    fn watch(&self, answered_at: &mut Instant, has_answer: bool, why: impl Fn() -> String) -> Result<(), Failure> {
+        let now = self.context.clock.now();
+        if has_answer {
+            *answered_at = now;
+        } else if now > *answered_at + SILENCE_MAX {
+            return Err(Failure::Restart(why()));
+        } else if now > *answered_at + SILENCE_SHOWN {
+            self.context.error.set(why());
+        }
+        Ok(())
+    }
+
+    async fn delete_stale_keys(&self, sweep: Timestamp) -> Result<(), Failure> {
+        let mut search = Search::new(self.context.id, sweep, SEARCH_BYTES_MAX);
+        while !search.is_done() {
+            search = self.read_topic(search).await?;
+            for keys in search.end_pass().chunks(QUEUED_MAX) {
+                let rows = keys.iter().cloned().map(|key| Row { key, timestamp: sweep, value: None, expires_ms: None });
+                if let Some(refused) = self.send_rows(rows.enumerate().collect()).await?.pop() {
+                    return Err(Failure::Stop(format!("the sweep cannot delete a key, because {}", refused.reason)));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Makes one pass of a search.
+    async fn read_topic(&self, mut search: Search) -> Result<Search, Failure> {
+        let (topic, ends) = connect(&self.kafka, &self.context, Role::Searcher).await?;
+        let (oldest, mut unread) = (topic.offsets(ends.len(), Edge::Oldest).await?, BTreeMap::new());
+        for (partition, (oldest, end)) in oldest.into_iter().zip(ends).enumerate() {
+            if oldest < end {
+                topic.run(move |client| client.start(partition, oldest)).await?;
+                unread.insert(partition, end);
+            }
+        }
+        let mut answered_at = self.context.clock.now();
+        while !unread.is_empty() {
+            let has_answer;
+            let step = move |client: &Client| Ok((read(client, &mut search, &mut unread)?, search, unread));
+            (has_answer, search, unread) = topic.run(step).await?;
+            self.watch(&mut answered_at, has_answer, || topic.explain(Code::OperationTimedOut))?;
+        }
+        Ok(search)
+    }
+}
+
+/// Shows the arrived records to a search, and removes the partitions that reach their ends. Returns whether any arrived.
+fn read(client: &Client, search: &mut Search, unread: &mut BTreeMap<usize, u64>) -> Result<bool, Code> {
+    let mut outcome = Ok(false);
+    client.fetch(&mut |fetched| {
+        let (partition, next) = match fetched {
+            Fetched::Record(message) => {
+                search.note(&message);
+                (message.partition, message.offset + 1)
+            }
+            Fetched::End(partition, offset) => (partition, offset),
+            Fetched::Lost(_) => {
+                outcome = Err(Code::OffsetOutOfRange);
+                return false;
+            }
+        };
+        if unread.get(&partition).is_some_and(|end| *end <= next) {
+            unread.remove(&partition);
+        }
+        outcome = Ok(true);
+        true
+    })?;
+    outcome
+}
+
+/// The reason of a dead letter, if a record of the batch has caused the error.
+fn refusal(code: Code) -> Option<&'static str> {
+    match code {
+        Code::MessageSizeTooLarge | Code::MessageBatchTooLarge => {
+            Some("the record is too large for the topic: raise its `max.message.bytes`")
+        }
+        Code::InvalidRecord | Code::InvalidDifferentRecord => {
+            Some("the topic refuses the record as invalid: see the logs of the brokers")
+        }
+        _ => None,
+    }
+}
+
+impl Sink for TopicSink {
+    fn resume(&mut self, saved: Position) -> BoxFuture<'_, Result<Position, Failure>> {
+        Box::pin(async move {
+            self.producer = Some(connect(&self.kafka, &self.context, Role::Producer).await?.0);
+            Ok(saved)
+        })
+    }
+
+    fn send<'a>(&'a mut self, records: &'a [Record], _: &'a Position) -> BoxFuture<'a, Result<Sent, Failure>> {
+        Box::pin(async move {
+            let mut rows = Vec::new();
+            for (index, record) in records.iter().enumerate() {
+                match record {
+                    Record::Row(row) => rows.push((index, row.clone())),
+                    Record::SweepBegin(_) => {}
+                    Record::SweepEnd(version) => self.delete_stale_keys(*version).await?,
+                }
+            }
+            if let Some(topic) = self.producer.as_ref().filter(|_| rows.is_empty()) {
+                // The errors of an idle producer would accumulate in its queue.
+                topic.run(|client| client.serve(0)).await?;
+            }
+            self.send_rows(rows).await.map(Sent::Delivered)
+        })
+    }
+}

@@ -1,0 +1,151 @@
+//! A topic as the source of a link.
+//!
+//! The link reads all partitions itself. It joins no consumer group and commits no offsets, because the shards store
+//! its position. A broker answers the requests of a connection in order, so requests for offsets have their own client.
+
+use std::sync::Arc;
+use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::Ordering::Relaxed;
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use trivet_base::runtime::Instant;
+
+use super::format::Decoder;
+use super::native::{Client, Code, Edge, Right, Role};
+use super::progress::{Progress, check_identity, cursor, identity};
+use super::topic::Topic;
+use crate::connections::Kafka;
+use crate::context::{Context, Failure};
+use crate::source::{CHUNK_BYTES_MAX, Call, Cursor, Event, Log, Scope, Source, Tables};
+
+/// librdkafka retries a fetch without end. So a log that is silent for this long checks that all leaders answer.
+const SILENCE_MAX: Duration = Duration::from_secs(2);
+
+/// Connects to the topic of a link, and checks that the link can read it.
+pub async fn source(kafka: &Kafka, scope: Scope) -> Result<Box<dyn Source>, Failure> {
+    let context = scope.context;
+    let (decoder, name) = (Decoder::new(&context.link)?, context.link.from.topic.clone().unwrap_or_default());
+    let topic = Topic::open(kafka, &name, Role::Consumer).await?;
+    let id = topic.describe(&[Right::RD_KAFKA_ACL_OPERATION_READ]).await?.id;
+    let inspector = Arc::new(Inspector { topic, context, id, partitions: AtomicUsize::new(0) });
+    inspector.offsets(Edge::End).await?;
+    Ok(Box::new(TopicSource { kafka: kafka.clone(), name, decoder, inspector }))
+}
+
+struct TopicSource {
+    kafka: Kafka,
+    name: String,
+    decoder: Decoder,
+    inspector: Arc<Inspector>,
+}
+
+/// Requests offsets for the source and for its log.
+struct Inspector {
+    topic: Topic,
+    context: Context,
+    id: u128,
+    /// The greatest number of partitions that a broker has reported.
+    partitions: AtomicUsize,
+}
+
+impl Inspector {
+    async fn offsets(&self, edge: Edge) -> Result<Vec<u64>, Failure> {
+        let found = self.topic.describe(&[]).await?;
+        check_identity(&self.context.name, &Cursor::from_iter([identity(self.id)]), found.id)?;
+        let partitions = self.partitions.fetch_max(found.partitions, Relaxed).max(found.partitions);
+        self.topic.offsets(partitions, edge).await
+    }
+}
+
+impl Source for TopicSource {
+    fn begin(&self) -> Call<'_, Cursor> {
+        Box::pin(async {
+            let mut oldest = cursor(&self.inspector.offsets(Edge::Oldest).await?);
+            oldest.add(&identity(self.inspector.id));
+            Ok(oldest)
+        })
+    }
+
+    fn follow<'a>(&'a self, from: &'a Cursor, applied: &'a Cursor) -> Call<'a, Box<dyn Log>> {
+        Box::pin(async move {
+            let (inspector, link) = (self.inspector.clone(), &self.inspector.context.name);
+            check_identity(link, applied, inspector.id)?;
+            let progress = Progress::new(link, self.decoder.clone(), from.clone(), applied.clone());
+            progress.check_ends(&inspector.offsets(Edge::End).await?)?;
+            let topic = Topic::open(&self.kafka, &self.name, Role::Consumer).await?;
+            let progress = Arc::new(Mutex::new(progress));
+            let mut log = TopicLog { topic, inspector, progress, partitions: 0, failure: None };
+            log.add_partitions().await?;
+            Ok(Box::new(log) as Box<dyn Log>)
+        })
+    }
+
+    fn end(&self) -> Call<'_, Cursor> {
+        Box::pin(async { Ok(cursor(&self.inspector.offsets(Edge::End).await?)) })
+    }
+
+    fn tables(&self) -> Option<&dyn Tables> {
+        None
+    }
+}
+
+struct TopicLog {
+    topic: Topic,
+    inspector: Arc<Inspector>,
+    progress: Arc<Mutex<Progress>>,
+    /// The number of started partitions.
+    partitions: usize,
+    /// The failure that follows the last events.
+    failure: Option<Failure>,
+}
+
+impl TopicLog {
+    async fn add_partitions(&mut self) -> Result<(), Failure> {
+        let oldest = self.inspector.offsets(Edge::Oldest).await?;
+        if oldest.len() > self.partitions {
+            // This request makes the consumer learn the leaders of the new partitions.
+            self.topic.offsets(oldest.len(), Edge::Oldest).await?;
+        }
+        for (partition, oldest) in oldest.into_iter().enumerate().skip(self.partitions) {
+            let offset = self.progress.lock().add_partition(oldest)?;
+            self.topic.run(move |client| client.start(partition, offset)).await?;
+            self.partitions += 1;
+        }
+        Ok(())
+    }
+
+    fn now(&self) -> Instant {
+        self.inspector.context.clock.now()
+    }
+}
+
+impl Log for TopicLog {
+    fn next(&mut self) -> Call<'_, Vec<Event>> {
+        Box::pin(async move {
+            let (mut events, mut check_at) = (Vec::new(), self.now() + SILENCE_MAX);
+            while events.is_empty() {
+                self.failure.clone().map_or(Ok(()), Err)?;
+                if self.partitions < self.inspector.partitions.load(Relaxed) || check_at <= self.now() {
+                    self.add_partitions().await?;
+                    check_at = self.now() + SILENCE_MAX;
+                }
+                let progress = self.progress.clone();
+                (events, self.failure) = self.topic.run(move |client| read(client, &mut progress.lock())).await?;
+            }
+            Ok(events)
+        })
+    }
+}
+
+/// The events that have arrived, and the failure after them.
+fn read(client: &Client, progress: &mut Progress) -> Result<(Vec<Event>, Option<Failure>), Code> {
+    let (mut events, mut bytes, mut failure) = (Vec::new(), 0, None);
+    client.fetch(&mut |fetched| {
+        let first = events.len();
+        failure = progress.read(fetched, &mut events).err();
+        bytes += events[first..].iter().map(Event::bytes).sum::<usize>();
+        failure.is_none() && bytes < CHUNK_BYTES_MAX
+    })?;
+    Ok((events, failure))
+}

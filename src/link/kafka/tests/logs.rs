@@ -1,0 +1,95 @@
+//! Tests of the cursor and of the search for stale keys.
+
+use std::collections::BTreeSet;
+
+use bytes::Bytes;
+use trivet_base::types::{LinkId, Timestamp};
+
+use super::{EventKind, Failure, decoder, shown};
+use crate::kafka::message::{Fetched, Message, Writer};
+use crate::kafka::progress::{Progress, cursor};
+use crate::kafka::stale::Search;
+use crate::source::{Cursor, Event};
+
+fn record(offset: u64, key: &'static str, value: Option<&'static str>, link: u64, token: u64) -> Message<'static> {
+    let stamp = Some((Writer { token, link: LinkId(link) }, Timestamp(1)));
+    Message { offset, key: Some(key.as_bytes()), value: value.map(str::as_bytes), stamp, ..Message::default() }
+}
+
+/// Reads a partition that ends at offset 20.
+fn read(log: &[Message<'_>], from: &Cursor, applied: &Cursor) -> Result<Vec<Event>, Failure> {
+    let mut progress = Progress::new("l", decoder("to.key = '{id}'")?, from.clone(), applied.clone());
+    progress.check_ends(&[20])?;
+    let (start, mut events) = (progress.add_partition(0)?, Vec::new());
+    let records = log.iter().copied().filter(|message| message.offset >= start).map(Fetched::Record);
+    records.chain([Fetched::End(0, 20)]).try_for_each(|fetched| progress.read(fetched, &mut events))?;
+    Ok(events)
+}
+
+fn after(events: &[Event]) -> Cursor {
+    events.iter().map(|event| event.span.clone()).collect()
+}
+
+#[test]
+fn a_runner_that_starts_after_any_event_of_a_compacted_log_reads_the_same_rest() {
+    let log = [
+        record(2, "a", None, 1, 5),
+        record(3, "b", None, 1, 7),
+        record(7, "late", None, 1, 5),
+        record(8, "other", None, 2, 3),
+        record(9, "user", Some(r#"{"id":1}"#), 1, 7),
+        record(15, "user", None, 1, 7),
+    ];
+    let all = read(&log, &Cursor::default(), &Cursor::default()).unwrap();
+    let changes = all.iter().filter(|event| event.kind != EventKind::Passed);
+    let changes: Vec<_> = changes.map(|event| format!("{:.22}", shown(&event.kind))).collect();
+    assert_eq!(changes, ["-a", "-b", "-other", r#"1={"id":1}"#, "partition 0 offset 15!"]);
+    assert!(after(&all).includes(&cursor(&[20])));
+    for cut in 0..=all.len() {
+        assert_eq!(read(&log, &after(&all[..cut]), &after(&all)).unwrap(), all[cut..]);
+    }
+}
+
+#[test]
+fn a_log_that_lacks_an_applied_record_stops_the_link() {
+    let none = Cursor::default();
+    let known = after(&read(&[record(4, "a", None, 1, 1)], &none, &none).unwrap()[..2]);
+    for (from, applied) in [(&known, &known), (&none, &known), (&none, &cursor(&[21])), (&none, &cursor(&[0, 1]))] {
+        let found = read(&[record(4, "b", None, 1, 1)], from, applied);
+        assert!(matches!(&found, Err(Failure::Stop(why)) if why.contains("truncated")), "{found:?}");
+    }
+    assert!(read(&[record(5, "a", None, 1, 1)], &known, &known).is_ok(), "compaction may remove the last record");
+}
+
+#[test]
+fn a_search_finds_the_same_stale_keys_with_any_memory() {
+    // The bits of a key choose its records: partition, link, token, version, and whether it is a put. The sweep has
+    // version 9. It has moved some keys to partition 0, and a replaced writer follows it.
+    let steps = [
+        (0, 1, 2, 9, true),
+        (1, 1, 1, 5, true),
+        (1, 1, 1, 6, false),
+        (1, 1, 1, 5, true),
+        (1, 2, 1, 5, true),
+        (1, 1, 2, 9, true),
+        (1, 1, 1, 7, true),
+        (1, 1, 1, 8, false),
+    ];
+    let is_stale = |key: &u8| key & 0b11_0001 == 0 && (key & 0b1000 != 0 || key & 0b110 == 0b10);
+    let expected: BTreeSet<Bytes> = (0..=255).filter(is_stale).map(|key| vec![key].into()).collect();
+    for (bytes_max, passes_expected) in [(1 << 20, 2..3), (1_000, 8..100)] {
+        let (mut search, mut found, mut passes) = (Search::new(LinkId(1), Timestamp(9), bytes_max), BTreeSet::new(), 0);
+        while !search.is_done() {
+            for (bit, (partition, link, token, version, is_put)) in steps.into_iter().enumerate() {
+                let stamp = Some((Writer { token, link: LinkId(link) }, Timestamp(version)));
+                let message = Message { partition, value: is_put.then_some(&[][..]), stamp, ..Message::default() };
+                let keys = (0..=255_u8).filter(|key| (key >> bit) & 1 == 1);
+                keys.for_each(|key| search.note(&Message { key: Some(&[key]), ..message }));
+            }
+            found.extend(search.end_pass());
+            passes += 1;
+        }
+        assert_eq!(found, expected);
+        assert!(passes_expected.contains(&passes), "{passes}");
+    }
+}
