@@ -85,6 +85,9 @@ pub struct Reading {
     /// time
     #[arg(long, value_name = "AGE|any", value_parser = parse_age, conflicts_with = "as_of")]
     or_older: Option<Duration>,
+    /// Fail if the answer may be further than this behind the database or topic that feeds it through a link
+    #[arg(long, value_name = "AGE", value_parser = time::parse_duration, conflicts_with = "as_of")]
+    max_source_age: Option<Duration>,
 }
 
 /// Parses the age of an answer that is good enough during an outage.
@@ -96,6 +99,7 @@ impl Reading {
     /// Returns a handle of the table whose reads use these options.
     pub fn of(&self, table: &Table) -> Table {
         let table = table.at(self.level()).read_from(self.read_from);
+        let table = self.max_source_age.map_or_else(|| table.clone(), |age| table.max_source_age(age));
         self.or_older.map_or_else(|| table.clone(), |age| table.or_older(age))
     }
 

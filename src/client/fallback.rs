@@ -55,11 +55,15 @@ impl Table {
     /// Executes a request. A read may get an older state, if the handle allows that.
     pub(super) async fn execute(&self, request: &Request, anchor: Anchor<'_>) -> Result<Response> {
         let now = self.core.clock.now();
-        match request.level() {
+        let response = match request.level() {
             Some(level) if self.fallback.older.is_some() || self.fallback.value.is_some() => {
                 Box::pin(self.execute_in_steps(request, level, anchor, now)).await
             }
             _ => self.execute_until(request, anchor, now + self.timeout).await,
+        };
+        match self.max_source_age {
+            Some(max) if request.level().is_some() => response?.within_source_age(&self.name, Some(max)),
+            _ => response,
         }
     }
 
@@ -136,7 +140,8 @@ impl Table {
 
     /// Sends a read of this key as it is, without a fallback and without sharing it.
     pub(super) async fn read_alone(&self, request: &Request, key: &[u8], deadline: Instant) -> Result<Response> {
-        self.core.execute(&self.name, request, Anchor::Key(key), self.read_from, &self.origin, deadline).await
+        let read = self.core.execute(&self.name, request, Anchor::Key(key), self.read_from, &self.origin, deadline);
+        read.await?.within_source_age(&self.name, self.max_source_age)
     }
 
     /// The default value of the handle, if it has one and this error of a read at this level allows it.
@@ -153,6 +158,7 @@ impl Table {
             as_of: Timestamp::ZERO,
             age: None,
             degraded: true,
+            source_age: None,
         };
         Some(Answer { header, body: Some(Versioned { timestamp: Timestamp::ZERO, value, expires_ms: None }) })
     }

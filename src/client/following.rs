@@ -315,6 +315,7 @@ mod tests {
                     as_of: Timestamp(2),
                     age: None,
                     degraded: false,
+                    source_age: None,
                 };
                 Ok(Answer { header, body: page })
             })

@@ -136,9 +136,7 @@ impl Near {
                 }),
                 EntryResult::Retained(true)
             );
-        let mut answer = found.answer;
-        answer.header.age = Some(age);
-        Some((answer, renew))
+        Some((found.aged(age), renew))
     }
 
     fn start(&self, key: &Key) -> Start<'_> {
@@ -177,7 +175,7 @@ impl Near {
         let stored = self.cache.entry(&key, Some(Duration::ZERO), |_, entry| {
             let keeps = match (&*entry, &new) {
                 (Entry::PassedBy(until), _) => now < *until,
-                (Entry::Stored(old), Entry::Stored(new)) => old.proven > new.proven,
+                (Entry::Stored(old), Entry::Stored(new)) => old.proven > new.proven && !new.is_nearer_to_source(old),
                 (Entry::Stored(_), Entry::PassedBy(_)) => false,
             };
             if !keeps {
@@ -200,6 +198,24 @@ impl Near {
 }
 
 impl Stored {
+    /// The answer when it has this age. Its source age has grown by as much as its age.
+    fn aged(self, age: Duration) -> Found {
+        let mut answer = self.answer;
+        let grown = age.saturating_sub(answer.header.age.replace(age).unwrap_or_default());
+        answer.header.source_age = answer.header.source_age.map(|then| then.saturating_add(grown));
+        answer
+    }
+
+    /// Whether this answer has a smaller source age and no older state. Reads that share a replica's proof of age differ
+    /// only in that.
+    fn is_nearer_to_source(&self, other: &Stored) -> bool {
+        let source_time = |stored: &Stored| {
+            let header = &stored.answer.header;
+            stored.proven.checked_add(header.age?)?.checked_sub(header.source_age?)
+        };
+        self.answer.header.as_of >= other.answer.header.as_of && source_time(self) > source_time(other)
+    }
+
     fn age(&self, now: Instant) -> Duration {
         if planted::is(Bug::CopyNeverAges) {
             return self.answer.header.age.unwrap_or_default();
@@ -245,6 +261,9 @@ impl Table {
     /// Returns a copy that is at most this old. If it is due, reads the key again in the background.
     fn find_near(&self, near: &Near, place: &Key, age_max: Duration) -> Option<Found> {
         let (answer, renew) = near.find(place, age_max)?;
+        if !answer.header.is_within_source_age(self.max_source_age) {
+            return None;
+        }
         ::metrics::counter!(metrics::NEAR, "result" => "hit").increment(1);
         self.note(&answer.header);
         if renew {
@@ -264,9 +283,7 @@ impl Table {
             return None;
         };
         let age = stored.age(near.clock.now());
-        let mut answer = stored.answer;
-        answer.header.age = Some(age);
-        (age <= age_max).then_some(answer)
+        (age <= age_max).then(|| stored.aged(age))
     }
 
     async fn renew_near(&self, place: Key, age_max: Duration) {
@@ -317,12 +334,31 @@ mod tests {
             as_of: Timestamp(version),
             age: age_ms.map(Duration::from_millis),
             degraded: false,
+            source_age: None,
         };
         Answer { header, body: Some(Versioned { timestamp: Timestamp(version), value: "v".into(), expires_ms }) }
     }
 
     fn version(near: &Near) -> Option<u64> {
         near.find(&key(), AGE).map(|(answer, _)| answer.header.as_of.0)
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_source_age_of_a_copy_grows_until_a_fresher_answer_replaces_it() {
+        let near = Near::new(1 << 20, Clock::system());
+        let store = |version, age_ms| {
+            let mut answer = found(version, Some(age_ms), None);
+            answer.header.source_age = Some(Duration::from_secs(1));
+            near.store(&key(), &answer, near.clock.now());
+        };
+        let seconds =
+            || near.find(&key(), AGE).and_then(|(answer, _)| answer.header.source_age).map(|age| age.as_secs());
+        store(2, 3_000);
+        runtime::sleep(Duration::from_secs(5)).await;
+        store(1, 8_500);
+        assert_eq!(seconds(), Some(6));
+        store(3, 8_500);
+        assert_eq!(seconds(), Some(1));
     }
 
     #[tokio::test(start_paused = true)]

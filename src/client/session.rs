@@ -140,6 +140,7 @@ mod tests {
             as_of: Timestamp(as_of),
             age: None,
             degraded: false,
+            source_age: None,
         }
     }
 

@@ -249,6 +249,7 @@ mod tests {
                 as_of: Timestamp::from_millis(as_of),
                 age: None,
                 degraded: false,
+                source_age: None,
             });
             async move { header }.boxed()
         }

@@ -37,6 +37,7 @@ pub struct Table {
     pub(super) read_from: ReadFrom,
     pub(super) origin: Origin,
     pub(super) fallback: Fallback,
+    pub(super) max_source_age: Option<Duration>,
 }
 
 impl Table {
@@ -44,7 +45,7 @@ impl Table {
         let timeout = core.options.deadline;
         let read_from = core.options.read_from;
         let (level, fallback) = (ReadLevel::default(), Fallback::default());
-        Table { core, name, session, timeout, level, read_from, origin, fallback }
+        Table { core, name, session, timeout, level, read_from, origin, fallback, max_source_age: None }
     }
 
     /// The table's name.
@@ -61,6 +62,14 @@ impl Table {
     /// state at least as new as what the session has seen.
     pub fn at(&self, level: ReadLevel) -> Table {
         Table { level, ..self.clone() }
+    }
+
+    /// Returns a handle whose gets, scans and lookups fail with `SOURCE_BEHIND` unless the answer has a
+    /// [source age](trivet_base::types::Header::source_age) of at most `age`. Only a table that a link feeds and its views
+    /// have one. A read does not wait for the link. [`Table::or_older`] does not relax the bound, but
+    /// [`Table::or_value`] replaces the error.
+    pub fn max_source_age(&self, age: Duration) -> Table {
+        Table { max_source_age: Some(age), ..self.clone() }
     }
 
     /// Returns a handle whose reads are answered by the selected replica, if that replica can prove the requested
@@ -94,7 +103,7 @@ impl Table {
 
     /// Returns a handle whose reads are linearizable, whatever this one accepts.
     pub(super) fn strict(&self) -> Table {
-        Table { session: None, level: ReadLevel::Linearizable, ..self.exactly() }
+        Table { session: None, level: ReadLevel::Linearizable, max_source_age: None, ..self.exactly() }
     }
 
     /// Whether the table is a view, according to the client's map of the cluster.

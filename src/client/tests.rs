@@ -655,6 +655,27 @@ async fn in_the_east(read_from: ReadFrom, nodes: &[&FakeNode]) -> Client {
     Client::connect(&endpoints(nodes), options).await.expect("connected")
 }
 
+#[tokio::test]
+async fn the_client_refuses_a_source_age_that_is_too_great_or_missing() {
+    let max = Duration::from_secs(1);
+    for (source_age, is_within) in [(Some(max), true), (Some(max + Duration::from_micros(1)), false), (None, false)] {
+        let header = move || Header { source_age, ..header(1, 1) };
+        let node = FakeNode::start(move |seen| Act::Answer(Ok(plain_answer(header(), &seen.request))));
+        set_topology(&[&node], &one_shard(&[&node]));
+        let table = connect(&[&node]).await.table("t").max_source_age(max);
+        let errors = [
+            table.get("k").await.err(),
+            table.or_older(Duration::MAX).get("k").await.err(),
+            table.get_unless("k", Timestamp(1)).await.err(),
+            table.batch_get(&["k".into(), "l".into()]).await.err(),
+            table.count(ScanBounds::All).await.err(),
+        ];
+        assert_eq!(errors.map(|error| Some(error?.reason)), [(!is_within).then_some(Reason::SourceBehind); 5]);
+        assert_eq!(table.or_value("default").get("k").await.expect("a value").header.degraded, !is_within);
+        table.history("k", None, 1).await.expect("a history has no bound");
+    }
+}
+
 /// A node that answers every request as a follower of shard 1.
 fn copy(node: u64) -> FakeNode {
     let header = move || Header { role: Role::Follower, ..header(node, 1) };

@@ -8,6 +8,7 @@ use trivet_base::types::{Error, Reason, Result, ShardId};
 
 use super::node::Node;
 use super::report::ReportAsk;
+use crate::membership::feed_times::FeedTimesAsk;
 use crate::membership::lineage::{self, StartAsk};
 use crate::membership::{LevelAsk, RevisionAsk, level};
 use crate::monitor::{HealthAsk, LoadAsk, SamplesAsk, SlowEntriesAsk};
@@ -161,6 +162,7 @@ impl Answers for Node {
                 VerifyAsk::KIND => reply::<VerifyAsk>(views.comparison.verify(decode(&body)?).await),
                 NewestAsk::KIND => reply::<NewestAsk>(Ok(answer_several(member, decode(&body)?, deadline).await)),
                 NewestOfOneAsk::KIND => reply::<NewestOfOneAsk>(answer_one(member, decode(&body)?, deadline).await),
+                FeedTimesAsk::KIND => reply::<FeedTimesAsk>(Ok(member.feed_ages(decode(&body)?))),
                 HostsKeyAsk::KIND => reply::<HostsKeyAsk>(self.router().transactions().hosts_key(decode(&body)?)),
                 RemovableAsk::KIND => reply::<RemovableAsk>(host.removable(decode(&body)?)),
                 JoinAsk::KIND if member.identity().is_none() => {

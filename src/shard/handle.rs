@@ -88,6 +88,19 @@ pub struct Served<T> {
     pub age: Option<Duration>,
     /// The shard's epoch.
     pub epoch: Epoch,
+    /// What proves the source age of the response.
+    pub source: SourceProof,
+}
+
+/// What proves the source age of a response.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SourceProof {
+    /// Nothing does.
+    None,
+    /// The response shows a state of a table with this [mark](trivet_base::types::Feed::mark).
+    Mark(Timestamp),
+    /// The response has every change that the sources of links had committed at this time.
+    Time(Instant),
 }
 
 impl Shard {
@@ -262,7 +275,14 @@ impl Shard {
         command.write = Write::default();
         let outcome = self.enqueue(kind, bytes, deadline).await?;
         let as_of = self.shared.state.load().last_timestamp.max(outcome.timestamp);
-        Ok(Served { body: outcome, role: Role::Leader, as_of, age: Some(Duration::ZERO), epoch })
+        Ok(Served {
+            body: outcome,
+            role: Role::Leader,
+            as_of,
+            age: Some(Duration::ZERO),
+            epoch,
+            source: SourceProof::None,
+        })
     }
 
     /// Refuses a write unless this replica leads and serves its keys.

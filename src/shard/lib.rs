@@ -28,6 +28,7 @@
 //!   versions. `replaced` adds the versions that recent changes have replaced.
 //! - `views` applies the commands of view maintenance. View maintenance collects changes for a short time, unless a
 //!   reader waits for them (`awaited`).
+//! - `feeds` applies the claims and feeds of links, and keeps their positions.
 //! - `redating` keeps a shard writable after a wrong clock has left timestamps from the future in it.
 //! - `load` counts the requests and samples their keys.
 //! - `registry` finds the replica of a shard on this node.
@@ -55,6 +56,7 @@ mod command;
 mod evaluate;
 mod expired;
 mod faults;
+mod feeds;
 mod former_names;
 #[doc(hidden)]
 pub mod fuzz;
@@ -96,9 +98,10 @@ pub use carrier::Departure;
 pub use changes_page::{FollowRequest, ShardChanges};
 pub use checksum::Checksum;
 pub use command::{Command, WriteSettings};
+pub use feeds::{FeedCommand, Feeds};
 #[doc(hidden)]
 pub use former_names::*;
-pub use handle::{Served, Shard};
+pub use handle::{Served, Shard, SourceProof};
 pub use load::Load;
 pub use merging::survivors;
 pub use owners::{other_owner, unowned};

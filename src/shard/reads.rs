@@ -45,7 +45,7 @@ use self::lookups::Lookups;
 use super::age::Proof;
 use super::evaluate::{live, within_history};
 use super::gate::Waiting;
-use super::handle::{OVERLOADED_RETRY, Served, Shard};
+use super::handle::{OVERLOADED_RETRY, Served, Shard, SourceProof};
 use super::proposer::PendingKind;
 use super::scratch::is_settled;
 use super::state::State;
@@ -432,12 +432,16 @@ impl Shard {
         match level {
             ReadLevel::AsOf(_) => self.served(body, state.last_timestamp, proof, state.epoch),
             // A position before a lock may lack an acknowledged transaction.
-            _ => self.served(body, at, proof.filter(|_| at >= state.last_timestamp), state.epoch),
+            _ if at < state.last_timestamp => self.served(body, at, None, state.epoch),
+            _ => {
+                let source = state.feeds.mark().map_or(SourceProof::None, SourceProof::Mark);
+                Served { source, ..self.served(body, at, proof, state.epoch) }
+            }
         }
     }
 
     pub(super) fn served<T>(&self, body: T, as_of: Timestamp, proof: Option<Proof>, epoch: Epoch) -> Served<T> {
         let age = proof.map(|proof| self.clock.now().saturating_duration_since(proof.asked));
-        Served { body, role: self.role(), as_of, age, epoch }
+        Served { body, role: self.role(), as_of, age, epoch, source: SourceProof::None }
     }
 }

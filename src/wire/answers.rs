@@ -31,6 +31,7 @@ pub fn encode_header(header: Header) -> v1::Header {
         as_of: header.as_of.0,
         age_us: header.age.map(micros_at_least),
         degraded: header.degraded,
+        source_age_us: header.source_age.map(micros_at_least),
     }
 }
 
@@ -56,6 +57,7 @@ pub(super) fn decode_header(header: Option<v1::Header>) -> Result<Header> {
         as_of: Timestamp(header.as_of),
         age: header.age_us.map(Duration::from_micros),
         degraded: header.degraded,
+        source_age: header.source_age_us.map(Duration::from_micros),
     })
 }
 

@@ -9,7 +9,7 @@
 //! | what the caller does next | reasons | gRPC code |
 //! |---|---|---|
 //! | correct the request | EMPTY_KEY, KEY_TOO_LARGE, VALUE_TOO_LARGE, BATCH_TOO_LARGE, INVALID_REQUEST, CROSS_SHARD, REQUEST_MISMATCH, INVALID_CURSOR | INVALID_ARGUMENT |
-//! | retry here or elsewhere | NOT_LEADER, TOO_STALE, SHARD_NOT_HERE, NO_QUORUM, NOT_READY, VIEW_BEHIND | UNAVAILABLE |
+//! | retry here or elsewhere | NOT_LEADER, TOO_STALE, SHARD_NOT_HERE, NO_QUORUM, NOT_READY, VIEW_BEHIND, SOURCE_BEHIND | UNAVAILABLE |
 //! | remove the cause | NOT_AN_INTEGER, READ_ONLY_TABLE, PRECONDITION_FAILED, REQUEST_EXPIRED | FAILED_PRECONDITION |
 //! | remove the cause | TABLE_IN_USE, WRONG_CLUSTER, NOT_ENOUGH_NODES, NOT_A_DOCUMENT, CLOCKS_APART | FAILED_PRECONDITION |
 //! | choose a position inside the history window | HISTORY_TRIMMED, CURSOR_TRIMMED | OUT_OF_RANGE |
@@ -88,6 +88,7 @@ pub fn code(reason: Reason) -> Code {
         | Reason::ShardNotHere
         | Reason::NoQuorum
         | Reason::NotReady
+        | Reason::SourceBehind
         | Reason::ViewBehind => Code::Unavailable,
         Reason::TableExists | Reason::NodeIdTaken | Reason::KeyTaken => Code::AlreadyExists,
         Reason::UnknownTable | Reason::UnknownNode | Reason::UnknownShard | Reason::UnknownDocument => Code::NotFound,

@@ -23,6 +23,7 @@ pub mod proto;
 mod answers;
 pub mod channel;
 mod check;
+mod feed;
 mod former_names;
 mod lookup;
 mod names;
@@ -45,7 +46,7 @@ pub const CLASS_HEADER: &str = "trivet-class";
 pub const USER_HEADER: &str = "trivet-user";
 
 pub use pipeline::{IncomingCall, answer, call, decode_answer, encode_call, encode_timeout, waits_for_changes};
-pub use questions::{Question, read_level};
+pub use questions::{Question, max_source_age, read_level};
 pub use responses::Responds;
 pub use tls::{AccessToken, Credentials, Tls};
 pub use writes::{explain_old_node, name_failed_operation};

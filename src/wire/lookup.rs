@@ -4,15 +4,13 @@
 //! would ignore bounds that it does not know, and return the whole view.
 
 use std::sync::Arc;
-use std::time::Duration;
-
 use trivet_base::types::{
     Answer, Error, Lookup, Page, Request, Response, Result, Row, ScanBounds, ScanRequest, Timestamp, ViewKey,
 };
 
 use super::answers::{bad_response, decode_header, encode_header};
 use super::proto::v1;
-use super::questions::{Question, accepted_age, encode_level, read_level};
+use super::questions::{Question, encode_level, read_level};
 use super::writes::{encode_field_test, field_test};
 
 /// Maximum number of partition values and conditions of a lookup, together. No view can use as many.
@@ -44,8 +42,8 @@ impl Question for v1::LookupRequest {
         Ok((self.table, Request::Scan(scan)))
     }
 
-    fn older(&self) -> Option<Duration> {
-        accepted_age(self.level)
+    fn freshness(&self) -> Option<v1::ReadLevel> {
+        self.level
     }
 }
 

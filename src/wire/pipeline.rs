@@ -8,8 +8,9 @@ use std::time::Duration;
 use trivet_base::types::{Error, Limits, Rank, Request, Response, Result, TableId, TableRef, TraceParent};
 
 use super::errors::{error_of_failure, to_failure};
+use super::feed::{encode_claim, encode_feed};
 use super::proto::v1::{self, answer, call};
-use super::questions::{Question, encode_changes, encode_level, encode_scan};
+use super::questions::{Question, accepted_age, encode_changes, encode_level, encode_scan, max_source_age};
 use super::writes::{encode_transaction, encode_write};
 
 /// A call as decoded by the server.
@@ -38,6 +39,8 @@ pub struct IncomingCall {
     pub user: String,
     /// The age that a read accepts during an outage, if the caller says so.
     pub older: Option<Duration>,
+    /// The greatest source age that a read allows, if the caller says so.
+    pub max_source_age: Option<Duration>,
     /// The trace context, if the caller sent a valid one.
     pub trace: Option<TraceParent>,
 }
@@ -59,17 +62,19 @@ pub fn call(call: v1::Call, limits: &Limits) -> IncomingCall {
         Some(call::Call::History(question)) => question.partial,
         _ => false,
     };
-    let older = match &call.call {
-        Some(call::Call::Get(question)) => question.older(),
-        Some(call::Call::ScanPage(question)) => question.older(),
-        Some(call::Call::Lookup(question)) => question.older(),
-        Some(call::Call::BatchGet(question)) => question.older(),
+    let freshness = match &call.call {
+        Some(call::Call::Get(question)) => question.freshness(),
+        Some(call::Call::ScanPage(question)) => question.freshness(),
+        Some(call::Call::Lookup(question)) => question.freshness(),
+        Some(call::Call::BatchGet(question)) => question.freshness(),
         _ => None,
     };
     let question = match call.call {
         Some(call::Call::Get(question)) => question.decode(limits),
         Some(call::Call::Write(question)) => question.decode(limits),
         Some(call::Call::Transact(question)) => question.decode(limits),
+        Some(call::Call::Claim(question)) => question.decode(limits),
+        Some(call::Call::Feed(question)) => (*question).decode(limits),
         Some(call::Call::ScanPage(question)) => question.decode(limits),
         Some(call::Call::Lookup(question)) => question.decode(limits),
         Some(call::Call::History(question)) => question.decode(limits),
@@ -90,7 +95,8 @@ pub fn call(call: v1::Call, limits: &Limits) -> IncomingCall {
         rank: Rank::from_number(call.rank).filter(|rank| call.forwarded || *rank != Rank::TOP),
         user: call.user,
         trace: TraceParent::parse(&call.traceparent),
-        older,
+        older: accepted_age(freshness),
+        max_source_age: max_source_age(freshness),
     }
 }
 
@@ -103,6 +109,8 @@ pub fn answer(id: u64, single: bool, result: Result<Response>) -> v1::Answer {
         Response::Page(page) if page.body.view_keys.is_some() => response.try_into().map(answer::Answer::Lookup),
         Response::Page(_) => response.try_into().map(answer::Answer::ScanPage),
         Response::Changes(_) => response.try_into().map(answer::Answer::Changes),
+        Response::Claimed(_) => response.try_into().map(answer::Answer::Claim),
+        Response::Fed(_) => response.try_into().map(answer::Answer::Feed),
     });
     let answer = encoded.unwrap_or_else(|error| answer::Answer::Failure(to_failure(&error)));
     v1::Answer { id, answer: Some(answer) }
@@ -137,6 +145,8 @@ pub fn encode_call<'a>(
         },
         Request::Write(write) => call::Call::Write(encode_write(table, write)),
         Request::Transact(transaction) => call::Call::Transact(encode_transaction(transaction)),
+        Request::Claim(claim) => call::Call::Claim(encode_claim(table, claim)),
+        Request::Feed(feed) => call::Call::Feed(Box::new(encode_feed(table, feed))),
         Request::Scan(scan) => encode_scan(table, scan),
         Request::Changes(changes) => call::Call::Changes(encode_changes(table, changes)),
         Request::History { key, before, rows_max } => call::Call::History(v1::HistoryRequest {
@@ -166,6 +176,8 @@ pub fn decode_answer(answer: v1::Answer, write: bool) -> Result<Response> {
         Some(answer::Answer::ScanPage(body)) => body.try_into(),
         Some(answer::Answer::Lookup(body)) => body.try_into(),
         Some(answer::Answer::Changes(body)) => body.try_into(),
+        Some(answer::Answer::Claim(body)) => body.try_into(),
+        Some(answer::Answer::Feed(body)) => body.try_into(),
         Some(answer::Answer::Failure(failure)) => Err(error_of_failure(failure, write)),
         None => Err(Error::internal("the response is empty, or one this client does not know")),
     }
@@ -335,6 +347,7 @@ mod tests {
                 as_of,
                 age: age.map(|micros| Duration::from_micros(micros.into())),
                 degraded,
+                source_age: age.filter(|micros| micros % 2 == 0).map(|micros| Duration::from_millis(micros.into())),
             },
         )
     }

@@ -17,9 +17,14 @@ pub trait Question: Sized {
     /// Returns the table and the request, without checking the limits.
     fn convert(self) -> Result<(String, Request)>;
 
+    /// How fresh the answer to a read must be, if the caller says so.
+    fn freshness(&self) -> Option<v1::ReadLevel> {
+        None
+    }
+
     /// The age that the caller of a read accepts during an outage. `None` if it does not.
     fn older(&self) -> Option<Duration> {
-        None
+        accepted_age(self.freshness())
     }
 
     /// Returns the table and the request. Refuses a message that is incomplete, contradicts itself or exceeds `limits`.
@@ -39,8 +44,8 @@ impl Question for v1::GetRequest {
         Ok((self.table, Request::Read(read(vec![self.key], self.level)?)))
     }
 
-    fn older(&self) -> Option<Duration> {
-        accepted_age(self.level)
+    fn freshness(&self) -> Option<v1::ReadLevel> {
+        self.level
     }
 }
 
@@ -49,8 +54,8 @@ impl Question for v1::BatchGetRequest {
         Ok((self.table, Request::Read(read(self.keys, self.level)?)))
     }
 
-    fn older(&self) -> Option<Duration> {
-        accepted_age(self.level)
+    fn freshness(&self) -> Option<v1::ReadLevel> {
+        self.level
     }
 }
 
@@ -132,8 +137,8 @@ impl Question for v1::ScanRequest {
         Ok((self.table, Request::Scan(scan)))
     }
 
-    fn older(&self) -> Option<Duration> {
-        accepted_age(self.level)
+    fn freshness(&self) -> Option<v1::ReadLevel> {
+        self.level
     }
 }
 
@@ -194,6 +199,11 @@ pub(super) fn accepted_age(level: Option<v1::ReadLevel>) -> Option<Duration> {
     }
 }
 
+/// Decodes the greatest source age that a read allows.
+pub fn max_source_age(level: Option<v1::ReadLevel>) -> Option<Duration> {
+    level?.max_source_age_ms.map(Duration::from_millis)
+}
+
 fn read(keys: Vec<Bytes>, level: Option<v1::ReadLevel>) -> Result<Read> {
     let any_replica = level.is_some_and(|level| level.any_replica);
     Ok(Read { keys, level: read_level(level)?, any_replica })
@@ -225,7 +235,7 @@ pub(super) fn encode_level(level: ReadLevel, any_replica: bool) -> Option<v1::Re
         ReadLevel::Any => Some(read_level::Level::Any(true)),
         ReadLevel::AsOf(timestamp) => Some(read_level::Level::AsOf(timestamp.0)),
     };
-    Some(v1::ReadLevel { level, any_replica, or_older_ms: 0 })
+    Some(v1::ReadLevel { level, any_replica, ..v1::ReadLevel::default() })
 }
 
 pub(super) fn encode_scan(table: &str, scan: &ScanRequest) -> call::Call {

@@ -335,7 +335,7 @@ async fn reads_get_an_older_answer_or_a_default_value_during_an_outage() {
         level: Some(v1::ReadLevel {
             level: Some(read_level::Level::Linearizable(true)),
             or_older_ms,
-            any_replica: false,
+            ..Default::default()
         }),
         ..get("t", "k")
     };

@@ -88,7 +88,7 @@ reasons! {
     UnknownTable = 8, "UNKNOWN_TABLE", NotFound;
     /// A table of that name exists.
     TableExists = 9, "TABLE_EXISTS", Invalid;
-    /// The table is a view or the system table. Write to the view's sources, or use admin commands.
+    /// The table is a view, the system table, or fed by a link. Write to its sources, or use admin commands.
     ReadOnlyTable = 10, "READ_ONLY_TABLE", Invalid;
     /// The read or rollback needs a state that is older than the history window.
     HistoryTrimmed = 11, "HISTORY_TRIMMED", Invalid;
@@ -131,6 +131,8 @@ reasons! {
     RateLimited = 31, "RATE_LIMITED", BackOff;
     /// A transaction has locked a key and has not ended yet.
     KeyLocked = 32, "KEY_LOCKED", BackOff;
+    /// The source age of the answer is unknown, or greater than the read allows.
+    SourceBehind = 33, "SOURCE_BEHIND", Unavailable;
     /// The message is meant for another cluster.
     WrongCluster = 40, "WRONG_CLUSTER", Invalid;
     /// Another live node has this id, or this id belongs to another data directory.

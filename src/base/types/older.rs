@@ -10,7 +10,12 @@ impl Request {
         match self {
             Request::Read(read) => Some(read.level),
             Request::Scan(scan) => Some(scan.level),
-            Request::Write(_) | Request::Transact(_) | Request::History { .. } | Request::Changes(_) => None,
+            Request::Write(_)
+            | Request::Transact(_)
+            | Request::History { .. }
+            | Request::Changes(_)
+            | Request::Claim(_)
+            | Request::Feed(_) => None,
         }
     }
 
@@ -25,7 +30,12 @@ impl Request {
         match &mut request {
             Request::Read(read) => read.level = older,
             Request::Scan(scan) => scan.level = older,
-            Request::Write(_) | Request::Transact(_) | Request::History { .. } | Request::Changes(_) => return None,
+            Request::Write(_)
+            | Request::Transact(_)
+            | Request::History { .. }
+            | Request::Changes(_)
+            | Request::Claim(_)
+            | Request::Feed(_) => return None,
         }
         Some(request)
     }
@@ -41,7 +51,7 @@ impl Response {
         match &mut self {
             Response::Values(values) => values.iter_mut().for_each(|answer| mark(&mut answer.header)),
             Response::Page(page) => mark(&mut page.header),
-            Response::Written(_) | Response::Changes(_) => {}
+            Response::Written(_) | Response::Changes(_) | Response::Claimed(_) | Response::Fed(_) => {}
         }
         self
     }
@@ -75,6 +85,7 @@ mod tests {
             as_of: Timestamp(9),
             age,
             degraded: false,
+            source_age: None,
         };
         let is_degraded = |age: Option<u64>, requested| {
             let header = header(age.map(Duration::from_secs));

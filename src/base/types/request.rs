@@ -10,7 +10,8 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use super::{
-    ClusterId, Epoch, FieldChange, FieldTest, Level, Lookup, NodeId, ShardId, Timestamp, Transaction, ViewKey,
+    Claim, ClaimedShard, ClusterId, Epoch, Fed, Feed, FieldChange, FieldTest, Level, Lookup, NodeId, ShardId,
+    Timestamp, Transaction, ViewKey,
 };
 
 /// Identifies one logical write, so that a retry has no second effect (after RIFL, Lee et al. 2015).
@@ -384,6 +385,9 @@ pub struct Header {
     pub age: Option<Duration>,
     /// Whether the response is older than the read level allows, because the reader accepts that during an outage.
     pub degraded: bool,
+    /// For reads of a table that a link feeds, and of its views: the response has every change that the link's sources
+    /// had committed at least this long before the read began. None if there is no proof.
+    pub source_age: Option<Duration>,
 }
 
 /// A response with its header.
@@ -417,6 +421,10 @@ pub enum Request {
     Changes(ChangesRequest),
     /// A transaction; answered by [`Response::Written`]. The call names the table of its [anchor](Transaction::anchor).
     Transact(Transaction),
+    /// A link's claim of one shard; answered by [`Response::Claimed`].
+    Claim(Claim),
+    /// Rows of a link; answered by [`Response::Fed`].
+    Feed(Box<Feed>),
 }
 
 /// The response to a [`Request`].
@@ -430,6 +438,10 @@ pub enum Response {
     Page(Answer<Page>),
     /// A page of changes.
     Changes(Answer<ChangesPage>),
+    /// The positions of a claimed shard.
+    Claimed(Answer<ClaimedShard>),
+    /// The outcome of a feed.
+    Fed(Answer<Fed>),
 }
 
 impl Response {
@@ -439,7 +451,9 @@ impl Response {
             Response::Values(values) => values.iter().map(|value| value.header.as_of).max().unwrap_or_default(),
             Response::Written(Answer { header, .. })
             | Response::Page(Answer { header, .. })
-            | Response::Changes(Answer { header, .. }) => header.as_of,
+            | Response::Changes(Answer { header, .. })
+            | Response::Claimed(Answer { header, .. })
+            | Response::Fed(Answer { header, .. }) => header.as_of,
         }
     }
 }

@@ -23,6 +23,9 @@ pub struct Freshness {
     /// How fresh the data must be: linearizable, any, max-age=DURATION or at-least=VERSION (from an earlier answer)
     #[arg(long, value_name = "LEVEL", default_value = "linearizable", value_parser = data::parse_level)]
     level: ReadLevel,
+    /// Fail if the answer may be further than this behind the database or topic that feeds it through a link
+    #[arg(long, value_name = "AGE", value_parser = time::parse_duration)]
+    max_source_age: Option<Duration>,
 }
 
 /// Shows an order, live or archived. Exits with 3 if it does not exist.
@@ -110,18 +113,19 @@ fn parse_time_or_day(text: &str) -> Result<u64, String> {
 }
 
 /// Connects to the cluster to read a view. Refuses a view that would give wrong answers.
-async fn connect_for_view(global: &Global, views: &[&str]) -> Ended<Orders> {
+async fn connect_for_view(global: &Global, freshness: &Freshness, views: &[&str]) -> Ended<Orders> {
     let client = global.connect().await?;
     match schema::check_views(&client.admin().within(DEFINITION_TIMEOUT), views).await {
         Err(error) if error.reason == Reason::TableExists => Err(Stop::error(error.message)),
         // The view may be readable although its definition is not.
-        _ => Ok(Orders::new(client)),
+        _ => Ok(Orders::new(client).max_source_age(freshness.max_source_age)),
     }
 }
 
 /// Runs `order get`.
 pub async fn get(args: Get, global: &Global) -> Ended {
-    let answer = super::connect(global).await?.get(&args.order, args.freshness.level).await?;
+    let orders = super::connect(global).await?.max_source_age(args.freshness.max_source_age);
+    let answer = orders.get(&args.order, args.freshness.level).await?;
     if global.json() {
         say!("{}", render::found_json(&answer)?);
     } else {
@@ -132,7 +136,8 @@ pub async fn get(args: Get, global: &Global) -> Ended {
 
 /// Runs `order trace`.
 pub async fn trace(args: Trace, global: &Global) -> Ended {
-    let answer = super::connect(global).await?.get(&args.order, args.freshness.level).await?;
+    let orders = super::connect(global).await?.max_source_age(args.freshness.max_source_age);
+    let answer = orders.get(&args.order, args.freshness.level).await?;
     for step in answer.body.order.trace.iter().filter(|_| global.json()) {
         say!("{}", serde_json::to_string(step).map_err(|error| Stop::error(error.to_string()))?);
     }
@@ -144,7 +149,7 @@ pub async fn trace(args: Trace, global: &Global) -> Ended {
 
 /// Runs `order list`.
 pub async fn list(args: List, global: &Global) -> Ended {
-    let orders = connect_for_view(global, &[ORDERS_BY_USER]).await?;
+    let orders = connect_for_view(global, &args.freshness, &[ORDERS_BY_USER]).await?;
     let mut params = ListParams {
         user_id: args.user,
         statuses: args.status,
@@ -191,10 +196,10 @@ pub async fn list(args: List, global: &Global) -> Ended {
 pub async fn stats(args: Stats, global: &Global) -> Ended {
     let (user, level) = (&args.user, args.freshness.level);
     let answer = if args.with_archived {
-        let orders = connect_for_view(global, &[ORDERS_BY_USER, ARCHIVE_BY_USER]).await?;
+        let orders = connect_for_view(global, &args.freshness, &[ORDERS_BY_USER, ARCHIVE_BY_USER]).await?;
         orders.user_stats_with_archived(user, level).await?
     } else {
-        connect_for_view(global, &[USER_STATS]).await?.user_stats(user, level).await?
+        connect_for_view(global, &args.freshness, &[USER_STATS]).await?.user_stats(user, level).await?
     };
     if global.json() {
         say!("{}", render::stats_json(&answer));
@@ -206,7 +211,10 @@ pub async fn stats(args: Stats, global: &Global) -> Ended {
 
 /// Runs `order product`.
 pub async fn product(args: Product, global: &Global) -> Ended {
-    let answer = connect_for_view(global, &[PRODUCTS]).await?.product(&args.product, args.freshness.level).await?;
+    let answer = connect_for_view(global, &args.freshness, &[PRODUCTS])
+        .await?
+        .product(&args.product, args.freshness.level)
+        .await?;
     if global.json() {
         say!("{}", render::product_json(&answer)?);
     } else {

@@ -80,10 +80,14 @@ pub fn listed_json(answer: &Answer<Listed>) -> Ended<String> {
 
 /// States how old an answer can be.
 pub fn age(header: &Header) -> String {
-    match header.age {
-        Some(age) if age.as_secs() > 0 => format!("at most {} s old", age.as_millis().div_ceil(1_000)),
-        Some(age) => format!("at most {:.1} ms old", age.as_micros() as f64 / 1_000.0),
-        None => "of unknown age".to_owned(),
+    let shown = |age: std::time::Duration| match age.as_secs() {
+        0 => format!("{:.1} ms", age.as_micros() as f64 / 1_000.0),
+        _ => format!("{} s", age.as_millis().div_ceil(1_000)),
+    };
+    let own = header.age.map_or_else(|| "of unknown age".to_owned(), |age| format!("at most {} old", shown(age)));
+    match header.source_age {
+        Some(age) => format!("{own}, at most {} behind the source", shown(age)),
+        None => own,
     }
 }
 
@@ -303,6 +307,7 @@ mod tests {
             as_of: Timestamp::from_millis(AT_MS),
             age: Some(Duration::from_micros(12_300)),
             degraded: false,
+            source_age: None,
         };
         Answer { header, body }
     }
@@ -341,6 +346,8 @@ mod tests {
     fn an_age_of_a_second_or_more_is_rounded_up_to_seconds() {
         let header = Header { age: Some(std::time::Duration::from_micros(36_650_900)), ..answer(()).header };
         assert_eq!(age(&header), "at most 37 s old");
+        let fed = Header { source_age: Some(std::time::Duration::from_secs(40)), ..header };
+        assert_eq!(age(&fed), "at most 37 s old, at most 40 s behind the source");
     }
 
     #[test]

@@ -17,7 +17,7 @@ fn role(role: Role) -> &'static str {
 
 /// Formats the header of an answer: which replica it came from and how stale it can be.
 pub fn header_json(header: &Header) -> Value {
-    json!({
+    let mut object = json!({
         "cluster": header.cluster.to_string(),
         "node": header.node.0,
         "shard": header.shard.0,
@@ -26,7 +26,11 @@ pub fn header_json(header: &Header) -> Value {
         "as_of": header.as_of.to_string(),
         "age_ms": header.age.map(|age| age.as_micros() as f64 / 1_000.0),
         "degraded": header.degraded,
-    })
+    });
+    if let Some(age) = header.source_age {
+        object["source_age_ms"] = json!(age.as_micros() as f64 / 1_000.0);
+    }
+    object
 }
 
 fn insert_version(object: &mut Map<String, Value>, timestamp: Timestamp) {
@@ -191,6 +195,7 @@ mod tests {
             as_of: AT,
             age: Some(Duration::from_micros(1_250)),
             degraded: false,
+            source_age: None,
         }
     }
 

@@ -183,6 +183,7 @@ pub(crate) fn header(node: u64, shard: u64) -> Header {
         as_of: Timestamp(1),
         age: None,
         degraded: false,
+        source_age: None,
     }
 }
 
@@ -200,6 +201,8 @@ pub(crate) fn plain_answer(header: Header, request: &Request) -> Response {
             Response::Written(Answer { header, body })
         }
         Request::Scan(_) | Request::History { .. } => Response::Page(Answer { header, body: Default::default() }),
+        Request::Claim(_) => Response::Claimed(Answer { header, body: Default::default() }),
+        Request::Feed(_) => Response::Fed(Answer { header, body: Default::default() }),
         Request::Changes(_) => Response::Changes(Answer { header, body: Default::default() }),
     }
 }
@@ -269,6 +272,14 @@ impl Kv for SharedState {
         &self,
         question: Message<v1::CompareAndSwapRequest>,
     ) -> Result<Reply<v1::WriteResponse>, Status> {
+        self.unary(question).await
+    }
+
+    async fn claim(&self, question: Message<v1::ClaimRequest>) -> Result<Reply<v1::ClaimResponse>, Status> {
+        self.unary(question).await
+    }
+
+    async fn feed(&self, question: Message<v1::FeedRequest>) -> Result<Reply<v1::FeedResponse>, Status> {
         self.unary(question).await
     }
 

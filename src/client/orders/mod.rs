@@ -93,6 +93,7 @@ pub struct Orders {
     client: Client,
     clock: Clock,
     timeout: Option<Duration>,
+    max_source_age: Option<Duration>,
     queues: Arc<Mutex<HashMap<String, Queue>>>,
 }
 
@@ -104,13 +105,19 @@ impl Orders {
 
     /// Like [`Orders::new`], with the given clock.
     pub fn with_clock(client: Client, clock: Clock) -> Orders {
-        Orders { client, clock, timeout: None, queues: Arc::default() }
+        Orders { client, clock, timeout: None, max_source_age: None, queues: Arc::default() }
     }
 
     /// Returns a copy of this handle with this timeout for each table operation. One call may need several
     /// operations.
     pub fn within(&self, timeout: Duration) -> Orders {
         Orders { timeout: Some(timeout), ..self.clone() }
+    }
+
+    /// Returns a copy of this handle whose reads have this bound, or none: see [`Table::max_source_age`]. The bound does
+    /// not apply to the archive, which no link feeds.
+    pub fn max_source_age(&self, age: impl Into<Option<Duration>>) -> Orders {
+        Orders { max_source_age: age.into(), ..self.clone() }
     }
 
     /// Returns a copy of this handle for a caller that has this class and acts on behalf of this user, where it says so:
@@ -122,11 +129,13 @@ impl Orders {
     /// Returns a copy of this handle for the steps of one critical call, which an overloaded cluster accepts or refuses
     /// together. What the caller has said about itself remains.
     fn critical(&self, user: &str) -> Orders {
-        Orders { client: self.client.unless_said(Class::Critical, user), ..self.clone() }
+        Orders { client: self.client.unless_said(Class::Critical, user), max_source_age: None, ..self.clone() }
     }
 
     fn table(&self, name: &'static str) -> Table {
-        let table = self.client.table(name);
+        let mut table = self.client.table(name);
+        table.max_source_age =
+            self.max_source_age.filter(|_| ![schema::ORDERS_ARCHIVE, schema::ARCHIVE_BY_USER].contains(&name));
         match self.timeout {
             Some(timeout) => table.within(timeout),
             None => table,

@@ -177,10 +177,14 @@ impl Orders {
             let found = Found { order, version: row.timestamp, archived: false };
             return Ok(Some((Answer { header, body: found }, row.value)));
         }
+        let source_age = header.source_age;
         let Answer { header, body } = self.table(ORDERS_ARCHIVE).get_with(key, ReadLevel::Linearizable).await?;
         let Some(row) = body else { return Ok(None) };
         let (order, version) = archive::read(&row.value)?;
-        Ok(Some((Answer { header, body: Found { order, version, archived: true } }, row.value)))
+        Ok(Some((
+            Answer { header: Header { source_age, ..header }, body: Found { order, version, archived: true } },
+            row.value,
+        )))
     }
 
     /// Returns a page of a user's orders, newest first. A page can be short or even empty without being the last one:
@@ -318,10 +322,12 @@ fn two_places(sum: &str) -> String {
     }
 }
 
-/// Returns the header with the greater age. An unknown age counts as the greatest.
+/// Returns the header with the greater age, and gives it the greater source age. An unknown age counts as the greatest.
 pub(super) fn older(one: Header, other: Header) -> Header {
     let age = |header: &Header| header.age.unwrap_or(Duration::MAX);
-    if age(&other) > age(&one) { other } else { one }
+    let (mut older, newer) = if age(&other) > age(&one) { (other, one) } else { (one, other) };
+    older.include_source_age(newer.source_age);
+    older
 }
 
 #[cfg(test)]

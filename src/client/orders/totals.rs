@@ -56,7 +56,7 @@ impl Orders {
             last_ms: times().max(),
             version: None,
         };
-        Ok(Answer { header: older(live, archived), body: stats })
+        Ok(Answer { header: Header { source_age: live.source_age, ..older(live, archived) }, body: stats })
     }
 
     /// Adds the user's orders in a view, except those that are known. Returns the header of the oldest page.

@@ -11,6 +11,7 @@ use trivet_base::types::{Error, Incarnation, NodeId, Reason, Result, ShardId, Ti
 use trivet_shard::{Registry, Shard};
 use trivet_storage::Engine;
 
+use super::feed_times::FeedTimes;
 use super::identity::Identity;
 use super::options::MemberOptions;
 use super::recovery;
@@ -29,10 +30,12 @@ pub struct Member {
     directory: ArcSwap<Directory>,
     directory_changed: watch::Sender<Timestamp>,
     life: Lifecycle,
+    pub(super) feed_times: FeedTimes,
 }
 
 trivet_base::thread_safe!(
-    Member: options, incarnation, identity, recovery, engine, peers, replicas, directory, directory_changed, life
+    Member: options, incarnation, identity, recovery, engine, peers, replicas, directory, directory_changed, life,
+    feed_times
 );
 
 impl Member {
@@ -55,6 +58,7 @@ impl Member {
             directory: ArcSwap::from_pointee(Directory::empty()),
             directory_changed: watch::Sender::new(Timestamp::ZERO),
             life: Lifecycle::default(),
+            feed_times: FeedTimes::default(),
             options,
         });
         if let Some(identity) = stored {

@@ -12,6 +12,7 @@
 //! - `leaders`: finds the leader of a shard and sends it a request.
 //! - `reach`: whether this node reaches the majorities that it needs to serve.
 //! - `clocks`: compares the wall clocks of the members.
+//! - `feed_times`: when the feeds of links were proposed, which proves the source age of answers.
 //!
 //! Invariants: the identity of a data directory never changes. A node that starts again proves to the others that its
 //! data directory is the newest one before any of its replicas takes part.
@@ -20,6 +21,7 @@
 
 mod catalog_cache;
 mod clocks;
+pub(crate) mod feed_times;
 mod former_names;
 mod identity;
 mod leaders;

@@ -34,13 +34,14 @@ use trivet_base::types::{
     Answer, Error, Header, Limits, Page, Read, ReadLevel, Reason, Request, Response, Result, Row, ShardDescriptor,
     TABLE_NAME_BYTES_MAX, Timestamp, Versioned,
 };
-use trivet_shard::{Served, Shard};
+use trivet_shard::{Served, Shard, SourceProof};
 
 use super::budget::{Budget, Share, groups_at_once};
 use super::freshness::{Freshness, Reached};
 use super::lookup::KeyFormats;
 use super::metrics::Requests;
 use super::routing::{Context, RoutePolicy, Routed, Routing, copies_may_answer};
+use super::source_age::is_fed;
 use crate::membership::Member;
 use crate::replicas::Fitness;
 use crate::transactions::Transactions;
@@ -64,11 +65,13 @@ pub struct Router {
     reading_bytes: AtomicUsize,
     /// When each unknown table name was last looked up.
     unknown_tables: Mutex<HashMap<String, Instant>>,
+    /// The catalog cache contains all changes that were acknowledged before this time.
+    pub(super) catalog_confirmed: Mutex<Option<Instant>>,
 }
 
 trivet_base::thread_safe!(
     Router: member, routing, freshness, limits, key_formats, fitness, transactions, requests, reading_bytes,
-    unknown_tables
+    unknown_tables, catalog_confirmed
 );
 
 impl Router {
@@ -90,6 +93,7 @@ impl Router {
             requests: Requests::look_up(),
             reading_bytes: AtomicUsize::new(0),
             unknown_tables: Mutex::default(),
+            catalog_confirmed: Mutex::default(),
             key_formats: KeyFormats::default(),
         }
     }
@@ -120,6 +124,14 @@ impl Router {
             Request::Transact(transaction) => {
                 self.requests.write.increment(1);
                 Box::pin(self.transact(&entry, transaction, context)).await.map(Response::Written)
+            }
+            Request::Claim(claim) => {
+                self.requests.write.increment(1);
+                Box::pin(self.claim(&entry, claim, context)).await
+            }
+            Request::Feed(feed) => {
+                self.requests.write.increment(1);
+                Box::pin(self.feed(&entry, &feed, context)).await
             }
             Request::Read(read) => {
                 self.requests.read.increment(1);
@@ -304,6 +316,9 @@ impl Router {
                 // The caller matches values to keys by position.
                 let (values, keys) = (served.body.len(), keys.len());
                 assert!(values == keys, "{} returned {values} values for {keys} keys", descriptor.id);
+                if let Some(learning) = self.learn_source_age(&served, descriptor.id, context.deadline) {
+                    learning.await;
+                }
                 let header = self.header(&served, &descriptor);
                 Ok(served.body.into_iter().map(|body| Answer { header: header.clone(), body }).collect())
             }
@@ -355,7 +370,8 @@ impl Router {
     /// view's own leader says nothing about the sources.
     pub(super) fn aged<T>(&self, served: Served<T>, reached: Reached) -> Served<T> {
         let now = self.member.clock().now();
-        Served { age: reached.proven.map(|asked| now.saturating_duration_since(asked)), ..served }
+        let source = reached.source_time.map_or(SourceProof::None, SourceProof::Time);
+        Served { age: reached.proven.map(|asked| now.saturating_duration_since(asked)), source, ..served }
     }
 
     pub(super) fn header<T>(&self, served: &Served<T>, descriptor: &ShardDescriptor) -> Header {
@@ -370,6 +386,7 @@ impl Router {
             as_of: if served.as_of == Timestamp::ZERO { self.created(descriptor.table) } else { served.as_of },
             age: served.age,
             degraded: false,
+            source_age: self.source_age(served, descriptor.id),
         }
     }
 
@@ -386,6 +403,8 @@ impl Router {
             as_of: Timestamp::ZERO,
             age: None,
             degraded: false,
+            // No change can concern an empty range.
+            source_age: is_fed(&self.member.directory(), entry).then_some(Duration::ZERO),
         }
     }
 }

@@ -8,6 +8,8 @@
 //!
 //! Reads share requests. While a request is in flight, newly arriving reads wait for the next one, and then all use its
 //! result.
+//!
+//! If links feed the sources, a proof also shows the source age of the replicas that have reached it (`source_age`).
 
 use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
@@ -24,7 +26,9 @@ use trivet_projection::stops_at_bad_documents;
 use trivet_shard::Shard;
 
 use super::newest::{NewestAnswer, newest_of_shards};
+use super::source_age::{SourceAge, is_fed};
 use crate::membership::Member;
+use crate::membership::feed_times::{ReadSeries, densest};
 use crate::peers::ask::ASK_TIMEOUT;
 
 /// Maximum number of proofs kept for one view. The older ones show the age of replicas that lag.
@@ -50,6 +54,8 @@ struct Proof {
     asked: Instant,
     /// Ranges of encoded keys of the sources, each with its newest version.
     newest: Vec<(Bytes, Bytes, Timestamp)>,
+    /// The greatest source age of the fed shards at these versions.
+    source_age: SourceAge,
 }
 
 /// Why the newest versions of the sources are requested.
@@ -67,6 +73,9 @@ struct Known {
     proofs: Mutex<VecDeque<Arc<Proof>>>,
     /// Locked while a request to the sources is in flight.
     asking: tokio::sync::Mutex<()>,
+    /// When the newest proof was requested that found a fed shard without a mark.
+    unmarked: Mutex<Option<Instant>>,
+    reads: Mutex<ReadSeries>,
 }
 
 /// The proofs of all views that this node has read.
@@ -91,6 +100,8 @@ pub struct Reached {
     pub level: ReadLevel,
     /// The replica contains every write to the sources acknowledged before this time. `None` if no such time is known.
     pub proven: Option<Instant>,
+    /// The replica contains every change that the sources of links had committed at this time.
+    pub source_time: Option<Instant>,
 }
 
 impl Freshness {
@@ -119,7 +130,51 @@ impl Freshness {
             let text = format!("{} is being built; `trivet view describe` shows the progress", entry.descriptor.name);
             return Err(Error::new(Reason::ViewBehind, text).with_retry_after(BUILT_RETRY));
         }
+        if matches!(level, ReadLevel::AsOf(_)) {
+            return Ok(Reached { level, proven: None, source_time: None });
+        }
         let known = self.of(entry.descriptor.id);
+        let is_fed = is_fed(&self.member.directory(), entry);
+        if is_fed && level != ReadLevel::Linearizable && view.ready && !view.paused {
+            Box::pin(self.renew_source_age(entry, &known, shard, deadline)).await;
+        }
+        let proven = self.reach_level(entry, &known, shard, level, deadline).await?;
+        let source_time = proven.filter(|_| is_fed).and_then(|proven| known.source_time(proven));
+        Ok(Reached { level: ReadLevel::Any, proven, source_time })
+    }
+
+    /// Keeps the proofs recent, also if the reads allow a great age. An old proof would overstate the source age.
+    async fn renew_source_age(
+        self: &Arc<Self>,
+        entry: &TableEntry,
+        known: &Arc<Known>,
+        shard: &Shard,
+        deadline: Instant,
+    ) {
+        let now = self.member.clock().now();
+        let Some(until) = known.reads.lock().wait_until(now, deadline) else {
+            return self.prove_in_background(entry, known, ANY_AGE_PROVEN);
+        };
+        let since = now.checked_sub(ANY_AGE_PROVEN).unwrap_or(now);
+        if known.newest_within(shard).is_some_and(|asked| asked >= since) {
+            return;
+        }
+        if let Some(Ok(proof)) =
+            timeout_at(until, self.sources_since(entry, known, since, Purpose::WaitingReader)).await
+        {
+            proof.wait_until_reached(shard, Timestamp::MAX, until).await;
+        }
+    }
+
+    /// Waits until the replica is as fresh as the level requires, and returns [`Reached::proven`].
+    async fn reach_level(
+        self: &Arc<Self>,
+        entry: &TableEntry,
+        known: &Arc<Known>,
+        shard: &Shard,
+        level: ReadLevel,
+        deadline: Instant,
+    ) -> Result<Option<Instant>> {
         let now = self.member.clock().now();
         let deadline = deadline.checked_sub(HEADROOM).map_or(now, |latest| latest.max(now));
         // A follower may be cut off from its leader, so do not wait long for it. The leader has the newest rows of the
@@ -127,24 +182,24 @@ impl Freshness {
         let leads = shard.is_leader();
         let deadline = if leads { deadline } else { deadline.min(now + COPY_WAIT) };
         let age_max = match level {
-            ReadLevel::AsOf(_) => return Ok(Reached { level, proven: None }),
+            ReadLevel::AsOf(_) => return Ok(None),
             ReadLevel::Any => {
-                self.prove_in_background(entry, &known, ANY_AGE_PROVEN);
-                return Ok(Reached { level, proven: known.newest_within(shard) });
+                self.prove_in_background(entry, known, ANY_AGE_PROVEN);
+                return Ok(known.newest_within(shard));
             }
             ReadLevel::MaxAge(age) => {
                 // Request the next proof when half of the allowed age has passed, so that later reads need not wait.
-                self.prove_in_background(entry, &known, age / 2);
+                self.prove_in_background(entry, known, age / 2);
                 let proven = known.newest_within(shard);
                 if proven.is_some_and(|asked| now.saturating_duration_since(asked) <= age) {
-                    return Ok(Reached { level: ReadLevel::Any, proven });
+                    return Ok(proven);
                 }
                 age
             }
             ReadLevel::AtLeast(token)
-                if (self.ranges_of_sources(view)).is_some_and(|ranges| has_taken(shard, &ranges, token.timestamp)) =>
+                if (self.ranges_of_sources(entry)).is_some_and(|ranges| has_taken(shard, &ranges, token.timestamp)) =>
             {
-                return Ok(Reached { level: ReadLevel::Any, proven: known.newest_within(shard) });
+                return Ok(known.newest_within(shard));
             }
             ReadLevel::AtLeast(_) | ReadLevel::Linearizable => Duration::ZERO,
         };
@@ -158,7 +213,7 @@ impl Freshness {
                 format!("this replica of {} did not catch up in time: read from its leader", entry.descriptor.name);
             Error::new(Reason::TooStale, text).with_leader(shard.leader().map(|(_, node)| node))
         };
-        let Some(proof) = timeout_at(deadline, self.sources_since(entry, &known, since, Purpose::WaitingReader)).await
+        let Some(proof) = timeout_at(deadline, self.sources_since(entry, known, since, Purpose::WaitingReader)).await
         else {
             return Err(behind(None));
         };
@@ -167,25 +222,18 @@ impl Freshness {
             ReadLevel::AtLeast(token) => token.timestamp,
             _ => Timestamp::MAX,
         };
-        let mut applied = shard.applied();
-        loop {
-            applied.borrow_and_update();
-            if proof.is_reached(shard, upto) {
-                // If the replica has applied only some of the versions of this proof, this proof does not show the age
-                // of the replica, but an older one may.
-                let proven = (upto == Timestamp::MAX).then_some(proof.asked).or_else(|| known.newest_within(shard));
-                return Ok(Reached { level: ReadLevel::Any, proven });
-            }
-            match timeout_at(deadline, applied.changed()).await {
-                Some(Ok(())) => {}
-                _ => return Err(behind(Some(&proof))),
-            }
+        if !proof.wait_until_reached(shard, upto, deadline).await {
+            return Err(behind(Some(&proof)));
         }
+        // If the replica has applied only some of the versions of this proof, this proof does not show the age of the
+        // replica, but an older one may.
+        Ok((upto == Timestamp::MAX).then_some(proof.asked).or_else(|| known.newest_within(shard)))
     }
 
     /// The key ranges of all sources of a view. `None` while this node's catalog cache is too old to contain all
     /// of them.
-    fn ranges_of_sources(&self, view: &ViewDescriptor) -> Option<Vec<(Bytes, Bytes)>> {
+    fn ranges_of_sources(&self, entry: &TableEntry) -> Option<Vec<(Bytes, Bytes)>> {
+        let view = entry.descriptor.view.as_ref()?;
         let directory = self.member.directory();
         view.sources.iter().map(|source| Some(directory.table(*source)?.layout.table_range())).collect()
     }
@@ -204,10 +252,9 @@ impl Freshness {
             if let Some(proof) = newest() {
                 return Ok(proof);
             }
-            let asked = self.member.clock().now();
             match self.newest_of_sources(entry, purpose).await {
-                Ok(newest) => {
-                    let proof = Arc::new(Proof { asked, newest });
+                Ok(proof) => {
+                    let proof = Arc::new(proof);
                     known.keep(proof.clone());
                     return Ok(proof);
                 }
@@ -238,16 +285,20 @@ impl Freshness {
     }
 
     /// Requests the newest versions of all shards of all sources, each confirmed by a quorum.
-    async fn newest_of_sources(&self, entry: &TableEntry, purpose: Purpose) -> Result<Vec<(Bytes, Bytes, Timestamp)>> {
+    async fn newest_of_sources(&self, entry: &TableEntry, purpose: Purpose) -> Result<Proof> {
+        let asked = self.member.clock().now();
         let directory = self.member.directory();
         let awaited = purpose == Purpose::WaitingReader;
-        let mut all = Vec::new();
+        let (mut all, mut source_age) = (Vec::new(), None);
         for source in entry.descriptor.view.iter().flat_map(|view| &view.sources) {
             let source = directory.table(*source).ok_or_else(|| {
                 Error::new(Reason::UnknownTable, format!("a source of {} was dropped", entry.descriptor.name))
             })?;
             let answers = newest_of_shards(&self.member, source.shards.iter(), awaited).await?;
-            let range = |NewestAnswer { start, end, at }| (Bytes::from(start), Bytes::from(end), at);
+            if is_fed(&directory, source) {
+                source_age = answers.iter().map(|answer| answer.source_age).max().max(source_age);
+            }
+            let range = |NewestAnswer { start, end, at, .. }| (Bytes::from(start), Bytes::from(end), at);
             let mut ranges: Vec<_> = answers.into_iter().map(range).collect();
             ranges.sort();
             let (mut reached, end) = source.layout.table_range();
@@ -263,7 +314,7 @@ impl Freshness {
             }
             all.extend(ranges);
         }
-        Ok(all)
+        Ok(Proof { asked, newest: all, source_age: source_age.unwrap_or_default() })
     }
 
     /// The error for a read that has waited too long. It names the sources that the view lags behind.
@@ -313,7 +364,7 @@ impl Freshness {
     /// Returns the sources that these sections of a view lag behind. A section is a range of the view with its own
     /// positions in the sources. Queries all shards of the sources.
     pub async fn view_is_behind(&self, entry: &TableEntry, sections: &[Watermark]) -> Result<Vec<SourceLag>> {
-        let newest = self.newest_of_sources(entry, Purpose::Measurement).await?;
+        let newest = self.newest_of_sources(entry, Purpose::Measurement).await?.newest;
         let directory = self.member.directory();
         let mut lags: Vec<SourceLag> = Vec::new();
         for (start, end, at) in &newest {
@@ -351,21 +402,32 @@ impl Freshness {
 }
 
 impl Known {
-    /// Adds a proof. If there are too many, drops the one whose neighbours are closest to each other in proportion to
-    /// their age. So the age grows by a similar factor from each proof to the next older one, and some proof is close
-    /// to the age of any replica.
+    /// Adds a proof. If there are too many, drops one so that some proof stays close to the age of any replica.
     fn keep(&self, proof: Arc<Proof>) {
         let mut proofs = self.proofs.lock();
-        if proofs.len() >= PROOFS_MAX {
-            let gap = |at: usize| {
-                let (older, newer) = (proofs[at - 1].asked, proofs[at + 1].asked);
-                (newer - older).as_secs_f64() / (proof.asked - older).as_secs_f64()
-            };
-            let densest = (1..proofs.len() - 1).min_by(|&one, &other| gap(one).total_cmp(&gap(other)));
-            densest.map(|at| proofs.remove(at));
+        if proofs.len() >= PROOFS_MAX
+            && let Some(place) = densest(1..proofs.len() - 1, |place| proofs[place].asked, proof.asked)
+        {
+            proofs.remove(place);
+        }
+        if proof.source_age.is_unmarked() {
+            *self.unmarked.lock() = Some(proof.asked);
         }
         proofs.push_back(proof);
         assert!(proofs.len() <= PROOFS_MAX, "{} proofs of a view are kept, more than {PROOFS_MAX}", proofs.len());
+    }
+
+    /// Returns [`Reached::source_time`] for a replica that has reached the proof that was requested at this time.
+    fn source_time(&self, proven: Instant) -> Option<Instant> {
+        let proofs = self.proofs.lock();
+        let unmarked = *self.unmarked.lock();
+        // Of several proofs with the same time, the replica may have reached only the first.
+        let reached = proofs.iter().take(proofs.partition_point(|proof| proof.asked < proven) + 1);
+        let mut valid = reached.rev().filter(|proof| unmarked < Some(proof.asked) && proof.asked <= proven);
+        valid.find_map(|proof| match proof.source_age {
+            SourceAge::Known(age) => proof.asked.checked_sub(age),
+            SourceAge::Forgotten | SourceAge::Unmarked => None,
+        })
     }
 
     /// Returns the latest known time for which this holds: the replica contains every write to the sources that was
@@ -397,8 +459,18 @@ fn has_taken(shard: &Shard, sources: &[(Bytes, Bytes)], upto: Timestamp) -> bool
 }
 
 impl Proof {
-    fn is_reached(&self, shard: &Shard, upto: Timestamp) -> bool {
-        self.is_reached_by(&sections(shard), upto)
+    /// Waits until the replica has [reached](Proof::is_reached_by) the proof. False if it has not by the deadline.
+    async fn wait_until_reached(&self, shard: &Shard, upto: Timestamp, deadline: Instant) -> bool {
+        let mut applied = shard.applied();
+        loop {
+            applied.borrow_and_update();
+            if self.is_reached_by(&sections(shard), upto) {
+                return true;
+            }
+            if !matches!(timeout_at(deadline, applied.changed()).await, Some(Ok(()))) {
+                return false;
+            }
+        }
     }
 
     /// Whether these sections of a view have applied the versions of the proof, or at least everything up to `upto`.
@@ -420,12 +492,31 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_proven_source_age_survives_a_new_leader_but_not_a_removed_mark() {
+        let (known, began) = (Known::default(), Clock::system().now());
+        let at = |seconds| began + Duration::from_secs(seconds);
+        let keep = |asked, source_age| known.keep(Arc::new(Proof { asked: at(asked), newest: Vec::new(), source_age }));
+        let second = SourceAge::Known(Duration::from_secs(1));
+        keep(10, second);
+        keep(20, second);
+        keep(30, second.max(SourceAge::Forgotten));
+        assert_eq!([10, 20, 30].map(|proven| known.source_time(at(proven))), [9, 19, 19].map(|time| Some(at(time))));
+        keep(40, SourceAge::Forgotten.max(SourceAge::Unmarked));
+        keep(50, second);
+        assert_eq!([20, 40, 50].map(|proven| known.source_time(at(proven))), [None, None, Some(at(49))]);
+    }
+
+    #[test]
     fn each_kept_freshness_proof_is_at_most_twice_as_old_as_the_next_newer_one() {
         const EVERY: Duration = Duration::from_millis(100);
         const ROUNDS: u32 = 20_000;
         let (known, began) = (Known::default(), Clock::system().now());
         for round in 0..=ROUNDS {
-            known.keep(Arc::new(Proof { asked: began + EVERY * round, newest: Vec::new() }));
+            known.keep(Arc::new(Proof {
+                asked: began + EVERY * round,
+                newest: Vec::new(),
+                source_age: SourceAge::Unmarked,
+            }));
         }
         let now = began + EVERY * ROUNDS;
         let ages: Vec<Duration> = known.proofs.lock().iter().rev().map(|proof| now - proof.asked).collect();

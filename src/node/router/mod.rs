@@ -5,13 +5,14 @@
 //! - `entry_point`: `(table, Request) -> Response`. It answers a request from a local replica, or forwards it
 //!   to a node that can answer.
 //! - `routing`: makes the attempts for one request, and chooses the error if all of them fail.
-//! - `writing`: batches and transactions.
+//! - `writing`: batches and transactions; `feeding`: the claims and feeds of links.
 //! - `cached`: gets that a local leader answers together, from memory.
 //! - `budget`: limits the memory of reads of many keys.
 //! - `paging`: scans, page by page; `changes`: the changes of a table, page by page.
 //! - `lookup`: scans of a view that select rows by their values.
 //! - `freshness`: the age of a replica of a view, and the wait until it is fresh enough for a read; `newest`: the
 //!   newest versions of the view's sources.
+//! - `source_age`: how far an answer can be behind the sources of links.
 //!
 //! Out of scope: the connections of clients (`service`), and the order of writes (`shard`).
 
@@ -20,12 +21,14 @@ mod budget;
 mod cached;
 mod changes;
 mod entry_point;
+mod feeding;
 mod freshness;
 mod lookup;
 pub mod metrics;
 mod newest;
 mod paging;
 mod routing;
+mod source_age;
 mod writing;
 
 pub use budget::ANSWER_BYTES_MAX;

@@ -9,6 +9,7 @@ use trivet_base::runtime::Instant;
 use trivet_base::types::{Error, NodeId, Reason, ReplicaRole, Result, ShardDescriptor, ShardId, Timestamp};
 use trivet_shard::Shard;
 
+use super::source_age::SourceAge;
 use crate::membership::Member;
 use crate::peers::ask::Question;
 
@@ -48,18 +49,22 @@ pub struct NewestAnswer {
     pub end: Vec<u8>,
     /// The newest version. It covers every write acknowledged before the request.
     pub at: Timestamp,
+    /// The source age of that version, at a moment after the request.
+    #[serde(default, skip_serializing_if = "SourceAge::is_unmarked")]
+    pub source_age: SourceAge,
 }
 
 impl NewestAnswer {
     /// The answer of a replica, once it has proven that it is current and its prepared transactions have ended.
-    async fn of(replica: &Shard, awaited: bool, deadline: Instant) -> Result<NewestAnswer> {
+    async fn of(member: &Member, replica: &Shard, awaited: bool, deadline: Instant) -> Result<NewestAnswer> {
         replica.catch_up(deadline, awaited).await?;
         replica.await_transactions(deadline).await?;
         let state = replica.state();
         if state.sealed_for.is_some() {
             return Err(Error::new(Reason::WrongEpoch, format!("{} is being merged into another shard", replica.id())));
         }
-        Ok(NewestAnswer { start: state.start.to_vec(), end: state.end.to_vec(), at: state.last_timestamp })
+        let source_age = SourceAge::of(member, replica.id(), &state).await;
+        Ok(NewestAnswer { start: state.start.to_vec(), end: state.end.to_vec(), at: state.last_timestamp, source_age })
     }
 }
 
@@ -87,7 +92,7 @@ async fn newest_here(member: &Member, shard: ShardId, awaited: bool, deadline: I
     if !replica.is_leader() {
         return Err(replica.not_leader());
     }
-    NewestAnswer::of(&replica, awaited, deadline).await
+    NewestAnswer::of(member, &replica, awaited, deadline).await
 }
 
 /// Requests the newest versions of these shards with few messages. If this node hosts a replica of a shard, the replica
@@ -114,9 +119,9 @@ pub async fn newest_of_shards(
         }
     }
     let deadline = member.clock().now() + HERE_WAIT;
-    let proven = here
-        .into_iter()
-        .map(|(replica, shard)| async move { (NewestAnswer::of(&replica, awaited, deadline).await.ok(), shard) });
+    let proven = here.into_iter().map(|(replica, shard)| async move {
+        (NewestAnswer::of(member, &replica, awaited, deadline).await.ok(), shard)
+    });
     let asked = of_nodes.into_iter().map(|(leader, shards)| async move {
         let question = NewestAsk { shards: shards.iter().map(|shard| shard.id).collect(), awaited };
         let answer = member.peers().ask(leader, &question).await;

@@ -14,7 +14,7 @@ use trivet_base::keyspace::ScanCursor;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Wait, waiting};
 use trivet_base::types::{
-    Answer, Page, Reason, Request, Response, Result, Row, ScanBounds, ScanRequest, ShardDescriptor,
+    Answer, Header, Page, Reason, Request, Response, Result, Row, ScanBounds, ScanRequest, ShardDescriptor,
 };
 use trivet_projection as projection;
 use trivet_shard::{PageRequest, Shard};
@@ -120,11 +120,16 @@ impl Router {
             pages += 1;
             let served = match routed {
                 Routed::Here(served, shard) => {
-                    header = Some(self.header(&served, &shard));
+                    if let Some(learning) = self.learn_source_age(&served, shard.id, context.deadline) {
+                        learning.await;
+                    }
+                    header = Some(after_empty_pages(self.header(&served, &shard), header));
                     served.body
                 }
                 // The other node has built a complete page, including the cursor.
-                Routed::There(Response::Page(answer)) => return Ok(answer),
+                Routed::There(Response::Page(answer)) => {
+                    return Ok(Answer { header: after_empty_pages(answer.header, header), body: answer.body });
+                }
                 Routed::There(_) => return Err(mismatched()),
             };
             for (encoded, version) in served.rows {
@@ -157,6 +162,14 @@ impl Router {
         let header = header.unwrap_or_else(|| self.idle_header(&entry));
         Ok(Answer { header, body: page })
     }
+}
+
+/// The header of a page that follows skipped ones. Those may be empty only because their shards are behind.
+fn after_empty_pages(mut header: Header, skipped: Option<Header>) -> Header {
+    if let Some(skipped) = skipped {
+        header.include_source_age(skipped.source_age);
+    }
+    header
 }
 
 /// The ranges that a scan has not read yet.

@@ -10,7 +10,7 @@ use trivet_base::types::{
     Action, Answer, Condition, Error, Level, Operation, Outcome, Reason, Request, Response, Result, Role,
     ShardDescriptor, Timestamp, Transaction, Write,
 };
-use trivet_shard::{Command, Served, Shard, WriteSettings};
+use trivet_shard::{Command, Served, Shard, SourceProof, WriteSettings};
 
 use super::entry_point::{Router, mismatched};
 use super::newest::newest_of_shards;
@@ -44,9 +44,11 @@ impl Router {
         let anchor = layout.encode(first);
         let write = &write;
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| async move {
+            let unfed_at = self.require_unfed(std::slice::from_ref(entry), context.deadline).await?;
             self.fitness.refuse_write(&shard)?;
             shard.admit(context.rank)?;
             let mut command = Command::of(descriptor.epoch, write.clone());
+            command.settings.unfed_at = Some(unfed_at);
             for condition in &mut command.write.conditions {
                 condition.key = layout.encode(&condition.key);
             }
@@ -99,11 +101,20 @@ impl Router {
             self.admit(table(name), action, || Timestamp::MAX, &mut command.settings)?;
             command.write.operations.push(Operation { key: table(name).layout.encode(key), action: action.clone() });
         }
-        let command = &command;
+        let (command, tables) = (&command, &tables);
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| async move {
-            let body = self.transactions.run(&shard, command, context.rank, context.deadline).await?;
+            let mut command = command.clone();
+            command.settings.unfed_at = Some(self.require_unfed(tables, context.deadline).await?);
+            let body = self.transactions.run(&shard, &command, context.rank, context.deadline).await?;
             let as_of = shard.state().last_timestamp.max(body.timestamp);
-            Ok(Served { body, role: Role::Leader, as_of, age: Some(Duration::ZERO), epoch: descriptor.epoch })
+            Ok(Served {
+                body,
+                role: Role::Leader,
+                as_of,
+                age: Some(Duration::ZERO),
+                epoch: descriptor.epoch,
+                source: SourceProof::None,
+            })
         };
         let remote = || Request::Transact(transaction.clone());
         let anchor = command.write.keys().next().ok_or_else(empty)?;

@@ -37,6 +37,7 @@ pub(super) const LEVEL: &[Parameter] = &[
     parameter("at_least", Form::Number, "Accept any state that contains this version."),
     parameter("as_of", Form::Number, "Read the state at this version."),
     parameter("or_older", Form::Duration, "During an outage, accept a state of this age. It is marked as degraded."),
+    parameter("max_source_age", Form::Duration, "Fail if the state may be further behind the source of its link."),
 ];
 pub(super) const BOUNDS: &[Parameter] = &[
     parameter("tag", Form::Text, "Only keys with this tag, or in this group. For a view: a value of `partition_by`."),

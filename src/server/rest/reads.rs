@@ -43,7 +43,8 @@ impl<'a> Read<'a> {
             _ => return Err(Error::invalid("`max_age`, `at_least` and `as_of` exclude each other: send only one")),
         };
         let or_older_ms = parameters.millis("or_older")?.unwrap_or_default();
-        let level = v1::ReadLevel { level: Some(level), any_replica: false, or_older_ms };
+        let max_source_age_ms = parameters.millis("max_source_age")?;
+        let level = v1::ReadLevel { level: Some(level), any_replica: false, or_older_ms, max_source_age_ms };
         Ok(Read { caller, table, level, started: caller.gateway.services.clock().now() })
     }
 
@@ -104,8 +105,14 @@ impl<'a> Read<'a> {
         let proven = Duration::from_micros(source.age_us.filter(|_| !source.degraded)?);
         let (gateway, clock) = (&self.caller.gateway, self.caller.gateway.services.clock());
         // The proof holds for the moment at which the replica answered, which can be any moment of the call.
-        let age = proven + clock.now().saturating_duration_since(self.started);
-        let expires_in = expires_ms.map(|at| Duration::from_millis(at.saturating_sub(clock.wall_ms())));
+        let passed = clock.now().saturating_duration_since(self.started);
+        let age = proven + passed;
+        let mut expires_in = expires_ms.map(|at| Duration::from_millis(at.saturating_sub(clock.wall_ms())));
+        if let Some(max_ms) = self.level.max_source_age_ms {
+            let left =
+                Duration::from_millis(max_ms).saturating_sub(Duration::from_micros(source.source_age_us?) + passed);
+            expires_in = Some(expires_in.map_or(left, |expires_in| expires_in.min(left)));
+        }
         Some(Lifetime::new(Duration::from_millis(max_age_ms), age, expires_in, gateway.is_public(&self.table)))
     }
 }
@@ -114,6 +121,9 @@ impl<'a> Read<'a> {
 fn described(mut response: Response, source: &v1::Header, lifetime: Option<Lifetime>) -> Response {
     let headers = response.headers_mut();
     headers.insert("trivet-as-of", source.as_of.into());
+    if let Some(micros) = source.source_age_us {
+        headers.insert("trivet-source-age-us", micros.into());
+    }
     if source.degraded {
         headers.insert("trivet-degraded", HeaderValue::from_static("true"));
     }

@@ -18,7 +18,7 @@ use trivet_base::types::{
 use trivet_node::router::Context;
 use trivet_node::security::Permit;
 use trivet_wire::proto::v1::{self, kv_server};
-use trivet_wire::{Question, error_of_status, name_failed_operation, to_status};
+use trivet_wire::{Question, error_of_status, max_source_age, name_failed_operation, to_status};
 
 use super::edge::{Edge, stopping_error};
 use super::follow::Follower;
@@ -70,7 +70,7 @@ impl Kv {
         let started = self.edge.clock().now();
         let (metadata, extensions, question) = request.into_parts();
         let deadline = started + deadline::granted(deadline::asked(&metadata));
-        let older = question.older();
+        let (older, max_source_age) = (question.older(), max_source_age(question.freshness()));
         let decoded = question.decode(self.edge.limits()).and_then(|(table, question)| {
             let importance = Importance::of(&metadata)?;
             let rank = importance.rank(&self.edge, Class::of(&question));
@@ -120,7 +120,8 @@ impl Kv {
             Some(recheck) => recheck.allow(&table, answered).await,
             None => answered,
         };
-        let answer = A::try_from(answered.map_err(|error| to_status(&error))?).map_err(|error| self.refused(&error))?;
+        let answered = answered.map_err(|error| to_status(&error))?.within_source_age(&table, max_source_age);
+        let answer = answered.and_then(A::try_from).map_err(|error| self.refused(&error))?;
         size_limit.check(answer.encoded_len(), ASK_FOR_LESS).map_err(|error| self.refused(&error))?;
         Ok(Response::new(answer))
     }
@@ -203,6 +204,14 @@ impl kv_server::Kv for Kv {
     async fn transact(&self, request: Request<v1::TransactRequest>) -> Result<Response<v1::WriteResponse>, Status> {
         let conditions = request.get_ref().conditions.len();
         self.unary(Method::Transact, request).await.map(|response| with_failed_operation(response, conditions))
+    }
+
+    async fn claim(&self, request: Request<v1::ClaimRequest>) -> Result<Response<v1::ClaimResponse>, Status> {
+        self.unary(Method::Feed, request).await
+    }
+
+    async fn feed(&self, request: Request<v1::FeedRequest>) -> Result<Response<v1::FeedResponse>, Status> {
+        self.unary(Method::Feed, request).await
     }
 
     async fn scan_page(&self, request: Request<v1::ScanRequest>) -> Result<Response<v1::ScanResponse>, Status> {
@@ -320,6 +329,7 @@ struct Pages {
     edge: Edge,
     table: String,
     scan: ScanRequest,
+    max_source_age: Option<Duration>,
     /// Number of rows still to return. `None` if there is no limit.
     wanted: Option<u64>,
     /// The caller's deadline for the whole scan, if it set one.
@@ -346,6 +356,7 @@ impl Pages {
         // Here, `limit` is the number of rows on all pages together. In other methods, it is the number of rows on one
         // page.
         let wanted = Some(question.limit).filter(|&limit| limit != 0);
+        let max_source_age = max_source_age(question.level);
         let (table, request) = question.decode(edge.limits())?;
         let types::Request::Scan(scan) = request else {
             return Err(Error::internal("a scan request was decoded as a request of a different type"));
@@ -356,7 +367,21 @@ impl Pages {
         let (user, address) = (importance.user, Caller::address(&extensions));
         let trace = trace_of(&metadata);
         let permit = Caller::permit(&extensions);
-        Ok(Pages { edge, table, scan, wanted, deadline, user, address, permit, rank, trace, begun: false, over: false })
+        Ok(Pages {
+            edge,
+            table,
+            scan,
+            max_source_age,
+            wanted,
+            deadline,
+            user,
+            address,
+            permit,
+            rank,
+            trace,
+            begun: false,
+            over: false,
+        })
     }
 
     fn is_over(&self) -> bool {
@@ -387,7 +412,8 @@ impl Pages {
         });
         let (now, trace) = (self.edge.clock().now(), self.trace.clone());
         let response = self.edge.measure(Method::Scan, now, SentBy::Client, trace, work).about(&subject).await?;
-        let page = v1::ScanResponse::try_from(response)?;
+        let response = response.within_source_age(&self.table, self.max_source_age);
+        let page = v1::ScanResponse::try_from(response.inspect_err(|error| self.edge.meters().failed(error))?)?;
         self.scan.cursor.clone_from(&page.cursor);
         self.wanted = self.wanted.map(|wanted| wanted.saturating_sub(page.count));
         self.over = page.cursor.is_none() || self.wanted == Some(0);

@@ -8,6 +8,7 @@ use trivet_client::orders::schema::{ORDERS, ORDERS_BY_USER, PRODUCTS, USER_STATS
 use trivet_client::orders::{
     self, ArchiveParams, Checkout, ListParams, NewOrder, OwnFields, ReadParams, TransitionParams,
 };
+use trivet_wire::max_source_age;
 use trivet_wire::proto::orders::v1::{self, orders_server};
 
 use super::deadline::Effect;
@@ -71,7 +72,10 @@ impl orders_server::Orders for Orders {
     }
 
     async fn get_order(&self, request: Request<v1::GetOrderRequest>) -> Result<Response<v1::GetOrderResponse>, Status> {
-        let work = async |orders: orders::Orders, params: ReadParams| orders.get(&params.id, params.level).await;
+        let max = max_source_age(request.get_ref().level);
+        let work = async move |orders: orders::Orders, params: ReadParams| {
+            orders.max_source_age(max).get(&params.id, params.level).await
+        };
         let place = (ORDERS, Some(request.get_ref().order_id.clone()));
         self.call(Method::GetOrder, Effect::None, place, request, work).await
     }
@@ -80,7 +84,9 @@ impl orders_server::Orders for Orders {
         &self,
         request: Request<v1::ListUserOrdersRequest>,
     ) -> Result<Response<v1::ListUserOrdersResponse>, Status> {
-        let work = async |orders: orders::Orders, params: ListParams| orders.list(&params).await;
+        let max = max_source_age(request.get_ref().level);
+        let work =
+            async move |orders: orders::Orders, params: ListParams| orders.max_source_age(max).list(&params).await;
         let place = (ORDERS_BY_USER, Some(request.get_ref().user_id.clone()));
         self.call(Method::ListUserOrders, Effect::None, place, request, work).await
     }
@@ -89,8 +95,10 @@ impl orders_server::Orders for Orders {
         &self,
         request: Request<v1::UserStatsRequest>,
     ) -> Result<Response<v1::UserStatsResponse>, Status> {
+        let max = max_source_age(request.get_ref().level);
         let with_archived = request.get_ref().with_archived;
         let work = move |orders: orders::Orders, ReadParams { id, level }: ReadParams| async move {
+            let orders = orders.max_source_age(max);
             match with_archived {
                 true => orders.user_stats_with_archived(&id, level).await,
                 false => orders.user_stats(&id, level).await,
@@ -109,7 +117,10 @@ impl orders_server::Orders for Orders {
         &self,
         request: Request<v1::GetProductRequest>,
     ) -> Result<Response<v1::GetProductResponse>, Status> {
-        let work = async |orders: orders::Orders, params: ReadParams| orders.product(&params.id, params.level).await;
+        let max = max_source_age(request.get_ref().level);
+        let work = async move |orders: orders::Orders, params: ReadParams| {
+            orders.max_source_age(max).product(&params.id, params.level).await
+        };
         let place = (PRODUCTS, Some(request.get_ref().product_id.clone()));
         self.call(Method::GetProduct, Effect::None, place, request, work).await
     }

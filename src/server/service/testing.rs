@@ -27,6 +27,7 @@ fn header() -> Header {
         as_of: Timestamp(9),
         age: None,
         degraded: false,
+        source_age: None,
     }
 }
 
@@ -60,6 +61,8 @@ fn echo(request: Request, value: Option<&Bytes>) -> Response {
                 body: Page { rows: (from..to).map(row).collect(), count: to - from, cursor, view_keys: None },
             })
         }
+        Request::Claim(_) => Response::Claimed(Answer { header: header(), body: Default::default() }),
+        Request::Feed(_) => Response::Fed(Answer { header: header(), body: Default::default() }),
         Request::Changes(_) => Response::Changes(Answer { header: header(), body: ChangesPage::default() }),
         Request::History { .. } => Response::Page(Answer { header: header(), body: Page::default() }),
     }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use trivet_base::runtime::Instant;
-use trivet_base::types::{Epoch, Result, Versioned};
+use trivet_base::types::{Epoch, ReadLevel, Result, Versioned};
 use trivet_storage::{Lookup, Tier, mvcc};
 
 use crate::evaluate::live;
@@ -35,7 +35,7 @@ impl Shard {
         }
         let later = self.shared.state.load();
         (!self.has_ended() && later.epoch == epoch && later.horizon <= at)
-            .then(|| self.served(value, at, Some(proof), epoch))
+            .then(|| self.served_at(value, (ReadLevel::Linearizable, at), &state, Some(proof)))
     }
 
     /// Like [`Shard::catch_up`], for this many reads of the shards that share this replica's group.

@@ -55,6 +55,6 @@ impl Shard {
         if !self.still_there(ReadLevel::Any, at, state.epoch)? {
             return Err(self.wrong_epoch());
         }
-        Ok(self.served(body, at, None, state.epoch))
+        Ok(self.served_at(body, (ReadLevel::Any, at), state, None))
     }
 }

@@ -2,7 +2,7 @@
 
 mod bad_input;
 mod caches;
-mod client;
+pub mod client;
 mod examples;
 mod faults;
 mod fuzz;

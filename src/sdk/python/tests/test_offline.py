@@ -189,6 +189,19 @@ def test_the_budget_allows_a_retry_for_ten_calls():
     assert sum(budget.spend(0) for _ in range(1_000)) == 10
 
 
+def test_the_source_age_of_a_copy_grows_until_a_fresher_answer_replaces_it():
+    def store(now, **header):
+        near.store(key, kv.GetResponse(header=kv.Header(**header), found=kv.Versioned(version=1)), now, now)
+
+    near, key = NearCache(1 << 20), ("t", b"k")
+    store(9, age_us=0)
+    assert near.find(key, 60, 9) and not near.find(key, 60, 9, 60)
+    store(10, age_us=0, source_age_us=1_000_000)
+    assert near.find(key, 60, 12, 3).aged(12).source_age == 3 and not near.find(key, 60, 12.1, 3)
+    store(13, age_us=3_100_000, source_age_us=1_000_000)
+    assert near.find(key, 60, 13, 3).aged(13).source_age == 1
+
+
 def test_the_near_cache_is_bounded_and_never_goes_back():
     def answer(version, **found):
         return kv.GetResponse(header=kv.Header(age_us=1_000_000), found=kv.Versioned(version=version, **found))

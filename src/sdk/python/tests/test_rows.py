@@ -142,6 +142,16 @@ def test_history_levels_and_rollback(db, table):
     assert table.rollback("k", first) > last and table.get("k").text == "a"
 
 
+def test_a_table_without_a_link_has_no_source_age(table):
+    bounded = table.max_source_age(60)
+    bounded.put("k", "v")
+    assert table.get("k").source_age is None and bounded.or_value("default").get("k").text == "default"
+    for read in (lambda: bounded.or_older().get("k"), lambda: bounded.get_many(["k"]), lambda: bounded.scan().all()):
+        with pytest.raises(trivet.Unavailable, match=r"is unknown.*copying$") as caught:
+            read()
+        assert caught.value.reason == "SOURCE_BEHIND"
+
+
 def test_a_batch_is_atomic(table):
     with table.batch() as batch:
         batch.require("{1}:cart", absent=True)

@@ -25,6 +25,8 @@ class Row:
     """The answer contains every write that was acknowledged at least this long ago. `None`: there is no proof."""
     degraded: bool = False
     """The answer is older than requested, or a default value. Do not cache it."""
+    source_age: float | None = None
+    """The answer contains every change that the sources of links had committed this long ago. `None`: no proof."""
 
     @property
     def text(self) -> str:

@@ -29,6 +29,8 @@ export interface LevelOptions extends CallOptions {
   atLeastVersion?: bigint | undefined;
   /** Reads the state at this version. */
   asOf?: bigint | undefined;
+  /** Fails with `SOURCE_BEHIND` unless the answer has a `sourceAgeMs` of at most this. The read does not wait. */
+  maxSourceAgeMs?: number | undefined;
 }
 
 /** Options of reads of rows. */
@@ -40,7 +42,7 @@ export interface ReadOptions extends LevelOptions {
 /** @internal */
 export const CALL = ["timeoutMs", "signal", "class", "user", "traceparent"];
 /** @internal */
-export const LEVEL = [...CALL, "maxAgeMs", "atLeastVersion", "asOf"];
+export const LEVEL = [...CALL, "maxAgeMs", "atLeastVersion", "asOf", "maxSourceAgeMs"];
 /** @internal */
 export const READ = [...LEVEL, "orOlderMs"];
 /** @internal */
@@ -61,6 +63,7 @@ export interface Scope {
   /** `undefined`: linearizable. */
   readonly level: ReadLevelInit | undefined;
   readonly orOlderMs: number | undefined;
+  readonly maxSourceAgeMs: number | undefined;
 }
 
 /** @internal */
@@ -72,6 +75,7 @@ export const DEFAULT_SCOPE: Scope = {
   traceparent: undefined,
   level: undefined,
   orOlderMs: undefined,
+  maxSourceAgeMs: undefined,
 };
 
 /**
@@ -89,6 +93,7 @@ export function narrow(outer: Scope, options: ReadOptions | undefined, known: re
     traceparent: check.optional(printable, "traceparent", options.traceparent) ?? outer.traceparent,
     level: levelOf(options) ?? outer.level,
     orOlderMs: check.optional(check.age, "orOlderMs", options.orOlderMs) ?? outer.orOlderMs,
+    maxSourceAgeMs: check.optional(check.ms, "maxSourceAgeMs", options.maxSourceAgeMs, 0) ?? outer.maxSourceAgeMs,
   };
 }
 

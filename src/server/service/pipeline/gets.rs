@@ -47,7 +47,15 @@ impl PlainGet {
         let Some(v1::call::Call::Get(get)) = &call.call else { return None };
         let (node, _) = edge.entry_point().node().filter(|_| !call.forwarded)?;
         let IncomingCall {
-            question, unless_version, patience: timeout, table: meant, rank, older: None, trace, ..
+            question,
+            unless_version,
+            patience: timeout,
+            table: meant,
+            rank,
+            older: None,
+            max_source_age: None,
+            trace,
+            ..
         } = wire::call(call.clone(), edge.limits())
         else {
             return None;

@@ -3,6 +3,7 @@
 use std::net::IpAddr;
 use std::pin::pin;
 use std::sync::Arc;
+use std::time::Duration;
 
 use tokio::sync::watch;
 use trivet_base::runtime::{self, Instant, Wait, waiting};
@@ -101,8 +102,14 @@ pub(super) async fn serve_call(started: Started) -> Finished {
         rank,
         user,
         older,
+        max_source_age,
         trace,
     } = wire::call(*call, edge.limits());
+    // Few calls have these, so the future keeps only a pointer.
+    let ages = match (older, max_source_age) {
+        (None, None) => None,
+        ages => Some(Box::new(ages)),
+    };
     let (method, result) = match question {
         Ok((table, request)) => {
             let method = Method::of(&request);
@@ -137,24 +144,28 @@ pub(super) async fn serve_call(started: Started) -> Finished {
                     let sent_by = if forwarded { SentBy::Node } else { SentBy::Client };
                     let subject =
                         RowCall::of(&table, &request, Asker { user: Some(&user), address }, permit.as_deref());
-                    match older {
-                        None if wait.is_zero() => {
+                    match ages {
+                        None if matches!(wait, Duration::ZERO) => {
                             let work = pin!(size_limit.ask(&edge, &table, request, context));
                             edge.measure(method, at, sent_by, trace, work).about(&subject).await
                         }
                         // Few calls get here, so they do not enlarge the future of every call.
                         _ => {
                             let (edge, table) = (&edge, &table);
+                            let (older, max_source_age) = ages.map(|ages| *ages).unwrap_or_default();
                             let work = Box::pin(async move {
                                 if !wait.is_zero() {
                                     waiting(Wait::Queue, pin!(runtime::sleep(wait))).await;
                                 }
-                                match older {
+                                let response = match older {
                                     Some(age) => {
                                         size_limit.ask_or_older(edge, table, request, context, age, fallback).await
                                     }
                                     None => size_limit.ask(edge, table, request, context).await,
-                                }
+                                };
+                                response?
+                                    .within_source_age(table, max_source_age)
+                                    .inspect_err(|error| edge.meters().failed(error))
                             });
                             edge.measure(method, at, sent_by, trace, work).about(&subject).await
                         }

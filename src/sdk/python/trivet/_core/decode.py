@@ -39,9 +39,20 @@ def age_of(header: kv.Header) -> float | None:
     return header.age_us / 1e6 if header.HasField("age_us") else None
 
 
-def row(key: bytes, found: kv.Versioned | kv.Row, age: float | None = None, degraded: bool = False) -> Row:
+def source_age_of(header: kv.Header) -> float | None:
+    """The proven source age of an answer."""
+    return header.source_age_us / 1e6 if header.HasField("source_age_us") else None
+
+
+def row(
+    key: bytes,
+    found: kv.Versioned | kv.Row,
+    age: float | None = None,
+    degraded: bool = False,
+    source_age: float | None = None,
+) -> Row:
     """A row."""
-    return Row(key, found.value, found.version, expiry(found), age, degraded)
+    return Row(key, found.value, found.version, expiry(found), age, degraded, source_age)
 
 
 def found_row(key: bytes, answer: kv.GetResponse) -> Row | None:
@@ -49,7 +60,7 @@ def found_row(key: bytes, answer: kv.GetResponse) -> Row | None:
     if not answer.HasField("found"):
         return None
     header = answer.header
-    return row(key, answer.found, age_of(header), header.degraded)
+    return row(key, answer.found, age_of(header), header.degraded, source_age_of(header))
 
 
 def view_row(found: kv.ViewRow, header: kv.Header) -> results.ViewRow:
@@ -60,6 +71,7 @@ def view_row(found: kv.ViewRow, header: kv.Header) -> results.ViewRow:
         found.version,
         age=age_of(header),
         degraded=header.degraded,
+        source_age=source_age_of(header),
         order_by=documents.parse(found.order_by or b"{}"),
         source=found.source,
         source_key=found.source_key,

@@ -25,7 +25,7 @@ _KNOWN: tuple[tuple[type[Error], Kind, str], ...] = (
     (errors.AlreadyExists, "invalid", "TABLE_EXISTS KEY_TAKEN"),
     (errors.Unavailable, "redirect", "NOT_LEADER TOO_STALE"),
     (errors.Unavailable, "refresh", "WRONG_EPOCH SHARD_NOT_HERE"),
-    (errors.Unavailable, "unavailable", "NO_QUORUM NOT_READY DEADLINE_EXCEEDED DISK_FULL VIEW_BEHIND"),
+    (errors.Unavailable, "unavailable", "NO_QUORUM NOT_READY DEADLINE_EXCEEDED DISK_FULL VIEW_BEHIND SOURCE_BEHIND"),
     (errors.Unavailable, "back off", "KEY_LOCKED"),
     (errors.Overloaded, "back off", "OVERLOADED"),
     (errors.RateLimited, "back off", "RATE_LIMITED"),

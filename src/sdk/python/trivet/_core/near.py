@@ -9,7 +9,7 @@ import threading
 from collections import OrderedDict
 from dataclasses import dataclass
 
-from trivet._core.decode import age_of, found_row
+from trivet._core.decode import age_of, found_row, source_age_of
 from trivet._proto import kv
 from trivet.results import Row
 
@@ -34,11 +34,19 @@ class Copy:
     proven: float
     renewal: float
     """The share of the allowed age after which the key is read again. It is random, so entries expire apart."""
+    source_time: float | None
+    """The answer contains every change that the sources of links had committed at this time."""
+    as_of: int
+
+    def is_better_than(self, other: "Copy") -> bool:
+        """Whether this copy is younger, or else nearer to the source. Reads can share a replica's proof of age."""
+        is_nearer = self.source_time is not None and (other.source_time is None or self.source_time > other.source_time)
+        return self.proven >= other.proven or (is_nearer and self.as_of >= other.as_of)
 
     def aged(self, now: float, *, degraded: bool = False) -> Row | None:
         """The row with its present age."""
-        row = self.row
-        return row and Row(row.key, row.value, row.version, None, now - self.proven, degraded)
+        row, source_age = self.row, None if self.source_time is None else now - self.source_time
+        return row and Row(row.key, row.value, row.version, None, now - self.proven, degraded, source_age)
 
 
 class NearCache:
@@ -50,11 +58,13 @@ class NearCache:
         self._table_forgotten = float("-inf")
         self._lock = threading.Lock()
 
-    def find(self, name: Name, max_age: float, now: float) -> Copy | None:
+    def find(self, name: Name, max_age: float, now: float, max_source_age: float | None = None) -> Copy | None:
         """A copy that is at most this old."""
         with self._lock:
             entry = self._entries.get(name)
             if not isinstance(entry, Copy) or now - entry.proven > max_age:
+                return None
+            if max_source_age is not None and (entry.source_time is None or now - entry.source_time > max_source_age):
                 return None
             self._entries.move_to_end(name)
             return entry
@@ -74,7 +84,7 @@ class NearCache:
 
     def store(self, name: Name, answer: kv.GetResponse, asked: float, now: float) -> None:
         """Stores the answer to a read that was sent at `asked`, unless the cache knows better."""
-        age = age_of(answer.header)
+        age, source_age = age_of(answer.header), source_age_of(answer.header)
         with self._lock:
             old = self._entries.get(name)
             if answer.header.degraded or asked <= self._table_forgotten or (isinstance(old, float) and asked < old):
@@ -82,8 +92,11 @@ class NearCache:
             # A value with a time to live could return after its expiry.
             if age is None or answer.found.HasField("expires_ms"):
                 self._put(name, now + BYPASS_UNCACHEABLE)
-            elif not isinstance(old, Copy) or old.proven <= asked - age:
-                self._put(name, Copy(found_row(name[1], answer), asked - age, random.uniform(0.5, 1.0)))
+                return
+            row, source_time = found_row(name[1], answer), None if source_age is None else asked - source_age
+            new = Copy(row, asked - age, random.uniform(0.5, 1.0), source_time, answer.header.as_of)
+            if not isinstance(old, Copy) or new.is_better_than(old):
+                self._put(name, new)
 
     def forget(self, name: Name, now: float, *, being_read: bool) -> None:
         """Removes a key that this client has written. A read that has not seen the write cannot bring it back."""

@@ -92,7 +92,7 @@ class Attempts:
         if error.reason == "UNKNOWN_TABLE" and self._unknown_table < min(UNKNOWN_TABLE_MAX, self._nodes - 1):
             self._unknown_table += 1
             pause = self._pauses.next()
-        elif error.kind in ("invalid", "not found", "internal"):
+        elif error.kind in ("invalid", "not found", "internal") or error.reason == "SOURCE_BEHIND":
             if not is_verdict(error):
                 self.check_settled(f"the retry failed: {error}")
             raise error

@@ -11,7 +11,7 @@ from google.protobuf.message import Message
 from typing_extensions import Self
 
 from trivet._core import decode, inputs, methods
-from trivet._core.failures import is_outage
+from trivet._core.failures import error_of, is_outage
 from trivet._core.inputs import Seconds
 from trivet._core.methods import Method, R
 from trivet._core.near import AGE_MIN, NearCache
@@ -37,6 +37,7 @@ class Reader(Handle):
 
     _level = LINEARIZABLE
     _older: float | None = None
+    _source_age: float | None = None
 
     def at(
         self, *, max_age: Seconds | None = None, at_least: int | None = None, as_of: int | datetime | None = None
@@ -54,6 +55,13 @@ class Reader(Handle):
         Such rows say `degraded`. Reads with `at_least` or `as_of` accept no older answer.
         """
         return self._with(_older=inputs.age("age", age))
+
+    def max_source_age(self, age: Seconds) -> Self:
+        """Raises `Unavailable` with `SOURCE_BEHIND` unless the answer has a `source_age` of at most this.
+
+        Only a table that a link feeds and its views have one. A read does not wait for the link.
+        """
+        return self._with(_source_age=inputs.seconds("age", age))
 
     def _older_than(self, level: Level) -> Level | None:
         if self._older is None or level.at_least is not None or level.as_of is not None:
@@ -73,7 +81,7 @@ class Reader(Handle):
     ) -> R:
         """Reads at the level, or else an older state. `has_answer`: the caller can do without the cluster."""
         older = self._older_than(level)
-        if older is None and not has_answer:
+        if older is None and not has_answer and self._source_age is None:
             target = place if level.max_age is None else None
             return await core.call(method, build(level=level.message), self._origin, target, deadline=deadline)
         begun = monotonic()
@@ -91,10 +99,14 @@ class Reader(Handle):
             if older and step is level:
                 # Lets the node obey rules with `fallback`.
                 wanted.or_older_ms = int(min((older.max_age or 0) * 1000, inputs.UINT64_MAX))
+            if self._source_age is not None:
+                wanted.max_source_age_ms = int(self._source_age * 1000)
             reason = None
             try:
                 target = place if step.max_age is None else None
                 response = await core.call(method, build(level=wanted), self._origin, target, deadline=until)
+                if self._source_age is not None and None in map(decode.source_age_of, _headers(response)):
+                    raise error_of("SOURCE_BEHIND", "the node states no source age: upgrade it")
                 if step is not level:
                     for header in _headers(response):
                         age = decode.age_of(header)
@@ -104,7 +116,7 @@ class Reader(Handle):
                 return response
             except Error as error:
                 failure, reason = error, error.reason
-                if not is_outage(error):
+                if not is_outage(error) or reason == "SOURCE_BEHIND":
                     raise
             finally:
                 if place is not None:
@@ -114,18 +126,18 @@ class Reader(Handle):
     async def _get(self, table: str, key: bytes, level: Level, default: bytes | None) -> Row | None:
         """Reads one key: from the near cache, the cluster, an older copy, or else returns the default value."""
         core, name = self._cores.current(), (table, key)
-        near, older = core.near, self._older_than(level)
+        near, older, bound = core.near, self._older_than(level), self._source_age
         default = default if level.as_of is None else None
         deadline, ended = None, None
         if near and level.max_age is not None and level.max_age >= AGE_MIN:
             now = monotonic()
-            copy = near.find(name, level.max_age, now)
+            copy = near.find(name, level.max_age, now, bound)
             if copy is None and not near.bypasses(name, now):
                 ended, deadline = runtime.Event(), now + self._origin.timeout
                 if (other := core.reading.setdefault(name, ended)) is not ended:
                     ended = None
                     await other.wait(min(SHARED_MAX, self._origin.timeout / 4))
-                    copy = near.find(name, level.max_age, now := monotonic())
+                    copy = near.find(name, level.max_age, now := monotonic(), bound)
             if copy is not None:
                 if len(core.renewing) < RENEWALS_MAX and near.claim_renewal(copy, level.max_age, now):
                     core.renewing.add(name)
@@ -134,7 +146,7 @@ class Reader(Handle):
         accepted = older.max_age if older and near else None
         asked = monotonic()
         try:
-            has_answer = default is not None or bool(near and accepted and near.find(name, accepted, asked))
+            has_answer = default is not None or bool(near and accepted and near.find(name, accepted, asked, bound))
             build, place = partial(kv.GetRequest, table=table, key=key), core.map.locate(table, key)
             answer = await self._read(core, methods.GET, build, level, place, has_answer=has_answer, deadline=deadline)
             if near and ended:
@@ -143,7 +155,7 @@ class Reader(Handle):
         except Error as error:
             if not is_outage(error):
                 raise
-            if near and accepted and (copy := near.find(name, accepted, now := monotonic())):
+            if near and accepted and (copy := near.find(name, accepted, now := monotonic(), bound)):
                 return copy.aged(now, degraded=True)
             if default is None:
                 raise

@@ -232,8 +232,8 @@ class Table(Reader):
 
         async def fetch(cursor: bytes, limit: int) -> tuple[list[Row], bytes | None]:
             page = await self._page(methods.SCAN, request, cursor, limit)
-            age, degraded = decode.age_of(page.header), page.header.degraded
-            return [decode.row(row.key, row, age, degraded) for row in page.rows], page.cursor or None
+            freshness = decode.age_of(page.header), page.header.degraded, decode.source_age_of(page.header)
+            return [decode.row(row.key, row, *freshness) for row in page.rows], page.cursor or None
 
         return Pages(fetch, limit, cursor)
 

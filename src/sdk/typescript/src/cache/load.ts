@@ -111,7 +111,7 @@ export class Load {
     this.staleMs = check.ms("staleIfErrorMs", options.staleIfErrorMs ?? this.ttlMs, 0, TTL_MS_MAX);
     this.timeoutMs = check.ms("loadTimeoutMs", options.loadTimeoutMs ?? LOAD_TIMEOUT_MS, 1, TIMER_MS_MAX);
     this.spread = check.number("spread", options.spread ?? SPREAD, 0, 1);
-    this.shared = { ...scope, signal: undefined, level: undefined, orOlderMs: undefined };
+    this.shared = { ...scope, signal: undefined, level: undefined, orOlderMs: undefined, maxSourceAgeMs: undefined };
   }
 
   async run<T>(): Promise<Loaded<T>> {

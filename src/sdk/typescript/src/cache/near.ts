@@ -23,6 +23,8 @@ interface Copy {
   readonly found: Versioned | undefined;
   /** The copy contains every write that was acknowledged before this time. */
   readonly provenAt: number;
+  /** The same for the changes of the sources of links. `-Infinity` without a proof. */
+  readonly sourceAt: number;
   /** The part of the allowed age after which the key is read again. It is random, so that entries do not expire together. */
   renewal: number;
 }
@@ -50,25 +52,26 @@ export class NearCache {
   async get(place: string, maxAgeMs: number, scope: Scope, fetch: Fetch): Promise<GetResponse> {
     scope.signal?.throwIfAborted();
     if (maxAgeMs < AGE_MS_MIN || this.isBypassed(place)) return fetch(scope);
-    const hit = this.find(place, maxAgeMs, fetch);
+    const hit = this.find(place, maxAgeMs, scope, fetch);
     if (hit) return hit;
     const load = this.loads.get(place);
     if (load === undefined) return this.load(place, scope, fetch);
     const [start, timeoutMs] = [now(), scope.timeoutMs ?? TIMEOUT_MS];
     await within(timeoutMs * SHARED_PART, load, scope.signal);
-    return this.find(place, maxAgeMs, fetch) ?? fetch({ ...scope, timeoutMs: timeoutMs - (now() - start) });
+    return this.find(place, maxAgeMs, scope, fetch) ?? fetch({ ...scope, timeoutMs: timeoutMs - (now() - start) });
   }
 
   /** A copy that is at most this old. The caller may change it. */
-  copy(place: string, maxAgeMs: number): GetResponse | undefined {
+  copy(place: string, maxAgeMs: number, { maxSourceAgeMs = Infinity }: Scope): GetResponse | undefined {
     const entry = this.entries.get(place);
     if (entry?.copy === undefined) return undefined;
-    const { header, found, provenAt } = entry.copy;
+    const { header, found, provenAt, sourceAt } = entry.copy;
     const ageMs = now() - provenAt;
-    if (ageMs > maxAgeMs) return undefined;
+    const sourceAgeMs = ageMs + provenAt - sourceAt;
+    if (ageMs > maxAgeMs || sourceAgeMs > maxSourceAgeMs) return undefined;
     entry.isUsed = true;
     return {
-      header: { ...header, ageUs: ageMs * 1000 },
+      header: { ...header, ageUs: ageMs * 1000, sourceAgeUs: sourceAgeMs < Infinity ? sourceAgeMs * 1000 : undefined },
       found: found && { ...found, value: Buffer.from(found.value) },
       unchanged: false,
     };
@@ -92,8 +95,8 @@ export class NearCache {
   }
 
   /** Also reads the key again in the background if the copy is due. */
-  private find(place: string, maxAgeMs: number, fetch: Fetch): GetResponse | undefined {
-    const [hit, copy] = [this.copy(place, maxAgeMs), this.entries.get(place)?.copy];
+  private find(place: string, maxAgeMs: number, scope: Scope, fetch: Fetch): GetResponse | undefined {
+    const [hit, copy] = [this.copy(place, maxAgeMs, scope), this.entries.get(place)?.copy];
     if (hit && copy && now() - copy.provenAt > maxAgeMs * copy.renewal && !this.loads.has(place)) {
       copy.renewal = Infinity;
       this.load(place, { ...DEFAULT_SCOPE, level: { maxAgeMs: Math.floor(maxAgeMs / 4) } }, fetch).catch(ignore);
@@ -121,12 +124,15 @@ export class NearCache {
       return;
     }
     const provenAt = sentAt - header.ageUs / 1000;
-    if (provenAt < (this.entries.get(place)?.copy?.provenAt ?? -Infinity)) return;
+    const sourceAt = sentAt - (header.sourceAgeUs ?? Infinity) / 1000;
+    const old = this.entries.get(place)?.copy;
+    // Reads that share a replica's proof of age can still differ in their source age.
+    if (old && provenAt < old.provenAt && (sourceAt <= old.sourceAt || header.asOf < old.header.asOf)) return;
     // The value is a part of a message with other answers, which would stay in memory.
     const value = Buffer.allocUnsafeSlow(found?.value.length ?? 0);
     found?.value.copy(value);
     this.set(place, {
-      copy: { header, found: found && { ...found, value }, provenAt, renewal: 0.5 + Math.random() / 2 },
+      copy: { header, found: found && { ...found, value }, provenAt, sourceAt, renewal: 0.5 + Math.random() / 2 },
     });
   }
 

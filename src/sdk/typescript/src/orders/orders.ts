@@ -9,6 +9,7 @@ import { CALL, type CallOptions, LEVEL, type LevelOptions, narrow, type Scope } 
 import { PAGE, type PageOptions, Pages, pageSize } from "../pages.js";
 import { nullIfUnknown } from "../queues/queue.js";
 import { parseJson } from "../rows/json.js";
+import { bounded, checkBound } from "../rows/source-age.js";
 import type { Store } from "../rows/store.js";
 import { encodeValue } from "../rows/values.js";
 import type { Effect } from "../transport/retry.js";
@@ -163,7 +164,7 @@ export class Orders {
   /** Reads an order with its trace, live or archived. Returns `null` if there is none. */
   async get(orderId: string, options?: LevelOptions): Promise<Order | null> {
     const scope = narrow(this.scope, options, LEVEL);
-    const request = { orderId: check.name("the id of an order", orderId), level: scope.level };
+    const request = { orderId: check.name("the id of an order", orderId), level: bounded(scope, scope.level) };
     const response = await this.call(scope, OrdersService.GetOrder, request, "read").catch(nullIfUnknown);
     return response && orderOf(required(response.order, "order"), response.version, response.archived);
   }
@@ -176,7 +177,7 @@ export class Orders {
       statuses: check.list("statuses", options?.statuses ?? []).map(statusNumber),
       sinceMs: check.optional(check.ms, "sinceMs", options?.sinceMs, 0),
       untilMs: check.optional(check.ms, "untilMs", options?.untilMs, 0),
-      level: scope.level,
+      level: bounded(scope, scope.level),
     };
     return new Pages(options, async (pageToken, left) => {
       const page = await this.call(
@@ -200,7 +201,7 @@ export class Orders {
   async stats(userId: string, options?: LevelOptions & { withArchived?: boolean | undefined }): Promise<UserStats> {
     const scope = narrow(this.scope, options, [...LEVEL, "withArchived"]);
     const withArchived = check.optional(check.flag, "withArchived", options?.withArchived);
-    const request = { userId: check.name("the id of a user", userId), level: scope.level, withArchived };
+    const request = { userId: check.name("the id of a user", userId), level: bounded(scope, scope.level), withArchived };
     const { orders, spent, firstMs, lastMs } = await this.call(scope, OrdersService.UserStats, request, "read");
     return { orders, spent, firstMs, lastMs };
   }
@@ -208,7 +209,7 @@ export class Orders {
   /** Reads a product from the view `products`. Returns `null` if there is none. */
   async product(productId: string, options?: LevelOptions): Promise<Product | null> {
     const scope = narrow(this.scope, options, LEVEL);
-    const request = { productId: check.name("the id of a product", productId), level: scope.level };
+    const request = { productId: check.name("the id of a product", productId), level: bounded(scope, scope.level) };
     const found = await this.call(scope, OrdersService.GetProduct, request, "read").catch(nullIfUnknown);
     const parse = (json: string | undefined): unknown => (json === undefined ? undefined : parseJson(json));
     return (
@@ -232,6 +233,7 @@ export class Orders {
     const classed: Scope = effect === "read" ? scope : { ...scope, class: scope.class ?? "critical" };
     const response = await this.store.core.unary(classed, method, request, { effect });
     this.store.core.observe(response.header);
+    if (effect === "read") checkBound(scope, response.header);
     return response;
   }
 }

@@ -27,7 +27,7 @@ export class Contention {
         "DEADLINE_EXCEEDED",
         "the function has used up the timeout, and nothing was written: raise timeoutMs",
       );
-    return { ...this.outer, timeoutMs, level: undefined, orOlderMs: undefined };
+    return { ...this.outer, timeoutMs, level: undefined, orOlderMs: undefined, maxSourceAgeMs: undefined };
   }
 
   /** Waits before the next run, or throws if there is no time for one. */

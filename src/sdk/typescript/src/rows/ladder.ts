@@ -16,6 +16,7 @@ import { levelOfAge, type Scope } from "../options.js";
 import { now } from "../time.js";
 import { type Core, deadlineOf } from "../transport/core.js";
 import { decode, EMPTY } from "../wire/codec.js";
+import { bounded, checkBound } from "./source-age.js";
 
 /** While a table fails, one read in this time tries it again. */
 const TRY_EVERY_MS = 1000;
@@ -57,8 +58,12 @@ export class Ladder {
     deadline: number | undefined,
   ): Promise<Answer> {
     const spread = (level?.maxAgeMs ?? level?.any) !== undefined;
-    const answer = await this.core.pipelined(scope, read.call(level), { effect: "read", table, spread, deadline });
-    for (const header of read.headers(answer)) this.core.observe(header, table);
+    const call = read.call(bounded(scope, level));
+    const answer = await this.core.pipelined(scope, call, { effect: "read", table, spread, deadline });
+    for (const header of read.headers(answer)) {
+      this.core.observe(header, table);
+      checkBound(scope, header);
+    }
     return answer;
   }
 
@@ -72,7 +77,7 @@ export class Ladder {
         this.outages.delete(need);
         return answer;
       } catch (error) {
-        if (!isOutage(error)) throw error;
+        if (!isOutage(error) || error.reason === "SOURCE_BEHIND") throw error;
         const isSlow = error.reason === "DEADLINE_EXCEEDED" && now() - start >= WAITED_MS_MIN;
         if (isSlow || OUTAGE_REASONS.includes(error.reason)) this.postpone(need);
         last = error;

@@ -15,7 +15,7 @@ export interface Stored {
  * How old an answer can be.
  * @internal
  */
-export type Freshness = Pick<Header, "ageUs" | "degraded">;
+export type Freshness = Pick<Header, "ageUs" | "degraded"> & Partial<Pick<Header, "sourceAgeUs">>;
 
 /** A key with its value. `text` and `json` decode the value. */
 export class Row<T = unknown> extends Content<T> {
@@ -29,6 +29,8 @@ export class Row<T = unknown> extends Content<T> {
   readonly expiresMs: number | undefined;
   /** The answer contains every write that was acknowledged this long before. Missing if the replica has no proof. */
   readonly ageMs: number | undefined;
+  /** The answer contains every change that the sources of links had committed this long before, if that is proven. */
+  readonly sourceAgeMs: number | undefined;
   /** Whether the row is older than requested, or a default value, because of an outage. Do not cache such a row. */
   readonly degraded: boolean;
 
@@ -40,6 +42,7 @@ export class Row<T = unknown> extends Content<T> {
     this.version = version;
     this.expiresMs = expiresMs;
     this.ageMs = freshness?.ageUs === undefined ? undefined : freshness.ageUs / 1000;
+    this.sourceAgeMs = freshness?.sourceAgeUs === undefined ? undefined : freshness.sourceAgeUs / 1000;
     this.degraded = freshness?.degraded ?? false;
   }
 

@@ -60,7 +60,7 @@ export class Store {
   }
 
   private async fetch(scope: Scope, table: string, key: Buffer, hasDefault: boolean): Promise<GetResponse> {
-    const copy = (ageMs: number): GetResponse | undefined => this.near?.copy(placeOf(table, key), ageMs);
+    const copy = (ageMs: number): GetResponse | undefined => this.near?.copy(placeOf(table, key), ageMs, scope);
     const answer = await this.ladder.read(scope, table, {
       call: (level) => ({ get: { table, key, level } }),
       headers: (got) => [got.get?.header],

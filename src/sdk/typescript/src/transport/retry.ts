@@ -87,6 +87,7 @@ export class Attempts {
 
   /** Returns the pause before the next attempt, or throws the error of the call. */
   judge(error: TrivetError, time: number): number {
+    if (error.reason === "SOURCE_BEHIND") throw error;
     this.count++;
     const isTimeout = error.reason === "DEADLINE_EXCEEDED" || error.kind === "undetermined";
     if (!isTimeout) this.cause = error;
