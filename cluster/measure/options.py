@@ -1,10 +1,10 @@
-"""Parses the command lines of cluster/versus and cluster/scale."""
+"""Parses the command lines of the measuring scripts."""
 
 import argparse
 import math
 import os
 import shutil
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 
 def whole(text: str) -> int:
@@ -25,15 +25,20 @@ def program(text: str) -> str:
     return path
 
 
-def parser(text: str | None, known: Sequence[str], default: Sequence[str], seconds: float) -> argparse.ArgumentParser:
-    """A parser with the options that choose the workloads and the rounds."""
-    def workloads(names: str) -> list[str]:
+def some_of(known: Sequence[str]) -> Callable[[str], list[str]]:
+    """Parses names with commas between them, and returns them in the order of `known`."""
+    def chosen(names: str) -> list[str]:
         if unknown := sorted(set(names.split(",")) - set(known)):
             raise argparse.ArgumentTypeError(f"'{unknown[0]}' is unknown; choose from {', '.join(known)}")
         return [name for name in known if name in names.split(",")]
 
+    return chosen
+
+
+def parser(text: str | None, known: Sequence[str], default: Sequence[str], seconds: float) -> argparse.ArgumentParser:
+    """A parser with the options that choose the workloads and the rounds."""
     made = argparse.ArgumentParser(description=text, formatter_class=argparse.RawDescriptionHelpFormatter)
-    made.add_argument("--only", type=workloads, default=",".join(default), help="workloads (default: %(default)s)")
+    made.add_argument("--only", type=some_of(known), default=",".join(default), help="workloads (default: %(default)s)")
     made.add_argument("--rounds", type=whole, default=3, help="measurements of each figure")
     made.add_argument("--seconds", type=decimal, default=seconds, help="length of a round")
     made.add_argument("--json", help="keep every round in this file, one a line")

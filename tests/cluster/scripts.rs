@@ -1,5 +1,5 @@
 //! Runs cluster/up with the demo, which is the README's first command, twice, then cluster/sale and cluster/down.
-//! Also runs the scripts that measure a cluster.
+//! Also runs cluster/mysql, and the scripts that measure a cluster.
 
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
@@ -153,6 +153,23 @@ async fn the_startup_script_starts_a_cluster_and_loads_the_demo_data() {
     assert_eq!(nonsense.code, 2, "{nonsense:?}");
 }
 
+#[test]
+fn the_mysql_demo_survives_its_kills_and_finds_no_difference() {
+    let scripts = crate::harness::root().join("cluster");
+    let found = Command::new(scripts.join("databases.py")).args(["find", "mariadb"]).output();
+    if !found.is_ok_and(|found| found.status.success()) {
+        println!("skipped: cluster/mysql (it needs MariaDB and python3)");
+        return;
+    }
+    let (grpc, http) = free_bases();
+    let mut command = Command::new(scripts.join("mysql"));
+    command.env("CLUSTER_GRPC_BASE", grpc.to_string()).env("CLUSTER_HTTP_BASE", http.to_string());
+    let out = finish(command.args(["--orders", "500"]).env("TRIVET_BIN", binary_path())).ok();
+    for words in ["ord-000024  refunded", "SOURCE_BEHIND", "kill -9 of node", "compared 500 rows, no differences"] {
+        assert!(out.contains(words), "{words}: {out}");
+    }
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn the_debian_package_contains_a_node_that_runs_with_its_own_settings() {
     let programs = ["dpkg-deb", "dpkg-shlibdeps", "strip"];
@@ -174,6 +191,9 @@ async fn the_debian_package_contains_a_node_that_runs_with_its_own_settings() {
 
     let depends = finish(Command::new("dpkg-deb").args(["--field", built.trim(), "Depends"])).ok();
     assert!(depends.split(',').any(|name| name.trim() == "ca-certificates"), "backups to S3 need it: {depends}");
+    assert!(depends.contains("libssl") && depends.contains("zlib1g"), "links with Kafka need them: {depends}");
+    let notices = std::fs::read_to_string(tree.join("usr/share/doc/trivet/copyright.librdkafka")).expect("notices");
+    assert!(notices.contains("Redistributions in binary form"), "{notices}");
     let postrm = finish(Command::new("dpkg-deb").args(["--info", built.trim(), "postrm"])).ok();
     assert!(postrm.contains("systemctl daemon-reload"), "{postrm}");
     for (file, key, word) in [
