@@ -154,7 +154,8 @@ impl Core {
         let (level, repeatable) = match request {
             Request::Read(read) => (read.level, true),
             Request::Scan(scan) => (scan.level, true),
-            Request::History { .. } | Request::Changes(_) => (ReadLevel::Linearizable, true),
+            Request::History { .. } | Request::Changes(_) | Request::Claim(_) => (ReadLevel::Linearizable, true),
+            Request::Feed(feed) => (ReadLevel::Linearizable, feed.is_repeatable()),
             Request::Write(write) => (ReadLevel::Linearizable, write.request.is_some()),
             Request::Transact(transaction) => (ReadLevel::Linearizable, transaction.request.is_some()),
         };
@@ -205,6 +206,11 @@ impl Core {
                     self.topologies.clock.observe(response.as_of());
                     target.learn(&response);
                     return Ok(response);
+                }
+                // Only the caller can divide a feed among new shards.
+                Err(error) if error.reason == Reason::WrongEpoch && matches!(request, Request::Feed(_)) => {
+                    self.topologies.want();
+                    return Err(trouble.last_word(error));
                 }
                 Err(error) => error,
             };
@@ -355,6 +361,8 @@ impl Target {
             Response::Written(answer) => Some(&answer.header),
             Response::Page(answer) => Some(&answer.header),
             Response::Changes(answer) => Some(&answer.header),
+            Response::Claimed(answer) => Some(&answer.header),
+            Response::Fed(answer) => Some(&answer.header),
         };
         if let Some(header) = header
             && header.role == Role::Leader

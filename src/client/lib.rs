@@ -59,6 +59,7 @@ mod commit;
 mod core;
 mod edits;
 mod fallback;
+mod feed;
 #[doc(hidden)]
 pub mod following;
 mod former_names;
@@ -98,6 +99,7 @@ pub use changes::{Changes, Followed};
 pub(crate) use channel::fake;
 pub use channel::{Caller, Connection};
 pub use edits::{Counter, Refreshed};
+pub use feed::Claimed;
 pub use options::{Options, ReadFrom};
 pub use rollback::{Difference, Rollback, RollbackReport};
 pub use scan::Scan;

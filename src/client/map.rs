@@ -81,6 +81,8 @@ pub(super) struct Pool {
 pub(super) enum Anchor<'a> {
     /// A user key.
     Key(&'a [u8]),
+    /// An encoded key. A key outside the table selects the first shard.
+    Encoded(&'a [u8]),
     /// The position at which this page of a scan starts.
     Page(&'a ScanRequest),
     /// The position at which this page of changes starts.
@@ -178,6 +180,10 @@ impl TableEntry {
     pub(super) fn locate(&self, anchor: Anchor<'_>) -> Result<(&Arc<ShardDescriptor>, &Arc<ShardState>)> {
         let shard = match anchor {
             Anchor::Key(key) => self.shards.locate(&self.layout.encode(key)),
+            Anchor::Encoded(key) => {
+                let (start, end) = self.layout.table_range();
+                self.shards.locate(if (&start[..]..&end[..]).contains(&key) { key } else { &start })
+            }
             Anchor::Page(scan) => self.first_of(scan)?,
             Anchor::Changes(ChangesRequest { bounds, cursor: Some(cursor), .. }) => {
                 let cursor = ChangesCursor::decode(cursor, &self.layout, bounds)?;

@@ -4,6 +4,7 @@
 //! - every version after the horizon;
 //! - of the older versions, only the newest of each key, and only if it is a value that has not expired;
 //! - the outcome records of requests that may still be repeated;
+//! - the claim and the positions of a link;
 //! - the locks and commit records of transactions. The versions of a locked key are left out, because the storage
 //!   snapshot may already contain the version that the lock becomes.
 //!
@@ -12,6 +13,7 @@
 
 use std::collections::BTreeSet;
 
+use prost::Message;
 use trivet_base::keyspace::{side, version};
 use trivet_base::types::{ShardId, Timestamp};
 use trivet_storage::mvcc::Version;
@@ -45,6 +47,9 @@ pub fn of(mark: &ChecksumMark) -> storage::Result<Checksum> {
 
     state.pending.locks().for_each(|(key, lock)| add(key, &lock.encode()));
     state.pending.decisions().for_each(|decision| add(&[], &decision.encode()));
+    if let Some(feeds) = state.feeds.to_log() {
+        add(&[], &feeds.encode_to_vec());
+    }
     let locked: BTreeSet<&[u8]> = state.pending.locks().map(|(key, _)| &key[..]).collect();
 
     let mut cursor = mark.reader.cursor(Family::Data, &state.start, &state.end);

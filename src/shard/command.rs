@@ -8,6 +8,7 @@ use trivet_base::types::{
 };
 use trivet_wire::proto::internal as log;
 
+use super::feeds::FeedCommand;
 use super::transactions::TransactionStep;
 use super::views::ViewCommand;
 
@@ -23,7 +24,7 @@ const COMPARISONS: [Comparison; 8] = [
     Comparison::Absent,
 ];
 
-/// A write, a step of a transaction, or a command of view maintenance.
+/// A write, a step of a transaction, or a command of view maintenance or of a link.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Command {
     /// The shard's epoch when the command was routed. If it has changed since, the command is refused.
@@ -36,6 +37,8 @@ pub struct Command {
     pub step: Option<Box<TransactionStep>>,
     /// A command of view maintenance. If it is set, `write` is empty.
     pub view: Option<ViewCommand>,
+    /// A command of a link. If it is set, `write` is empty.
+    pub feed: Option<Box<FeedCommand>>,
 }
 
 /// Settings on which the effect of a write depends. They travel in the log, so all replicas use the same. They are no
@@ -46,6 +49,9 @@ pub struct WriteSettings {
     pub value_bytes_max: usize,
     /// The tables that have a default time to live, each with its milliseconds.
     pub default_ttls: Vec<(TableId, u64)>,
+    /// A revision of the catalog at which no link fed the tables of the write. `None` for a node's own writes, such as
+    /// the deletion of expired rows, which no claim stops.
+    pub unfed_at: Option<Timestamp>,
 }
 
 impl WriteSettings {
@@ -94,6 +100,8 @@ impl Command {
             step: self.step.as_ref().map(|step| Box::new(step.to_log())),
             value_bytes_max: self.settings.value_bytes_max as u64,
             default_ttls: self.settings.default_ttls.iter().map(default_ttl).collect(),
+            unfed_at: self.settings.unfed_at.map(|revision| revision.0),
+            feed: self.feed.as_ref().map(|command| Box::new(command.to_log())),
         }
     }
 
@@ -114,8 +122,10 @@ impl Command {
             settings: WriteSettings {
                 value_bytes_max: usize::try_from(command.value_bytes_max).unwrap_or(usize::MAX),
                 default_ttls: command.default_ttls.iter().map(|ttl| (TableId(ttl.table), ttl.ttl_ms)).collect(),
+                unfed_at: command.unfed_at.map(Timestamp),
             },
             step: command.step.map(|step| TransactionStep::from_log(*step).map(Box::new)).transpose()?,
+            feed: command.feed.map(|command| FeedCommand::from_log(*command).map(Box::new)).transpose()?,
             view: command.upkeep.map(|command| ViewCommand::from_log(*command)).transpose()?,
         })
     }
@@ -169,6 +179,7 @@ impl Command {
         let view = self.view.as_ref().map_or(0, ViewCommand::bytes);
         conditions.chain(operations).chain(keys.iter().map(Bytes::len)).map(|bytes| bytes + 8).sum::<usize>()
             + view
+            + self.feed.as_deref().map_or(0, FeedCommand::bytes)
             + 64
     }
 }

@@ -344,7 +344,8 @@ mod tests {
 
     #[test]
     fn only_a_new_value_gets_a_new_time_to_live() {
-        let settings = WriteSettings { default_ttls: vec![(TableId(6), 1), (TableId(7), 30)], value_bytes_max: 0 };
+        let settings =
+            WriteSettings { default_ttls: vec![(TableId(6), 1), (TableId(7), 30)], ..WriteSettings::default() };
         let add = |ttl_ms| Action::Add { delta: 1, min: None, max: None, ttl_ms };
         let put = |ttl_ms| Action::Put { value: "1".into(), ttl_ms };
         for (before, actions, expires_ms, is_new) in [

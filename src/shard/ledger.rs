@@ -195,6 +195,9 @@ impl Ledger {
             self.keep(timestamp, versions, None, work);
             return Ok(verdict);
         }
+        if let Some(feed) = &command.feed {
+            return self.apply_link(feed, stamped, work);
+        }
         match (command.step.as_deref(), neighbours) {
             (Some(TransactionStep::Joint { others, now }), Some(neighbours)) => {
                 return self.apply_joint(command, (others, *now), stamped, neighbours, work);
@@ -209,6 +212,9 @@ impl Ledger {
         let fingerprint = command.fingerprint();
         if let Some(first) = self.recall(anchor, write.request, fingerprint, work)? {
             return Ok(first);
+        }
+        if let Err(refusal) = self.state.feeds.admit_write(&command.settings) {
+            return Ok(Err(refusal));
         }
         if let Err(refusal) = self.state.pending.check_unlocked(write)
             && !planted::is(Bug::WriteIgnoresLock)

@@ -131,6 +131,7 @@ pub(super) fn divide(shard: ShardId, state: &mut State, split: &Split, index: u6
     let initial = initial_state(split.child, &split.replicas)?;
     let epoch = Epoch(state.epoch.0 + 1);
     let (trimmed, watermarks) = state.split_past(&split.at);
+    let feeds = state.feeds.split_off(&split.at);
     let mut pending = state.pending.split_off(&split.at);
     if planted::is(Bug::LocksLostInSplit) {
         pending = Default::default();
@@ -142,6 +143,7 @@ pub(super) fn divide(shard: ShardId, state: &mut State, split: &Split, index: u6
         mark: Some(initial.mark()),
         trimmed,
         watermarks,
+        feeds,
         pending,
         ..state.clone()
     };

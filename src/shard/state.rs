@@ -8,6 +8,7 @@ use trivet_base::types::{Epoch, Error, Reason, Result, ShardId, TableId, Timesta
 use trivet_storage::{self as storage, Family, Lookup, Reader, Tier};
 use trivet_wire::proto::internal as log;
 
+use super::feeds::Feeds;
 use super::transactions::{Pending, Span};
 
 /// How long a shard accepts repeats of a request and keeps the request's outcome, in milliseconds. This is long enough
@@ -70,6 +71,8 @@ pub struct State {
     pub keeps_expired_after: Option<Timestamp>,
     /// For a shard of a view: how far it has applied the changes of its sources.
     pub watermarks: Watermarks,
+    /// For a table that a link feeds: the claim and the positions of the link.
+    pub feeds: Feeds,
     /// The transactions that have not ended.
     pub pending: Pending,
     /// For a carrier: index of the last entry that has applied a transaction over its guests.
@@ -210,6 +213,7 @@ impl State {
             written: Written::default(),
             trimmed: Trimmed::default(),
             watermarks: Watermarks::default(),
+            feeds: Feeds::default(),
             pending: Pending::default(),
             joint_at: 0,
             mark: None,
@@ -268,8 +272,8 @@ impl State {
         }
     }
 
-    /// Adds the history of the right shard, which this shard absorbs: trimmed changes, times of writing, watermarks
-    /// and transactions.
+    /// Adds the history of the right shard, which this shard absorbs: trimmed changes, times of writing, watermarks,
+    /// feeds and transactions.
     pub fn take_past(&mut self, mut right: State) {
         if self.keeps_expired_after.or(right.keeps_expired_after).is_some() {
             // Each half may have lost the values that expired before its own limit.
@@ -288,6 +292,7 @@ impl State {
         self.trimmed.parts.append(&mut right.trimmed.parts);
         self.written = self.written.and(&right.written);
         self.watermarks.append(right.watermarks);
+        self.feeds.append(right.feeds, [&self.start, &right.start, &right.end]);
         self.pending.append(right.pending);
     }
 
@@ -320,6 +325,7 @@ impl State {
                 .map(|(start, upto)| log::Trimmed { start: start.clone(), upto: upto.0 })
                 .collect(),
             watermarks: self.watermarks.encode(),
+            feeds: self.feeds.to_log(),
             voided: self.pending.voided.0,
             has_pending: !self.pending.is_empty(),
             joint_at: self.joint_at,
@@ -355,6 +361,7 @@ impl State {
             },
             watermarks: Watermarks::decode(record.watermarks)
                 .ok_or_else(|| Error::new(Reason::Corruption, "the watermarks of a view's shard cannot be decoded"))?,
+            feeds: record.feeds.map(Feeds::from_log).unwrap_or_default(),
             pending: Pending::stored(Timestamp(record.voided), record.has_pending),
             joint_at: record.joint_at,
             mark: (!record.mark.is_empty()).then_some(record.mark),

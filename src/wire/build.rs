@@ -31,7 +31,8 @@ fn main() -> Result<(), Box<dyn Error>> {
     // prost derives these traits only without repeated messages, which a patch has. Programs rely on them.
     let traits = "#[derive(Eq, Hash)]";
     let builder = builder.type_attribute(".trivet.v1.Patch", traits).type_attribute(".trivet.v1.Operation", traits);
-    // Few commands belong to view maintenance or transactions. The boxes keep all others small.
+    // Few commands belong to view maintenance, transactions or links. The boxes keep all others small.
+    let builder = builder.boxed(".trivet.internal.Command.feed").boxed(".trivet.v1.Call.call.feed");
     builder.boxed(".trivet.internal.Command.upkeep").boxed(".trivet.internal.Command.step").compile_fds(set)?;
     Ok(())
 }

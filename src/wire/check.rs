@@ -34,6 +34,8 @@ pub fn check(request: &mut Request, limits: &Limits) -> Result<()> {
         }
         Request::Write(write) => check_write(write, limits),
         Request::Transact(transaction) => check_transaction(transaction, limits),
+        Request::Claim(_) => Ok(()),
+        Request::Feed(feed) => super::feed::check_feed(feed, limits),
         Request::Scan(scan) => {
             scan.rows_max = clamp_rows(scan.rows_max, limits);
             if let Some(cursor) = &scan.cursor {
@@ -171,7 +173,7 @@ fn check_batch(count: usize, count_max: usize, what: &str, bytes: usize, limits:
     Err(Error::new(Reason::BatchTooLarge, format!("the batch is refused: {refusal}")))
 }
 
-fn check_key(key: &Bytes, limits: &Limits) -> Result<()> {
+pub(super) fn check_key(key: &Bytes, limits: &Limits) -> Result<()> {
     if key.is_empty() {
         return Err(Error::new(Reason::EmptyKey, "a key needs at least one byte"));
     }
@@ -186,7 +188,7 @@ fn check_length(key: &Bytes, limits: &Limits) -> Result<()> {
     Ok(())
 }
 
-fn check_value(bytes: usize, limits: &Limits) -> Result<()> {
+pub(super) fn check_value(bytes: usize, limits: &Limits) -> Result<()> {
     if bytes > limits.value_bytes_max {
         let text = format!("a value of {bytes} bytes; at most {} are allowed", limits.value_bytes_max);
         return Err(Error::new(Reason::ValueTooLarge, text));

@@ -200,6 +200,7 @@ pub fn explain_old_node(error: Error, request: &Request) -> Error {
     }
     let lacking = match request {
         Request::Transact(_) => "transactions",
+        Request::Claim(_) | Request::Feed(_) => "links",
         Request::Write(write) if write.level() >= Level::TRANSACTIONS => {
             "patches, conditions on fields, increments with bounds and changes of a time to live"
         }

@@ -49,6 +49,7 @@ const RELEASED_NAMES: &[(&str, &str)] = &[
     ("set_standing SetStandingRequest", "src/client/channel/ src/server/service/"),
     ("UnfitDocument UnfitDocuments", "src/wire/admin/"),
     ("Intake Mend MendedRow Mending Upkeep upkeep", "src/shard/views/codec"),
+    ("MendedRow", "src/shard/feeds/codec"),
     // Variants of public enums.
     ("Born", "src/shard/ src/node/replicas/splits"),
     ("IntakeTwice", "src/base/runtime/planted src/shard/views/ tests/simulation/"),

@@ -341,6 +341,7 @@ async fn route(client: &Client, table: &Table, request: &Request) -> Result<Resp
             Ok(Response::Page(table.history(key.clone(), *before, *rows_max).await?))
         }
         Request::Transact(transaction) => Ok(Response::Written(client.commit(transaction.clone()).await?)),
+        Request::Claim(_) | Request::Feed(_) => Err(Error::internal("only the runner of a link claims and feeds")),
         Request::Changes(_) => Err(Error::internal("the routing client cannot request a single page of changes")),
     }
 }

@@ -58,6 +58,6 @@ pub fn hide_secrets(keys: &[Bytes], response: &mut Response) {
             }
         }
         // The system table refuses writes before it tests their conditions.
-        Response::Written(_) => {}
+        Response::Written(_) | Response::Claimed(_) | Response::Fed(_) => {}
     }
 }

@@ -29,7 +29,7 @@ fn tag_named(text: &[u8]) -> Cow<'_, [u8]> {
 /// Converts the keys in a request for a view to their stored form.
 pub fn of_view(request: Request) -> Request {
     match request {
-        Request::Write(_) | Request::Transact(_) => request,
+        Request::Write(_) | Request::Transact(_) | Request::Claim(_) | Request::Feed(_) => request,
         Request::Read(read) => Request::Read(Read { keys: read.keys.iter().map(key_of_view).collect(), ..read }),
         Request::Scan(scan) => Request::Scan(ScanRequest { bounds: bounds_of_view(&scan.bounds), ..scan }),
         Request::History { key, before, rows_max } => Request::History { key: key_of_view(&key), before, rows_max },

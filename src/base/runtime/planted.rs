@@ -121,6 +121,12 @@ pub enum Bug {
     UnmovedExtreme,
     /// A replica of a view uses a cached group although the stored group has changed since.
     StaleGroup,
+    /// A shard accepts the claims and feeds of a runner whose token is older than that of the last claim.
+    OldFeedToken,
+    /// A sweep reads its source in a snapshot that lacks transactions which the link has already applied.
+    SweepBeforeVisible,
+    /// A link sends a mark before it has applied the logs of its sources up to their ends.
+    MarkBeforeEnd,
 }
 
 impl Bug {
@@ -163,7 +169,7 @@ impl Bug {
     ];
 
     /// The other planted faults.
-    const OTHERS: [Bug; 17] = [
+    const OTHERS: [Bug; 20] = [
         Bug::CommitWithoutVote,
         Bug::CommitBeforePrepare,
         Bug::TransactionTwice,
@@ -181,6 +187,9 @@ impl Bug {
         Bug::EarlierConfirmation,
         Bug::UnmovedExtreme,
         Bug::StaleGroup,
+        Bug::OldFeedToken,
+        Bug::SweepBeforeVisible,
+        Bug::MarkBeforeEnd,
     ];
 
     /// All planted faults.
@@ -242,6 +251,9 @@ impl Bug {
             Bug::EarlierConfirmation => "earlier-confirmation",
             Bug::UnmovedExtreme => "unmoved-extreme",
             Bug::StaleGroup => "stale-group",
+            Bug::OldFeedToken => "old-feed-token",
+            Bug::SweepBeforeVisible => "sweep-before-visible",
+            Bug::MarkBeforeEnd => "mark-before-end",
         }
     }
 }

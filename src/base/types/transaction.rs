@@ -85,8 +85,8 @@ impl Transaction {
 }
 
 impl Request {
-    /// Whether this is a batch or a transaction. Without a response, its effect is unknown.
+    /// Whether this is a batch, a transaction, a claim or a feed. Without a response, its effect is unknown.
     pub fn is_write(&self) -> bool {
-        matches!(self, Request::Write(_) | Request::Transact(_))
+        matches!(self, Request::Write(_) | Request::Transact(_) | Request::Claim(_) | Request::Feed(_))
     }
 }

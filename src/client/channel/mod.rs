@@ -276,6 +276,8 @@ fn weigh(request: &Request) -> Result<usize> {
             bounds_bytes(&changes.bounds) + changes.cursor.as_ref().map_or(0, Bytes::len) + AROUND
         }
         Request::History { key, .. } => key.len() + AROUND,
+        Request::Claim(claim) => claim.start.len() + AROUND,
+        Request::Feed(feed) => feed.bytes() + AROUND * (2 + feed.rows.len()),
     };
     if weight > CALL_BYTES_MAX {
         let text = format!(

@@ -70,6 +70,10 @@ impl Connection {
             Some(Call::Transact(question)) => {
                 plain(kv.transact(self.with_seen(data(question, timeout, origin)?)).await, kind)?.try_into()
             }
+            Some(Call::Claim(question)) => plain(kv.claim(data(question, timeout, origin)?).await, kind)?.try_into(),
+            Some(Call::Feed(question)) => {
+                plain(kv.feed(self.with_seen(data(*question, timeout, origin)?)).await, kind)?.try_into()
+            }
             Some(Call::ScanPage(question)) => {
                 plain(kv.scan_page(data(question, timeout, origin)?).await, kind)?.try_into()
             }

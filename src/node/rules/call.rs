@@ -42,11 +42,12 @@ impl<'a> Call<'a> {
     /// The keys that the call names in its table, each once. Scans and requests for changes name none.
     pub fn distinct_keys(&self) -> Vec<&'a [u8]> {
         let mut keys: Vec<&[u8]> = match self.keys {
-            Keys::None | Keys::Of(Request::Scan(_) | Request::Changes(_)) => Vec::new(),
+            Keys::None | Keys::Of(Request::Scan(_) | Request::Changes(_) | Request::Claim(_)) => Vec::new(),
             Keys::One(key) => vec![key],
             Keys::Of(Request::History { key, .. }) => vec![&key[..]],
             Keys::Of(Request::Read(read)) => read.keys.iter().map(|key| &key[..]).collect(),
             Keys::Of(Request::Write(write)) => write.keys().map(|key| &key[..]).collect(),
+            Keys::Of(Request::Feed(feed)) => feed.rows.iter().map(|(key, _)| &key[..]).collect(),
             Keys::Of(Request::Transact(transaction)) => {
                 transaction.keys().filter(|(table, _)| *table == self.facts.table).map(|(_, key)| &key[..]).collect()
             }

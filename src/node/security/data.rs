@@ -20,6 +20,9 @@ const RULES_PREFIX: &[u8] = b"rule/";
 pub(super) fn require(caller: &Principal<'_>, directory: &Directory, table: &str, request: &Request) -> Result<()> {
     match request {
         Request::Transact(transaction) => require_transaction(caller, directory, transaction),
+        Request::Claim(_) => caller.require(Need::Table(Right::Schema, directory.granted_name(table), Keys::ALL)),
+        // A feed moves the position of keys that it does not name.
+        Request::Feed(_) => caller.require(Need::Table(Right::Write, directory.granted_name(table), Keys::ALL)),
         _ if table == SYSTEM_TABLE => require_catalog(caller, directory, request),
         _ => require_keys(caller, directory, table, request),
     }
@@ -56,7 +59,7 @@ fn require_catalog(caller: &Principal<'_>, directory: &Directory, request: &Requ
         Request::Scan(ScanRequest { bounds, .. }) | Request::Changes(ChangesRequest { bounds, .. }) => {
             matches!(bounds, ScanBounds::Prefix(prefix) if is_rule(prefix))
         }
-        Request::Write(_) | Request::Transact(_) => false,
+        Request::Write(_) | Request::Transact(_) | Request::Claim(_) | Request::Feed(_) => false,
     };
     if reads_only_rules && !caller.meets(monitor) {
         return require_keys(caller, directory, SYSTEM_TABLE, request);
@@ -87,7 +90,9 @@ fn require_keys(caller: &Principal<'_>, directory: &Directory, table: &str, requ
         Request::Scan(ScanRequest { bounds, .. }) | Request::Changes(ChangesRequest { bounds, .. }) => {
             require_bounds(caller, granted, entry, bounds)
         }
-        Request::Write(_) | Request::Transact(_) => unreachable!("writes are checked above"),
+        Request::Write(_) | Request::Transact(_) | Request::Claim(_) | Request::Feed(_) => {
+            unreachable!("writes are checked above")
+        }
     }
 }
 

@@ -130,6 +130,10 @@ impl Permit {
                 let keys: Vec<Value> = write.operations.iter().map(|operation| shown(&operation.key)).collect();
                 Box::pin(self.record("write", json!({ "table": table, "keys": keys }))).await
             }
+            Request::Feed(feed) if !feed.rows.is_empty() && directory.policy().audits(table) => {
+                let keys: Vec<Value> = feed.rows.iter().map(|(key, _)| shown(key)).collect();
+                Box::pin(self.record("write", json!({ "table": table, "keys": keys }))).await
+            }
             Request::Transact(transaction) => Box::pin(self.record_transaction(transaction)).await,
             _ => Ok(()),
         }

@@ -121,6 +121,7 @@ methods! {
     QueueStep = "queue_step",
     QueueRead = "queue_read",
     Lease = "lease",
+    Feed = "feed",
 }
 
 impl Method {
@@ -136,6 +137,7 @@ impl Method {
             Request::Read(_) => Method::BatchGet,
             Request::Write(_) => Method::Batch,
             Request::Transact(_) => Method::Transact,
+            Request::Claim(_) | Request::Feed(_) => Method::Feed,
             Request::Scan(_) => Method::ScanPage,
             Request::History { .. } => Method::History,
             Request::Changes(_) => Method::ChangesPage,

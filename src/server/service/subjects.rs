@@ -48,7 +48,8 @@ impl<'a> RowCall<'a> {
                 ScanBounds::Lookup(lookup) => (First::Partition(lookup.clone()), 0),
                 ScanBounds::All | ScanBounds::Stored => (First::None, 0),
             },
-            Request::Changes(_) => (First::None, 0),
+            Request::Feed(feed) => (key(feed.rows.first().map(|(key, _)| key)), feed.rows.len()),
+            Request::Changes(_) | Request::Claim(_) => (First::None, 0),
         };
         RowCall { table, first, keys, asker, permit }
     }

@@ -6,16 +6,18 @@ use bytes::Bytes;
 use trivet_base::keyspace::{Layout, side};
 use trivet_base::runtime::Clock;
 use trivet_base::types::{
-    Action, Epoch, Incarnation, NodeId, Operation, Outcomes, Partitioning, Reason, ReplicaId, RequestId, ShardId,
-    TableId, Timestamp, Write,
+    Action, Epoch, Incarnation, LinkId, NodeId, Operation, Outcomes, Partitioning, Reason, ReplicaId, RequestId,
+    ShardId, TableId, Timestamp, Write,
 };
 use trivet_raft::{Entry, Machine};
 use trivet_storage::{self as storage, Engine, Lookup, Memory, Tier, mvcc};
 
 use super::Departure;
 use crate::command::Command;
+use crate::feeds::FeedCommand;
 use crate::machine::ShardMachine;
 use crate::proposal::{ChildReplica, Exchange, Leaver, Piece, Proposal, Seal};
+use crate::transactions::TransactionStep;
 use crate::{Home, Record, State, other_owner, survivors};
 
 const CARRIER: ShardId = ShardId(9);
@@ -252,4 +254,28 @@ fn the_encoding_of_pieces_and_exchanges_is_stable() {
         "5a0f080710031a09290500000000000000621e080310042201012a15080210011a0f084610011801210100000000000000"
     );
     assert_eq!(Proposal::decode(proposal.encode()).unwrap(), proposal);
+}
+
+#[test]
+fn a_claimed_guest_refuses_joint_transactions_until_its_link_is_dropped() {
+    let piece = |shard, command| {
+        let proposal = Proposal { commands: vec![command], ..increments(1, JOINED, &[]) };
+        Proposal { pieces: vec![Piece { shard: ShardId(shard), epoch: JOINED, proposal }], ..Proposal::default() }
+    };
+    let claim = FeedCommand::Claim { link: LinkId(7), token: 1, revision: Timestamp(5) };
+    let claim = piece(2, Command { epoch: JOINED, feed: Some(Box::new(claim)), ..Command::default() });
+    let joint = |unfed_at| {
+        let [mut command, other] = [1, 2].map(|shard| increments(shard, JOINED, &[2]).commands.remove(0));
+        command.write.operations.extend(other.write.operations);
+        command.settings.unfed_at = Some(Timestamp(unfed_at));
+        let step = TransactionStep::Joint { others: vec![ShardId(2)], now: Timestamp::from_millis(NOW_MS) };
+        piece(1, Command { step: Some(Box::new(step)), ..command })
+    };
+    let (mut leader, mut node) = (Node::with_guests(), Node::sealed());
+    assert!(leader.apply(&claim)[0].is_ok());
+    node.install(&leader).unwrap();
+    assert_eq!(sums(&node.apply(&joint(4))), [Err(Reason::WrongEpoch)]);
+    assert_eq!(sums(&node.apply(&joint(6))), [Ok(2)]);
+    node.carrier = open(&node.engine, CARRIER, TableId::CARRIERS, side::carrier_range(CARRIER));
+    assert_eq!(sums(&node.apply(&claim)), [Err(Reason::PreconditionFailed)]);
 }

@@ -89,6 +89,9 @@ impl Ledger {
         if let Err(refusal) = unlocked.and_then(|()| check_clocks(newest, oldest, now)) {
             return Ok(Err(refusal));
         }
+        if let Err(refusal) = all.iter().try_for_each(|ledger| ledger.state.feeds.check_write(&command.settings)) {
+            return Ok(Err(refusal));
+        }
 
         let version = stamped.max(newest.next());
         let horizon = |key: &[u8]| owner(&all, key).map_or(Timestamp::ZERO, |at| all[at].state.horizon);
@@ -101,6 +104,7 @@ impl Ledger {
         for (number, (ledger, mut versions)) in all.iter_mut().zip(shares).enumerate() {
             neighbours.touched.extend(ledger.open().then_some(ledger.shard));
             neighbours.joints.note(ledger.state.table, neighbours.index);
+            ledger.state.feeds.release(&command.settings);
             let is_torn = number > 0 && planted::is(Bug::TornJoint);
             let at = ledger.advance(if is_torn { Timestamp::from_millis(version.millis() + 50) } else { version });
             versions.iter_mut().for_each(|(_, written)| written.timestamp = at);

@@ -58,6 +58,9 @@ impl Ledger {
         if let Err(refusal) = pending.check_unlocked(&command.write).and_then(|()| pending.check_space()) {
             return Ok(Err(refusal));
         }
+        if let Err(refusal) = self.state.feeds.admit_write(&command.settings) {
+            return Ok(Err(refusal));
+        }
         let prepared = self.advance(stamped);
         let evaluated = self.evaluate(command, prepared, work)?;
         let outcome = match evaluated.verdict {
@@ -105,6 +108,9 @@ impl Ledger {
             return again("the transaction took too long, and its locks were released");
         }
         if let Err(refusal) = pending.check_unlocked(&command.write).and_then(|()| pending.check_space()) {
+            return Ok(Err(refusal));
+        }
+        if let Err(refusal) = self.state.feeds.admit_write(&command.settings) {
             return Ok(Err(refusal));
         }
         let floor = ballot.verdict.as_ref().ok().filter(|outcome| outcome.applied).map(|outcome| outcome.timestamp);

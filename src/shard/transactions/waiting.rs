@@ -57,7 +57,7 @@ impl Shard {
     /// Waits until `is_free` accepts the applied state.
     ///
     /// Errors: `KEY_LOCKED` after a while, or `TOO_STALE` on a follower.
-    async fn until(&self, is_free: impl Fn(&State) -> bool, deadline: Instant) -> Result<()> {
+    pub(crate) async fn until(&self, is_free: impl Fn(&State) -> bool, deadline: Instant) -> Result<()> {
         let now = self.clock.now();
         let longest = if self.is_leader() { LOCK_WAIT_MAX } else { FOLLOWER_WAIT_MAX };
         let latest = deadline.checked_sub(HEADROOM).unwrap_or(now).min(now + longest);

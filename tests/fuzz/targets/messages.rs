@@ -46,6 +46,8 @@ fn check(data: &[u8]) {
         9 => question::<v1::ScanRequest>(bytes, &limits),
         10 => question::<v1::HistoryRequest>(bytes, &limits),
         11 => question::<v1::TransactRequest>(bytes, &limits),
+        12 => question::<v1::ClaimRequest>(bytes, &limits),
+        13 => question::<v1::FeedRequest>(bytes, &limits),
         20 => answer(bytes, flag),
         21 => unary::<v1::GetResponse>(bytes),
         22 => unary::<v1::BatchGetResponse>(bytes),
@@ -166,6 +168,15 @@ fn within(request: &Request, limits: &Limits) {
                 bytes += of.len() + value_bytes;
             }
             assert!(bytes <= limits.batch_bytes_max);
+        }
+        Request::Claim(_) => {}
+        Request::Feed(feed) => {
+            assert!(feed.rows.len() <= 8_192 && feed.row_bytes() <= 4 << 20 && feed.to.len() <= 16 << 10);
+            for (at, (of, put)) in feed.rows.iter().enumerate() {
+                key(of);
+                assert!(put.as_ref().is_none_or(|put| put.len() <= limits.value_bytes_max));
+                assert!(feed.rows[..at].iter().all(|(other, _)| other != of));
+            }
         }
         Request::Scan(scan) => {
             assert!((1..=limits.page_rows_max).contains(&scan.rows_max));

@@ -179,7 +179,7 @@ impl Verb {
         match request {
             Request::Read(_) => Verb::Read,
             Request::Transact(transaction) if transaction.operations.is_empty() => Verb::Read,
-            Request::Write(_) | Request::Transact(_) => Verb::Write,
+            Request::Write(_) | Request::Transact(_) | Request::Claim(_) | Request::Feed(_) => Verb::Write,
             Request::Scan(_) => Verb::Scan,
             Request::History { .. } => Verb::History,
             Request::Changes(_) => Verb::Changes,

@@ -1,0 +1,100 @@
+//! Feeds: the writes of a link into its table.
+//!
+//! A shard stores a token and a position for each range of its keys. It applies the rows of a feed together with the new
+//! position, or not at all. So each change of a source takes effect once, however often runners repeat it.
+
+use bytes::Bytes;
+
+use super::{LinkId, Timestamp};
+
+/// Maximum size of a position.
+pub const FEED_POSITION_BYTES_MAX: usize = 16 << 10;
+/// Maximum number of rows of a feed.
+pub const FEED_ROWS_MAX: usize = 8_192;
+/// Maximum number of bytes of the keys and values of a feed.
+pub const FEED_BYTES_MAX: usize = 4 << 20;
+
+/// Rows for one range of a table, and the position to which they lead.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Feed {
+    /// The link that has claimed the range.
+    pub link: LinkId,
+    /// The token of its claim.
+    pub token: u64,
+    /// The first encoded key of the range, which lies within one shard.
+    pub start: Bytes,
+    /// The encoded key after the range.
+    pub end: Bytes,
+    /// The position that the whole range must have. The shard does not interpret it.
+    pub from: Bytes,
+    /// The position after the feed.
+    pub to: Bytes,
+    /// The version of an earlier feed of this range. After this feed, the range has all changes that the sources had
+    /// committed when that feed was acknowledged. `None` keeps the last mark, and zero removes it.
+    pub mark: Option<Timestamp>,
+    /// For repairs: the shard skips each row whose key has a later version than this one.
+    pub seen: Option<Timestamp>,
+    /// Distinct keys of the user with their values. Each gets a version, even the deletion of an absent key.
+    pub rows: Vec<(Bytes, Option<Bytes>)>,
+}
+
+impl Feed {
+    /// The number of bytes of the keys and values.
+    pub fn row_bytes(&self) -> usize {
+        self.rows.iter().map(|(key, value)| key.len() + value.as_ref().map_or(0, Bytes::len)).sum()
+    }
+
+    /// The number of bytes of the rows, the range and the positions.
+    pub fn bytes(&self) -> usize {
+        self.row_bytes() + self.start.len() + self.end.len() + self.from.len() + self.to.len()
+    }
+
+    /// Whether a second delivery writes no row again.
+    pub fn is_repeatable(&self) -> bool {
+        self.from != self.to || self.seen.is_some() || self.rows.is_empty()
+    }
+}
+
+/// The outcome of a feed.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Fed {
+    /// False if the range has another token or position, or no longer has the history since [`Feed::seen`].
+    pub applied: bool,
+    /// The version of the rows.
+    pub version: Timestamp,
+    /// The number of rows that the shard has skipped because of [`Feed::seen`].
+    pub skipped: u32,
+}
+
+/// A range of encoded keys that lies within one shard and has one position.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct FedRange {
+    /// The first encoded key.
+    pub start: Bytes,
+    /// The encoded key after the range.
+    pub end: Bytes,
+    /// The position. Empty before the link's first feed.
+    pub position: Bytes,
+}
+
+/// A runner's request to become the only writer of one shard.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Claim {
+    /// The link that feeds the table.
+    pub link: LinkId,
+    /// The token of the runner. A later runner of the link has a greater one.
+    pub token: u64,
+    /// An encoded key of the shard. Empty for the first key of the table.
+    pub start: Bytes,
+}
+
+/// The outcome of a claim.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ClaimedShard {
+    /// The ranges from [`Claim::start`] to the end of the shard, in order.
+    pub ranges: Vec<FedRange>,
+    /// The longest key that the node accepts, in bytes.
+    pub key_bytes_max: usize,
+    /// The longest value that the node accepts, in bytes.
+    pub value_bytes_max: usize,
+}

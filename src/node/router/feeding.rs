@@ -1,0 +1,161 @@
+//! Routes the claims and feeds of links, and refuses all other writes to the tables that links feed.
+//!
+//! The node that proposes a command checks its catalog cache, and names the revision in the command. The shard orders
+//! claims and writes by these revisions, so an outdated cache cannot let them mix.
+//!
+//! `link drop` waits only for the nodes that respond. So a node relies on a link in its cache only if the catalog's leader
+//! has confirmed the cache within [`CONFIRMATION_LASTS`]. Writes to other tables never wait for the catalog.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use trivet_base::catalog::TableEntry;
+use trivet_base::runtime::Instant;
+use trivet_base::types::{
+    Answer, Claim, ClaimedShard, Error, Feed, Level, LinkId, Reason, Request, Response, Result, ShardDescriptor,
+    Timestamp,
+};
+use trivet_shard::Shard;
+
+use super::entry_point::{Router, mismatched};
+use super::routing::{Context, RoutePolicy, Routed};
+
+/// How long a confirmation of the catalog cache counts: less than `link drop` waits for a silent node.
+const CONFIRMATION_LASTS: Duration = Duration::from_millis(250);
+/// How long the refusal of a write waits for a confirmation.
+const REFUSAL_WAIT_MAX: Duration = Duration::from_millis(500);
+
+impl Router {
+    pub(super) async fn claim(&self, entry: &Arc<TableEntry>, mut claim: Claim, context: Context) -> Result<Response> {
+        let (start, end) = entry.layout.table_range();
+        if claim.start.is_empty() {
+            claim.start = start;
+        } else if !(start..end).contains(&claim.start) {
+            return Err(outside_table());
+        }
+        let claim = &claim;
+        let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| async move {
+            let revision = self.admit_link(entry, claim.link, &shard, context).await?;
+            shard.claim(descriptor.epoch, claim, revision, context.deadline).await
+        };
+        let remote = || Request::Claim(claim.clone());
+        let policy = RoutePolicy { any_replica: false, repeatable: true, only_anchor: true };
+        let (key_bytes_max, value_bytes_max) = (self.limits.key_bytes_max, self.limits.value_bytes_max);
+        match self.routing.route_with(entry, &claim.start, policy, context, local, remote).await? {
+            Routed::Here(served, descriptor) => {
+                let header = self.header(&served, &descriptor);
+                let body = ClaimedShard { ranges: served.body, key_bytes_max, value_bytes_max };
+                Ok(Response::Claimed(Answer { header, body }))
+            }
+            Routed::There(response @ Response::Claimed(_)) => Ok(response),
+            Routed::There(_) => Err(mismatched()),
+        }
+    }
+
+    pub(super) async fn feed(&self, entry: &Arc<TableEntry>, feed: &Feed, context: Context) -> Result<Response> {
+        let (start, end) = entry.layout.table_range();
+        if !(start <= feed.start && feed.start < feed.end && feed.end <= end) {
+            return Err(outside_table());
+        }
+        let mut entry = entry.clone();
+        while feed.end <= entry.shards.locate(&feed.start).end {
+            match self.feed_shard(&entry, feed, context).await {
+                Err(error) if error.reason == Reason::WrongEpoch && !context.forwarded => {
+                    entry = self.newer(entry, error, context)?;
+                }
+                done => return done,
+            }
+        }
+        Err(Error::new(Reason::WrongEpoch, "the range of the feed lies in several shards: claim the table again"))
+    }
+
+    async fn feed_shard(&self, entry: &Arc<TableEntry>, feed: &Feed, context: Context) -> Result<Response> {
+        let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| async move {
+            self.admit_link(entry, feed.link, &shard, context).await?;
+            let mut encoded = feed.clone();
+            for (key, _) in &mut encoded.rows {
+                *key = entry.layout.encode(key);
+            }
+            let proposed = self.member.clock().now();
+            let served = shard.feed(descriptor.epoch, encoded, context.deadline).await?;
+            if served.body.applied {
+                self.member.note_feed(descriptor.id, served.epoch, served.body.version, proposed);
+            }
+            Ok(served)
+        };
+        let remote = || Request::Feed(Box::new(feed.clone()));
+        let policy = RoutePolicy { any_replica: false, repeatable: feed.is_repeatable(), only_anchor: false };
+        match self.routing.route_with(entry, &feed.start, policy, context, local, remote).await? {
+            Routed::Here(served, descriptor) => {
+                Ok(Response::Fed(Answer { header: self.header(&served, &descriptor), body: served.body }))
+            }
+            Routed::There(response @ Response::Fed(_)) => Ok(response),
+            Routed::There(_) => Err(mismatched()),
+        }
+    }
+
+    /// Checks that a link may write to a shard now. Returns a revision of the catalog at which it feeds the table.
+    async fn admit_link(&self, entry: &TableEntry, link: LinkId, shard: &Shard, context: Context) -> Result<Timestamp> {
+        self.fitness.refuse_write(shard)?;
+        shard.admit(context.rank)?;
+        let fed_at = || {
+            let directory = self.member.directory();
+            directory.feeding_link(entry.descriptor.id).filter(|(_, row)| row.id == link).map(|_| directory.revision())
+        };
+        // A link that the cache lacks may be new.
+        let lasts = if fed_at().is_some() { CONFIRMATION_LASTS } else { Duration::ZERO };
+        self.confirm_catalog(lasts, context.deadline).await?;
+        self.member.directory().level().level.require(Level::LINKS, "links")?;
+        fed_at().ok_or_else(|| {
+            let table = &entry.descriptor.name;
+            let text = format!("the link was dropped, or does not feed {table}; `trivet link list` shows the links");
+            Error::new(Reason::PreconditionFailed, text)
+        })
+    }
+
+    /// Returns a revision of the catalog at which no link feeds these tables.
+    ///
+    /// Errors: `READ_ONLY_TABLE`.
+    pub(super) async fn require_unfed(&self, tables: &[Arc<TableEntry>], deadline: Instant) -> Result<Timestamp> {
+        if let Ok(revision) = self.unfed_at(tables) {
+            return Ok(revision);
+        }
+        let until = deadline.min(self.member.clock().now() + REFUSAL_WAIT_MAX);
+        // Without a confirmation, the link in the cache remains the best explanation.
+        let _ = Box::pin(self.confirm_catalog(CONFIRMATION_LASTS, until)).await;
+        self.unfed_at(tables)
+    }
+
+    fn unfed_at(&self, tables: &[Arc<TableEntry>]) -> Result<Timestamp> {
+        let directory = self.member.directory();
+        for entry in tables {
+            if let Some((link, _)) = directory.feeding_link(entry.descriptor.id) {
+                let table = &entry.descriptor.name;
+                let text = format!(
+                    "the link {link} feeds {table}: write to its source, or run `trivet link drop {link}` first"
+                );
+                return Err(Error::new(Reason::ReadOnlyTable, text));
+            }
+        }
+        Ok(directory.revision())
+    }
+
+    /// Waits until the catalog cache contains every change that was acknowledged at least `age` ago.
+    async fn confirm_catalog(&self, age: Duration, deadline: Instant) -> Result<()> {
+        let now = self.member.clock().now();
+        if self.catalog_confirmed.lock().is_some_and(|at| now < at + age) {
+            return Ok(());
+        }
+        // The original error may name the catalog's leader, which the caller would take for that of its shard.
+        self.member.catch_up_with_catalog(deadline).await.map_err(|error| {
+            Error::new(Reason::NoQuorum, format!("a link needs the catalog, which is unavailable: {}", error.message))
+        })?;
+        let mut confirmed = self.catalog_confirmed.lock();
+        *confirmed = (*confirmed).max(Some(now));
+        Ok(())
+    }
+}
+
+fn outside_table() -> Error {
+    Error::invalid("the range is empty or lies outside the table: use the ranges that a claim has returned")
+}

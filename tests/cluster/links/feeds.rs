@@ -1,0 +1,124 @@
+//! Claims and feeds, with the test in the place of a runner.
+
+use std::collections::BTreeMap;
+use std::fmt::Debug;
+
+use bytes::Bytes;
+use futures::{StreamExt, TryStreamExt};
+use serde_json::json;
+use trivet::client::{Client, Connection};
+use trivet::runtime::Clock;
+use trivet::types::{
+    Action, Claim, FEED_POSITION_BYTES_MAX, FEED_ROWS_MAX, FedRange, Feed, LinkAction, LinkId, Lookup, Reason, Request,
+    Response, Result, ScanBounds, Transaction,
+};
+use trivet::wire::admin::SplitPoint;
+
+use crate::harness::{Cluster, HEALTHY_WITHIN, eventually};
+use crate::load::connect;
+
+const TOTALS: &str = "name = 'totals'\nkind = 'aggregate'\nshards = 1\n[[sources]]\ntable = 't'\n\
+                      partition_by = 'user'\n[aggregates]\nrows = 'count'\n";
+const ROW: Option<Bytes> = Some(Bytes::from_static(br#"{"user":"ana"}"#));
+
+#[track_caller]
+fn fails(result: Result<impl Debug>, reason: Reason, words: &str) {
+    let error = result.expect_err(words);
+    assert!(error.reason == reason && error.message.contains(words), "{error}");
+}
+
+/// Creates the link `in`, which feeds `t`.
+async fn create_link(client: &Client) -> LinkId {
+    let offer = json!({"connections": {"bus": {"kind": "kafka", "tables": ["t"]}}});
+    client.table("trivet.links").put("{runners}/test", offer.to_string()).await.expect("offered");
+    let link = json!({"from": {"connections": ["bus"], "topic": "t"}, "to": {"table": "t"}});
+    client.admin().create_link("in", &serde_json::from_value(link).expect("a link")).await.expect("created");
+    eventually("the link is listed", || async { client.admin().links().await }).await[0].row.id
+}
+
+/// A feed without rows that leads to the position `to`.
+fn feed_of(link: LinkId, token: u64, range: &FedRange, to: &'static str) -> Feed {
+    let FedRange { start, end, position } = range.clone();
+    Feed { link, token, start, end, from: position, to: to.into(), ..Feed::default() }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_the_newest_runner_writes_to_a_table_until_its_link_is_dropped() {
+    let mut cluster = Cluster::of(3).await;
+    for name in ["trivet.links", "other", "t"] {
+        cluster.create_hash_table(name, 1).await;
+    }
+    let file = cluster.root().join("view.toml");
+    std::fs::write(&file, TOTALS).expect("written");
+    cluster.trivet(&["view", "create", &file.to_string_lossy(), "--wait"]).ok();
+    let client = connect(&cluster).await;
+    let (table, admin) = (client.table("t").within(HEALTHY_WITHIN), client.admin().within(HEALTHY_WITHIN));
+    let link = create_link(&client).await;
+
+    let transaction = || Transaction::default().then("other", "k", Action::Delete).then("t", "k", Action::Delete);
+    fails(table.put("k", "{}").await, Reason::ReadOnlyTable, "trivet link drop in");
+    let whole = table.claim(link, 5).await.expect("claimed").ranges.remove(0);
+    fails(client.commit(transaction()).await, Reason::ReadOnlyTable, "the link in feeds t");
+    fails(table.claim(link, 4).await, Reason::PreconditionFailed, "a later runner");
+    fails(client.table("other").claim(link, 5).await, Reason::PreconditionFailed, "does not feed other");
+
+    // Two of the nodes forward the calls.
+    let empty = feed_of(link, 5, &whole, "");
+    for address in cluster.endpoints() {
+        let (node, deadline) = (Connection::new(address, Clock::system()), Clock::system().now() + HEALTHY_WITHIN);
+        let claim = |start| Request::Claim(Claim { link, token: 5, start });
+        let claimed = node.call_unary("t", &claim(Bytes::new()), deadline).await;
+        assert!(matches!(&claimed, Ok(Response::Claimed(answer)) if answer.body.ranges[0] == whole), "{claimed:?}");
+        let fed = node.call_unary("t", &Request::Feed(Box::new(empty.clone())), deadline).await;
+        assert!(matches!(&fed, Ok(Response::Fed(answer)) if answer.body.applied), "{fed:?}");
+        fails(node.call_unary("t", &claim(whole.end.clone()), deadline).await, Reason::InvalidRequest, "outside");
+    }
+    let with = |rows| Feed { rows, ..empty.clone() };
+    for (feed, reason, words) in [
+        (with(vec![("a".into(), ROW); 2]), Reason::InvalidRequest, "a key twice"),
+        (with(vec![("".into(), ROW)]), Reason::EmptyKey, "one byte"),
+        (with(vec![("a".into(), None); FEED_ROWS_MAX + 1]), Reason::BatchTooLarge, "rows"),
+        (Feed { to: vec![0; FEED_POSITION_BYTES_MAX + 1].into(), ..empty.clone() }, Reason::BatchTooLarge, "position"),
+        (Feed { start: Bytes::new(), ..empty.clone() }, Reason::InvalidRequest, "outside"),
+    ] {
+        fails(table.feed(feed).await, reason, words);
+    }
+
+    let rows = vec![("a".into(), ROW), ("b".into(), ROW), ("absent".into(), None)];
+    let first = Feed { to: "1".into(), ..with(rows) };
+    table.feed(first.clone()).await.expect("answered");
+    assert!(!table.feed(first.clone()).await.expect("answered").applied);
+    let row = table.get("a").await.expect("read").body.expect("fed");
+    assert_eq!(row.expires_ms, None);
+    assert_eq!(table.history("absent", None, 9).await.expect("read").body.rows.len(), 1);
+    let totals = client.table("totals").lookup(Lookup::of(["ana"])).collect_view_rows().await.expect("read");
+    assert_eq!(serde_json::from_slice(&totals[0].value).ok(), Some(json!({"user": "ana", "rows": 2})));
+    let changes = table.changes(ScanBounds::All).after(row.timestamp.previous()).follow().each();
+    let changes: Vec<_> = changes.take(3).try_collect().await.expect("followed");
+    let changes: BTreeMap<_, _> = changes.into_iter().map(|change| (change.key, change.value)).collect();
+    assert_eq!(changes, first.rows.iter().cloned().collect());
+
+    let shard = admin.table("t").await.expect("described").shards[0].id;
+    admin.split_shard(shard, SplitPoint::Key("a".into()), false).await.expect("split");
+    fails(table.feed(first).await, Reason::WrongEpoch, "");
+    let halves = table.claim(link, 6).await.expect("claimed").ranges;
+    assert_eq!(halves.iter().map(|half| &half.position).collect::<Vec<_>>(), ["1", "1"]);
+    for (token, applies) in [(5, false), (6, true)] {
+        assert_eq!(table.feed(feed_of(link, token, &halves[1], "1")).await.expect("answered").applied, applies);
+    }
+
+    // One node misses the drop, and then leads a shard.
+    cluster.stop(3);
+    admin.change_link("in", LinkAction::Drop).await.expect("dropped");
+    cluster.start(3);
+    cluster.healthy().await;
+    cluster.transfer("t", "a", 3).await;
+    fails(table.feed(feed_of(link, 6, &halves[1], "2")).await, Reason::PreconditionFailed, "dropped");
+    fails(table.claim(link, 7).await, Reason::PreconditionFailed, "dropped");
+    assert!(client.commit(transaction()).await.expect("writable").body.applied);
+    table.delete("a").await.expect("writable");
+
+    let next = table.claim(create_link(&client).await, 1).await.expect("claimed");
+    assert!(next.ranges.iter().all(|range| range.position.is_empty()), "{next:?}");
+    cluster.checksums_equal("t").await;
+}
