@@ -22,6 +22,7 @@ import sys
 import time
 from collections.abc import Sequence
 from pathlib import Path
+from typing import Self
 
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "trivet"
 TOOLS = CACHE / "tools"
@@ -122,7 +123,7 @@ class Server:
         # PostgreSQL treats SIGQUIT as a crash, but ends its children and frees its shared memory.
         self.crash = signal.SIGQUIT if engine == "postgres" else signal.SIGKILL
 
-    def __enter__(self) -> "Server":
+    def __enter__(self) -> Self:
         self.start()
         return self
 

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use trivet_base::runtime::{Instant, sleep, timeout, timeout_at};
-use trivet_base::types::{Answer, Change, ChangesPage, ReadLevel, Reason, Result, Row, ScanBounds, ScanRequest};
+use trivet_base::types::{Answer, Change, ChangesPage, Error, ReadLevel, Reason, Result, Row, ScanBounds, ScanRequest};
 use trivet_client::{Backoff, Client, Followed, Table};
 
 use crate::position::{Phase, Position};
@@ -35,6 +35,18 @@ pub struct Chunk {
     pub complete_at: Option<Instant>,
 }
 
+/// What a failed read of its table means for a link.
+pub fn read_failure(error: &Error, context: &Context) -> Failure {
+    let (table, link) = (&context.link.from.table, &context.name);
+    if matches!(error.reason, Reason::CursorTrimmed | Reason::HistoryTrimmed | Reason::InvalidCursor) {
+        return Failure::Stop(format!(
+            "the table {table} no longer has the history that the link needs: run `trivet link sweep {link}` to send \
+             all rows again"
+        ));
+    }
+    Failure::Restart(format!("cannot read the table {table}: {}", error.message))
+}
+
 /// Reads chunk after chunk.
 pub struct Reader {
     client: Client,
@@ -62,14 +74,10 @@ impl Reader {
                 Ok(records) => break records,
                 Err(error) => error,
             };
-            let (table, link) = (self.table.name(), &self.context.name);
-            if matches!(error.reason, Reason::CursorTrimmed | Reason::HistoryTrimmed | Reason::InvalidCursor) {
-                return Err(Failure::Stop(format!(
-                    "the table {table} no longer has the history that the link needs: run `trivet link sweep {link}` \
-                     to send all rows again"
-                )));
+            match read_failure(&error, &self.context) {
+                Failure::Restart(why) => self.context.error.set(why),
+                stop => return Err(stop),
             }
-            self.context.error.set(format!("cannot read the table {table}: {}", error.message));
             sleep(pauses.next()).await;
         };
         self.position.records += records.len() as u64;

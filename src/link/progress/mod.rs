@@ -16,6 +16,7 @@ pub use self::saver::Saver;
 use crate::letters::{LETTERS_MAX, Letters};
 use crate::position::{Phase, Position};
 use crate::reader::Chunk;
+use crate::record::Record;
 use crate::sink::{Context, Failure, Refused};
 
 /// What a link has done.
@@ -119,26 +120,38 @@ impl Progress {
 
     /// Notes that the target has a chunk, except for the refused rows. Fails if these rows stop the link.
     pub fn note(&mut self, chunk: Chunk, refused: Vec<Refused>, context: &Context) -> Result<(), Failure> {
-        let (name, has_bad_rows) = (&context.name, !refused.is_empty());
-        let stop = |cause: &str, command: &str| {
-            Err(Failure::Stop(format!(
-                "{cause}: see `trivet link bad {name}`, correct the rows or the receiver, and run \
-                 `trivet link {command} {name}`"
-            )))
-        };
-        if !self.letters.note(&chunk.records, refused) {
-            // The position stays before the refused rows. Only a sweep reaches their corrected versions.
-            return stop(&format!("the link has {LETTERS_MAX} dead letters"), "sweep");
-        }
+        let has_bad_rows = !refused.is_empty();
+        self.note_letters(&chunk.records, refused, context)?;
         assert!(chunk.after.records >= self.position.records, "the position of a link never goes back");
         self.position = chunk.after;
         if let Some(complete_at) = chunk.complete_at {
             (self.lag, self.lag_at) = (Duration::ZERO, complete_at);
         }
         if has_bad_rows && context.link.on_bad_row == OnBadRow::Stop {
-            return stop("the receiver has refused a row", "retry");
+            return Err(Progress::stop_at_letters("the receiver has refused a row", "retry", context));
         }
         Ok(())
+    }
+
+    /// Notes only the effect of records on the dead letters. Repeating that changes nothing.
+    pub fn note_letters(
+        &mut self,
+        records: &[Record],
+        refused: Vec<Refused>,
+        context: &Context,
+    ) -> Result<(), Failure> {
+        if self.letters.note(records, refused) {
+            return Ok(());
+        }
+        // The position stays before the refused rows. Only a sweep reaches their corrected versions.
+        Err(Progress::stop_at_letters(&format!("the link has {LETTERS_MAX} dead letters"), "sweep", context))
+    }
+
+    fn stop_at_letters(cause: &str, command: &str, Context { name, .. }: &Context) -> Failure {
+        Failure::Stop(format!(
+            "{cause}: see `trivet link bad {name}`, correct the rows or the receiver, and run \
+             `trivet link {command} {name}`"
+        ))
     }
 
     /// The status of the link now.

@@ -4,9 +4,10 @@
 //! table. The lease only avoids double work: all parts stay correct if two runners believe that they have a link.
 
 mod pump;
+mod retention;
 #[cfg(test)]
 mod tests;
-mod upkeep;
+mod verifier;
 mod warnings;
 mod worker;
 

@@ -1,20 +1,24 @@
 //! Moves records from the table to the sink. It reads the next chunk while the sink sends.
 
 use std::convert::Infallible;
+use std::sync::atomic::AtomicBool;
+use std::sync::atomic::Ordering::Relaxed;
 
 use bytes::Bytes;
 use futures::FutureExt;
 use futures::future::try_join;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
-use trivet_base::types::LinkRequests;
+use trivet_base::types::{LinkRequests, ReadLevel};
 use trivet_client::Client;
 
+use super::verifier::{Extras, Verifier};
 use crate::letters::DeadLetter;
 use crate::position::{Phase, Position};
 use crate::progress::{Progress, Saver};
 use crate::reader::{Chunk, Reader};
-use crate::sink::{Context, Failure, Sent, Sink};
+use crate::record::Record;
+use crate::sink::{Context, Failure, Refused, Sent, Sink};
 
 /// Number of dead letters that are read and sent together. Each value can have a megabyte.
 const RETRY_ROWS_MAX: usize = 16;
@@ -39,6 +43,13 @@ impl Pump<'_> {
     /// Serves these requests, and sends records until it fails or is dropped.
     pub async fn run(mut self, requests: LinkRequests) -> Result<Infallible, Failure> {
         let saved = self.progress.lock().position.clone();
+        if let Some(target) = self.sink.as_table() {
+            // The last pump may have ended between a change of the dead letters and its save.
+            self.saver.save().await?;
+            if saved.sweeps != requests.sweeps {
+                target.expect_sweep();
+            }
+        }
         let mut position = self.sink.resume(saved).await?;
         self.progress.lock().resume(Position { manifest: self.sink.manifest(), ..position.clone() });
         self.changed.notify_one();
@@ -50,22 +61,81 @@ impl Pump<'_> {
             position = Position { sweeps: requests.sweeps, phase: Phase::SweepBegin, ..position };
         }
         let mut reader = Reader::new(self.client, self.context, position);
+        let mut verifier = self.progress.lock().needs_verification().then(|| Verifier::new(self.client, self.context));
         let mut chunk = reader.next().await?;
         loop {
+            let has_next = AtomicBool::new(false);
+            let work = async {
+                self.deliver(chunk, verifier.as_mut()).await?;
+                // A verification takes one step after each chunk, and more while the reader waits.
+                while self.verify(&mut verifier).await? && !has_next.load(Relaxed) {}
+                Ok::<_, Failure>(())
+            };
             // A failure of the reader does not interrupt the sink.
-            let ((), next) = try_join(self.deliver(chunk), reader.next().map(Ok)).await?;
+            let ((), next) = try_join(work, reader.next().inspect(|_| has_next.store(true, Relaxed)).map(Ok)).await?;
             chunk = next?;
         }
     }
 
-    async fn deliver(&mut self, mut chunk: Chunk) -> Result<(), Failure> {
-        let sent = self.sink.send(&chunk.records, &chunk.after).await?;
-        self.context.error.clear();
-        chunk.after.manifest = self.sink.manifest();
-        match sent {
-            Sent::Delivered(refused) => self.progress.lock().note(chunk, refused, self.context),
-            Sent::Buffered => Ok(()),
+    async fn deliver(&mut self, mut chunk: Chunk, verifier: Option<&mut Verifier>) -> Result<(), Failure> {
+        // Only a sweep that an operator has requested removes rows.
+        if let ([Record::SweepEnd(version)], 1.., Some(target)) =
+            (&chunk.records[..], chunk.after.sweeps, self.sink.as_table())
+        {
+            let table = self.client.table(&*self.context.link.from.table).at(ReadLevel::AsOf(*version));
+            let mut extras = Extras::new(table, self.context);
+            while let Some(keys) = extras.next(target).await? {
+                target.remove(&keys).await?;
+            }
         }
+        let sent = self.sink.send(&chunk.records, &chunk.after).await?;
+        if let Sent::Uncommitted(refused) = &sent {
+            self.save_letters(&chunk.records, refused).await?;
+        }
+        let Some(refused) = self.finish(sent, &mut chunk.after).await? else { return Ok(()) };
+        if let Some(verifier) = verifier {
+            verifier.delivered(&chunk.records, &refused);
+        }
+        self.progress.lock().note(chunk, refused, self.context)
+    }
+
+    /// After a commit, no runner sends these records again. So their effect on the dead letters is saved first.
+    async fn save_letters(&mut self, records: &[Record], refused: &[Refused]) -> Result<(), Failure> {
+        let count = self.progress.lock().letters.all().len();
+        self.progress.lock().note_letters(records, refused.to_vec(), self.context)?;
+        if !refused.is_empty() || self.progress.lock().letters.all().len() != count {
+            self.saver.save().await?;
+        }
+        Ok(())
+    }
+
+    /// Completes a call of the sink. Returns the refused rows, or `None` if the sink has only buffered the records.
+    async fn finish(&mut self, sent: Sent, after: &mut Position) -> Result<Option<Vec<Refused>>, Failure> {
+        let refused = match sent {
+            Sent::Delivered(refused) => Some(refused),
+            Sent::Buffered => None,
+            Sent::Uncommitted(refused) => {
+                self.sink.as_table().expect("only tables have transactions").commit().await?;
+                Some(refused)
+            }
+        };
+        self.context.error.clear();
+        after.manifest = self.sink.manifest();
+        Ok(refused)
+    }
+
+    /// Takes one step of the verification, if one runs. Returns whether the next step can follow at once.
+    async fn verify(&mut self, verifier: &mut Option<Verifier>) -> Result<bool, Failure> {
+        let Position { phase, version, .. } = self.progress.lock().position;
+        let (Some(running), Some(target), Phase::Changes) = (verifier.as_mut(), self.sink.as_table(), phase) else {
+            return Ok(false);
+        };
+        let has_more = running.step(target, version).await?;
+        if let Some(ended) = verifier.take_if(|verifier| verifier.has_ended()) {
+            self.progress.lock().verified(ended.found);
+            self.changed.notify_one();
+        }
+        Ok(has_more)
     }
 
     /// Sends the current rows of the dead letters.
@@ -78,7 +148,12 @@ impl Pump<'_> {
             let records: Vec<_> =
                 part.iter().zip(current).filter_map(|(letter, row)| letter.repetition(row.body)).collect();
             position.records += records.len() as u64;
-            self.deliver(Chunk { records, after: position.clone(), complete_at: None }).await?;
+            // Only its letter leads to such a row, so the letter must stay until the commit.
+            let sent = self.sink.send(&records, position).await?;
+            if let Some(refused) = self.finish(sent, position).await? {
+                let chunk = Chunk { records, after: position.clone(), complete_at: None };
+                self.progress.lock().note(chunk, refused, self.context)?;
+            }
         }
         Ok(())
     }

@@ -7,12 +7,13 @@ use trivet_base::types::{LINKS_TABLE, Limits, Link, LinkId, LinkRequests, LinkSo
 use trivet_server::testing::Cluster;
 use trivet_wire::admin::NewTable;
 
+use crate::context::LastError;
 use crate::letters::{LETTERS_MAX, Letters};
 use crate::position::{Phase, Position};
 use crate::progress::{Claim, Progress};
 use crate::reader::{Chunk, Reader};
 use crate::record::Record;
-use crate::sink::{Context, Failure, LastError, Refused};
+use crate::sink::{Context, Failure, Refused};
 
 fn context() -> Context {
     let link = Link { from: LinkSource { table: "rows".into(), ..LinkSource::default() }, ..Link::default() };
@@ -114,4 +115,14 @@ fn the_position_does_not_pass_a_refused_row_without_a_dead_letter() {
     let mut progress = progress(LinkStatus::default());
     assert!(matches!(progress.note(chunk, refused, &context()), Err(Failure::Stop(_))));
     assert_eq!(progress.position, Position::default());
+}
+
+#[tokio::test]
+async fn a_path_outside_the_directory_of_the_connection_is_refused() {
+    let folder = tempfile::tempdir().unwrap();
+    let text = format!("[c]\ntables = ['t']\nurl = 'file://{}/out'", folder.path().display());
+    let connections = crate::connections::Connections::parse(&text).unwrap();
+    let link = toml::from_str("from.table = 't'\nto = { connection = 'c', path = '../a' }").unwrap();
+    assert!(crate::systems::Systems::of(&connections, "out", &link).is_err());
+    assert!(crate::systems::check(&connections, "out", &link).await.unwrap_err().message.contains("`to.path`"));
 }

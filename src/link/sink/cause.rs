@@ -13,13 +13,14 @@ use reqwest::StatusCode;
 const STATUS: &str = "Server returned non-2xx status code: ";
 
 /// Words in the error of a connection, and what they mean. The first match counts.
-const CONNECTION_ERRORS: [(&str, &str); 7] = [
+const CONNECTION_ERRORS: [(&str, &str); 8] = [
     ("UnknownIssuer", "the server's certificate comes from an unknown authority: set `ca_file` to that authority"),
     ("not valid for name", "the server's certificate is for another name: use a name that it lists"),
     ("certificate", "a certificate is invalid or has expired: check the server's, `ca_file` and the clock"),
     ("corrupt message", "the server does not speak TLS: check the port"),
     ("fatal alert", "the server refuses TLS: check its name, and that it offers TLS 1.2 or 1.3"),
     ("dns error", "the name of the server cannot be resolved: check the address"),
+    ("failed to lookup", "the name of the server cannot be resolved: check the address"),
     ("timed out", "the request timed out: check the server and the network"),
 ];
 
@@ -48,11 +49,16 @@ pub fn status(status: StatusCode) -> String {
 
 /// Why a request got no response.
 pub fn of_connection(error: &(dyn Error + 'static)) -> String {
+    let other = "the server sent no complete HTTP response: check the address and the server's log";
+    of_socket(error).unwrap_or_else(|| other.to_owned())
+}
+
+/// Why the network or TLS has failed, if the error says so.
+pub fn of_socket(error: &(dyn Error + 'static)) -> Option<String> {
     let text: String = chain(error).map(ToString::to_string).collect();
     match (CONNECTION_ERRORS.iter().find(|(words, _)| text.contains(words)), os_error(error)) {
-        (Some((_, meaning)), _) => (*meaning).to_owned(),
-        (None, Some(error)) => format!("{error}: check the address, and that the server runs"),
-        (None, None) => "the server sent no complete HTTP response: check the address and the server's log".to_owned(),
+        (Some((_, meaning)), _) => Some((*meaning).to_owned()),
+        (None, error) => error.map(|error| format!("{error}: check the address, and that the server runs")),
     }
 }
 

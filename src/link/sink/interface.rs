@@ -1,19 +1,17 @@
 //! What the runner needs from a sink.
 
-use std::sync::Arc;
-
+use bytes::Bytes;
 use futures::future::BoxFuture;
-use parking_lot::Mutex;
-use trivet_base::runtime::Clock;
-use trivet_base::types::{Link, LinkId};
+use trivet_base::types::{Difference, Row};
 
+pub use crate::context::{Context, Failure};
 use crate::position::Position;
 use crate::record::Record;
 
 /// Writes records to another system.
 ///
-/// A sink retries temporary failures without end, and reports them in [`Context::error`]. The runner may drop a future
-/// at any time. After that, or after a [`Failure`], it drops the sink too.
+/// After a temporary failure, a sink retries and reports the cause in [`Context::error`], or restarts the link. The runner
+/// may drop a future at any time. After that, or after a [`Failure`], it drops the sink too.
 pub trait Sink: Send {
     /// Returns the position at which the link continues. That is `saved`, unless the target has stored a later one.
     /// The runner calls this once, before it sends.
@@ -27,6 +25,38 @@ pub trait Sink: Send {
     fn manifest(&self) -> Option<u64> {
         None
     }
+
+    /// The further operations of a sink that writes to a table.
+    fn as_table(&mut self) -> Option<&mut dyn TableSink> {
+        None
+    }
+}
+
+/// A sink whose target has transactions, and one readable row for each key.
+pub trait TableSink: Send {
+    /// Notes that an operator has requested a sweep, so that [`Sink::resume`] accepts a target in any state.
+    fn expect_sweep(&mut self);
+
+    /// Commits after [`Sent::Uncommitted`].
+    fn commit(&mut self) -> BoxFuture<'_, Result<(), Failure>>;
+
+    /// Returns the keys of the rows that the target lacks, or has with other values.
+    fn compare<'a>(&'a mut self, rows: &'a [Row]) -> BoxFuture<'a, Result<Vec<(Bytes, Difference)>, Failure>>;
+
+    /// Lists the next keys of the target, in its own order. The list is empty at the end.
+    fn keys<'a>(&'a mut self, after: Option<&'a TargetKey>) -> BoxFuture<'a, Result<Vec<TargetKey>, Failure>>;
+
+    /// Removes rows that [`TableSink::keys`] has listed.
+    fn remove<'a>(&'a mut self, keys: &'a [TargetKey]) -> BoxFuture<'a, Result<(), Failure>>;
+}
+
+/// Identifies a row of the target.
+#[derive(Clone, Debug)]
+pub struct TargetKey {
+    /// The values of its primary key.
+    pub columns: Vec<Vec<u8>>,
+    /// The key that maps to the row, if there is one.
+    pub key: Option<Bytes>,
 }
 
 /// The result of [`Sink::send`].
@@ -36,58 +66,15 @@ pub enum Sent {
     Delivered(Vec<Refused>),
     /// The sink keeps records in memory. Such a sink never refuses a row.
     Buffered,
+    /// Like `Delivered`, once [`TableSink::commit`] has succeeded.
+    Uncommitted(Vec<Refused>),
 }
 
 /// A row that the target has refused.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Refused {
     /// Its index in the records of the call.
     pub index: usize,
     /// The reason, in at most a few hundred bytes.
     pub reason: String,
-}
-
-/// Why a link cannot continue as it is.
-#[derive(Debug, PartialEq, Eq)]
-pub enum Failure {
-    /// The runner starts the link again from its last delivered position.
-    Restart(String),
-    /// The link needs an operator. The text names the cause and the next step.
-    Stop(String),
-}
-
-/// The link that a sink serves.
-#[derive(Clone)]
-pub struct Context {
-    /// The name of the link.
-    pub name: String,
-    /// Its id.
-    pub id: LinkId,
-    /// Its definition.
-    pub link: Link,
-    /// The runner's clock.
-    pub clock: Clock,
-    /// Why the sink is retrying.
-    pub error: LastError,
-}
-
-/// The error that the status of a link shows while its sink is retrying. It contains no address and no secret.
-#[derive(Clone, Default)]
-pub struct LastError(Arc<Mutex<Option<String>>>);
-
-impl LastError {
-    /// Records an error.
-    pub fn set(&self, error: String) {
-        *self.0.lock() = Some(error);
-    }
-
-    /// Forgets the error. The runner does this whenever the sink has finished a call.
-    pub fn clear(&self) {
-        *self.0.lock() = None;
-    }
-
-    /// The last error.
-    pub fn get(&self) -> Option<String> {
-        self.0.lock().clone()
-    }
 }

@@ -163,15 +163,20 @@ pub struct Admin {
 impl Admin {
     /// Opens a session in which names refer to `shop`.
     pub async fn session(&self) -> Result<Session, String> {
+        self.session_in("shop").await
+    }
+
+    pub async fn session_in(&self, database: &str) -> Result<Session, String> {
         if self.engine == Engine::Postgres {
-            let mut config = tokio_postgres::Config::new();
-            config.host_path(&self.directory).port(self.port).user("root").dbname("shop");
-            let (client, connection) = config.connect(NoTls).await.map_err(|error| format!("{error:?}"))?;
+            let socket = tokio::net::UnixStream::connect(format!("{}/.s.PGSQL.{}", self.directory, self.port)).await;
+            let (socket, mut config) = (socket.map_err(|error| error.to_string())?, tokio_postgres::Config::new());
+            let connected = config.user("root").dbname(database).connect_raw(socket, NoTls).await;
+            let (client, connection) = connected.map_err(|error| format!("{error:?}"))?;
             tokio::spawn(connection);
             return Ok(Session::Postgres(client));
         }
         let options = mysql_async::OptsBuilder::default().socket(Some(format!("{}/socket", self.directory)));
-        let options = options.tcp_port(self.port).user(Some("root")).db_name(Some("shop"));
+        let options = options.tcp_port(self.port).user(Some("root")).db_name(Some(database));
         mysql_async::Conn::new(options).await.map(Session::Mysql).map_err(|error| error.to_string())
     }
 }

@@ -99,10 +99,6 @@ async fn the_check_leaves_nothing_behind_and_finds_unusable_folders() {
     setup.assert_check_says("Not a directory").await;
     fs::remove_dir_all(&directory).unwrap();
     setup.assert_check_says("create or mount it").await;
-    setup.context.link.to.path = Some("../a".into());
-    setup.assert_check_says("`to.path`").await;
-    let connection = setup.connections.for_link(&setup.context.link).unwrap();
-    assert_stops(open(connection, setup.context.clone()).map(drop), "`to.path`");
 }
 
 #[tokio::test]

@@ -16,9 +16,9 @@ use tempfile::TempDir;
 use trivet_base::runtime::{Clock, sleep, timeout};
 use trivet_base::types::{LinkId, Row, Timestamp};
 
-use super::{Context, Failure, LastError, Sent, Sink};
-use crate::systems::{Systems, check};
-use crate::connections::Connections;
+use super::{Context, Failure, FileSink, Folder, Receiver, Sent, Sink, WebhookSink, try_folder};
+use crate::connections::{Connections, Target};
+use crate::context::LastError;
 use crate::position::Position;
 use crate::record::Record;
 
@@ -50,8 +50,24 @@ impl Setup {
         std::fs::write(self.folder.path().join(name), content).unwrap();
     }
 
+    fn target(&self) -> Target {
+        self.connections.for_link(&self.context.link).unwrap()["c"].target.clone()
+    }
+
+    fn store(&self) -> Folder {
+        let path = self.context.link.path(&self.context.name);
+        match self.target() {
+            Target::Files(directory) => Folder::in_directory(&directory, path),
+            Target::S3(s3) => Folder::in_bucket(&s3, path),
+            _ => panic!("the connection has no files"),
+        }
+    }
+
     fn open(&self) -> Box<dyn Sink> {
-        Systems::of(&self.connections, "out", &self.context.link).unwrap().sink(self.context.clone()).unwrap()
+        match self.target() {
+            Target::Webhook(webhook) => Box::new(WebhookSink::new(&webhook, self.context.clone())),
+            _ => Box::new(FileSink::new(self.store(), self.context.clone())),
+        }
     }
 
     /// A sink that continues at this record.
@@ -62,7 +78,11 @@ impl Setup {
     }
 
     async fn check(&self) -> Result<(), String> {
-        soon(check(&self.connections, &self.context.name, &self.context.link)).await.map_err(|error| error.message)
+        let Context { name, link, clock, .. } = &self.context;
+        match self.target() {
+            Target::Webhook(webhook) => soon(Receiver::new(&webhook, name, clock.clone()).check()).await,
+            _ => soon(try_folder(self.store(), name, link)).await,
+        }
     }
 
     async fn assert_check_says(&self, words: &str) {

@@ -1,0 +1,205 @@
+//! Converts the fields of documents to the values of columns: the inverse of what sources do.
+//!
+//! The database checks ranges and lengths. A kind only has to spell a value, and to recognise it when it is read back.
+
+use std::borrow::Cow;
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use serde_json::value::RawValue;
+use trivet_base::types::hex_bytes;
+
+use super::numbers::{Number, same_json, same_number};
+use super::session::Value;
+
+/// PostgreSQL's limit for arrays.
+const DIMENSIONS_MAX: usize = 6;
+const NOT_FINITE: [&str; 3] = ["NaN", "Infinity", "-Infinity"];
+
+/// A group of column types that are converted alike.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Kind {
+    /// Integers, including MySQL's booleans, bits and years.
+    Integer,
+    /// Exact numbers.
+    Decimal,
+    /// Floating-point numbers of 32 bits.
+    Float,
+    /// Floating-point numbers of 64 bits.
+    Double,
+    /// PostgreSQL's booleans.
+    Boolean,
+    /// Texts, and all types that must be spelled as the database prints them.
+    Text,
+    /// Texts that are padded with spaces.
+    Padded,
+    /// UUIDs.
+    Uuid,
+    /// Bytes.
+    Bytes,
+    /// JSON.
+    Json,
+    /// Dates and times without a zone.
+    Local,
+    /// Instants. The session's zone is UTC.
+    Instant,
+    /// PostgreSQL's arrays.
+    Array(Box<Kind>),
+}
+
+impl Kind {
+    /// Converts the JSON of a field. The error says what the column needs.
+    pub fn encode(&self, json: &str) -> Result<Value, &'static str> {
+        match self {
+            _ if json == "null" => Ok(Value::Null),
+            Kind::Json => Ok(Value::Text(json.to_owned())),
+            Kind::Array(element) => element.array(json, DIMENSIONS_MAX).map(Value::Text),
+            _ if json.starts_with('"') => {
+                self.parse(&serde_json::from_str::<String>(json).map_err(|_| "valid Unicode")?)
+            }
+            Kind::Bytes => Err("a text in base64"),
+            _ => self.parse(json),
+        }
+    }
+
+    /// Converts the text of a field, or a part of a key.
+    pub fn parse(&self, text: &str) -> Result<Value, &'static str> {
+        Ok(Value::Text(match (self, text) {
+            (Kind::Integer, "true" | "false") => return Ok(Value::Integer((text == "true").into())),
+            (Kind::Integer, _) => {
+                let number = text.parse().ok().or_else(|| Number::parse(text)?.integer());
+                return number.map(Value::Integer).ok_or("an integer");
+            }
+            (Kind::Bytes, _) => return STANDARD.decode(text).map(Value::Bytes).map_err(|_| "a text in base64"),
+            (Kind::Decimal | Kind::Float | Kind::Double, _) if NOT_FINITE.contains(&text) => text.to_owned(),
+            (Kind::Decimal, _) => Number::parse(text).map(|_| text.to_owned()).ok_or("a number")?,
+            (Kind::Float | Kind::Double, _) => {
+                let fits = |number: &f64| number.is_finite() && (*number != 0.0 || same_number(text, "0"));
+                format!("{:e}", self.float(text).filter(fits).ok_or("a number in its range")?)
+            }
+            (Kind::Boolean, "true" | "1") => "t".to_owned(),
+            (Kind::Boolean, "false" | "0") => "f".to_owned(),
+            (Kind::Boolean, _) => return Err("true or false"),
+            (Kind::Uuid, _) => text.to_ascii_lowercase(),
+            (Kind::Local, _) if text.ends_with('Z') => return Err("a time without a zone"),
+            (Kind::Local, _) => plain_time(text),
+            (Kind::Instant, _) => match chrono::DateTime::parse_from_rfc3339(text) {
+                _ if text.contains('Z') || text.starts_with("0000-00") || text.ends_with("infinity") => {
+                    plain_time(&text.replacen('Z', "", 1))
+                }
+                Ok(instant) => plain_time(&instant.naive_utc().to_string()),
+                Err(_) => return Err("a time with a zone, such as 2030-01-31T12:00:00Z"),
+            },
+            (Kind::Text | Kind::Padded | Kind::Json | Kind::Array(_), _) => text.to_owned(),
+        }))
+    }
+
+    /// The value of a stored column of the primary key.
+    pub fn stored(&self, cell: &[u8]) -> Value {
+        let text = || String::from_utf8_lossy(cell).into_owned();
+        match self {
+            Kind::Bytes => Value::Bytes(cell.to_vec()),
+            Kind::Integer => text().parse().map_or(Value::Null, Value::Integer),
+            Kind::Local | Kind::Instant => Value::Text(stored_time(&text())),
+            _ => Value::Text(text()),
+        }
+    }
+
+    /// The only spelling that a value may have in a key. A time has at least this many decimals.
+    pub fn in_key<'a>(&self, value: &'a Value, decimals: usize) -> Cow<'a, str> {
+        let time = |text: &str| {
+            let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
+            format!("{whole}.{fraction:0<decimals$}").trim_end_matches('.').replacen(' ', "T", 1)
+        };
+        match (self, value) {
+            (_, Value::Null) => "".into(),
+            (_, Value::Integer(number)) => number.to_string().into(),
+            (_, Value::Bytes(bytes)) => STANDARD.encode(bytes).into(),
+            (Kind::Boolean, Value::Text(text)) => (text == "t").to_string().into(),
+            (Kind::Local, Value::Text(text)) => time(text).into(),
+            (Kind::Instant, Value::Text(text)) => (time(text) + "Z").into(),
+            (_, Value::Text(text)) => text.into(),
+        }
+    }
+
+    /// Whether a stored column has this value.
+    pub fn holds(&self, cell: Option<&[u8]>, value: &Value) -> bool {
+        match (cell, value) {
+            (None, _) => *value == Value::Null,
+            (Some(cell), Value::Text(text)) => std::str::from_utf8(cell).is_ok_and(|stored| self.same(stored, text)),
+            (Some(cell), _) => self.stored(cell) == *value,
+        }
+    }
+
+    /// Whether two texts are the same value.
+    pub fn same(&self, stored: &str, sent: &str) -> bool {
+        match self {
+            _ if stored == sent => true,
+            Kind::Decimal => same_number(stored, sent),
+            Kind::Float | Kind::Double => self.float(stored).is_some_and(|stored| Some(stored) == self.float(sent)),
+            Kind::Padded => stored.trim_end_matches(' ') == sent.trim_end_matches(' '),
+            Kind::Json => same_json(stored, sent),
+            Kind::Local | Kind::Instant => stored_time(stored) == sent,
+            Kind::Array(element) => {
+                let ((outline, stored), (sent_outline, sent)) = (split_array(stored), split_array(sent));
+                outline == sent_outline && stored.iter().zip(&sent).all(|(stored, sent)| element.same(stored, sent))
+            }
+            Kind::Integer | Kind::Boolean | Kind::Text | Kind::Uuid | Kind::Bytes => false,
+        }
+    }
+
+    fn float(&self, text: &str) -> Option<f64> {
+        if *self == Kind::Float { text.parse::<f32>().ok().map(f64::from) } else { text.parse().ok() }
+    }
+
+    /// The literal of an array with elements of this kind.
+    fn array(&self, json: &str, dimensions: usize) -> Result<String, &'static str> {
+        let items: Vec<&RawValue> = serde_json::from_str(json).map_err(|_| "an array")?;
+        let literal = |item: &RawValue| {
+            if item.get().starts_with('[') && *self != Kind::Json {
+                return if dimensions > 1 { self.array(item.get(), dimensions - 1) } else { Err("fewer dimensions") };
+            }
+            Ok(match self.encode(item.get())? {
+                Value::Null => "NULL".to_owned(),
+                Value::Integer(number) => number.to_string(),
+                Value::Text(text) => format!("\"{}\"", text.replace('\\', r"\\").replace('"', "\\\"")),
+                Value::Bytes(bytes) => format!(r#""\\x{}""#, hex_bytes::encode(&bytes)),
+            })
+        };
+        Ok(format!("{{{}}}", items.into_iter().map(literal).collect::<Result<Vec<_>, _>>()?.join(",")))
+    }
+}
+
+/// A time with a space after its date, and without zeros at the end of its fraction.
+fn plain_time(text: &str) -> String {
+    let text = if text.contains('.') { text.trim_end_matches('0').trim_end_matches('.') } else { text };
+    text.replacen('T', " ", 1)
+}
+
+fn stored_time(text: &str) -> String {
+    plain_time(&text.replacen("+00", "", 1))
+}
+
+/// Splits the literal of an array into an outline, which has `?` for each element except NULL, and these elements.
+fn split_array(literal: &str) -> (String, Vec<String>) {
+    let (mut outline, mut elements, mut chars) = (String::new(), Vec::new(), literal.chars().peekable());
+    while let Some(first) = chars.next() {
+        let mut text = String::new();
+        if first == '"' {
+            while let Some(next) = chars.next().filter(|next| *next != '"') {
+                text.extend(if next == '\\' { chars.next() } else { Some(next) });
+            }
+        } else {
+            let is_punctuation = "{,}".contains(first);
+            text.push(first);
+            text.extend(std::iter::from_fn(|| chars.next_if(|next| !is_punctuation && !",}".contains(*next))));
+            if is_punctuation || text == "NULL" {
+                outline += &text;
+                continue;
+            }
+        }
+        outline.push('?');
+        elements.push(text);
+    }
+    (outline, elements)
+}

@@ -1,0 +1,29 @@
+//! Write-behind: keeps a table in MySQL, MariaDB or PostgreSQL equal to a table of Trivet.
+//!
+//! One transaction writes a chunk of rows and the position after it, so each change takes effect once. Databases round,
+//! cut and pad values without an error. So the sink reads each row back before it commits, and refuses it if it differs.
+//!
+//! | file | job |
+//! |---|---|
+//! | `session` | runs statements on either database, and classifies their errors |
+//! | `numbers` | compares numbers and JSON without losing digits |
+//! | `kind` | converts fields to the values of columns, and compares them |
+//! | `schema` | reads the columns of a table, and finds what makes it unsuitable |
+//! | `mapping` | maps keys and documents to rows |
+//! | `statements` | reads, writes and deletes many rows |
+//! | `batch` | applies a chunk, and isolates its bad rows |
+//! | `fence` | the link's row in `trivet_links`: token and position |
+//! | `writer` | the sink, and `link check` |
+
+mod batch;
+mod fence;
+mod kind;
+mod mapping;
+mod numbers;
+mod schema;
+mod session;
+mod statements;
+mod writer;
+
+pub use session::Dialect;
+pub use writer::{check, sink};

@@ -1,0 +1,247 @@
+//! Reads the columns of a table, and finds what makes it unsuitable for write-behind.
+//!
+//! Changes of different keys arrive in any order, so no constraint may relate two rows. Keys that differ in Trivet must
+//! differ in the table.
+
+use trivet_base::types::SourceTable;
+
+use super::kind::Kind;
+use super::session::{Dialect, Fault, Session};
+
+// The queries for columns return name, type, a detail of the type, and flags: `k` in the primary key, `n` nullable,
+// `g` generated, `d` has a default, `i` compared inexactly.
+const MYSQL_COLUMNS: &str = "SELECT column_name, data_type,
+        concat_ws(',', numeric_precision, numeric_scale, datetime_precision), concat(
+        if(column_key = 'PRI', 'k', ''), if(is_nullable = 'YES', 'n', ''), if(generation_expression <> '', 'g', ''),
+        if(column_default IS NOT NULL OR extra LIKE '%auto_increment%', 'd', ''),
+        if(collation_name NOT LIKE '%nopad_bin' AND collation_name <> 'utf8mb4_0900_bin', 'i', ''))
+    FROM information_schema.columns WHERE table_schema = ? AND table_name = ? ORDER BY ordinal_position";
+const POSTGRES_TABLE: &str = "WITH RECURSIVE target AS (SELECT c.oid FROM pg_class c
+    JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = $1 AND relname = $2)";
+/// Follows domains and arrays down to the type of the elements.
+const POSTGRES_COLUMNS: &str = ", types(number, type, is_array) AS (
+        SELECT attnum, atttypid, false FROM pg_attribute, target WHERE attrelid = target.oid AND attnum > 0 AND NOT attisdropped
+        UNION ALL SELECT number, CASE typtype WHEN 'd' THEN typbasetype ELSE typelem END, is_array OR typtype <> 'd'
+        FROM types JOIN pg_type t ON t.oid = type WHERE typtype = 'd' OR typcategory = 'A')
+    SELECT attname, typname, CASE WHEN is_array THEN '[]' END, concat(
+        (SELECT 'k' FROM pg_constraint WHERE conrelid = attrelid AND contype = 'p' AND attnum = ANY(conkey)),
+        CASE WHEN NOT attnotnull THEN 'n' END, CASE WHEN attgenerated <> '' THEN 'g' END,
+        CASE WHEN atthasdef OR attidentity <> '' THEN 'd' END,
+        (SELECT 'i' FROM pg_collation c WHERE c.oid = attcollation AND NOT collisdeterministic))
+    FROM target JOIN pg_attribute ON attrelid = target.oid JOIN types ON number = attnum JOIN pg_type t ON t.oid = type
+    WHERE typtype <> 'd' AND typcategory <> 'A' ORDER BY attnum";
+
+// The queries for facts return the kind of a fact and a name. The columns of the primary key come in its order.
+const MYSQL_FACTS: [&str; 2] = [
+    "SELECT CASE WHEN index_name <> 'PRIMARY' THEN 'unique' WHEN sub_part IS NULL THEN 'key' ELSE 'prefix' END,
+        if(index_name = 'PRIMARY', column_name, index_name)
+     FROM information_schema.statistics WHERE table_schema = ? AND table_name = ? AND non_unique = 0
+     ORDER BY index_name, seq_in_index",
+    "SELECT 'engine', t.engine FROM information_schema.tables t JOIN information_schema.engines e ON e.engine = t.engine
+     WHERE table_schema = ? AND table_name = ? AND (e.transactions <> 'YES' OR e.savepoints <> 'YES')",
+];
+const POSTGRES_FACTS: [&str; 2] = [
+    "SELECT 'key', attname FROM target JOIN pg_constraint ON conrelid = target.oid AND contype = 'p'
+     JOIN pg_attribute ON attrelid = conrelid AND attnum = ANY(conkey) ORDER BY array_position(conkey, attnum)",
+    ", parts AS (SELECT oid FROM target UNION SELECT relid::oid FROM target, pg_partition_tree(target.oid))
+     SELECT CASE WHEN indisprimary THEN 'deferred' ELSE 'unique' END, relname
+     FROM parts JOIN pg_index ON indrelid = parts.oid JOIN pg_class c ON c.oid = indexrelid
+     WHERE (indisunique OR indisexclusion) AND NOT (indisprimary AND indimmediate)
+     UNION SELECT 'unlogged', relname FROM parts JOIN pg_class USING (oid) WHERE relpersistence <> 'p' ORDER BY 1, 2",
+];
+const MYSQL_FOREIGN_KEYS: &str = "SELECT DISTINCT table_schema, table_name, constraint_name
+    FROM information_schema.key_column_usage WHERE referenced_table_name IS NOT NULL
+    AND (?, ?) IN ((table_schema, table_name), (referenced_table_schema, referenced_table_name))";
+const POSTGRES_FOREIGN_KEYS: &str = "SELECT nspname, relname, conname FROM target, pg_constraint
+    JOIN pg_class c ON c.oid = conrelid JOIN pg_namespace n ON n.oid = relnamespace
+    WHERE contype = 'f' AND target.oid IN (conrelid, confrelid)";
+
+/// One column.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Column {
+    /// Its name.
+    pub name: String,
+    /// How its values are converted.
+    pub kind: Kind,
+    /// The expression that reads it from the table `t`.
+    pub read: String,
+    /// The type to which a parameter must be cast for an exact comparison.
+    pub cast: Option<String>,
+    /// For a time: the number of digits to which the database pads its fraction.
+    pub decimals: usize,
+    /// Whether it may be NULL.
+    pub is_nullable: bool,
+    /// Whether the database computes it.
+    pub is_generated: bool,
+    /// Whether it has a default.
+    pub has_default: bool,
+}
+
+/// One table.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Schema {
+    /// Its columns. Empty if the user sees no such table.
+    pub columns: Vec<Column>,
+    /// The columns of the primary key, in its order.
+    pub key: Vec<String>,
+    /// Why its transactions are not atomic or not durable, with the next step.
+    pub storage_problem: Option<String>,
+    /// Why its keys and indexes do not suit a link, each with the next step.
+    pub problems: Vec<String>,
+}
+
+/// Describes a table.
+pub async fn describe(session: &mut Session, table: &SourceTable) -> Result<Schema, Fault> {
+    let (dialect, mut schema) = (session.dialect(), Schema::default());
+    for [name, mut of_type, detail, flags] in ask(session, table, MYSQL_COLUMNS, POSTGRES_COLUMNS).await? {
+        if dialect == Dialect::Mysql && of_type == "longtext" && has_json_check(session, table, &name).await? {
+            of_type = "json".to_owned();
+        }
+        let (kind, read) = conversion(dialect, &of_type, &detail, &format!("t.{}", dialect.quoted(&name)));
+        if flags.contains('k') {
+            let problem = key_problem(dialect, &kind, &of_type, &flags);
+            schema.problems.extend(problem.map(|problem| format!("the key column '{name}' of {table} {problem}")));
+        }
+        let cast = (dialect == Dialect::Mysql && kind == Kind::Decimal).then(|| format!("DECIMAL({detail})"));
+        let [is_nullable, is_generated, has_default] = ['n', 'g', 'd'].map(|flag| flags.contains(flag));
+        let is_time = matches!(kind, Kind::Local | Kind::Instant);
+        let decimals = detail.parse().ok().filter(|_| is_time).unwrap_or(0);
+        schema.columns.push(Column { name, kind, read, cast, decimals, is_nullable, is_generated, has_default });
+    }
+    let alter = format!("\nALTER TABLE {}", dialect.table(table));
+    for (mysql, postgres) in MYSQL_FACTS.into_iter().zip(POSTGRES_FACTS) {
+        for [fact, name] in ask(session, table, mysql, postgres).await? {
+            schema.key.extend(matches!(&*fact, "key" | "prefix").then(|| name.clone()));
+            let problem = match &*fact {
+                "key" => continue,
+                "prefix" => format!("the primary key of {table} has only a prefix of '{name}': use the whole column"),
+                "deferred" => format!("the primary key of {table} is deferrable: create it without DEFERRABLE"),
+                "engine" => format!("the engine {name} of {table} has no transactions; run:{alter} ENGINE = InnoDB;"),
+                "unlogged" => format!("{table} is unlogged, so a crash empties it; run:{alter} SET LOGGED;"),
+                _ => format!(
+                    "{table} has the unique index '{name}', but changes of different keys arrive in any order: replace \
+                     it by an index that is not unique"
+                ),
+            };
+            match &*fact {
+                "engine" | "unlogged" => schema.storage_problem = Some(problem),
+                _ => schema.problems.push(problem),
+            }
+        }
+    }
+    schema.problems.dedup();
+    Ok(schema)
+}
+
+/// MariaDB's JSON is a text with this constraint.
+async fn has_json_check(session: &mut Session, table: &SourceTable, column: &str) -> Result<bool, Fault> {
+    let constraint = format!("CHECK (json_valid({}))", Dialect::Mysql.quoted(column));
+    let found = session.texts(&format!("SHOW CREATE TABLE {}", Dialect::Mysql.table(table)), &[]).await?;
+    Ok(found.iter().any(|[_, definition]| definition.contains(&constraint)))
+}
+
+/// Reports the foreign keys from and to a table as problems. MariaDB opens all tables for this.
+pub async fn foreign_keys(session: &mut Session, table: &SourceTable) -> Result<Vec<String>, Fault> {
+    let dialect = session.dialect();
+    let problem = |[schema, name, constraint]: [String; 3]| {
+        format!(
+            "a foreign key involves {table}, but changes of different keys arrive in any order; run:\n\
+             ALTER TABLE {} DROP CONSTRAINT {};",
+            dialect.table(&SourceTable { schema, name }),
+            dialect.quoted(&constraint)
+        )
+    };
+    Ok(ask(session, table, MYSQL_FOREIGN_KEYS, POSTGRES_FOREIGN_KEYS).await?.into_iter().map(problem).collect())
+}
+
+/// Reports which of these rights the user lacks on a table with this column. `EXPLAIN` checks rights and changes nothing.
+pub async fn rights(
+    session: &mut Session,
+    table: &SourceTable,
+    column: &str,
+    needed: &[&str],
+    user: &str,
+) -> Result<Option<String>, Fault> {
+    let dialect = session.dialect();
+    let (name, column, mut missing) = (dialect.table(table), dialect.quoted(column), Vec::new());
+    for &right in needed {
+        let statement = match (right, dialect) {
+            ("SELECT", _) => format!("SELECT {column} FROM {name}"),
+            ("INSERT", Dialect::Mysql) => format!("INSERT INTO {name} ({column}) VALUES (NULL)"),
+            ("INSERT", Dialect::Postgres) => format!("INSERT INTO {name} DEFAULT VALUES"),
+            ("UPDATE", _) => format!("UPDATE {name} SET {column} = DEFAULT WHERE false"),
+            _ => format!("DELETE FROM {name} WHERE false"),
+        };
+        match session.run(&format!("EXPLAIN {statement}")).await {
+            Ok(()) | Err(Fault::Rejected { .. }) => {}
+            Err(Fault::Denied(_)) => missing.push(right),
+            Err(fault) => return Err(fault),
+        }
+    }
+    let user = dialect.quoted(user);
+    let mut text = format!("the user lacks rights on {table}; run:\nGRANT {} ON {name} TO {user};", missing.join(", "));
+    if dialect == Dialect::Postgres && missing == needed {
+        text += &format!("\nGRANT USAGE ON SCHEMA {} TO {user};", dialect.quoted(&table.schema));
+        text += "\nif the table has row security, the user also needs BYPASSRLS";
+    }
+    Ok((!missing.is_empty()).then_some(text))
+}
+
+async fn ask<const N: usize>(
+    session: &mut Session,
+    table: &SourceTable,
+    mysql: &str,
+    postgres: &str,
+) -> Result<Vec<[String; N]>, Fault> {
+    let query =
+        if session.dialect() == Dialect::Mysql { mysql.to_owned() } else { format!("{POSTGRES_TABLE} {postgres}") };
+    session.texts(&query, &[&table.schema, &table.name]).await
+}
+
+fn key_problem(dialect: Dialect, kind: &Kind, of_type: &str, flags: &str) -> Option<&'static str> {
+    if matches!(kind, Kind::Float | Kind::Double | Kind::Json | Kind::Array(_))
+        || matches!(of_type, "enum" | "set" | "bit" | "money")
+    {
+        return Some("has a type that cannot hold keys: use an integer, a decimal, a text, bytes, a UUID or a time");
+    }
+    (flags.contains('i') || *kind == Kind::Padded || of_type == "citext").then_some(match dialect {
+        Dialect::Mysql => {
+            "can ignore case or trailing spaces, so two keys could share a row: make it a VARCHAR with COLLATE \
+             utf8mb4_0900_bin (MySQL) or utf8mb4_nopad_bin (MariaDB)"
+        }
+        Dialect::Postgres => {
+            "can ignore case or trailing spaces, so two keys could share a row: make it a text with a deterministic \
+             collation"
+        }
+    })
+}
+
+/// The kind of a column, and the expression that reads it.
+fn conversion(dialect: Dialect, of_type: &str, detail: &str, column: &str) -> (Kind, String) {
+    let is_mysql = dialect == Dialect::Mysql;
+    let kind = match of_type {
+        "bit" | "year" if is_mysql => return (Kind::Integer, format!("CAST({column} AS UNSIGNED)")),
+        "tinyint" | "smallint" | "mediumint" | "int" | "bigint" | "int2" | "int4" | "int8" => Kind::Integer,
+        "decimal" | "numeric" | "money" => Kind::Decimal,
+        "float" | "float4" => Kind::Float,
+        "double" | "float8" => Kind::Double,
+        "bool" => Kind::Boolean,
+        "char" | "bpchar" => Kind::Padded,
+        "uuid" => Kind::Uuid,
+        "binary" | "varbinary" | "tinyblob" | "blob" | "mediumblob" | "longblob" | "bytea" => Kind::Bytes,
+        "json" | "jsonb" => Kind::Json,
+        "timestamp" if is_mysql => Kind::Instant,
+        "timestamptz" => Kind::Instant,
+        "date" | "time" | "datetime" | "timestamp" => Kind::Local,
+        _ => Kind::Text,
+    };
+    let kind = if detail == "[]" { Kind::Array(Box::new(kind)) } else { kind };
+    let read = match (dialect, &kind) {
+        (Dialect::Mysql, Kind::Local | Kind::Instant) => format!("CAST({column} AS CHAR)"),
+        (Dialect::Mysql, _) | (_, Kind::Bytes) => column.to_owned(),
+        _ if of_type == "money" => format!("{column}::numeric{detail}::text"),
+        // Unlike a cast, `concat` prints every type as the log does.
+        _ => format!("CASE WHEN num_nulls({column}) = 0 THEN concat({column}) END"),
+    };
+    (kind, read)
+}

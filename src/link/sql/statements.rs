@@ -1,0 +1,144 @@
+//! Reads, writes and deletes many rows of a table. The number of rows in a statement is a power of two, so a session
+//! prepares few statements.
+
+use std::collections::HashMap;
+
+use super::mapping::Mapping;
+use super::schema::Column;
+use super::session::{Cells, Dialect, Fault, Session, Value};
+
+/// The limits of one statement. A single row may exceed the bytes.
+const ROWS_MAX: usize = 256;
+const PARAMETERS_MAX: usize = 16_384;
+const BYTES_MAX: usize = 1 << 20;
+/// Number of keys in a page.
+const PAGE_KEYS: usize = 2_000;
+
+/// A table in a session. Rows are slices of values that begin with the primary key.
+pub struct Target {
+    /// The connection.
+    pub session: Session,
+    /// The table.
+    pub mapping: Mapping,
+}
+
+impl Target {
+    /// Inserts or updates rows.
+    pub async fn upsert(&mut self, rows: &[&[Value]]) -> Result<(), Fault> {
+        self.for_rows(rows, self.mapping.columns.len(), upsert).await.map(drop)
+    }
+
+    /// Deletes rows by the primary keys that they are stored with.
+    pub async fn delete(&mut self, rows: &[&[Value]]) -> Result<(), Fault> {
+        let statement = |dialect: Dialect, mapping: &Mapping, count| {
+            format!("DELETE FROM {} WHERE {}", dialect.table(&mapping.table), has_key(dialect, mapping, count))
+        };
+        self.for_rows(rows, self.mapping.key_length, statement).await.map(drop)
+    }
+
+    /// For each row, reads the first `width` columns of the stored row with exactly the same primary key.
+    pub async fn read(&mut self, rows: &[&[Value]], width: usize) -> Result<Vec<Option<Cells>>, Fault> {
+        let statement = |dialect, mapping: &Mapping, count| {
+            format!("{} WHERE {}", select(dialect, mapping, width), has_key(dialect, mapping, count))
+        };
+        let found = self.for_rows(rows, self.mapping.key_length, statement).await?.into_iter();
+        let mut found: HashMap<_, _> = found.map(|row| (self.mapping.stored_key(row.iter().flatten()), row)).collect();
+        Ok(rows.iter().map(|row| found.remove(&row[..self.mapping.key_length])).collect())
+    }
+
+    /// Lists the primary keys that follow this one, or the first ones if it is empty.
+    pub async fn keys(&mut self, after: &[Value]) -> Result<Vec<Cells>, Fault> {
+        let (dialect, columns) = (self.session.dialect(), self.mapping.key_columns());
+        let name = |column: &Column| format!("t.{}", dialect.quoted(&column.name));
+        let (order, mut next) = (joined(columns, ", ", name), parameters(dialect));
+        let (condition, values) = match dialect {
+            _ if after.is_empty() => ("true".to_owned(), Vec::new()),
+            Dialect::Postgres => (format!("({order}) > ({})", joined(columns, ", ", next)), after.iter().collect()),
+            // MySQL uses no index for a comparison of rows.
+            Dialect::Mysql => {
+                let condition = joined(0..columns.len(), " OR ", |last| {
+                    joined(0..=last, " AND ", |at| {
+                        format!("{} {} {}", name(&columns[at]), if at == last { '>' } else { '=' }, next(&columns[at]))
+                    })
+                });
+                (condition, (0..after.len()).flat_map(|last| &after[..=last]).collect())
+            }
+        };
+        let select = select(dialect, &self.mapping, columns.len());
+        self.session.query(&format!("{select} WHERE {condition} ORDER BY {order} LIMIT {PAGE_KEYS}"), &values).await
+    }
+
+    /// Runs statements whose parameters are the first `width` values of each row.
+    async fn for_rows(
+        &mut self,
+        mut rows: &[&[Value]],
+        width: usize,
+        statement: impl Fn(Dialect, &Mapping, usize) -> String,
+    ) -> Result<Vec<Cells>, Fault> {
+        let mut found = Vec::new();
+        while !rows.is_empty() {
+            let (part, rest) = rows.split_at(rows_in_statement(rows, width));
+            let values: Vec<&Value> = part.iter().flat_map(|row| &row[..width]).collect();
+            let statement = statement(self.session.dialect(), &self.mapping, part.len());
+            found.extend(self.session.query(&statement, &values).await?);
+            rows = rest;
+        }
+        Ok(found)
+    }
+}
+
+fn rows_in_statement(rows: &[&[Value]], width: usize) -> usize {
+    let size = |value: &Value| match value {
+        Value::Text(text) => text.len(),
+        Value::Bytes(bytes) => bytes.len(),
+        Value::Null | Value::Integer(_) => size_of::<u64>(),
+    };
+    let mut bytes = 0;
+    let fitting = rows.iter().take(ROWS_MAX.min(PARAMETERS_MAX / width)).take_while(|row| {
+        bytes += row[..width].iter().map(size).sum::<usize>();
+        bytes <= BYTES_MAX
+    });
+    1 << fitting.count().max(1).ilog2()
+}
+
+fn joined<T>(items: impl IntoIterator<Item = T>, separator: &str, text: impl FnMut(T) -> String) -> String {
+    items.into_iter().map(text).collect::<Vec<_>>().join(separator)
+}
+
+/// Yields the placeholders for comparisons with columns.
+fn parameters(dialect: Dialect) -> impl FnMut(&Column) -> String {
+    let mut next = dialect.placeholders();
+    move |column| match &column.cast {
+        Some(cast) => format!("CAST({} AS {cast})", next()),
+        None => next(),
+    }
+}
+
+fn select(dialect: Dialect, mapping: &Mapping, width: usize) -> String {
+    let columns = joined(&mapping.columns[..width], ", ", |column| column.read.clone());
+    format!("SELECT {columns} FROM {} t", dialect.table(&mapping.table))
+}
+
+fn has_key(dialect: Dialect, mapping: &Mapping, count: usize) -> String {
+    let mut next = parameters(dialect);
+    match mapping.key_columns() {
+        [only] => format!("{} IN ({})", dialect.quoted(&only.name), joined(0..count, ",", |_| next(only))),
+        columns => joined(0..count, " OR ", |_| {
+            joined(columns, " AND ", |column| format!("{} = {}", dialect.quoted(&column.name), next(column)))
+        }),
+    }
+}
+
+fn upsert(dialect: Dialect, mapping: &Mapping, count: usize) -> String {
+    let names: Vec<String> = mapping.columns.iter().map(|column| dialect.quoted(&column.name)).collect();
+    let ((key, others), mut next) = (names.split_at(mapping.key_length), dialect.placeholders());
+    let rows = joined(0..count, ",", |_| format!("({})", joined(&names, ",", |_| next())));
+    let insert = format!("INSERT INTO {} ({})", dialect.table(&mapping.table), names.join(", "));
+    if dialect == Dialect::Mysql {
+        let set = joined(if others.is_empty() { key } else { others }, ", ", |name| format!("{name} = VALUES({name})"));
+        return format!("{insert} VALUES {rows} ON DUPLICATE KEY UPDATE {set}");
+    }
+    let set = joined(others, ", ", |name| format!("{name} = excluded.{name}"));
+    let action = if others.is_empty() { "NOTHING".to_owned() } else { format!("UPDATE SET {set}") };
+    format!("{insert} OVERRIDING SYSTEM VALUE VALUES {rows} ON CONFLICT ({}) DO {action}", key.join(", "))
+}

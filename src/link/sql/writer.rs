@@ -1,0 +1,187 @@
+//! The sink that writes to a SQL table. It has one connection, and restarts the link after any failure of it: the stored
+//! position then tells whether the last commit took effect.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::future::BoxFuture;
+use trivet_base::runtime::Instant;
+use trivet_base::types::{Difference, Row, SourceTable};
+
+use super::fence::{self, Fence};
+use super::mapping::Mapping;
+use super::schema::{self, Schema};
+use super::session::{Cells, Dialect, Session};
+use super::statements::Target;
+use crate::connections::Database;
+use crate::context::{Context, Failure};
+use crate::position::Position;
+use crate::record::Record;
+use crate::sink::{Sent, Sink, TableSink, TargetKey};
+
+/// How often the sink checks whether the table was altered. It also does so before it refuses a row.
+const DESCRIBE_EVERY: Duration = Duration::from_secs(10);
+/// The rights on the table. `trivet_links` needs all but the last.
+const RIGHTS: [&str; 4] = ["SELECT", "INSERT", "UPDATE", "DELETE"];
+
+/// Creates the sink of a link. Opens no connection.
+pub fn sink(dialect: Dialect, database: &Database, context: Context) -> Result<Box<dyn Sink>, Failure> {
+    let table = SourceTable::parse(&context.link.to.table).map_err(|error| Failure::Stop(error.message))?;
+    Ok(Box::new(Writer { dialect, database: database.clone(), table, context, will_sweep: false, open: None }))
+}
+
+/// Checks the tables and the rights of a link. Changes nothing.
+pub async fn check(dialect: Dialect, database: &Database, context: Context) -> Result<(), Failure> {
+    let table = SourceTable::parse(&context.link.to.table).map_err(|error| Failure::Stop(error.message))?;
+    let (mut target, _) = connect(dialect, database, &table, &context).await?;
+    Fence::check(&mut target, &context.name).await
+}
+
+/// Stops the link with all problems of its tables.
+async fn connect(
+    dialect: Dialect,
+    database: &Database,
+    table: &SourceTable,
+    context: &Context,
+) -> Result<(Target, Schema), Failure> {
+    let (mut session, user) = (Session::open(dialect, database).await?, &database.user);
+    let schema = schema::describe(&mut session, table).await?;
+    let mapping = Mapping::new(&context.link, table, &schema);
+    let mut problems = schema.problems.clone();
+    problems.extend(mapping.as_ref().err().into_iter().flatten().cloned());
+    problems.extend(schema::foreign_keys(&mut session, table).await?);
+    if let Some(column) = schema.columns.iter().find(|column| schema.key.contains(&column.name) && !column.is_generated)
+    {
+        match schema::rights(&mut session, table, &column.name, &RIGHTS, user).await {
+            // The database may refuse the statements because of a known problem.
+            Err(_) if !problems.is_empty() => {}
+            missing => problems.extend(missing?),
+        }
+    }
+    let (links, rights) = (fence::table_for(table), &RIGHTS[..3]);
+    let found = schema::describe(&mut session, &links).await?;
+    if found.key == fence::COLUMNS[..1] && found.columns.iter().map(|column| &column.name).eq(fence::COLUMNS) {
+        problems.extend(found.storage_problem);
+        problems.extend(schema::rights(&mut session, &links, fence::COLUMNS[0], rights, user).await?);
+    } else {
+        problems.push(format!(
+            "the link keeps its position in {links}, but the user sees no such table with the right columns; run:\n\
+             CREATE TABLE {name} {};\nGRANT {} ON {name} TO {};",
+            fence::DEFINITION,
+            rights.join(", "),
+            dialect.quoted(user),
+            name = dialect.table(&links),
+        ));
+    }
+    problems.extend(schema.storage_problem.clone());
+    match mapping {
+        Ok(mapping) if problems.is_empty() => Ok((Target { session, mapping }, schema)),
+        _ => Err(Failure::Stop(problems.join("\n"))),
+    }
+}
+
+struct Writer {
+    dialect: Dialect,
+    database: Database,
+    table: SourceTable,
+    context: Context,
+    will_sweep: bool,
+    open: Option<Open>,
+}
+
+struct Open {
+    target: Target,
+    fence: Fence,
+    schema: Schema,
+    described_at: Instant,
+}
+
+impl Writer {
+    fn open(&mut self) -> &mut Open {
+        self.open.as_mut().expect("the runner resumes a sink before it uses it")
+    }
+}
+
+impl Sink for Writer {
+    fn resume(&mut self, saved: Position) -> BoxFuture<'_, Result<Position, Failure>> {
+        Box::pin(async move {
+            let (mut target, schema) = connect(self.dialect, &self.database, &self.table, &self.context).await?;
+            let (fence, position) = Fence::claim(&mut target, &self.context, saved, self.will_sweep).await?;
+            self.open = Some(Open { target, fence, schema, described_at: self.context.clock.now() });
+            Ok(position)
+        })
+    }
+
+    fn send<'a>(&'a mut self, records: &'a [Record], after: &'a Position) -> BoxFuture<'a, Result<Sent, Failure>> {
+        Box::pin(async move {
+            let now = self.context.clock.now();
+            let Open { target, fence, schema, described_at } = self.open();
+            if records.is_empty() {
+                fence.confirm(&mut target.session).await?;
+                return Ok(Sent::Delivered(Vec::new()));
+            }
+            fence.begin(&mut target.session).await?;
+            let refused = target.apply(records).await?;
+            if !refused.is_empty() || now >= *described_at + DESCRIBE_EVERY {
+                let table = &target.mapping.table;
+                if schema::describe(&mut target.session, table).await? != *schema {
+                    return Err(Failure::Restart(format!("{table} was altered, so the link reads its columns again")));
+                }
+                *described_at = now;
+            }
+            fence.advance(&mut target.session, after).await?;
+            Ok(Sent::Uncommitted(refused))
+        })
+    }
+
+    fn as_table(&mut self) -> Option<&mut dyn TableSink> {
+        Some(self)
+    }
+}
+
+impl TableSink for Writer {
+    fn expect_sweep(&mut self) {
+        self.will_sweep = true;
+    }
+
+    fn commit(&mut self) -> BoxFuture<'_, Result<(), Failure>> {
+        Box::pin(async move { Ok(self.open().target.session.run("COMMIT").await?) })
+    }
+
+    fn compare<'a>(&'a mut self, rows: &'a [Row]) -> BoxFuture<'a, Result<Vec<(Bytes, Difference)>, Failure>> {
+        Box::pin(async move {
+            let Open { target, fence, .. } = self.open();
+            fence.begin(&mut target.session).await?;
+            let differences = target.compare(rows).await?;
+            target.session.run("ROLLBACK").await?;
+            Ok(differences)
+        })
+    }
+
+    fn keys<'a>(&'a mut self, after: Option<&'a TargetKey>) -> BoxFuture<'a, Result<Vec<TargetKey>, Failure>> {
+        Box::pin(async move {
+            let target = &mut self.open().target;
+            let after = after.map(|after| target.mapping.stored_key(&after.columns)).unwrap_or_default();
+            let rows = target.keys(&after).await?;
+            let listed = |cells: Cells| {
+                let columns: Vec<Vec<u8>> = cells.into_iter().map(Option::unwrap_or_default).collect();
+                TargetKey { key: target.mapping.key(&target.mapping.stored_key(&columns)), columns }
+            };
+            Ok(rows.into_iter().map(listed).collect())
+        })
+    }
+
+    fn remove<'a>(&'a mut self, keys: &'a [TargetKey]) -> BoxFuture<'a, Result<(), Failure>> {
+        Box::pin(async move {
+            if keys.is_empty() {
+                return Ok(());
+            }
+            let Open { target, fence, .. } = self.open();
+            let keys: Vec<_> = keys.iter().map(|key| target.mapping.stored_key(&key.columns)).collect();
+            let keys: Vec<_> = keys.iter().map(Vec::as_slice).collect();
+            fence.begin(&mut target.session).await?;
+            target.delete(&keys).await?;
+            self.commit().await
+        })
+    }
+}

@@ -1,0 +1,166 @@
+//! Write-behind to real databases. The cases of an engine share one server and one node, and most run at once.
+
+mod faults;
+mod ownership;
+mod refusals;
+mod values;
+
+use std::sync::Arc;
+
+use tokio::task::JoinSet;
+use trivet::client::{Client, Table};
+
+use super::servers::{Engine, Server};
+use super::site::Site;
+use crate::harness::{Cluster, HEALTHY_WITHIN};
+use crate::load::connect;
+
+/// Each table has one link, with the same name.
+const TABLES: [&str; 8] = ["types", "odd", "spelled", "letters", "owned", "restored", "model", "checked"];
+
+struct Shop {
+    site: Site,
+    server: Server,
+    client: Client,
+}
+
+fn definition(name: &str, to: &str) -> String {
+    format!("[links.{name}]\nfrom = {{ table = '{name}' }}\nto = {{ connection = 'db', {to} }}\n")
+}
+
+/// The link to the SQL table with the same name and the key `id`.
+fn plain(name: &str) -> String {
+    definition(name, &format!("table = 'shop.{name}', key = '{{id}}'"))
+}
+
+impl Shop {
+    async fn start(engine: Engine) -> Option<Shop> {
+        let (server, cluster) = tokio::join!(Server::start(engine), Cluster::of(1));
+        let server = server?;
+        futures::future::join_all(
+            TABLES.map(|table| cluster.create_hash_table(table, if table == "model" { 2 } else { 1 })),
+        )
+        .await;
+        let connections = server.connection_as("writer", "db", &TABLES) + &server.connection("reader", &TABLES);
+        let shop = Shop { client: connect(&cluster).await, site: Site::with(cluster, &connections).await, server };
+        shop.server.sql("CREATE TABLE checked (id INT PRIMARY KEY)").await;
+        shop.follow_advice(&plain("checked"), "trivet_links").await;
+        Some(shop)
+    }
+
+    /// `link check` must fail with these words, and pass after the statements that it prints.
+    async fn follow_advice(&self, definition: &str, words: &str) {
+        let checked = self.site.check(definition);
+        assert!(checked.code != 0 && checked.said().contains(words), "{checked:?}");
+        for statement in checked.said().lines().filter(|line| line.ends_with(';')) {
+            self.server.sql(statement).await;
+        }
+        self.site.check(definition).ok();
+    }
+
+    fn either<T>(&self, mysql: T, postgres: T) -> T {
+        if self.server.engine == Engine::Postgres { postgres } else { mysql }
+    }
+
+    /// The type of a key column that holds texts.
+    fn exact_text(&self) -> &str {
+        match self.server.engine {
+            Engine::Mariadb => "VARCHAR(40) COLLATE utf8mb4_nopad_bin",
+            Engine::Mysql => "VARCHAR(40) COLLATE utf8mb4_0900_bin",
+            Engine::Postgres => "VARCHAR(40)",
+        }
+    }
+
+    fn table(&self, name: &str) -> Table {
+        self.client.table(name).within(HEALTHY_WITHIN)
+    }
+
+    async fn put(&self, table: &str, key: &str, value: &str) {
+        self.table(table).put(key.to_owned(), value.to_owned()).await.expect("written");
+    }
+
+    /// The result of a query, such as `1,a 2,b`.
+    async fn shown(&self, query: &str) -> String {
+        self.server.query(query).await.iter().map(|row| row.join(",")).collect::<Vec<_>>().join(" ")
+    }
+
+    /// Runs `link wait`, and returns the keys and reasons of the dead letters.
+    async fn settle(&self, link: &str) -> Vec<(String, String)> {
+        let waited = self.site.wait(link);
+        let letters = self.letters(link).await;
+        assert_eq!(waited.code, if letters.is_empty() { 0 } else { 6 }, "{waited:?}");
+        letters
+    }
+
+    async fn letters(&self, link: &str) -> Vec<(String, String)> {
+        let links = self.client.admin().links().await.expect("the links");
+        let id = links.iter().find(|found| found.name == link).expect("the link").row.id;
+        let letters = trivet_link::dead_letters(&self.client, id).await.expect("the letters");
+        letters.into_iter().map(|letter| (String::from_utf8_lossy(&letter.key).into_owned(), letter.reason)).collect()
+    }
+
+    /// Runs `link wait`. Exactly these keys must have dead letters, with these words.
+    async fn assert_letters(&self, link: &str, expected: &[(&str, &str)]) {
+        let found = self.settle(link).await;
+        let is_found = |(key, words): &(&str, &str)| found.iter().any(|one| one.0 == *key && one.1.contains(words));
+        assert!(found.len() == expected.len() && expected.iter().all(is_found), "{link}: {found:#?}");
+    }
+
+    /// Runs `link verify`, and returns the numbers of missing, extra and different rows.
+    fn verify(&self, link: &str) -> [u64; 3] {
+        let finished = self.site.run(&format!("link verify {link} -o json"));
+        let (code, link) = (finished.code, finished.json_whatever());
+        let counts =
+            ["missing", "extra", "different"].map(|name| link["verification"][name].as_u64().expect("a count"));
+        assert_eq!(code, if counts == [0; 3] { 0 } else { 6 }, "{link}");
+        counts
+    }
+}
+
+/// Lets all tasks end, so that one run shows every failure.
+async fn finish(mut tasks: JoinSet<()>) {
+    let mut failures = 0;
+    while let Some(ended) = tasks.join_next().await {
+        failures += usize::from(ended.is_err());
+    }
+    assert_eq!(failures, 0, "see the panics above");
+}
+
+async fn cases(engine: Engine) {
+    let Some(shop) = Shop::start(engine).await.map(Arc::new) else { return };
+    let mut cases = JoinSet::new();
+    cases.spawn(values::are_stored_exactly_or_refused(shop.clone()));
+    cases.spawn(values::names_and_keys_may_contain_sql(shop.clone()));
+    cases.spawn(values::two_keys_never_share_a_row(shop.clone()));
+    cases.spawn(refusals::check_refuses_unsuitable_tables(shop.clone()));
+    cases.spawn(refusals::bad_rows_are_dead_letters_until_corrected(shop.clone()));
+    cases.spawn(ownership::only_a_requested_sweep_removes_rows(shop.clone()));
+    cases.spawn(ownership::a_restored_database_stops_the_link(shop.clone()));
+    finish(cases).await;
+    shop.site.assert_hidden_by("letters", &[&shop.server.password(), refusals::PRIVATE]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn rows_reach_mariadb_and_postgres_exactly_or_become_dead_letters() {
+    finish(JoinSet::from_iter([Engine::Mariadb, Engine::Postgres].map(cases))).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn each_change_takes_effect_once_under_kills_and_a_frozen_runner() {
+    finish(JoinSet::from_iter([Engine::Mariadb, Engine::Postgres].map(|engine| faults::run(engine, 1)))).await;
+}
+
+mod long {
+    use super::*;
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn rows_reach_mysql_exactly_or_become_dead_letters() {
+        cases(Engine::Mysql).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn each_change_takes_effect_once_over_several_rounds_of_faults() {
+        let engines = [Engine::Mysql, Engine::Mariadb, Engine::Postgres];
+        finish(JoinSet::from_iter(engines.map(|engine| faults::run(engine, 3)))).await;
+    }
+}
