@@ -1,0 +1,174 @@
+//! Parses the messages of a replication stream, with version 1 of `pgoutput`: only committed transactions, each whole.
+
+use super::errors::Error;
+
+/// A column of a changed row.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Datum<'a> {
+    /// Its text, or NULL.
+    Value(Option<&'a [u8]>),
+    /// A large value that the update has not changed. The old row has it.
+    Unchanged,
+}
+
+/// A table as it was at the time of the following changes.
+#[derive(Debug)]
+pub struct Relation {
+    /// The id by which changes name it.
+    pub oid: u32,
+    /// Its schema.
+    pub schema: String,
+    /// Its name.
+    pub name: String,
+    /// The names of its columns.
+    pub columns: Vec<String>,
+    /// The ids of their types.
+    pub types: Vec<u32>,
+}
+
+/// An insertion, an update or a deletion.
+#[derive(Debug)]
+pub struct Change<'a> {
+    /// The table.
+    pub oid: u32,
+    /// The row before the change.
+    pub old: Option<Vec<Datum<'a>>>,
+    /// The row after it.
+    pub new: Option<Vec<Datum<'a>>>,
+    /// Whether the log lacks the old row, or some of its columns.
+    pub is_partial: bool,
+}
+
+/// One message.
+#[derive(Debug)]
+pub enum Message<'a> {
+    /// The server has decoded its log up to this position.
+    Keepalive(u64),
+    /// A transaction begins. It has the position of its commit, and its id.
+    Begin(u64, u32),
+    /// The transaction ends. It has the position after its commit.
+    Commit(u64),
+    /// Precedes the first change of a table in a session, and the first after DDL.
+    Relation(Relation),
+    /// A row has changed.
+    Change(Change<'a>),
+    /// These tables were truncated.
+    Truncate(Vec<u32>),
+    /// An origin, the name of a type, or a marker.
+    Other,
+}
+
+impl Message<'_> {
+    /// Parses the body of a `CopyData`.
+    pub fn parse(data: &[u8]) -> Result<Message<'_>, Error> {
+        let mut input = Input(data);
+        match input.u8()? {
+            b'k' => return Ok(Message::Keepalive(input.u64()?)),
+            // Two positions and a time precede the message of the plugin.
+            b'w' => input.skip(24)?,
+            _ => return Err(Error::malformed()),
+        };
+        Ok(match input.u8()? {
+            b'B' => Message::Begin(input.u64()?, input.skip(8)?.u32()?),
+            b'C' => Message::Commit(input.skip(9)?.u64()?),
+            b'R' => Message::Relation(input.relation()?),
+            tag @ (b'I' | b'U' | b'D') => Message::Change(input.change(tag)?),
+            b'T' => {
+                let (count, _options) = (input.u32()?, input.u8()?);
+                Message::Truncate((0..count).map(|_| input.u32()).collect::<Result<_, _>>()?)
+            }
+            b'O' | b'Y' | b'M' => Message::Other,
+            _ => return Err(Error::malformed()),
+        })
+    }
+}
+
+/// The unread bytes of a message.
+pub struct Input<'a>(pub &'a [u8]);
+
+impl<'a> Input<'a> {
+    fn take(&mut self, count: usize) -> Result<&'a [u8], Error> {
+        self.0.split_off(..count).ok_or_else(Error::malformed)
+    }
+
+    fn skip(&mut self, count: usize) -> Result<&mut Self, Error> {
+        self.take(count).map(|_| self)
+    }
+
+    fn array<const N: usize>(&mut self) -> Result<[u8; N], Error> {
+        self.take(N)?.try_into().map_err(|_| Error::malformed())
+    }
+
+    fn u8(&mut self) -> Result<u8, Error> {
+        self.array().map(u8::from_be_bytes)
+    }
+
+    fn u16(&mut self) -> Result<u16, Error> {
+        self.array().map(u16::from_be_bytes)
+    }
+
+    /// Reads a number of four bytes.
+    pub fn u32(&mut self) -> Result<u32, Error> {
+        self.array().map(u32::from_be_bytes)
+    }
+
+    fn u64(&mut self) -> Result<u64, Error> {
+        self.array().map(u64::from_be_bytes)
+    }
+
+    fn name(&mut self) -> Result<String, Error> {
+        let name = self.take(self.0.iter().take_while(|byte| **byte != 0).count())?;
+        self.skip(1).map(|_| String::from_utf8_lossy(name).into_owned())
+    }
+
+    fn value(&mut self) -> Result<Option<&'a [u8]>, Error> {
+        match self.u32()? {
+            u32::MAX => Ok(None),
+            length => self.take(length as usize).map(Some),
+        }
+    }
+
+    /// Reads a row of the result of a query.
+    pub fn row(&mut self) -> Result<Vec<Option<&'a [u8]>>, Error> {
+        self.list(Self::value)
+    }
+
+    fn list<T>(&mut self, item: impl Fn(&mut Self) -> Result<T, Error>) -> Result<Vec<T>, Error> {
+        let count = self.u16()?;
+        let mut items = Vec::with_capacity(count.into());
+        for _ in 0..count {
+            items.push(item(self)?);
+        }
+        Ok(items)
+    }
+
+    fn datum(&mut self) -> Result<Datum<'a>, Error> {
+        match self.u8()? {
+            b'n' => Ok(Datum::Value(None)),
+            b'u' => Ok(Datum::Unchanged),
+            b't' => self.value().map(Datum::Value),
+            _ => Err(Error::malformed()),
+        }
+    }
+
+    fn relation(&mut self) -> Result<Relation, Error> {
+        let (oid, schema, name, _identity) = (self.u32()?, self.name()?, self.name()?, self.u8()?);
+        let column = |input: &mut Self| {
+            let (_flags, name, type_oid, _modifier) = (input.u8()?, input.name()?, input.u32()?, input.u32()?);
+            Ok((name, type_oid))
+        };
+        let (columns, types) = self.list(column)?.into_iter().unzip();
+        Ok(Relation { oid, schema, name, columns, types })
+    }
+
+    fn change(&mut self, tag: u8) -> Result<Change<'a>, Error> {
+        let (oid, image, first) = (self.u32()?, self.u8()?, Some(self.list(Self::datum)?));
+        let (old, new) = match (tag, image) {
+            (b'I' | b'U', b'N') => (None, first),
+            (b'U', b'O' | b'K') => (first, Some(self.skip(1)?.list(Self::datum)?)),
+            (b'D', b'O' | b'K') => (first, None),
+            _ => return Err(Error::malformed()),
+        };
+        Ok(Change { oid, old, new, is_partial: tag != b'I' && image != b'O' })
+    }
+}
