@@ -19,6 +19,17 @@ install_packages() {
     { apt-get update -q >/dev/null && apt-get install -y -q --no-install-recommends "$@" >/dev/null; }
 }
 
+# Gives the builds of this script, and of those that it starts, the cargo feature `kafka`. Packages and tests have it.
+with_kafka() { export CLUSTER_FEATURES=kafka; }
+
+# Prints the licences of librdkafka and of the code that it bundles.
+kafka_notices() {
+  local version files
+  version=$(sed -n '/^name = "rdkafka-sys"/{n;s/^version = "\(.*\)"/\1/p}' "$ROOT/Cargo.lock")
+  files=("${CARGO_HOME:-$HOME/.cargo}"/registry/src/*/"rdkafka-sys-$version"/librdkafka/LICENSES.txt)
+  cat "${files[0]}" || fail "the licences of librdkafka are missing: run cargo fetch"
+}
+
 # Installs what a bare Debian machine lacks for the build, or says what to install.
 prerequisites() {
   local missing=()
@@ -26,9 +37,10 @@ prerequisites() {
   command -v clang++ >/dev/null || { [ "$(id -u)" != 0 ] && command -v g++ >/dev/null; } || missing+=(clang)
   command -v make >/dev/null || missing+=(make)
   ls /usr/lib/llvm-*/lib/libclang.so* /usr/lib/*/libclang*.so* >/dev/null 2>&1 || [ -n "${LIBCLANG_PATH:-}" ] || missing+=(libclang-dev)
+  [[ ${CLUSTER_FEATURES:-} != *kafka* ]] || pkg-config --exists openssl zlib 2>/dev/null || missing+=(libssl-dev pkg-config zlib1g-dev)
   if [ ${#missing[@]} -gt 0 ]; then
     if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
-      step "installing ${missing[*]} (RocksDB is compiled from source)"
+      step "installing ${missing[*]} (for the libraries in C and C++)"
       install_packages "${missing[@]}" || fail "apt-get could not install ${missing[*]}; install them and run this again"
     else
       fail "missing: ${missing[*]}. As root: apt-get install ${missing[*]}"
@@ -126,7 +138,7 @@ find_or_build_trivet() {
   prerequisites
   build_environment
   step "building trivet (the first build takes 10 to 20 minutes on two cores)"
-  (cd "$ROOT" && cargo build --release --locked --bin trivet) || fail "the build failed"
+  (cd "$ROOT" && cargo build --release --locked --bin trivet --features "${CLUSTER_FEATURES:-}") || fail "the build failed"
   TRIVET_BIN=$CARGO_TARGET_DIR/release/trivet
 }
 

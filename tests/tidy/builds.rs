@@ -25,7 +25,10 @@ fn the_binary_and_the_tests_of_each_crate_use_libraries_with_the_same_features()
             libraries(selection).difference(&shared).filter(is_shared).map(|library| format!("{what}: {library}")),
         );
     };
-    compare("the binary (feature `one-build` in Cargo.toml)", &["-p", "trivet", "--edges", "no-dev"]);
+    compare(
+        "the binary (feature `one-build` in Cargo.toml)",
+        &["-p", "trivet", "--features", "kafka", "--edges", "no-dev"],
+    );
     compare("the workspace (tests/one-build)", &["--workspace"]);
     // `cargo tree` confuses the two builds of a library if both a build script and the package itself need it.
     for name in CRATES.iter().map(|known| known.name).chain(["tests", "tidy"]) {
@@ -45,6 +48,18 @@ fn the_light_client_needs_no_storage_engine_and_no_consensus() {
     let problems: Vec<String> =
         used.into_iter().filter(|library| heavy.iter().any(|name| library.starts_with(name))).collect();
     report("Without default features, `trivet` must not depend on:", &problems);
+}
+
+#[test]
+fn only_the_feature_kafka_needs_openssl() {
+    for (features, is_needed) in [("server", false), ("kafka", true)] {
+        let used = libraries(&["-p", "trivet", "--features", features, "--edges", "no-dev"]);
+        assert_eq!(used.iter().any(|library| library.starts_with("openssl-sys ")), is_needed, "{features}");
+    }
+    let has_condition = |text: &str| text.contains("feature = \"kafka\"");
+    let outside =
+        rust_files().into_iter().filter(|file| has_condition(&file.text) && !file.path.starts_with("src/link/"));
+    report("The check `no-kafka` of tests/run does not compile:", &outside.map(|file| file.path).collect::<Vec<_>>());
 }
 
 #[test]

@@ -77,3 +77,31 @@ fn errors_name_the_mistake_and_repeat_no_value() {
     assert!(read(&folder, HOOK).unwrap_err().message.contains("belongs to no connection"));
     assert!(read(&folder, b"\xff\xfe").unwrap_err().message.contains("UTF-8"));
 }
+
+#[cfg(feature = "kafka")]
+#[test]
+fn a_connection_to_kafka_lists_its_brokers_and_has_a_whole_login() {
+    let folder = TempDir::new().unwrap();
+    let read = |url: &str, more: &str| read(&folder, format!("[a]\nurl = 'kafka://{url}'\ntables = ['t']\n{more}"));
+    let found = read("a%40b@One:1", "brokers = ['[::1]:2', 'one:1']\npassword_file = 'p'\nsasl = 'plain'").unwrap();
+    let Target::Kafka(kafka) = &found.0["a"].target else { panic!("{found:?}") };
+    assert_eq!(kafka.brokers, [("::1".to_owned(), 2), ("one".to_owned(), 1)].into());
+    assert_eq!((kafka.user.as_deref(), kafka.mechanism, kafka.uses_tls), (Some("a@b"), "PLAIN", true));
+    for (url, more, words) in [
+        ("hunter2", "", "kafka://HOST:9092"),
+        ("a,hunter2:1", "", "`brokers`"),
+        ("a:1/hunter2", "", "kafka://HOST:9092"),
+        ("u:hunter2@a:1", "", "contains a password"),
+        ("hunter2@a:1", "", "a login needs"),
+        ("a:1", "password_file = 'hunter2'", "a login needs"),
+        ("a:1", "sasl = 'plain'", "a login needs"),
+        ("u@a:1", "password_file = 'p'\nsasl = 'hunter2'", "`sasl` must"),
+        ("a:1", "brokers = 'hunter2:1'", "`brokers` must"),
+        ("a:1", "brokers = ['*.hunter2:1']", "`brokers` must"),
+        ("a:1", "brokers = ['u:hunter2@b:1']", "`brokers` must"),
+        ("a:1", "tls = false\nca_file = 'hunter2'", "no effect"),
+    ] {
+        let why = read(url, more).expect_err(words).message;
+        assert!(why.contains(words) && !why.contains("hunter2"), "{words}: {why}");
+    }
+}

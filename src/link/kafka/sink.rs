@@ -149,7 +149,7 @@ impl TopicSink {
     }
 }
 
-/// Shows the arrived records to a search, and removes the partitions that reach their ends. Returns whether any arrived.
+/// Shows new records to a search, and removes the partitions that reach their ends. Returns whether any arrived.
 fn read(client: &Client, search: &mut Search, unread: &mut BTreeMap<usize, u64>) -> Result<bool, Code> {
     let mut outcome = Ok(false);
     client.fetch(&mut |fetched| {
