@@ -6,6 +6,7 @@ use std::path::Path;
 use rustix::process::{Pid, Resource, Rlimit, Signal, kill_process, prlimit};
 
 use crate::harness::{Cluster, Finished, binary_path, eventually};
+use crate::links::servers::{Engine, Server};
 use crate::security::{PASSWORD, Secured};
 
 /// Gives some nodes the connection `archive` to a directory, and defines the link `out` from the table `t` to it.
@@ -23,6 +24,10 @@ pub fn prepare(cluster: &mut Cluster, nodes: &[u64]) {
 /// Creates the table `t`, and the link as soon as a runner offers its connection.
 pub async fn create_link(cluster: &Cluster, run: impl Fn(&str) -> Finished) {
     run("table create t --hash --shards 1").ok();
+    create_when_offered(cluster, run).await;
+}
+
+async fn create_when_offered(cluster: &Cluster, run: impl Fn(&str) -> Finished) {
     eventually("the link is created", || async {
         let created = run(&format!("link create {}", cluster.root().join("link.toml").display()));
         if created.code == 0 { Ok(()) } else { Err(created) }
@@ -80,7 +85,7 @@ async fn only_reporter_is(cluster: &Cluster, reporter: Option<u64>) {
             let series: Vec<&str> = page.lines().filter(|line| line.starts_with("trivet_link_")).collect();
             match series[..] {
                 [] if reporter != Some(id) => {}
-                [lag, r#"trivet_link_rows_total{link="out"} 2"#, r#"trivet_link_bad_rows{link="out"} 0"#]
+                [lag, r#"trivet_link_rows_total{link="out"} 2"#, r#"trivet_link_bad_rows{link="out"} 0"#, _, _, _]
                     if reporter == Some(id) && lag.starts_with(r#"trivet_link_lag_seconds{link="out"} "#) => {}
                 _ => return Err(format!("node {id}: {series:?}")),
             }
@@ -160,6 +165,7 @@ async fn the_runner_of_a_secured_node_has_only_its_own_token() {
     create_link(cluster, trivet).await;
     assert_delivers(cluster, trivet, "before");
     logs(cluster, 1, "link runner: this runner has the link").await;
+    feeds_with_the_documented_rights(&secured, trivet).await;
     let audit = secured.read("node1/audit.log");
     assert!(audit.contains(r#""caller":"token:first""#) && !audit.contains(r#""denied""#), "{audit}");
 
@@ -171,4 +177,22 @@ async fn the_runner_of_a_secured_node_has_only_its_own_token() {
     let names = given.split('\0').filter_map(|entry| entry.split('=').next());
     let names: Vec<&str> = names.filter(|name| name.starts_with("TRIVET_") || *name == "--cert").collect();
     assert_eq!(names, ["TRIVET_TLS_NAME"]);
+}
+
+/// Lets the node's runner copy, verify and repair a table of MariaDB.
+async fn feeds_with_the_documented_rights(secured: &Secured, trivet: impl Fn(&str) -> Finished) {
+    let Some(server) = Server::start(Engine::Mariadb).await else { return };
+    server.sql("CREATE TABLE shop.t (id INT PRIMARY KEY); INSERT INTO shop.t VALUES (1), (2)").await;
+    secured.admin("table create fed --hash --shards 1");
+    secured.admin("role grant runner --table fed --allow read,write,schema");
+    let connections = format!("{}\n{}", secured.read("connections.toml"), server.connection("db", &["fed"]));
+    fs::write(secured.path("next.toml"), connections).expect("written");
+    fs::rename(secured.path("next.toml"), secured.path("connections.toml")).expect("renamed");
+    let link = "[links.in]\nfrom = { connections = ['db'], tables = 'shop.t' }\nto = { table = 'fed', key = '{id}' }";
+    fs::write(secured.path("link.toml"), link).expect("written");
+    create_when_offered(&secured.0, &trivet).await;
+    trivet("link wait in --timeout 60s").ok();
+    server.sql("SET sql_log_bin = 0; DELETE FROM shop.t WHERE id = 2").await;
+    assert!(trivet("link verify in --repair --timeout 60s").ok().contains("extra: 2"));
+    trivet("link drop in --yes").ok();
 }
