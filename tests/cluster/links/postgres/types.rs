@@ -128,27 +128,31 @@ async fn chunks_follow_the_index_of_a_composite_key() {
     assert_eq!(scans[0][0], "t", "{scans:?}");
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn other_encodings_become_utf8_or_dead_letters() {
-    let links = ["latin1", "sql_ascii"];
-    let Some(it) = Fixture::start(&links, Options::default()).await else { return };
-    let connections = links.map(|name| it.server.connection(name, &links).replace("/shop'", &format!("/{name}'")));
-    it.site.write("connections.toml", &connections.concat());
-    it.site.offers("first", "\"latin1\":").await;
-    let insert = |id: u32| format!("INSERT INTO shop.t VALUES ({id}, E'\\xe9'), (-{id}, 'é')");
-    for (name, code, ids) in [("latin1", 0, &[-1, -2, 1, 2][..]), ("sql_ascii", 6, &[-1, -2])] {
-        it.server.sql(&format!("CREATE DATABASE {name} ENCODING {name} LOCALE 'C' TEMPLATE template0")).await;
-        let mut session = it.server.admin().session_in(name).await.expect("a session");
-        let setup = "CREATE SCHEMA shop; CREATE TABLE shop.t (id int PRIMARY KEY, \"ü\" text);
+mod long {
+    use super::*;
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn other_encodings_become_utf8_or_dead_letters() {
+        let links = ["latin1", "sql_ascii"];
+        let Some(it) = Fixture::start(&links, Options::default()).await else { return };
+        let connections = links.map(|name| it.server.connection(name, &links).replace("/shop'", &format!("/{name}'")));
+        it.site.write("connections.toml", &connections.concat());
+        it.site.offers("first", "\"latin1\":").await;
+        let insert = |id: u32| format!("INSERT INTO shop.t VALUES ({id}, E'\\xe9'), (-{id}, 'é')");
+        for (name, code, ids) in [("latin1", 0, &[-1, -2, 1, 2][..]), ("sql_ascii", 6, &[-1, -2])] {
+            it.server.sql(&format!("CREATE DATABASE {name} ENCODING {name} LOCALE 'C' TEMPLATE template0")).await;
+            let mut session = it.server.admin().session_in(name).await.expect("a session");
+            let setup = "CREATE SCHEMA shop; CREATE TABLE shop.t (id int PRIMARY KEY, \"ü\" text);
             ALTER TABLE shop.t REPLICA IDENTITY FULL; CREATE PUBLICATION trivet FOR TABLE shop.t;
             GRANT pg_read_all_data TO trivet";
-        session.sql(&format!("{setup}; {}", insert(1))).await;
-        it.site.create(&definition(name, "t").replace("'db'", &format!("'{name}'"))).ok();
-        assert_eq!(it.site.wait(name).code, code);
-        session.sql(&insert(2)).await;
-        assert_eq!(it.site.wait(name).code, code);
-        let expected = ids.iter().map(|id| format!(r#"{{"id":{id},"ü":"é","_from":"{name}/shop.t"}}"#));
-        assert_eq!(Vec::from_iter(it.documents(name).await.into_values()), Vec::from_iter(expected));
+            session.sql(&format!("{setup}; {}", insert(1))).await;
+            it.site.create(&definition(name, "t").replace("'db'", &format!("'{name}'"))).ok();
+            assert_eq!(it.site.wait(name).code, code);
+            session.sql(&insert(2)).await;
+            assert_eq!(it.site.wait(name).code, code);
+            let expected = ids.iter().map(|id| format!(r#"{{"id":{id},"ü":"é","_from":"{name}/shop.t"}}"#));
+            assert_eq!(Vec::from_iter(it.documents(name).await.into_values()), Vec::from_iter(expected));
+        }
+        assert_eq!(it.site.run("link bad sql_ascii").out.matches("not UTF-8").count(), 2);
     }
-    assert_eq!(it.site.run("link bad sql_ascii").out.matches("not UTF-8").count(), 2);
 }

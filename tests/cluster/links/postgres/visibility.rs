@@ -37,16 +37,20 @@ async fn sweeps_wait_for_a_commit_that_waits_for_a_standby() {
     assert_eq!(has_update().await, Ok(()));
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn a_sweep_waits_for_writes_from_before_the_publication() {
-    let Some(it) = Fixture::linked().await else { return };
-    it.pause().await;
-    it.server.sql("ALTER PUBLICATION trivet SET (publish = 'delete')").await;
-    let mut open = it.server.session().await;
-    open.sql("BEGIN; INSERT INTO t VALUES (2)").await;
-    it.server.sql("ALTER PUBLICATION trivet SET (publish = 'insert, update, delete, truncate')").await;
-    it.site.run("link resume t").ok();
-    it.reports("t", WAITS).await;
-    open.sql("COMMIT").await;
-    it.assert_equal("t", &["t"]).await;
+mod long {
+    use super::*;
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn a_sweep_waits_for_writes_from_before_the_publication() {
+        let Some(it) = Fixture::linked().await else { return };
+        it.pause().await;
+        it.server.sql("ALTER PUBLICATION trivet SET (publish = 'delete')").await;
+        let mut open = it.server.session().await;
+        open.sql("BEGIN; INSERT INTO t VALUES (2)").await;
+        it.server.sql("ALTER PUBLICATION trivet SET (publish = 'insert, update, delete, truncate')").await;
+        it.site.run("link resume t").ok();
+        it.reports("t", WAITS).await;
+        open.sql("COMMIT").await;
+        it.assert_equal("t", &["t"]).await;
+    }
 }
