@@ -17,6 +17,7 @@ from pathlib import Path
 SIOCSIFFLAGS = 0x8914
 IFF_UP = 1
 IFREQ = "16sH22x"
+CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
 PYTHON_CHECK = "import grpc, grpc_reflection, google.protobuf, google.rpc"
 
 
@@ -26,8 +27,7 @@ class Unavailable(Exception):
 
 def python_with_grpc(root: Path) -> Path:
     """Returns a directory with a `python3` that has Trivet's library and the packages of docs/python."""
-    cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
-    target = Path(os.environ.get("CARGO_TARGET_DIR") or cache / "trivet/target").absolute()
+    target = Path(os.environ.get("CARGO_TARGET_DIR") or CACHE / "trivet/target").absolute()
     venv = target / "tmp/python-manual"
     python = venv / "bin/python3"
     venv.parent.mkdir(parents=True, exist_ok=True)
@@ -70,6 +70,8 @@ def furnish(directory: Path, root: Path, binary: Path, path: str) -> dict[str, s
     return {
         "PATH": f"{directory / 'bin'}:{path}",
         "HOME": str(directory / "home"),
+        # cluster/databases.py finds its servers there.
+        "XDG_CACHE_HOME": str(CACHE),
         "TMPDIR": str(directory / "tmp"),
         "LANG": "C.UTF-8",
         "TRIVET_BIN": str(directory / "bin/trivet"),

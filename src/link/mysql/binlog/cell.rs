@@ -1,0 +1,115 @@
+//! Decodes one value of a logged row to the form that a prepared statement returns.
+
+use std::net::IpAddr;
+
+use chrono::{DateTime, Datelike, Timelike};
+use mysql_async::Value;
+
+use super::input::Input;
+use super::{json, packed};
+use crate::mysql::gtid::uuid;
+use crate::mysql::value::Kind;
+
+/// How a row stores a value.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Storage {
+    /// In this many bytes.
+    Fixed(usize),
+    /// The same, for an integer with a sign.
+    Signed(usize),
+    /// In one byte, as the years since 1900.
+    Year,
+    /// After a count that has this many bytes.
+    Counted(usize),
+    /// BINARY of this length: after a count, and without the zeros at its end.
+    Padded(usize),
+}
+
+/// The format of the values of a column.
+pub struct Cell {
+    /// Their type.
+    pub kind: Kind,
+    /// Their size.
+    pub storage: Storage,
+    /// The labels of an ENUM or a SET, in its character set.
+    pub labels: Vec<Vec<u8>>,
+}
+
+impl Cell {
+    /// Takes the bytes of one value.
+    pub fn take<'a>(&self, row: &mut Input<'a>) -> Option<&'a [u8]> {
+        match self.storage {
+            Storage::Fixed(bytes) | Storage::Signed(bytes) => row.take(bytes),
+            Storage::Year => row.take(1),
+            Storage::Counted(bytes) => row.counted(bytes),
+            Storage::Padded(_) => row.counted(1),
+        }
+    }
+
+    /// Decodes these bytes.
+    pub fn decode(&self, bytes: &[u8]) -> Option<Value> {
+        let (little, big) = (|| Input(bytes).little(bytes.len()), || Input(bytes).big(bytes.len()));
+        Some(match (self.kind, self.storage) {
+            (_, Storage::Signed(size)) => Value::Int(Input(bytes).signed(size)?),
+            (_, Storage::Year) => Value::UInt(little().map(|year| if year == 0 { 0 } else { 1900 + year })?),
+            (_, Storage::Padded(length)) => self.padded(bytes, length)?,
+            (Kind::Integer, _) => Value::UInt(little()?),
+            (Kind::Float, _) => Value::Float(f32::from_bits(little()? as u32)),
+            (Kind::Double, _) => Value::Double(f64::from_bits(little()?)),
+            (Kind::Decimal(precision, scale), _) => packed::decimal(bytes, precision, scale)?.into(),
+            (Kind::Date, _) => packed::date(little()?),
+            (Kind::Datetime(decimals), _) => {
+                split(big()?, decimals).map(|(whole, micros)| packed::datetime(whole, micros))?
+            }
+            (Kind::Timestamp(decimals), _) => timestamp(split(big()?, decimals)?)?,
+            (Kind::Time(decimals), _) => {
+                // The time and its fraction form one number, and the middle of its range is zero.
+                let (number, zero) = (big()?, 1 << (8 * bytes.len()).checked_sub(1)?);
+                let (whole, micros) = split(number.abs_diff(zero), decimals)?;
+                packed::time(number < zero, whole, micros)
+            }
+            (Kind::Enum(..), _) => match (little()? as usize).checked_sub(1) {
+                Some(index) => self.labels.get(index)?.clone().into(),
+                None => "".into(),
+            },
+            (Kind::Set(charset), _) => {
+                let members = little()?;
+                let labels = self.labels.iter().zip(0..64).filter(|(_, bit)| (members >> bit) & 1 == 1);
+                // The server prints no comma after an empty first label.
+                let labels: Vec<&[u8]> =
+                    labels.map(|(label, _)| &label[..]).skip_while(|label| label.is_empty()).collect();
+                labels.join(&charset.encode(",")?[..]).into()
+            }
+            (Kind::Json, _) => json::text(bytes)?.into(),
+            _ => bytes.into(),
+        })
+    }
+
+    fn padded(&self, bytes: &[u8], length: usize) -> Option<Value> {
+        let mut bytes = bytes.to_vec();
+        bytes.resize(length, 0);
+        Some(match self.kind {
+            Kind::Uuid => uuid(bytes.try_into().ok()?).into(),
+            Kind::Inet if length == 4 => IpAddr::from(<[u8; 4]>::try_from(bytes).ok()?).to_string().into(),
+            Kind::Inet => IpAddr::from(<[u8; 16]>::try_from(bytes).ok()?).to_string().into(),
+            _ => bytes.into(),
+        })
+    }
+}
+
+/// Separates the microseconds from a time, which ends with one byte for each two decimals.
+fn split(number: u64, decimals: u8) -> Option<(u64, u32)> {
+    let bytes = u32::from(decimals.div_ceil(2));
+    let unit = 100u32.pow(3u32.checked_sub(bytes)?);
+    Some((number >> (8 * bytes), (number as u32 & ((1 << (8 * bytes)) - 1)) * unit))
+}
+
+fn timestamp((seconds, micros): (u64, u32)) -> Option<Value> {
+    if (seconds, micros) == (0, 0) {
+        return Some(packed::date(0));
+    }
+    let at = DateTime::from_timestamp(seconds.try_into().ok()?, 0)?;
+    let [month, day, hour, minute, second] =
+        [at.month(), at.day(), at.hour(), at.minute(), at.second()].map(|it| it as u8);
+    Some(Value::Date(at.year() as u16, month, day, hour, minute, second, micros))
+}

@@ -1,0 +1,63 @@
+//! The reasons why a link cannot continue in the log.
+
+use crate::context::Failure;
+use crate::source::Scope;
+
+/// A reason to stop. Tables are named by their index.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Fault {
+    /// An event has a wrong checksum or form.
+    Damaged,
+    /// An event has this unknown type.
+    Unknown(u8),
+    /// The server reports that it could not log some changes.
+    Incident,
+    /// A change has no GTID, or one that the link has passed.
+    NoGtid,
+    /// A row lacks columns, or has only the difference of a JSON value.
+    PartialRow(usize),
+    /// The log does not name the columns of a table.
+    NoNames(usize),
+    /// A rollback concerns rows that the link no longer holds back.
+    LateRollback,
+    /// The server no longer has the log after the position.
+    Purged,
+    /// The server has another history than the one that the link has applied.
+    Diverged,
+    /// The definition of the link does not fit the logged columns.
+    Definition(Failure),
+}
+
+impl Fault {
+    /// The cause and the next step.
+    pub fn failure(self, scope: &Scope) -> Failure {
+        let cause = match self {
+            Fault::Definition(failure) => return failure,
+            Fault::Damaged => "the binary log has an event that links cannot read:".into(),
+            Fault::Unknown(kind) => format!("the binary log has an event of the unknown type {kind}:"),
+            Fault::Incident => "the server reports that its binary log lacks changes:".into(),
+            Fault::NoGtid => "the binary log has a transaction without a new GTID: keep gtid_mode (MySQL) or \
+                              gtid_strict_mode (MariaDB) on, and"
+                .into(),
+            Fault::PartialRow(table) => format!(
+                "the binary log has a partial row of {}: make all sessions use binlog_row_image = FULL without \
+                 PARTIAL_JSON, and",
+                scope.tables[table]
+            ),
+            Fault::NoNames(table) => {
+                format!(
+                    "the binary log does not name the columns of {}: set binlog_row_metadata = FULL, and",
+                    scope.tables[table]
+                )
+            }
+            Fault::LateRollback => "a large transaction has rolled back rows that the table may already have:".into(),
+            Fault::Purged => "the server has purged or lost the binary log after the link's position:".into(),
+            Fault::Diverged => {
+                "the server lacks transactions that the link has applied, as after a failover or a reset \
+                                of its log: resume the link when the server has them, or"
+                    .into()
+            }
+        };
+        Failure::Stop(format!("{cause} run `trivet link sweep {}` to copy the tables again", scope.context.name))
+    }
+}

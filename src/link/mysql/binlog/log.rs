@@ -1,0 +1,246 @@
+//! Requests the log after a cursor, and gives its events to the runner.
+//!
+//! Nothing reads the socket between the runner's calls, so a slow table makes the server wait.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::BufMut;
+use trivet_base::runtime::{Instant, random_u64, yield_now};
+
+use super::decoder::{Decoder, HEARTBEAT};
+use super::fault::Fault;
+use super::frames::Frames;
+use super::table_map::Charsets;
+use super::wire::Wire;
+use crate::context::Failure;
+use crate::mysql::catalog::Catalog;
+use crate::mysql::charset::Charset;
+use crate::mysql::connect::{CONNECT_TIMEOUT, code, failure, is_denied, within};
+use crate::mysql::gtid::{Flavor, mariadb_position, mysql_set};
+use crate::mysql::server::{Server, identity_query};
+use crate::mysql::session::{QUERY_TIMEOUT, answer, rows};
+use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX, Call, Cursor, Event, EventKind, Log, Point, Span};
+
+/// A heartbeat each second, no checksum before the first file, MariaDB's own events, and an hour for a slow runner.
+const SETTINGS: &str = "SET @master_heartbeat_period = 1000000000, @source_heartbeat_period = 1000000000, \
+    @master_binlog_checksum = 'NONE', @source_binlog_checksum = 'NONE', @mariadb_slave_capability = 4, \
+    net_write_timeout = 3600";
+/// The time without any byte after which the connection counts as lost.
+const SILENCE_MAX: Duration = Duration::from_secs(30);
+/// The same at the start, because MariaDB sends no heartbeats while it searches a file for the position.
+const SEARCH_MAX: Duration = Duration::from_secs(300);
+/// The time for which the server may send only heartbeats although it has reported a later end.
+const STALL_MAX: Duration = Duration::from_secs(10);
+/// Other tasks run after this many decoded bytes.
+const TURN_BYTES_MAX: usize = 1 << 20;
+const COM_BINLOG_DUMP: u8 = 0x12;
+const COM_BINLOG_DUMP_GTID: u8 = 0x1e;
+/// The offset of the first event of a file.
+const FIRST_OFFSET: u32 = 4;
+/// The error for a log that the server cannot send.
+const LOG_UNAVAILABLE: u16 = 1236;
+
+struct Binlog {
+    server: Arc<Server>,
+    catalog: Arc<Catalog>,
+    wire: Wire,
+    frames: Frames,
+    decoder: Decoder,
+    /// All that the runner has received.
+    read: Cursor,
+    /// Whether the server has accepted the position.
+    is_accepted: bool,
+    silence_max: Duration,
+    /// While only heartbeats arrive: since when, at which offset, and the end that the server had reported then.
+    idle: Option<(Instant, Point, Cursor)>,
+    /// Whether a statement may have changed definitions that the next rows need.
+    needs_refresh: bool,
+    /// Follows the events before it.
+    failure: Option<Failure>,
+}
+
+/// Whether the user may read the log. Roles hide rights from queries, so this requests a file that does not exist.
+pub async fn may_read(server: &Server) -> Result<bool, Failure> {
+    let mut wire = connect(server).await?;
+    answer(wire.command(&dump_file("trivet-link-check"))).await?;
+    match within(QUERY_TIMEOUT, wire.receive()).await? {
+        Err(error) if code(&error).is_none() => Err(failure(error)),
+        outcome => Ok(!outcome.as_ref().is_err_and(is_denied)),
+    }
+}
+
+/// Opens the log after `from`, if the server has all of `applied`.
+pub async fn follow(
+    server: Arc<Server>,
+    catalog: Arc<Catalog>,
+    from: &Cursor,
+    applied: &Cursor,
+) -> Result<Box<dyn Log>, Failure> {
+    let diverged = || Fault::Diverged.failure(&catalog.scope);
+    if !server.has(applied).await? {
+        return Err(diverged());
+    }
+    // DDL between the last refresh and a new cursor does not appear in the log.
+    catalog.refresh().await?;
+    let decoder =
+        Decoder::new(catalog.scope.clone(), server.flavor, charsets(&server).await?, catalog.names.clone(), from);
+    let mut wire = connect(&server).await?;
+    let request = match server.flavor {
+        Flavor::Mysql => dump_after(&mysql_set(from).ok_or_else(diverged)?),
+        Flavor::Mariadb => {
+            let position = mariadb_position(from).ok_or_else(diverged)?;
+            answer(wire.query(&format!("SET @slave_connect_state = '{position}', @slave_gtid_strict_mode = 1")))
+                .await?;
+            dump_file("")
+        }
+    };
+    answer(wire.command(&request)).await?;
+    let (frames, is_accepted, idle, needs_refresh, failure) = Default::default();
+    let (read, silence_max) = (from.clone(), SEARCH_MAX);
+    let mut log =
+        Binlog { server, catalog, wire, frames, decoder, read, is_accepted, silence_max, idle, needs_refresh, failure };
+    log.wait().await?;
+    log.is_accepted = true;
+    Ok(Box::new(log))
+}
+
+async fn connect(server: &Server) -> Result<Wire, Failure> {
+    let database = &server.database;
+    let secrets = database.files.load().await.map_err(Failure::Restart)?;
+    let tls = if database.uses_tls { Some(secrets.connector().await.map_err(Failure::Restart)?) } else { None };
+    let password = secrets.password.unwrap_or_default();
+    let mut wire = within(CONNECT_TIMEOUT, Wire::open(database, &password, tls)).await?.map_err(failure)?;
+    server.recognize(&answer(wire.query(identity_query(server.flavor))).await?)?;
+    answer(wire.query(SETTINGS)).await?;
+    Ok(wire)
+}
+
+async fn charsets(server: &Server) -> Result<Charsets, Failure> {
+    let shares_collations = server.flavor == Flavor::Mariadb && server.version >= (10, 10);
+    let table = if shares_collations { "COLLATION_CHARACTER_SET_APPLICABILITY" } else { "COLLATIONS" };
+    let query = format!("SELECT ID, CHARACTER_SET_NAME FROM information_schema.{table}");
+    let collations = rows(&mut server.session().await?, &query).await?;
+    Ok(collations.iter().filter_map(|[id, name]| id.parse().ok().zip(Charset::of(name))).collect())
+}
+
+/// The server ends the connection of a replica when another one has its id. Operators choose small ids.
+fn replica_id() -> u32 {
+    random_u64() as u32 | (1 << 31)
+}
+
+fn dump_file(name: &str) -> Vec<u8> {
+    let mut out = vec![COM_BINLOG_DUMP];
+    out.put_u32_le(FIRST_OFFSET);
+    out.put_u16_le(0);
+    out.put_u32_le(replica_id());
+    out.put_slice(name.as_bytes());
+    out
+}
+
+fn dump_after(gtids: &[u8]) -> Vec<u8> {
+    let (mut out, flags, name_bytes) = (vec![COM_BINLOG_DUMP_GTID], 0, 0);
+    out.put_u16_le(flags);
+    out.put_u32_le(replica_id());
+    out.put_u32_le(name_bytes);
+    out.put_u64_le(FIRST_OFFSET.into());
+    out.put_u32_le(gtids.len() as u32);
+    out.put_slice(gtids);
+    out
+}
+
+impl Log for Binlog {
+    fn next(&mut self) -> Call<'_, Vec<Event>> {
+        Box::pin(async {
+            self.wait().await?;
+            let (mut events, mut bytes) = (Vec::new(), 0);
+            while events.len() < CHUNK_ROWS_MAX
+                && bytes < CHUNK_BYTES_MAX
+                && let Some(event) = self.decoder.transactions.ready.pop_front()
+            {
+                bytes += event.bytes();
+                if !matches!(event.kind, EventKind::Changed { .. }) {
+                    self.read.add(&event.span);
+                }
+                events.push(event);
+            }
+            Ok(events)
+        })
+    }
+}
+
+impl Binlog {
+    /// Waits until an event is ready.
+    async fn wait(&mut self) -> Result<(), Failure> {
+        self.idle = None;
+        while self.decoder.transactions.ready.is_empty() {
+            if let Some(failure) = &self.failure {
+                return Err(failure.clone());
+            }
+            if std::mem::take(&mut self.needs_refresh) {
+                self.catalog.refresh().await?;
+            }
+            let needs_bytes = self.decode_received().map_err(|failure| self.failure = Some(failure)) == Ok(true);
+            let offset = self.server.offsets().map(|stream| Span::until(&stream, self.decoder.offset));
+            let offset = offset.filter(|span| span.end.1 > 0 && !self.read.contains(span));
+            self.decoder.transactions.ready.extend(offset.map(|span| Event { span, kind: EventKind::Passed }));
+            if needs_bytes && self.decoder.transactions.ready.is_empty() {
+                within(self.silence_max, self.wire.fill()).await?.map_err(failure)?;
+            } else if !needs_bytes {
+                yield_now().await;
+            }
+        }
+        Ok(())
+    }
+
+    /// Decodes some of the received bytes. Returns whether it needs more.
+    fn decode_received(&mut self) -> Result<bool, Failure> {
+        let (catalog, mut bytes) = (self.catalog.clone(), 0);
+        let stop = |fault: Fault| fault.failure(&catalog.scope);
+        while bytes < TURN_BYTES_MAX && !self.needs_refresh {
+            let Some((header, body)) = self.frames.pop().map_err(stop)? else {
+                match self.wire.log_bytes() {
+                    Ok(Some(received)) => self.frames.push(&received),
+                    Ok(None) => return Ok(true),
+                    // A later error may pass, and the next start checks the position again.
+                    Err(error) if code(&error) == Some(LOG_UNAVAILABLE) && !self.is_accepted => {
+                        return Err(stop(Fault::Purged));
+                    }
+                    Err(error) => return Err(failure(error)),
+                }
+                continue;
+            };
+            bytes += size_of_val(&header) + body.len();
+            let was_open = self.decoder.transactions.is_open();
+            self.decoder.decode(header, &body, &|table| catalog.table(table)).map_err(stop)?;
+            if header.kind == HEARTBEAT || (was_open && !self.decoder.transactions.is_open()) {
+                self.silence_max = SILENCE_MAX;
+            }
+            if header.kind == HEARTBEAT {
+                self.check_progress()?;
+            } else {
+                self.idle = None;
+            }
+            if let Some(Event { kind: EventKind::Altered(tables), .. }) = self.decoder.transactions.ready.back() {
+                tables.iter().for_each(|table| catalog.invalidate(*table));
+                self.needs_refresh = true;
+            }
+        }
+        Ok(false)
+    }
+
+    /// A restored dump adds GTIDs without events. The server refuses the position only at the next start.
+    fn check_progress(&mut self) -> Result<(), Failure> {
+        let now = self.catalog.scope.context.clock.now();
+        match self.idle.as_ref().filter(|(_, offset, _)| *offset == self.decoder.offset) {
+            Some((since, _, end)) if !self.read.includes(end) => {
+                let text = "the server has transactions that its binary log lacks: check whether a dump was restored";
+                if now - *since > STALL_MAX { Err(Failure::Restart(text.into())) } else { Ok(()) }
+            }
+            _ => {
+                self.idle = Some((now, self.decoder.offset, self.server.last_end()));
+                Ok(())
+            }
+        }
+    }
+}

@@ -1,0 +1,179 @@
+//! Parses a *table map*, the event that describes the columns of the rows after it.
+//!
+//! It has a type for each column, then parameters such as lengths, and then optional lists. Each list has entries only
+//! for certain types, so one wrong assumption shifts all later columns.
+
+use std::collections::HashMap;
+
+use super::cell::{Cell, Storage};
+use super::input::Input;
+use super::packed::decimal_bytes;
+use crate::mysql::charset::Charset;
+use crate::mysql::gtid::Flavor;
+use crate::mysql::value::Kind;
+
+/// The readable character sets, by the ids of their collations.
+pub type Charsets = HashMap<u64, Charset>;
+
+const BINARY_COLLATION: u64 = 63;
+
+// The types of columns.
+const TINY: u8 = 1;
+const SHORT: u8 = 2;
+const LONG: u8 = 3;
+const FLOAT: u8 = 4;
+const DOUBLE: u8 = 5;
+const LONGLONG: u8 = 8;
+const INT24: u8 = 9;
+const DATE: u8 = 10;
+const YEAR: u8 = 13;
+const VARCHAR: u8 = 15;
+const BIT: u8 = 16;
+const TIMESTAMP: u8 = 17;
+const DATETIME: u8 = 18;
+const TIME: u8 = 19;
+const COMPRESSED_BLOB: u8 = 140;
+const COMPRESSED_VARCHAR: u8 = 141;
+const VECTOR: u8 = 242;
+const JSON: u8 = 245;
+const DECIMAL: u8 = 246;
+const ENUM: u8 = 247;
+const SET: u8 = 248;
+const BLOB: u8 = 252;
+const STRING: u8 = 254;
+const GEOMETRY: u8 = 255;
+
+/// The collations of some columns: either one for each, or a default with pairs of an index and an exception.
+#[derive(Default)]
+struct Collations<'a> {
+    default: Option<u64>,
+    list: Input<'a>,
+    index: u64,
+}
+
+impl Collations<'_> {
+    fn take(&mut self) -> Option<u64> {
+        let (mut rest, index) = (self.list, self.index);
+        self.index += 1;
+        if self.default.is_some() && rest.number() != Some(index) {
+            return self.default;
+        }
+        self.list = rest;
+        self.list.number()
+    }
+}
+
+/// The entries for the remaining columns.
+#[derive(Default)]
+struct Lists<'a> {
+    parameters: Input<'a>,
+    unsigned: &'a [u8],
+    numbers: usize,
+    names: Input<'a>,
+    of_texts: Collations<'a>,
+    of_labels: Collations<'a>,
+    sets: Input<'a>,
+    enums: Input<'a>,
+}
+
+/// Takes the id, the database and the name of the table.
+pub fn table<'a>(input: &mut Input<'a>) -> Option<(u64, &'a str, &'a str)> {
+    let (id, _flags) = (input.little(6)?, input.take(2)?);
+    let mut name = || str::from_utf8(input.counted(1).filter(|_| input.byte() == Some(0))?).ok();
+    Some((id, name()?, name()?))
+}
+
+/// The columns in the rest of the event. The list is empty if the event does not name them.
+pub fn columns(mut input: Input<'_>, flavor: Flavor, charsets: &Charsets) -> Option<Vec<(String, Cell)>> {
+    let types = input.string()?;
+    let mut lists = Lists { parameters: Input(input.string()?), ..Lists::default() };
+    let _nullable = input.take(types.len().div_ceil(8))?;
+    while let Some(field) = input.byte() {
+        let mut list = Input(input.string()?);
+        match field {
+            1 => lists.unsigned = list.0,
+            2 => lists.of_texts = Collations { default: list.number(), list, index: 0 },
+            3 => lists.of_texts.list = list,
+            4 => lists.names = list,
+            5 => lists.sets = list,
+            6 => lists.enums = list,
+            10 => lists.of_labels = Collations { default: list.number(), list, index: 0 },
+            11 => lists.of_labels.list = list,
+            _ => {}
+        }
+    }
+    if lists.names.0.is_empty() {
+        return Some(Vec::new());
+    }
+    let column =
+        |code: &u8| Some((str::from_utf8(lists.names.string()?).ok()?.into(), lists.cell(*code, flavor, charsets)?));
+    types.iter().map(column).collect()
+}
+
+impl Lists<'_> {
+    fn cell(&mut self, code: u8, flavor: Flavor, charsets: &Charsets) -> Option<Cell> {
+        let [first, second] = match code {
+            TINY | SHORT | INT24 | LONG | LONGLONG | YEAR | DATE => [0, 0],
+            VARCHAR | COMPRESSED_VARCHAR | STRING | DECIMAL | BIT => [self.parameters.byte()?, self.parameters.byte()?],
+            _ => [self.parameters.byte()?, 0],
+        };
+        let is_number = matches!(code, TINY..=DOUBLE | LONGLONG | INT24 | YEAR | DECIMAL);
+        let integer = if is_number && self.is_unsigned()? { Storage::Fixed } else { Storage::Signed };
+        let time = |bytes| Storage::Fixed(bytes + usize::from(first.div_ceil(2)));
+        let (blob, varchar) = (Storage::Counted(first.into()), Storage::Counted(if second == 0 { 1 } else { 2 }));
+        let (kind, storage) = match code {
+            TINY => (Kind::Integer, integer(1)),
+            SHORT => (Kind::Integer, integer(2)),
+            INT24 => (Kind::Integer, integer(3)),
+            LONG => (Kind::Integer, integer(4)),
+            LONGLONG => (Kind::Integer, integer(8)),
+            YEAR => (Kind::Integer, Storage::Year),
+            FLOAT => (Kind::Float, Storage::Fixed(4)),
+            DOUBLE => (Kind::Double, Storage::Fixed(8)),
+            DECIMAL => (Kind::Decimal(first, second), Storage::Fixed(decimal_bytes(first, second)?)),
+            BIT => (Kind::Bit, Storage::Fixed(usize::from(second) + usize::from(first > 0))),
+            DATE => (Kind::Date, Storage::Fixed(3)),
+            TIME => (Kind::Time(first), time(3)),
+            TIMESTAMP => (Kind::Timestamp(first), time(4)),
+            DATETIME => (Kind::Datetime(first), time(5)),
+            JSON => (Kind::Json, blob),
+            BLOB => (self.text(charsets)?, blob),
+            VARCHAR => (self.text(charsets)?, varchar),
+            STRING if first == ENUM || first == SET => return self.labelled(first, second, charsets),
+            STRING => match self.text(charsets)? {
+                Kind::Bytes => (Kind::Bytes, Storage::Padded(second.into())),
+                // A length above 255 changes bits of the first parameter.
+                kind => (kind, Storage::Counted(if first == STRING { 1 } else { 2 })),
+            },
+            GEOMETRY if flavor == Flavor::Mysql => (Kind::Other, blob),
+            GEOMETRY | VECTOR | COMPRESSED_BLOB => self.of_texts.take().map(|_| (Kind::Other, blob))?,
+            COMPRESSED_VARCHAR => self.of_texts.take().map(|_| (Kind::Other, varchar))?,
+            _ => return None,
+        };
+        Some(Cell { kind, storage, labels: Vec::new() })
+    }
+
+    fn is_unsigned(&mut self) -> Option<bool> {
+        let bit = self.unsigned.get(self.numbers / 8)? & (0x80 >> (self.numbers % 8));
+        self.numbers += 1;
+        Some(bit != 0)
+    }
+
+    fn text(&mut self, charsets: &Charsets) -> Option<Kind> {
+        Some(match self.of_texts.take()? {
+            BINARY_COLLATION => Kind::Bytes,
+            collation => charsets.get(&collation).copied().map_or(Kind::Other, Kind::Text),
+        })
+    }
+
+    fn labelled(&mut self, code: u8, bytes: u8, charsets: &Charsets) -> Option<Cell> {
+        let list = if code == ENUM { &mut self.enums } else { &mut self.sets };
+        let labels = (0..list.number()?).map(|_| list.string().map(Vec::from)).collect::<Option<Vec<_>>>()?;
+        let kind = match charsets.get(&self.of_labels.take()?) {
+            Some(charset) if code == ENUM => Kind::Enum(*charset, labels.len()),
+            Some(charset) => Kind::Set(*charset),
+            None => Kind::Other,
+        };
+        Some(Cell { kind, storage: Storage::Fixed(bytes.into()), labels })
+    }
+}

@@ -1,0 +1,194 @@
+//! Numbers the rows of transactions, and releases those that are committed.
+//!
+//! The log can contain rows that never commit:
+//! - A transaction that has also changed a table without transactions is logged with its rollbacks. So rows wait for
+//!   their commit. Only a large transaction releases them earlier, and a rollback of released rows stops the link.
+//! - An XA transaction is logged when it is prepared, and its outcome has another GTID. Its rows wait in memory and count
+//!   as rows of the commit. If they were too large, or were logged before the link started, the commit starts a sweep.
+
+use std::collections::{BTreeSet, HashMap, VecDeque};
+
+use super::fault::Fault;
+use super::statement::Statement;
+use crate::source::{Event, EventKind, Point, Span};
+
+/// The size of the rows that one transaction holds back, and of those of all prepared transactions.
+pub const HELD_BYTES_MAX: usize = 16 << 20;
+/// The number of remembered savepoints of a transaction, and of prepared transactions.
+const NAMES_MAX: usize = 65_536;
+
+/// The effects of a transaction that have not been released.
+#[derive(Default)]
+struct Held {
+    rows: VecDeque<Event>,
+    bytes: usize,
+    altered: BTreeSet<usize>,
+}
+
+struct Open {
+    /// The span of the complete transaction.
+    span: Span,
+    /// Whether it ends with its first statement, like DDL.
+    is_single: bool,
+    /// The id of an XA transaction. It is empty before `XA END`.
+    xa: Option<String>,
+    held: Held,
+    /// The number of the last row. Rollbacks do not lower it.
+    rows: u64,
+    /// The number of the last released row.
+    released: u64,
+    savepoints: HashMap<String, u64>,
+}
+
+/// The open transaction, and the prepared ones.
+#[derive(Default)]
+pub struct Transactions {
+    /// The events for the runner.
+    pub ready: VecDeque<Event>,
+    tables: usize,
+    open: Option<Open>,
+    prepared: HashMap<String, Held>,
+    prepared_bytes: usize,
+}
+
+impl Transactions {
+    /// For a link with this many tables.
+    pub fn new(tables: usize) -> Transactions {
+        Transactions { tables, ..Transactions::default() }
+    }
+
+    /// Whether a transaction has begun and not ended.
+    pub fn is_open(&self) -> bool {
+        self.open.is_some()
+    }
+
+    /// Begins a transaction at its GTID.
+    pub fn begin(&mut self, span: Span) -> Result<(), Fault> {
+        if self.is_open() {
+            return Err(Fault::Damaged);
+        }
+        let (held, savepoints) = Default::default();
+        self.open = Some(Open { span, is_single: true, xa: None, held, rows: 0, released: 0, savepoints });
+        Ok(())
+    }
+
+    /// Forgets a transaction that a crash has cut off at the end of a file.
+    pub fn abandon(&mut self) -> Result<(), Fault> {
+        self.open.take().map_or(Ok(()), |mut open| open.roll_back(0))
+    }
+
+    /// Adds a changed row.
+    pub fn change(&mut self, change: EventKind) -> Result<(), Fault> {
+        let open = self.open.as_mut().ok_or(Fault::NoGtid)?;
+        open.hold(change);
+        if open.xa.is_some() && open.held.bytes > HELD_BYTES_MAX {
+            open.held.replace_by_sweeps();
+        }
+        while open.held.bytes > HELD_BYTES_MAX
+            && let Some(row) = open.held.rows.pop_front()
+        {
+            open.held.bytes -= memory(&row);
+            open.released = row.span.end.1;
+            self.ready.push_back(row);
+        }
+        Ok(())
+    }
+
+    /// Applies a statement. Returns the span of the transaction if that ends it.
+    pub fn statement(&mut self, statement: Statement) -> Result<Option<Span>, Fault> {
+        let open = self.open.as_mut().ok_or(Fault::NoGtid)?;
+        let ends = match statement {
+            Statement::Commit | Statement::Rollback => true,
+            Statement::XaPrepare | Statement::XaCommit(_) | Statement::XaRollback(_) => true,
+            Statement::Other(_) => open.is_single,
+            _ => false,
+        };
+        open.is_single = false;
+        match statement {
+            Statement::Begin | Statement::Commit => {}
+            Statement::Other(tables) => open.held.altered.extend(tables),
+            Statement::Savepoint(name) => {
+                if open.savepoints.len() == NAMES_MAX {
+                    open.savepoints.clear();
+                }
+                open.savepoints.insert(name, open.rows);
+            }
+            Statement::Rollback => open.roll_back(0)?,
+            Statement::RollbackTo(name) => match open.savepoints.get(&name) {
+                Some(&row) => open.roll_back(row)?,
+                None if open.released == 0 => open.held.replace_by_sweeps(),
+                None => return Err(Fault::LateRollback),
+            },
+            Statement::XaStart => open.xa = Some(String::new()),
+            Statement::XaEnd(id) => open.xa = Some(id),
+            Statement::XaPrepare => {
+                let (id, mut held) = (open.xa.take().ok_or(Fault::Damaged)?, std::mem::take(&mut open.held));
+                self.take_prepared(&id);
+                if self.prepared_bytes + held.bytes > HELD_BYTES_MAX {
+                    held.replace_by_sweeps();
+                }
+                if self.prepared.len() < NAMES_MAX {
+                    self.prepared_bytes += held.bytes;
+                    self.prepared.insert(id, held);
+                }
+            }
+            Statement::XaRollback(id) => _ = self.take_prepared(&id),
+            Statement::XaCommit(id) => self.commit_prepared(&id)?,
+        }
+        let Some(Open { span, held, .. }) = self.open.take_if(|_| ends) else { return Ok(None) };
+        let kind =
+            if held.altered.is_empty() { EventKind::Passed } else { EventKind::Altered(Vec::from_iter(held.altered)) };
+        self.ready.extend(held.rows);
+        self.ready.push_back(Event { span: span.clone(), kind });
+        Ok(Some(span))
+    }
+
+    fn take_prepared(&mut self, id: &str) -> Option<Held> {
+        self.prepared.remove(id).inspect(|held| self.prepared_bytes -= held.bytes)
+    }
+
+    fn commit_prepared(&mut self, id: &str) -> Result<(), Fault> {
+        let held =
+            self.take_prepared(id).unwrap_or_else(|| Held { altered: (0..self.tables).collect(), ..Held::default() });
+        let open = self.open.as_mut().ok_or(Fault::NoGtid)?;
+        open.held.altered.extend(held.altered);
+        held.rows.into_iter().for_each(|row| open.hold(row.kind));
+        Ok(())
+    }
+}
+
+impl Open {
+    fn hold(&mut self, kind: EventKind) {
+        self.rows += 1;
+        if matches!(&kind, EventKind::Changed { table, .. } if self.xa.is_some() && self.held.altered.contains(table)) {
+            return;
+        }
+        let number = self.span.end.0 - 1;
+        let span = Span { stream: self.span.stream.clone(), start: Point(number, 0), end: Point(number, self.rows) };
+        let row = Event { span, kind };
+        self.held.bytes += memory(&row);
+        self.held.rows.push_back(row);
+    }
+
+    /// Removes the rows after this one.
+    fn roll_back(&mut self, row: u64) -> Result<(), Fault> {
+        let kept = self.held.rows.partition_point(|held| held.span.end.1 <= row);
+        self.held.bytes -= self.held.rows.drain(kept..).map(|row| memory(&row)).sum::<usize>();
+        if row < self.released { Err(Fault::LateRollback) } else { Ok(()) }
+    }
+}
+
+impl Held {
+    fn replace_by_sweeps(&mut self) {
+        for row in std::mem::take(&mut self.rows) {
+            if let EventKind::Changed { table, .. } = row.kind {
+                self.altered.insert(table);
+            }
+        }
+        self.bytes = 0;
+    }
+}
+
+fn memory(row: &Event) -> usize {
+    size_of::<Event>() + row.bytes()
+}

@@ -1,0 +1,153 @@
+//! Keeps the present definitions of the linked tables.
+//!
+//! One query gives a checksum of each table's columns. The catalog reads a definition only if that has changed, or if a
+//! statement in the log has named the table. That read waits for DDL, so a swap by `RENAME TABLE` shows no missing table.
+
+use std::collections::{BTreeSet, HashMap};
+use std::sync::Arc;
+
+use mysql_async::Conn;
+use mysql_async::prelude::Queryable;
+use parking_lot::Mutex;
+use trivet_base::types::SourceTable;
+
+use super::connect::{failure, is_denied, quoted, within};
+use super::gtid::Flavor;
+use super::server::Server;
+use super::session::{QUERY_TIMEOUT, answer, repeated, row, texts};
+use super::table::Table;
+use crate::context::Failure;
+use crate::source::Scope;
+
+/// Finds linked tables by their names.
+#[derive(Clone)]
+pub struct Names {
+    ignores_case: bool,
+    indexes: HashMap<(String, String), Vec<usize>>,
+}
+
+impl Names {
+    /// An index of these tables.
+    pub fn new(tables: &[SourceTable], ignores_case: bool) -> Names {
+        let mut names = Names { ignores_case, indexes: HashMap::new() };
+        for (index, table) in tables.iter().enumerate() {
+            names.indexes.entry((names.folded(&table.schema), names.folded(&table.name))).or_default().push(index);
+        }
+        names
+    }
+
+    /// A name in the form in which it is compared.
+    pub fn folded(&self, name: &str) -> String {
+        if self.ignores_case { name.to_lowercase() } else { name.to_owned() }
+    }
+
+    /// The tables with this name.
+    pub fn find(&self, schema: &str, name: &str) -> &[usize] {
+        self.indexes.get(&(self.folded(schema), self.folded(name))).map_or(&[], Vec::as_slice)
+    }
+
+    /// The tables of a database.
+    pub fn within(&self, schema: &str) -> BTreeSet<usize> {
+        let schema = self.folded(schema);
+        self.indexes.iter().filter(|(name, _)| name.0 == schema).flat_map(|(_, indexes)| indexes).copied().collect()
+    }
+}
+
+/// The linked tables of one server.
+pub struct Catalog {
+    /// The link.
+    pub scope: Scope,
+    /// Compares names as the server does.
+    pub names: Names,
+    /// The quoted account of the user.
+    pub account: String,
+    flavor: Flavor,
+    conn: tokio::sync::Mutex<Conn>,
+    /// For each table, the checksum at its last read. `None` requests another read.
+    checksums: Mutex<Vec<Option<String>>>,
+    tables: Mutex<Vec<Option<Arc<Table>>>>,
+}
+
+impl Catalog {
+    /// Connects, and reads no definition yet.
+    pub async fn open(server: &Server, scope: Scope) -> Result<Catalog, Failure> {
+        let mut conn = server.session().await?;
+        let [account, lower_case] = row(&mut conn, "SELECT CURRENT_USER(), @@lower_case_table_names").await?;
+        let (user, host) = account.rsplit_once('@').unwrap_or((&account, "%"));
+        Ok(Catalog {
+            names: Names::new(&scope.tables, lower_case != "0"),
+            account: format!("{}@{}", quoted(user), quoted(host)),
+            flavor: server.flavor,
+            conn: conn.into(),
+            checksums: vec![None; scope.tables.len()].into(),
+            tables: vec![None; scope.tables.len()].into(),
+            scope,
+        })
+    }
+
+    /// The last known definition of a table.
+    pub fn table(&self, index: usize) -> Option<Arc<Table>> {
+        self.tables.lock()[index].clone()
+    }
+
+    /// Makes the next refresh read the definition of a table.
+    pub fn invalidate(&self, index: usize) {
+        self.checksums.lock()[index] = None;
+    }
+
+    /// Reads the definitions that may have changed. Stops the link with all their problems.
+    pub async fn refresh(&self) -> Result<(), Failure> {
+        let mut conn = self.conn.lock().await;
+        let mut problems = BTreeSet::new();
+        for (index, checksum) in self.read_checksums(&mut conn).await?.into_iter().enumerate() {
+            if self.checksums.lock()[index].replace(checksum.clone()) == Some(checksum) {
+                continue;
+            }
+            let found = self.load(&mut conn, index).await;
+            if !found.as_ref().is_ok_and(Vec::is_empty) {
+                self.invalidate(index);
+            }
+            problems.extend(found?);
+        }
+        if problems.is_empty() { Ok(()) } else { Err(Failure::Stop(Vec::from_iter(problems).join("\n"))) }
+    }
+
+    /// Reads one definition, and returns its problems.
+    async fn load(&self, conn: &mut Conn, index: usize) -> Result<Vec<String>, Failure> {
+        let name = &self.scope.tables[index];
+        answer(conn.query_drop("BEGIN")).await?;
+        let loaded = within(QUERY_TIMEOUT, Table::load(conn, self.flavor, &self.scope, name)).await?;
+        answer(conn.query_drop("COMMIT")).await?;
+        // Without the right, the server does not reveal whether the table exists, or which columns the log will have.
+        if loaded.as_ref().is_err_and(is_denied) {
+            let grant = format!("GRANT SELECT ON {}.* TO {};", quoted(&name.schema), self.account);
+            return Ok(vec![format!(
+                "the user may not read all columns of the tables in {}: run\n{grant}",
+                name.schema
+            )]);
+        }
+        let table = loaded.map_err(failure)?;
+        let problems = table.as_ref().map_or(Vec::new(), |table| table.problems(&self.scope, name));
+        if problems.is_empty() {
+            self.tables.lock()[index] = table.map(Arc::new);
+        }
+        Ok(problems)
+    }
+
+    async fn read_checksums(&self, conn: &mut Conn) -> Result<Vec<String>, Failure> {
+        let (schemas, names): (BTreeSet<_>, BTreeSet<_>) = self.names.indexes.keys().cloned().unzip();
+        let query = format!(
+            "SELECT CAST(TABLE_SCHEMA AS BINARY), CAST(TABLE_NAME AS BINARY), SUM(CRC32(CONCAT_WS(' ', ORDINAL_POSITION, \
+             CAST(COLUMN_NAME AS BINARY), COLUMN_TYPE, COLLATION_NAME, COLUMN_KEY))) FROM information_schema.COLUMNS \
+             WHERE TABLE_SCHEMA IN ({}) AND TABLE_NAME IN ({}) GROUP BY 1, 2",
+            repeated("?", schemas.len(), ","),
+            repeated("?", names.len(), ",")
+        );
+        let parameters: Vec<String> = schemas.into_iter().chain(names).collect();
+        let mut checksums = vec![String::new(); self.scope.tables.len()];
+        for [schema, name, checksum] in answer(conn.exec(query, parameters)).await?.iter().map(texts) {
+            self.names.find(&schema, &name).iter().for_each(|index| checksums[*index].clone_from(&checksum));
+        }
+        Ok(checksums)
+    }
+}

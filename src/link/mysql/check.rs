@@ -1,0 +1,97 @@
+//! Checks the settings and the rights that a link needs. Each problem ends with the lines that correct it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use mysql_async::Conn;
+use mysql_async::prelude::Queryable;
+
+use super::binlog::may_read;
+use super::catalog::Catalog;
+use super::connect::{failure, is_denied, within};
+use super::gtid::Flavor;
+use super::server::Server;
+use super::session::{QUERY_TIMEOUT, rows, texts};
+use crate::context::Failure;
+
+const VARIABLES: &str = "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('log_bin', 'binlog_format', 'binlog_row_image', \
+    'binlog_row_metadata', 'binlog_row_value_options', 'gtid_mode', 'gtid_slave_pos', 'log_slave_updates', \
+    'log_replica_updates', 'wsrep_on')";
+const REQUIRED: [(&str, &str); 4] = [
+    ("binlog_format", "ROW"),
+    ("binlog_row_image", "FULL"),
+    ("binlog_row_metadata", "FULL"),
+    ("binlog_row_value_options", ""),
+];
+/// MySQL changes `gtid_mode` only by one step at a time.
+const GTID_MODES: [&str; 4] = ["OFF", "OFF_PERMISSIVE", "ON_PERMISSIVE", "ON"];
+const CONFIGURE: &str = "add this line under [mysqld] in its configuration, and restart it";
+
+/// Stops the link with all problems of the server and its tables.
+pub async fn check(server: &Server, catalog: &Catalog, conn: &mut Conn) -> Result<(), Failure> {
+    let variables = rows(conn, VARIABLES).await?.into_iter().map(|[name, value]| (name, value)).collect();
+    let mut problems = settings(server.flavor, &variables);
+    let mut has_rights = may_read(server).await?;
+    let tables = catalog.refresh().await;
+    match within(QUERY_TIMEOUT, conn.query_first(server.log_query())).await? {
+        Ok(status) => problems.extend(status.iter().flat_map(|status| filters(catalog, texts(status)))),
+        Err(error) if is_denied(&error) => has_rights = false,
+        Err(error) => return Err(failure(error)),
+    }
+    if !has_rights {
+        let grant = format!("GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO {};", catalog.account);
+        problems.push(format!("the user may not read the binary log: run\n{grant}"));
+    }
+    match tables {
+        Err(Failure::Stop(text)) => problems.push(text),
+        other => other?,
+    }
+    if problems.is_empty() { Ok(()) } else { Err(Failure::Stop(problems.join("\n"))) }
+}
+
+fn settings(flavor: Flavor, variables: &BTreeMap<String, String>) -> Vec<String> {
+    let value = |name: &str| variables.get(name).map_or("", String::as_str);
+    let mut problems = Vec::new();
+    if value("log_bin") != "ON" {
+        problems.push(format!("the server writes no binary log: {CONFIGURE}\nlog_bin = binlog"));
+    }
+    let may_replicate = flavor == Flavor::Mysql || !value("gtid_slave_pos").is_empty() || value("wsrep_on") == "ON";
+    let updates = if value("log_replica_updates").is_empty() { "log_slave_updates" } else { "log_replica_updates" };
+    if may_replicate && value(updates) != "ON" {
+        problems.push(format!("the server does not log the changes that it replicates: {CONFIGURE}\n{updates} = ON"));
+    }
+    let (set, keep) = match flavor {
+        Flavor::Mysql => ("SET PERSIST", ""),
+        Flavor::Mariadb => ("SET GLOBAL", " add it to the server's configuration,"),
+    };
+    let wrong = REQUIRED.iter().filter(|(name, required)| value(name) != *required);
+    let lines = wrong.map(|(name, required)| format!("{set} {name} = '{required}';")).collect::<Vec<_>>().join("\n");
+    if !lines.is_empty() {
+        problems
+            .push(format!("the binary log lacks complete rows: run this,{keep} and reconnect the writers\n{lines}"));
+    }
+    if flavor == Flavor::Mysql && value("gtid_mode") != "ON" {
+        let mut text = "GTIDs are off: run each statement on the server and all its replicas before the next one\n\
+                        SET PERSIST enforce_gtid_consistency = ON;"
+            .to_owned();
+        let steps = GTID_MODES.iter().skip_while(|mode| **mode != value("gtid_mode")).skip(1);
+        text.extend(steps.map(|mode| format!("\nSET PERSIST gtid_mode = {mode};")));
+        problems.push(text);
+    }
+    problems
+}
+
+fn filters(catalog: &Catalog, [_, _, only, ignored]: [String; 4]) -> BTreeSet<String> {
+    let names = &catalog.names;
+    let lists = |list: &str, schema: &str| list.split(',').any(|name| names.folded(name) == names.folded(schema));
+    let present = catalog.scope.tables.iter().enumerate().filter(|(index, _)| catalog.table(*index).is_some());
+    present
+        .map(|(_, table)| &table.schema)
+        .filter(|schema| if only.is_empty() { lists(&ignored, schema) } else { !lists(&only, schema) })
+        .map(|schema| {
+            format!(
+                "the binary log omits the database {schema}: remove binlog_do_db and binlog_ignore_db from the server's \
+                 configuration, and restart it"
+            )
+        })
+        .collect()
+}

@@ -1,0 +1,154 @@
+//! Conditions on the primary key that use its index, and compare exactly.
+//!
+//! The server compares a number with a text as two doubles, and two texts by the connection's collation. So each
+//! parameter gets the type of its column. An *operand* is the text of such a parameter: texts and bytes are in
+//! hexadecimal, so that a chunk can also end at a key that is not valid in its character set.
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use mysql_async::Value;
+
+use super::connect::quoted;
+use super::session::repeated;
+use super::table::{Column, Table};
+use super::value::Kind;
+
+/// SQL with its parameters.
+pub type Condition = (String, Vec<Value>);
+
+/// Whether the index orders the column by the numbers of its labels.
+fn has_labels(column: &Column) -> bool {
+    matches!(column.kind, Kind::Enum(..) | Kind::Set(_))
+}
+
+/// The expressions that [`position`] needs after the columns of the table.
+pub fn label_numbers(table: &Table) -> impl Iterator<Item = String> {
+    table.key_columns().filter(|column| has_labels(column)).map(|it| format!("CAST({} AS UNSIGNED)", quoted(&it.name)))
+}
+
+/// The list for `ORDER BY`.
+pub fn order(table: &Table) -> String {
+    let part =
+        |&(index, descends): &(usize, bool)| quoted(&table.columns[index].name) + if descends { " DESC" } else { "" };
+    table.primary.iter().map(part).collect::<Vec<_>>().join(",")
+}
+
+fn order_checksum(table: &Table) -> u32 {
+    crc32fast::hash((order(table) + &table.key_columns().map(Column::fingerprint).collect::<String>()).as_bytes())
+}
+
+/// The position after a row.
+pub fn position(table: &Table, row: &[Value]) -> Option<String> {
+    let mut numbers = row.get(table.columns.len()..)?.iter();
+    let operand = |&(index, _): &(usize, bool)| match (table.columns[index].kind, &row[index]) {
+        (Kind::Enum(..) | Kind::Set(_), _) => text_of(Kind::Integer, numbers.next()?),
+        (Kind::Text(_) | Kind::JsonText(_) | Kind::Bytes, Value::Bytes(bytes)) => Some(hex(bytes)),
+        (kind, value) => text_of(kind, value),
+    };
+    let operands = table.primary.iter().map(operand).collect::<Option<Vec<_>>>()?;
+    serde_json::to_string(&(order_checksum(table), operands)).ok()
+}
+
+/// Selects the rows after a position. `None` if the order of the table has changed since then.
+pub fn after(table: &Table, position: &str) -> Option<Condition> {
+    let (checksum, operands): (u32, Vec<String>) = serde_json::from_str(position).ok()?;
+    if checksum != order_checksum(table) || operands.len() != table.primary.len() {
+        return None;
+    }
+    // `(a, b) > (?, ?)` would read the index from its start.
+    let (mut cases, mut parameters, mut equal) = (Vec::new(), Vec::new(), Condition::default());
+    for (&(index, descends), operand) in table.primary.iter().zip(&operands) {
+        let column = &table.columns[index];
+        let (name, sign) = (quoted(&column.name), if descends { '<' } else { '>' });
+        let kind = if has_labels(column) { Kind::Bit } else { column.kind };
+        let (place, value) = (placeholder(kind, &column.collation), parameter(kind, operand)?);
+        let name = if matches!(column.kind, Kind::Set(_)) { format!("CAST({name} AS UNSIGNED)") } else { name };
+        parameters.extend(equal.1.iter().cloned());
+        if let Kind::Enum(_, labels) = column.kind {
+            // The index serves only equalities of an ENUM.
+            let number: usize = operand.parse().ok()?;
+            let later = (0..=labels).filter(|other| if descends { *other < number } else { *other > number });
+            let later = later.map(|number| format!("{name} = {number} OR ")).collect::<Vec<_>>().concat();
+            cases.push(format!("({}({later}FALSE))", equal.0));
+        } else {
+            cases.push(format!("({}{name} {sign} {place})", equal.0));
+            parameters.push(value.clone());
+        }
+        equal.0 += &format!("{name} = {place} AND ");
+        equal.1.push(value);
+    }
+    Some((cases.join(" OR "), parameters))
+}
+
+/// Selects the rows with these keys, and those that a collation or a cast makes equal. `None` if no key fits the types.
+pub fn among(table: &Table, keys: &[Vec<String>]) -> Option<Condition> {
+    let value = |(column, text): (&Column, &String)| match column.kind {
+        Kind::Text(set) | Kind::JsonText(set) | Kind::Enum(set, _) | Kind::Set(set) => {
+            Some(hex(&set.encode(text)?).into())
+        }
+        Kind::Bytes => Some(hex(&STANDARD.decode(text).ok()?).into()),
+        kind => parameter(kind, text),
+    };
+    let complete = keys.iter().filter(|key| key.len() == table.primary.len());
+    let keys: Vec<Vec<Value>> = complete.filter_map(|key| table.key_columns().zip(key).map(value).collect()).collect();
+    let parts: Vec<_> = table.key_columns().map(|it| (quoted(&it.name), placeholder(it.kind, &it.collation))).collect();
+    let condition = match &parts[..] {
+        [(name, place)] => format!("{name} IN ({})", repeated(place, keys.len(), ",")),
+        _ => {
+            let equal: Vec<_> = parts.iter().map(|(name, place)| format!("{name} = {place}")).collect();
+            repeated(&equal.join(" AND "), keys.len(), " OR ")
+        }
+    };
+    (!keys.is_empty()).then(|| (condition, keys.concat()))
+}
+
+/// The content of a JSON string, or the JSON of anything else.
+pub fn unquoted(json: &str) -> String {
+    if json.starts_with('"') { serde_json::from_str(json).unwrap_or_default() } else { json.to_owned() }
+}
+
+/// The primary key of a row, as [`among`] takes it.
+pub fn key_of(table: &Table, row: &[Value]) -> Option<Vec<String>> {
+    table.primary.iter().map(|&(index, _)| text_of(table.columns[index].kind, row.get(index)?)).collect()
+}
+
+fn text_of(kind: Kind, value: &Value) -> Option<String> {
+    let mut json = Vec::new();
+    kind.write(value, &mut json).ok()?;
+    str::from_utf8(&json).ok().map(unquoted)
+}
+
+fn hex(bytes: &[u8]) -> String {
+    bytes
+        .iter()
+        .flat_map(|byte| [byte >> 4, byte & 15])
+        .filter_map(|digit| char::from_digit(digit.into(), 16))
+        .collect()
+}
+
+fn placeholder(kind: Kind, collation: &str) -> String {
+    match kind {
+        Kind::Text(_) | Kind::JsonText(_) | Kind::Enum(..) | Kind::Set(_) => {
+            let charset = collation.split('_').next().unwrap_or_default();
+            format!("CONVERT(UNHEX(?) USING {}) COLLATE {}", quoted(charset), quoted(collation))
+        }
+        Kind::Bytes => "UNHEX(?)".into(),
+        Kind::Bit => "CAST(? AS UNSIGNED)".into(),
+        Kind::Decimal(precision, scale) => format!("CAST(? AS DECIMAL({precision},{scale}))"),
+        // Without CONCAT, MySQL converts the parameter by other rules, and reads 00:00:00.02 as 02:00:00.
+        Kind::Date => "CAST(CONCAT(?) AS DATE)".into(),
+        Kind::Datetime(decimals) | Kind::Timestamp(decimals) => format!("CAST(CONCAT(?) AS DATETIME({decimals}))"),
+        Kind::Time(decimals) => format!("CAST(CONCAT(?) AS TIME({decimals}))"),
+        _ => "?".into(),
+    }
+}
+
+fn parameter(kind: Kind, operand: &str) -> Option<Value> {
+    match kind {
+        Kind::Integer | Kind::Bit => operand.parse().map(Value::Int).or(operand.parse().map(Value::UInt)).ok(),
+        Kind::Float => operand.parse::<f32>().ok().filter(|it| it.is_finite()).map(|it| Value::Double(it.into())),
+        Kind::Double => operand.parse::<f64>().ok().filter(|it| it.is_finite()).map(Value::Double),
+        Kind::Datetime(_) | Kind::Timestamp(_) => Some(operand.trim_end_matches('Z').replace('T', " ").into()),
+        _ => Some(operand.into()),
+    }
+}

@@ -1,0 +1,158 @@
+//! Converts values to JSON. The log decodes each value to the form that a prepared statement returns, so both use this.
+
+use std::fmt::Arguments;
+use std::io::Write;
+use std::net::IpAddr;
+
+use mysql_async::Value;
+use serde::Serialize;
+use serde::de::IgnoredAny;
+
+use super::charset::Charset;
+use crate::source::{write_base64, write_text};
+
+/// Why a value has no JSON.
+pub const INVALID: &str = "its value is not valid for its type or its character set";
+
+/// The type of a column, as far as JSON and the order of keys depend on it. Times have their number of decimals.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Kind {
+    /// The integers, and YEAR.
+    Integer,
+    /// FLOAT.
+    Float,
+    /// DOUBLE.
+    Double,
+    /// DECIMAL, with its precision and its scale.
+    Decimal(u8, u8),
+    /// BIT.
+    Bit,
+    /// DATE.
+    Date,
+    /// DATETIME.
+    Datetime(u8),
+    /// TIMESTAMP.
+    Timestamp(u8),
+    /// TIME.
+    Time(u8),
+    /// CHAR, VARCHAR and TEXT.
+    Text(Charset),
+    /// ENUM, with its number of labels.
+    Enum(Charset, usize),
+    /// SET.
+    Set(Charset),
+    /// BINARY, VARBINARY and BLOB.
+    Bytes,
+    /// MySQL's JSON.
+    Json,
+    /// MariaDB's JSON: a text with the constraint `json_valid`.
+    JsonText(Charset),
+    /// MariaDB's UUID.
+    Uuid,
+    /// MariaDB's INET4 and INET6.
+    Inet,
+    /// A type or a character set that a link must exclude.
+    Other,
+}
+
+impl Kind {
+    /// Appends the JSON of a value.
+    pub fn write(self, value: &Value, out: &mut Vec<u8>) -> Result<(), String> {
+        self.try_write(value, out).ok_or_else(|| INVALID.to_owned())
+    }
+
+    fn try_write(self, value: &Value, out: &mut Vec<u8>) -> Option<()> {
+        match (self, value) {
+            (_, Value::NULL) => out.extend_from_slice(b"null"),
+            (Kind::Integer, Value::Int(number)) => serde_json::to_writer(out, number).ok()?,
+            (Kind::Integer, Value::UInt(number)) => serde_json::to_writer(out, number).ok()?,
+            (Kind::Float, Value::Float(number)) => write_float(*number, out)?,
+            (Kind::Double, Value::Double(number)) => write_float(*number, out)?,
+            (_, Value::Bytes(bytes)) => self.write_bytes(bytes, out)?,
+            (Kind::Date, Value::Date(year, month, day, ..)) => write!(out, "\"{year:04}-{month:02}-{day:02}\"").ok()?,
+            (Kind::Datetime(decimals) | Kind::Timestamp(decimals), &Value::Date(year, month, day, h, m, s, micros)) => {
+                let (separator, zone) = match self {
+                    _ if month == 0 || day == 0 => (' ', ""),
+                    Kind::Timestamp(_) => ('T', "Z"),
+                    _ => ('T', ""),
+                };
+                let whole = format_args!("{year:04}-{month:02}-{day:02}{separator}{h:02}:{m:02}:{s:02}");
+                write_time(whole, micros, decimals, zone, out)?;
+            }
+            (Kind::Time(decimals), &Value::Time(is_negative, days, h, m, s, micros)) => {
+                let (sign, hours) = (if is_negative { "-" } else { "" }, u64::from(days) * 24 + u64::from(h));
+                write_time(format_args!("{sign}{hours:02}:{m:02}:{s:02}"), micros, decimals, "", out)?;
+            }
+            _ => return None,
+        }
+        Some(())
+    }
+
+    fn write_bytes(self, bytes: &[u8], out: &mut Vec<u8>) -> Option<()> {
+        let text = || str::from_utf8(bytes).ok();
+        match self {
+            Kind::Text(charset) | Kind::Enum(charset, _) | Kind::Set(charset) => {
+                write_text(&charset.decode(bytes)?, out)
+            }
+            Kind::Bytes => write_base64(bytes, out),
+            Kind::Decimal(..) => write_decimal(text()?, out)?,
+            Kind::Bit => serde_json::to_writer(out, &big_endian(bytes)?).ok()?,
+            Kind::Json => write_compact(text()?, out),
+            Kind::JsonText(charset) => {
+                let text = charset.decode(bytes)?;
+                serde_json::from_str::<IgnoredAny>(&text).ok()?;
+                write_compact(&text, out);
+            }
+            Kind::Uuid => write_text(text()?, out),
+            Kind::Inet => write!(out, "\"{}\"", text()?.parse::<IpAddr>().ok()?).ok()?,
+            _ => return None,
+        }
+        Some(())
+    }
+}
+
+/// The number in up to eight bytes.
+pub fn big_endian(bytes: &[u8]) -> Option<u64> {
+    (bytes.len() <= 8).then(|| bytes.iter().fold(0, |number, byte| (number << 8) | u64::from(*byte)))
+}
+
+fn write_float<T: Copy + Into<f64> + Serialize>(number: T, out: &mut Vec<u8>) -> Option<()> {
+    match number.into() {
+        f64::INFINITY => write_text("Infinity", out),
+        f64::NEG_INFINITY => write_text("-Infinity", out),
+        other if other.is_nan() => write_text("NaN", out),
+        _ => serde_json::to_writer(out, &number).ok()?,
+    }
+    Some(())
+}
+
+/// Appends a decimal without the leading zeros of ZEROFILL, which JSON forbids.
+pub fn write_decimal(text: &str, out: &mut Vec<u8>) -> Option<()> {
+    let (sign, digits) = text.strip_prefix('-').map_or(("", text), |digits| ("-", digits));
+    if digits.splitn(2, '.').any(|part| part.is_empty() || !part.bytes().all(|byte| byte.is_ascii_digit())) {
+        return None;
+    }
+    let digits = digits.trim_start_matches('0');
+    let zero = if digits.is_empty() || digits.starts_with('.') { "0" } else { "" };
+    [sign, zero, digits].iter().for_each(|part| out.extend_from_slice(part.as_bytes()));
+    Some(())
+}
+
+fn write_time(whole: Arguments<'_>, micros: u32, decimals: u8, zone: &str, out: &mut Vec<u8>) -> Option<()> {
+    let (fraction, width) = (micros / 10u32.pow(6u32.checked_sub(decimals.into())?), usize::from(decimals));
+    if width == 0 { write!(out, "\"{whole}{zone}\"") } else { write!(out, "\"{whole}.{fraction:0width$}{zone}\"") }.ok()
+}
+
+/// Appends JSON without its white space. Numbers keep their digits.
+fn write_compact(json: &str, out: &mut Vec<u8>) {
+    let (mut is_in_text, mut is_escaped) = (false, false);
+    for byte in json.bytes() {
+        match byte {
+            ..=b' ' if !is_in_text => {}
+            b'\n' => out.extend_from_slice(br"\n"),
+            _ => out.push(byte),
+        }
+        is_in_text ^= byte == b'"' && !is_escaped;
+        is_escaped = byte == b'\\' && !is_escaped;
+    }
+}
