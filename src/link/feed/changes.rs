@@ -63,10 +63,11 @@ impl Writer<'_> {
                     self.add_change(first + *table, &row.key, row.value.as_ref().map(Some), stored)?;
                 }
             }
-            EventKind::Altered(tables) if is_new => {
+            // Also if some range has the event: an earlier runner may have read the transaction as rows.
+            EventKind::Altered(tables) => {
                 tables.iter().for_each(|table| self.position.plan.make_stale(first + table));
             }
-            EventKind::Altered(_) | EventKind::Passed => {}
+            EventKind::Passed => {}
         }
         self.position.cursors[server].add(span);
         Ok(())
@@ -86,10 +87,8 @@ impl Writer<'_> {
         } else {
             self.saver.progress.lock().letters.remove(key.as_bytes(), self.origins.name(table));
         }
-        let Some(key) = key.valid() else {
-            self.keyless_changes += 1;
-            return Ok(());
-        };
+        self.recent.note(table, key.as_bytes());
+        let Some(key) = key.valid() else { return Ok(()) };
         let (value, document) = (self.value(stored, key), document.unwrap_or_default());
         let edit = self.origins.edit(value, table, document, true);
         let is_of_another_table = document.is_none() && value.is_some() && edit.value.as_ref() == value;

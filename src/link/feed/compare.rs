@@ -7,6 +7,7 @@ use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
 use trivet_base::types::{Difference, Timestamp, Verification};
 
+use super::origins::Edit;
 use super::writer::{Stored, Writer};
 use crate::context::Failure;
 use crate::source::{SourceKey, SourceRow};
@@ -70,6 +71,7 @@ impl Writer<'_> {
                 stored = self.read_for(&slice[..done]).await?;
                 written.retain(|key, value| self.value(&stored, key) == value.as_ref());
                 probes.extend(slice[..done].iter().filter_map(|finding| self.probe(finding, &stored)));
+                self.flush().await?;
             }
             corrected += written.len() as u64;
             findings = &findings[done..];
@@ -88,7 +90,8 @@ impl Writer<'_> {
         let Some(key) = finding.key.valid() else { return Ok(true) };
         let value = self.value(stored, key);
         let edit = self.origins.edit(value, finding.table, finding.document(), false);
-        if edit.value.as_ref() == value {
+        // A client can have set a time to live before the link was created.
+        if edit.value.as_ref() == value && stored.get(key).is_none_or(|stored| stored.expires_ms.is_none()) {
             return Ok(true);
         }
         if later.is_none() {
@@ -97,12 +100,20 @@ impl Writer<'_> {
         Ok(later.is_none())
     }
 
-    fn probe(&self, finding: &Finding, stored: &Stored) -> Option<Probe> {
-        let key = finding.key.valid().filter(|_| self.origins.are_several())?;
-        let value = self.value(stored, key);
-        let differs = self.origins.edit(value, finding.table, finding.document(), false).value.as_ref() != value;
-        let document = finding.document().or(value).filter(|_| differs)?;
-        Some(Probe { table: Some(finding.table), key: key.clone(), document: document.clone() })
+    /// What to read again, if the key still differs. Another table can keep changing its own row with this key, so that
+    /// no round would succeed. Such a key joins the open batch as an orphan instead.
+    fn probe(&mut self, finding: &Finding, stored: &Stored) -> Option<Probe> {
+        let (table, key) = (finding.table, finding.key.valid().filter(|_| self.origins.are_several())?.clone());
+        let value = self.value(stored, &key);
+        let edit = self.origins.edit(value, table, finding.document(), false);
+        let document = finding.document().or(value).filter(|_| edit.value.as_ref() != value)?.clone();
+        let is_of_another_table = self.origins.holders(value).first().is_some_and(|owner| *owner != table);
+        if !is_of_another_table || finding.value.is_err() || self.is_full() {
+            return Some(Probe { table: Some(table), key, document });
+        }
+        let edit = Edit { value: value.cloned(), orphans: vec![(table, document)], ..edit };
+        self.push(key, edit);
+        None
     }
 
     /// Counts the differences. A row is also missing if the row of another table has its key.

@@ -9,6 +9,7 @@ use trivet_client::{Client, Table};
 use super::origins::{Origins, has_origin};
 use super::position::{Plan, Position};
 use super::ranges::{Batch, Ranges};
+use super::recent::Recent;
 use super::servers::{Schemas, Servers};
 use super::writer::Writer;
 use crate::context::{Context, Failure};
@@ -24,7 +25,7 @@ pub struct Feeder<'a> {
     /// Its dead letters and its status.
     pub saver: &'a Saver,
     /// Its sources.
-    pub servers: Servers,
+    pub servers: Arc<Servers>,
     /// The writer. Its batch is empty whenever the lock is free.
     pub writer: Mutex<Writer<'a>>,
     /// The schemas that the plan knows. Lock them before the writer.
@@ -47,8 +48,8 @@ impl<'a> Feeder<'a> {
         let mut ranges = Ranges::claim(&table, context).await?;
         // The two keys of one change must fit into a feed.
         ranges.value_bytes_max = ranges.value_bytes_max.min((FEED_BYTES_MAX / 3).saturating_sub(ranges.key_bytes_max));
-        let servers = Servers::connect(sources, context).await?;
-        let schemas = servers.describe().await?;
+        let servers = Arc::new(Servers::connect(sources, context).await?);
+        let schemas = Arc::new(servers.describe().await?);
 
         let mut position = ranges.positions().max_by_key(|it| it.plan.order()).cloned().unwrap_or_default();
         let mut ahead = position.cursors.clone();
@@ -72,12 +73,23 @@ impl<'a> Feeder<'a> {
         let logs = servers.all((0..servers.sources.len()).map(follow).collect()).await?;
         let origins = Origins::new(servers.origins(), ranges.value_bytes_max);
         let (applied, batch) = (watch::Sender::new(position.cursors.clone()), Batch::default());
-        let (has_bad_row, keyless_changes) = (false, 0);
-        let mut writer =
-            Writer { context, saver, table, ranges, origins, position, ahead, batch, has_bad_row, keyless_changes };
+        let mut writer = Writer {
+            context,
+            saver,
+            table,
+            ranges,
+            origins,
+            position,
+            ahead,
+            batch,
+            has_bad_row: false,
+            recent: Recent::default(),
+            servers: servers.clone(),
+            schemas: schemas.clone(),
+        };
         note_schemas(&mut writer, &servers, None, &schemas)?;
         writer.flush_all().await?;
-        let (writer, schemas) = (Mutex::new(writer), Mutex::new(Arc::new(schemas)));
+        let (writer, schemas) = (Mutex::new(writer), Mutex::new(schemas));
         Ok((Feeder { client, context, saver, servers, writer, schemas, applied, recovered: Once::new() }, logs))
     }
 
@@ -110,10 +122,10 @@ impl<'a> Feeder<'a> {
     /// Reads the schemas, and plans a copy of each table that is new or has changed.
     pub async fn refresh_schemas(&self) -> Result<(), Failure> {
         let mut known = self.schemas.lock().await;
-        let schemas = self.servers.describe().await?;
-        if schemas != **known {
+        let schemas = Arc::new(self.servers.describe().await?);
+        if schemas != *known {
             note_schemas(&mut *self.writer.lock().await, &self.servers, Some(&known), &schemas)?;
-            *known = Arc::new(schemas);
+            *known = schemas;
         }
         Ok(())
     }
@@ -155,7 +167,7 @@ fn note_schemas(
     writer: &mut Writer<'_>,
     servers: &Servers,
     known: Option<&Schemas>,
-    schemas: &Schemas,
+    schemas: &Arc<Schemas>,
 ) -> Result<(), Failure> {
     let (plan, link) = (&mut writer.position.plan, &writer.context.name);
     if let Some(name) = plan.present.iter().find(|it| schemas[*it].is_none()).and_then(|it| writer.origins.name(it)) {
@@ -177,6 +189,7 @@ fn note_schemas(
     }
     plan.present = (0..schemas.len()).filter(|table| schemas[*table].is_some()).collect();
     plan.schemas = checksums;
+    writer.schemas = schemas.clone();
     Ok(())
 }
 

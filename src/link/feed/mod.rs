@@ -12,7 +12,9 @@
 //! | `ranges` | claims the ranges, and sends each its part of a batch |
 //! | `origins` | decides between source tables that have the same key |
 //! | `servers` | calls the sources, and checks their tables against the definition |
+//! | `recent` | remembers which rows the logs have changed |
 //! | `writer` | collects a batch, and saves its dead letters first |
+//! | `orphans` | looks up the rows that other tables have under a key |
 //! | `changes` | applies the events of the logs |
 //! | `compare` | compares rows of a source with the table, and repairs or counts the differences |
 //! | `feeder` | the start of a link, and the state that its activities share |
@@ -31,8 +33,10 @@ mod compare;
 mod feeder;
 mod marks;
 mod origins;
+mod orphans;
 mod position;
 mod ranges;
+mod recent;
 mod rounds;
 mod servers;
 mod sweep;

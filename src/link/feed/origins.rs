@@ -2,7 +2,7 @@
 //!
 //! The logs of two servers have no common order. If a row moves from A to B, the runner can see the insertion into B,
 //! then an earlier update in A, and then the deletion from A. So a document names the table that it comes from, and all
-//! other tables that have its key. If the row of the first one disappears, the others are copied again.
+//! other tables that have its key. If the row of the first one disappears, the others are looked up.
 
 use std::collections::HashMap;
 
@@ -38,8 +38,8 @@ pub struct Edit {
     pub value: Option<Bytes>,
     /// Whether a further table has the key now.
     pub is_collision: bool,
-    /// The tables that have the key, although it has no value now.
-    pub orphans: Vec<usize>,
+    /// The tables in which the key must be looked up, each with a document that has the primary key.
+    pub orphans: Vec<(usize, Bytes)>,
 }
 
 /// Whether a link has written this value.
@@ -89,7 +89,10 @@ impl Origins {
         };
         let is_collision = document.is_some() && !holders.contains(&table);
         let value = match document {
-            None if holders[0] == table => return Edit { orphans: others, ..Edit::default() },
+            None if holders[0] == table => {
+                let orphans = others.into_iter().map(|other| (other, stored.clone())).collect();
+                return Edit { orphans, ..Edit::default() };
+            }
             Some(document) if is_change || holders[0] == table => self.with_holders(document, table, others),
             _ => {
                 others.extend(document.map(|_| table));
@@ -127,7 +130,7 @@ mod tests {
                 tables[table] = (choice < 3).then(|| format!(r#"{{"step":{step},"_from":"t{table}"}}"#).into());
                 let edit = origins.edit(stored.as_ref(), table, tables[table].as_ref(), true);
                 stored = edit.value;
-                for orphan in edit.orphans {
+                for (orphan, _) in edit.orphans {
                     stored = origins.edit(stored.as_ref(), orphan, tables[orphan].as_ref(), false).value;
                 }
 

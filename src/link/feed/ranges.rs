@@ -35,6 +35,11 @@ pub struct Batch {
     pub seen: Option<Timestamp>,
     /// Whether ranges without rows get a feed too.
     pub is_for_all: bool,
+    /// For each source table, the keys of `rows` to look up before the write, each with a document that has the primary
+    /// key. `bytes` includes these documents, as an estimate of the rows.
+    pub orphans: BTreeMap<usize, BTreeMap<Bytes, Bytes>>,
+    /// Whether the batch deletes rows that the sources still have.
+    pub removes_marks: bool,
 }
 
 /// The version of an acknowledged feed of each range, by the bounds of the range.
@@ -89,6 +94,9 @@ impl Ranges {
 
     /// Writes a batch that leads to `to`. Returns false if a shard may have skipped a row.
     pub async fn write(&mut self, batch: &Batch, to: &Position) -> Result<bool, Failure> {
+        if batch.removes_marks {
+            self.marks.clear();
+        }
         let (mut pauses, mut attempts) = (Backoff::new(PAUSE_FIRST, PAUSE_LONGEST), 1);
         loop {
             match self.attempt(batch, to).await {
@@ -114,10 +122,15 @@ impl Ranges {
             parts[self.index_of(&self.layout.encode(key))].push((key.clone(), value.clone()));
         }
         let (table, mut calls) = (&self.table, Vec::new());
-        for (index, rows) in parts.into_iter().enumerate() {
-            if self.ranges[index].1.plan.order() < to.plan.order() && (batch.is_for_all || !rows.is_empty()) {
+        for (index, mut rows) in parts.into_iter().enumerate() {
+            if self.ranges[index].1.plan.order() >= to.plan.order() {
+                // The range has its part. After a lost answer, only another feed brings a version.
+                rows.clear();
+            }
+            if batch.is_for_all || !rows.is_empty() {
                 let (feed, position) = self.empty_feed(index, to)?;
-                let feed = Feed { rows, seen: batch.seen, ..feed };
+                let mark = if batch.removes_marks { Some(Timestamp::ZERO) } else { feed.mark };
+                let feed = Feed { rows, mark, seen: batch.seen, ..feed };
                 calls.push(async move { (index, position, feed.to.clone(), table.feed(feed).await) });
             }
         }

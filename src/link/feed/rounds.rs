@@ -7,16 +7,16 @@
 //! If a key then has no version after the snapshot, its row has not changed between steps 1 and 3. So the row that was
 //! read is the one that the table must have.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::HashMap;
 
 use bytes::Bytes;
-use serde_json::value::RawValue;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{ScanRequest, Timestamp};
 
 use super::compare::{Finding, Probe};
 use super::feeder::Feeder;
 use super::position::{Step, TableSet};
+use super::recent::{Changed, Recent};
 use crate::context::Failure;
 use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX, Cursor, SourceKey, SourceRow};
 
@@ -27,8 +27,8 @@ pub struct Round<'a, 'link> {
     unread: Vec<Option<Cursor>>,
     /// The snapshot.
     pub seen: Timestamp,
-    /// The writer's count of changed rows without a key, at the snapshot.
-    pub keyless_changes: u64,
+    /// The writer's count of changed rows, at the snapshot.
+    changes: u64,
     /// What the round has read.
     pub findings: Vec<Finding>,
 }
@@ -39,7 +39,7 @@ impl<'a, 'link> Round<'a, 'link> {
         let seen = feeder.client.snapshot(&[feeder.context.link.table()]).await?;
         let writer = feeder.writer.lock().await;
         let unread = writer.position.cursors.iter().zip(&writer.ahead).map(|(all, some)| Some(all.union(some)));
-        Ok(Round { feeder, unread: unread.collect(), seen, keyless_changes: writer.keyless_changes, findings: vec![] })
+        Ok(Round { feeder, unread: unread.collect(), seen, changes: writer.recent.count(), findings: vec![] })
     }
 
     /// Takes a step of a sweep over these tables, and returns the next one.
@@ -58,13 +58,20 @@ impl<'a, 'link> Round<'a, 'link> {
         Ok(())
     }
 
+    /// Forgets the bad rows that the logs have changed since the snapshot, because the logs decide on their dead letters.
+    /// Returns all rows that have changed.
+    pub fn forget_changed_bad_rows(&mut self, recent: &Recent) -> Changed {
+        let changed = recent.since(self.changes);
+        self.findings.retain(|it| it.value.is_ok() || !changed.contains(it.table, it.key.as_bytes()));
+        changed
+    }
+
     /// Prepares a read of a table. Returns its server, and the index of its name.
     async fn open(&mut self, table: usize) -> Result<(usize, usize), Failure> {
         let servers = &self.feeder.servers;
         let server = table / servers.names;
         if let Some(applied) = self.unread[server].take().filter(|_| !planted::is(Bug::SweepBeforeVisible)) {
-            servers.named(server, servers.tables(server).wait_until_visible(&applied)).await?;
-            self.feeder.context.error.clear();
+            servers.wait_until_visible(server, &applied).await?;
         }
         Ok((server, table % servers.names))
     }
@@ -117,26 +124,17 @@ impl<'a, 'link> Round<'a, 'link> {
         probes.sort_by_key(|probe| probe.table);
         for group in probes.chunk_by(|one, other| one.table == other.table).collect::<Vec<_>>() {
             let Some((table, Some(schema))) = group[0].table.map(|table| (table, &schemas[table])) else { continue };
-            let keys: Vec<_> = group.iter().filter_map(|probe| fields(&probe.document, &schema.primary)).collect();
-            let (server, name) = self.open(table).await?;
-            for keys in keys.chunks(CHUNK_ROWS_MAX) {
-                let found = servers.named(server, servers.tables(server).look_up(name, keys)).await?;
-                rows.extend(found.into_iter().filter_map(|row| Some(((Some(table), row.key.valid()?.clone()), row))));
-            }
+            self.open(table).await?;
+            let documents = group.iter().map(|probe| &probe.document).collect();
+            rows.insert(Some(table), servers.look_up(table, schema, documents).await?);
         }
         let writer = self.feeder.writer.lock().await;
         for Probe { table, key, .. } in probes {
             // The absence from any table removes a row that belongs to none.
-            let (row, table) = (rows.get(&(table, key.clone())).cloned(), table.unwrap_or_default());
+            let (row, table) = (rows.get(&table).and_then(|rows| rows.get(&key)).cloned(), table.unwrap_or_default());
             let absent = Finding { table, key: SourceKey::Valid(key), value: Ok(None) };
             self.findings.push(row.map_or(absent, |row| writer.finding(table, row)));
         }
         Ok(())
     }
-}
-
-/// The JSON of some fields of a document. `None` if it lacks one, as after a change of the primary key.
-fn fields(document: &[u8], names: &[String]) -> Option<Vec<String>> {
-    let all: BTreeMap<String, &RawValue> = serde_json::from_slice(document).ok()?;
-    names.iter().map(|name| Some(all.get(name)?.get().to_owned())).collect()
 }

@@ -1,10 +1,14 @@
 //! The connected sources of a link, and the checks of their tables against its definition.
 
+use std::collections::{BTreeMap, HashMap};
+
+use bytes::Bytes;
 use futures::future::{join_all, try_join_all};
+use serde_json::value::RawValue;
 use trivet_base::types::Template;
 
 use crate::context::{Context, Failure};
-use crate::source::{Call, Cursor, Schema, Scope, Shape, Source, Sources, Tables};
+use crate::source::{CHUNK_ROWS_MAX, Call, Cursor, Schema, Scope, Shape, Source, SourceRow, Sources, Tables};
 
 /// The schema of each table of each server, or `None` if the server lacks it.
 pub type Schemas = Vec<Option<Schema>>;
@@ -58,6 +62,29 @@ impl Servers {
         self.sources[server].tables().expect("only links from databases name tables")
     }
 
+    /// Waits until new reads of a database see this part of its log.
+    pub async fn wait_until_visible(&self, server: usize, applied: &Cursor) -> Result<(), Failure> {
+        self.named(server, self.tables(server).wait_until_visible(applied)).await?;
+        self.scopes[server].context.error.clear();
+        Ok(())
+    }
+
+    /// Reads the rows of a table that have the primary keys of these documents. Returns them by their keys in Trivet.
+    pub async fn look_up(
+        &self,
+        table: usize,
+        schema: &Schema,
+        documents: Vec<&Bytes>,
+    ) -> Result<HashMap<Bytes, SourceRow>, Failure> {
+        let keys: Vec<_> = documents.into_iter().filter_map(|document| fields(document, &schema.primary)).collect();
+        let (server, mut rows) = (table / self.names, HashMap::new());
+        for keys in keys.chunks(CHUNK_ROWS_MAX) {
+            let found = self.named(server, self.tables(server).look_up(table % self.names, keys)).await?;
+            rows.extend(found.into_iter().filter_map(|row| Some((row.key.valid()?.clone(), row))));
+        }
+        Ok(rows)
+    }
+
     /// The value of `_from` for each table.
     pub fn origins(&self) -> Vec<String> {
         self.scopes.iter().flat_map(|scope| (0..self.names).map(|name| scope.origin(name))).collect()
@@ -98,6 +125,12 @@ impl Servers {
             None => Ok(()),
         }
     }
+}
+
+/// The JSON of some fields of a document. `None` if it lacks one, as after a change of the primary key.
+fn fields(document: &[u8], names: &[String]) -> Option<Vec<String>> {
+    let all: BTreeMap<String, &RawValue> = serde_json::from_slice(document).ok()?;
+    names.iter().map(|name| Some(all.get(name)?.get().to_owned())).collect()
 }
 
 fn check_key(scope: &Scope, name: usize, schema: &Schema) -> Result<(), Failure> {

@@ -24,8 +24,8 @@ const IDLE_EVERY: Duration = Duration::from_millis(100);
 /// A regular repair pauses this many times as long as it works, up to the maximum.
 const SLOW_PAUSE_FACTOR: u32 = 9;
 const SLOW_PAUSE_MAX: Duration = Duration::from_secs(2);
-/// How often a sweep reads a key again that the logs keep changing.
-const REREADS_MAX: usize = 3;
+/// How often a sweep reads a key again that other tables keep inserting and deleting.
+const REREADS_MAX: usize = 16;
 
 /// The sweeps that write.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -134,7 +134,10 @@ async fn repair<'a, 'link>(
         if writer.position.plan.stale != *stale {
             return Ok(false);
         }
-        let (corrected, probes) = writer.repair(&round.findings, round.seen).await?;
+        let changed = round.forget_changed_bad_rows(&writer.recent);
+        let (corrected, mut probes) = writer.repair(&round.findings, round.seen).await?;
+        // The log of a row's own table has brought its present state.
+        probes.retain(|probe| probe.table.is_none_or(|table| !changed.contains(table, &probe.key)));
         let plan = &mut writer.position.plan;
         plan.counts.rows += corrected;
         plan.counts.mismatches += if kind == Kind::Copy { 0 } else { corrected };
@@ -175,12 +178,13 @@ async fn verify(feeder: &Feeder<'_>) -> Result<(), Failure> {
     while step != Step::End {
         let mut round = Round::begin(feeder).await?;
         step = round.read(&tables, step).await?;
-        round.settle().await?;
+        // A row that has moved here collides until the log of its former server brings the deletion.
+        feeder.until_applied(&feeder.servers.ends(|_| true).await?).await;
         let writer = feeder.writer.lock().await;
         if !writer.position.plan.is_complete() {
             return Ok(());
         }
-        if writer.keyless_changes != round.keyless_changes {
+        if !round.forget_changed_bad_rows(&writer.recent).is_complete {
             // Rows without a key have no versions that would show which of them have changed.
             round.findings.retain(|finding| finding.key.valid().is_some());
         }

@@ -1,6 +1,7 @@
 //! Collects the rows of a batch, and writes them after their dead letters.
 
 use std::collections::HashMap;
+use std::sync::Arc;
 
 use bytes::Bytes;
 use trivet_base::types::{FEED_BYTES_MAX, FEED_ROWS_MAX, OnBadRow, Versioned};
@@ -9,6 +10,8 @@ use trivet_client::Table;
 use super::origins::{Edit, Origins};
 use super::position::{Counts, Position};
 use super::ranges::{Batch, Ranges};
+use super::recent::Recent;
+use super::servers::{Schemas, Servers};
 use crate::context::{Context, Failure};
 use crate::letters::{DeadLetter, LETTERS_MAX};
 use crate::progress::Saver;
@@ -32,6 +35,10 @@ pub struct Writer<'a> {
     pub table: Table,
     /// The ranges of the table.
     pub ranges: Ranges,
+    /// The sources.
+    pub servers: Arc<Servers>,
+    /// The schemas that the plan knows.
+    pub schemas: Arc<Schemas>,
     /// The source tables.
     pub origins: Origins,
     /// The position after the open batch. Between batches, each range has all its rows up to there.
@@ -42,8 +49,8 @@ pub struct Writer<'a> {
     pub batch: Batch,
     /// Whether the open batch has a new dead letter.
     pub has_bad_row: bool,
-    /// How many rows without a key the logs have changed.
-    pub keyless_changes: u64,
+    /// The rows that the logs have changed.
+    pub recent: Recent,
 }
 
 impl Writer<'_> {
@@ -107,7 +114,10 @@ impl Writer<'_> {
         let (plan, length) = (&mut self.position.plan, edit.value.as_ref().map_or(0, Bytes::len));
         plan.largest = plan.largest.max(length);
         plan.counts.collisions += u64::from(edit.is_collision);
-        edit.orphans.into_iter().for_each(|table| plan.make_stale(table));
+        for (table, document) in edit.orphans {
+            self.batch.bytes += document.len();
+            self.batch.orphans.entry(table).or_default().insert(key.clone(), document);
+        }
         self.batch.bytes += key.len() + length;
         self.batch.rows.insert(key, edit.value);
     }
@@ -120,6 +130,7 @@ impl Writer<'_> {
 
     /// Writes the open batch. Returns false if a shard may have skipped a row.
     pub async fn flush(&mut self) -> Result<bool, Failure> {
+        self.look_up_orphans().await?;
         let mut batch = std::mem::take(&mut self.batch);
         let stops = std::mem::take(&mut self.has_bad_row) && self.context.link.on_bad_row == OnBadRow::Stop;
         batch.is_for_all |= stops;
