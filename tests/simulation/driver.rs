@@ -26,7 +26,7 @@ const FAILURES_MAX: usize = 3;
 
 /// Minimum number of each event in a batch of 200 seeds, scaled for other batch sizes. A batch with fewer events proves
 /// too little, so it fails.
-const FLOORS: &[(&str, u64)] = &[
+pub const FLOORS: &[(&str, u64)] = &[
     ("crashes", 150),
     ("crashes that lost unsynced writes", 40),
     ("leader elections", 1_000),
@@ -115,11 +115,11 @@ const FLOORS: &[(&str, u64)] = &[
     ("bad documents deleted because views had stopped", 3),
 ];
 
-/// The seeds in `TRIVET_SEEDS`, written as `from..to`.
-pub fn range() -> Option<Range<u64>> {
-    let text = std::env::var("TRIVET_SEEDS").ok()?;
+/// The seeds in an environment variable, written as `from..to`.
+pub fn range(variable: &str) -> Option<Range<u64>> {
+    let text = std::env::var(variable).ok()?;
     let parsed = text.split_once("..").and_then(|(from, to)| Some(from.trim().parse().ok()?..to.trim().parse().ok()?));
-    Some(parsed.unwrap_or_else(|| panic!("TRIVET_SEEDS={text} is not of the form from..to")))
+    Some(parsed.unwrap_or_else(|| panic!("{variable}={text} is not of the form from..to")))
 }
 
 /// The seed in `TRIVET_SEED`.
@@ -230,8 +230,8 @@ fn child(seed: u64, scenario: Option<Scenario>, bug: Option<Bug>, trace: bool) -
 }
 
 /// Runs a seed and returns its trace.
-pub fn trace(seed: u64) -> String {
-    let (said, passed) = child(seed, None, None, true);
+pub fn trace(seed: u64, scenario: Option<Scenario>) -> String {
+    let (said, passed) = child(seed, scenario, None, true);
     assert!(passed, "{said}");
     let trace = said.lines().skip_while(|line| !line.contains("seed ")).take_while(|line| !line.starts_with("PASSED"));
     trace.map(|line| format!("{line}\n")).collect()
@@ -338,9 +338,9 @@ impl Ran {
         self.counts.get(what).copied().unwrap_or(0)
     }
 
-    /// Panics if a count is below its minimum in `FLOORS`.
-    pub fn floors(&self) {
-        let missed = FLOORS.iter().filter_map(|(what, least)| {
+    /// Panics if a count is below its minimum, which is given for 200 seeds.
+    pub fn floors(&self, floors: &[(&str, u64)]) {
+        let missed = floors.iter().filter_map(|(what, least)| {
             let least = least * self.seeds / 200;
             let seen = self.count(what);
             (seen < least).then(|| format!("{what}: {seen} of at least {least}"))

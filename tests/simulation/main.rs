@@ -23,6 +23,7 @@ mod first_candidate;
 mod flood;
 mod follow;
 mod invariants;
+mod links;
 mod nemesis;
 mod network;
 mod oracle;
@@ -55,10 +56,10 @@ fn seeds() {
     if let Some(seed) = driver::seed() {
         return driver::one_seed(seed);
     }
-    let batch = Batch::of(driver::range().unwrap_or(SEEDS)).run();
+    let batch = Batch::of(driver::range("TRIVET_SEEDS").unwrap_or(SEEDS)).run();
     assert!(batch.failures.is_empty(), "{}", batch.report());
     println!("{}", batch.report());
-    batch.floors();
+    batch.floors(driver::FLOORS);
 }
 
 /// The first candidate of a new shard loses its disk after the other replicas have voted.
@@ -73,8 +74,8 @@ fn a_new_shard_survives_the_loss_of_its_first_candidate() {
 #[test]
 fn two_simulations_with_the_same_seed_produce_the_same_trace() {
     let mut lines = 0;
-    for seed in 0..8 {
-        let (one, other) = (driver::trace(seed), driver::trace(seed));
+    for (seed, scenario) in (0..8).map(|seed| (seed, None)).chain([(1, Some(Scenario::Link))]) {
+        let (one, other) = (driver::trace(seed, scenario), driver::trace(seed, scenario));
         let difference = one.lines().zip(other.lines()).position(|(one, other)| one != other);
         assert!(one == other, "seed {seed}: two runs differ from line {difference:?} on");
         lines += one.lines().count();

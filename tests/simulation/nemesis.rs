@@ -19,7 +19,7 @@ use super::network::LinkOptions;
 use super::plan::{Fault, Plan};
 use super::run::Report;
 use super::workload::TABLE;
-use super::{transactions, views};
+use super::{links, transactions, views};
 
 /// Interval between two checks of the invariants.
 const LOOK_EVERY: Duration = Duration::from_millis(25);
@@ -353,9 +353,11 @@ impl Nemesis {
     }
 
     /// Chooses the table whose shards are split, merged or moved. In a run with transactions, this is mostly one of
-    /// their tables. In a run with views, it is a view or a source in half of the other cases.
+    /// their tables. In a run with views, it is a view or a source in half of the other cases. In a run with a
+    /// link, it is the link's table or its view.
     fn table(&mut self, directory: &Directory) -> Option<Arc<TableEntry>> {
         let name = match (&self.plan.transactions, &self.plan.views) {
+            _ if self.plan.link.is_some() => *self.random.pick(&links::TABLES),
             (Some(plan), _) if self.random.per_mille(plan.share_per_mille) => *self.random.pick(&transactions::TABLES),
             (_, Some(plan)) if self.random.per_mille(500) => *self.random.pick(&plan.tables()),
             _ => TABLE,

@@ -7,6 +7,7 @@ use trivet::runtime::simulation::DiskPace;
 
 use super::entropy::Random;
 use super::flood::FloodPlan;
+use super::links::LinkPlan;
 use super::network::LinkOptions;
 use super::rules::RulePlan;
 use super::transactions::TransactionPlan;
@@ -155,6 +156,8 @@ pub struct Plan {
     pub gather_after: Option<Duration>,
     /// The plan for transactions; `None` if the run has none.
     pub transactions: Option<TransactionPlan>,
+    /// The plan for a link; `None` if the run has none.
+    pub link: Option<LinkPlan>,
 }
 
 impl Plan {
@@ -217,6 +220,7 @@ impl Plan {
             hasty: of_clients.per_mille(100),
             gather_after: of_clients.per_mille(500).then(|| ms(*of_clients.pick(&[1, 20, 200]))),
             transactions: TransactionPlan::draw(&mut of_transactions),
+            link: None,
         };
         if let Some(transactions) = &plan.transactions {
             plan.faults.push(Fault::Void);

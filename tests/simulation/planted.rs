@@ -13,7 +13,7 @@ const SEEDS: std::ops::Range<u64> = 0..100;
 /// Searches until a seed finds the fault. With `TRIVET_SEEDS`, runs all of these seeds, to show how many find it.
 fn is_found(bug: Bug) {
     let (name, scenario) = (bug.name(), Scenario::Exposing(bug));
-    let batch = match driver::range() {
+    let batch = match driver::range("TRIVET_SEEDS") {
         Some(seeds) => Batch::of(seeds).failures_max(usize::MAX),
         None => Batch::of(SEEDS).failures_max(1),
     };
@@ -90,4 +90,7 @@ found! {
     a_follower_that_passes_a_prepared_transaction_is_found: ChangesPassLock;
     a_snapshot_that_does_not_wait_for_transactions_is_found: NewestSkipsLocks;
     a_transaction_with_two_versions_in_one_entry_is_found: TornJoint;
+    a_feed_with_an_old_token_is_found: OldFeedToken;
+    a_sweep_that_reads_before_a_fed_commit_is_visible_is_found: SweepBeforeVisible;
+    a_mark_that_is_fed_before_the_end_of_the_log_is_found: MarkBeforeEnd;
 }

@@ -11,7 +11,7 @@ use parking_lot::Mutex;
 use trivet::client::{Client, Connection, Options};
 use trivet::runtime::simulation::{self, Scope, Settings};
 use trivet::runtime::{Clock, Instant, sleep, timeout};
-use trivet::types::{Kind, Reason, ShardId, Timestamp};
+use trivet::types::{Kind, Reason, Result as Answered, ShardId, Timestamp};
 use trivet::wire::admin::NewTable;
 
 use super::cluster::Cluster;
@@ -20,6 +20,7 @@ use super::entropy::{self, Random};
 use super::flood;
 use super::follow::Follower;
 use super::invariants::{self, Watch};
+use super::links::{LinkPlan, stage::Linking};
 use super::nemesis::Nemesis;
 use super::network::Network;
 use super::oracle::{self, Clocks, Found, Versions};
@@ -149,7 +150,7 @@ pub fn run(seed: u64, scenario: Option<Scenario>) -> Verdict {
 async fn simulate(seed: u64, scenario: Option<Scenario>) -> Verdict {
     let plan = Plan::draw(&mut Random::new(seed, 1), [5, 6, 7, 8, 9].map(|stream| Random::new(seed, stream)));
     let plan = match scenario {
-        Some(scenario) => scenario.force(plan),
+        Some(scenario) => scenario.force(plan, LinkPlan::draw(&mut Random::new(seed, 10))),
         None => plan,
     };
     let settings = Settings { seed, wall_ms: BEGAN_MS, put_off_per_mille: plan.put_off_per_mille };
@@ -237,6 +238,10 @@ async fn phases(seed: u64, plan: Plan, report: &Report) -> Result<(), String> {
     }
     let queueing =
         plan.queue.then(|| Queueing::begin(seed, (&cluster.network, cluster.addresses()), &clients, &stop, report));
+    let linking = match &plan.link {
+        Some(link) => Some(Linking::begin(seed, link, &cluster, &clients[0], report).await?),
+        None => None,
+    };
 
     nemesis.storm(&mut cluster, &mut watch).await;
     nemesis.heal(&mut cluster);
@@ -248,6 +253,9 @@ async fn phases(seed: u64, plan: Plan, report: &Report) -> Result<(), String> {
     if let Some(transacting) = &mut transacting {
         let passing = async |cluster: &mut Cluster| nemesis.pass(cluster, &mut watch, Duration::from_millis(100)).await;
         transacting.finish(&mut cluster, passing).await?;
+    }
+    if let Some(linking) = linking {
+        linking.finish(async || nemesis.pass(&mut cluster, &mut watch, Duration::from_millis(100)).await).await?;
     }
     for worker in workers.into_iter().chain(crowd) {
         timeout(Duration::from_secs(30), worker)
@@ -321,6 +329,19 @@ pub async fn connect(addresses: &[String], options: Options) -> Client {
         match Client::connect(addresses, options.clone()).await {
             Ok(client) => return client,
             Err(_) => sleep(Duration::from_millis(200)).await,
+        }
+    }
+}
+
+/// Repeats an admin request until it succeeds, or until it fails with `done` because an earlier attempt has succeeded.
+pub async fn insist<T, F: Future<Output = Answered<T>>>(done: Reason, request: impl Fn() -> F) -> Result<(), String> {
+    loop {
+        match request().await.map(drop) {
+            Err(error) if error.reason == Reason::InvalidRequest || error.kind() == Kind::Corrupt => {
+                return Err(format!("a table cannot be changed: {error}"));
+            }
+            Err(error) if error.reason != done => sleep(Duration::from_millis(200)).await,
+            _ => return Ok(()),
         }
     }
 }

@@ -13,8 +13,10 @@ use std::time::Duration;
 use trivet::raft::{LogBounds, Timers};
 use trivet::runtime::planted::Bug;
 use trivet::runtime::simulation::DiskPace;
+use trivet::types::LinkAction;
 
 use super::flood::FloodPlan;
+use super::links::{LinkFault, LinkPlan};
 use super::plan::{Fault, Loss, Plan};
 use super::rules::RulePlan;
 use super::transactions::TransactionPlan;
@@ -27,6 +29,8 @@ pub enum Scenario {
     Exposing(Bug),
     /// The first candidate of a new shard loses its disk after the other replicas have voted.
     LostFirstCandidate,
+    /// A link runs under the faults that the seed has drawn, and its shards split and merge.
+    Link,
 }
 
 impl Scenario {
@@ -35,20 +39,27 @@ impl Scenario {
         match self {
             Scenario::Exposing(bug) => bug.name(),
             Scenario::LostFirstCandidate => "lost-first-candidate",
+            Scenario::Link => "link",
         }
     }
 
     /// The scenario of this name.
     pub fn named(name: &str) -> Option<Scenario> {
-        let mut all = Bug::all().map(Scenario::Exposing).chain([Scenario::LostFirstCandidate]);
+        let mut all = Bug::all().map(Scenario::Exposing).chain([Scenario::LostFirstCandidate, Scenario::Link]);
         all.find(|scenario| scenario.name() == name)
     }
 
-    /// Forces the conditions into a plan.
-    pub fn force(self, plan: Plan) -> Plan {
-        let plan = plan.minimal();
+    /// Forces the conditions into a plan. `link` is the seed's choice for the scenarios that have a link.
+    pub fn force(self, drawn: Plan, link: LinkPlan) -> Plan {
+        let plan = drawn.clone().minimal();
         match self {
-            Scenario::Exposing(bug) => exposing(bug, plan),
+            Scenario::Exposing(bug) => exposing(bug, plan, link),
+            Scenario::Link => {
+                let Plan { nodes, shards, timers, lasting, gather_after, mut faults, .. } = drawn;
+                faults.extend([Fault::Split, Fault::Split, Fault::Merge, Fault::Merge]);
+                let plan = Plan { nodes, shards, timers, lasting, gather_after, faults, storm: ms(18_000), ..plan };
+                plan.link(link).every_ms(300, 3_000)
+            }
             // With equal latencies, both other replicas vote before the candidate can win.
             Scenario::LostFirstCandidate => plan.faults(&[Fault::WipeFirstCandidate]).latency_ms(10, 10).sync_ms(0),
         }
@@ -56,8 +67,10 @@ impl Scenario {
 }
 
 /// Adds the conditions that expose a fault to a minimal plan.
-fn exposing(bug: Bug, plan: Plan) -> Plan {
+fn exposing(bug: Bug, plan: Plan, link: LinkPlan) -> Plan {
     use Fault::*;
+    let (faults, actions) = (vec![LinkFault::OldFeed], vec![LinkAction::Verify]);
+    let link = LinkPlan { faults, actions, truncates: false, latency: ms(1), chunk_rows: 100, ..link };
     match bug {
         // Clients must still reach the old leader while a new one accepts writes. Short deadlines keep the clients from
         // waiting for the old leader all the time.
@@ -163,6 +176,17 @@ fn exposing(bug: Bug, plan: Plan) -> Plan {
         Bug::LocksLostInSplit => plan.transactions().sync_ms(20).faults(&[Split]).lasting_ms(50, 200),
         Bug::LocksLostInSnapshot => plan.transactions().short_logs().faults(&[Partition, Snapshot, Pause]),
         Bug::TornJoint => plan.transactions().carriers(),
+        // The position must stay the same until the feed arrives.
+        Bug::OldFeedToken => plan.fast().link(LinkPlan { think: ms(500), ..link }),
+        // A sweep must read a row whose change is applied, but not yet visible.
+        Bug::SweepBeforeVisible => {
+            plan.fast().link(LinkPlan { think: ms(150), invisible: ms(400), lag: ms(0), ..link })
+        }
+        // The log must lag by more than the interval of the marks.
+        Bug::MarkBeforeEnd => {
+            let link = LinkPlan { think: ms(100), invisible: ms(0), lag: ms(0), ..link };
+            Plan { storm: ms(8_000), ..plan }.fast().link(LinkPlan { faults: vec![LinkFault::Stall], ..link })
+        }
     }
 }
 
@@ -252,6 +276,12 @@ impl Plan {
             far_jumps: false,
         };
         Plan { transactions: Some(transactions), think: ms(1_000), skew_ms: 0, ..self }
+    }
+
+    /// A link. The clients of the main table make few calls. Clocks differ little, because leases and the snapshots of
+    /// sweeps wait for the slowest one.
+    fn link(self, link: LinkPlan) -> Plan {
+        Plan { link: Some(link), clients: 3, think: ms(2_000), skew_ms: self.skew_ms.min(300), jump_ms: 300, ..self }
     }
 
     /// Views that exist before the first write. With `stops`, they stop at bad documents.

@@ -323,6 +323,7 @@ fn core_services(edge: &Edge) -> RoutesBuilder {
         .add_service(bounded!(edge, v1::table_server::TableServer::new(Table::new(edge.clone()))))
         .add_service(bounded!(edge, v1::view_server::ViewServer::new(View::new(edge.clone()))))
         .add_service(bounded!(edge, v1::cluster_server::ClusterServer::new(Cluster::new(edge.clone()))))
+        .add_service(bounded!(edge, v1::link_server::LinkServer::new(Links(edge.clone()))))
         .add_service(bounded!(edge, v1::rule_server::RuleServer::new(Rule::new(edge.clone()))));
     if let Some((node, _)) = edge.entry_point().node() {
         routes.add_service(PeerService::server(node.clone()));
@@ -340,7 +341,6 @@ fn routes(edge: &Edge, library: &Library, health: &HealthReporter) -> io::Result
     routes
         .add_service(bounded!(edge, v1::auth_server::AuthServer::new(Auth(edge.clone()))))
         .add_service(bounded!(edge, v1::backup_server::BackupServer::new(Backup(edge.clone()))))
-        .add_service(bounded!(edge, v1::link_server::LinkServer::new(Links(edge.clone()))))
         .add_service(bounded!(edge, OrdersServer::new(Orders(library.clone()))))
         .add_service(bounded!(edge, QueueServer::new(Queues(library.clone()))))
         .add_service(bounded!(edge, LeasesServer::new(Queues(library.clone()))))

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use trivet::client::{Client, Connection};
 use trivet::runtime::simulation::Scope;
 use trivet::runtime::{Task, sleep, timeout};
-use trivet::types::{Action, Kind, Operation, ReadLevel, Reason, Result as Answered, Transaction};
+use trivet::types::{Action, Operation, ReadLevel, Reason, Transaction};
 use trivet::wire::admin::{NewTable, NewView};
 
 use super::writer::Caller;
@@ -16,27 +16,14 @@ use super::{AUTHORS, DOCUMENTS, DROPPED, Shared, TABLES, TransactionPlan, Versio
 use crate::cluster::Cluster;
 use crate::entropy::Random;
 use crate::oracle::{Clocks, Found};
-use crate::run::{Clients, Report, replica_states};
+use crate::run::{Clients, Report, insist, replica_states};
 
-/// Pause between two attempts to create or drop something.
-const AGAIN: Duration = Duration::from_millis(200);
+/// Margin for the wait until all clocks have passed the creation of the tables.
+const MARGIN: Duration = Duration::from_millis(200);
 /// Time limit for each step at the end of a run.
 const ENDED_WITHIN: Duration = Duration::from_secs(40);
 /// Maximum number of versions read per key. No run creates that many.
 const VERSIONS_MAX: usize = 4_096;
-
-/// Repeats an admin request until it succeeds, or until it fails with `done` because an earlier attempt has succeeded.
-async fn insist<T, F: Future<Output = Answered<T>>>(done: Reason, request: impl Fn() -> F) -> Result<(), String> {
-    loop {
-        match request().await.map(drop) {
-            Err(error) if error.reason == Reason::InvalidRequest || error.kind() == Kind::Corrupt => {
-                return Err(format!("the tables of transactions cannot be changed: {error}"));
-            }
-            Err(error) if error.reason != done => sleep(AGAIN).await,
-            _ => return Ok(()),
-        }
-    }
-}
 
 /// Creates the tables and the view. `skew_ms` is the maximum error of a wall clock.
 pub async fn create(client: &Client, plan: &TransactionPlan, skew_ms: u64) -> Result<(), String> {
@@ -53,7 +40,7 @@ pub async fn create(client: &Client, plan: &TransactionPlan, skew_ms: u64) -> Re
         insist(Reason::TableExists, || admin.create_view(NewView::of(&definition))).await?;
     }
     // A table refuses cursors and rollbacks from before its creation. So the slowest clock must pass that time first.
-    sleep(Duration::from_millis(2 * skew_ms) + AGAIN).await;
+    sleep(Duration::from_millis(2 * skew_ms) + MARGIN).await;
     Ok(())
 }
 

@@ -1,0 +1,243 @@
+//! The runners' connections to the modelled servers. They promise as little as the traits of a source allow.
+//!
+//! Server 0 names its transactions one by one, so the end of its log has gaps while commits are not visible. Server 1
+//! names everything up to a point, and purges the log that a runner confirms.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use trivet::runtime::sleep;
+use trivet_link::Failure;
+use trivet_link::source::{
+    Call, Chunk, Cursor, Event, EventKind, Log, Point, Schema, Scope, Shape, Source, SourceRow, Sources, Span, Tables,
+};
+
+use super::LinkPlan;
+use super::databases::{Change, Commit, Databases, Defect, IDS, Order, PLACES, Place, Shared};
+use crate::entropy::Random;
+use crate::run::Report;
+
+const COLUMNS: [&str; 4] = ["region", "id", "user", "w"];
+/// Pause between two checks of a condition.
+const POLL: Duration = Duration::from_millis(10);
+/// Of a thousand events, this many end a message of the log.
+const LAST_EVENT_PER_MILLE: u64 = 100;
+
+/// Connects runners to the model.
+#[derive(Clone)]
+pub struct Modelled {
+    pub databases: Shared,
+    pub plan: LinkPlan,
+    pub random: Arc<Mutex<Random>>,
+    pub report: Report,
+}
+
+impl Sources for Modelled {
+    fn connect(&self, scope: Scope) -> Call<'_, Box<dyn Source>> {
+        Box::pin(async move {
+            let shapes =
+                (0..scope.tables.len()).map(|table| Shape::new(&scope, table, COLUMNS.map(String::from).into()));
+            let session = Session {
+                model: self.clone(),
+                server: usize::from(scope.connection == "db1"),
+                token: scope.context.token,
+                shapes: shapes.collect::<Result<_, _>>()?,
+                opened_at: self.report.micros(),
+            };
+            session.travel().await?;
+            Ok(Box::new(session) as Box<dyn Source>)
+        })
+    }
+}
+
+/// A connection to one server.
+#[derive(Clone)]
+struct Session {
+    model: Modelled,
+    server: usize,
+    token: u64,
+    shapes: Vec<Shape>,
+    opened_at: u64,
+}
+
+impl Session {
+    /// Waits for one message.
+    async fn travel(&self) -> Result<(), Failure> {
+        let latency = self.model.random.lock().span(Duration::ZERO, self.model.plan.latency);
+        sleep(latency).await;
+        if self.opened_at < self.model.databases.lock().servers[self.server].down_until {
+            return Err(Failure::Restart("the server is down".into()));
+        }
+        Ok(())
+    }
+
+    /// Runs a query, which gets the present time.
+    async fn query<T>(&self, answer: impl FnOnce(&mut Databases, u64) -> T) -> Result<T, Failure> {
+        self.travel().await?;
+        let answer = answer(&mut self.model.databases.lock(), self.model.report.micros());
+        self.travel().await.map(|()| answer)
+    }
+
+    fn span(&self, start: Point, end: Point) -> Span {
+        Span { stream: "log".into(), start: if self.server == 0 { start } else { Point::default() }, end }
+    }
+
+    /// The commits that meet a condition.
+    fn cursor(&self, databases: &Databases, condition: impl Fn(&Commit) -> bool) -> Cursor {
+        let commits = (0..).zip(&databases.servers[self.server].log).filter(|(_, commit)| condition(commit));
+        commits.map(|(number, _)| self.span(Point(number, 0), Point(number + 1, 0))).collect()
+    }
+
+    fn row(&self, order: Order) -> SourceRow {
+        self.shapes[order.place.table].row(&mut |column, out| {
+            let json = match (COLUMNS[column], order.defect) {
+                ("region", Some(Defect::NullInKey)) => "null".to_owned(),
+                ("region", _) => "\"eu\"".to_owned(),
+                ("id", _) => order.id.to_string(),
+                ("user", Some(Defect::Undecodable)) => return Err("the text is not UTF-8".into()),
+                ("user", _) => format!("\"u{}\"", order.user),
+                _ => order.w.to_string(),
+            };
+            out.extend_from_slice(json.as_bytes());
+            Ok(())
+        })
+    }
+
+    /// The event that begins at a point of a commit.
+    fn event(&self, commit: &Commit, at: Point) -> Event {
+        let kind = match commit.changes.get(at.1 as usize) {
+            None => return Event { span: self.span(Point(at.0, 0), Point(at.0 + 1, 0)), kind: EventKind::Passed },
+            Some(&Change::Truncate(place)) => EventKind::Altered(vec![place.table]),
+            Some(&Change::Row(old, new)) => EventKind::Changed {
+                table: old.or(new).expect("a change has a row").place.table,
+                old: old.map(|old| self.row(old).key),
+                new: new.map(|new| self.row(new)),
+            },
+        };
+        Event { span: self.span(at, Point(at.0, at.1 + 1)), kind }
+    }
+}
+
+impl Source for Session {
+    fn begin(&self) -> Call<'_, Cursor> {
+        Box::pin(self.query(|databases, _| self.cursor(databases, |_| true)))
+    }
+
+    fn follow<'a>(&'a self, from: &'a Cursor, applied: &'a Cursor) -> Call<'a, Box<dyn Log>> {
+        Box::pin(async move {
+            let Session { server, token, .. } = self;
+            self.model
+                .report
+                .event(format_args!("token {token} follows db{server} from {from:?}, applied {applied:?}"));
+            let is_kept = self.query(|databases, _| {
+                assert!(applied.includes(from) && self.cursor(databases, |_| true).includes(applied), "a wrong cursor");
+                databases.token = databases.token.max(*token);
+                from.includes(&databases.servers[*server].purged)
+            });
+            if !is_kept.await? {
+                return Err(Failure::Stop("the runner needs a part of the log that was confirmed".into()));
+            }
+            // The log begins with the whole transaction in which the cursor ends.
+            let next = Point(from.intervals().next().map_or(0, |(_, _, end)| end.0), 0);
+            Ok(Box::new(Following { session: self.clone(), next }) as Box<dyn Log>)
+        })
+    }
+
+    fn end(&self) -> Call<'_, Cursor> {
+        Box::pin(self.query(|databases, now| self.cursor(databases, |commit| commit.visible_at <= now)))
+    }
+
+    fn confirm(&self, stored: &Cursor) {
+        if self.server == 1 {
+            let server = &mut self.model.databases.lock().servers[self.server];
+            server.purged = server.purged.union(stored);
+        }
+    }
+
+    fn tables(&self) -> Option<&dyn Tables> {
+        Some(self)
+    }
+}
+
+impl Tables for Session {
+    fn describe(&self) -> Call<'_, Vec<Option<Schema>>> {
+        let schema = move |table| {
+            let (columns, primary) = (COLUMNS.map(String::from).into(), vec!["id".to_owned()]);
+            let schema = Schema { columns, primary, fingerprint: "constant".into() };
+            PLACES.contains(&Place::new(self.server, table)).then_some(schema)
+        };
+        Box::pin(self.query(move |_, _| (0..self.shapes.len()).map(schema).collect()))
+    }
+
+    fn wait_until_visible<'a>(&'a self, applied: &'a Cursor) -> Call<'a, ()> {
+        Box::pin(async move {
+            let rest = self.query(|databases, now| {
+                let end = applied.end("log").unwrap_or_default();
+                let begun =
+                    (0..).zip(&databases.servers[self.server].log).filter(|(number, _)| Point(*number, 0) < end);
+                begun.map(|(_, commit)| commit.visible_at.saturating_sub(now)).max()
+            });
+            sleep(Duration::from_micros(rest.await?.unwrap_or(0))).await;
+            Ok(())
+        })
+    }
+
+    fn read<'a>(&'a self, table: usize, after: Option<&'a str>) -> Call<'a, Chunk> {
+        Box::pin(self.query(move |databases, now| {
+            let first = after.map_or(0, |after| after.parse::<u64>().expect("an id") + 1);
+            let limit = self.model.random.lock().within(1, self.model.plan.chunk_rows) as usize;
+            let rows = (first..IDS.end).filter_map(|id| databases.visible(Place::new(self.server, table), id, now));
+            let rows: Vec<Order> = rows.take(limit).collect();
+            let next = rows.get(limit - 1).map(|last| last.id.to_string());
+            Chunk { rows: rows.into_iter().map(|row| self.row(row)).collect(), next }
+        }))
+    }
+
+    fn look_up<'a>(&'a self, table: usize, keys: &'a [Vec<String>]) -> Call<'a, Vec<SourceRow>> {
+        Box::pin(self.query(move |databases, now| {
+            let ids = IDS.rev().filter(|id| keys.contains(&vec![id.to_string()]));
+            let rows = ids.filter_map(|id| databases.visible(Place::new(self.server, table), id, now));
+            rows.map(|row| self.row(row)).collect()
+        }))
+    }
+}
+
+/// An open log.
+struct Following {
+    session: Session,
+    next: Point,
+}
+
+impl Following {
+    /// Some of the events that are due. They can end inside a transaction.
+    fn take(&mut self) -> Vec<Event> {
+        let Modelled { databases, random, report, .. } = &self.session.model;
+        let (server, now, mut events) = (&databases.lock().servers[self.session.server], report.micros(), Vec::new());
+        let is_due = |commit: &&Commit| commit.sent_at.max(server.stalled_until) <= now;
+        while let Some(commit) = server.log.get(self.next.0 as usize).filter(is_due) {
+            let event = self.session.event(commit, self.next);
+            self.next = event.span.end;
+            events.push(event);
+            if random.lock().per_mille(LAST_EVENT_PER_MILLE) {
+                break;
+            }
+        }
+        events
+    }
+}
+
+impl Log for Following {
+    fn next(&mut self) -> Call<'_, Vec<Event>> {
+        Box::pin(async {
+            loop {
+                let events = self.take();
+                self.session.travel().await?;
+                if !events.is_empty() {
+                    return Ok(events);
+                }
+                sleep(POLL).await;
+            }
+        })
+    }
+}

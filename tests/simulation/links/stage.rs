@@ -1,0 +1,185 @@
+//! Runs the link of a simulation: creates it, starts its workload and its faults, and checks the end of the run.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use tokio::sync::oneshot;
+use trivet::client::{Client, Connection};
+use trivet::runtime::simulation::Scope;
+use trivet::runtime::{Clock, Task, sleep, timeout};
+use trivet::types::{Link, LinkAction, LinkId, Reason, ScanBounds};
+use trivet::wire::admin::{NewTable, NewView};
+use trivet_link::dead_letters;
+
+use super::application::Application;
+use super::databases::{IDS, MOVING, Shared, USERS, key_of};
+use super::faults::Faults;
+use super::operator::Operator;
+use super::reader::Reader;
+use super::source::Modelled;
+use super::{BY_USER, FED, LINK, LinkPlan, judge};
+use crate::cluster::Cluster;
+use crate::entropy::Random;
+use crate::run::{Report, insist};
+
+/// Number of transactions before the link exists.
+const EARLY_WRITES: usize = 20;
+/// Time limit for the creation of the link, and for all steps at the end of a run.
+const DONE_WITHIN: Duration = Duration::from_secs(180);
+/// Maximum number of versions read per key. No run creates that many.
+const VERSIONS_MAX: usize = 4_096;
+
+/// The running workload.
+pub struct Linking {
+    stop: oneshot::Sender<()>,
+    task: Task<Result<(), String>>,
+    report: Report,
+}
+
+impl Linking {
+    /// Creates the table, the view and the link. The first copy runs during the faults.
+    pub async fn begin(
+        seed: u64,
+        plan: &LinkPlan,
+        cluster: &Cluster,
+        (scope, client): &(Scope, Client),
+        report: &Report,
+    ) -> Result<Linking, String> {
+        let [of_model, of_application, of_faults, of_reader, of_operator] =
+            [700, 701, 702, 703, 704].map(|stream| Random::new(seed, stream));
+        let random = Arc::new(Mutex::new(of_model));
+        let model = Modelled { databases: Shared::default(), plan: plan.clone(), random, report: report.clone() };
+        let mut application = {
+            let Modelled { databases, plan, report, .. } = model.clone();
+            Application { databases, plan, random: of_application, report, written: 0 }
+        };
+        (0..EARLY_WRITES).for_each(|_| application.write());
+        let mut faults = Faults::new(model.clone(), cluster.network.clone(), cluster.addresses(), of_faults);
+        let operator = Operator { client: client.clone(), report: report.clone() };
+        let link = timeout(DONE_WITHIN, create(&operator, plan)).await.ok_or("the link is not created in time")??;
+        let reader = Reader {
+            connections: cluster.addresses().into_iter().map(|node| Connection::new(node, Clock::system())).collect(),
+            databases: model.databases.clone(),
+            random: of_reader,
+            report: report.clone(),
+            versions: Vec::new(),
+        };
+        let (stop, stopped) = oneshot::channel();
+        let task = scope.spawn(async move {
+            let reading = Scope::current().spawn(reader.run());
+            tokio::select! {
+                never = application.run() => match never {},
+                never = faults.run(&operator.client, link) => match never {},
+                never = operator.run(&model.plan.actions, &model.databases, of_operator) => match never {},
+                _ = stopped => faults.thaw(),
+            }
+            let ending = Ending { operator, databases: model.databases, link };
+            ending.settle(&mut application).await?;
+            // An age covers only the changes in the log.
+            reading.abort();
+            ending.find_unlogged_changes(&mut application).await.map(|()| faults.end_runners())
+        });
+        Ok(Linking { stop, task, report: report.clone() })
+    }
+
+    /// Ends the faults of the link, and judges it. The cluster must have recovered.
+    pub async fn finish(self, mut pass: impl AsyncFnMut()) -> Result<(), String> {
+        let _ = self.stop.send(());
+        let judged = async {
+            while !self.task.is_finished() {
+                if !self.report.goes_on() {
+                    return Ok(());
+                }
+                pass().await;
+            }
+            self.task.await.map_err(|error| error.to_string())?
+        };
+        timeout(DONE_WITHIN, judged).await.ok_or("the link does not finish its work after the faults")?
+    }
+}
+
+async fn create(operator: &Operator, plan: &LinkPlan) -> Result<LinkId, String> {
+    let view = format!(
+        "name = '{BY_USER}'\nkind = 'rekeyed'\nshards = 1\n\
+         [[sources]]\ntable = '{FED}'\npartition_by = 'user'\norder_by = ['id']\ninclude = ['id', 'w']\n"
+    );
+    let link = format!(
+        "from = {{ connections = ['db0', 'db1'], tables = 'shop.orders_{{0..2}}' }}\n\
+         to = {{ table = '{FED}', key = '{{region}}-{{id}}' }}\n"
+    );
+    let (admin, link) = (operator.client.admin(), toml::from_str::<Link>(&link).expect("a definition"));
+    insist(Reason::TableExists, || admin.create_table(NewTable::hash(FED, plan.shards))).await?;
+    insist(Reason::TableExists, || admin.create_view(NewView::of(&view))).await?;
+    operator.insist(|| admin.create_link(LINK, &link)).await;
+    Ok(operator.until(|_| true).await.row.id)
+}
+
+/// The checks after the faults.
+struct Ending {
+    operator: Operator,
+    databases: Shared,
+    link: LinkId,
+}
+
+impl Ending {
+    /// Lets the link finish the commands that are under way, and compares.
+    async fn settle(&self, application: &mut Application) -> Result<(), String> {
+        self.operator.request(LinkAction::Resume).await;
+        application.insert_unlogged_rows();
+        self.operator.until(|link| link.status.handled == link.row.requests).await;
+        self.compare().await
+    }
+
+    /// While the application writes, a verification finds exactly the unlogged changes, and a repair corrects them.
+    async fn find_unlogged_changes(&self, application: &mut Application) -> Result<(), String> {
+        (application.plan.truncates, application.plan.moves) = (false, false);
+        let expected = (1 + judge::hidden_rows(&self.databases.lock()), 1, 1);
+        application.bypass_log();
+        let (found, ()) = tokio::select! {
+            never = application.run() => match never {},
+            both = async { (self.operator.verify().await, self.operator.repair().await) } => both,
+        };
+        if (found.missing, found.extra, found.different) != expected {
+            return Err(format!("{expected:?} rows are missing, extra and different, but the link reports {found:?}"));
+        }
+        self.operator.report.count("unlogged changes found and repaired");
+        self.compare().await
+    }
+
+    /// Waits for the link, and compares the table, its history, the view and the dead letters with the servers.
+    async fn compare(&self) -> Result<(), String> {
+        let (operator, Operator { client, report }) = (&self.operator, &self.operator);
+        let at = self.databases.lock().all_visible_at();
+        sleep(Duration::from_micros(at.saturating_sub(report.micros()))).await;
+        operator.wait().await;
+        let (table, view) = (client.table(FED), client.table(BY_USER));
+        let mut rows = 0;
+        for id in IDS {
+            let versions = operator.insist(|| table.history(key_of(id), None, VERSIONS_MAX)).await.body.rows;
+            let (databases, document) = (self.databases.lock(), versions.first().and_then(|row| row.value.as_ref()));
+            judge::row(&databases, id, document, at)?;
+            rows += u64::from(document.is_some());
+            if document.map_or(Ok(0), |document| judge::origins(&databases, id, document))? > 1 {
+                report.count("colliding keys compared");
+            }
+            if !MOVING.contains(&id) {
+                judge::history(&databases, id, &versions)?;
+                versions.iter().for_each(|_| report.count("versions of fed keys judged"));
+            }
+        }
+        for user in 0..USERS {
+            let list = operator.insist(|| view.scan(ScanBounds::Tag(format!("u{user}").into())).collect()).await;
+            judge::list(&self.databases.lock(), user, &list, at)?;
+        }
+        for table in [table, view] {
+            let found = operator.insist(|| table.count(ScanBounds::All)).await;
+            if found != rows {
+                return Err(format!("{} has {found} rows instead of {rows}", table.name()));
+            }
+        }
+        let letters = operator.insist(|| dead_letters(client, self.link)).await;
+        letters.iter().for_each(|_| report.count("dead letters compared"));
+        judge::letters(&self.databases.lock(), &letters)
+    }
+}
