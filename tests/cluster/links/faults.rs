@@ -70,21 +70,15 @@ impl Run {
         self.site.signal("second", Signal::CONT);
     }
 
-    async fn shard_ids(&self) -> Vec<u64> {
-        let mut shards = self.site.cluster.shards("t").await;
-        shards.sort_by(|one, other| one.start.cmp(&other.start));
-        shards.iter().map(|shard| shard.id).collect()
-    }
-
     /// Splits a shard, and merges two.
     async fn reshard(&mut self) {
-        let before = self.shard_ids().await;
+        let before = self.site.shard_ids("t").await;
         self.site.run(&format!("shard split {}", before[self.random.random_range(0..before.len())])).ok();
         self.writers.advance(WRITES).await;
-        let (ids, left) = (self.shard_ids().await, self.random.random_range(0..before.len()));
+        let (ids, left) = (self.site.shard_ids("t").await, self.random.random_range(0..before.len()));
         assert_eq!(ids.len(), before.len() + 1, "a shard was split");
         self.site.run(&format!("shard merge {} {} --wait 60s", ids[left], ids[left + 1])).ok();
-        assert_eq!(self.shard_ids().await.len(), before.len(), "two shards were merged");
+        assert_eq!(self.site.shard_ids("t").await.len(), before.len(), "two shards were merged");
     }
 
     fn command_both(&self, verb: &str) {
