@@ -25,10 +25,8 @@ fn the_binary_and_the_tests_of_each_crate_use_libraries_with_the_same_features()
             libraries(selection).difference(&shared).filter(is_shared).map(|library| format!("{what}: {library}")),
         );
     };
-    compare(
-        "the binary (feature `one-build` in Cargo.toml)",
-        &["-p", "trivet", "--features", "kafka", "--edges", "no-dev"],
-    );
+    compare("the binary (feature `one-build` in Cargo.toml)", &["-p", "trivet", "--edges", "normal"]);
+    compare("the binary with Kafka", &["-p", "trivet", "--features", "kafka", "--edges", "no-dev"]);
     compare("the workspace (tests/one-build)", &["--workspace"]);
     // `cargo tree` confuses the two builds of a library if both a build script and the package itself need it.
     for name in CRATES.iter().map(|known| known.name).chain(["tests", "tidy"]) {
