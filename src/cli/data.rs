@@ -66,7 +66,33 @@ pub fn show_level(level: ReadLevel) -> String {
 }
 
 /// Printed with an answer that `--or-older` has allowed.
-pub const OLDER: &str = "trivet: the cluster cannot answer at the read level; this answer may be older";
+const OLDER: &str = "trivet: the cluster cannot answer at the read level; this answer may be older";
+
+/// Tells the reader of several pages how old they are. It writes to the standard error, because rows have no header.
+#[derive(Default)]
+pub struct PageAges {
+    is_degraded: bool,
+    is_source_age_unknown: bool,
+    source_age: Option<Duration>,
+}
+
+impl PageAges {
+    /// Notes the header of a page. Warns at the first degraded one.
+    pub fn note(&mut self, header: &Header) {
+        if header.degraded && !std::mem::replace(&mut self.is_degraded, true) {
+            eprintln!("{OLDER}");
+        }
+        self.is_source_age_unknown |= header.source_age.is_none();
+        self.source_age = self.source_age.max(header.source_age);
+    }
+
+    /// Prints the greatest source age, if all pages had one.
+    pub fn finish(self) {
+        if let Some(age) = self.source_age.filter(|_| !self.is_source_age_unknown) {
+            eprintln!("at most {} behind the source", time::show_age(age));
+        }
+    }
+}
 
 /// How fresh an answer must be, and which replica should give it.
 #[derive(Clone, Debug, clap::Args)]

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use serde_json::value::RawValue;
 use trivet_base::types::{Comparison, FieldTest, Lookup, ScanRequest, ViewRow};
 
-use super::data::{OLDER, Reading};
+use super::data::{PageAges, Reading};
 use super::render;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
@@ -95,11 +95,9 @@ pub async fn lookup(args: Args, global: &Global) -> Ended {
         scan = scan.limit(limit);
     }
     let width = (!args.full && io::stdout().is_terminal()).then_some(VALUE_WIDTH);
-    let (mut count, mut degraded) = (0, false);
+    let (mut count, mut ages) = (0, PageAges::default());
     while let Some(page) = scan.next_page().await? {
-        if page.header.degraded && !std::mem::replace(&mut degraded, true) {
-            eprintln!("{OLDER}");
-        }
+        ages.note(&page.header);
         let is_first = count == 0;
         count += page.body.count;
         let rows: Vec<ViewRow> = page.body.into_view_rows().collect();
@@ -126,6 +124,7 @@ pub async fn lookup(args: Args, global: &Global) -> Ended {
             eprintln!("no rows");
         }
     }
+    ages.finish();
     Ok(Exit::Ok)
 }
 

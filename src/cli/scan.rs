@@ -6,7 +6,7 @@ use bytes::Bytes;
 use trivet_base::keyspace;
 use trivet_base::types::{Row, ScanBounds, ScanRequest, Timestamp};
 
-use super::data::{OLDER, Reading};
+use super::data::{PageAges, Reading};
 use super::render;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
@@ -129,12 +129,10 @@ pub async fn scan(args: Scan, global: &Global) -> Ended {
     if let Some(limit) = args.limit {
         scan = scan.limit(limit);
     }
-    let (mut count, mut degraded) = (0, false);
+    let (mut count, mut ages) = (0, PageAges::default());
     while let Some(page) = scan.next_page().await? {
         count += page.body.count.max(page.body.rows.len() as u64);
-        if page.header.degraded && !std::mem::replace(&mut degraded, true) {
-            eprintln!("{OLDER}");
-        }
+        ages.note(&page.header);
         if !args.count {
             printer.print(&page.body.rows)?;
         }
@@ -151,6 +149,7 @@ pub async fn scan(args: Scan, global: &Global) -> Ended {
     if let Some(tag) = without_braces.filter(|_| count == 0) {
         eprintln!("trivet: the braces are not part of a tag: leave them out, and write {tag}");
     }
+    ages.finish();
     Ok(Exit::Ok)
 }
 

@@ -40,6 +40,14 @@ fn parse_rfc3339(text: &str) -> Option<u64> {
     u64::try_from(DateTime::parse_from_rfc3339(text).ok()?.timestamp_millis()).ok()
 }
 
+/// Formats the age of an answer.
+pub fn show_age(age: std::time::Duration) -> String {
+    match age.as_secs() {
+        0 => format!("{:.1} ms", age.as_micros() as f64 / 1_000.0),
+        _ => format!("{} s", age.as_millis().div_ceil(1_000)),
+    }
+}
+
 /// Formats a time in RFC 3339 form, in UTC with milliseconds.
 pub fn show_time_ms(ms: u64) -> String {
     let time = i64::try_from(ms).ok().and_then(DateTime::from_timestamp_millis);

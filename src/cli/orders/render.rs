@@ -11,7 +11,7 @@ use trivet_client::orders::{Archived, Created, Found, Listed, Moved, Order, Prod
 
 use crate::common::exit::{Ended, Stop};
 use crate::common::text;
-use crate::common::time::show_time_ms;
+use crate::common::time::{show_age, show_time_ms};
 use crate::render::{Table, header_json};
 
 /// An order in JSON output. Fields that the command does not return are omitted.
@@ -80,13 +80,9 @@ pub fn listed_json(answer: &Answer<Listed>) -> Ended<String> {
 
 /// States how old an answer can be.
 pub fn age(header: &Header) -> String {
-    let shown = |age: std::time::Duration| match age.as_secs() {
-        0 => format!("{:.1} ms", age.as_micros() as f64 / 1_000.0),
-        _ => format!("{} s", age.as_millis().div_ceil(1_000)),
-    };
-    let own = header.age.map_or_else(|| "of unknown age".to_owned(), |age| format!("at most {} old", shown(age)));
+    let own = header.age.map_or_else(|| "of unknown age".to_owned(), |age| format!("at most {} old", show_age(age)));
     match header.source_age {
-        Some(age) => format!("{own}, at most {} behind the source", shown(age)),
+        Some(age) => format!("{own}, at most {} behind the source", show_age(age)),
         None => own,
     }
 }
