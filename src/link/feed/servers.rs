@@ -108,7 +108,7 @@ impl Servers {
             return Ok(());
         }
         let Scope { context, tables, .. } = &self.scopes[0];
-        let advice = "correct `from.tables`, or grant the user the right to read";
+        let advice = "correct `from.tables`, which takes groups such as {0..63} but no wildcards, or grant the user the right to read";
         if let Some(name) =
             (0..self.names).find(|name| schemas[*name..].iter().step_by(self.names).all(Option::is_none))
         {

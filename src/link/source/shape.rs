@@ -90,20 +90,34 @@ impl Shape {
     }
 
     fn build_key(&self, values: Values<'_>) -> Result<Bytes, String> {
-        let text = |&column: &usize| Ok((self.columns[column].as_str(), self.key_text(column, values)?));
-        let texts = self.key_columns.iter().map(text).collect::<Result<Vec<_>, String>>()?;
-        let find = |field: &str| texts.iter().find(|(name, _)| *name == field).map_or(&self.origin, |(_, text)| text);
-        self.template.key(|field| Ok(Cow::Borrowed(find(field))))
+        let (mut texts, mut strings) = (Vec::with_capacity(self.key_columns.len()), 0);
+        for &column in &self.key_columns {
+            let (text, is_string) = self.key_text(column, values)?;
+            texts.push((self.columns[column].as_str(), text));
+            strings += usize::from(is_string);
+        }
+        let find = |field: &str| texts.iter().find(|(name, _)| *name == field).map(|(_, text)| text.as_str());
+        if strings > 1 {
+            // Two rows such as ("a/b", "c") and ("a", "b/c") must not share a key. The origin is the same for both.
+            let value = |field: &str| find(field).unwrap_or("\0");
+            let key = self.template.key(|field| Ok(Cow::Borrowed(value(field))))?;
+            if self.template.values(&String::from_utf8_lossy(&key)) != Some(self.template.fields().map(value).collect())
+            {
+                return Err("a column of the key contains the separator of `to.key`: choose another separator".into());
+            }
+        }
+        self.template.key(|field| Ok(Cow::Borrowed(find(field).unwrap_or(&self.origin))))
     }
 
-    fn key_text(&self, column: usize, values: Values<'_>) -> Result<String, String> {
+    /// The text of a column in a key, and whether its JSON is a string.
+    fn key_text(&self, column: usize, values: Values<'_>) -> Result<(String, bool), String> {
         let (name, mut json) = (&self.columns[column], Vec::new());
         values(column, &mut json).map_err(|why| format!("column '{name}': {why}"))?;
         let text = match json.first() {
-            Some(b'"') => serde_json::from_slice(&json).ok(),
+            Some(b'"') => serde_json::from_slice(&json).ok().map(|text| (text, true)),
             Some(b'n') => return Err(format!("the column '{name}' of the key is NULL")),
             Some(b'{' | b'[') => None,
-            _ => String::from_utf8(json).ok(),
+            _ => String::from_utf8(json).ok().map(|text| (text, false)),
         };
         text.ok_or_else(|| format!("the column '{name}' of the key is neither a text nor a number"))
     }
@@ -111,7 +125,7 @@ impl Shape {
     fn missing_key(&self, values: Values<'_>) -> SourceKey {
         let mut name = self.origin.clone();
         for &column in &self.key_columns {
-            let text = self.key_text(column, values).unwrap_or_default();
+            let (text, _) = self.key_text(column, values).unwrap_or_default();
             name += &format!(" {}={text:.SHOWN_CHARS_MAX$}", self.columns[column]);
         }
         SourceKey::Missing(name)
@@ -133,4 +147,30 @@ pub fn write_text(text: &str, out: &mut Vec<u8>) {
 /// Appends bytes as a JSON string in base64.
 pub fn write_base64(bytes: &[u8], out: &mut Vec<u8>) {
     write_text(&STANDARD.encode(bytes), out);
+}
+
+#[cfg(test)]
+mod tests {
+    use trivet_base::runtime::Clock;
+    use trivet_base::types::LinkId;
+
+    use super::*;
+    use crate::context::Context;
+
+    #[test]
+    fn two_rows_never_share_a_key_because_of_a_separator_in_a_column() {
+        let link = "from = { connections = ['db'], tables = 's.t' }\nto = { table = 't', key = '{_from}/{a}/{b}' }";
+        let (link, clock, error) = (toml::from_str(link).unwrap(), Clock::system(), Default::default());
+        let scopes = Scope::all(&Context { name: "in".into(), id: LinkId(1), link, token: 1, clock, error });
+        let shape = Shape::new(&scopes[0], 0, vec!["a".into(), "b".into()]).unwrap();
+        let key = |row: [&str; 2]| {
+            shape.key(&mut |column, out| {
+                out.extend(row[column].bytes());
+                Ok(())
+            })
+        };
+        assert_eq!(key([r#""x""#, r#""y/z""#]), SourceKey::Valid("db/s.t/x/y/z".into()));
+        assert_eq!(key([r#""x/y""#, r#""z""#]), SourceKey::Missing("db/s.t a=x/y b=z".into()));
+        assert_eq!(key([r#""x/y""#, "7"]), SourceKey::Valid("db/s.t/x/y/7".into()));
+    }
 }
