@@ -13,7 +13,7 @@ use trivet_base::types::{LinkRequests, LinkState, LinkStatus, OnBadRow, Retained
 
 pub use self::claim::{Claim, to_json};
 pub use self::saver::Saver;
-use crate::letters::{LETTERS_MAX, Letters};
+use crate::letters::{DeadLetter, LETTERS_MAX, Letters};
 use crate::position::{Phase, Position};
 use crate::reader::Chunk;
 use crate::record::Record;
@@ -127,6 +127,11 @@ impl Progress {
         if let Some(complete_at) = chunk.complete_at {
             (self.lag, self.lag_at) = (Duration::ZERO, complete_at);
         }
+        Progress::obey_on_bad_row(has_bad_rows, context)
+    }
+
+    /// Fails if there are bad rows, and the link is to stop at them.
+    pub fn obey_on_bad_row(has_bad_rows: bool, context: &Context) -> Result<(), Failure> {
         if has_bad_rows && context.link.on_bad_row == OnBadRow::Stop {
             return Err(Progress::stop_at_letters("the receiver has refused a row", "retry", context));
         }
@@ -140,7 +145,16 @@ impl Progress {
         refused: Vec<Refused>,
         context: &Context,
     ) -> Result<(), Failure> {
-        if self.letters.note(records, refused) {
+        Progress::stop_unless_recorded(self.letters.note(records, refused), context)
+    }
+
+    /// Notes a row that a sweep could not remove from the target.
+    pub fn add_letter(&mut self, letter: DeadLetter, context: &Context) -> Result<(), Failure> {
+        Progress::stop_unless_recorded(self.letters.add(letter), context)
+    }
+
+    fn stop_unless_recorded(is_recorded: bool, context: &Context) -> Result<(), Failure> {
+        if is_recorded {
             return Ok(());
         }
         // The position stays before the refused rows. Only a sweep reaches their corrected versions.

@@ -9,7 +9,7 @@ use futures::FutureExt;
 use futures::future::try_join;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
-use trivet_base::types::{LinkRequests, ReadLevel};
+use trivet_base::types::{LinkRequests, ReadLevel, Timestamp};
 use trivet_client::Client;
 
 use super::verifier::{Extras, Verifier};
@@ -18,7 +18,7 @@ use crate::position::{Phase, Position};
 use crate::progress::{Progress, Saver};
 use crate::reader::{Chunk, Reader};
 use crate::record::Record;
-use crate::sink::{Context, Failure, Refused, Sent, Sink};
+use crate::sink::{Context, Failure, Refused, Sent, Sink, TargetKey};
 
 /// Number of dead letters that are read and sent together. Each value can have a megabyte.
 const RETRY_ROWS_MAX: usize = 16;
@@ -68,7 +68,11 @@ impl Pump<'_> {
             let work = async {
                 self.deliver(chunk, verifier.as_mut()).await?;
                 // A verification takes one step after each chunk, and more while the reader waits.
-                while self.verify(&mut verifier).await? && !has_next.load(Relaxed) {}
+                while self.verify(&mut verifier).await? {
+                    if has_next.load(Relaxed) {
+                        break;
+                    }
+                }
                 Ok::<_, Failure>(())
             };
             // A failure of the reader does not interrupt the sink.
@@ -79,15 +83,10 @@ impl Pump<'_> {
 
     async fn deliver(&mut self, mut chunk: Chunk, verifier: Option<&mut Verifier>) -> Result<(), Failure> {
         // Only a sweep that an operator has requested removes rows.
-        if let ([Record::SweepEnd(version)], 1.., Some(target)) =
-            (&chunk.records[..], chunk.after.sweeps, self.sink.as_table())
-        {
-            let table = self.client.table(&*self.context.link.from.table).at(ReadLevel::AsOf(*version));
-            let mut extras = Extras::new(table, self.context);
-            while let Some(keys) = extras.next(target).await? {
-                target.remove(&keys).await?;
-            }
-        }
+        let has_kept_rows = match (&chunk.records[..], chunk.after.sweeps) {
+            ([Record::SweepEnd(version)], 1..) => self.remove_extras(*version).await?,
+            _ => false,
+        };
         let sent = self.sink.send(&chunk.records, &chunk.after).await?;
         if let Sent::Uncommitted(refused) = &sent {
             self.save_letters(&chunk.records, refused).await?;
@@ -96,7 +95,35 @@ impl Pump<'_> {
         if let Some(verifier) = verifier {
             verifier.delivered(&chunk.records, &refused);
         }
-        self.progress.lock().note(chunk, refused, self.context)
+        self.progress.lock().note(chunk, refused, self.context)?;
+        Progress::obey_on_bad_row(has_kept_rows, self.context)
+    }
+
+    /// Removes the rows that the table did not have at this version. Returns whether any became a dead letter.
+    async fn remove_extras(&mut self, version: Timestamp) -> Result<bool, Failure> {
+        let (Some(target), link) = (self.sink.as_table(), &self.context.link) else { return Ok(false) };
+        let table = self.client.table(&*link.from.table).at(ReadLevel::AsOf(version));
+        let (mut extras, mut has_kept_rows) = (Extras::new(table, self.context), false);
+        while let Some(keys) = extras.next(target).await? {
+            for Refused { index, reason } in target.remove(&keys).await? {
+                let letter = match &keys[index] {
+                    TargetKey { key: Some(key), .. } => DeadLetter { key: key.to_vec(), version, reason, from: None },
+                    TargetKey { key: None, columns } => DeadLetter {
+                        key: [b"(", &columns.join(&b',')[..], b")"].concat(),
+                        version,
+                        reason: format!("{reason}; no key maps to this row, so only `trivet link sweep` tries again"),
+                        from: Some(format!("{}/{}", link.to.connection, link.to.table)),
+                    },
+                };
+                self.progress.lock().add_letter(letter, self.context)?;
+                has_kept_rows = true;
+            }
+        }
+        if has_kept_rows {
+            // No runner repeats the removal once the end of the sweep has committed.
+            self.saver.save().await?;
+        }
+        Ok(has_kept_rows)
     }
 
     /// After a commit, no runner sends these records again. So their effect on the dead letters is saved first.
@@ -141,7 +168,9 @@ impl Pump<'_> {
     /// Sends the current rows of the dead letters.
     async fn retry(&mut self, position: &mut Position) -> Result<(), Failure> {
         let table = self.client.table(&*self.context.link.from.table);
-        let letters: Vec<DeadLetter> = self.progress.lock().letters.all().cloned().collect();
+        // No record can reach a row of the target that has no key.
+        let letters: Vec<DeadLetter> =
+            self.progress.lock().letters.all().filter(|letter| letter.from.is_none()).cloned().collect();
         for part in letters.chunks(RETRY_ROWS_MAX) {
             let keys: Vec<Bytes> = part.iter().map(|letter| letter.key.clone().into()).collect();
             let current = table.batch_get(&keys).await.map_err(|error| Failure::Restart(error.message))?;

@@ -39,15 +39,19 @@ impl Extras {
         self.after = Some(last.clone());
         let keys: Vec<Bytes> = listed.iter().filter_map(|row| row.key.clone()).collect();
         let present = self.present(&keys).await.map_err(|error| read_failure(&error, &self.context))?;
-        listed.retain(|row| row.key.as_ref().is_none_or(|key| !present.contains(key)));
+        listed.retain_mut(|row| {
+            row.key.take_if(|key| !present.contains_key(&*key));
+            row.key.as_ref().is_none_or(|key| !present[key])
+        });
         Ok(Some(listed))
     }
 
-    async fn present<'a>(&self, keys: &'a [Bytes]) -> Result<BTreeSet<&'a Bytes>> {
-        let (mut parts, mut present) = (Vec::from_iter(keys.chunks(LOOKUP_KEYS_MAX)), BTreeSet::new());
+    /// Whether the table has each key. Omits the keys that are too large for it.
+    async fn present<'a>(&self, keys: &'a [Bytes]) -> Result<BTreeMap<&'a Bytes, bool>> {
+        let (mut parts, mut present) = (Vec::from_iter(keys.chunks(LOOKUP_KEYS_MAX)), BTreeMap::new());
         while let Some(part) = parts.pop() {
             match self.table.batch_get(part).await {
-                Ok(rows) => present.extend(part.iter().zip(rows).filter_map(|(key, row)| row.body.map(|_| key))),
+                Ok(rows) => present.extend(part.iter().zip(rows).map(|(key, row)| (key, row.body.is_some()))),
                 Err(error) if error.reason != Reason::KeyTooLarge => return Err(error),
                 Err(_) if part.len() > 1 => parts.extend(part.chunks(1)),
                 Err(_) => {}

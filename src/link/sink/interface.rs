@@ -46,8 +46,8 @@ pub trait TableSink: Send {
     /// Lists the next keys of the target, in its own order. The list is empty at the end.
     fn keys<'a>(&'a mut self, after: Option<&'a TargetKey>) -> BoxFuture<'a, Result<Vec<TargetKey>, Failure>>;
 
-    /// Removes rows that [`TableSink::keys`] has listed.
-    fn remove<'a>(&'a mut self, keys: &'a [TargetKey]) -> BoxFuture<'a, Result<(), Failure>>;
+    /// Removes rows that [`TableSink::keys`] has listed. Returns those that stay.
+    fn remove<'a>(&'a mut self, keys: &'a [TargetKey]) -> BoxFuture<'a, Result<Vec<Refused>, Failure>>;
 }
 
 /// Identifies a row of the target.

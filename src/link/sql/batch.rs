@@ -1,7 +1,7 @@
 //! Applies or compares many rows inside a transaction, and isolates the bad ones.
 //!
 //! Each attempt runs under a savepoint. If the database rejects a value, the attempt is undone and halved. If a row
-//! reads back differently, the attempt is undone and repeated without that row.
+//! reads back differently or survives its deletion, the attempt is undone and repeated without that row.
 
 use std::collections::BTreeMap;
 
@@ -24,6 +24,7 @@ type Item = (usize, Vec<Value>);
 enum Step {
     /// Writes rows, and reads them back.
     Put,
+    /// Deletes rows, and checks that they are gone.
     Delete,
     /// Reads this many columns.
     Read(usize),
@@ -56,9 +57,16 @@ impl Target {
         }
         // The database may consider two keys equal, such as 1.5 and 1.50. Only the stored spelling deletes the row.
         let stored = self.isolate(Step::Read(self.mapping.key_length), &deletions).await?.stored;
-        deletions.retain(|(index, _)| stored.contains_key(index));
+        deletions.retain(|(index, key)| stored.contains_key(index) || !self.can_send(key));
         refused.extend(self.isolate(Step::Delete, &deletions).await?.refused);
         refused.extend(self.isolate(Step::Put, &puts).await?.refused);
+        Ok(refused.into_iter().map(|(index, reason)| Refused { index, reason }).collect())
+    }
+
+    /// Deletes the rows with these stored primary keys, and returns those that stay.
+    pub async fn remove(&mut self, keys: Vec<Vec<Value>>) -> Result<Vec<Refused>, Failure> {
+        let keys: Vec<Item> = keys.into_iter().enumerate().collect();
+        let refused = self.isolate(Step::Delete, &keys).await?.refused;
         Ok(refused.into_iter().map(|(index, reason)| Refused { index, reason }).collect())
     }
 
@@ -103,7 +111,13 @@ impl Target {
     async fn attempt(&mut self, step: Step, part: &[&Item], results: &mut Results) -> Result<(), Fault> {
         let (indexes, rows): (Vec<usize>, Vec<&[Value]>) = part.iter().map(|(index, row)| (*index, &row[..])).unzip();
         match step {
-            Step::Delete => self.delete(&rows).await?,
+            Step::Delete => {
+                self.delete(&rows).await?;
+                let stored = self.read(&rows, self.mapping.key_length).await?;
+                for (index, _) in indexes.into_iter().zip(stored).filter(|(_, row)| row.is_some()) {
+                    results.refused.insert(index, "a trigger or a rule has suppressed the deletion".to_owned());
+                }
+            }
             Step::Read(width) => {
                 let stored = self.read(&rows, width).await?;
                 results.stored.extend(indexes.into_iter().zip(stored).filter_map(|(index, row)| Some((index, row?))));
@@ -115,7 +129,7 @@ impl Target {
                 let has_all_keys = stored.iter().all(Option::is_some);
                 for ((index, values), cells) in part.iter().zip(stored) {
                     let reason = match cells.map(|cells| self.mapping.difference(&cells, values)) {
-                        None => "the database would change the key".to_owned(),
+                        None => "the database would change the key, or a trigger skips the row".to_owned(),
                         Some(Some(name)) if has_all_keys => {
                             format!("the column '{name}' would round, cut or otherwise change its value")
                         }

@@ -32,7 +32,7 @@ pub struct Fence {
 }
 
 impl Fence {
-    async fn read(Target { session, mapping }: &mut Target) -> Result<Option<Fence>, Fault> {
+    async fn read(Target { session, mapping, .. }: &mut Target) -> Result<Option<Fence>, Fault> {
         let (dialect, target) = (session.dialect(), mapping.table.clone());
         let (table, name) = (dialect.table(&table_for(&target)), dialect.placeholders()());
         let query = format!("SELECT link, link_id, token, progress FROM {table} WHERE target = {name}");

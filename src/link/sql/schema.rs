@@ -47,6 +47,8 @@ const POSTGRES_FACTS: [&str; 2] = [
      SELECT CASE WHEN indisprimary THEN 'deferred' ELSE 'unique' END, relname
      FROM parts JOIN pg_index ON indrelid = parts.oid JOIN pg_class c ON c.oid = indexrelid
      WHERE (indisunique OR indisexclusion) AND NOT (indisprimary AND indimmediate)
+     UNION SELECT 'rule', rulename FROM target JOIN pg_rewrite ON ev_class = target.oid
+     WHERE ev_type IN ('2', '3') AND ev_enabled IN ('O', 'A')
      UNION SELECT 'unlogged', relname FROM parts JOIN pg_class USING (oid) WHERE relpersistence <> 'p' ORDER BY 1, 2",
 ];
 const MYSQL_FOREIGN_KEYS: &str = "SELECT DISTINCT table_schema, table_name, constraint_name
@@ -116,6 +118,7 @@ pub async fn describe(session: &mut Session, table: &SourceTable) -> Result<Sche
                 "key" => continue,
                 "prefix" => format!("the primary key of {table} has only a prefix of '{name}': use the whole column"),
                 "deferred" => format!("the primary key of {table} is deferrable: create it without DEFERRABLE"),
+                "rule" => format!("{table} has the rule '{name}' for INSERT or UPDATE: replace it by a trigger"),
                 "engine" => format!("the engine {name} of {table} has no transactions; run:{alter} ENGINE = InnoDB;"),
                 "unlogged" => format!("{table} is unlogged, so a crash empties it; run:{alter} SET LOGGED;"),
                 _ => format!(
@@ -164,6 +167,15 @@ pub async fn rights(
 ) -> Result<Option<String>, Fault> {
     let dialect = session.dialect();
     let (name, column, mut missing) = (dialect.table(table), dialect.quoted(column), Vec::new());
+    let user = dialect.quoted(user);
+    // Row security fails each of the statements below, whatever the rights.
+    let secured = format!("{POSTGRES_TABLE} SELECT '' FROM target WHERE row_security_active(oid)");
+    if dialect == Dialect::Postgres && !session.texts::<0>(&secured, &[&table.schema, &table.name]).await?.is_empty() {
+        return Ok(Some(format!(
+            "{table} has row security, which can hide rows from the link; disable it, or run:\n\
+             ALTER ROLE {user} BYPASSRLS;"
+        )));
+    }
     for &right in needed {
         let statement = match (right, dialect) {
             ("SELECT", _) => format!("SELECT {column} FROM {name}"),
@@ -178,11 +190,9 @@ pub async fn rights(
             Err(fault) => return Err(fault),
         }
     }
-    let user = dialect.quoted(user);
     let mut text = format!("the user lacks rights on {table}; run:\nGRANT {} ON {name} TO {user};", missing.join(", "));
     if dialect == Dialect::Postgres && missing == needed {
         text += &format!("\nGRANT USAGE ON SCHEMA {} TO {user};", dialect.quoted(&table.schema));
-        text += "\nif the table has row security, the user also needs BYPASSRLS";
     }
     Ok((!missing.is_empty()).then_some(text))
 }

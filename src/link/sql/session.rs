@@ -98,10 +98,25 @@ fn rejected(state: &str, hint: String) -> Fault {
     let cause = match state {
         "22001" => "a value is too long",
         "22003" | "22008" => "a value is out of range",
-        "23000" | "23502" | "23514" => "the row violates a constraint",
+        "22007" | "22009" | "22018" | "22P02" | "42601" | "01000" => "a value is not valid for the type of its column",
+        "22012" => "the row causes a division by zero",
+        "22021" => "a text contains a NUL character, which the database cannot store",
+        "22P05" => "a text contains a NUL character, or one that the database's encoding lacks",
+        "22032" => "a value is not valid JSON for the database",
+        "2202E" => "the dimensions of an array do not match",
+        "22004" | "23502" => "the row violates a constraint: a value must not be NULL",
+        "23503" => "the row violates a foreign key",
+        "23505" | "23P01" => "the row conflicts with another one in an index",
+        "23000" | "23514" => "the row violates a constraint",
+        "42000" | "54000" => "the row is too large for the table or an index",
+        "54001" => "a value or a trigger is nested too deeply",
         "45000" | "P0001" => "a trigger has refused the row",
         _ => "the database has rejected a value",
     };
+    rejected_because(cause, state, hint)
+}
+
+fn rejected_because(cause: &str, state: &str, hint: String) -> Fault {
     Fault::Rejected { reason: format!("{cause} (SQLSTATE {state})"), hint }
 }
 
@@ -112,9 +127,12 @@ impl From<mysql_async::Error> for Fault {
             (1142 | 1143, _) => Fault::Denied(mysql::failure(error)),
             // No default, no partition, or a failed check.
             (1364 | 1526 | 3819, _) => rejected("23000", server.message.clone()),
-            // A row that is too large, an invalid value, or a text outside the column's character set.
-            (1118 | 1265 | 1267 | 1270 | 1271 | 1300 | 1366 | 1525 | 3854 | 3988, _)
-            | (_, Some("22" | "23" | "45")) => rejected(&server.state, server.message.clone()),
+            (1267 | 1270 | 1271 | 1300 | 1366 | 1525 | 3854 | 3988, _) => {
+                let cause = "a value is not valid for the type or the character set of its column";
+                rejected_because(cause, &server.state, server.message.clone())
+            }
+            // A row that is too large, or a value that would be cut.
+            (1118 | 1265, _) | (_, Some("22" | "23" | "45")) => rejected(&server.state, server.message.clone()),
             _ => Fault::Failed(mysql::failure(error)),
         }
     }
@@ -128,6 +146,10 @@ impl From<tokio_postgres::Error> for Fault {
         let is_bad_parameter = matches!(state, "42601" | "XX000") && place.contains('$');
         if is_bad_parameter || matches!(state.get(..2), Some("21" | "22" | "23" | "54" | "P0")) {
             return rejected(state, place.to_owned());
+        }
+        if server.routine() == Some("check_enable_rls") {
+            let advice = "give the user BYPASSRLS, or disable row security for that table";
+            return Fault::Denied(Failure::Stop(format!("{}: {advice}", server.message())));
         }
         if state == "42501" { Fault::Denied(postgres::failure(error)) } else { Fault::Failed(postgres::failure(error)) }
     }
@@ -162,6 +184,15 @@ impl Session {
     /// The kind of database.
     pub fn dialect(&self) -> Dialect {
         if matches!(self, Session::Mysql(_)) { Dialect::Mysql } else { Dialect::Postgres }
+    }
+
+    /// MySQL closes a session that sends a larger packet. The limit is fixed when the session begins.
+    pub async fn packet_bytes_max(&mut self) -> Result<usize, Fault> {
+        let found = match self.dialect() {
+            Dialect::Mysql => self.texts("SELECT @@max_allowed_packet", &[]).await?.pop(),
+            Dialect::Postgres => None,
+        };
+        Ok(found.and_then(|[bytes]| bytes.parse().ok()).unwrap_or(usize::MAX))
     }
 
     /// Runs a statement without parameters.

@@ -11,6 +11,9 @@ use super::session::{Cells, Dialect, Fault, Session, Value};
 const ROWS_MAX: usize = 256;
 const PARAMETERS_MAX: usize = 16_384;
 const BYTES_MAX: usize = 1 << 20;
+/// Upper bounds of what MySQL's protocol adds to a packet, and to each parameter.
+const PACKET_OVERHEAD: usize = 16;
+const PARAMETER_OVERHEAD: usize = 12;
 /// Number of keys in a page.
 const PAGE_KEYS: usize = 2_000;
 
@@ -20,6 +23,8 @@ pub struct Target {
     pub session: Session,
     /// The table.
     pub mapping: Mapping,
+    /// See [`Session::packet_bytes_max`].
+    pub packet_bytes_max: usize,
 }
 
 impl Target {
@@ -68,6 +73,11 @@ impl Target {
         self.session.query(&format!("{select} WHERE {condition} ORDER BY {order} LIMIT {PAGE_KEYS}"), &values).await
     }
 
+    /// Whether these values fit into one packet.
+    pub fn can_send(&self, values: &[Value]) -> bool {
+        PACKET_OVERHEAD + size(values) <= self.packet_bytes_max
+    }
+
     /// Runs statements whose parameters are the first `width` values of each row.
     async fn for_rows(
         &mut self,
@@ -77,9 +87,19 @@ impl Target {
     ) -> Result<Vec<Cells>, Fault> {
         let mut found = Vec::new();
         while !rows.is_empty() {
-            let (part, rest) = rows.split_at(rows_in_statement(rows, width));
+            let most = rows_in_statement(rows, width, BYTES_MAX.min(self.packet_bytes_max));
+            // The text of the statement travels in a packet of its own.
+            let counts = (0..=most.ilog2()).rev().map(|power| 1_usize << power);
+            let fitting = counts
+                .map(|count| (count, statement(self.session.dialect(), &self.mapping, count)))
+                .find(|(_, text)| PACKET_OVERHEAD + text.len() <= self.packet_bytes_max);
+            let Some((count, statement)) = fitting.filter(|_| self.can_send(&rows[0][..width])) else {
+                let limit = self.packet_bytes_max;
+                let reason = format!("the row exceeds the database's max_allowed_packet of {limit} bytes: raise it");
+                return Err(Fault::Rejected { reason, hint: String::new() });
+            };
+            let (part, rest) = rows.split_at(count);
             let values: Vec<&Value> = part.iter().flat_map(|row| &row[..width]).collect();
-            let statement = statement(self.session.dialect(), &self.mapping, part.len());
             found.extend(self.session.query(&statement, &values).await?);
             rows = rest;
         }
@@ -87,16 +107,22 @@ impl Target {
     }
 }
 
-fn rows_in_statement(rows: &[&[Value]], width: usize) -> usize {
-    let size = |value: &Value| match value {
+/// An upper bound of the bytes that these parameters take.
+fn size(values: &[Value]) -> usize {
+    let bytes = |value: &Value| match value {
         Value::Text(text) => text.len(),
         Value::Bytes(bytes) => bytes.len(),
+        Value::Integer(number) if i64::try_from(*number).is_err() => number.to_string().len(),
         Value::Null | Value::Integer(_) => size_of::<u64>(),
     };
-    let mut bytes = 0;
+    values.iter().map(|value| PARAMETER_OVERHEAD + bytes(value)).sum()
+}
+
+fn rows_in_statement(rows: &[&[Value]], width: usize, bytes_max: usize) -> usize {
+    let mut bytes = PACKET_OVERHEAD;
     let fitting = rows.iter().take(ROWS_MAX.min(PARAMETERS_MAX / width)).take_while(|row| {
-        bytes += row[..width].iter().map(size).sum::<usize>();
-        bytes <= BYTES_MAX
+        bytes += size(&row[..width]);
+        bytes <= bytes_max
     });
     1 << fitting.count().max(1).ilog2()
 }

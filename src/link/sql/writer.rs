@@ -17,7 +17,7 @@ use crate::connections::Database;
 use crate::context::{Context, Failure};
 use crate::position::Position;
 use crate::record::Record;
-use crate::sink::{Sent, Sink, TableSink, TargetKey};
+use crate::sink::{Refused, Sent, Sink, TableSink, TargetKey};
 
 /// How often the sink checks whether the table was altered. It also does so before it refuses a row.
 const DESCRIBE_EVERY: Duration = Duration::from_secs(10);
@@ -74,8 +74,9 @@ async fn connect(
         ));
     }
     problems.extend(schema.storage_problem.clone());
+    let packet_bytes_max = session.packet_bytes_max().await?;
     match mapping {
-        Ok(mapping) if problems.is_empty() => Ok((Target { session, mapping }, schema)),
+        Ok(mapping) if problems.is_empty() => Ok((Target { session, mapping, packet_bytes_max }, schema)),
         _ => Err(Failure::Stop(problems.join("\n"))),
     }
 }
@@ -96,7 +97,19 @@ struct Open {
     described_at: Instant,
 }
 
+/// Names the connection in the failure of a call.
+fn at<'a, T>(
+    connection: String,
+    call: impl Future<Output = Result<T, Failure>> + Send + 'a,
+) -> BoxFuture<'a, Result<T, Failure>> {
+    Box::pin(async move { call.await.map_err(|failure| failure.at(&connection)) })
+}
+
 impl Writer {
+    fn connection(&self) -> String {
+        self.context.link.to.connection.clone()
+    }
+
     fn open(&mut self) -> &mut Open {
         self.open.as_mut().expect("the runner resumes a sink before it uses it")
     }
@@ -104,7 +117,7 @@ impl Writer {
 
 impl Sink for Writer {
     fn resume(&mut self, saved: Position) -> BoxFuture<'_, Result<Position, Failure>> {
-        Box::pin(async move {
+        at(self.connection(), async move {
             let (mut target, schema) = connect(self.dialect, &self.database, &self.table, &self.context).await?;
             let (fence, position) = Fence::claim(&mut target, &self.context, saved, self.will_sweep).await?;
             self.open = Some(Open { target, fence, schema, described_at: self.context.clock.now() });
@@ -113,7 +126,7 @@ impl Sink for Writer {
     }
 
     fn send<'a>(&'a mut self, records: &'a [Record], after: &'a Position) -> BoxFuture<'a, Result<Sent, Failure>> {
-        Box::pin(async move {
+        at(self.connection(), async move {
             let now = self.context.clock.now();
             let Open { target, fence, schema, described_at } = self.open();
             if records.is_empty() {
@@ -145,11 +158,11 @@ impl TableSink for Writer {
     }
 
     fn commit(&mut self) -> BoxFuture<'_, Result<(), Failure>> {
-        Box::pin(async move { Ok(self.open().target.session.run("COMMIT").await?) })
+        at(self.connection(), async move { Ok(self.open().target.session.run("COMMIT").await?) })
     }
 
     fn compare<'a>(&'a mut self, rows: &'a [Row]) -> BoxFuture<'a, Result<Vec<(Bytes, Difference)>, Failure>> {
-        Box::pin(async move {
+        at(self.connection(), async move {
             let Open { target, fence, .. } = self.open();
             fence.begin(&mut target.session).await?;
             let differences = target.compare(rows).await?;
@@ -159,7 +172,7 @@ impl TableSink for Writer {
     }
 
     fn keys<'a>(&'a mut self, after: Option<&'a TargetKey>) -> BoxFuture<'a, Result<Vec<TargetKey>, Failure>> {
-        Box::pin(async move {
+        at(self.connection(), async move {
             let target = &mut self.open().target;
             let after = after.map(|after| target.mapping.stored_key(&after.columns)).unwrap_or_default();
             let rows = target.keys(&after).await?;
@@ -171,17 +184,17 @@ impl TableSink for Writer {
         })
     }
 
-    fn remove<'a>(&'a mut self, keys: &'a [TargetKey]) -> BoxFuture<'a, Result<(), Failure>> {
-        Box::pin(async move {
+    fn remove<'a>(&'a mut self, keys: &'a [TargetKey]) -> BoxFuture<'a, Result<Vec<Refused>, Failure>> {
+        at(self.connection(), async move {
             if keys.is_empty() {
-                return Ok(());
+                return Ok(Vec::new());
             }
             let Open { target, fence, .. } = self.open();
             let keys: Vec<_> = keys.iter().map(|key| target.mapping.stored_key(&key.columns)).collect();
-            let keys: Vec<_> = keys.iter().map(Vec::as_slice).collect();
             fence.begin(&mut target.session).await?;
-            target.delete(&keys).await?;
-            self.commit().await
+            let refused = target.remove(keys).await?;
+            target.session.run("COMMIT").await?;
+            Ok(refused)
         })
     }
 }

@@ -16,7 +16,8 @@ use crate::harness::{Cluster, HEALTHY_WITHIN};
 use crate::load::connect;
 
 /// Each table has one link, with the same name.
-const TABLES: [&str; 8] = ["types", "odd", "spelled", "letters", "owned", "restored", "model", "checked"];
+const TABLES: [&str; 10] =
+    ["types", "odd", "spelled", "letters", "owned", "restored", "model", "checked", "kept", "large"];
 
 struct Shop {
     site: Site,
@@ -136,6 +137,8 @@ async fn cases(engine: Engine) {
     cases.spawn(refusals::bad_rows_are_dead_letters_until_corrected(shop.clone()));
     cases.spawn(ownership::only_a_requested_sweep_removes_rows(shop.clone()));
     cases.spawn(ownership::a_restored_database_stops_the_link(shop.clone()));
+    cases.spawn(refusals::rows_that_survive_their_deletion_are_dead_letters(shop.clone()));
+    cases.spawn(refusals::packets_fit_and_reasons_name_the_cause(shop.clone()));
     finish(cases).await;
     shop.site.assert_hidden_by("letters", &[&shop.server.password(), refusals::PRIVATE]);
 }

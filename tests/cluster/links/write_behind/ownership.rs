@@ -17,7 +17,7 @@ pub async fn only_a_requested_sweep_removes_rows(shop: Arc<Shop>) {
     let to = "table = 'shop.owned', key = '{a}/{b}'";
     assert!(shop.site.check(&definition("owned", to)).said().contains("has rows"));
     shop.site.create(&definition("owned", to));
-    shop.site.fails("link wait owned", 1, "has rows that this link has not written");
+    shop.site.fails("link wait owned", 1, "connection 'db': shop.owned has rows that this link has not written");
     assert_eq!(shop.server.value("SELECT count(*) FROM owned").await, FOREIGN_ROWS.to_string());
     shop.site.run("link sweep owned").ok();
     shop.assert_letters("owned", &[]).await;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::{Shop, definition, plain};
+use super::{Engine, Shop, definition, plain};
 
 /// A value that no reason, status or log may show.
 pub const PRIVATE: &str = "private-4711";
@@ -18,15 +18,16 @@ pub async fn check_refuses_unsuitable_tables(shop: Arc<Shop>) {
         ("(id FLOAT PRIMARY KEY)", "cannot hold keys"),
         ("(id INT PRIMARY KEY, x INT NOT NULL)", "give it a default"),
     ];
-    let mysql = [
+    let mysql = vec![
         ("(id VARCHAR(9) PRIMARY KEY)", "ignore case"),
         ("(id VARCHAR(9) COLLATE utf8mb4_bin PRIMARY KEY)", "trailing spaces"),
         ("(id BLOB, PRIMARY KEY (id(4)))", "only a prefix"),
     ];
-    let postgres = [
+    let postgres = vec![
         ("(id TEXT COLLATE loose PRIMARY KEY)", "ignore case"),
         ("(id INT PRIMARY KEY DEFERRABLE)", "deferrable"),
         ("(id INT PRIMARY KEY, b INT, EXCLUDE (b WITH =))", "unique index"),
+        ("(id INT PRIMARY KEY); CREATE RULE skip AS ON UPDATE TO bad9 DO INSTEAD NOTHING", "rule 'skip'"),
     ];
     let setup = shop.either(
         "CREATE TABLE weak (id INT PRIMARY KEY) ENGINE = MyISAM",
@@ -48,6 +49,65 @@ pub async fn check_refuses_unsuitable_tables(shop: Arc<Shop>) {
     shop.follow_advice(&to("checked"), "foreign key").await;
     shop.follow_advice(&to("weak"), shop.either("no transactions", "unlogged")).await;
     shop.follow_advice(&plain("checked").replace("'db'", "'reader'"), "GRANT INSERT, UPDATE, DELETE").await;
+    if shop.server.engine == Engine::Postgres {
+        shop.put("checked", "1", "{}").await;
+        shop.site.create(&to("weak")).ok();
+        shop.assert_letters("checked", &[]).await;
+        shop.server
+            .sql("ALTER TABLE weak ENABLE ROW LEVEL SECURITY; CREATE POLICY sees ON weak FOR SELECT USING (true)")
+            .await;
+        shop.table("checked").delete("1").await.expect("deleted");
+        shop.site.fails("link wait checked", 1, "BYPASSRLS");
+        shop.follow_advice(&to("weak"), "connection 'db': shop.weak has row security").await;
+    }
+}
+
+pub async fn rows_that_survive_their_deletion_are_dead_letters(shop: Arc<Shop>) {
+    let guards = shop.either(
+        "CREATE TRIGGER keep BEFORE DELETE ON kept FOR EACH ROW IF OLD.n > 0 THEN SIGNAL SQLSTATE '45000'; END IF",
+        "CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
+         CREATE TRIGGER keep BEFORE DELETE ON kept FOR EACH ROW WHEN (OLD.n = 1) EXECUTE FUNCTION keep();
+         CREATE RULE keep AS ON DELETE TO kept WHERE OLD.n = 2 DO INSTEAD NOTHING",
+    );
+    shop.server.sql(&format!("CREATE TABLE kept (id {} PRIMARY KEY, n INT); {guards}", shop.exact_text())).await;
+    for key in ["0", "1", "2"] {
+        shop.put("kept", key, &format!(r#"{{"n": {key}}}"#)).await;
+    }
+    shop.site.create(&plain("kept")).ok();
+    shop.assert_letters("kept", &[]).await;
+    for key in ["0", "1", "2"] {
+        shop.table("kept").delete(key).await.expect("deleted");
+    }
+    let expected = [("1", "a trigger"), ("2", "a trigger"), ("3", "a trigger"), ("()", "link sweep")];
+    shop.assert_letters("kept", &expected[..2]).await;
+
+    // No key maps to an empty text.
+    shop.server.sql("INSERT INTO kept VALUES ('3', 1), ('4', 0), ('', 1)").await;
+    shop.site.run("link sweep kept").ok();
+    shop.assert_letters("kept", &expected).await;
+    shop.server.sql("UPDATE kept SET n = 0").await;
+    for (command, left) in [("link retry kept", &expected[3..]), ("link sweep kept", &[])] {
+        shop.site.run(command);
+        shop.assert_letters("kept", left).await;
+        assert_eq!(shop.server.query("SELECT id FROM kept").await.len(), left.len());
+    }
+}
+
+pub async fn packets_fit_and_reasons_name_the_cause(shop: Arc<Shop>) {
+    let rest = shop.either("LONGTEXT); SET GLOBAL max_allowed_packet = 65536", "TEXT)");
+    shop.server.sql(&format!("CREATE TABLE large (id INT PRIMARY KEY, v {rest}")).await;
+    for (key, bytes) in [30_000, 30_000, 30_000, 30_000, 65_536, 65_488].into_iter().enumerate() {
+        shop.put("large", &key.to_string(), &format!(r#"{{"v": "{}"}}"#, "v".repeat(bytes))).await;
+    }
+    shop.put("large", "6", r#"{"v": "a\u0000"}"#).await;
+    shop.site.create(&plain("large")).ok();
+    shop.assert_letters("large", &[shop.either(("4", "max_allowed_packet of 65536"), ("6", "NUL character"))]).await;
+    assert_eq!(shop.server.value("SELECT count(*) FROM large").await, "6");
+    if shop.server.engine != Engine::Postgres {
+        shop.server.sql("SET GLOBAL max_allowed_packet = DEFAULT").await;
+        shop.site.run("link retry large");
+        shop.assert_letters("large", &[]).await;
+    }
 }
 
 pub async fn bad_rows_are_dead_letters_until_corrected(shop: Arc<Shop>) {
