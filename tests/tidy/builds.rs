@@ -10,7 +10,9 @@ use crate::source::{cargo, code_of, report, root, rust_files};
 /// build scripts use it with other features than programs.
 fn libraries(selection: &[&str]) -> BTreeSet<String> {
     let tree = cargo(&[&["tree", "--prefix", "none", "--format", "{p} [{f}]"], selection].concat());
-    let lines = tree.lines().map(|line| line.trim_end_matches(" (*)").to_owned());
+    // `cargo tree` merges the two builds of indexmap, so only some trees show the hashbrown of the build scripts.
+    let lines = tree.lines().filter(|line| !(line.starts_with("hashbrown ") && line.ends_with("[]")));
+    let lines = lines.map(|line| line.trim_end_matches(" (*)").to_owned());
     lines.filter(|line| !line.is_empty() && !line.starts_with("trivet") && !line.starts_with("jepsen")).collect()
 }
 
@@ -25,7 +27,7 @@ fn the_binary_and_the_tests_of_each_crate_use_libraries_with_the_same_features()
             libraries(selection).difference(&shared).filter(is_shared).map(|library| format!("{what}: {library}")),
         );
     };
-    compare("the binary (feature `one-build` in Cargo.toml)", &["-p", "trivet", "--edges", "normal"]);
+    compare("the binary (feature `one-build` in Cargo.toml)", &["-p", "trivet", "--edges", "no-dev"]);
     compare("the binary with Kafka", &["-p", "trivet", "--features", "kafka", "--edges", "no-dev"]);
     compare("the workspace (tests/one-build)", &["--workspace"]);
     // `cargo tree` confuses the two builds of a library if both a build script and the package itself need it.
