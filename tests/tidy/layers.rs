@@ -42,7 +42,18 @@ pub const CRATES: &[Crate] = &[
     Crate {
         name: "link",
         needs: "base wire client",
-        layers: &["bucket position record", "connections", "sink", "letters reader", "runner", "link"],
+        layers: &[
+            "bucket context position record",
+            "connections source",
+            "sink",
+            "letters reader",
+            "progress",
+            "feed kafka mysql postgres",
+            "sql",
+            "systems",
+            "runner",
+            "link",
+        ],
     },
     Crate {
         name: "cli",

@@ -31,7 +31,7 @@ impl Secrets {
     pub async fn connector(&self) -> Result<TlsConnector, String> {
         let mut roots = RootCertStore::empty();
         roots.add_parsable_certificates(self.authorities().await?);
-        let config = ClientConfig::builder_with_provider(rustls::crypto::ring::default_provider().into());
+        let config = ClientConfig::builder_with_provider(trivet_base::runtime::cryptography().into());
         let config = config.with_safe_default_protocol_versions().expect("ring has the default versions");
         Ok(Arc::new(config.with_root_certificates(roots).with_no_client_auth()).into())
     }

@@ -12,7 +12,7 @@ use trivet_client::queue::Acquired;
 use trivet_client::{Backoff, Client};
 
 use super::pump::Pump;
-use super::upkeep;
+use super::retention;
 use super::warnings::Warnings;
 use crate::context::{Context, Failure};
 use crate::feed;
@@ -68,7 +68,7 @@ impl Worker {
         }
         if self.context.link.is_source() {
             let last = desired.borrow().clone();
-            upkeep::remove_if_dropped(&self.client, self.sources(&last), &self.context).await;
+            retention::remove_if_dropped(&self.client, self.sources(&last), &self.context).await;
         }
     }
 
@@ -137,7 +137,7 @@ impl Worker {
             let is_active = saver.progress.lock().obey(desired.paused, desired.requests);
             self.context.error.clear();
             changed.notify_one();
-            let measure = upkeep::keep_measuring(self.sources(&desired), &self.context, saver);
+            let measure = retention::keep_measuring(self.sources(&desired), &self.context, saver);
             tokio::select! {
                 biased;
                 received = receiver.changed() => if received.is_err() { return },

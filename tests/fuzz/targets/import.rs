@@ -19,10 +19,10 @@ use flate2::write::GzEncoder;
 use libfuzzer_sys::fuzz_target;
 use serde_json::value::RawValue;
 use serde_json::{Map, Value};
+use trivet::types::Template;
 use trivet_cli::common::text;
 use trivet_cli::import::cell::Mark;
 use trivet_cli::import::rows::{Format, Row, Rows, Shape};
-use trivet_cli::import::template::Template;
 
 /// Memory that every input may use, whatever its length: for two read buffers, for decompression, and for JSON that
 /// takes much memory per byte.

@@ -157,7 +157,7 @@ fn wrong_values_are_refused_with_the_next_step() {
 }
 
 #[test]
-fn a_pattern_stands_for_all_combinations_of_its_groups() {
+fn a_pattern_expands_to_all_combinations_of_its_groups() {
     for (pattern, expected) in [
         ("shop.größe `x`", "shop.größe `x`"),
         ("s.t{9..11}", "s.t9 s.t10 s.t11"),

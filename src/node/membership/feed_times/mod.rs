@@ -67,7 +67,9 @@ impl ReadSeries {
 
 /// The times of the feeds of all shards on this node.
 #[derive(Default)]
-pub(super) struct FeedTimes(RwLock<HashMap<(ShardId, Epoch), Arc<Mutex<Known>>>>);
+pub(super) struct FeedTimes(RwLock<ByShard>);
+
+type ByShard = HashMap<(ShardId, Epoch), Arc<Mutex<Known>>>;
 
 #[derive(Default)]
 struct Known {
