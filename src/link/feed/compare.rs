@@ -54,8 +54,9 @@ impl Writer<'_> {
 
     /// Corrects the table. Returns the number of corrected rows, and the keys that still differ because of a later
     /// version. With several tables, the sweep must read these again: the version may come from another table.
-    pub async fn repair(&mut self, mut findings: &[Finding], seen: Timestamp) -> Result<(u64, Vec<Probe>), Failure> {
-        let (mut corrected, mut probes) = (0, Vec::new());
+    pub async fn repair(&mut self, findings: Vec<Finding>, seen: Timestamp) -> Result<(u64, Vec<Probe>), Failure> {
+        let (mut corrected, others) = self.insert_new(findings).await?;
+        let (mut findings, mut probes) = (&others[..], Vec::new());
         while !findings.is_empty() {
             let slice = &findings[..findings.len().min(self.slice_rows())];
             let (mut stored, mut done, mut is_whole) = (self.read_for(slice).await?, 0, true);
@@ -77,6 +78,26 @@ impl Writer<'_> {
             findings = &findings[done..];
         }
         Ok((corrected, probes))
+    }
+
+    /// Writes the rows whose keys are known to have no version. Returns their number, and the other findings.
+    async fn insert_new(&mut self, findings: Vec<Finding>) -> Result<(u64, Vec<Finding>), Failure> {
+        let (mut inserted, mut others) = (0, Vec::new());
+        for finding in findings {
+            let is_new = self.written.as_ref().is_some_and(|written| written.lacks(finding.key.as_bytes()));
+            match finding {
+                Finding { key: SourceKey::Valid(key), value: Ok(value @ Some(_)), .. } if is_new => {
+                    self.push(key, Edit { value, ..Edit::default() });
+                    inserted += 1;
+                }
+                other => others.push(other),
+            }
+            if self.is_full() {
+                self.flush().await?;
+            }
+        }
+        self.flush().await?;
+        Ok((inserted, others))
     }
 
     /// Adds the correction of a key to the open batch. Returns false if a later version prevents that.

@@ -12,6 +12,7 @@ use super::ranges::{Batch, Ranges};
 use super::recent::Recent;
 use super::servers::{Schemas, Servers};
 use super::writer::Writer;
+use super::written::Written;
 use crate::context::{Context, Failure};
 use crate::progress::Saver;
 use crate::source::{Cursor, Event, Log, Schema, Sources};
@@ -71,6 +72,7 @@ impl<'a> Feeder<'a> {
 
         let follow = |server: usize| servers.sources[server].follow(&position.cursors[server], &ahead[server]);
         let logs = servers.all((0..servers.sources.len()).map(follow).collect()).await?;
+        let written = (generation == 0 && position.plan.was_empty).then(Written::none);
         let origins = Origins::new(servers.origins(), ranges.value_bytes_max);
         let (applied, batch) = (watch::Sender::new(position.cursors.clone()), Batch::default());
         let mut writer = Writer {
@@ -81,6 +83,7 @@ impl<'a> Feeder<'a> {
             origins,
             position,
             ahead,
+            written,
             batch,
             has_bad_row: false,
             recent: Recent::default(),

@@ -13,6 +13,7 @@
 //! | `origins` | decides between source tables that have the same key |
 //! | `servers` | calls the sources, and checks their tables against the definition |
 //! | `recent` | remembers which rows the logs have changed |
+//! | `written` | knows which keys of a new table have no version yet |
 //! | `writer` | collects a batch, and saves its dead letters first |
 //! | `orphans` | looks up the rows that other tables have under a key |
 //! | `changes` | applies the events of the logs |
@@ -41,6 +42,7 @@ mod rounds;
 mod servers;
 mod sweep;
 mod writer;
+mod written;
 
 use std::convert::Infallible;
 use std::time::Duration;

@@ -135,7 +135,7 @@ async fn repair<'a, 'link>(
             return Ok(false);
         }
         let changed = round.forget_changed_bad_rows(&writer.recent);
-        let (corrected, mut probes) = writer.repair(&round.findings, round.seen).await?;
+        let (corrected, mut probes) = writer.repair(round.findings, round.seen).await?;
         // The log of a row's own table has brought its present state.
         probes.retain(|probe| probe.table.is_none_or(|table| !changed.contains(table, &probe.key)));
         let plan = &mut writer.position.plan;
@@ -156,7 +156,7 @@ async fn end(feeder: &Feeder<'_>, kind: Kind) -> Result<(), Failure> {
     let writer = &mut *feeder.writer.lock().await;
     let plan = &mut writer.position.plan;
     let sweep = kind.slot(plan).take().expect("only this task ends a sweep");
-    plan.was_empty = false;
+    (plan.was_empty, writer.written) = (false, None);
     if kind != Kind::Copy || plan.swept == Timestamp::ZERO {
         plan.swept = writer.ranges.newest;
     }

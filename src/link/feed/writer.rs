@@ -12,6 +12,7 @@ use super::position::{Counts, Position};
 use super::ranges::{Batch, Ranges};
 use super::recent::Recent;
 use super::servers::{Schemas, Servers};
+use super::written::Written;
 use crate::context::{Context, Failure};
 use crate::letters::{DeadLetter, LETTERS_MAX};
 use crate::progress::Saver;
@@ -45,6 +46,8 @@ pub struct Writer<'a> {
     pub position: Position,
     /// For each server, the part of its log that some range had at the start.
     pub ahead: Vec<Cursor>,
+    /// During the first copy, if this start has found the table empty: the keys that may have a version.
+    pub written: Option<Written>,
     /// The open batch.
     pub batch: Batch,
     /// Whether the open batch has a new dead letter.
@@ -118,6 +121,7 @@ impl Writer<'_> {
             self.batch.bytes += document.len();
             self.batch.orphans.entry(table).or_default().insert(key.clone(), document);
         }
+        self.written.iter_mut().for_each(|written| written.add(&key));
         self.batch.bytes += key.len() + length;
         self.batch.rows.insert(key, edit.value);
     }

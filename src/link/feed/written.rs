@@ -1,0 +1,50 @@
+//! A Bloom filter of the keys that a link has written since its table was empty.
+//!
+//! A key that is not in it has no version. So the first copy writes it at once, and neither the runner nor the replicas
+//! look it up. The fuller the filter, the more keys are compared as in any other sweep.
+
+use std::hash::{DefaultHasher, Hasher};
+
+/// The size of the filter. With ten million keys, it mistakes one key in fifty for a written one.
+const FILTER_BYTES: usize = 16 << 20;
+
+/// The written keys.
+pub struct Written(Vec<u8>);
+
+impl Written {
+    /// The filter of an empty table.
+    pub fn none() -> Written {
+        Written(vec![0; FILTER_BYTES])
+    }
+
+    /// Adds a key.
+    pub fn add(&mut self, key: &[u8]) {
+        bits(key).into_iter().for_each(|(byte, bit)| self.0[byte] |= bit);
+    }
+
+    /// Whether the key was certainly never added.
+    pub fn lacks(&self, key: &[u8]) -> bool {
+        bits(key).into_iter().any(|(byte, bit)| self.0[byte] & bit == 0)
+    }
+}
+
+fn bits(key: &[u8]) -> [(usize, u8); 2] {
+    let mut hasher = DefaultHasher::new();
+    hasher.write(key);
+    let hash = hasher.finish();
+    [hash, hash >> 32].map(|half| ((half / 8) as usize % FILTER_BYTES, 1 << (half % 8)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_filter_has_every_added_key_and_few_others() {
+        let mut written = Written::none();
+        (0..10_000_u32).for_each(|key| written.add(&key.to_be_bytes()));
+        let lacking = |keys: std::ops::Range<u32>| keys.filter(|key| written.lacks(&key.to_be_bytes())).count();
+        assert_eq!(lacking(0..10_000), 0);
+        assert!(lacking(10_000..20_000) > 9_990);
+    }
+}
