@@ -59,9 +59,12 @@ impl Mock {
         unsafe { rd_kafka_mock_topic_set_error(self.cluster, TOPIC.as_ptr(), error) };
     }
 
+    /// A broker that is not running closes each connection at its next request. The mock's own outage binds the port
+    /// again, and aborts if another test is just starting a process, which still has a copy of the socket.
     pub fn set_running(&self, is_running: bool) {
-        let set = if is_running { rd_kafka_mock_broker_set_up } else { rd_kafka_mock_broker_set_down };
-        succeeds(unsafe { set(self.cluster, 1) });
+        use RDKafkaApiKey::{ApiVersion, Fetch, ListOffsets, Metadata};
+        let errors = vec![RDKafkaRespErr::RD_KAFKA_RESP_ERR__TRANSPORT; if is_running { 0 } else { 10_000 }];
+        [ApiVersion, Metadata, Fetch, ListOffsets].into_iter().for_each(|request| self.fail(request, &errors));
     }
 
     pub fn set_leader(&self, partition: i32, broker: i32) {
