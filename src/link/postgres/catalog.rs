@@ -13,6 +13,8 @@ use crate::source::{Schema, Scope};
 
 /// The bytes of a hash that a fingerprint keeps.
 const FINGERPRINT_BYTES: usize = 12;
+/// How often the tables are described while DDL drops one of their types between the two queries.
+const ATTEMPTS_MAX: usize = 5;
 
 /// The query of `catalog.sql`, after the definition of `published_schemas`.
 macro_rules! query {
@@ -121,13 +123,21 @@ impl Catalog {
             _ => query!("SELECT oid, pnpubid, pnnspid FROM pg_publication_namespace"),
         };
         let names = serde_json::json!(Vec::from_iter(tables.iter().map(|table| [&table.schema, &table.name])));
-        let (user, publication, found): (_, _, Vec<Option<Table>>) =
-            session.query(sql, &[&names.to_string(), publication(scope)]).await?;
-        if found.len() != tables.len() {
-            return Err(Error::malformed());
+        let mut attempts = 1;
+        loop {
+            let (user, publication, found): (_, _, Vec<Option<Table>>) =
+                session.query(sql, &[&names.to_string(), publication(scope)]).await?;
+            if found.len() != tables.len() {
+                return Err(Error::malformed());
+            }
+            let oids: Vec<u32> =
+                found.iter().flatten().flat_map(|table| &table.columns).map(|it| it.type_oid).collect();
+            let types = Types::load(session, &oids).await?;
+            if attempts == ATTEMPTS_MAX || oids.iter().all(|oid| !types.base_name(*oid).is_empty()) {
+                return Ok(Catalog { publication, tables: found, types, user });
+            }
+            attempts += 1;
         }
-        let oids: Vec<u32> = found.iter().flatten().flat_map(|table| &table.columns).map(|it| it.type_oid).collect();
-        Ok(Catalog { publication, tables: found, types: Types::load(session, &oids).await?, user })
     }
 }
 
