@@ -70,7 +70,8 @@ impl Types {
         Some((0..arrays).fold(kind, |inner, _| Kind::Array(Box::new(inner))))
     }
 
-    /// The quoted name of a type without its domains and its length. A cast to it neither checks nor cuts a value.
+    /// Returns the quoted name of the base type, or an empty text for an unknown type. A cast to the base type checks
+    /// no domain constraint and truncates no value.
     pub fn base_name(&self, oid: u32) -> &str {
         self.layers(oid).next().map_or("", |layer| &layer.name)
     }

@@ -11,7 +11,7 @@
 //! | [`judge`] | compares rows, dead letters and histories with the servers |
 //! | [`stage`] | starts all this, and ends the run |
 //!
-//! A lease lasts for seconds, so these runs are long. Only scenarios have a link.
+//! These runs are long, because a new runner waits seconds for the old lease. So ordinary seeds create no link.
 //!
 //! ```text
 //! TRIVET_LINK_SEEDS=0..1000 tests/run simulation links

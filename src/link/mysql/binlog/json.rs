@@ -87,7 +87,7 @@ fn string(bytes: &[u8], out: &mut Vec<u8>) -> Option<()> {
     Some(())
 }
 
-/// The shortest digits, with an exponent if they are more than fifteen places from the point.
+/// Writes a double with the fewest digits. Uses an exponent if they lie more than 15 places from the decimal point.
 fn double(number: f64, out: &mut Vec<u8>) -> Option<()> {
     // Like the server and unlike `Display`, serde_json rounds a tie to the even digit.
     let shortest = serde_json::Number::from_f64(number.abs())?.to_string();

@@ -20,7 +20,7 @@ use crate::connections::Database;
 const PACKET_BYTES_MAX: usize = 0xff_ffff;
 /// The free space for one read from the socket.
 const READ_BYTES: usize = 256 << 10;
-/// A login has at most a change of the method, a request for the password, and the result.
+/// Maximum number of server replies during a login: an authentication switch, a password request, and the result.
 const LOGIN_STEPS_MAX: usize = 3;
 /// Long passwords, protocol 4.1, its login, and named login methods.
 const CAPABILITIES: u32 = 1 | (1 << 9) | (1 << 15) | (1 << 19);
