@@ -49,6 +49,33 @@ groups:
           summary: "A replica has stopped after an error."
           remedy: "Read the node's log. If its data is damaged and the other replicas serve, start the node with an empty directory and `--join`."
 
+      - alert: TrivetReplicaDamaged
+        expr: trivet_problems{code="REPLICA_DAMAGED"} > 0
+        for: 1m
+        labels:
+          severity: error
+        annotations:
+          summary: "A node has found damage in its data."
+          remedy: "The cluster replaces the data when the other replicas are healthy. If the problem stays, remove the obstacle that it names."
+
+      - alert: TrivetReplicasDiffer
+        expr: trivet_problems{code="REPLICAS_DIFFER"} > 0
+        for: 1m
+        labels:
+          severity: error
+        annotations:
+          summary: "The replicas of a shard differ, and no majority agrees."
+          remedy: "Start all nodes of the shard. If the problem stays, compare the replicas with `trivet shard checksum`, and restore the table from a backup."
+
+      - alert: TrivetDamageFound
+        expr: increase(trivet_checks_damage_found_total[1h]) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A node has found damage in its data within the last hour."
+          remedy: "Read the node's log, and check its disk and memory, even if the data has been replaced."
+
       - alert: TrivetReplicaJoining
         expr: max by (job, code) (trivet_problems{code="REPLICA_JOINING"}) > 0
         for: 1h
@@ -238,6 +265,15 @@ groups:
           summary: "PostgreSQL keeps at least half of the log that it allows for a link."
           remedy: "Let the link continue, end long transactions in the database, or raise `max_slot_wal_keep_size`. At the limit, the link stops and needs `trivet link sweep`."
 
+      - alert: TrivetEvacuated
+        expr: max by (job, code) (trivet_problems{code="EVACUATED"}) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "A zone or a node is out of service."
+          remedy: "When its nodes work again, end the evacuation with `trivet zone serve`."
+
       - alert: TrivetUnreachable
         expr: up{job=~"trivet.*"} == 0
         for: 2m
@@ -247,6 +283,33 @@ groups:
           summary: "Prometheus cannot read the metrics of a node."
           remedy: "Start the node, or correct the address, certificate and token of the scrape job."
 
+      - alert: TrivetAvailabilityFastBurn
+        expr: sum by (job, kind) (rate(trivet_canary_failures_total[1h])) > 14.4 * 0.001 * sum by (job, kind) (rate(trivet_canaries_total[1h])) and sum by (job, kind) (rate(trivet_canary_failures_total[5m])) > 14.4 * 0.001 * sum by (job, kind) (rate(trivet_canaries_total[5m]))
+        for: 2m
+        labels:
+          severity: error
+        annotations:
+          summary: "Canaries fail so often that the error budget of 30 days lasts two days."
+          remedy: "Repair the problems that `trivet cluster status` shows. If only the canaries of one node fail, check its network."
+
+      - alert: TrivetAvailabilitySlowBurn
+        expr: sum by (job, kind) (rate(trivet_canary_failures_total[6h])) > 3 * 0.001 * sum by (job, kind) (rate(trivet_canaries_total[6h])) and sum by (job, kind) (rate(trivet_canary_failures_total[30m])) > 3 * 0.001 * sum by (job, kind) (rate(trivet_canaries_total[30m]))
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Canaries fail so often that the error budget of 30 days lasts ten days."
+          remedy: "Look in `trivet_problems` for a problem that returns, and in `trivet_canary_failures_total` for the nodes that notice it."
+
+      - alert: TrivetLatencyBurn
+        expr: sum by (job, kind) (rate(trivet_canary_seconds_bucket{le="0.25"}[1h])) < (1 - 6 * 0.01) * sum by (job, kind) (rate(trivet_canary_seconds_count[1h])) and sum by (job, kind) (rate(trivet_canary_seconds_bucket{le="0.25"}[5m])) < (1 - 6 * 0.01) * sum by (job, kind) (rate(trivet_canary_seconds_count[5m]))
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "More than 6 % of the canaries take longer than 250 ms."
+          remedy: "Find the cause with `trivet slow`. If only writes are slow, check the disks."
+
       - alert: TrivetOverloaded
         expr: sum by (job) (rate(trivet_call_failures_total{reason="OVERLOADED"}[5m])) > 0.01 * sum by (job) (rate(trivet_calls_total[5m]))
         for: 10m
@@ -255,6 +318,24 @@ groups:
         annotations:
           summary: "The nodes refuse more than 1 % of the calls."
           remedy: "Find the busy table with `trivet table list --sort requests`. Limit its calls with `trivet rule`, or add nodes."
+
+      - alert: TrivetLossNotSurvived
+        expr: max by (job) (trivet_capacity_survives) == 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The cluster would not survive the loss of a node or a zone."
+          remedy: "Find the reason with `trivet cluster capacity`. Start the nodes that are down, or add nodes, zones or copies."
+
+      - alert: TrivetDiskFillsSoon
+        expr: min by (job) (trivet_capacity_disk_full_seconds) < 3 * 86400
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "A disk will be full within three days."
+          remedy: "Find the node with `trivet cluster capacity`. Enlarge its disk, add nodes, or shorten the history of tables."
 
       - alert: TrivetViewMismatch
         expr: increase(trivet_view_mismatches_total[1h]) > 0

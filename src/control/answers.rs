@@ -4,13 +4,16 @@ use bytes::Bytes;
 use serde::de::DeserializeOwned;
 use trivet_base::runtime::Instant;
 use trivet_base::types::{Error, Result};
+use trivet_node::checks::{NewReplicaAsk, NewStoreAsk};
 use trivet_node::peers::ask::{JoinAsk, Question, decode, reply};
 use trivet_node::replicas::{ExchangeEvent, MergeEvent, SplitEvent};
 use trivet_node::views::ChangeViewAsk;
 
 use crate::access::{self, AccessAsk};
 use crate::alter::{self, AlterAsk, RenameAsk};
+use crate::approvals::{self, PlansAsk};
 use crate::balance::{BalanceAsk, Balancer};
+use crate::conditions::ConditionalAsk;
 use crate::guests::{self, LeaveAsk};
 use crate::holds::{self, HoldAsk};
 use crate::levels::{self, UpgradeAsk};
@@ -19,11 +22,13 @@ use crate::merges::{self, MergeAsk};
 use crate::moves::{self, MoveAsk};
 use crate::node_states::{self, BalancingAsk, DecommissionAsk, NodeStateAsk};
 use crate::rules::{self, RulesAsk};
+use crate::settings::{self, SettingsAsk, ValuesAsk};
 use crate::splits::{self, SplitAsk};
 use crate::tables::{self, CreateAsk, DropAsk};
 use crate::turns::InTurnAsk;
 use crate::writer::CatalogWriter;
-use crate::{carriers, members, views};
+use crate::zones::{self, PriorityAsk, ZonesAsk};
+use crate::{carriers, members, repairs, views};
 
 /// Answers one request, on a node that has run since `started`.
 pub async fn answer(
@@ -38,7 +43,13 @@ pub async fn answer(
     }
     writer.must_lead()?;
     let InTurnAsk { turn, kind, body } = decode(body)?;
-    let answer = Box::pin(answer_at_once(writer, balancer, started, &kind, body.as_bytes()));
+    let answer = Box::pin(async {
+        if kind != ConditionalAsk::KIND {
+            return answer_at_once(writer, balancer, started, &kind, body.as_bytes()).await;
+        }
+        let ConditionalAsk { conditions, kind, body } = decode(body.as_bytes())?;
+        conditions.guard(Box::pin(answer_at_once(writer, balancer, started, &kind, body.as_bytes()))).await
+    });
     reply::<InTurnAsk>(writer.turns().take(writer.node(), turn, answer).await)
 }
 
@@ -58,16 +69,23 @@ async fn answer_at_once(
         UpgradeAsk::KIND => lead(writer, body, |ask| levels::upgrade_here(writer, ask)).await,
         RulesAsk::KIND => lead(writer, body, |ask| rules::change_rules_here(writer, ask)).await,
         AccessAsk::KIND => lead(writer, body, |ask| access::change_access_here(writer, ask)).await,
+        SettingsAsk::KIND => lead(writer, body, |ask| settings::change_here(writer, ask)).await,
+        ValuesAsk::KIND => reply::<ValuesAsk>(settings::values_here(writer.node(), decode(body)?).await),
+        PlansAsk::KIND => lead(writer, body, |ask| approvals::change_plans_here(writer, ask)).await,
         HoldAsk::KIND => lead(writer, body, |ask| holds::hold_here(writer, ask)).await,
         LinkAsk::KIND => lead(writer, body, |ask| links::change_here(writer, ask)).await,
         ChangeViewAsk::KIND => lead(writer, body, |ask| views::change_view_here(writer, ask)).await,
         SplitAsk::KIND => lead(writer, body, |ask| splits::split_here(writer, ask)).await,
         MergeAsk::KIND => lead(writer, body, |ask| merges::merge_here(writer, ask)).await,
         MoveAsk::KIND => lead(writer, body, |ask| moves::move_here(writer, ask)).await,
+        NewReplicaAsk::KIND => lead(writer, body, |ask| repairs::replace_here(writer, ask)).await,
+        NewStoreAsk::KIND => reply::<NewStoreAsk>(repairs::permit_new_store(writer.node(), decode(body)?).await),
         NodeStateAsk::KIND => lead(writer, body, |ask| node_states::set_node_state_here(writer, ask)).await,
         DecommissionAsk::KIND => lead(writer, body, |ask| node_states::decommission_here(writer, ask)).await,
         BalanceAsk::KIND => lead(writer, body, |ask| balancer.balance_here(ask)).await,
         BalancingAsk::KIND => lead(writer, body, |ask| node_states::set_balancing_here(writer, ask)).await,
+        ZonesAsk::KIND => lead(writer, body, |ask| zones::change_here(writer, ask)).await,
+        PriorityAsk::KIND => reply::<PriorityAsk>(Ok(zones::priority_here(writer.node(), started))),
         LeaveAsk::KIND => lead(writer, body, |ask| guests::leave_here(writer, ask)).await,
         ExchangeEvent::KIND => lead(writer, body, |ask| carriers::note_exchange(writer, ask)).await,
         SplitEvent::KIND => lead(writer, body, |ask| splits::note_split(writer, ask)).await,

@@ -8,20 +8,24 @@
 //! `Node` it reads and sends requests, and with the `CatalogWriter` it also changes the catalog. The parts are listed
 //! here lowest first, and none uses a part of a later item.
 //!
+//! - `printable`: escapes the text of callers; `objects`: describes what `trivet apply` manages; `conditions`: makes a
+//!   change depend on such objects.
 //! - `writer`: changes the catalog as its leader; `requests`: asks other nodes; `revisions`: waits for catalog caches.
 //! - `guests`: has a guest leave its carrier; `copies`: counts present and desired voters; `arrivals`: waits for nodes
-//!   that are still starting; `shards`: leaders, checksums and descriptions of shards; `age`: ages as text;
-//!   `printable`: escapes the text of callers.
+//!   that are still starting; `shards`: leaders, checksums and descriptions of shards; `age`: ages as text.
 //! - `tables`: creates and drops tables; `alter`: renames, changes and empties them; `documents`: reports documents
 //!   that a view cannot use; `views`: creates, describes and compares views; `moves`, `splits` and `merges` of shards.
 //! - `members`: nodes that join or return; `node_states`: node states that operators request; `levels`: raises the
 //!   feature level; `holds`: keeps history for backups; `rules`: changes rules; `access`: roles, users, tokens and
-//!   logins; `links`: creates and changes links, and reads what their runners report.
+//!   logins; `links`: creates and changes links, and reads what their runners report; `settings` of the cluster.
+//! - `approvals`: stores the plans that need a second user, and starts their steps.
+//! - `zones`: evacuations and the preferred zone.
 //! - Automatic work. `sizes`: splits and merges shards; `carriers`: lets shards share logs; `balance`: runs these two,
 //!   and moves replicas and leaderships; `recovery`: completes a recovery from a lost quorum; `duties`: bootstraps the
 //!   catalog, replaces wiped replicas, finishes drops; `editions`: has views repaired after their rules have changed;
 //!   `switches`: turns switches with `auto_off`, and ends plans.
 //! - `problems`, `clocks` and `status`: the state of the cluster; `activity`: slow calls and table loads of all nodes.
+//! - `capacity`: what the nodes have left, and whether the cluster survives a loss.
 //! - `answers`: passes the requests of other nodes to the parts.
 //!
 //! Out of scope: carrying out the changes (the reconciler in `replicas`), and deciding what to move (`placement`).
@@ -34,10 +38,13 @@ mod activity;
 mod age;
 mod alter;
 mod answers;
+mod approvals;
 mod arrivals;
 mod balance;
+mod capacity;
 mod carriers;
 mod clocks;
+mod conditions;
 mod copies;
 mod documents;
 mod duties;
@@ -51,12 +58,16 @@ mod members;
 mod merges;
 mod moves;
 mod node_states;
+mod objects;
 mod printable;
+mod probes;
 mod problems;
 mod recovery;
+mod repairs;
 mod requests;
 mod revisions;
 mod rules;
+mod settings;
 mod shards;
 mod sizes;
 mod splits;
@@ -68,6 +79,7 @@ mod tests;
 mod turns;
 mod views;
 mod writer;
+mod zones;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -78,20 +90,25 @@ use trivet_base::access::Policy;
 use trivet_base::catalog::NodeState;
 use trivet_base::runtime::{Instant, Task, spawn};
 use trivet_base::types::{
-    Error, Link, LinkAction, LinkReport, NodeId, Problem, Result, RuleSet, ShardDescriptor, ShardId, TableId,
+    Error, Link, LinkAction, LinkReport, NodeId, Problem, Result, RuleSet, ShardDescriptor, ShardId, TableId, ZoneChange, ZoneReport,
 };
 use trivet_node::Node;
-use trivet_node::peers::ask::Answers;
+use trivet_node::peers::ask::{Answers, Question, decode, reply};
 use trivet_node::security::Permit;
 use trivet_wire::access::{AccessChange, AccessList, CallersResponse, IssuedToken, LoginRequest};
 use trivet_wire::admin::{
-    AccessEntry, BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, Renaming,
-    RulesChange, RulesPreview, RulesReport, ShardDetails, SlowCalls, SlowEntry, SplitPoint, SplitReport, TableChange,
+    AccessEntry, BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, ProbeReport, Renaming,
+    RulesChange, RulesPreview, RulesReport, SettingsChange, SettingsOutcome, SettingsReport, ShardDetails, SlowCalls, SlowEntry, SplitPoint, SplitReport, TableChange,
     TableDetails, TableLoads, Topology, ViewDetails, ViewVerification,
 };
+use trivet_wire::proto::v1::{CatalogObject, ExpectedObject};
 
 pub use access::LOGIN_LASTS;
+pub use approvals::change_plans;
 use balance::Balancer;
+use capacity::UsageAsk;
+pub use capacity::{Capacity, DiskReading, ProcessorReading};
+pub use conditions::{Conditions, is_done as step_is_done};
 pub use sizes::without_key;
 use writer::CatalogWriter;
 
@@ -104,13 +121,17 @@ pub struct Control {
     started: Instant,
     writer: Arc<CatalogWriter>,
     balancer: Arc<Balancer>,
+    capacity: Capacity,
     duties: parking_lot::Mutex<Vec<Task<()>>>,
 }
 
-trivet_base::thread_safe!(Control: node, started, writer, balancer, duties);
+trivet_base::thread_safe!(Control: node, started, writer, balancer, capacity, duties);
 
 impl Answers for Control {
     fn answer<'a>(&'a self, kind: &'a str, body: Bytes) -> BoxFuture<'a, Result<Bytes>> {
+        if kind == UsageAsk::KIND {
+            return Box::pin(async move { reply::<UsageAsk>(decode(&body).map(|ask| self.capacity.answer(ask))) });
+        }
         Box::pin(async move { answers::answer(&self.writer, &self.balancer, self.started, kind, &body).await })
     }
 }
@@ -121,7 +142,8 @@ impl Control {
         let started = node.clock().now();
         let writer = Arc::new(CatalogWriter::new(node.clone()));
         let balancer = Arc::new(Balancer::new(writer.clone(), started));
-        let control = Arc::new(Control { node, started, writer, balancer, duties: parking_lot::Mutex::default() });
+        let capacity = Capacity::new(node.clone());
+        let control = Arc::new(Control { node, started, writer, balancer, capacity, duties: parking_lot::Mutex::default() });
         // The node and its `Control` now refer to each other, until `Node::stop` drops this reference.
         control.node.set_control(control.clone());
         *control.duties.lock() = vec![
@@ -130,6 +152,7 @@ impl Control {
             spawn(editions::run(control.node.clone())),
             spawn(switches::run(control.writer.clone())),
             spawn(control.balancer.clone().run()),
+            spawn(zones::run(control.writer.clone())),
         ];
         control
     }
@@ -337,6 +360,18 @@ impl Control {
         Box::pin(node_states::decommission(&self.node, node, dry_run))
     }
 
+    /// The nodes with their zones and leaderships, the evacuations and the preferred zone.
+    pub fn zones(&self) -> BoxFuture<'_, Result<ZoneReport>> {
+        Box::pin(zones::zones(&self.node))
+    }
+
+    /// Begins or ends an evacuation, or sets the preferred zone. The leaderships move afterwards.
+    ///
+    /// Errors: `UNKNOWN_NODE`; `INVALID_REQUEST` for an unknown zone, or if a shard would have no live voter in service.
+    pub fn change_zones(&self, change: ZoneChange, dry_run: bool) -> BoxFuture<'_, Result<ZoneReport>> {
+        Box::pin(zones::change_zones(&self.node, change, dry_run))
+    }
+
     /// Pauses or resumes automatic balancing.
     pub fn set_balancing(&self, paused: bool) -> BoxFuture<'_, Result<()>> {
         Box::pin(node_states::set_balancing(&self.node, paused))
@@ -407,9 +442,44 @@ impl Control {
         Box::pin(rules::preview_rules(&self.node, change))
     }
 
+    /// The settings, tables, views, roles, links and rules of the newest catalog, by kind and name.
+    pub fn objects(&self) -> BoxFuture<'_, Result<Vec<CatalogObject>>> {
+        Box::pin(async { revisions::wait_for_newest(&self.node).await.map(|()| objects::all(&self.node.directory())) })
+    }
+
+    /// Whether the newest catalog shows the result of a step. If so, the nodes that respond know it too.
+    pub fn step_is_done<'a>(&'a self, expected: &'a [ExpectedObject]) -> BoxFuture<'a, Result<bool>> {
+        Box::pin(async {
+            revisions::wait_for_newest(&self.node).await?;
+            let directory = self.node.directory();
+            let is_done = conditions::is_done(&directory, expected);
+            if is_done {
+                revisions::wait_until_known(&self.node, directory.revision()).await;
+            }
+            Ok(is_done)
+        })
+    }
+
     /// All rules that this node follows.
     pub fn rules(&self) -> RuleSet {
         rules::rules(&self.node)
+    }
+
+    /// The settings that can change without a restart, with the values of the nodes that respond. Needs no quorum.
+    pub fn settings(&self) -> BoxFuture<'_, Result<SettingsReport>> {
+        Box::pin(settings::settings(&self.node))
+    }
+
+    /// The settings that the cluster stores, with every change that was acknowledged before the call.
+    pub fn stored_settings(&self) -> BoxFuture<'_, Result<SettingsReport>> {
+        Box::pin(settings::stored_settings(&self.node))
+    }
+
+    /// Sets and resets settings, all together or not at all, and waits until the nodes that respond use them.
+    ///
+    /// Errors: `INVALID_REQUEST` with the key and the reason.
+    pub fn change_settings(&self, change: SettingsChange) -> BoxFuture<'_, Result<SettingsOutcome>> {
+        Box::pin(settings::change_settings(&self.node, change))
     }
 
     /// All roles, users and tokens, without secrets.
@@ -477,8 +547,18 @@ impl Control {
         Box::pin(activity::slow_entries(&self.node, last))
     }
 
+    /// The part that measures this node and reports the capacity of the cluster.
+    pub fn capacity(&self) -> &Capacity {
+        &self.capacity
+    }
+
     /// Rows, size and calls per second of every table and view.
     pub fn table_loads(&self) -> BoxFuture<'_, TableLoads> {
         Box::pin(activity::table_loads(&self.node))
+    }
+
+    /// Sends canaries to a page of Raft groups, from `first` on, and collects the nodes' counts of client calls.
+    pub fn probe(&self, first: ShardId) -> BoxFuture<'_, ProbeReport> {
+        Box::pin(probes::probe(&self.node, first))
     }
 }

@@ -5,12 +5,15 @@
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use trivet_base::types::{Error, Reason, Result, ShardId};
+use trivet_wire::admin::NodeProbes;
 
 use super::node::Node;
 use super::report::ReportAsk;
+use crate::canaries::{CanaryAsk, ProbeAsk};
+use crate::checks::{AgreedAsk, DiffersAsk, PieceAsk};
 use crate::membership::feed_times::FeedTimesAsk;
 use crate::membership::lineage::{self, StartAsk};
-use crate::membership::{LevelAsk, RevisionAsk, level};
+use crate::membership::{DamageAsk, LevelAsk, RevisionAsk, level};
 use crate::monitor::{HealthAsk, LoadAsk, SamplesAsk, SlowEntriesAsk};
 use crate::peers::Sign;
 use crate::peers::ask::{
@@ -112,6 +115,12 @@ impl Answers for Node {
                 SlowEntriesAsk::KIND => reply::<SlowEntriesAsk>(Ok(self.monitor().slow_entries(decode(&body)?))),
                 SamplesAsk::KIND => reply::<SamplesAsk>(Ok(self.monitor().samples().of(decode(&body)?))),
                 LoadAsk::KIND => reply::<LoadAsk>(Ok(self.monitor().load().await)),
+                CanaryAsk::KIND => reply::<CanaryAsk>(self.canaries().answer(decode(&body)?, deadline).await),
+                ProbeAsk::KIND => {
+                    let ProbeAsk(groups) = decode(&body)?;
+                    let probes = self.canaries().probe(&groups).await;
+                    reply::<ProbeAsk>(Ok(NodeProbes { node: self.id(), probes, calls: self.monitor().all_calls() }))
+                }
                 LevelAsk::KIND => reply::<LevelAsk>(level::answer(member, decode(&body)?)),
                 CallersAsk::KIND => reply::<CallersAsk>(Ok(self.gatekeeper().map(|keeper| keeper.callers()))),
                 RevisionAsk::KIND => reply::<RevisionAsk>(member.confirmed_revision(deadline).await),
@@ -126,6 +135,10 @@ impl Answers for Node {
                     let answer = ChecksumAnswer { index: sum.index, checksum: sum.checksum, versions: sum.versions };
                     reply::<ChecksumAsk>(Ok(answer))
                 }
+                PieceAsk::KIND => reply::<PieceAsk>(self.checks().answer_piece(decode(&body)?, deadline).await),
+                DiffersAsk::KIND => reply::<DiffersAsk>(self.checks().note_difference(decode(&body)?)),
+                AgreedAsk::KIND => reply::<AgreedAsk>(self.checks().answer_agreed(decode(&body)?)),
+                DamageAsk::KIND => reply::<DamageAsk>(Ok(member.damage_report())),
                 MiddleAsk::KIND => {
                     let MiddleAsk(question) = decode(&body)?;
                     let middle = member.hosted(question.shard)?.middle().await?;

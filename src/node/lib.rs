@@ -1,6 +1,6 @@
 //! The node. Puts its parts together, and answers the requests of other nodes.
 //!
-//! - `node`: starts and stops the parts; `options`: the configuration.
+//! - `node`: starts and stops the parts; `options`: the configuration; `tuning`: options that change while it runs.
 //! - `formation`: how a node with an empty directory becomes a member: it bootstraps a cluster or joins one.
 //! - `peer_service`: receives the frames, snapshots and requests of other nodes; `answers`: answers their requests.
 //! - `report`: what the node reports about itself.
@@ -10,6 +10,8 @@
 //!
 //! Out of scope: changing the desired state (`control`).
 
+pub mod canaries;
+pub mod checks;
 pub mod membership;
 pub mod monitor;
 pub mod peers;
@@ -30,6 +32,7 @@ mod report;
 mod sizes;
 #[doc(hidden)]
 pub mod testing;
+mod tuning;
 
 pub use answers::{ChecksumAnswer, ChecksumAsk, KeysAsk, MiddleAsk, NoteChecksumAsk};
 pub use node::Node;
@@ -37,3 +40,4 @@ pub use options::{NodeOptions, Processors};
 pub use peer_service::PeerService;
 pub use report::{NodeReport, ProcessorReport, ProcessorTime, ReportAsk, ShardReport};
 pub use sizes::{Sizes, Work};
+pub use tuning::{Configuration, SettingValues, Tuning};

@@ -13,6 +13,9 @@ use trivet_storage::{Engine, LogWriter};
 
 use super::formation;
 use super::options::NodeOptions;
+use super::tuning::Tuning;
+use crate::canaries::Canaries;
+use crate::checks::Checks;
 use crate::membership::{self, Member, MemberClocks, MemberOptions, Reach};
 use crate::monitor::{Monitor, Notices};
 use crate::peers::ask::Answers;
@@ -25,6 +28,7 @@ use crate::views::Views;
 /// A running node.
 pub struct Node {
     options: NodeOptions,
+    tuning: Tuning,
     member: Arc<Member>,
     gatekeeper: Option<Arc<Gatekeeper>>,
     clocks: Arc<MemberClocks>,
@@ -37,6 +41,8 @@ pub struct Node {
     freshness: Arc<Freshness>,
     router: Router,
     views: Views,
+    canaries: Arc<Canaries>,
+    checks: Arc<Checks>,
     monitor: Monitor,
     notices: Notices,
     rules: Arc<Rules>,
@@ -49,7 +55,7 @@ pub struct Node {
 
 trivet_base::thread_safe!(
     Node: options, member, gatekeeper, clocks, reach, host, handover, fitness, takeover, routing, freshness, router,
-    views, monitor, notices, rules, control, admitting
+    views, canaries, checks, monitor, notices, rules, control, admitting, tuning
 );
 
 impl Node {
@@ -98,10 +104,13 @@ impl Node {
             }
         });
         let views = Views::start(&member, &fitness, &routing, options.scrub);
+        let canaries = Arc::new(Canaries::new(member.clone(), routing.clone(), fitness.clone()));
+        let checks = Checks::new(member.clone(), fitness.clone(), handover.clone());
 
         let rules = Rules::start(member.clone());
         formation::start(&member, &clocks, &reach, &host, join_as);
         let node = Arc::new(Node {
+            tuning: Tuning::new(&options),
             options,
             member,
             gatekeeper,
@@ -115,6 +124,8 @@ impl Node {
             freshness,
             router,
             views,
+            canaries,
+            checks,
             monitor,
             notices: Notices::default(),
             rules,
@@ -131,6 +142,11 @@ impl Node {
     /// The options that the node was started with.
     pub fn options(&self) -> &NodeOptions {
         &self.options
+    }
+
+    /// The current values of the options that can change while the node runs.
+    pub fn tuning(&self) -> &Tuning {
+        &self.tuning
     }
 
     /// This node as a member of its cluster.
@@ -216,6 +232,16 @@ impl Node {
     /// The maintenance of views.
     pub fn views(&self) -> &Views {
         &self.views
+    }
+
+    /// The canary reads and writes of this node.
+    pub fn canaries(&self) -> &Arc<Canaries> {
+        &self.canaries
+    }
+
+    /// The background checks of this node's data. They are off until they get options.
+    pub fn checks(&self) -> &Arc<Checks> {
+        &self.checks
     }
 
     /// The rules for calls.

@@ -178,6 +178,7 @@ impl Node {
         let mut problems = self.notices().problems(self.id());
         problems.extend(self.monitor().slow_disk());
         problems.extend(self.views().problems());
+        problems.extend(self.checks().problems());
         NodeReport {
             node: self.id(),
             revision: directory.revision(),

@@ -4,6 +4,8 @@
 //! file; an unknown key is an error. `layers.rs` merges file, environment and flags. The merged values are checked
 //! here, once, so an invalid value gives the same message wherever it was set.
 
+mod checks;
+mod load;
 pub(super) mod memory;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,6 +18,8 @@ use trivet_base::types::{Limits, NodeId, check_table_name, split_address, split_
 use trivet_node::monitor::Collector;
 use trivet_node::security::TrustedProxies;
 
+pub use self::checks::SelfChecks;
+use self::load::{Balance, Overload};
 use super::links::Links;
 use super::tls::{Audit, Tls};
 use crate::ops::logs;
@@ -78,8 +82,14 @@ pub struct Config {
     pub split: Split,
     /// When shards share the log of a carrier.
     pub carriers: Carriers,
+    /// How fast replicas move.
+    pub balance: Balance,
+    /// When the node refuses calls.
+    pub overload: Overload,
     /// Automatic verification of views.
     pub views: Views,
+    /// The checks that the node runs in the background.
+    pub checks: SelfChecks,
     /// Limits of requests.
     pub limits: Limits,
     /// TLS, which also turns on authentication.
@@ -216,7 +226,10 @@ impl Default for Config {
             timers: Timers::default(),
             split: Split::default(),
             carriers: Carriers::default(),
+            balance: Balance::default(),
+            overload: Overload::default(),
             views: Views::default(),
+            checks: SelfChecks::default(),
             limits: Limits::default(),
             tls: Tls::default(),
             audit: Audit::default(),
@@ -267,6 +280,10 @@ const ELECTION_MIN_MS_MAX: u64 = 60_000;
 /// With a shorter time, a merge would undo a split whose effect is not visible yet. The maximum is a month.
 const MERGE_AFTER_MS_MIN: u64 = 1_000;
 const MERGE_AFTER_MS_MAX: u64 = 31 * 24 * 3_600_000;
+const MOVES_MAX: u64 = 256;
+const SNAPSHOT_MB_PER_SECOND_MAX: u64 = 4_096;
+/// The pipeline of one client can have this many calls in progress.
+const CALLS_MIN: u64 = 1_024;
 const SCRUB_PERCENT_MAX: u64 = 50;
 /// A shorter pause would mean continuous verification.
 const SCRUB_EVERY_MS_MIN: u64 = 1_000;
@@ -375,8 +392,14 @@ impl Config {
         within("split.mb", self.split.mb, SPLIT_MB_MIN, MEMORY_MB_MAX);
         within("split.merge_after_ms", self.split.merge_after_ms, MERGE_AFTER_MS_MIN, MERGE_AFTER_MS_MAX);
         within("carriers.gather_after_ms", self.carriers.gather_after_ms, 0, MERGE_AFTER_MS_MAX);
+        within("balance.moves_max", self.balance.moves_max, 1, MOVES_MAX);
+        within("balance.snapshot_mb_per_second", self.balance.snapshot_mb_per_second, 1, SNAPSHOT_MB_PER_SECOND_MAX);
+        within("overload.calls_max", self.overload.calls_max, CALLS_MIN, Overload::default().calls_max);
         within("views.scrub_percent", self.views.scrub_percent, 0, SCRUB_PERCENT_MAX);
         within("views.scrub_every_ms", self.views.scrub_every_ms, SCRUB_EVERY_MS_MIN, SCRUB_EVERY_MS_MAX);
+        within("checks.replicas_percent", self.checks.replicas_percent, 0, SCRUB_PERCENT_MAX);
+        within("checks.replicas_every_ms", self.checks.replicas_every_ms, SCRUB_EVERY_MS_MIN, SCRUB_EVERY_MS_MAX);
+        within("checks.canary_every_ms", self.checks.canary_every_ms, 0, SCRUB_EVERY_MS_MAX);
         within("split.requests_per_second", self.split.requests_per_second, SPLIT_REQUESTS_MIN, u64::MAX);
         let limits = &self.limits;
         let mut size = |key, value: usize, low: usize, high: usize| within(key, value as u64, low as u64, high as u64);

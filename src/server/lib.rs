@@ -8,6 +8,8 @@
 //! - [`running`](start): starts the parts of a node in this order: storage, log writer, node, control, gRPC server. It
 //!   binds both ports first, so that a port in use is found before anything is changed. /readyz shows the progress.
 //!   Stopping uses the opposite order.
+//! - `settings`: overrides the configuration with the settings of the cluster while the node runs.
+//! - `capacity`: reads the system for the capacity report, and shows the report as metrics.
 //! - [`signals`](run): runs a node as a process until a signal stops it.
 //! - [`links`](Links): the link runner beside that process, and the metrics of links.
 //!
@@ -22,7 +24,9 @@ pub mod rest;
 pub mod service;
 pub mod testing;
 
+mod capacity;
 mod config;
+mod damaged_store;
 mod flags;
 mod instructions;
 mod layers;
@@ -31,6 +35,7 @@ pub mod metrics;
 mod monitoring;
 mod running;
 mod security;
+mod settings;
 mod signals;
 #[cfg(test)]
 mod tests;

@@ -28,9 +28,12 @@ fn describe() {
     security::metrics::describe();
     router::metrics::describe();
     trivet_node::transactions::metrics::describe();
+    trivet_node::canaries::metrics::describe();
     views::metrics::describe();
+    trivet_node::checks::metrics::describe();
     ops::metrics::describe();
     service::metrics::describe();
+    super::capacity::describe();
 }
 
 #[cfg(test)]

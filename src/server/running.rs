@@ -4,23 +4,23 @@ use std::io;
 use std::net::SocketAddr;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
-use std::sync::{Arc, Weak};
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use tokio::net::TcpListener;
 use trivet_base::runtime::{self, Clock, Task};
 use trivet_control::Control;
-use trivet_control::placement::sizing::Sizes;
 use trivet_node::membership::{Bootstrap, Identity};
 use trivet_node::security::TrustedProxies;
-use trivet_node::views::ScrubOptions;
 use trivet_node::{Node, NodeOptions, ProcessorTime, Processors};
 use trivet_raft as raft;
 use trivet_storage::{self as storage, Engine, LogWriter, Rocks};
 
-use super::config::{self, Config, Split};
+use super::config::{self, Config};
 use super::links::Supervisor;
-use super::{ConfigError, Error, metrics};
+use super::settings::Settings;
+use super::settings::effects::{scrub, sizes};
+use super::{ConfigError, Error, damaged_store, metrics};
 use crate::ops::{self, Balancing, Checks, Endpoints, Http, Probes, Recorder};
 use crate::rest::Gateway;
 use crate::service::{EntryPoint, Grpc, GrpcOptions, Health};
@@ -110,6 +110,7 @@ impl Readiness {
 /// A node that runs in this process.
 pub struct Running {
     config: Config,
+    settings: Arc<Settings>,
     clock: Clock,
     ready: Readiness,
     http: Http,
@@ -163,7 +164,8 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
 
     let engine = open_storage(&config).await?;
     ready.require("storage", || Ok(()));
-    let writer = LogWriter::start(engine.clone())?;
+    let started_node = Arc::new(OnceLock::new());
+    let writer = LogWriter::start_with(engine.clone(), damaged_store::fatal_hook(&config, started_node.clone()))?;
 
     let options = NodeOptions {
         id: config.id,
@@ -186,12 +188,14 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
     // it only while the process is exiting.
     let started = Node::start_as(config.join_as, options, engine.clone(), writer.clone()).await;
     let node = started.inspect_err(|_| writer.stop())?;
+    started_node.get_or_init(|| Arc::downgrade(&node));
     let control = Control::start(node.clone());
     if let Some(keeper) = node.gatekeeper() {
         http.identify_with(keeper, &control);
     }
     super::security::report(&config, &node, [grpc_addr, http_addr]);
     super::monitoring::start(&config, &node, &control, &recorder);
+    let settings = Settings::start(&config, &node);
     check_node(&live, &ready, &node);
     let rendered = recorder.clone();
     http.mount(crate::console::start(&node, &control, move || rendered.render()));
@@ -210,7 +214,7 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
     http.serve_data(Gateway::new(grpc.in_process(), http_addr, config.http_data, config.http_public_tables.clone()));
     let watching = runtime::spawn(watch(recorder, ready.clone(), grpc.health(), Arc::downgrade(&engine)));
     tracing::info!(node = config.id.0, grpc = %grpc_addr, http = %http_addr, data = %config.data.display(), "serving");
-    Ok(Running { config, clock, ready, http, grpc, node, writer, storage: engine, watching })
+    Ok(Running { config, settings, clock, ready, http, grpc, node, writer, storage: engine, watching })
 }
 
 impl Running {
@@ -245,7 +249,8 @@ impl Running {
     /// closes the ports and makes everything durable. Returns when the storage is closed, so that the directory can be
     /// opened again.
     pub async fn stop(self) {
-        let Running { config, clock, ready, http, grpc, node, writer, storage, watching } = self;
+        let Running { config: _, settings, clock, ready, http, grpc, node, writer, storage, watching } = self;
+        let config = settings.effective();
         ready.fail("stopping", "the node is stopping");
         watching.abort();
         grpc.set_serving(false).await;
@@ -341,6 +346,9 @@ fn create_private(path: &Path) -> io::Result<()> {
 /// Decides how the node becomes a member of a cluster. If the data directory already belongs to a cluster, neither
 /// `found` nor `join` is needed.
 fn bootstrap(config: &Config, engine: &dyn Engine) -> Result<Bootstrap, Error> {
+    if let Some(addresses) = damaged_store::addresses_to_rejoin(config) {
+        return Ok(Bootstrap::Join { addresses });
+    }
     if !config.found.is_empty() {
         return Ok(Bootstrap::Found { peers: config.founders() });
     }
@@ -354,21 +362,6 @@ fn bootstrap(config: &Config, engine: &dyn Engine) -> Result<Bootstrap, Error> {
     Ok(Bootstrap::Join { addresses: config.join.clone() })
 }
 
-fn sizes(config: &Config) -> Sizes {
-    let split = &config.split;
-    // The configuration limits `split.mb`, so the shift cannot overflow.
-    Sizes {
-        split_bytes: split.mb << 20,
-        split_load: split.requests_per_second,
-        // By default, a shard is also split if it needs much processor time. If the operator has set a limit of
-        // requests per second, only that limit counts.
-        split_for_work: split.requests_per_second == Split::default().requests_per_second,
-        merge_after: Duration::from_millis(split.merge_after_ms),
-        gather_after: Some(Duration::from_millis(config.carriers.gather_after_ms)).filter(|after| !after.is_zero()),
-        ..Sizes::default()
-    }
-}
-
 fn processors(config: &Config) -> Processors {
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
     let threads = u32::try_from(config.workers(cores)).unwrap_or(u32::MAX);
@@ -377,14 +370,6 @@ fn processors(config: &Config) -> Processors {
         Some(ProcessorTime { cores, used_ms, idle_ms, all_ms })
     };
     Processors { threads, read }
-}
-
-fn scrub(config: &Config) -> ScrubOptions {
-    ScrubOptions {
-        // The configuration limits this value, so it fits.
-        percent: u32::try_from(config.views.scrub_percent).unwrap_or(u32::MAX),
-        every: Duration::from_millis(config.views.scrub_every_ms),
-    }
 }
 
 fn timers(config: &Config) -> raft::Timers {
@@ -433,6 +418,11 @@ fn check_node(live: &Checks, ready: &Readiness, node: &Arc<Node>) {
     ready
         .all
         .set("shards", move || weak.upgrade().ok_or_else(gone)?.reach().check_shards().map_err(|error| error.message));
+    let weak = Arc::downgrade(node);
+    ready.all.set("service", move || {
+        let node = weak.upgrade().ok_or_else(gone)?;
+        node.directory().why_out_of_service(node.id(), node.clock().wall_ms()).map_or(Ok(()), Err)
+    });
 }
 
 /// Keeps grpc.health.v1 equal to /readyz, adds histogram samples to their buckets, and updates the storage gauges.

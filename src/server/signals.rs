@@ -1,14 +1,14 @@
-//! Runs a node as a process: starts the runtime, and stops the node on a signal.
+//! Runs a node as a process: starts the runtime, and stops the node on a signal. A node that must replace its store
+//! stops and starts again in the same process.
 
 use std::io::{self, Write};
 
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tokio::signal::unix::{Signal, SignalKind, signal};
-use trivet_base::runtime;
 
 use super::config::memory;
 use super::links::Supervisor;
-use super::{Config, Error, Flags, Running, load, print, running};
+use super::{Config, Error, Flags, Running, damaged_store, load, print, running};
 use crate::ops::logs;
 
 /// The exit code of a process ended by a second signal.
@@ -57,40 +57,72 @@ pub async fn run(config: Config) -> Result<(), Error> {
 async fn run_with(config: Config, start_runner: fn(&Running) -> Option<Supervisor>) -> Result<(), Error> {
     let system = |source| Error::System { what: "signals cannot be received".into(), source };
     let mut signals = Signals::new().map_err(system)?;
-    let running = tokio::select! {
-        running = running::start(config) => running?,
-        name = signals.next() => {
-            tracing::info!(signal = name, "stopped while starting");
-            return Ok(());
+    let mut may_replace_store = config.checks.replicas_percent > 0;
+    loop {
+        let start = async {
+            if may_replace_store {
+                damaged_store::replace_if_permitted(&config).await?;
+            }
+            running::start(config.clone()).await
+        };
+        let running = tokio::select! {
+            running = start => running?,
+            name = signals.next() => {
+                tracing::info!(signal = name, "stopped while starting");
+                return Ok(());
+            }
+        };
+        let runner = start_runner(&running);
+        match serve_and_stop(&config, running, runner, &mut signals).await {
+            End::Signal => {
+                tracing::info!("stopped");
+                return Ok(());
+            }
+            End::Failure(error) => return Err(Error::Node(error)),
+            End::DamagedStore => may_replace_store = true,
         }
-    };
-    let runner = start_runner(&running);
-    let mut fatal = running.node().fatal();
-    let cause = tokio::select! {
-        name = signals.next() => {
-            tracing::info!(signal = name, "stopping; a second signal ends the process at once");
-            None
-        }
-        Ok(error) = fatal.wait_for(Option::is_some) => error.clone(),
-    };
-    // The node may take long to stop. A second signal shows that the operator does not want to wait.
-    let impatient = runtime::spawn(async move {
-        let name = signals.next().await;
-        tracing::warn!(signal = name, "received a second signal: the process ends at once");
-        std::process::exit(SECOND_SIGNAL_EXIT);
-    });
-    // The runner may need this node to save its positions and release its leases.
-    if let Some(runner) = runner {
-        runner.stop().await;
     }
-    running.stop().await;
-    impatient.abort();
-    match cause {
-        Some(error) => Err(Error::Node(error)),
-        None => {
-            tracing::info!("stopped");
-            Ok(())
+}
+
+/// Why a node has stopped.
+enum End {
+    Signal,
+    Failure(trivet_base::types::Error),
+    DamagedStore,
+}
+
+async fn serve_and_stop(config: &Config, running: Running, runner: Option<Supervisor>, signals: &mut Signals) -> End {
+    let on_signal = |name: &str| {
+        tracing::info!(signal = name, "stopping; a second signal ends the process at once");
+        End::Signal
+    };
+    let mut fatal = running.node().fatal();
+    let mut end = tokio::select! {
+        name = signals.next() => on_signal(name),
+        Ok(error) = fatal.wait_for(Option::is_some) => error.clone().map_or(End::Signal, End::Failure),
+        () = damaged_store::must_be_replaced(&config.data, running.node()) => {
+            tracing::warn!("stopping to replace the damaged store");
+            End::DamagedStore
         }
+    };
+    let mut stop = std::pin::pin!(async {
+        // The runner may need this node to save its positions and release its leases.
+        if let Some(runner) = runner {
+            runner.stop().await;
+        }
+        running.stop().await;
+    });
+    loop {
+        let name = tokio::select! {
+            () = &mut stop => return end,
+            name = signals.next() => name,
+        };
+        // The node may take long to stop. A second signal shows that the operator does not want to wait.
+        if !matches!(end, End::DamagedStore) {
+            tracing::warn!(signal = name, "received a second signal: the process ends at once");
+            std::process::exit(SECOND_SIGNAL_EXIT);
+        }
+        end = on_signal(name);
     }
 }
 

@@ -150,6 +150,7 @@ impl Shard {
         if self.has_ended() {
             return Err(self.ended());
         }
+        self.check_undamaged()?;
         let state = self.state();
         if state.epoch != epoch || !state.owns_all(&request.start, &request.end) {
             return Err(self.wrong_epoch());

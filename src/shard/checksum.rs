@@ -21,6 +21,7 @@ use trivet_storage::{self as storage, Family, Reader, log_keys};
 
 use super::outcomes::Record;
 use super::shared::ChecksumMark;
+use super::state::State;
 
 /// The checksum of one replica at one log position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,67 +34,133 @@ pub struct Checksum {
     pub versions: u64,
 }
 
+/// The part of a shard that one checksum covers: a range of storage keys. Outcome records sort after all versions.
+#[derive(Clone, Debug)]
+pub struct PieceBounds {
+    /// The first key. The piece that begins with the empty key also covers transactions and links.
+    pub from: Vec<u8>,
+    /// The first key after the piece. `None` for the end of the shard.
+    pub until: Option<Vec<u8>>,
+    /// The reading stops early when the entries that it has passed have this weight.
+    pub weight_max: usize,
+}
+
+impl PieceBounds {
+    /// The cost of reading a stored entry, in bytes.
+    pub fn weight_of(key: &[u8], value: &[u8]) -> usize {
+        /// The step to an entry costs about as much as reading this many bytes.
+        const STEP_BYTES: usize = 128;
+        key.len() + value.len() + STEP_BYTES
+    }
+}
+
+/// The checksum of one piece.
+#[derive(Clone, Debug)]
+pub struct PieceSum {
+    /// The checksum.
+    pub sum: Checksum,
+    /// The first key that was not read, if the reading has stopped early.
+    pub stopped_at: Option<Vec<u8>>,
+    /// The error of the first entry that cannot be decoded. Such entries count as content.
+    undecodable: Option<storage::Error>,
+}
+
 /// Computes the checksum at a marked log position. This reads the whole shard, so call it where blocking is allowed.
 pub fn of(mark: &ChecksumMark) -> storage::Result<Checksum> {
+    let whole = of_piece(mark, &PieceBounds { from: Vec::new(), until: None, weight_max: usize::MAX })?;
+    whole.undecodable.map_or(Ok(whole.sum), Err)
+}
+
+/// Like [`of`], for one piece.
+pub fn of_piece(mark: &ChecksumMark, bounds: &PieceBounds) -> storage::Result<PieceSum> {
     let state = &mark.state;
     let mut hasher = crc32fast::Hasher::new();
-    let mut versions = 0;
     let mut add = |key: &[u8], value: &[u8]| {
         hasher.update(&(key.len() as u64).to_be_bytes());
         hasher.update(key);
         hasher.update(&(value.len() as u64).to_be_bytes());
         hasher.update(value);
     };
-
-    state.pending.locks().for_each(|(key, lock)| add(key, &lock.encode()));
-    state.pending.decisions().for_each(|decision| add(&[], &decision.encode()));
-    if let Some(feeds) = state.feeds.to_log() {
-        add(&[], &feeds.encode_to_vec());
+    if bounds.from.is_empty() {
+        state.pending.locks().for_each(|(key, lock)| add(key, &lock.encode()));
+        state.pending.decisions().for_each(|decision| add(&[], &decision.encode()));
+        if let Some(feeds) = state.feeds.to_log() {
+            add(&[], &feeds.encode_to_vec());
+        }
     }
-    let locked: BTreeSet<&[u8]> = state.pending.locks().map(|(key, _)| &key[..]).collect();
 
-    let mut cursor = mark.reader.cursor(Family::Data, &state.start, &state.end);
-    let mut settled: Vec<u8> = Vec::new();
-    let mut settled_any = false;
-    cursor.seek_first();
-    while let Some((key, value)) = cursor.entry() {
-        let (encoded, timestamp) =
-            version::split(key).ok_or_else(|| storage::Error::corruption("a key in family Data has no timestamp"))?;
-        if timestamp <= state.last_timestamp && !locked.contains(encoded) {
-            let counts = if timestamp > state.horizon {
-                true
-            } else if settled_any && settled == encoded {
-                false
-            } else {
-                settled_any = true;
-                settled.clear();
-                settled.extend_from_slice(encoded);
-                lives_at(state.horizon, timestamp, value)?
-            };
-            if counts {
+    let mut content = Content::starting_at(mark, &bounds.from)?;
+    let (mut versions, mut weight, mut stopped_at, mut undecodable) = (0, 0, None, None);
+    let outcomes = side::outcome_range(&state.start, &state.end);
+    'ranges: for (start, end, is_version) in [(&state.start, &state.end, true), (&outcomes.0, &outcomes.1, false)] {
+        let start = bounds.from.as_slice().max(&start[..]);
+        let end = bounds.until.as_deref().map_or(&end[..], |until| until.min(&end[..]));
+        let mut cursor = mark.reader.cursor(Family::Data, start, end);
+        cursor.seek_first();
+        while let Some((key, value)) = cursor.entry() {
+            if weight >= bounds.weight_max {
+                stopped_at = Some(key.to_vec());
+                break 'ranges;
+            }
+            weight += PieceBounds::weight_of(key, value);
+            let counts = if is_version { content.has_version(key, value) } else { content.has_outcome(key, value) };
+            if counts != Ok(false) {
                 add(key, value);
-                versions += 1;
+                versions += u64::from(is_version);
+            }
+            if let Err(error) = counts {
+                undecodable.get_or_insert(error);
+            }
+            cursor.next();
+        }
+        cursor.status()?;
+    }
+    Ok(PieceSum { sum: Checksum { index: mark.index, checksum: hasher.finalize(), versions }, stopped_at, undecodable })
+}
+
+/// Decides which stored entries are logical content. It must get the versions in key order.
+struct Content<'a> {
+    state: &'a State,
+    locked: BTreeSet<&'a [u8]>,
+    /// The last encoded key that had a version at or before the horizon.
+    settled: Vec<u8>,
+}
+
+impl<'a> Content<'a> {
+    fn starting_at(mark: &'a ChecksumMark, from: &[u8]) -> storage::Result<Content<'a>> {
+        let state = &mark.state;
+        let mut settled = Vec::new();
+        // A piece may begin among the versions of a key, after the one that hides the rest.
+        if let Some((encoded, _)) = version::split(from) {
+            let mut before = mark.reader.cursor(Family::Data, &version::key(encoded, state.horizon), from);
+            before.seek_first();
+            before.status()?;
+            if before.entry().is_some() {
+                settled.extend_from_slice(encoded);
             }
         }
-        cursor.next();
+        Ok(Content { state, locked: state.pending.locks().map(|(key, _)| &key[..]).collect(), settled })
     }
-    cursor.status()?;
-    drop(cursor);
 
-    let (start, end) = side::outcome_range(&state.start, &state.end);
-    let mut cursor = mark.reader.cursor(Family::Data, &start, &end);
-    cursor.seek_first();
-    while let Some((key, value)) = cursor.entry() {
+    fn has_version(&mut self, key: &[u8], value: &[u8]) -> storage::Result<bool> {
+        let (encoded, timestamp) =
+            version::split(key).ok_or_else(|| storage::Error::corruption("a key in family Data has no timestamp"))?;
+        if timestamp > self.state.last_timestamp || self.locked.contains(encoded) || self.settled == encoded {
+            return Ok(false);
+        }
+        if timestamp > self.state.horizon {
+            return Ok(true);
+        }
+        encoded.clone_into(&mut self.settled);
+        lives_at(self.state.horizon, timestamp, value)
+    }
+
+    fn has_outcome(&self, key: &[u8], value: &[u8]) -> storage::Result<bool> {
         let record = Record::decode(bytes::Bytes::copy_from_slice(value)).map_err(storage::Error::from)?;
         let (_, request) = side::outcome_split(key)
             .ok_or_else(|| storage::Error::corruption("the key of an outcome record cannot be decoded"))?;
-        if request.issued_ms >= state.requests_from_ms && record.decided <= state.last_timestamp {
-            add(key, value);
-        }
-        cursor.next();
+        Ok(request.issued_ms >= self.state.requests_from_ms && record.decided <= self.state.last_timestamp)
     }
-    cursor.status()?;
-    Ok(Checksum { index: mark.index, checksum: hasher.finalize(), versions })
 }
 
 /// Reads the whole log of a group to find damage, and returns the number of entries. The log is not part of the
@@ -131,7 +198,6 @@ mod tests {
     use trivet_storage::{Batch, Engine, Memory};
 
     use super::*;
-    use crate::state::State;
 
     /// [`read_log`] finds damage that would otherwise stay unnoticed, because most log entries are read again only when
     /// a member lags.
@@ -172,11 +238,15 @@ mod tests {
     }
 
     fn sum(engine: &Arc<Memory>, horizon: Timestamp) -> Checksum {
+        of(&mark(engine, horizon)).expect("readable")
+    }
+
+    fn mark(engine: &Arc<Memory>, horizon: Timestamp) -> ChecksumMark {
         let mut state = State::fresh(TableId(1), vec![1].into(), vec![2].into(), Epoch(1));
         state.horizon = horizon;
         state.last_timestamp = Timestamp::MAX;
         let noted = Clock::system().now();
-        of(&ChecksumMark { name: 1, index: 9, reader: engine.snapshot(), state, noted }).expect("readable")
+        ChecksumMark { name: 1, index: 9, reader: engine.snapshot(), state, noted }
     }
 
     fn version(time: u64, value: Option<&'static str>, expires: Option<u64>) -> Version {
@@ -196,6 +266,7 @@ mod tests {
         #[test]
         fn a_shard_checksum_covers_exactly_the_versions_that_readers_can_see(
             written in vec(any_version(), 0..60), horizon in 0..44u64, drops in vec(any::<bool>(), 60),
+            weight_max in 1..1_000_usize,
         ) {
             let (whole, trimmed) = (Memory::new().unwrap(), Memory::new().unwrap());
             let mut keys: BTreeMap<u8, BTreeMap<u64, Version>> = BTreeMap::new();
@@ -221,6 +292,20 @@ mod tests {
             let horizon = Timestamp::from_millis(horizon);
             prop_assert_eq!(sum(&whole, horizon), sum(&trimmed, horizon));
             prop_assert_eq!(sum(&whole, horizon).versions, counted);
+
+            // The pieces that one replica chooses are equal on the other, and cover each version once.
+            for (leader, follower) in [(&whole, &trimmed), (&trimmed, &whole)] {
+                let (mut next, mut covered) = (Some(Vec::new()), 0);
+                while let Some(from) = next {
+                    let bounds = PieceBounds { from, until: None, weight_max };
+                    let led = of_piece(&mark(leader, horizon), &bounds).unwrap();
+                    let bounds = PieceBounds { until: led.stopped_at.clone(), weight_max: usize::MAX, ..bounds };
+                    prop_assert_eq!(of_piece(&mark(follower, horizon), &bounds).unwrap().sum, led.sum);
+                    prop_assert!(led.sum.versions <= 8);
+                    (next, covered) = (led.stopped_at, covered + led.sum.versions);
+                }
+                prop_assert_eq!(covered, counted);
+            }
         }
     }
 

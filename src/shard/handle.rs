@@ -28,7 +28,7 @@ use super::proposal::{Abandon, Absorb, Exchange, Seal, Split};
 use super::proposer::{Pending, PendingKind, ShardQueue};
 use super::redating::Ahead;
 use super::searches::Searches;
-use super::shared::Shared;
+use super::shared::{ChecksumMark, Shared};
 use super::state::State;
 use super::transactions::{Coordination, CoveredProofs};
 use super::trimming::Pins;
@@ -160,6 +160,11 @@ impl Shard {
         &self.load
     }
 
+    /// How often this replica has had the leadership confirmed for reads. Guests share the count of their carrier.
+    pub fn confirmations(&self) -> u64 {
+        self.line.proofs.attempts()
+    }
+
     /// The replica's Raft group: leadership, membership, and messages from the other members.
     pub fn group(&self) -> &Group {
         &self.line.group
@@ -285,6 +290,15 @@ impl Shard {
         })
     }
 
+    /// Waits for the commit of a new entry: the next proposal of the group, or else an empty one. The call changes
+    /// nothing, not even the last timestamp, and does not count as load.
+    ///
+    /// Errors: as for [`Shard::write`].
+    pub async fn commit_empty(&self, deadline: Instant) -> Result<()> {
+        self.check_writable()?;
+        self.enqueue(PendingKind::Empty, 0, deadline).await.map(|_| ())
+    }
+
     /// Refuses a write unless this replica leads and serves its keys.
     pub(super) fn check_writable(&self) -> Result<()> {
         if !self.is_leader() {
@@ -295,7 +309,7 @@ impl Shard {
             // commit entries.
             return Err(self.wrong_epoch());
         }
-        Ok(())
+        self.check_undamaged()
     }
 
     /// Counts a write, dates its request and waits for the locks on its keys. `since` is as for
@@ -438,15 +452,14 @@ impl Shard {
         self.enqueue(PendingKind::Checksum(name), 0, deadline).await.map(|_| ())
     }
 
-    /// Computes the checksum at the log position that was marked as `name`. First waits until this replica has applied
-    /// that position.
-    pub async fn checksum(&self, name: u64, deadline: Instant) -> Result<Checksum> {
+    /// Waits until this replica has applied the log position that was marked as `name`.
+    pub(super) async fn wait_for_mark(&self, name: u64, deadline: Instant) -> Result<Arc<ChecksumMark>> {
         let mut marked = self.shared.marked.subscribe();
-        let mark = loop {
+        loop {
             marked.borrow_and_update();
             let found = self.shared.marks.lock().iter().find(|mark| mark.name == name).cloned();
             if let Some(mark) = found {
-                break mark;
+                return Ok(mark);
             }
             if self.has_ended() {
                 return Err(self.ended());
@@ -458,7 +471,17 @@ impl Shard {
                     "the replica did not reach the log position of the checksum before the deadline; try again later",
                 ));
             }
-        };
+        }
+    }
+
+    pub(super) fn forget_mark(&self, name: u64) {
+        self.shared.marks.lock().retain(|kept| kept.name != name);
+    }
+
+    /// Computes the checksum at the log position that was marked as `name`. First waits until this replica has applied
+    /// that position.
+    pub async fn checksum(&self, name: u64, deadline: Instant) -> Result<Checksum> {
+        let mark = self.wait_for_mark(name, deadline).await?;
         let sum = {
             let (mark, group) = (mark.clone(), self.group().shard());
             WHOLE_SHARDS
@@ -471,7 +494,7 @@ impl Shard {
                     Error::internal("a checksum did not finish: the node is stopping or has failed; see its log")
                 })??
         };
-        self.shared.marks.lock().retain(|kept| kept.name != name);
+        self.forget_mark(name);
         Ok(sum)
     }
 

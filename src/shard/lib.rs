@@ -51,6 +51,7 @@ mod awaited;
 mod carrier;
 mod changes;
 mod changes_page;
+mod checking;
 mod checksum;
 mod command;
 mod evaluate;
@@ -96,7 +97,7 @@ mod views;
 
 pub use carrier::Departure;
 pub use changes_page::{FollowRequest, ShardChanges};
-pub use checksum::Checksum;
+pub use checksum::{Checksum, PieceBounds, PieceSum};
 pub use command::{Command, WriteSettings};
 pub use feeds::{FeedCommand, Feeds};
 #[doc(hidden)]

@@ -219,6 +219,7 @@ impl Shard {
         if self.shared.state.load().sealed_for.is_some() || self.has_left() {
             return Err(self.wrong_epoch());
         }
+        self.check_undamaged()?;
         let known = self.proof(epoch);
         let needs_proof = match level {
             ReadLevel::Any => {

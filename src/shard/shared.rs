@@ -45,6 +45,8 @@ pub struct Shared {
     pub replaced: Replaced,
     /// Whether the replica was stopped, or the guest has left its carrier. Set before the data may change or disappear.
     ended: AtomicBool,
+    /// Whether the replica is known to differ from the majority.
+    pub damaged: AtomicBool,
 }
 
 impl Shared {
@@ -58,6 +60,7 @@ impl Shared {
             tail: Mutex::default(),
             replaced: Replaced::default(),
             ended: AtomicBool::new(false),
+            damaged: AtomicBool::new(false),
         }
     }
 

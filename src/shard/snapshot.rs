@@ -67,7 +67,8 @@ impl Summary {
         Ok(Summary { state: State::decode(bytes)?, guests: guests.collect::<Result<_>>()? })
     }
 
-    fn states(&self) -> impl Iterator<Item = &State> {
+    /// The states of the shard and of its guests.
+    pub fn states(&self) -> impl Iterator<Item = &State> {
         std::iter::once(&self.state).chain(self.guests.iter().map(|(_, state)| state))
     }
 

@@ -10,6 +10,7 @@
 #![allow(clippy::disallowed_methods, reason = "the harness runs in real time, outside of the program that it tests")]
 
 mod addresses;
+mod apply;
 mod backups;
 mod bad_bytes;
 mod bad_disks;
@@ -18,6 +19,8 @@ mod bad_neighbours;
 mod batched_gets;
 mod batches;
 mod bench;
+mod canaries;
+mod capacity;
 mod carriers;
 mod changes;
 mod checkouts;
@@ -27,6 +30,7 @@ mod console;
 mod copies;
 mod deployment;
 mod documents;
+mod drills;
 mod dumb_client;
 mod edits;
 mod elastic;
@@ -65,6 +69,8 @@ mod rules;
 mod scans;
 mod scripts;
 mod security;
+mod self_checks;
+mod settings;
 mod splits;
 mod switches;
 mod tables;
@@ -72,3 +78,4 @@ mod together;
 mod transactions;
 mod view_kinds;
 mod views;
+mod zones;

@@ -29,6 +29,14 @@ impl Level {
     pub const RULES: Level = Level(3);
     /// From this level on, all nodes keep the tables and the history that links need.
     pub const LINKS: Level = Level(3);
+    /// From this level on, all nodes follow evacuations and the preferred zone, and a draining node is not ready.
+    pub const ZONES: Level = Level(3);
+    /// From this level on, all nodes refuse changes that lack an approval.
+    pub const APPROVALS: Level = Level(3);
+    /// From this level on, all nodes follow the settings of the cluster.
+    pub const SETTINGS: Level = Level(3);
+    /// From this level on, all nodes compare their replicas in the background.
+    pub const CHECKS: Level = Level(3);
     /// The newest level that this build knows. New clusters begin with it.
     pub const NEWEST: Level = Level::TRANSACTIONS;
 

@@ -122,6 +122,14 @@ codes! {
     LinkRetainsLog = "LINK_RETAINS_LOG", Warning, "PostgreSQL keeps at least half of the log that it allows for a link.",
         "Let the link continue, end long transactions in the database, or raise `max_slot_wal_keep_size`. At the limit, \
          the link stops and needs `trivet link sweep`.";
+    ReplicaDamaged = "REPLICA_DAMAGED", Error, "A node has found damage in its data.",
+        "The cluster replaces the data when the other replicas are healthy. If the problem stays, remove the \
+         obstacle that it names.";
+    ReplicasDiffer = "REPLICAS_DIFFER", Error, "The replicas of a shard differ, and no majority agrees.",
+        "Start all nodes of the shard. If the problem stays, compare the replicas with `trivet shard checksum`, and \
+         restore the table from a backup.";
+    Evacuated = "EVACUATED", Warning, "A zone or a node is out of service.",
+        "When its nodes work again, end the evacuation with `trivet zone serve`.";
 }
 
 impl ProblemCode {

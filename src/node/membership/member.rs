@@ -11,6 +11,7 @@ use trivet_base::types::{Error, Incarnation, NodeId, Reason, Result, ShardId, Ti
 use trivet_shard::{Registry, Shard};
 use trivet_storage::Engine;
 
+use super::damage::Damage;
 use super::feed_times::FeedTimes;
 use super::identity::Identity;
 use super::options::MemberOptions;
@@ -30,12 +31,13 @@ pub struct Member {
     directory: ArcSwap<Directory>,
     directory_changed: watch::Sender<Timestamp>,
     life: Lifecycle,
+    damage: Arc<Damage>,
     pub(super) feed_times: FeedTimes,
 }
 
 trivet_base::thread_safe!(
     Member: options, incarnation, identity, recovery, engine, peers, replicas, directory, directory_changed, life,
-    feed_times
+    damage, feed_times
 );
 
 impl Member {
@@ -52,6 +54,7 @@ impl Member {
             incarnation: stored.map_or_else(|| Incarnation(random_u64()), |identity| identity.incarnation),
             identity: OnceLock::new(),
             recovery: recovery::load(&*engine)?,
+            damage: Arc::new(Damage::load(engine.clone())?),
             engine,
             peers: Peers::new(options.id, &options.address, options.credentials.clone(), options.clock.clone(), signs),
             replicas: Registry::default(),
@@ -112,6 +115,11 @@ impl Member {
     /// The other nodes, with their addresses and the connections to them.
     pub fn peers(&self) -> &Arc<Peers> {
         &self.peers
+    }
+
+    /// The damage that is known in this node's data.
+    pub fn damage(&self) -> &Arc<Damage> {
+        &self.damage
     }
 
     /// The replicas hosted here.

@@ -8,6 +8,7 @@
 //! - `catalog_cache`: keeps this node's copy of the catalog up to date.
 //! - `level`: the feature levels that this node's build knows, and the mark in its data directory.
 //! - `records`: stores named records about this node in its data directory.
+//! - `damage`: the damage that is known in this node's data.
 //! - `outage`: errors that name the table and the nodes that are down.
 //! - `leaders`: finds the leader of a shard and sends it a request.
 //! - `reach`: whether this node reaches the majorities that it needs to serve.
@@ -21,6 +22,7 @@
 
 mod catalog_cache;
 mod clocks;
+mod damage;
 pub(crate) mod feed_times;
 mod former_names;
 mod identity;
@@ -37,6 +39,7 @@ pub mod records;
 pub mod recovery;
 
 pub use clocks::MemberClocks;
+pub use damage::{Damage, DamageAsk, DamageReport};
 pub use identity::Identity;
 pub use leaders::RevisionAsk;
 pub use level::{LevelAnswer, LevelAsk};

@@ -11,13 +11,14 @@
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use futures::StreamExt;
 use futures::future::join_all;
 use tokio::sync::watch;
 use trivet_base::runtime::{Instant, sleep};
-use trivet_base::types::{Error, NodeId, Reason, ReplicaId, Result, ShardId};
+use trivet_base::types::{Error, LeaderPriority, NodeId, Reason, ReplicaId, Result, ShardId};
 use trivet_raft::{Status, TransferError};
 
 use crate::membership::{Member, MemberClocks};
@@ -39,6 +40,8 @@ const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(10);
 const CATCH_UP_STEP: Duration = Duration::from_millis(100);
 /// A replica that lacks at most this many log entries counts as up to date. It receives them in a few milliseconds.
 const CAUGHT_UP_ENTRIES: u64 = 256;
+/// The priority of a voter counts only if it lacks at most this many entries, because a transfer to it must succeed.
+const PRIORITY_LAG_MAX: u64 = 8;
 /// Timeout of the notification that this node stops.
 const NOTIFY_TIMEOUT: Duration = Duration::from_millis(250);
 /// How long after its notification a node counts as stopping, unless it starts again earlier.
@@ -116,12 +119,14 @@ pub struct Handover {
     member: Arc<Member>,
     clocks: Arc<MemberClocks>,
     leaving: Leaving,
+    /// Whether this node has a replica that is known to be damaged.
+    pub(super) damaged: AtomicBool,
 }
 
 impl Handover {
     /// Creates a `Handover` that knows of no stopping node yet.
     pub fn new(member: Arc<Member>, clocks: Arc<MemberClocks>) -> Handover {
-        Handover { member, clocks, leaving: Leaving::default() }
+        Handover { member, clocks, leaving: Leaving::default(), damaged: AtomicBool::new(false) }
     }
 
     /// Records that another node is stopping; returns whether this one is stopping too.
@@ -135,6 +140,25 @@ impl Handover {
         self.leaving.forget(node);
     }
 
+    /// Refuses a transfer that the target would undo because of an evacuation or the preferred zone.
+    pub fn check_priority(&self, from: NodeId, to: NodeId) -> Result<()> {
+        let directory = self.member.directory();
+        if directory.zones().is_empty() || (from == self.member.id() && self.damaged.load(Ordering::Relaxed)) {
+            return Ok(());
+        }
+        let now_ms = self.member.clock().wall_ms();
+        let state = match directory.leader_priority(to, now_ms) {
+            priority if priority >= directory.leader_priority(from, now_ms) => return Ok(()),
+            LeaderPriority::Evacuated => "is evacuated",
+            LeaderPriority::Draining => "drains",
+            LeaderPriority::Normal | LeaderPriority::Preferred => "is outside the preferred zone",
+        };
+        Err(Error::invalid(format!(
+            "node {} {state}, so it would transfer the leadership away again: choose another node (`trivet zone list`)",
+            to.0
+        )))
+    }
+
     /// Answers a [`TransferAsk`]: transfers the leadership of a shard led here to its voter on the requested node.
     pub async fn transfer(&self, TransferAsk { shard, to }: TransferAsk) -> Result<()> {
         let hosted = self.member.hosted(shard)?;
@@ -146,6 +170,7 @@ impl Handover {
         if to == self.member.id() {
             return Ok(());
         }
+        self.check_priority(self.member.id(), to)?;
         if self.clocks.is_wrong_on(to) {
             return Err(Error::new(
                 Reason::Conflict,
@@ -160,6 +185,9 @@ impl Handover {
         })?;
         if self.leaving.has(to, self.member.clock().now()) {
             return Err(Error::new(Reason::Conflict, format!("{to} is stopping; choose another node")));
+        }
+        if self.member.is_damaged_on(to, hosted.group().shard()).await {
+            return Err(Error::new(Reason::Conflict, format!("the replica on {to} is damaged; choose another node")));
         }
         hosted.group().transfer_leader(target).await.map_err(|error| Error::new(Reason::Conflict, error.to_string()))
     }
@@ -236,20 +264,24 @@ impl Handover {
     /// such a voter, and whether its transfer succeeded.
     pub async fn pass_on(&self, may: impl Fn(ShardId, NodeId) -> bool) -> Vec<(ShardId, bool)> {
         let mut transfers = Vec::new();
+        let (directory, now_ms) = (self.member.directory(), self.member.clock().wall_ms());
         let now = self.member.clock().now();
         for shard in self.member.replicas().groups() {
             let status = shard.group().status();
             if !status.is_leader() {
                 continue;
             }
-            // The voter whose log is closest to the leader's.
+            // The up-to-date voter with the highest priority, or else the one whose log is closest to the leader's.
             let best = (status.matched.iter())
                 .filter(|&(replica, _)| *replica != status.replica)
                 .filter_map(|(replica, matched)| {
                     let node = *status.voters.get(replica)?;
                     let can =
                         self.member.peers().is_alive(node) && !self.leaving.has(node, now) && may(shard.id(), node);
-                    can.then_some((matched.unwrap_or(0), *replica, node))
+                    let matched = matched.unwrap_or(0);
+                    let is_up_to_date = matched + PRIORITY_LAG_MAX >= status.last_log;
+                    let priority = is_up_to_date.then(|| directory.leader_priority(node, now_ms));
+                    can.then_some(((priority, matched), *replica, node))
                 })
                 .max();
             let Some((_, target, node)) = best else { continue };

@@ -12,6 +12,7 @@ use trivet_wire::proto::internal::{SnapshotHeader, Vote};
 
 use super::busy::Busy;
 use super::fitness::Fitness;
+use super::transport::ReplicaTransport;
 use crate::membership::Member;
 use crate::peers::PeerTransport;
 
@@ -102,7 +103,8 @@ impl Host {
             history_ms: self.history_ms(record.table),
             clock: member.clock().clone(),
         };
-        let transport = Arc::new(PeerTransport(member.peers().clone()));
+        let peers = PeerTransport(member.peers().clone());
+        let transport = Arc::new(ReplicaTransport { peers, damage: member.damage().clone() });
         let shard = Shard::start(options, member.engine().clone(), self.writer.clone(), transport).await.map_err(
             |error: GroupError| {
                 Error::new(Reason::Corruption, format!("{} of {} cannot start: {error}", record.replica, record.shard))
@@ -111,6 +113,7 @@ impl Host {
         if self.fitness.disk_is_stalled() {
             shard.group().set_automatic_campaigns(false);
         }
+        member.damage().flag(&shard);
         self.replicas().insert(shard.clone());
         self.guests_changed.fetch_or(shard.is_carrier(), Ordering::Relaxed);
         Ok(shard)

@@ -39,6 +39,7 @@ mod retiring;
 mod splits;
 mod sweeper;
 mod takeover;
+mod transport;
 
 pub use disk_space::{DiskSpace, FreeSpaceAsk};
 pub use exchanges::{AllSealedAsk, ExchangeEvent, StoredAsk};

@@ -266,6 +266,7 @@ async fn create(host: &Arc<Host>, descriptor: &ShardDescriptor) -> Result<()> {
             if Record::load(&**host.member.engine(), descriptor.id)?.is_some_and(|record| !record.tombstone) {
                 return Ok(());
             }
+            host.member.damage().clear(start, end)?;
             let record = Record::of(descriptor, mine.id);
             record.store(&**host.member.engine())?;
             record

@@ -84,7 +84,7 @@ async fn erase(host: &Arc<Host>, shard: &Arc<Shard>, record: &Record) -> Result<
         .await
         .map_err(|_| Error::internal("removing a replica's data was cancelled"))??;
     host.garbage.notify_one();
-    Ok(())
+    host.member.damage().clear(&shard.state().start, &shard.state().end)
 }
 
 /// If a merge has absorbed the replica of this shard on this node, stops the replica and removes its log, vote and

@@ -20,7 +20,7 @@ impl Shard {
         let proof = self.proof(epoch)?;
         let state = self.shared.state.load();
         let is_locked = Span::Keys(std::slice::from_ref(key)).blocked_since(&state).is_some();
-        if state.epoch != epoch || state.sealed_for.is_some() || !state.owns(key) || is_locked {
+        if state.epoch != epoch || state.sealed_for.is_some() || !state.owns(key) || is_locked || self.is_damaged() {
             return None;
         }
         let at = state.last_timestamp;

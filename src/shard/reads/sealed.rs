@@ -52,6 +52,7 @@ impl Shard {
     }
 
     fn served_sealed<T>(&self, body: T, at: Timestamp, state: &State) -> Result<Served<T>> {
+        self.check_undamaged()?;
         if !self.still_there(ReadLevel::Any, at, state.epoch)? {
             return Err(self.wrong_epoch());
         }
