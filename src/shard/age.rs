@@ -51,6 +51,8 @@ struct Known {
     newest: Option<Proof>,
     /// When the last attempt to get a proof began, whether or not it succeeded.
     attempted: Option<Instant>,
+    /// The number of these attempts.
+    attempts: u64,
     /// Whether a new proof for later readers was requested, but the attempt to get it has not begun yet.
     requested: bool,
 }
@@ -60,7 +62,13 @@ impl Proofs {
     pub fn begin(&self, now: Instant) {
         let mut known = self.state.lock();
         known.attempted = Some(now);
+        known.attempts += 1;
         known.requested = false;
+    }
+
+    /// The number of attempts that have begun.
+    pub fn attempts(&self) -> u64 {
+        self.state.lock().attempts
     }
 
     /// Stores a proof if it is newer than the stored one. A proof for a later epoch always counts as newer.

@@ -27,7 +27,7 @@ pub use allocations::CountingAllocator;
 pub use declare::declare;
 pub use health::{Checks, Finding, Probes};
 pub use http::{Balancing, Endpoints, Http};
-pub(crate) use process::memory_limit;
+pub(crate) use process::{memory_limit, processor_reading};
 pub use process::{ProcessorTime, processor_time};
 pub use recorder::Recorder;
 

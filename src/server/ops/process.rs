@@ -6,6 +6,7 @@ mod meter;
 use std::fs;
 
 use parking_lot::Mutex;
+use trivet_control::ProcessorReading;
 
 use cgroup::Groups;
 use meter::Meter;
@@ -33,9 +34,21 @@ pub fn processor_time() -> Option<ProcessorTime> {
     static METER: Mutex<Meter> = Mutex::new(Meter::new());
     // Lock first, so that the meter gets the readings in their order.
     let mut meter = METER.lock();
+    Some(meter.read(real_time()?, Groups::own().and_then(|groups| groups.quota())))
+}
+
+/// Reads the counters of the real machine and of the quota, for a node with this many threads.
+pub fn processor_reading(machine: u64, threads: u32) -> Option<ProcessorReading> {
+    let ProcessorTime { cores, used_ms, idle_ms, .. } = real_time()?;
+    let quota = Groups::own().and_then(|groups| groups.quota());
+    let (quota, throttled_ms) = (quota.map(|quota| quota.cores), quota.map_or(0, |quota| quota.throttled_ms));
+    Some(ProcessorReading { machine, cores: cores.min(threads).into(), quota, used_ms, idle_ms, throttled_ms })
+}
+
+fn real_time() -> Option<ProcessorTime> {
     let machine = machine_time(&fs::read_to_string("/proc/stat").ok()?)?;
     let used_ms = (cpu_seconds(&fs::read_to_string("/proc/self/stat").ok()?)? * 1_000.0) as u64;
-    Some(meter.read(ProcessorTime { used_ms, ..machine }, Groups::own().and_then(|groups| groups.quota())))
+    Some(ProcessorTime { used_ms, ..machine })
 }
 
 /// The memory that the cgroup of this process allows, in bytes; `None` without a limit.
