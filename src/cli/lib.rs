@@ -20,12 +20,15 @@
 #[macro_use]
 pub mod common;
 
+mod apply;
 mod backup;
 mod batch;
 mod bench;
+mod capacity;
 mod checkpoint;
 mod cluster;
 mod data;
+mod drill;
 mod edit;
 mod export;
 #[doc(hidden)]
@@ -43,6 +46,7 @@ mod rollback;
 mod rule;
 mod scan;
 mod security;
+mod settings;
 mod shard;
 mod slow;
 mod snapshot;
@@ -50,6 +54,7 @@ mod table;
 mod verb;
 mod view;
 mod watch;
+mod zone;
 
 pub use backup::{StartCluster, TemporaryCluster};
 pub use verb::{Verb, run};

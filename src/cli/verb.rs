@@ -8,8 +8,8 @@ use crate::backup::StartCluster;
 use crate::common::exit::Ended;
 use crate::common::global::Global;
 use crate::{
-    backup, batch, bench, cluster, data, edit, export, import, lease, link, lookup, node, orders, queue, rollback,
-    rule, scan, security, shard, slow, snapshot, table, view, watch,
+    apply, backup, batch, bench, cluster, data, drill, edit, export, import, lease, link, lookup, node, orders, queue,
+    rollback, rule, scan, security, shard, slow, snapshot, table, view, watch, zone,
 };
 
 #[allow(missing_docs, reason = "clap prints the comments of the arguments' types, which a comment here would replace")]
@@ -34,6 +34,7 @@ pub enum Verb {
     Export(export::Args),
     Backup(backup::Args),
     Restore(backup::Restore),
+    Apply(apply::Args),
     #[command(subcommand)]
     Table(table::Verb),
     #[command(subcommand)]
@@ -51,9 +52,13 @@ pub enum Verb {
     #[command(subcommand)]
     Node(node::Verb),
     #[command(subcommand)]
+    Zone(zone::Verb),
+    #[command(subcommand)]
     Rule(rule::Verb),
     #[command(subcommand)]
     Cluster(cluster::Verb),
+    #[command(subcommand)]
+    Drill(drill::Verb),
     #[command(subcommand)]
     Cert(security::cert::Verb),
     #[command(subcommand)]
@@ -64,6 +69,9 @@ pub enum Verb {
     Token(security::token::Verb),
     #[command(subcommand)]
     Auth(security::auth::Verb),
+    Approve(security::approvals::Approve),
+    #[command(subcommand)]
+    Plan(security::approvals::Verb),
     Login(security::login::Login),
     Logout(security::login::Logout),
     Slow(slow::Args),
@@ -110,6 +118,7 @@ async fn dispatch(verb: Verb, global: &Global, start_cluster: StartCluster) -> E
         Verb::Export(args) => export::run(args, global).await,
         Verb::Backup(args) => backup::run(args, global, start_cluster).await,
         Verb::Restore(args) => backup::restore(args, global).await,
+        Verb::Apply(args) => apply::run(args, global).await,
         Verb::Table(verb) => table::run(verb, global).await,
         Verb::View(verb) => view::run(verb, global).await,
         Verb::Order(verb) => orders::run(verb, global).await,
@@ -118,13 +127,17 @@ async fn dispatch(verb: Verb, global: &Global, start_cluster: StartCluster) -> E
         Verb::Link(verb) => link::run(verb, global).await,
         Verb::Shard(verb) => shard::run(verb, global).await,
         Verb::Node(verb) => node::run(verb, global).await,
+        Verb::Zone(verb) => zone::run(verb, global).await,
         Verb::Rule(verb) => rule::run(verb, global).await,
         Verb::Cluster(verb) => cluster::run(verb, global).await,
+        Verb::Drill(verb) => drill::run(verb, global).await,
         Verb::Cert(verb) => security::cert::run(verb, global),
         Verb::Role(verb) => security::role::run(verb, global).await,
         Verb::User(verb) => security::user::run(verb, global).await,
         Verb::Token(verb) => security::token::run(verb, global).await,
         Verb::Auth(verb) => security::auth::run(verb, global).await,
+        Verb::Approve(args) => security::approvals::approve(args, global).await,
+        Verb::Plan(verb) => security::approvals::run(verb, global).await,
         Verb::Login(args) => security::login::login(args, global).await,
         Verb::Logout(_) => security::login::logout(global).await,
         Verb::Slow(args) => slow::run(args, global).await,

@@ -262,8 +262,8 @@ impl Core {
         let (shard, state) = entry.locate(anchor).map_err(|error| trouble.last_word(error))?;
         let zone = self.options.zone.as_deref();
         let nobody = || Error::new(Reason::NotReady, "the cluster's topology names no node: try again later");
-        let (node, connection) =
-            choose(map, shard, state, requirements, zone, trouble).ok_or_else(|| trouble.last_word(nobody()))?;
+        let (node, connection) = choose(map, shard, state, requirements, zone, self.topologies.rules(), trouble)
+            .ok_or_else(|| trouble.last_word(nobody()))?;
         let responses_seen = state.responses.load(Ordering::Relaxed);
         Ok(Some(Target {
             node,

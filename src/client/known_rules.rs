@@ -4,17 +4,20 @@
 //! without requests of its own, and keeps the newest ones while it reaches no node. The nodes enforce the rules. The
 //! client itself only applies those that decide how it sends calls: their class, and whether reads prefer an older
 //! state.
+//!
+//! Each message of a stream also names the evacuated nodes. The last message of any node counts.
 
 use std::sync::Arc;
 
-use arc_swap::ArcSwap;
+use arc_swap::{ArcSwap, Guard};
 use trivet_base::runtime::planted::{self, Bug};
-use trivet_base::types::{Class, Facts, Request, Rule, RuleSet, Verb};
+use trivet_base::types::{Class, Facts, NodeId, Request, Rule, RuleSet, Verb};
 
 /// The newest rules that any node has sent.
 #[derive(Default)]
 pub struct KnownRules {
     newest: ArcSwap<Known>,
+    evacuated: ArcSwap<Vec<NodeId>>,
 }
 
 #[derive(Default)]
@@ -50,6 +53,18 @@ impl KnownRules {
             let is_older = known.all.revision > new.all.revision && !planted::is(Bug::OlderRules);
             if is_older { known.clone() } else { new.clone() }
         });
+    }
+
+    /// Stores the ids of the evacuated nodes.
+    pub(super) fn learn_evacuated(&self, ids: &[u64]) {
+        if !self.evacuated.load().iter().map(|node| &node.0).eq(ids) {
+            self.evacuated.store(Arc::new(ids.iter().copied().map(NodeId).collect()));
+        }
+    }
+
+    /// The evacuated nodes.
+    pub(super) fn evacuated(&self) -> Guard<Arc<Vec<NodeId>>> {
+        self.evacuated.load()
     }
 
     /// Whether a rule is on for a user. `None` if there is no such rule, or if it has ended.

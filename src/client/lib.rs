@@ -50,6 +50,8 @@ pub mod metrics;
 
 mod access;
 mod admin;
+mod apply;
+mod approvals;
 mod backoff;
 mod backup;
 mod caching;
@@ -77,6 +79,7 @@ mod retry;
 mod rollback;
 mod scan;
 mod session;
+mod settings;
 #[doc(hidden)]
 pub mod snapshot;
 mod table;
@@ -85,6 +88,7 @@ mod tests;
 mod topologies;
 mod transact;
 mod whole;
+mod zones;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -215,6 +219,11 @@ impl Client {
     /// until an operator turns it on.
     pub fn switch(&self, feature: &str) -> Option<bool> {
         self.core.topologies.rules().switch(feature, self.origin.user.as_deref(), self.core.clock.wall_ms())
+    }
+
+    /// The evacuated nodes, as the last pipelined response has named them. The client avoids their replicas.
+    pub fn evacuated_nodes(&self) -> Vec<trivet_base::types::NodeId> {
+        self.core.topologies.rules().evacuated().to_vec()
     }
 
     /// Asks whether the user of [`Client::on_behalf_of`] may do an action of the application now, and counts the action

@@ -3,7 +3,7 @@
 //! Order of preference
 //! 1. the leader, if the request needs it
 //! 2. the replica that [`ReadFrom`] selects
-//! 3. any other replica of the shard
+//! 3. any other replica of the shard, those on evacuated nodes last
 //! 4. any other node, which forwards the request
 //!
 //! An unhealthy node, or the node at which the previous attempt failed, is only used if no other is left. The choice
@@ -13,6 +13,7 @@ use std::sync::atomic::Ordering;
 
 use trivet_base::types::{NodeId, ReadLevel, ShardDescriptor};
 
+use super::known_rules::KnownRules;
 use super::map::{Map, ShardState};
 use super::retry::Trouble;
 use super::{Connection, ReadFrom};
@@ -37,6 +38,7 @@ pub(super) fn choose(
     state: &ShardState,
     requirements: Requirements,
     zone: Option<&str>,
+    rules: &KnownRules,
     trouble: &Trouble,
 ) -> Option<(NodeId, Connection)> {
     let named = |node: NodeId| map.nodes.get(&node).map(|connection| (node, connection.clone()));
@@ -53,17 +55,20 @@ pub(super) fn choose(
     let taken = if count == 0 { 0 } else { state.turn.fetch_add(1, Ordering::Relaxed) };
     let turn = if count == 0 { 0 } else { taken % count };
     let replicas = || shard.replicas.iter().cycle().skip(turn).take(count).filter_map(|replica| named(replica.node));
+    let evacuated = rules.evacuated();
+    let serving = || replicas().filter(wanted).filter(|(node, _)| !evacuated.contains(node));
     // Among equally good replicas, the first one is selected. `replicas` starts with a different one each time.
     let best = match requirements.read_from {
         ReadFrom::Nearest if spread => {
             let elsewhere = |node: &NodeId| zone.is_some() && map.zones.get(node).map(String::as_str) != zone;
             let explore = taken.is_multiple_of(EXPLORE_EVERY);
             let quickness = |connection: &Connection| if explore { 0 } else { connection.latency_us() };
-            replicas().filter(wanted).min_by_key(|(node, connection)| (elsewhere(node), quickness(connection)))
+            serving().min_by_key(|(node, connection)| (elsewhere(node), quickness(connection)))
         }
-        ReadFrom::LeastLoaded if spread => replicas().filter(wanted).min_by_key(|(_, there)| there.under_way()),
-        _ => replicas().find(wanted),
+        ReadFrom::LeastLoaded if spread => serving().min_by_key(|(_, there)| there.under_way()),
+        _ => serving().next(),
     };
+    let best = best.or_else(|| replicas().find(wanted));
     if best.is_some() {
         return best;
     }

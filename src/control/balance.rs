@@ -4,7 +4,7 @@
 //! None of its state is stored. So a new leader of shard 0 again waits the whole delay before it treats a silent node
 //! as lost, and needs several rounds to measure the load of each shard.
 //!
-//! [`Bounds`] limits how much moves at once. While balancing is paused, nothing is moved for any reason.
+//! [`Bounds`] limits how much moves at once. While balancing is paused, the balancer moves nothing.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
@@ -33,6 +33,7 @@ use crate::placement::carriers::Planner;
 use crate::requests::{led_by, report_of};
 use crate::sizes::{SizeHistory, plan_sizes};
 use crate::writer::{CatalogWriter, STEP_TIMEOUT};
+use crate::zones::outranked;
 
 /// Interval between rounds while there is something to do.
 const LOOK_WAIT: Duration = Duration::from_secs(1);
@@ -102,6 +103,12 @@ pub async fn balance(node: &Node, what_if: Option<(NodeId, catalog::NodeState)>)
     node.member().ask_system_leader_for(&BalanceAsk(what_if), REPORT_TIMEOUT).await
 }
 
+/// The limits of one plan.
+fn bounds(node: &Node) -> Bounds {
+    let default = Bounds::default();
+    Bounds { moves_max: node.tuning().moves_max.get().unwrap_or(default.moves_max), ..default }
+}
+
 impl Balancer {
     /// A balancer without measurements, for a node that has run since `started`.
     pub fn new(writer: Arc<CatalogWriter>, started: Instant) -> Balancer {
@@ -145,7 +152,8 @@ impl Balancer {
         }
         let (picture, lost, reports) = self.picture(&directory, None).await;
         let faults = faults(node, &reports);
-        let plan = balance::plan_around(&faults, &picture, &Bounds::default());
+        planner.avoid_leaders(faults.not_leading.clone());
+        let plan = balance::plan_around(&faults, &picture, &bounds(node));
         let spreading = self.sizes.lock().spreading();
         if directory.balancing_is_paused() {
             let planned = Planned { steps: &[], spreading: &spreading };
@@ -181,9 +189,9 @@ impl Balancer {
             change::set_node_state(&directory, id, state)?;
         }
         let (picture, _, reports) = self.picture(&directory, what_if).await;
-        let plan = balance::plan_around(&faults(node, &reports), &picture, &Bounds::default());
+        let plan = balance::plan_around(&faults(node, &reports), &picture, &bounds(node));
         let now = node.clock().now();
-        let delay = node.options().replace_lost_after;
+        let delay = node.tuning().replace_lost_after.get();
         let (memory, sizes) = (self.state.lock(), self.sizes.lock());
         let silent = |node: NodeId| memory.silent.get(&node).map(|&since| now.saturating_duration_since(since));
         let nodes = shares(&directory, &picture, &plan).map(|share| NodeShare {
@@ -222,7 +230,7 @@ impl Balancer {
         for row in directory.nodes().filter(|row| !reports.contains_key(&row.id)) {
             memory.silent.entry(row.id).or_insert(now);
         }
-        let delay = node.options().replace_lost_after;
+        let delay = node.tuning().replace_lost_after.get();
         let is_lost = |row: &&catalog::NodeRow| {
             let silent = memory.silent.get(&row.id).map(|&since| now.saturating_duration_since(since));
             let given_up = directory.recovery().is_some_and(|recovery| recovery.has_lost(row.id, row.incarnation));
@@ -305,9 +313,11 @@ impl Balancer {
 /// The nodes that would refuse or return what they are given.
 fn faults(node: &Node, reports: &BTreeMap<NodeId, NodeReport>) -> Faults {
     let must_not_lead = |report: &&NodeReport| report.disk.is_some() || node.clocks().is_wrong_on(report.node);
+    let fit = reports.values().filter(|report| !must_not_lead(report)).map(|report| report.node);
+    let outranked = outranked(&node.directory(), node.clock().wall_ms(), fit);
     Faults {
         full: reports.values().filter(|report| report.disk_is_full()).map(|report| report.node).collect(),
-        not_leading: reports.values().filter(must_not_lead).map(|report| report.node).collect(),
+        not_leading: reports.values().filter(must_not_lead).map(|report| report.node).chain(outranked).collect(),
     }
 }
 

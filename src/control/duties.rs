@@ -13,7 +13,7 @@ use trivet_base::types::{LINKS_TABLE, NodeId, Result, TableId};
 use crate::requests::report_of;
 use crate::views::{look_after_view, unready_views};
 use crate::writer::{CatalogWriter, STEP_TIMEOUT};
-use crate::{copies, links, recovery};
+use crate::{copies, links, recovery, zones};
 
 /// Interval between checks of the catalog.
 const LOOK_WAIT: Duration = Duration::from_millis(100);
@@ -100,6 +100,7 @@ async fn look(writer: &CatalogWriter) -> Result<()> {
         writer.write_if_due(|directory| change::replace_stale_replicas(directory, id)).await?;
     }
     copies::note_desired(writer).await?;
+    zones::remove_ended(writer).await?;
     let dropping: Option<TableId> = directory.dropping().map(|table| table.id).next();
     if let Some(table) = dropping {
         finish_drop(writer, table).await?;

@@ -2,7 +2,7 @@
 //! balancing.
 
 use trivet_base::catalog::{Directory, NodeState, change};
-use trivet_base::types::{Error, NodeId, Reason, Result, ShardId, Timestamp};
+use trivet_base::types::{Error, NodeId, Reason, Result, ShardId, Timestamp, Write};
 use trivet_node::peers::ask::Question;
 use trivet_node::{Node, ReportAsk};
 
@@ -44,7 +44,7 @@ impl Question for BalancingAsk {
 /// Changes the desired state of a node.
 pub async fn set_node_state(node: &Node, id: NodeId, state: NodeState, dry_run: bool) -> Result<()> {
     if dry_run {
-        return change::set_node_state(&node.directory(), id, state).map(|_| ());
+        return state_change(node, &node.directory(), id, state).map(|_| ());
     }
     let request = NodeStateAsk { node: id, standing: state };
     let revision = ask_leader(node, &request).await?;
@@ -54,10 +54,17 @@ pub async fn set_node_state(node: &Node, id: NodeId, state: NodeState, dry_run: 
 /// Writes the new state, on the leader of shard 0.
 pub async fn set_node_state_here(writer: &CatalogWriter, request: NodeStateAsk) -> Result<Timestamp> {
     let NodeStateAsk { node: id, standing: state } = request;
-    if writer.write_if_due(|directory| change::set_node_state(directory, id, state)).await? {
+    if writer.write_if_due(|directory| state_change(writer.node(), directory, id, state)).await? {
         tracing::info!(node = %id, standing = state.as_str(), "changed the desired state of a node");
     }
     Ok(writer.revision())
+}
+
+fn state_change(node: &Node, directory: &Directory, id: NodeId, state: NodeState) -> Result<Option<Write>> {
+    if state == NodeState::Draining {
+        change::check_drain(directory, id, node.clock().wall_ms())?;
+    }
+    change::set_node_state(directory, id, state)
 }
 
 /// Makes a spare an ordinary node, because it is about to get a replica. Does nothing to other nodes.

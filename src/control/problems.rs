@@ -14,7 +14,7 @@ use trivet_node::membership::Bootstrap;
 use trivet_node::monitor::metrics::show_problems;
 use trivet_node::{Node, NodeReport, ShardReport};
 
-use crate::{copies, holds, links};
+use crate::{copies, holds, links, zones};
 
 /// Interval at which the gauges of problems are updated.
 const SHOW_EVERY: Duration = Duration::from_secs(2);
@@ -77,6 +77,7 @@ pub fn problems_in_catalog(node: &Node, directory: &Directory) -> Vec<Problem> {
         }
     }
     problems.extend(copies::note(directory).map(|note| Problem::new(ProblemCode::ReplicasMissing, note)));
+    problems.extend(zones::problems(directory, node.clock().wall_ms()));
     let overdue = holds::notes(directory, node.clock().wall_ms());
     problems.extend(overdue.into_iter().map(|note| Problem::new(ProblemCode::BackupOverdue, note)));
     for table in directory.tables().map(|entry| &entry.descriptor) {

@@ -119,8 +119,12 @@ pub async fn transfer_leader(node: &Node, shard: ShardId, to: NodeId) -> Result<
     };
     let votes = descriptor.replica_on(to).is_some_and(|replica| replica.role == ReplicaRole::Voter);
     let is_guest = carrier_of(&node.directory(), shard).is_some();
-    if !is_guest || !votes || leader_of(node, &descriptor).await? == to {
+    if !is_guest || !votes {
         return transfer().await;
+    }
+    match leader_of(node, &descriptor).await? {
+        leader if leader == to => return transfer().await,
+        leader => node.handover().check_priority(leader, to)?,
     }
     leave(node, shard).await?;
     // The new group needs a moment to elect its leader and to reach its members.

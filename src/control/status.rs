@@ -15,7 +15,7 @@ use trivet_wire::admin::{ClusterStatus, NodeDetails, TableDetails, Topology};
 use crate::balance::balance;
 use crate::problems::{self, problems_in_catalog};
 use crate::tables::tables;
-use crate::{clocks, copies, holds, levels, links, recovery};
+use crate::{clocks, copies, holds, levels, links, recovery, zones};
 use reports::Reports;
 use shards::ShardProblems;
 
@@ -112,6 +112,7 @@ pub async fn status(node: &Node) -> ClusterStatus {
     notes.extend(notes::of_views(&directory));
     notes.extend(recovery::notes(&directory, now_ms));
     notes.extend(levels::note(&directory));
+    notes.extend(zones::note(&directory));
     notes.extend(holds::notes(&directory, now_ms));
     notes.extend(clocks::notes(&reports));
     // Several nodes may report the same view.

@@ -19,6 +19,7 @@ mod recovery;
 mod status;
 mod turns;
 mod views;
+mod zones;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 README = "README.md"
-PAGES_FOR_USERS = (README, "docs/start.md", "docs/build/", "docs/operate/")
+PAGES_FOR_USERS = (README, "docs/start.md", "docs/build/", "docs/operate/", "docs/runbooks/")
 # The test cannot run these languages. Any other language needs a marker, so that no commands escape by a new label.
 LANGUAGES_NOT_RUN = ("text", "rust", "toml", "json", "yaml", "ini", "csv", "protobuf", "promql")
 

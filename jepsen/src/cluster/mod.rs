@@ -195,10 +195,12 @@ impl Cluster {
         None
     }
 
-    /// Whether a node's `/readyz` reports now that it is ready.
+    /// Whether a node's `/readyz` reports now that it is ready, or that only a drain keeps it from being ready.
     pub async fn is_ready(&self, id: u64) -> bool {
         let asked = tokio::time::timeout(ANSWER_WITHIN, get(self.fixed(id).http, "/readyz"));
-        matches!(asked.await, Ok(Ok(answer)) if answer.starts_with("HTTP/1.1 200"))
+        let Ok(Ok(answer)) = asked.await else { return false };
+        let body = answer.split_once("\r\n\r\n").map_or("", |(_, body)| body);
+        answer.starts_with("HTTP/1.1 200") || (body.starts_with("service: ") && body.lines().count() == 1)
     }
 
     /// One connection to each node.

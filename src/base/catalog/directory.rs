@@ -9,7 +9,8 @@ use super::rows::{
     BalancingRow, ClusterRow, Counter, HistoryRow, HoldRow, LeftRow, LevelRow, NodeRow, RecoveryRow, RowKey, corrupt,
     decode_row,
 };
-use crate::access::Policy;
+use super::zones::ZonesRow;
+use crate::access::{Approvals, Policy};
 use crate::keyspace::{Layout, ShardMap};
 use crate::types::{
     ClusterId, Edition, Incarnation, LinkRow, NodeId, ReplicaDescriptor, ReplicaRole, Result, Rule, ShardDescriptor,
@@ -24,12 +25,15 @@ pub struct Directory {
     nodes: BTreeMap<NodeId, Stored<NodeRow>>,
     left: BTreeMap<NodeId, Stored<LeftRow>>,
     balancing: Option<Stored<BalancingRow>>,
+    zones: Option<Stored<ZonesRow>>,
     recovery: Option<Stored<RecoveryRow>>,
     level: Option<Stored<LevelRow>>,
     holds: BTreeMap<String, Stored<HoldRow>>,
     links: BTreeMap<String, Stored<LinkRow>>,
     rules: BTreeMap<String, Stored<Rule>>,
+    settings: BTreeMap<String, Stored<String>>,
     policy: Policy,
+    approvals: Approvals,
     /// The versions of the policy's rows.
     access: BTreeMap<String, Timestamp>,
     descriptors: BTreeMap<TableId, Stored<TableDescriptor>>,
@@ -159,6 +163,17 @@ impl Directory {
         self.balancing.as_ref().is_some_and(|stored| stored.row.paused)
     }
 
+    /// The evacuations and the preferred zone.
+    pub fn zones(&self) -> &ZonesRow {
+        static EMPTY: ZonesRow = ZonesRow { evacuations: Vec::new(), preferred: None };
+        self.zones.as_ref().map_or(&EMPTY, |stored| &stored.row)
+    }
+
+    /// A copy with other evacuations and another preference, for a dry run.
+    pub fn with_zones(&self, row: ZonesRow) -> Directory {
+        Directory { zones: Some(Stored { version: self.revision, row }), ..self.clone() }
+    }
+
     /// The last recovery from a lost quorum, if there was one.
     pub fn recovery(&self) -> Option<&RecoveryRow> {
         self.recovery.as_ref().map(|stored| &stored.row)
@@ -195,9 +210,24 @@ impl Directory {
         self.rules.iter().map(|(name, stored)| (name.as_str(), &stored.row))
     }
 
+    /// The settings of the cluster, by configuration key.
+    pub fn settings(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.settings.iter().map(|(key, stored)| (key.as_str(), stored.row.as_str()))
+    }
+
+    /// The value that the cluster stores for a configuration key.
+    pub fn setting(&self, key: &str) -> Option<&str> {
+        self.settings.get(key).map(|stored| stored.row.as_str())
+    }
+
     /// All roles, users and tokens.
     pub fn policy(&self) -> &Policy {
         &self.policy
+    }
+
+    /// Whether changes need approval, and the stored plans.
+    pub fn approvals(&self) -> &Approvals {
+        &self.approvals
     }
 
     /// The oldest version of a table that a backup or a link still needs. `None` if none needs its history.
@@ -357,11 +387,13 @@ impl Directory {
             RowKey::Node(id) => self.nodes.get(id).map(|stored| stored.version),
             RowKey::Left(id) => self.left.get(id).map(|stored| stored.version),
             RowKey::Balancing => self.balancing.as_ref().map(|stored| stored.version),
+            RowKey::Zones => self.zones.as_ref().map(|stored| stored.version),
             RowKey::Recovery => self.recovery.as_ref().map(|stored| stored.version),
             RowKey::Level => self.level.as_ref().map(|stored| stored.version),
             RowKey::Hold(place) => self.holds.get(place).map(|stored| stored.version),
             RowKey::Link(name) => self.links.get(name).map(|stored| stored.version),
             RowKey::Rule(name) => self.rules.get(name).map(|stored| stored.version),
+            RowKey::Setting(name) => self.settings.get(name).map(|stored| stored.version),
             RowKey::Access(path) => self.access.get(path).copied(),
             RowKey::Table(id) => self.descriptors.get(id).map(|stored| stored.version),
             RowKey::TableName(name) => self.names.get(name).map(|stored| stored.version),
@@ -392,6 +424,7 @@ impl Directory {
             }
             RowKey::Left(id) => replace(&mut self.left, *id, read(key, version, value)?),
             RowKey::Balancing => self.balancing = read(key, version, value)?,
+            RowKey::Zones => self.zones = read(key, version, value)?,
             RowKey::Recovery => self.recovery = read(key, version, value)?,
             RowKey::Level => self.level = read(key, version, value)?,
             RowKey::Hold(place) => replace(&mut self.holds, place.clone(), read(key, version, value)?),
@@ -402,8 +435,9 @@ impl Directory {
             }
             // A rule of a newer release that this build cannot read has no effect here.
             RowKey::Rule(name) => replace(&mut self.rules, name.clone(), read(key, version, value).unwrap_or_default()),
+            RowKey::Setting(name) => replace(&mut self.settings, name.clone(), read(key, version, value)?),
             RowKey::Access(path) => {
-                super::access::set(&mut self.policy, key, path, value)?;
+                super::access::set(&mut self.policy, &mut self.approvals, key, path, value)?;
                 replace(&mut self.access, path.clone(), value.map(|_| version));
             }
             RowKey::Table(id) => {

@@ -14,12 +14,14 @@
 //! shard/{table:010}/{id:020}         ShardDescriptor  one shard or carrier: range, epoch, desired replicas
 //! counter/{table|shard|replica}      number           the next free id of its kind; never decreases
 //! balancing                          BalancingRow     whether automatic balancing is paused
+//! zones                              ZonesRow         the evacuations and the preferred zone
 //! recovery                           RecoveryRow      the last recovery from a lost quorum, and its open entries
 //! level                              LevelRow         the feature level of the cluster
 //! hold/{place}                       HoldRow          history that the backups in a place still need
 //! link/{name}                        LinkRow          a link, and the history that it still needs
 //! rule/{name}                        Rule             what happens to some calls, or a switch of an application
-//! access/…                           Policy           roles, users and tokens; clients cannot read the values
+//! setting/{key}                      text             the value of a configuration key for all nodes
+//! access/…                           Policy           roles, users, tokens and plans; clients cannot read the values
 //! ```
 //!
 //! How the catalog changes: `control`, on the node that leads shard 0, passes its [`Directory`] and the requested
@@ -39,11 +41,15 @@
 mod access;
 pub mod change;
 mod directory;
+mod plans;
 mod rows;
+mod zones;
 
 pub use access::hide_secrets;
 pub use directory::{Directory, Load, TableEntry};
+pub use plans::{CurrentPlan, PlanState};
 pub use rows::{
     BalancingRow, ClusterRow, Counter, HistoryRow, HoldRow, LeftRow, LevelRow, LostNode, NextIds, NodeRow, NodeState,
     RecoveredReplica, RecoveredShard, RecoveryRow, RowKey, decode_row, encode_row,
 };
+pub use zones::ZonesRow;

@@ -41,6 +41,10 @@ pub enum RowKey {
     Counter(Counter),
     /// One link: [`LinkRow`](crate::types::LinkRow).
     Link(String),
+    /// The evacuations and the preferred zone: [`ZonesRow`](super::ZonesRow).
+    Zones,
+    /// The value of one configuration key for all nodes: a string.
+    Setting(String),
 }
 
 /// Kinds of ids that the catalog allocates. No id is allocated twice.
@@ -76,11 +80,13 @@ impl RowKey {
             RowKey::Node(id) => format!("node/{:020}", id.0),
             RowKey::Left(id) => format!("left/{:020}", id.0),
             RowKey::Balancing => "balancing".to_owned(),
+            RowKey::Zones => "zones".to_owned(),
             RowKey::Recovery => "recovery".to_owned(),
             RowKey::Level => "level".to_owned(),
             RowKey::Hold(place) => format!("hold/{place}"),
             RowKey::Link(name) => format!("link/{name}"),
             RowKey::Rule(name) => format!("rule/{name}"),
+            RowKey::Setting(key) => format!("setting/{key}"),
             RowKey::Access(path) => format!("access/{path}"),
             RowKey::Table(id) => format!("table/{:010}", id.0),
             RowKey::TableName(name) => format!("table_name/{name}"),
@@ -110,11 +116,13 @@ impl RowKey {
             "node" => rest.parse().ok().map(|id| RowKey::Node(NodeId(id))),
             "left" => rest.parse().ok().map(|id| RowKey::Left(NodeId(id))),
             "balancing" => Some(RowKey::Balancing),
+            "zones" => Some(RowKey::Zones),
             "recovery" => Some(RowKey::Recovery),
             "level" => Some(RowKey::Level),
             "hold" => Some(RowKey::Hold(rest.to_owned())),
             "link" => Some(RowKey::Link(rest.to_owned())),
             "rule" => Some(RowKey::Rule(rest.to_owned())),
+            "setting" => Some(RowKey::Setting(rest.to_owned())),
             "access" => Some(RowKey::Access(rest.to_owned())),
             "table" => rest.parse().ok().map(|id| RowKey::Table(TableId(id))),
             "table_name" => Some(RowKey::TableName(rest.to_owned())),
@@ -401,11 +409,13 @@ mod tests {
             (RowKey::History(TableId(7)), "history/0000000007"),
             (RowKey::Left(NodeId(7)), "left/00000000000000000007"),
             (RowKey::Balancing, "balancing"),
+            (RowKey::Zones, "zones"),
             (RowKey::Recovery, "recovery"),
             (RowKey::Level, "level"),
             (RowKey::Hold("s3://a/b".into()), "hold/s3://a/b"),
             (RowKey::Link("orders-out".into()), "link/orders-out"),
             (RowKey::Rule("new-cart".into()), "rule/new-cart"),
+            (RowKey::Setting("split.mb".into()), "setting/split.mb"),
             (RowKey::Shard(TableId(3), ShardId(12)), "shard/0000000003/00000000000000000012"),
             (RowKey::Counter(Counter::Replica), "counter/replica"),
         ] {

@@ -31,6 +31,7 @@ mod text;
 mod timestamp;
 mod trace;
 mod transaction;
+mod zones;
 
 pub use address::{split_address, split_target};
 pub use attempts::Attempts;
@@ -73,3 +74,4 @@ pub use text::{percent_decoded, percent_encoded};
 pub use timestamp::Timestamp;
 pub use trace::TraceParent;
 pub use transaction::{Failed, TRANSACTION_BYTES_MAX, TRANSACTION_OPERATIONS_MAX, Transaction};
+pub use zones::{Evacuation, LeaderPriority, Site, ZoneChange, ZoneNode, ZoneReport};

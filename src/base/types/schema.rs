@@ -276,6 +276,11 @@ impl ShardDescriptor {
     pub fn replica_on(&self, node: NodeId) -> Option<&ReplicaDescriptor> {
         self.replicas.iter().find(|replica| replica.node == node)
     }
+
+    /// The nodes of the desired voters.
+    pub fn voter_nodes(&self) -> impl Iterator<Item = NodeId> {
+        self.replicas.iter().filter(|replica| replica.role == ReplicaRole::Voter).map(|replica| replica.node)
+    }
 }
 
 impl TableDescriptor {

@@ -172,6 +172,7 @@ impl Link {
                     if let Some(rules) = message.rules.take() {
                         self.rules.learn(rules.into());
                     }
+                    self.rules.learn_evacuated(&message.evacuated);
                     self.flight.deliver(message);
                 }
                 Ok(None) => return "ended the stream".to_owned(),

@@ -18,6 +18,8 @@
 //!
 //! This module does not select the node and does not retry. The [`Client`](super::Client) does both.
 
+mod apply;
+mod approvals;
 mod auth;
 mod backup;
 #[cfg(test)]
@@ -26,9 +28,11 @@ mod flight;
 mod link;
 mod link_service;
 mod queue;
+mod settings;
 #[cfg(test)]
 mod tests;
 mod unary;
+mod zones;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};

@@ -5,6 +5,7 @@
 
 mod pump;
 mod retention;
+mod successors;
 #[cfg(test)]
 mod tests;
 mod verifier;
@@ -19,10 +20,11 @@ use std::time::Duration;
 
 use tokio::sync::watch;
 use trivet_base::runtime::{Clock, Task, sleep, spawn, spawn_blocking, timeout};
-use trivet_base::types::{Error, LINKS_TABLE, LinkId, LinkReport, RUNNERS_TAG, Reason, Result, RunnerOffer};
+use trivet_base::types::{Error, LINKS_TABLE, LinkId, LinkReport, Reason, Result, RunnerOffer};
 use trivet_client::Client;
 use trivet_wire::admin::NewTable;
 
+use self::successors::{offer_key, successors};
 use self::warnings::Warnings;
 use self::worker::{Desired, Worker};
 use crate::connections::Connections;
@@ -122,7 +124,7 @@ impl Runner {
     }
 
     fn key(&self) -> String {
-        format!("{{{RUNNERS_TAG}}}/{}", self.name)
+        offer_key(&self.name)
     }
 
     async fn keep_working(
@@ -131,13 +133,15 @@ impl Runner {
         sources: &Replaced,
         workers: &mut Workers,
     ) -> Error {
-        let (mut links, mut warnings) = (Vec::new(), Warnings::default());
+        let (mut links, mut offers, mut warnings) = (Vec::new(), Vec::new(), Warnings::default());
         loop {
             let error = self.client.admin().within(POLL_MAX).links().await.map(|listed| links = listed).err();
             match error {
                 Some(error) if matches!(error.reason, Reason::Unauthenticated | Reason::WrongCluster) => return error,
                 error => warnings.note(error.map(|error| format!("the runner cannot list links: {}", error.message))),
             }
+            offers = successors(&self.client, &self.name).await.unwrap_or(offers);
+            links.retain(|link: &LinkReport| offers.iter().all(|offer| offer.permits(&link.row.link).is_err()));
             self.reconcile(&links, &connections.borrow(), sources, workers);
             sleep(POLL_EVERY).await;
         }

@@ -115,6 +115,17 @@ impl Fitness {
         self.disk_stalled_lately.load(Ordering::Relaxed) || self.clock_wrong_lately.load(Ordering::Relaxed)
     }
 
+    /// Records whether this node has a replica that is known to be damaged.
+    pub fn set_damaged(&self, damaged: bool) {
+        self.handover.damaged.store(damaged, Ordering::Relaxed);
+    }
+
+    /// Whether this node takes leaderships because of an evacuation or the preferred zone.
+    pub fn accepts_leaderships(&self) -> bool {
+        let is_unfit = self.was_unfit_lately() || self.handover.damaged.load(Ordering::Relaxed);
+        !is_unfit && self.space.check().is_ok() && !self.member.life().is_stopping()
+    }
+
     /// Whether the disk responds and has free space; the error says what is wrong.
     pub fn check_disk(&self) -> Result<()> {
         if self.disk_stalled_lately.load(Ordering::Relaxed) {

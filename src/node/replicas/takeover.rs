@@ -185,7 +185,9 @@ impl Takeover {
     /// Campaigns for every shard that the node `gone` led and that has a voter here, after the voters with lower ids.
     /// If the node is still running, this costs one election per shard and nothing else.
     pub async fn take_over(&self, gone: NodeId) {
-        if self.fitness.was_unfit_lately() {
+        let now_ms = self.member.clock().wall_ms();
+        let is_evacuated = self.member.directory().evacuation_of(self.member.id(), now_ms).is_some();
+        if is_evacuated || self.fitness.was_unfit_lately() {
             // This node should not lead, so it leaves the campaign to the next voter in the order.
             return;
         }

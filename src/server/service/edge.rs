@@ -15,9 +15,11 @@ use super::entry_point::EntryPoint;
 use super::metrics::{Meters, Method};
 use super::processor::Processor;
 
-/// Maximum number of calls in progress on all connections together. It limits their memory. Overload is noticed much
-/// earlier ([`Processor`], `pipeline`).
-pub const CALLS_MAX: usize = 32_768;
+/// Maximum number of calls in progress on all connections together, unless `overload.calls_max` lowers it. It limits
+/// their memory. Overload is noticed much earlier ([`Processor`], `pipeline`).
+pub const CALLS_MAX: usize = trivet_node::Tuning::CALLS_MAX;
+/// Further places for administrative calls, so that an operator can raise a limit that clients have reached.
+const ADMINISTRATION_PLACES: usize = 1_024;
 /// Suggested wait for callers that were refused because of too many calls.
 const OVERLOADED_RETRY_AFTER: Duration = Duration::from_millis(100);
 
@@ -40,7 +42,7 @@ struct Shared {
 
 trivet_base::thread_safe!(Shared: entry_point, limits, clock, stopping, in_flight, idle, meters, processor);
 
-/// One of [`CALLS_MAX`] places for calls in progress. Dropping it frees the place.
+/// One of the places for calls in progress. Dropping it frees the place.
 pub struct CallSlot<'a> {
     shared: &'a Shared,
 }
@@ -102,6 +104,16 @@ impl Edge {
         self.shared.entry_point.node().map(|(node, _)| node.rules())
     }
 
+    /// The ids of the evacuated nodes.
+    pub fn evacuated(&self) -> Vec<u64> {
+        let directory = self.shared.entry_point.node().map(|(node, _)| node.directory());
+        let Some(directory) = directory.filter(|known| !known.zones().evacuations.is_empty()) else {
+            return Vec::new();
+        };
+        let now_ms = self.shared.clock.wall_ms();
+        directory.nodes().filter(|row| directory.evacuation_of(row.id, now_ms).is_some()).map(|row| row.id.0).collect()
+    }
+
     /// The rank of a call of this class that arrives now.
     pub fn rank_of(&self, class: Class, user: Option<&str>) -> Rank {
         match user {
@@ -117,13 +129,26 @@ impl Edge {
 
     /// Reserves a place for one call. If no place is free, or the node is stopping, returns the error for the caller.
     pub fn admit(&self) -> Result<CallSlot<'_>> {
+        self.admit_up_to(self.calls_max())
+    }
+
+    /// Like [`Edge::admit`], for an administrative call. The setting `overload.calls_max` does not limit it.
+    pub fn admit_administration(&self) -> Result<CallSlot<'_>> {
+        self.admit_up_to(CALLS_MAX + ADMINISTRATION_PLACES)
+    }
+
+    fn calls_max(&self) -> usize {
+        self.entry_point().node().map_or(CALLS_MAX, |(node, _)| node.tuning().calls_max.load(Ordering::Relaxed))
+    }
+
+    fn admit_up_to(&self, calls_max: usize) -> Result<CallSlot<'_>> {
         let shared = &*self.shared;
         if shared.stopping.is_cancelled() {
             return Err(stopping_error());
         }
-        if shared.in_flight.fetch_add(1, Ordering::AcqRel) >= CALLS_MAX {
+        if shared.in_flight.fetch_add(1, Ordering::AcqRel) >= calls_max {
             shared.in_flight.fetch_sub(1, Ordering::AcqRel);
-            let text = format!("{CALLS_MAX} calls are in progress on this node: retry later, or use another node");
+            let text = format!("{calls_max} calls are in progress on this node: retry later, or use another node");
             return Err(Error::new(Reason::Overloaded, text).with_retry_after(OVERLOADED_RETRY_AFTER));
         }
         shared.meters.in_flight.increment(1);

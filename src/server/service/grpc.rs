@@ -27,6 +27,8 @@ use trivet_wire::proto::{DESCRIPTORS, v1};
 
 use super::addressed::Addressed;
 use super::admin::{Cluster, Table, View};
+use super::apply::Apply;
+use super::approval::Approval;
 use super::auth::Auth;
 use super::backup::Backup;
 use super::edge::Edge;
@@ -43,6 +45,8 @@ use super::parts::Caller;
 use super::queue::Queues;
 use super::queue_gauges;
 use super::rule::Rule;
+use super::settings::Settings;
+use super::zone::Zones;
 
 /// Maximum number of concurrent unary calls and streams on one connection. Further ones wait at the client. A client
 /// that does not pipeline its calls can need several hundred.
@@ -80,7 +84,7 @@ const ENDLESS_METHODS: [&str; 2] = ["/trivet.v1.Kv/Pipeline", "/trivet.internal.
 /// The health name that says whether the node can answer reads at the level `any`.
 const HEALTH_OF_ANY: &str = "trivet.level.any";
 /// The names under which health is reported: one for each service, and the empty name for the whole server.
-const HEALTH_NAMES: [&str; 12] = [
+const HEALTH_NAMES: [&str; 16] = [
     "",
     "trivet.v1.Kv",
     "trivet.v1.Table",
@@ -88,8 +92,12 @@ const HEALTH_NAMES: [&str; 12] = [
     "trivet.v1.Cluster",
     "trivet.v1.Rule",
     "trivet.v1.Auth",
+    "trivet.v1.Approval",
     "trivet.v1.Backup",
     "trivet.v1.Link",
+    "trivet.v1.Zone",
+    "trivet.v1.Settings",
+    "trivet.v1.Apply",
     "trivet.orders.v1.Orders",
     "trivet.queue.v1.Queue",
     "trivet.queue.v1.Leases",
@@ -323,7 +331,10 @@ fn core_services(edge: &Edge) -> RoutesBuilder {
         .add_service(bounded!(edge, v1::table_server::TableServer::new(Table::new(edge.clone()))))
         .add_service(bounded!(edge, v1::view_server::ViewServer::new(View::new(edge.clone()))))
         .add_service(bounded!(edge, v1::cluster_server::ClusterServer::new(Cluster::new(edge.clone()))))
+        .add_service(bounded!(edge, v1::apply_server::ApplyServer::new(Apply(edge.clone()))))
         .add_service(bounded!(edge, v1::link_server::LinkServer::new(Links(edge.clone()))))
+        .add_service(bounded!(edge, v1::zone_server::ZoneServer::new(Zones(edge.clone()))))
+        .add_service(bounded!(edge, v1::settings_server::SettingsServer::new(Settings(edge.clone()))))
         .add_service(bounded!(edge, v1::rule_server::RuleServer::new(Rule::new(edge.clone()))));
     if let Some((node, _)) = edge.entry_point().node() {
         routes.add_service(PeerService::server(node.clone()));
@@ -340,6 +351,7 @@ fn routes(edge: &Edge, library: &Library, health: &HealthReporter) -> io::Result
     let mut routes = core_services(edge);
     routes
         .add_service(bounded!(edge, v1::auth_server::AuthServer::new(Auth(edge.clone()))))
+        .add_service(bounded!(edge, v1::approval_server::ApprovalServer::new(Approval(edge.clone()))))
         .add_service(bounded!(edge, v1::backup_server::BackupServer::new(Backup(edge.clone()))))
         .add_service(bounded!(edge, OrdersServer::new(Orders(library.clone()))))
         .add_service(bounded!(edge, QueueServer::new(Queues(library.clone()))))

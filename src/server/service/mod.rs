@@ -32,6 +32,8 @@
 
 mod addressed;
 mod admin;
+mod apply;
+mod approval;
 mod auth;
 mod authority;
 mod backup;
@@ -63,11 +65,13 @@ mod queue_gauges;
 mod queue_list;
 mod queue_stream;
 mod rule;
+mod settings;
 mod snapshot;
 mod steering;
 mod subjects;
 #[cfg(test)]
 mod testing;
+mod zone;
 
 pub use deadline::{DEFAULT as DEADLINE_DEFAULT, MAX as DEADLINE_MAX};
 pub use entry_point::EntryPoint;

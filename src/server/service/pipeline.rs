@@ -11,7 +11,7 @@
 //! then waits for its turn like a call.
 //!
 //! The stream also tells the client the rules of operators: when it begins, and whenever they change. Another entry
-//! among the calls waits for these changes.
+//! among the calls waits for these changes. Every message names the evacuated nodes.
 //!
 //! Limits: a stream has at most [`CALLS_MAX`] calls and [`BYTES_MAX`] bytes of requests in progress. At the limit, the
 //! node stops reading from the stream, and HTTP/2's flow control makes the sender wait. If more than [`FLUSH_BYTES`] of
@@ -361,14 +361,16 @@ where
             let window = this.window.size();
             // If all calls wait for something else, no answer would tell the client that it may send more.
             let wider = window > this.announced;
-            let rules = if std::mem::take(&mut this.may_have_new_rules) { this.new_rules() } else { None };
-            if !answers.is_empty() || wider || rules.is_some() {
+            let informs = std::mem::take(&mut this.may_have_new_rules);
+            let rules = if informs { this.new_rules() } else { None };
+            if !answers.is_empty() || wider || rules.is_some() || (informs && !this.edge.evacuated().is_empty()) {
                 this.announced = window;
                 if !answers.is_empty() {
                     this.edge.meters().flush_answers.record(answers.len() as f64);
                 }
                 let window = u32::try_from(window).unwrap_or(u32::MAX);
-                return Poll::Ready(Some(Ok(PipelineResponse { answers, window, rules })));
+                let evacuated = this.edge.evacuated();
+                return Poll::Ready(Some(Ok(PipelineResponse { answers, window, rules, evacuated })));
             }
             if this.calls > 0 {
                 // The task is woken when a running call completes. Then it can also start calls that the limits have

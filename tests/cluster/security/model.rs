@@ -94,7 +94,7 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
 
     let (cluster, unknown) = ("trivet.v1.Cluster", with!(ChecksumRequest { shard: 999_u64 }));
     add(cluster, "Topology TableLoads", vec![], "identity");
-    add(cluster, "Status SlowCalls DescribeShard Balance", vec![], "monitor");
+    add(cluster, "Status SlowCalls DescribeShard Balance Capacity", vec![], "monitor");
     add(
         cluster,
         "Checksum TransferLeader SplitShard MergeShards MoveShard SetStanding Decommission",
@@ -102,7 +102,12 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
         "cluster",
     );
     add(cluster, "SetBalancing Upgrade", vec![], "cluster");
+    add(cluster, "Probe", vec![], "cluster");
     add(cluster, "HoldHistory", vec![], "backup");
+    add("trivet.v1.Settings", "ListSettings", vec![], "monitor");
+    add("trivet.v1.Settings", "ChangeSettings", vec![], "cluster");
+    add("trivet.v1.Zone", "ListZones", vec![], "monitor");
+    add("trivet.v1.Zone", "ChangeZones", vec![], "cluster");
     add("trivet.v1.Rule", "Apply", vec![], "cluster");
     add("trivet.v1.Rule", "List Switches", vec![], "identity");
     add("trivet.v1.Rule", "Check", with!(CheckRequest { action: "login" }), "identity");
@@ -114,6 +119,13 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
     add(auth, "Change", with!(AccessChange { change: access_change::Change::DropUser("x".into()) }), "users");
     add(auth, "Callers", vec![], "monitor");
 
+    let approval = "trivet.v1.Approval";
+    add(approval, "SetApprovals", vec![], "users");
+    add(approval, "ListPlans Approve Withdraw", vec![], "identity");
+    let step =
+        ProposedStep { method: format!("/{table}/Drop"), request: with!(DropTableRequest { name: "t2" }).into() };
+    add(approval, "Propose", with!(ProposeRequest { steps: [step] }), "schema t2");
+
     let backup = "trivet.v1.Backup";
     add(backup, "Limits Rename", vec![], "identity");
     for (old, new) in [("t2", "t3"), ("x", "t3"), ("t2", "x")] {
@@ -122,6 +134,14 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
         add(backup, "Rename", with!(RenameTablesRequest { tables: [table] }), &needs);
     }
     add(backup, "ExportAccess ImportAccess", vec![], "users");
+
+    add("trivet.v1.Apply", "ListObjects", vec![], "identity");
+    for (kind, needs) in [(ObjectKind::Table, "see x"), (ObjectKind::Role, "users"), (ObjectKind::Link, "cluster")] {
+        let request = Some(step::Request::DropTable(DropTableRequest { name: "t2".into(), dry_run: true }));
+        let expected = vec![ExpectedObject { kind: kind.into(), name: "x".into(), ..Default::default() }];
+        let message = with!(RunStepRequest { step: Step { expected, request } });
+        add("trivet.v1.Apply", "RunStep", message, &format!("schema t2, {needs}"));
+    }
 
     let (links, definition) = ("trivet.v1.Link", r#"{"from": {"table": "t2"}, "to": {"connection": "c"}}"#);
     add(links, "ListLinks", vec![], "identity");

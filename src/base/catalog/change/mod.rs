@@ -22,13 +22,16 @@ mod link_conflicts;
 mod links;
 mod merges;
 mod nodes;
+mod plans;
 mod recovery;
 mod replicas;
 mod rules;
+mod settings;
 mod splits;
 mod tables;
 #[cfg(test)]
 mod tests;
+mod zones;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -48,14 +51,17 @@ pub use nodes::{
     SYSTEM_HISTORY_MS, SYSTEM_TABLE, SYSTEM_VOTERS_MAX, admit_node, bootstrap_cluster, join_node, remove_node,
     replace_incarnation, set_balancing, set_node_state, system_shard,
 };
+pub use plans::{PLAN_LASTS_MS, PLAN_STEPS_MAX, PlanChange, PlanOutcome, change_plans};
 pub use recovery::{adopt_survivor, note_recovery};
 pub use replicas::{REPLACEMENTS_MAX, add_system_replica, move_replica, relieve_lost, replace_stale_replicas};
-pub use rules::set_rules;
+pub use rules::{RULES_MAX, set_rules};
+pub use settings::set_settings;
 pub use splits::{begin_split, finish_split};
 pub use tables::{
     Creation, NewTable, REMOVALS_MAX, REPLICATION_MAX, SHARDS_MAX, change_view, create_table, drop_table, finish_drop,
     mark_ready, name_of_next, replace_former_view, require_default_ttl, unknown_table, view_named,
 };
+pub use zones::{check_drain, current_zones, plan_zones, set_zones};
 
 use super::directory::Directory;
 use super::rows::{Counter, RowKey, encode_row};

@@ -3,6 +3,8 @@
 
 mod link_conflicts;
 mod links;
+mod plans;
+mod zones;
 
 use std::collections::BTreeMap;
 use std::error::Error as StdError;

@@ -271,7 +271,7 @@ impl Plan {
 pub(crate) struct Faults {
     /// Nodes with a full disk. They get neither replicas nor leaderships.
     pub full: BTreeSet<NodeId>,
-    /// Nodes with a stalled disk or a wrong clock. They get no leaderships.
+    /// Nodes with a stalled disk, a wrong clock or a low priority. They get no leaderships.
     pub not_leading: BTreeSet<NodeId>,
 }
 

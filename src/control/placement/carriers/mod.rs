@@ -21,7 +21,7 @@
 mod tests;
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use trivet_base::types::{Epoch, NodeId, ShardId};
@@ -123,6 +123,8 @@ pub struct Planner {
     spread: BTreeMap<Members, Duration>,
     /// Since when each carrier has had no guests.
     empty: BTreeMap<ShardId, Duration>,
+    /// The nodes that should get no leaderships.
+    avoided: BTreeSet<NodeId>,
 }
 
 /// A carrier with its guests.
@@ -164,6 +166,11 @@ impl Loaded<'_> {
 }
 
 impl Planner {
+    /// Sets the nodes that should get no leaderships.
+    pub(crate) fn avoid_leaders(&mut self, nodes: BTreeSet<NodeId>) {
+        self.avoided = nodes;
+    }
+
     /// Decides on the next steps.
     pub fn plan(&mut self, shards: &[Shard], carriers: &[Carrier], sizes: &Sizes, now: Duration) -> Plan {
         let mut loaded: Vec<Loaded<'_>> = (carriers.iter())
@@ -188,7 +195,7 @@ impl Planner {
         if let Some(after) = sizes.gather_after {
             self.gather(shards, &mut loaded, after, now, &mut plan);
             self.unite(&mut loaded, &mut plan);
-            spread_leaders(&mut loaded, &mut plan);
+            spread_leaders(&mut loaded, &self.avoided, &mut plan);
         }
         let unused = |one: &&Loaded<'_>| !one.is_taken && self.empty.get(&one.id()).is_some_and(|&since| since < now);
         plan.steps.extend(loaded.iter().filter(unused).map(|one| Step::Remove(one.id())));
@@ -261,8 +268,9 @@ impl Planner {
                 plan.waits |= set.len() > 1;
                 if let [first, _, ..] = due[..] {
                     let voters = members.iter().filter(|(_, votes)| *votes).map(|&(node, _)| node);
-                    let least_led =
-                        voters.min_by_key(|&node| (led_guests(loaded, node), Some(node) != first.group.leader));
+                    let least_led = voters.min_by_key(|&node| {
+                        (self.avoided.contains(&node), led_guests(loaded, node), Some(node) != first.group.leader)
+                    });
                     plan.steps.extend(leader.or(least_led).map(|leader| Step::Create(first.group.id, leader)));
                 }
                 continue;
@@ -309,12 +317,12 @@ fn led_guests(loaded: &[Loaded<'_>], node: NodeId) -> usize {
 }
 
 /// Transfers the leadership of one carrier, if that lowers the sum of the squares of the nodes' led guests.
-fn spread_leaders(loaded: &mut [Loaded<'_>], plan: &mut Plan) {
+fn spread_leaders(loaded: &mut [Loaded<'_>], avoided: &BTreeSet<NodeId>, plan: &mut Plan) {
     let better = |one: &Loaded<'_>| {
         let group = &one.carrier.group;
         let leader = group.leader.filter(|_| group.is_steady && !one.is_taken && !one.guests.is_empty())?;
         let voters = group.members.iter().filter(|(_, votes)| *votes).map(|&(node, _)| node);
-        let least = voters.min_by_key(|&node| led_guests(loaded, node))?;
+        let least = voters.filter(|node| !avoided.contains(node)).min_by_key(|&node| led_guests(loaded, node))?;
         (led_guests(loaded, leader) > led_guests(loaded, least) + one.guests.len()).then_some(least)
     };
     if let Some((at, to)) = loaded.iter().enumerate().find_map(|(at, one)| Some((at, better(one)?))) {

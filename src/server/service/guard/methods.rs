@@ -51,7 +51,8 @@ macro_rules! by {
 
 const MONITOR: Decision = by!((), |scope, ()| scope.looks(Need::Cluster(Monitor)));
 
-const METHODS: &[(&str, Decision)] = &[
+/// `steps` says which of these methods need approval.
+pub(super) const METHODS: &[(&str, Decision)] = &[
     ("/trivet.v1.Kv/Get", Decision::Rows),
     ("/trivet.v1.Kv/Put", Decision::Rows),
     ("/trivet.v1.Kv/BatchGet", Decision::Rows),
@@ -92,7 +93,9 @@ const METHODS: &[(&str, Decision)] = &[
     ("/trivet.v1.Cluster/SlowCalls", MONITOR),
     ("/trivet.v1.Cluster/DescribeShard", MONITOR),
     ("/trivet.v1.Cluster/Balance", MONITOR),
+    ("/trivet.v1.Cluster/Capacity", MONITOR),
     ("/trivet.v1.Cluster/Checksum", by!((), |scope, ()| scope.looks(Need::Cluster(Cluster)))),
+    ("/trivet.v1.Cluster/Probe", by!((), |scope, ()| scope.looks(Need::Cluster(Cluster)))),
     ("/trivet.v1.Cluster/TransferLeader", by!(v1::TransferLeaderRequest, operate)),
     ("/trivet.v1.Cluster/SplitShard", by!(v1::SplitShardRequest, operate)),
     ("/trivet.v1.Cluster/MergeShards", by!(v1::MergeShardsRequest, operate)),
@@ -114,14 +117,26 @@ const METHODS: &[(&str, Decision)] = &[
     ("/trivet.v1.Auth/List", by!((), |scope, ()| scope.looks(Need::Cluster(Users)))),
     ("/trivet.v1.Auth/Change", by!(v1::AccessChange, change_access)),
     ("/trivet.v1.Auth/Callers", MONITOR),
+    ("/trivet.v1.Approval/SetApprovals", by!(v1::SetApprovalsRequest, |scope, asked| scope.changes(Users, &asked))),
+    // The service checks the rights for the steps of a plan, and writes the audit log.
+    ("/trivet.v1.Approval/Propose", by!((), |_, ()| Ok(None))),
+    ("/trivet.v1.Approval/ListPlans", Decision::Identity),
+    ("/trivet.v1.Approval/Approve", Decision::Identity),
+    ("/trivet.v1.Approval/Withdraw", Decision::Identity),
     ("/trivet.v1.Backup/Limits", Decision::Identity),
     ("/trivet.v1.Backup/Rename", by!(v1::RenameTablesRequest, rename_tables)),
     // The export changes nothing, but it reveals hashes, so the audit log records it.
     ("/trivet.v1.Backup/ExportAccess", by!(v1::ExportAccessRequest, |scope, asked| scope.changes(Users, &asked))),
     ("/trivet.v1.Backup/ImportAccess", by!(v1::ImportAccessRequest, import_access)),
+    ("/trivet.v1.Apply/ListObjects", Decision::Identity),
+    ("/trivet.v1.Apply/RunStep", by!(v1::RunStepRequest, run_step)),
+    ("/trivet.v1.Zone/ListZones", MONITOR),
+    ("/trivet.v1.Zone/ChangeZones", by!(v1::ChangeZonesRequest, operate)),
     ("/trivet.v1.Link/ListLinks", Decision::Identity),
     ("/trivet.v1.Link/CreateLink", by!(v1::CreateLinkRequest, create_link)),
     ("/trivet.v1.Link/ChangeLink", by!(v1::ChangeLinkRequest, operate)),
+    ("/trivet.v1.Settings/ListSettings", MONITOR),
+    ("/trivet.v1.Settings/ChangeSettings", by!(v1::ChangeSettingsRequest, operate)),
     // The next three services reach their tables with the node's certificate, so the guard checks these tables.
     ("/trivet.orders.v1.Orders/CreateOrder", by!(orders::CreateOrderRequest, create_order)),
     ("/trivet.orders.v1.Orders/Checkout", by!(orders::CheckoutRequest, checkout)),
@@ -268,6 +283,24 @@ fn import_access(scope: &Scope<'_>, mut request: v1::ImportAccessRequest) -> Che
         None => {}
     }
     scope.changes(Users, &request)
+}
+
+/// A step needs the rights of its request. Its outcome also reveals the definitions of the objects that it expects.
+fn run_step(scope: &Scope<'_>, request: v1::RunStepRequest) -> Checked {
+    let step = request.step.unwrap_or_default();
+    let call = step.call().and_then(|(method, message)| Some((decision(method)?.1, message)));
+    let Some((Decision::Message(check), message)) = call else {
+        return Err(Error::invalid("the step has no request that this node knows"));
+    };
+    let record = check(scope, message)?;
+    for object in &step.expected {
+        match object.kind() {
+            v1::ObjectKind::Table | v1::ObjectKind::View => scope.sees(&object.name),
+            v1::ObjectKind::Role => scope.looks(Need::Cluster(Users)),
+            _ => scope.looks(Need::Cluster(Cluster)),
+        }?;
+    }
+    Ok(record)
 }
 
 /// A view copies its sources.

@@ -1,0 +1,85 @@
+//! Evacuations and the preferred zone.
+//!
+//! The leader of shard 0 only writes the desired state. Each node then transfers its own leaderships (`leaders`), so
+//! neither the limits of the balancer nor a pause of it delay them. `report` describes the progress.
+
+mod leaders;
+mod report;
+
+use std::collections::BTreeSet;
+
+use trivet_base::catalog::{Directory, change};
+use trivet_base::runtime::timeout;
+use trivet_base::types::{NodeId, Result, Timestamp, ZoneChange, ZoneReport};
+use trivet_node::Node;
+use trivet_node::peers::ask::Question;
+
+pub use self::leaders::{PriorityAsk, outranked, priority_here, run};
+pub use self::report::{note, problems};
+use crate::requests::{GATHER_TIMEOUT, ask_leader};
+use crate::revisions::{prepare_list, wait_for_newest, wait_for_revision, wait_until_known};
+use crate::writer::CatalogWriter;
+
+/// A request between nodes for a change. The answer says whether anything has changed, and has the revision.
+#[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
+pub struct ZonesAsk {
+    change: ZoneChange,
+    /// The nodes that have just responded to the sender.
+    alive: BTreeSet<NodeId>,
+}
+
+impl Question for ZonesAsk {
+    const KIND: &'static str = "zones";
+    type Answer = (bool, Timestamp);
+}
+
+/// The state of all zones. It needs no quorum.
+pub async fn zones(node: &Node) -> Result<ZoneReport> {
+    let (prepared, reports) = futures::join!(prepare_list(node), report::collect(node));
+    prepared.map(|()| report::describe(&node.directory(), &reports, node.clock().wall_ms()))
+}
+
+/// Makes a change, or only checks it. The report has the leaderships from before the change.
+pub async fn change_zones(node: &Node, change: ZoneChange, dry_run: bool) -> Result<ZoneReport> {
+    wait_for_newest(node).await?;
+    let reports = report::collect(node).await;
+    let (directory, now_ms) = (node.directory(), node.clock().wall_ms());
+    let alive = reports.keys().copied().collect();
+    // The leader checks again. A leader of an older release could not explain a refusal.
+    let row = change::plan_zones(&directory, &change, now_ms, &alive)?;
+    if dry_run {
+        let changed = row != *directory.zones();
+        return Ok(ZoneReport { changed, ..report::describe(&directory.with_zones(row), &reports, now_ms) });
+    }
+    let (changed, revision) = ask_leader(node, &ZonesAsk { change, alive }).await?;
+    wait_for_revision(node, revision).await?;
+    let report = report::describe(&node.directory(), &reports, node.clock().wall_ms());
+    // The nodes of a failing zone must not delay the answer for long.
+    timeout(GATHER_TIMEOUT, wait_until_known(node, revision)).await;
+    Ok(ZoneReport { changed, ..report })
+}
+
+/// Writes a change, on the leader of shard 0.
+pub async fn change_here(writer: &CatalogWriter, ZonesAsk { change, alive }: ZonesAsk) -> Result<(bool, Timestamp)> {
+    let build = |directory: &Directory| {
+        let row = change::plan_zones(directory, &change, writer.node().clock().wall_ms(), &alive)?;
+        change::set_zones(directory, &row)
+    };
+    let changed = writer.write_if_due(build).await?;
+    if changed {
+        tracing::info!(?change, "changed an evacuation or the preferred zone");
+    }
+    Ok((changed, writer.revision()))
+}
+
+/// Removes the evacuations that have ended from the catalog, on the leader of shard 0.
+pub async fn remove_ended(writer: &CatalogWriter) -> Result<()> {
+    let node = writer.node();
+    let build =
+        |directory: &Directory| change::set_zones(directory, &change::current_zones(directory, node.clock().wall_ms()));
+    let directory = node.directory();
+    if !directory.zones().is_empty() && build(&directory)?.is_some() && writer.write_if_due(build).await? {
+        tracing::info!("an evacuation has ended");
+    }
+    Ok(())
+}

@@ -1,0 +1,28 @@
+//! Lets the runner of an evacuated node leave its links to other runners.
+//!
+//! A runner belongs to node N if its name is `node-N`. It gives up a link only while a runner in service offers the
+//! link's connections. If that runner dies, its offer expires, and the evacuated runner takes the link again.
+
+use trivet_base::types::{LINKS_TABLE, NodeId, RUNNERS_TAG, Result, RunnerOffer, ScanBounds};
+use trivet_client::Client;
+
+/// Maximum number of offers that a runner reads.
+const OFFERS_MAX: u64 = 1_000;
+
+/// The key of a runner's offer.
+pub fn offer_key(runner: &str) -> String {
+    format!("{{{RUNNERS_TAG}}}/{runner}")
+}
+
+/// The offers of the runners that should work in place of this one. Empty unless its node is evacuated.
+pub async fn successors(client: &Client, runner: &str) -> Result<Vec<RunnerOffer>> {
+    let key_of = |node: NodeId| offer_key(&format!("node-{}", node.0));
+    let evacuated: Vec<String> = client.evacuated_nodes().into_iter().map(key_of).collect();
+    if !evacuated.contains(&offer_key(runner)) {
+        return Ok(Vec::new());
+    }
+    let scan = client.table(LINKS_TABLE).scan(ScanBounds::Tag(RUNNERS_TAG.into()));
+    let rows = scan.limit(OFFERS_MAX).collect().await?;
+    let in_service = rows.into_iter().filter(|row| evacuated.iter().all(|key| row.key != key.as_bytes()));
+    Ok(in_service.filter_map(|row| serde_json::from_slice(&row.value?).ok()).collect())
+}
