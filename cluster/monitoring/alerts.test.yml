@@ -124,6 +124,26 @@ tests:
         exp_samples:
           - { labels: '{alertname="TrivetOverloaded"}', value: 1 }
 
+  - name: a lack of capacity alerts across a change of the leader, and an unknown capacity does not
+    interval: 1m
+    input_series:
+      - series: 'trivet_capacity_survives{job="trivet", instance="n1"}'
+        values: 0x49 NaN+0x20
+      - series: 'trivet_capacity_survives{job="trivet", instance="n2"}'
+        values: NaN+0x49 0x20
+      - series: 'trivet_capacity_survives{job="other", instance="n1"}'
+        values: NaN+0x70
+      - series: 'trivet_capacity_disk_full_seconds{job="trivet", instance="n1"}'
+        values: 200000x70
+      - series: 'trivet_capacity_disk_full_seconds{job="other", instance="n1"}'
+        values: 300000x70
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 65m
+        exp_samples:
+          - { labels: '{alertname="TrivetLossNotSurvived", job="trivet"}', value: 1 }
+          - { labels: '{alertname="TrivetDiskFillsSoon", job="trivet"}', value: 1 }
+
   - name: one mismatch alerts, and dropped spans only if they continue
     interval: 1m
     input_series:
@@ -142,3 +162,51 @@ tests:
         exp_samples:
           - { labels: '{alertname="TrivetViewMismatch", instance="n1"}', value: 1 }
           - { labels: '{alertname="TrivetSpansDropped", instance="n2"}', value: 1 }
+
+  - name: one failed canary does not alert, and an outage alerts until five minutes after its end
+    interval: 1m
+    input_series:
+      - series: 'trivet_canaries_total{job="trivet", instance="n1", kind="write"}'
+        values: 0+30x80
+      - series: 'trivet_canary_failures_total{job="trivet", instance="n1", kind="write"}'
+        values: 0x29 1x29 1+30x4 121x15
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 33m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 64m
+        exp_samples:
+          - { labels: '{alertname="TrivetAvailabilityFastBurn"}', value: 1 }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 70m
+        exp_samples: []
+
+  - name: a steady half percent of failed canaries only warns
+    interval: 1m
+    input_series:
+      - series: 'trivet_canaries_total{job="trivet", instance="n1", kind="write"}'
+        values: 0+200x60
+      - series: 'trivet_canary_failures_total{job="trivet", instance="n1", kind="write"}'
+        values: 0+1x60
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - { labels: '{alertname="TrivetAvailabilitySlowBurn"}', value: 1 }
+
+  - name: a tenth of slow canaries warns until they are fast again
+    interval: 1m
+    input_series:
+      - series: 'trivet_canary_seconds_count{job="trivet", instance="n1", kind="write"}'
+        values: 0+30x70
+      - series: 'trivet_canary_seconds_bucket{job="trivet", instance="n1", kind="write", le="0.25"}'
+        values: 0+27x59 1620+30x10
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - { labels: '{alertname="TrivetLatencyBurn"}', value: 1 }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 70m
+        exp_samples: []

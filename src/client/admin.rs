@@ -8,7 +8,7 @@ use std::time::Duration;
 use trivet_base::runtime::{self, Instant};
 use trivet_base::types::{Error, Kind, KnownOutage, NodeId, Reason, Result, RuleSet, ShardId};
 use trivet_wire::admin::{
-    BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, RulesChange,
+    BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, ProbeReport, RulesChange,
     RulesPreview, RulesReport, ShardDetails, SlowCalls, SlowFilter, SlowReport, SplitPoint, SplitReport, TableChange,
     TableDetails, TableLoads, Topology, ViewDetails, ViewVerification,
 };
@@ -23,6 +23,8 @@ const PAUSE_FIRST: Duration = Duration::from_millis(50);
 const PAUSE_LONGEST: Duration = Duration::from_millis(500);
 /// How long a read-only request waits for one node. Then the client asks the next node.
 pub(super) const QUESTION_MAX: Duration = Duration::from_secs(2);
+/// The same for probes, which may take 6 s.
+const PROBE_MAX: Duration = Duration::from_secs(8);
 /// Longest wait until this client's own cluster map shows that a table was created or dropped.
 const SETTLE_MAX: Duration = Duration::from_secs(2);
 
@@ -90,9 +92,20 @@ impl Admin {
         self.ask(Some(QUESTION_MAX), |node, until| async move { node.slow_report(filter, until).await }).await
     }
 
+    /// Returns what the nodes have left, and whether the cluster survives the loss of any node or zone.
+    pub async fn capacity(&self) -> Result<v1::CapacityResponse> {
+        self.ask(Some(QUESTION_MAX), |node, until| async move { node.capacity(until).await }).await
+    }
+
     /// Returns rows, size and calls per second of every table and view.
     pub async fn table_loads(&self) -> Result<TableLoads> {
         self.ask(Some(QUESTION_MAX), |node, until| async move { node.table_loads(until).await }).await
+    }
+
+    /// Sends a canary read and write to up to 32 Raft groups, from `first` on. Returns the results, and the nodes' counts
+    /// of client calls.
+    pub async fn probe(&self, first: ShardId) -> Result<ProbeReport> {
+        self.ask(Some(PROBE_MAX), |node, until| async move { node.probe(first, until).await }).await
     }
 
     /// Returns all tables with their shards.

@@ -1,4 +1,4 @@
-//! Starts the slow log, the traces, and the metrics of problems, tables and links.
+//! Starts the slow log, the traces, the canaries, and the metrics of problems, tables and links.
 
 use std::sync::Arc;
 
@@ -18,7 +18,9 @@ pub(super) fn start(config: &Config, node: &Arc<Node>, control: &Arc<Control>, r
         collector: Collector::parse(&config.trace.endpoint).unwrap_or_default(),
         sample_one_in: config.trace.sample_one_in,
     });
+    node.canaries().start();
     control.show_problems();
+    trivet_base::runtime::spawn(super::capacity::run(node.clone(), control.clone()));
     let links = Series::start(node.clone(), control.clone());
     let node = Arc::downgrade(node);
     recorder.append(move || {

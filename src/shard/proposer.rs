@@ -140,6 +140,8 @@ pub enum PendingKind {
     Exchange(log::Exchange),
     /// End a guest whose table was dropped.
     Retire,
+    /// Change nothing, as a canary does. It shares the next proposal, so it delays no command.
+    Empty,
 }
 
 /// Proposes the queued commands until the last sender of the queue is dropped.
@@ -160,8 +162,14 @@ pub async fn run(group: Group, writer: LogWriter, clock: Clock, mut queue: mpsc:
         {
             waiting.push(pending);
         }
-        let (proposal, answers) = waiting.gather(clock.stamp(), clock.now());
+        let wall = clock.stamp();
+        let (proposal, answers) = waiting.gather(wall, clock.now());
+        let canaries = std::mem::take(&mut waiting.canaries);
         if answers.is_empty() {
+            if !canaries.is_empty() {
+                let empty = log::Proposal { stamped: wall.0, ..log::Proposal::default() };
+                distribute(group.propose(proposal::encode(empty)).await, canaries);
+            }
             continue;
         }
         let pieces = proposal.pieces.iter().filter_map(|piece| piece.proposal.as_ref());
@@ -171,7 +179,11 @@ pub async fn run(group: Group, writer: LogWriter, clock: Clock, mut queue: mpsc:
             ::metrics::histogram!(metrics::PROPOSAL_GUESTS).record(proposal.pieces.len() as f64);
         }
         writer.note_crowd(answers.len());
-        distribute(group.propose(proposal::encode(proposal)).await, answers);
+        let outcomes = group.propose(proposal::encode(proposal)).await;
+        for canary in canaries {
+            let _ = canary.send(outcomes.as_ref().map(|_| Outcome::default()).map_err(refusal));
+        }
+        distribute(outcomes, answers);
     }
 }
 
@@ -185,10 +197,15 @@ struct Waiting {
     /// The keys of `queues`, in the order of their turns.
     turns: VecDeque<(ShardId, Option<Epoch>)>,
     commands: usize,
+    /// The canaries, which need only the commit of any proposal.
+    canaries: Answers,
 }
 
 impl Waiting {
     fn push(&mut self, pending: Pending) {
+        if matches!(pending.kind, PendingKind::Empty) {
+            return self.canaries.push(pending.answer);
+        }
         let key = (pending.place.0.shard, pending.place.0.guest);
         let queue = self.queues.entry(key).or_default();
         if queue.is_empty() {
@@ -275,6 +292,7 @@ impl Taking {
                 PendingKind::Abandon(request) => part.abandon = Some(request),
                 PendingKind::Exchange(request) => part.exchange = Some(request),
                 PendingKind::Retire => part.retire = true,
+                PendingKind::Empty => unreachable!("canaries wait outside of the queues"),
             }
             if alone {
                 break;
@@ -414,6 +432,13 @@ mod tests {
         drop(queue(&mut waiting, &guest, || PendingKind::Horizon(Timestamp(5)), 1, 10));
         assert_eq!(next(&mut waiting), [(1, 0)], "the shard needs its own entries even if nobody waits for them");
         assert_eq!(next(&mut waiting), []);
+    }
+
+    #[test]
+    fn a_canary_does_not_divide_a_proposal() {
+        let (mut waiting, guest) = (Waiting::default(), shard_queue(1, true));
+        let _callers = [write, || PendingKind::Empty, write].map(|kind| queue(&mut waiting, &guest, kind, 1, 0));
+        assert_eq!((next(&mut waiting), waiting.canaries.len()), (vec![(1, 2)], 1));
     }
 
     #[test]

@@ -12,7 +12,8 @@ const ENDS_WITHIN: Duration = Duration::from_secs(15);
 
 /// Three nodes and their shims, with a table `t` of one shard. `None` if the shim cannot be compiled.
 async fn with_shims() -> Option<(Cluster, Vec<Shim>)> {
-    let mut cluster = Cluster::unstarted(3);
+    // A node must notice a failed sync without further writes, so it sends no canaries.
+    let mut cluster = Cluster::of_nodes(3, |node| node.settings.push("checks.canary_every_ms=0".to_owned()));
     let shims = cluster.ids().into_iter().map(|id| Shim::of_node(&mut cluster, id)).collect::<Option<_>>()?;
     cluster.ids().into_iter().for_each(|id| cluster.start(id));
     cluster.healthy().await;

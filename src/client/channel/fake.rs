@@ -449,7 +449,15 @@ impl Cluster for SharedState {
         Err(Status::unimplemented("a fake node does not support this call"))
     }
 
+    async fn capacity(&self, _: Message<v1::CapacityRequest>) -> Result<Reply<v1::CapacityResponse>, Status> {
+        Err(Status::unimplemented("a fake node does not support this call"))
+    }
+
     async fn table_loads(&self, _: Message<v1::TableLoadsRequest>) -> Result<Reply<v1::TableLoadsResponse>, Status> {
+        Err(Status::unimplemented("a fake node does not support this call"))
+    }
+
+    async fn probe(&self, _: Message<v1::ProbeRequest>) -> Result<Reply<v1::ProbeResponse>, Status> {
         Err(Status::unimplemented("a fake node does not support this call"))
     }
 

@@ -10,7 +10,7 @@ use trivet_base::types::{
     TraceParent, percent_encoded,
 };
 use trivet_wire::admin::{
-    BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, RulesChange,
+    BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, ProbeReport, RulesChange,
     RulesPreview, RulesReport, ShardDetails, SlowCalls, SlowEntry, SlowFilter, SlowReport, SplitPoint, SplitReport,
     TableChange, TableDetails, TableLoads, Topology, ViewDetails, ViewVerification,
 };
@@ -144,10 +144,23 @@ impl Connection {
         Ok(SlowReport::of(entries.collect(), missing, filter))
     }
 
+    /// Returns the capacity of the cluster.
+    pub async fn capacity(&self, deadline: Instant) -> Result<v1::CapacityResponse> {
+        let (channel, timeout) = self.channel(deadline).await?;
+        of_newer_build(cluster(channel).capacity(timed(v1::CapacityRequest {}, timeout)).await)
+    }
+
     /// Returns the load of every table and view.
     pub async fn table_loads(&self, deadline: Instant) -> Result<TableLoads> {
         let (channel, timeout) = self.channel(deadline).await?;
         of_newer_build(cluster(channel).table_loads(timed(v1::TableLoadsRequest {}, timeout)).await).map(Into::into)
+    }
+
+    /// Sends canaries to a page of Raft groups, from `first` on.
+    pub async fn probe(&self, first: ShardId, deadline: Instant) -> Result<ProbeReport> {
+        let (channel, timeout) = self.channel(deadline).await?;
+        let request = timed(v1::ProbeRequest { first_group: first.0 }, timeout);
+        of_newer_build(cluster(channel).probe(request).await).map(Into::into)
     }
 
     /// Returns a shard as its leader sees it.
@@ -465,7 +478,7 @@ pub(super) fn plain<T>(reply: Result<Reply<T>, Status>, kind: CallKind) -> Resul
 }
 
 /// Like [`plain`], for a read that released nodes do not know. Their refusal makes the client ask another node.
-fn of_newer_build<T>(reply: Result<Reply<T>, Status>) -> Result<T> {
+pub(super) fn of_newer_build<T>(reply: Result<Reply<T>, Status>) -> Result<T> {
     if reply.as_ref().is_err_and(|status| status.code() == tonic::Code::Unimplemented) {
         return Err(Error::new(Reason::NotReady, "the node's build does not know this call: upgrade the node"));
     }

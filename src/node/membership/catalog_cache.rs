@@ -71,7 +71,8 @@ async fn follow(member: &Arc<Member>, system: &Shard) {
                 continue;
             }
         }
-        if applied.changed().await.is_err() {
+        // Entries without a version, such as canaries, must not wake all tasks that follow the catalog.
+        if applied.wait_for(|&newest| newest != seen).await.is_err() {
             return;
         }
     }

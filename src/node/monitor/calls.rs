@@ -84,9 +84,7 @@ impl Monitor {
 
     /// Applies the settings and starts the background tasks, which end when the node stops. Call it once.
     pub fn start(&self, options: MonitorOptions) {
-        if options.slow_ms > 0 {
-            self.slow_us.store(options.slow_ms.saturating_mul(1_000), Ordering::Relaxed);
-        }
+        self.set_slow_ms(options.slow_ms);
         let (member, tables) = (self.member.clone(), self.tables.clone());
         spawn(async move { member.life().run_until_stopping(tables.run(&member)).await });
         if let Some(collector) = options.collector {
@@ -94,6 +92,18 @@ impl Monitor {
             assert!(self.tracer.set(tracer).is_ok(), "a monitor is started only once");
             let member = self.member.clone();
             spawn(async move { member.life().run_until_stopping(otlp::run(collector, &member, spans)).await });
+        }
+    }
+
+    /// Changes [`MonitorOptions::slow_ms`].
+    pub fn set_slow_ms(&self, slow_ms: u64) {
+        self.slow_us.store(if slow_ms == 0 { u64::MAX } else { slow_ms.saturating_mul(1_000) }, Ordering::Relaxed);
+    }
+
+    /// Changes [`MonitorOptions::sample_one_in`], if the monitor was started with a collector.
+    pub fn set_sample_one_in(&self, calls: u64) {
+        if let Some(tracer) = self.tracer.get() {
+            tracer.sample_one_in.store(calls, Ordering::Relaxed);
         }
     }
 
@@ -126,6 +136,11 @@ impl Monitor {
     /// The recent calls that clients have sent to this node for these tables.
     pub fn health(&self, question: &HealthAsk) -> BTreeMap<TableId, Health> {
         self.tables.health(question)
+    }
+
+    /// The calls that clients have sent to this node since it started, for all tables together.
+    pub fn all_calls(&self) -> Health {
+        self.tables.all_calls()
     }
 
     /// The metrics by table, as Prometheus text.

@@ -90,6 +90,8 @@ pub(super) struct Tables {
     counters: ArcSwap<BTreeMap<TableId, Arc<[Counters; 2]>>>,
     ticks: Mutex<VecDeque<Tick>>,
     busiest: Mutex<Busiest>,
+    /// The sum of all ticks. A tick holds the lock while it empties the counters, so no reader misses a call.
+    collected: Mutex<Health>,
 }
 
 impl Tables {
@@ -133,6 +135,17 @@ impl Tables {
         all
     }
 
+    pub(super) fn all_calls(&self) -> Health {
+        let collected = self.collected.lock();
+        let mut all = *collected;
+        for counters in self.counters.load().values().flat_map(|both| both.iter()) {
+            let [faults, micros, calls] =
+                [&counters.faults, &counters.micros, &counters.calls].map(|count| count.load(Relaxed));
+            all.add(Health { calls, faults, micros });
+        }
+        all
+    }
+
     pub(super) fn rates(&self) -> BTreeMap<TableId, Rates> {
         let ticks = self.ticks.lock();
         let seconds = ticks.iter().map(|tick| tick.lasted).sum::<Duration>().as_secs_f64();
@@ -160,10 +173,16 @@ impl Tables {
 
     fn tick(&self, directory: &Directory, lasted: Duration) {
         let counters = self.counters.load_full();
+        let mut collected = self.collected.lock();
         let taken = counters.iter().map(|(table, counters)| (*table, counters.each_ref().map(Counters::take)));
         let tables: Vec<_> = taken.filter(|(_, counts)| *counts != [Counts::default(); 2]).collect();
         let faults = counters.iter().map(|(table, counters)| (*table, counters[0].faults.swap(0, Relaxed)));
-        let faults = faults.filter(|(_, faults)| *faults > 0).collect();
+        let faults: Vec<_> = faults.filter(|(_, faults)| *faults > 0).collect();
+        for counts in tables.iter().flat_map(|(_, both)| both) {
+            collected.add(Health { calls: counts.calls, faults: 0, micros: counts.micros });
+        }
+        collected.faults += faults.iter().map(|(_, faults)| faults).sum::<u64>();
+        drop(collected);
         let name = |table: &TableId| directory.table(*table).map(|entry| entry.descriptor.name.as_str());
         if counters.keys().any(|table| name(table).is_none()) {
             self.counters.rcu(|known| {

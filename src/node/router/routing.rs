@@ -378,6 +378,22 @@ impl Routing {
         }
     }
 
+    /// The node to which the next attempt at a write would go. `hint` is the leader that the last attempt has named, and
+    /// `failed` its target.
+    pub(crate) fn leader_of(
+        &self,
+        descriptor: &ShardDescriptor,
+        hint: Option<NodeId>,
+        failed: Option<NodeId>,
+        context: &Context,
+    ) -> Option<NodeId> {
+        match self.place(descriptor, false, hint, failed, context) {
+            Target::Here(_) => Some(self.member.id()),
+            Target::There(node) => Some(node),
+            Target::Nowhere => None,
+        }
+    }
+
     /// Selects the target of the next attempt.
     fn place(
         &self,

@@ -118,7 +118,7 @@ impl Edge {
         let started = self.clock().now();
         let by = started + timeout;
         let result = async {
-            let _place = self.admit()?;
+            let _place = self.admit_administration()?;
             let Some((_, control)) = self.entry_point().node() else {
                 return Err(Error::new(Reason::NotReady, "there is no node behind this port"));
             };
@@ -308,6 +308,10 @@ impl cluster_server::Cluster for Cluster {
         self.edge.administer(request.metadata(), Effect::None, answer).await
     }
 
+    async fn capacity(&self, request: Request<v1::CapacityRequest>) -> Result<Response<v1::CapacityResponse>, Status> {
+        self.edge.administer(request.metadata(), Effect::None, async |control| control.capacity().report().await).await
+    }
+
     async fn table_loads(
         &self,
         request: Request<v1::TableLoadsRequest>,
@@ -318,6 +322,12 @@ impl cluster_server::Cluster for Cluster {
             loads.tables.retain(|table| visible.table(&table.name));
             Ok(loads)
         };
+        self.edge.administer(request.metadata(), Effect::None, answer).await
+    }
+
+    async fn probe(&self, request: Request<v1::ProbeRequest>) -> Result<Response<v1::ProbeResponse>, Status> {
+        let first = ShardId(request.get_ref().first_group);
+        let answer = async |control: &Control| Ok(control.probe(first).await);
         self.edge.administer(request.metadata(), Effect::None, answer).await
     }
 
