@@ -10,6 +10,7 @@ mod matches;
 mod plan;
 #[cfg(test)]
 mod tests;
+mod written;
 
 use std::collections::BTreeMap;
 
