@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures::future::join_all;
-use trivet_base::types::{NodeId, Result, ShardId};
+use trivet_base::types::{Error, NodeId, Result, ShardId};
 use trivet_node::peers::ask::{ASK_TIMEOUT, Question, decode, encode};
 use trivet_node::{Node, NodeReport, ReportAsk, ShardReport};
 
+use crate::conditions::{ConditionalAsk, Conditions};
 use crate::turns;
 
 /// Timeout of a request for a change, on the node that received it from the client. It allows for elections.
@@ -19,6 +20,13 @@ const SILENT_NODE_TIMEOUT: Duration = Duration::from_millis(300);
 
 /// Sends a request for a change to the leader of shard 0, which may be this node.
 pub async fn ask_leader<Q: Question>(node: &Node, question: &Q) -> Result<Q::Answer> {
+    if let Some(conditions) = Conditions::current() {
+        let body = String::from_utf8_lossy(&encode(question)).into_owned();
+        let wrapped = encode(&ConditionalAsk { conditions, kind: Q::KIND.to_owned(), body });
+        let too_old = || Error::invalid("the leader of the catalog runs an older release: upgrade all nodes first");
+        let answer = turns::send(node, ConditionalAsk::KIND, &wrapped, VERB_TIMEOUT).await?.ok_or_else(too_old)?;
+        return decode(answer.as_bytes());
+    }
     match turns::send(node, Q::KIND, &encode(question), VERB_TIMEOUT).await? {
         Some(answer) => decode(answer.as_bytes()),
         None => node.member().ask_system_leader_for(question, VERB_TIMEOUT).await,

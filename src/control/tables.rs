@@ -17,6 +17,7 @@ use trivet_node::peers::ask::Question;
 use trivet_wire::admin::{HISTORY_MS_DEFAULT, NewTable, ShardDetails, TableDetails};
 
 use crate::arrivals::arrivals;
+use crate::conditions::Conditions;
 use crate::copies;
 use crate::copies::ADD_A_NODE;
 use crate::placement::{self, Candidate};
@@ -146,7 +147,10 @@ impl CreateAsk {
             sources.push(source.descriptor.id);
         }
         let edition = directory.edition();
-        Ok(Some(ViewDescriptor { definition, sources, replaces, edition, ..ViewDescriptor::default() }))
+        // An operator who replaces a paused view wants the new one built. A step of a plan must not end a pause.
+        let former = replaces.and_then(|former| directory.descriptor(former)?.view.as_ref());
+        let paused = former.is_some_and(|former| former.paused) && Conditions::current().is_some();
+        Ok(Some(ViewDescriptor { definition, sources, replaces, edition, paused, ..ViewDescriptor::default() }))
     }
 }
 
@@ -257,7 +261,7 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, request: Crea
 /// Whether shards that keep their leaders busy are split automatically. If not, a new table needs a shard for each
 /// node from the start.
 fn splits_busy_tables(node: &Node) -> bool {
-    node.options().sizes.split_for_work && node.processors().is_some()
+    node.tuning().sizes.get().split_for_work && node.processors().is_some()
 }
 
 async fn wait_until_served(node: &Node, shards: &[ShardDescriptor], revision: Timestamp, details: &mut TableDetails) {

@@ -11,6 +11,7 @@ use trivet_base::types::{Error, NodeId, Outcome, Reason, Result, ShardId, Timest
 use trivet_node::Node;
 use trivet_node::replicas::TransferAsk;
 
+use crate::conditions;
 use crate::turns::Turns;
 
 /// Maximum number of attempts to write a change that loses the race to other writers.
@@ -121,7 +122,7 @@ impl CatalogWriter {
         for _ in 0..CHANGE_TRIES {
             let deadline = self.node.clock().now() + STEP_TIMEOUT;
             let directory = self.fresh_directory(deadline).await?;
-            let Some(write) = build(&directory)? else { return Ok(false) };
+            let Some(write) = conditions::build(&directory, &mut build)? else { return Ok(false) };
             if self.write(write, deadline).await?.applied {
                 // The caller may read this node's catalog cache next, so the cache must contain the change.
                 self.fresh_directory(deadline).await?;

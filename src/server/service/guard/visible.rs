@@ -42,6 +42,28 @@ impl Visible {
         (sees_all || self.table(table)).then_some(report)
     }
 
+    /// Whether the caller may see all objects of this kind.
+    pub fn all_objects(&self, kind: v1::ObjectKind) -> bool {
+        match kind {
+            v1::ObjectKind::Rule => true,
+            v1::ObjectKind::Role => self.meets(Need::Cluster(Right::Users)),
+            v1::ObjectKind::Setting => self.meets(Need::Cluster(Right::Monitor)),
+            _ => self.table("*"),
+        }
+    }
+
+    /// Whether the caller may see this object.
+    pub fn object(&self, object: &v1::CatalogObject) -> bool {
+        match object.kind() {
+            v1::ObjectKind::Table | v1::ObjectKind::View => self.table(&object.name),
+            v1::ObjectKind::Link => {
+                let link: serde_json::Value = serde_json::from_str(&object.definition).unwrap_or_default();
+                link["from"]["table"].as_str().or(link["to"]["table"].as_str()).is_some_and(|table| self.table(table))
+            }
+            kind => self.all_objects(kind),
+        }
+    }
+
     /// Removes the keys and fields of documents from a description, unless the caller may read the view's sources.
     pub fn view(&self, view: impl Into<v1::ViewInfo>) -> v1::ViewInfo {
         let mut view = view.into();

@@ -1,0 +1,38 @@
+//! The administrative operations behind `trivet apply`.
+
+use trivet_base::types::{Error, Kind, Reason, Result};
+use trivet_wire::proto::v1::{ListObjectsRequest, ListObjectsResponse, Step};
+
+use super::admin::{Admin, QUESTION_MAX};
+
+impl Admin {
+    /// Returns the settings, tables, views, roles, links and rules that this client may see, with every change that was
+    /// acknowledged before the call.
+    pub async fn objects(&self) -> Result<ListObjectsResponse> {
+        let mut all = ListObjectsResponse { more: true, ..ListObjectsResponse::default() };
+        while all.more {
+            let (after_kind, after_name) =
+                all.objects.last().map(|last| (last.kind, last.name.clone())).unwrap_or_default();
+            let request = &ListObjectsRequest { after_kind, after_name };
+            let mut part = self
+                .ask(Some(QUESTION_MAX), |node, until| async move { node.list_objects(request.clone(), until).await })
+                .await?;
+            all.objects.append(&mut part.objects);
+            all = ListObjectsResponse { objects: all.objects, ..part };
+        }
+        Ok(all)
+    }
+
+    /// Runs the request of a step if its objects are as expected. Repeats the step if the answer is lost.
+    ///
+    /// Errors: `PRECONDITION_FAILED` if an object has changed; `RESULT_UNDETERMINED` if the cluster stays unavailable;
+    /// those of the request.
+    pub async fn run_step(&self, step: &Step) -> Result<()> {
+        let turn =
+            |error: Error, kind, reason| if error.kind() == kind { Error::new(reason, error.message) } else { error };
+        let repeated = self.ask(None, |node, until| async move {
+            node.run_step(step.clone(), until).await.map_err(|error| turn(error, Kind::Undetermined, Reason::NoQuorum))
+        });
+        repeated.await.map_err(|error| turn(error, Kind::Unavailable, Reason::ResultUndetermined))
+    }
+}
