@@ -95,24 +95,27 @@ fn read(file: &Path) -> Ended<BTreeMap<String, Link>> {
 }
 
 fn parse(text: &str) -> Result<BTreeMap<String, Link>, String> {
-    let Definitions { links } = toml::from_str(text).map_err(|error| {
-        // The library would repeat the line and the value, which may be a URL with a password.
-        let before = text.bytes().take(error.span().map_or(0, |span| span.start));
-        let line = 1 + before.filter(|byte| *byte == b'\n').count();
-        match error.message().rsplit_once(", expected ") {
-            Some(("unknown field `connection`", expected)) if expected.contains("`connections`") => {
-                format!("line {line}: `from` takes a list: write `connections = [\"NAME\"]` in place of `connection`")
-            }
-            Some((_, "a sequence")) => format!("line {line}: expected a list in brackets, such as [\"NAME\"]"),
-            Some((found, expected)) if found.starts_with("invalid type") => format!("line {line}: expected {expected}"),
-            _ => format!("line {line}: {}", error.message()),
-        }
-    })?;
+    let Definitions { links } = toml::from_str(text).map_err(|error| explain_toml(text, &error))?;
     if links.is_empty() {
         return Err("the file has no link: begin one with [links.NAME]".to_owned());
     }
     links.iter().try_for_each(|(name, link)| link.check(name)).map_err(|error| error.message)?;
     Ok(links)
+}
+
+/// The line and the cause of an error in a file that may contain links.
+pub fn explain_toml(text: &str, error: &toml::de::Error) -> String {
+    // The library would repeat the line and the value, which may be a URL with a password.
+    let before = text.bytes().take(error.span().map_or(0, |span| span.start));
+    let line = 1 + before.filter(|byte| *byte == b'\n').count();
+    match error.message().rsplit_once(", expected ") {
+        Some(("unknown field `connection`", expected)) if expected.contains("`connections`") => {
+            format!("line {line}: `from` takes a list: write `connections = [\"NAME\"]` in place of `connection`")
+        }
+        Some((_, "a sequence")) => format!("line {line}: expected a list in brackets, such as [\"NAME\"]"),
+        Some((found, expected)) if found.starts_with("invalid type") => format!("line {line}: expected {expected}"),
+        _ => format!("line {line}: {}", error.message()),
+    }
 }
 
 #[cfg(test)]

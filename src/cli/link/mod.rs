@@ -14,6 +14,8 @@ use trivet_client::Client;
 
 use crate::common::exit::Ended;
 use crate::common::global::Global;
+pub use define::explain_toml;
+pub use steer::check_start;
 
 /// Feed tables from MySQL, PostgreSQL and Kafka, or send them there and to webhooks, files and S3.
 #[derive(Clone, Debug, Subcommand)]

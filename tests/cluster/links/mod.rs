@@ -2,6 +2,7 @@
 
 pub mod commands;
 mod connections;
+mod declared;
 mod faults;
 mod feeds;
 mod files;

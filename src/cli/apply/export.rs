@@ -1,0 +1,94 @@
+//! Writes definitions as a file has them, for `--export` and for the lines of a plan.
+
+use serde_json::{Map, Value, json};
+use trivet_base::types::QUEUE_TABLE_PREFIX;
+use trivet_wire::admin::SHARDS_MAX;
+use trivet_wire::proto::v1::{CatalogObject, ObjectKind};
+
+use super::file::is_internal;
+use crate::common::time::{parse_time_ms, show_duration_ms, show_time_ms};
+
+/// A file with these objects, except the tables that the cluster and the queues create by themselves.
+pub fn file(objects: &[CatalogObject]) -> String {
+    let mut text = String::new();
+    for object in objects {
+        let (kind, name) = (object.kind(), &object.name);
+        let mut fields = fields(kind, &object.definition);
+        match kind {
+            ObjectKind::Setting => {
+                text += if text.is_empty() { "[settings]\n" } else { "" };
+                text.extend(fields.values().map(|value| format!("{name} = {}\n", toml(value))));
+                continue;
+            }
+            ObjectKind::Unspecified => continue,
+            ObjectKind::Table | ObjectKind::View if is_internal(name) => continue,
+            ObjectKind::Table if name.starts_with(QUEUE_TABLE_PREFIX) => continue,
+            ObjectKind::Table | ObjectKind::View if fields.get("partitioning") != Some(&json!("range")) => {
+                fields.insert("shards".into(), object.shards.min(SHARDS_MAX).into());
+            }
+            _ => {}
+        }
+        text += &format!("\n[{}s.{}]\n", kind.noun(), key(name));
+        text.extend(fields.iter().map(|(field, value)| format!("{field} = {}\n", toml(value))));
+    }
+    text.trim_start().to_owned()
+}
+
+/// The fields of a canonical definition, as people write them. Empty for an object that does not exist.
+pub fn fields(kind: ObjectKind, definition: &str) -> Map<String, Value> {
+    let mut fields: Map<String, Value> = serde_json::from_str(definition).unwrap_or_default();
+    match kind {
+        ObjectKind::Rule => {
+            if fields.contains_key("plan") {
+                fields.shift_remove("on");
+            }
+            return with_units(fields);
+        }
+        ObjectKind::Link => drop(fields.shift_remove("paused")),
+        ObjectKind::Setting => {
+            for value in fields.values_mut() {
+                let typed = value.as_str().and_then(|text| text.parse::<Value>().ok());
+                *value = typed.filter(|typed| typed.is_i64() || typed.is_boolean()).unwrap_or_else(|| value.take());
+            }
+        }
+        _ => {}
+    }
+    fields
+}
+
+/// Replaces the stored numbers of a rule by text with units.
+fn with_units(fields: Map<String, Value>) -> Map<String, Value> {
+    let convert = |(field, value): (String, Value)| {
+        if let Value::Object(inner) = value {
+            return (field, with_units(inner).into());
+        }
+        let Some(number) = value.as_u64() else { return (field, value) };
+        let (name, text) = match (field.strip_suffix("_ms"), field.strip_suffix("_per_mille")) {
+            (Some("until"), _) if parse_time_ms(&show_time_ms(number)) == Ok(number) => ("until", show_time_ms(number)),
+            (Some("off_until"), _) | (None, None) => return (field, value),
+            (Some(name), _) => (name, show_duration_ms(number)),
+            (_, Some(name)) => (name, format!("{}%", number as f64 / 10.0)),
+        };
+        (name.to_owned(), text.into())
+    };
+    fields.into_iter().map(convert).collect()
+}
+
+/// A value as TOML on one line. Strings keep the escapes of JSON, which TOML shares, so that the escaping of control
+/// characters in the output keeps their meaning.
+pub fn toml(value: &Value) -> String {
+    match value {
+        Value::Array(values) => format!("[{}]", values.iter().map(toml).collect::<Vec<_>>().join(", ")),
+        Value::Object(fields) => {
+            let fields = fields.iter().filter(|(_, value)| !value.is_null());
+            let fields: Vec<String> = fields.map(|(name, value)| format!("{} = {}", key(name), toml(value))).collect();
+            format!("{{ {} }}", fields.join(", "))
+        }
+        plain => plain.to_string(),
+    }
+}
+
+fn key(name: &str) -> String {
+    let is_bare = !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_-".contains(&byte));
+    if is_bare { name.to_owned() } else { json!(name).to_string() }
+}

@@ -1,0 +1,73 @@
+//! Plans the steps for links. A link cannot be altered, so one with another definition is dropped and created again.
+
+use std::collections::BTreeMap;
+
+use serde::Deserialize;
+use serde_json::{Map, Value, json};
+use trivet_base::types::{Level, Link};
+use trivet_wire::proto::v1::step::Request;
+use trivet_wire::proto::v1::{ChangeLinkRequest, CreateLinkRequest, LinkAction, ObjectKind};
+
+use super::plan::Plan;
+use crate::common::exit::{Ended, Stop};
+
+/// Drops and creates links. All drops come first, because a new link may need the table or the folder of an old one.
+pub fn links(plan: &mut Plan<'_>) -> Ended<()> {
+    let (mut dropped, stored) = (plan.pruned(ObjectKind::Link, &plan.file.links), stored(plan)?);
+    for (place, link) in &plan.file.links {
+        let name = place.get_ref();
+        let Some((old, paused)) = stored.get(name) else { continue };
+        match (normal(name, old) == normal(name, link), paused) {
+            (true, false) => {}
+            (true, true) => plan.warn(place, format!("the link {name} stays paused")),
+            (false, false) => dropped.push(name.clone()),
+            (false, true) => plan.refuse(
+                place,
+                format!("the link {name} is paused, and a new definition would start it: resume or drop it first"),
+            ),
+        }
+    }
+    for name in dropped {
+        let expected = vec![plan.change(ObjectKind::Link, &name, None)];
+        let request = Request::ChangeLink(ChangeLinkRequest { name, action: LinkAction::Drop.into() });
+        plan.add(expected, request).loses("the link loses its position and its dead letters");
+    }
+    for (place, link) in &plan.file.links {
+        let name = place.get_ref();
+        if plan.object(ObjectKind::Link, name).is_some() {
+            continue;
+        }
+        if let Err(error) = plan.options.level.require(Level::LINKS, "links") {
+            plan.refuse(place, error.message);
+        }
+        let expected =
+            vec![plan.change(ObjectKind::Link, name, Some(&json!(link))), plan.need_table(place, link.table())];
+        let [from, to] = link.ends();
+        let request = Request::CreateLink(CreateLinkRequest::of(name, link));
+        plan.add(expected, request).causes(format!("copies all rows from {from} to {to}"));
+    }
+    Ok(())
+}
+
+/// The links after the steps so far, and whether each is paused.
+pub fn stored(plan: &Plan<'_>) -> Ended<BTreeMap<String, (Link, bool)>> {
+    let read = |name: &String| {
+        let mut fields: Map<String, Value> = plan.read(ObjectKind::Link, name)?.unwrap_or_default();
+        let paused = fields.remove("paused").is_some();
+        let link =
+            Link::deserialize(Value::from(fields)).map_err(|error| Stop::error(error.to_string()).about(name))?;
+        Ok((name.clone(), (link, paused)))
+    };
+    plan.names(ObjectKind::Link).map(read).collect()
+}
+
+/// A form for comparisons, in which units, stated defaults and the order of `exclude` make no difference.
+fn normal(name: &str, link: &Link) -> Link {
+    let mut normal = link.clone();
+    [normal.max_lag, normal.to.interval, normal.from.sweep_every] =
+        [link.max_lag(), link.interval(), link.sweep_every()].map(|time| Some(time.as_millis().to_string()));
+    normal.to.path = Some(link.path(name).to_owned());
+    normal.from.format.get_or_insert_default();
+    normal.to.exclude.sort();
+    normal
+}

@@ -1,0 +1,189 @@
+//! `trivet apply`: brings the cluster to the state that a file declares.
+//!
+//! `file` reads the file, and one call lists the objects of the cluster. `settings`, `tables`, `links`, `rows`, `rules`
+//! and `roles` compare the two, and add steps to a `plan`. `show` describes the steps, and `steps` sends them. Each is an
+//! ordinary request with the condition that its objects are still as the plan saw them. `export` writes a file.
+
+mod export;
+mod file;
+mod links;
+mod plan;
+mod roles;
+mod rows;
+mod rules;
+mod settings;
+mod show;
+mod steps;
+mod tables;
+
+use std::path::PathBuf;
+
+use serde_json::{Value, json};
+use trivet_base::runtime::Clock;
+use trivet_client::Client;
+use trivet_wire::proto::v1::{ListObjectsResponse, ObjectKind, ProposedStep};
+
+use self::file::Declared;
+use self::plan::{Options, Plan};
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::global::{Global, Output};
+use crate::common::{files, text};
+use crate::security::approvals::report_proposed;
+
+/// Maximum size of a file.
+const FILE_BYTES_MAX: usize = 16 << 20;
+
+/// Makes tables, views, rules, links, roles, settings and some rows match a file.
+///
+/// The command compares the file with the cluster, and changes what differs. Objects that the file omits stay, and so
+/// do the pauses and switches of operators. A run that was interrupted can be repeated. docs/operate/apply.md describes
+/// the file.
+#[derive(Clone, Debug, clap::Args)]
+#[command(
+    after_help = "Examples:\n  trivet apply --export > shop.toml\n  trivet apply shop.toml --dry-run\n  trivet apply shop.toml\n  trivet apply shop.toml --check --prune"
+)]
+pub struct Args {
+    /// File in TOML; '-' reads the standard input
+    #[arg(required_unless_present = "export")]
+    file: Option<PathBuf>,
+    /// Show the steps with their old values and costs; change nothing
+    #[arg(long, group = "mode")]
+    dry_run: bool,
+    /// Like --dry-run, and exit with 6 if the cluster differs from the file
+    #[arg(long, group = "mode")]
+    check: bool,
+    /// Store the steps for approval by a second user; change nothing
+    #[arg(long, group = "mode")]
+    propose: bool,
+    /// Print the objects of the cluster as a file
+    #[arg(long, group = "mode", conflicts_with_all = ["file", "prune", "switches", "yes"])]
+    export: bool,
+    /// Drop the views, rules, links, roles and settings that the file omits; tables and rows always stay
+    #[arg(long)]
+    prune: bool,
+    /// Also turn existing rules on or off as the file says, and remove shares and ends that it omits
+    #[arg(long)]
+    switches: bool,
+    /// Confirm the steps that drop an object, shorten a history or a time to live, or remove voters
+    #[arg(long)]
+    yes: bool,
+    /// The same as -o json
+    #[arg(long)]
+    json: bool,
+}
+
+/// Runs `apply`.
+pub async fn run(args: Args, global: &Global) -> Ended {
+    let global = &Global { output: if args.json { Output::Json } else { global.output }, ..global.clone() };
+    let Some(path) = &args.file else { return print_export(global).await };
+    let now_ms = Clock::system().wall_ms();
+    let file = Declared::parse(&files::read_text(path, FILE_BYTES_MAX)?, now_ms);
+    let file = file.map_err(|why| Stop::error(why).about(path.display()))?;
+    let client = global.connect().await?;
+    let options = Options { prune: args.prune, switches: args.switches, level: client.level(), now_ms };
+    let plan = make_plan(&file, options, &client, global).await?;
+    plan.warnings.iter().for_each(|warning| eprintln!("warning: {warning}"));
+    plan.obstacles.iter().for_each(|obstacle| eprintln!("trivet: {}: {obstacle}", path.display()));
+
+    let (number, is_blocked) = (text::count(plan.steps.len(), "step"), !plan.obstacles.is_empty());
+    if plan.steps.is_empty() && !is_blocked {
+        return preview(&plan, "the cluster matches the file", Exit::Ok, global);
+    } else if args.check {
+        return preview(&plan, "the cluster differs from the file", Exit::Mismatch, global);
+    } else if is_blocked {
+        return summarize(&plan, 0, "nothing done", global).map(|()| Exit::Error);
+    } else if args.dry_run {
+        return preview(&plan, &format!("{number}; nothing done (--dry-run)"), Exit::Ok, global);
+    } else if !args.yes && !args.propose && plan.steps.iter().any(|step| step.destroys) {
+        preview(&plan, &format!("{number}; nothing done"), Exit::Usage, global)?;
+        return Err(Stop::usage("a step causes a loss; add --yes to confirm"));
+    }
+    steps::rehearse(&plan.steps, &client).await?;
+    if args.propose {
+        let calls = plan.steps.iter().filter_map(|step| step.of_catalog()?.call());
+        let calls = calls.map(|(method, request)| ProposedStep { method: method.into(), request });
+        return report_proposed(global, &client.admin().propose(calls.collect()).await?);
+    }
+    let mut done = 0;
+    let ended = steps::run(&plan.steps, &mut done, &client, global).await;
+    if ended.is_ok() || global.json() {
+        summarize(&plan, done, &format!("{number} done"), global)?;
+    }
+    ended.map(|()| Exit::Ok)
+}
+
+/// Plans all steps. Rules and roles come late, because they could refuse the other steps.
+async fn make_plan<'a>(file: &'a Declared, options: Options, client: &Client, global: &Global) -> Ended<Plan<'a>> {
+    let admin = client.admin();
+    let list = admin.objects().await?;
+    check_access(file, &list)?;
+    let hidden = hidden(&list).filter(|_| options.prune);
+    let mut plan = Plan::new(file, list.objects, options);
+    plan.warnings.extend(hidden);
+    if file.is_empty() {
+        plan.warnings.push("the file declares nothing".to_owned());
+    }
+    settings::settings(&mut plan, &admin).await?;
+    tables::tables(&mut plan)?;
+    tables::views(&mut plan)?;
+    links::links(&mut plan)?;
+    rows::rows(&mut plan, client, global).await?;
+    tables::prune_views(&mut plan);
+    rules::rules(&mut plan)?;
+    roles::prune_roles(&mut plan, &admin).await?;
+    roles::roles(&mut plan)?;
+    Ok(plan)
+}
+
+/// Refuses roles and settings that the caller cannot compare.
+fn check_access(file: &Declared, list: &ListObjectsResponse) -> Ended<()> {
+    let (role, setting) = (file.roles.keys().next(), file.settings.keys().next());
+    if let Some(role) = role.filter(|_| !list.tls) {
+        return Err(Stop::error(file.at(role, "roles need TLS: start the nodes with --tls DIR, or remove the roles")));
+    }
+    for (name, kind, right) in [(role, ObjectKind::Role, "users"), (setting, ObjectKind::Setting, "monitor")] {
+        if let Some(name) = name.filter(|_| list.hidden.contains(&kind.into())) {
+            let why =
+                format!("reading {}s needs the right '{right}': use another identity, or remove them", kind.noun());
+            return Err(Stop { exit: Exit::Denied, message: file.at(name, why) });
+        }
+    }
+    Ok(())
+}
+
+/// The warning for a caller that may not see all objects.
+fn hidden(list: &ListObjectsResponse) -> Option<String> {
+    let kinds: Vec<String> = list.hidden().map(|kind| format!("{}s", kind.noun())).collect();
+    (!kinds.is_empty()).then(|| format!("you may not see all {}, so some may be left out", kinds.join(", ")))
+}
+
+async fn print_export(global: &Global) -> Ended {
+    if global.json() {
+        return Err(Stop::usage("--export prints only TOML: remove the option for JSON"));
+    }
+    let list = global.connect().await?.admin().objects().await?;
+    if let Some(warning) = hidden(&list) {
+        eprintln!("warning: {warning}");
+    }
+    say_text!("{}", export::file(&list.objects));
+    Ok(Exit::Ok)
+}
+
+/// Prints a plan that does not run.
+fn preview(plan: &Plan<'_>, summary: &str, exit: Exit, global: &Global) -> Ended {
+    if !global.json() {
+        say_text!("{}", plan.steps.iter().map(show::text).collect::<String>());
+    }
+    summarize(plan, 0, summary, global).map(|()| exit)
+}
+
+/// Prints the last line, or the whole result as JSON.
+fn summarize(plan: &Plan<'_>, done: usize, summary: &str, global: &Global) -> Ended<()> {
+    if global.json() {
+        let steps: Value = plan.steps.iter().map(show::json).collect();
+        say!("{}", json!({"steps": steps, "done": done, "warnings": plan.warnings, "errors": plan.obstacles}));
+    } else {
+        say!("{summary}");
+    }
+    Ok(())
+}

@@ -1,0 +1,69 @@
+//! Plans the steps for roles. A role gets its new rights before it loses the old ones, so that no call fails which both
+//! definitions allow.
+
+use trivet_base::access::{Grant, Policy, PolicyChange};
+use trivet_client::Admin;
+use trivet_wire::access::{AccessChange, RoleInfo};
+use trivet_wire::admin::role_definition;
+use trivet_wire::proto::v1::step::Request;
+use trivet_wire::proto::v1::{self, ObjectKind};
+
+use super::file::RoleFields;
+use super::plan::{Plan, Step};
+use crate::common::exit::Ended;
+
+/// Creates and changes roles.
+pub fn roles(plan: &mut Plan<'_>) -> Ended<()> {
+    for (place, desired) in &plan.file.roles {
+        let name = place.get_ref();
+        let info = |grants: &[Grant]| RoleInfo { name: name.clone(), grants: grants.iter().map(Into::into).collect() };
+        let Some(old) = plan.read(ObjectKind::Role, name)?.map(RoleFields::grants) else {
+            add(plan, name, Some(desired), AccessChange::CreateRole(info(desired)));
+            continue;
+        };
+        let (granted, revoked) = (without(desired, &old), without(&old, desired));
+        if !granted.is_empty() {
+            match Policy::default().changed(PolicyChange::CreateRole(name.clone(), [&old[..], &granted].concat()), 0) {
+                Ok(both) => _ = add(plan, name, Some(&both.roles[name].grants), AccessChange::Grant(info(&granted))),
+                Err(error) => plan.refuse(place, format!("role {name}: {}: remove the old ones first", error.message)),
+            }
+        }
+        if !revoked.is_empty() {
+            add(plan, name, Some(desired), AccessChange::Revoke(info(&revoked)));
+        }
+    }
+    Ok(())
+}
+
+/// Drops the roles that the file omits.
+pub async fn prune_roles(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
+    let names = plan.pruned(ObjectKind::Role, &plan.file.roles);
+    if names.is_empty() {
+        return Ok(());
+    }
+    let all = admin.access().await?;
+    let users = all.users.iter().map(|user| (&user.name, &user.roles));
+    let holders = users.chain(all.tokens.iter().map(|token| (&token.name, &token.roles)));
+    for name in names {
+        if let Some((holder, _)) = holders.clone().find(|(_, roles)| roles.contains(&name)) {
+            plan.obstacles
+                .push(format!("{holder} has the role {name}: add the role to the file, or change {holder} first"));
+        }
+        add(plan, &name, None, AccessChange::DropRole(name.clone())).loses("its grants are deleted");
+    }
+    Ok(())
+}
+
+fn add<'a>(plan: &'a mut Plan<'_>, name: &str, after: Option<&[Grant]>, change: AccessChange) -> &'a mut Step {
+    let expected = vec![plan.change(ObjectKind::Role, name, after.map(role_definition).as_ref())];
+    plan.add(expected, Request::ChangeAccess(v1::AccessChange { change: Some(change) }))
+}
+
+/// The rights of `grants` that `others` lack for the same tables and prefix.
+fn without(grants: &[Grant], others: &[Grant]) -> Vec<Grant> {
+    let rest = |grant: &Grant| match others.iter().find(|it| it.tables == grant.tables && it.prefix == grant.prefix) {
+        Some(other) => Grant { allow: &grant.allow - &other.allow, ..grant.clone() },
+        None => grant.clone(),
+    };
+    grants.iter().map(rest).filter(|grant| !grant.allow.is_empty()).collect()
+}

@@ -1,0 +1,123 @@
+//! Plans the step for the rules. All rules change in one step, because the rules of a plan must exist together.
+//!
+//! Operators turn rules during incidents, and a routine run must not turn them back. So an existing rule stays on or off,
+//! and keeps a share or an end that the file does not state, unless the command has `--switches`.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Map, Value};
+use trivet_base::catalog::change::RULES_MAX;
+use trivet_base::types::{Rule, settle_plans};
+use trivet_wire::admin::rule_definition;
+use trivet_wire::proto::v1::step::Request;
+use trivet_wire::proto::v1::{ApplyRulesRequest, ObjectKind};
+
+use super::file::{Name, WrittenRule, is_internal};
+use super::plan::Plan;
+use crate::common::exit::Ended;
+use crate::common::time::show_time_ms;
+
+/// Creates, changes and drops rules.
+pub fn rules(plan: &mut Plan<'_>) -> Ended<()> {
+    let mut all: BTreeMap<String, Rule> = BTreeMap::new();
+    for name in plan.names(ObjectKind::Rule) {
+        all.extend(plan.read(ObjectKind::Rule, name)?.map(|rule| (name.clone(), rule)));
+    }
+    let (mut expected, mut definitions) = (Vec::new(), Map::new());
+    for (place, written) in &plan.file.rules {
+        let (name, old) = (place.get_ref(), all.get(place.get_ref()));
+        let rule = match old.filter(|old| old.plan.is_none() && written.rule.plan.is_none()) {
+            Some(old) => with_switches(plan, place, written, old),
+            None => written.rule.clone(),
+        };
+        warn_if_idle(plan, place, &rule);
+        if old != Some(&rule) {
+            if let Err(error) = rule.require_level(name, plan.options.level) {
+                plan.refuse(place, error.message);
+            }
+            let mut definition = rule_definition(&rule);
+            let lasts = written.lasts.as_deref().filter(|_| old.is_none_or(|old| old.until_ms != rule.until_ms));
+            if let (Some(lasts), Some(fields)) = (lasts, definition.as_object_mut()) {
+                // The node computes the end. So every run sends the same request, which an approval needs.
+                fields.shift_remove("until_ms");
+                fields.insert("until".into(), lasts.into());
+            }
+            expected.push(plan.change(ObjectKind::Rule, name, Some(&definition)));
+            definitions.insert(name.clone(), definition);
+        }
+        all.insert(name.clone(), rule);
+    }
+    let drop = plan.pruned(ObjectKind::Rule, &plan.file.rules);
+    expected.extend(drop.iter().map(|name| plan.change(ObjectKind::Rule, name, None)));
+    all.retain(|name, _| !drop.contains(name));
+    check_together(plan, all);
+    if !expected.is_empty() {
+        let drops = !drop.is_empty();
+        let request =
+            ApplyRulesRequest { definitions: Value::from(definitions).to_string(), drop, ..Default::default() };
+        let step = plan.add(expected, Request::ApplyRules(request));
+        if drops {
+            step.loses("dropped rules stop applying at once");
+        }
+    }
+    Ok(())
+}
+
+/// The rule of the file, with the state that it keeps from the stored one.
+fn with_switches(plan: &mut Plan<'_>, place: &Name, written: &WrittenRule, old: &Rule) -> Rule {
+    let (mut stated, now_ms) = (written.rule.clone(), plan.options.now_ms);
+    if written.lasts.is_some() {
+        // A duration counts from the run that first set it.
+        stated.until_ms = old.until_ms.or(stated.until_ms);
+    }
+    if stated.off_until_ms.is_none() {
+        stated.off_until_ms = old.off_until_ms.filter(|&until_ms| until_ms <= now_ms);
+    }
+    if plan.options.switches {
+        return stated;
+    }
+    let kept = Rule {
+        on: old.on,
+        off_until_ms: old.off_until_ms,
+        until_ms: stated.until_ms.or(old.until_ms),
+        share_per_mille: if written.has_share { stated.share_per_mille } else { old.share_per_mille },
+        ..stated.clone()
+    };
+    let is_turned = (kept.on, kept.off_until_ms) != (stated.on, stated.off_until_ms);
+    let differences = [
+        is_turned.then_some(if kept.is_on(now_ms) { "stays on" } else { "stays off" }),
+        (kept.share_per_mille != stated.share_per_mille).then_some("keeps its share"),
+        (kept.until_ms != stated.until_ms).then_some("keeps its end"),
+    ];
+    for difference in differences.into_iter().flatten() {
+        plan.warn(place, format!("the rule {place} {difference}; --switches sets it as in the file"));
+    }
+    kept
+}
+
+/// Warns of a rule that probably does not do what its author expects.
+fn warn_if_idle(plan: &mut Plan<'_>, place: &Name, rule: &Rule) {
+    if let Some(until_ms) = rule.until_ms.filter(|_| rule.has_ended(plan.options.now_ms)) {
+        plan.warn(place, format!("the rule {place} ended at {}, so it has no effect", show_time_ms(until_ms)));
+    }
+    let tables =
+        rule.matches.table.iter().chain(&rule.except.table).chain(rule.auto_off.iter().map(|auto| &auto.table));
+    for table in tables.filter(|table| !table.ends_with('*') && !is_internal(table)) {
+        if plan.object(ObjectKind::Table, table).or(plan.object(ObjectKind::View, table)).is_none() {
+            plan.warn(place, format!("the rule {place} names the table {table}, which does not exist"));
+        }
+    }
+}
+
+/// Checks the rules as they would be after the step.
+fn check_together(plan: &mut Plan<'_>, mut all: BTreeMap<String, Rule>) {
+    if all.len() > RULES_MAX {
+        plan.obstacles
+            .push(format!("there would be {} rules, but at most {RULES_MAX} are allowed: remove some", all.len()));
+    }
+    let Err(error) = settle_plans(&BTreeMap::new(), &mut all, plan.options.now_ms) else { return };
+    match plan.file.rules.keys().find(|name| error.message.starts_with(&format!("plan {name}:"))) {
+        Some(place) => plan.refuse(place, error.message),
+        None => plan.obstacles.push(error.message),
+    }
+}

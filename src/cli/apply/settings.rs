@@ -1,0 +1,44 @@
+//! Plans the step for the settings. Only the nodes know the keys and their ranges, so a dry run checks the new values.
+
+use serde_json::json;
+use trivet_base::types::Reason;
+use trivet_client::Admin;
+use trivet_wire::admin::SettingsChange;
+use trivet_wire::proto::v1::ObjectKind;
+use trivet_wire::proto::v1::step::Request;
+
+use super::plan::Plan;
+use crate::common::exit::{Ended, Stop};
+
+/// Sets and resets settings, in one step.
+pub async fn settings(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
+    let file = plan.file;
+    let expect = |key: &str, value: &str| plan.change(ObjectKind::Setting, key, Some(&json!({"value": value})));
+    let differs = |(key, value): &(String, String)| expect(key, value) != plan.keep(ObjectKind::Setting, key);
+    let set = file.settings.iter().map(|(key, value)| (key.to_string(), value.clone())).filter(differs).collect();
+    let mut change = SettingsChange { set, reset: plan.pruned(ObjectKind::Setting, &file.settings), dry_run: true };
+    if !change.set.is_empty() {
+        match admin.change_settings(&change).await {
+            Ok(normal) => {
+                change.set =
+                    normal.changes.into_iter().filter_map(|it| Some((it.key, it.after?))).filter(differs).collect()
+            }
+            // A caller that may only read still gets the differences.
+            Err(error) if error.reason == Reason::PermissionDenied => {}
+            Err(error) => {
+                let key = file.settings.keys().rfind(|key| error.message.starts_with(key.get_ref()));
+                return Err(key.map_or_else(|| error.clone().into(), |key| Stop::error(file.at(key, &error.message))));
+            }
+        }
+    }
+    let mut expected: Vec<_> = change.set.iter().map(|(key, value)| expect(key, value)).collect();
+    expected.extend(change.reset.iter().map(|key| plan.change(ObjectKind::Setting, key, None)));
+    if !expected.is_empty() {
+        let resets = !change.reset.is_empty();
+        let step = plan.add(expected, Request::ChangeSettings(SettingsChange { dry_run: false, ..change }.into()));
+        if resets {
+            step.loses("each node returns to its own value of a dropped setting");
+        }
+    }
+    Ok(())
+}

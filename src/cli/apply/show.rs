@@ -1,0 +1,75 @@
+//! Describes the steps of a plan, as text and as JSON.
+
+use serde::Serialize;
+use serde_json::{Map, Value, json};
+
+use super::export::{fields, toml};
+use super::plan::{Action, Step};
+use crate::common::text::show;
+
+/// What a step does to one object or row.
+#[derive(Serialize)]
+struct Change {
+    action: &'static str,
+    kind: &'static str,
+    name: String,
+    before: Map<String, Value>,
+    after: Map<String, Value>,
+}
+
+fn changes(step: &Step) -> Vec<Change> {
+    match &step.action {
+        Action::Row { table, key, old, value } => {
+            let field = |value: &[u8]| {
+                let document = serde_json::from_slice(value).ok().filter(|it: &Value| !it.is_string());
+                Map::from_iter([("value".to_owned(), document.unwrap_or_else(|| show(value).into()))])
+            };
+            let before = old.as_ref().map(|old| field(&old.value)).unwrap_or_default();
+            let action = if old.is_some() { "change" } else { "create" };
+            vec![Change { action, kind: "row", name: format!("{table} {key}"), before, after: field(value) }]
+        }
+        Action::Catalog(step) => {
+            // The first object is the subject of the step. Other unchanged ones are the tables that it needs.
+            let changed = step.expected.iter().enumerate().filter(|(index, it)| *index == 0 || it.before != it.after);
+            let changes = changed.map(|(_, object)| {
+                let action = match (object.before.as_str(), object.after.as_str()) {
+                    ("", _) => "create",
+                    (_, "") => "drop",
+                    _ => "change",
+                };
+                let [before, after] = [&object.before, &object.after].map(|it| fields(object.kind(), it));
+                Change { action, kind: object.kind().noun(), name: object.name.clone(), before, after }
+            });
+            changes.collect()
+        }
+    }
+}
+
+/// A few words that name a step in an error.
+pub fn title(step: &Step) -> String {
+    match &changes(step)[..] {
+        [Change { action, kind, name, .. }] => format!("{action} {kind} {name}"),
+        several => format!("change {} {}s", several.len(), several.first().map_or("object", |first| first.kind)),
+    }
+}
+
+/// The lines of a step: each object, its old and new fields, and the costs.
+pub fn text(step: &Step) -> String {
+    let mut text = String::new();
+    for Change { action, kind, name, before, after } in changes(step) {
+        text += &format!("{action} {kind} {name}\n");
+        for (sign, own, other) in [('-', &before, &after), ('+', &after, &before)] {
+            let differing = own.iter().filter(|(field, value)| other.get(*field) != Some(value));
+            text.extend(differing.map(|(field, value)| format!("  {sign} {field} = {}\n", toml(value))));
+        }
+    }
+    if !step.costs.is_empty() {
+        text += &format!("  {}: {}\n", if step.destroys { "loss" } else { "cost" }, step.costs.join("; "));
+    }
+    text
+}
+
+/// A step for programs.
+pub fn json(step: &Step) -> Value {
+    json!({"changes": changes(step), "costs": step.costs, "needs_yes": step.destroys})
+}

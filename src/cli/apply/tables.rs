@@ -1,0 +1,181 @@
+//! Plans the steps for tables and views.
+//!
+//! A table is only created or altered. A view with another definition is replaced, and the old one serves meanwhile.
+
+use serde::Deserialize;
+use serde_json::Value;
+use trivet_base::catalog::change::{REPLICATION_DEFAULT, name_of_next};
+use trivet_base::types::Edition;
+use trivet_projection::Definition;
+use trivet_wire::admin::{table_definition, view_definition};
+use trivet_wire::proto::v1::step::Request;
+use trivet_wire::proto::v1::{self, ExpectedObject, ObjectKind};
+
+use super::file::{Name, Table, View, history_ms};
+use super::plan::Plan;
+use crate::common::exit::Ended;
+use crate::common::{text, time};
+
+/// Creates and alters tables.
+pub fn tables(plan: &mut Plan<'_>) -> Ended<()> {
+    for (place, Table { new, ttl_ms }) in &plan.file.tables {
+        let (name, desired) = (&new.name, table_definition(new, *ttl_ms));
+        let voters = new.replication.unwrap_or(REPLICATION_DEFAULT);
+        match plan.read::<Value>(ObjectKind::Table, name)? {
+            None if plan.object(ObjectKind::View, name).is_some() => {
+                plan.refuse(place, format!("{name} is a view: drop it first, or choose another name"));
+            }
+            None => {
+                let request = v1::CreateTableRequest {
+                    default_ttl_ms: *ttl_ms,
+                    replication: initial(voters),
+                    ..new.clone().encode()
+                };
+                plan.add(vec![plan.change(ObjectKind::Table, name, Some(&desired))], Request::CreateTable(request));
+            }
+            Some(old) if ["partitioning", "group_delimiter"].iter().any(|field| old[field] != desired[field]) => {
+                let advice = "write it as `trivet apply --export` does, or copy the rows to a new table";
+                plan.refuse(place, format!("the partitioning of {name} cannot change: {advice}"));
+            }
+            Some(old) => {
+                let differs = |field: &str| old[field] != desired[field];
+                let moves_readers = differs("read_replicas") || differs("read_replica_zone");
+                let request = v1::AlterTableRequest {
+                    name: name.clone(),
+                    default_ttl_ms: differs("ttl").then_some(ttl_ms.unwrap_or(0)),
+                    read_replicas: moves_readers.then_some(new.read_replicas),
+                    read_replica_zone: moves_readers.then(|| new.read_replica_zone.clone().unwrap_or_default()),
+                    ..Default::default()
+                };
+                alter(plan, ObjectKind::Table, &old, &desired, request)?;
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Creates, alters and replaces views.
+pub fn views(plan: &mut Plan<'_>) -> Ended<()> {
+    for (place, view) in &plan.file.views {
+        let name = place.get_ref();
+        let desired = view_definition(&view.definition.to_json(), view.replication, view.history_ms);
+        let Some(mut old) = plan.read::<Value>(ObjectKind::View, name)? else {
+            create_view(plan, place, view, &desired, false);
+            continue;
+        };
+        let with_settings = |old: &Value| view_definition(&old.to_string(), view.replication, view.history_ms);
+        let object = plan.object(ObjectKind::View, name).cloned().unwrap_or_default();
+        let mut is_replaced = !object.replaced.is_empty();
+        if !derives_alike(&old, &view.definition) || old != with_settings(&old) {
+            abort_replacement(plan, name);
+            old = plan.read(ObjectKind::View, name)?.unwrap_or(old);
+            let request = v1::AlterTableRequest { name: name.clone(), ..Default::default() };
+            alter(plan, ObjectKind::View, &old, &with_settings(&old), request)?;
+            is_replaced = !derives_alike(&old, &view.definition);
+            if is_replaced {
+                create_view(plan, place, view, &desired, true);
+            }
+        }
+        if object.paused && is_replaced {
+            let next = name_of_next(name);
+            plan.warn(
+                place,
+                format!("the new definition of the view {name} is paused; `trivet view resume {next}` builds it"),
+            );
+        } else if object.paused {
+            plan.warn(place, format!("the view {name} stays paused"));
+        }
+    }
+    Ok(())
+}
+
+/// Drops the views that the file omits.
+pub fn prune_views(plan: &mut Plan<'_>) {
+    for name in plan.pruned(ObjectKind::View, &plan.file.views) {
+        abort_replacement(plan, &name);
+        let expected = vec![plan.change(ObjectKind::View, &name, None)];
+        plan.add(expected, Request::DropTable(v1::DropTableRequest { name, dry_run: false }))
+            .loses("reads of the view fail");
+    }
+}
+
+/// The number of voters in a request for a new table. Only the default may exceed the number of nodes.
+fn initial(voters: u32) -> u32 {
+    if voters == REPLICATION_DEFAULT { 0 } else { voters }
+}
+
+/// Adds the step for other settings of a table or view, if they differ. `request` has those that only tables have.
+fn alter(
+    plan: &mut Plan<'_>,
+    kind: ObjectKind,
+    old: &Value,
+    new: &Value,
+    mut request: v1::AlterTableRequest,
+) -> Ended<()> {
+    if old == new {
+        return Ok(());
+    }
+    let number = |definition: &Value, field: &str| definition[field].as_u64().unwrap_or(0) as u32;
+    let (old_ms, new_ms) = (history_ms(old["history"].as_str())?, history_ms(new["history"].as_str())?);
+    (request.replication, request.history_ms) = (number(new, "replication"), Some(new_ms));
+    let shards = text::count(plan.object(kind, &request.name).map_or(0, |object| object.shards), "shard");
+    let step = plan.add(vec![plan.change(kind, &request.name, Some(new))], Request::AlterTable(request));
+    if ["replication", "read_replicas"].iter().any(|field| number(new, field) > number(old, field)) {
+        step.causes(format!("copies {shards} to further nodes"));
+    }
+    if number(new, "replication") < number(old, "replication") {
+        step.loses("with fewer voters, the loss of a node can stop a shard");
+    }
+    let ttl = |table: &Value| table["ttl"].as_str().and_then(|ttl| time::parse_duration(ttl).ok());
+    if ttl(new).is_some_and(|new| ttl(old).is_none_or(|old| new < old)) {
+        step.loses("rows that are written from now on expire sooner");
+    }
+    if new_ms < old_ms {
+        step.loses("older versions are deleted");
+    }
+    Ok(())
+}
+
+/// Whether a view derives its rows by this definition. An older release may have stored it in another form.
+fn derives_alike(stored: &Value, definition: &Definition) -> bool {
+    let mut fields = stored.as_object().cloned().unwrap_or_default();
+    fields.retain(|field, _| field != "replication" && field != "history");
+    fields.insert("name".into(), definition.name.clone().into());
+    fields.insert("shards".into(), definition.shards.into());
+    Definition::deserialize(Value::from(fields)).is_ok_and(|stored| stored == *definition)
+}
+
+fn create_view(plan: &mut Plan<'_>, place: &Name, view: &View, desired: &Value, replace: bool) {
+    let (name, definition) = (place.get_ref(), &view.definition);
+    if plan.object(ObjectKind::Table, name).is_some() {
+        return plan.refuse(place, format!("{name} is a table: choose another name for the view"));
+    }
+    let checked = definition.check_level(plan.options.level).and_then(|()| definition.check_functions(Edition::NEWEST));
+    if let Err(error) = checked.and_then(|()| definition.check_literals(Edition::NEWEST)) {
+        plan.refuse(place, format!("view {name}: {}", error.message));
+    }
+    definition.warnings().into_iter().for_each(|warning| plan.warn(place, warning));
+    let sources = definition.source_tables();
+    let mut expected = vec![plan.change(ObjectKind::View, name, Some(desired))];
+    expected.extend(sources.iter().map(|source| plan.need_table(place, source)));
+    let request = v1::CreateViewRequest {
+        definition: definition.to_json(),
+        replication: if replace { 0 } else { initial(view.replication) },
+        history_ms: Some(view.history_ms),
+        dry_run: false,
+        replace,
+    };
+    let step = plan.add(expected, Request::CreateView(request));
+    step.causes(format!("reads all rows of {}", sources.join(", ")));
+    if replace {
+        step.causes("the old view serves until the new one is ready");
+    }
+}
+
+/// Drops the unfinished replacement of a view, if it has one.
+fn abort_replacement(plan: &mut Plan<'_>, name: &str) {
+    let Some(view) = plan.object(ObjectKind::View, name).filter(|view| !view.replaced.is_empty()) else { return };
+    let expected = vec![ExpectedObject { after: view.replaced.clone(), ..plan.keep(ObjectKind::View, name) }];
+    let request = v1::DropTableRequest { name: name_of_next(name), dry_run: false };
+    plan.add(expected, Request::DropTable(request)).causes(format!("drops the unfinished {}", name_of_next(name)));
+}

@@ -1,0 +1,136 @@
+//! What the command does with good and bad files, and with the decisions of operators.
+
+use trivet::wire::admin::ViewState;
+
+use super::{apply, assert_ends, client, run, view};
+use crate::harness::{Cluster, eventually};
+
+const SHOP: &str = r#"
+[[rows]]
+table = "shop.prices"
+key = "p/1"
+value = { cents = 1250, note = """a
+b""" }
+
+[views.sales]
+kind = "aggregate"
+history = "120m"
+shards = 1
+aggregates = { orders = "count", "total amount" = "sum(amount)" }
+[[views.sales.sources]]
+table = "orders"
+where = 'doc.status != "ungültig"'
+partition_by = ["shop", { big = "doc.amount > 5" }]
+
+[tables]
+orders = { history = "24h", replication = 3, ttl = "never" }
+"shop.prices" = { partitioning = "range", group_delimiter = "/", split = ["m/"], ttl = "720h" }
+
+[rules]
+crawlers = { match = { user = ["b", "a\u0085"], address = "10.0.0.0/8" }, limit = "20/s per user", wait = "50ms", share = "12.3%", until = "2h" }
+login = { match.action = "login", limit = "5/day per user", until = 2999-01-01T00:00:00Z }
+reviews.auto_off = { table = "orders", errors = "5%", pause = "120s" }
+busy.plan = { off = "reviews" }
+
+[settings]
+log.slow_ms = 300
+"log.level" = "info"
+"#;
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_file_is_applied_once_and_its_export_builds_an_equal_cluster() {
+    let (cluster, other) = tokio::join!(Cluster::of(1), Cluster::of(1));
+    assert_ends(&apply(&cluster, SHOP, "--dry-run"), 0, "cost: reads all rows of orders");
+    assert_ends(&apply(&cluster, SHOP, "--check"), 6, "create table orders");
+    assert_eq!(run(&cluster, "apply --export").ok(), "");
+    assert_eq!(apply(&cluster, SHOP, "--json").json()["done"], 6);
+    assert_ends(&run(&cluster, "get shop.prices p/1"), 0, r#"{"cents":1250,"note":"a\nb"}"#);
+    assert_eq!(cluster.shards("shop.prices").await.len(), 2);
+
+    run(&cluster, "rule on busy --for 1h").ok();
+    let exported = run(&cluster, "apply --export").ok();
+    for same in [SHOP, &format!("\u{feff}{}", SHOP.replace('\n', "\r\n")), &exported] {
+        assert_eq!(apply(&cluster, same, "--prune --switches").said().trim(), "the cluster matches the file");
+    }
+    apply(&other, &exported, "").ok();
+    apply(&cluster, &run(&other, "apply --export").ok(), "--check --prune --switches").ok();
+
+    apply(&cluster, &SHOP.replace("120s", "3m"), "").ok();
+    assert!(!client(&cluster).await.admin().rules().await.expect("rules").rules["reviews"].on, "the plan is still on");
+    assert_ends(&apply(&cluster, &SHOP.replace("24h", "1h"), ""), 2, "loss: older versions are deleted");
+    assert_ends(&apply(&cluster, &SHOP.replace("never", "1d"), ""), 2, "expire sooner");
+    assert_ends(&apply(&cluster, "", "--prune"), 2, "add --yes");
+    assert_ends(&apply(&cluster, "", "--prune --yes"), 0, "drop view sales");
+    let left = run(&cluster, "apply --export").ok();
+    assert_eq!(
+        left.lines().filter(|line| line.starts_with('[')).collect::<Vec<_>>(),
+        ["[tables.orders]", "[tables.\"shop.prices\"]"]
+    );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_mistake_names_its_line_and_changes_nothing() {
+    let cluster = Cluster::of(1).await;
+    apply(&cluster, "[tables.t]", "").ok();
+    let row = |key: &str| format!("[[rows]]\ntable = 't'\nkey = '{key}'\nvalue = 1\n");
+    for (text, words) in [
+        ("[tables.a", "line 2: "),
+        ("[table.a]", "line 2: unknown field `table`"),
+        ("[tables.new]", "line 2: duplicate key"),
+        ("[tables.a]\nhistroy = '1h'", "line 3: unknown field `histroy`"),
+        ("[tables.a]\nhistory = '1'", "line 2: table a: '1' is not a duration"),
+        ("[tables.a]\nreplication = 0", "line 2: table a: `replication` is a number"),
+        ("[tables.z]\nreplication = 5", "cannot create table z"),
+        ("[tables.system]", "line 2: table system: the name is reserved"),
+        ("[tables.t]\npartitioning = 'range'", "line 2: the partitioning of t cannot change"),
+        (&view("v", "nowhere", "a"), "line 2: there is no table nowhere"),
+        (&view("v", "v", "a"), "line 2: v is a view"),
+        (&view("t", "new", "a"), "line 2: t is a table"),
+        (&view("v", "t", "a', where = 'doc.a =="), "line 2: view v: "),
+        ("[rules.r]\nlimit = '5'", "line 2: rule r: '5' is not a limit"),
+        ("[rules.r]\nplan.off = 'x'", "line 2: plan r: it needs the rule 'x'"),
+        ("[roles.admin]\ngrants = []", "line 2: role admin: the role admin is built in"),
+        ("[roles.r]\ngrants = []", "line 2: roles need TLS"),
+        ("[links.l]\nfrom.table = 'x'\nto.connection = 'c'", "line 2: there is no table x"),
+        ("[settings]\nlog.slow_ms = 300\nlog.colour = 1", "line 4: log.colour"),
+        (&row(""), "line 3: "),
+        (&row("k").repeat(2), "line 7: the row k of t occurs twice"),
+        (&(0..101).map(|key| row(&key.to_string())).collect::<String>(), "line 403: a file has at most 100 rows"),
+    ] {
+        assert_ends(&apply(&cluster, &format!("[tables.new]\n{text}"), ""), 1, words);
+    }
+    assert_ends(&apply(&cluster, "[tables.t]\npartitioning = 'range'", "--check"), 6, "cannot change");
+    assert_ends(&run(&cluster, "table describe new"), 3, "new");
+    apply(&cluster, "[tables.t]", "--check --prune").ok();
+    let idle = apply(&cluster, "[rules.r]\nmatch.table = 'x'\nuntil = 2001-01-01T00:00:00Z", "");
+    assert_ends(&idle, 0, "names the table x, which does not exist");
+    assert_ends(&idle, 0, "ended at 2001");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn pauses_and_switches_of_operators_survive_a_changed_file() {
+    let cluster = Cluster::of(1).await;
+    let admin = client(&cluster).await.admin();
+    let file = |field: &str| format!("[tables.t]\n{}[rules.r]\nmatch.user = '{field}'\n", view("v", "t", field));
+    apply(&cluster, &file("first"), "").ok();
+    for line in ["view pause v", "rule on r --share 5%", "rule off r"] {
+        run(&cluster, line).ok();
+    }
+    assert_ends(&apply(&cluster, &file("first"), "--check"), 0, "the rule r stays off");
+    for field in ["second", "third"] {
+        assert_ends(&apply(&cluster, &file(field), ""), 0, "trivet view resume v.next");
+        apply(&cluster, &file(field), "--check --prune").ok();
+        let next = admin.view("v.next").await.expect("a replacement");
+        assert!(next.state == ViewState::Paused && next.definition.contains(field), "{next:?}");
+        let rule = &admin.rules().await.expect("rules").rules["r"];
+        assert_eq!((rule.on, rule.share_per_mille, &*rule.matches.user[0]), (false, 50, field));
+    }
+    assert_ends(&apply(&cluster, &file("third"), "--switches"), 0, "- on = false");
+    assert!(admin.rules().await.expect("rules").rules["r"].on);
+    run(&cluster, "view resume v.next").ok();
+    eventually("the new view serves", || async {
+        let view = admin.view("v").await.map_err(|error| error.message)?;
+        if view.definition.contains("third") { Ok(()) } else { Err(view.definition) }
+    })
+    .await;
+}

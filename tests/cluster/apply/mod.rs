@@ -1,0 +1,45 @@
+//! `trivet apply`: files and their mistakes (`files`), the conditions of steps (`steps`), roles and approvals
+//! (`secured`), and a seeded model under faults (`model`). `links::declared` covers links.
+
+mod files;
+mod long;
+mod model;
+mod secured;
+mod steps;
+
+use trivet::client::{Client, Options};
+
+use crate::harness::{Cluster, Finished};
+
+/// Writes the file, and returns its path.
+fn write(cluster: &Cluster, text: &str) -> String {
+    let path = cluster.root().join("apply.toml");
+    std::fs::write(&path, text).expect("written");
+    path.display().to_string()
+}
+
+/// Runs a command whose arguments are separated by spaces.
+fn run(cluster: &Cluster, line: &str) -> Finished {
+    cluster.trivet(&line.split_whitespace().chain(["--deadline", "30s"]).collect::<Vec<_>>())
+}
+
+fn apply(cluster: &Cluster, text: &str, flags: &str) -> Finished {
+    run(cluster, &format!("apply {} {flags}", write(cluster, text)))
+}
+
+#[track_caller]
+fn assert_ends(ended: &Finished, code: i32, words: &str) {
+    assert!(ended.code == code && ended.said().contains(words), "expected {code} and `{words}`: {ended:?}");
+}
+
+async fn client(cluster: &Cluster) -> Client {
+    let options = Options { deadline: std::time::Duration::from_secs(30), ..Options::default() };
+    Client::connect(&cluster.endpoints(), options).await.expect("connected")
+}
+
+/// The section of a view with one source.
+fn view(name: &str, table: &str, field: &str) -> String {
+    format!(
+        "[views.{name}]\nkind = 'rekeyed'\nshards = 1\nsources = [{{ table = '{table}', partition_by = '{field}' }}]\n"
+    )
+}

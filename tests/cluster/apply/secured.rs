@@ -1,0 +1,68 @@
+//! Roles, rights and approvals.
+
+use super::{assert_ends, view};
+use crate::harness::Finished;
+use crate::security::Secured;
+
+fn apply(cluster: &Secured, text: &str, flags: &str) -> Finished {
+    cluster.write("apply.toml", text);
+    cluster.run(&format!("apply apply.toml --deadline 30s {flags}"))
+}
+
+fn role(rights: &str) -> String {
+    format!(
+        "[roles.shop]\ngrants = [{{ tables = 'x*', prefix = 'eu/', allow = ['read'] }}, {{ tables = 't', allow = [{rights}] }}]\n"
+    )
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn roles_follow_the_file_and_a_caller_sees_and_changes_only_its_own_objects() {
+    let cluster = Secured::of(1);
+    let file = |rights| format!("[tables.t]\n[tables.secret]\n[settings]\nlog.slow_ms = 300\n{}", role(rights));
+    apply(&cluster, &file("'write', 'read'"), "--cert tls").ok();
+    let shop = cluster.client(&cluster.token("app", "shop")).await;
+    shop.table("t").put("k", "v").await.expect("allowed");
+    assert_ends(&apply(&cluster, &file("'schema', 'read'"), "--cert tls"), 0, "2 steps done");
+    assert!(shop.table("t").put("k", "v").await.is_err());
+    apply(&cluster, &cluster.admin("apply --export"), "--cert tls --check --prune").ok();
+    assert_ends(&apply(&cluster, "", "--cert tls --prune --yes"), 1, "app has the role shop");
+
+    let seen = shop.admin().objects().await.expect("objects").objects;
+    assert_eq!(seen.iter().map(|object| &object.name).collect::<Vec<_>>(), ["t"]);
+    let as_shop = "--ca ca/ca.crt --token-file app";
+    assert_ends(&cluster.run(&format!("apply --export {as_shop}")), 0, "you may not see all");
+    assert_ends(&apply(&cluster, "[tables.t]\nhistory = '2h'", as_shop), 0, "1 step done");
+    assert_ends(&apply(&cluster, "[rules.r]", as_shop), 7, "steps done: 0 of 1");
+    assert_ends(&apply(&cluster, &role("'read'"), as_shop), 7, "the right 'users'");
+    assert!(cluster.read("node1/audit.log").lines().any(|line| line.contains("RunStep") && line.contains("Revoke")));
+    cluster.admin("token revoke app");
+    assert_ends(&apply(&cluster, "", "--cert tls --prune --yes"), 0, "drop role shop");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_proposed_file_is_applied_only_as_it_was_approved() {
+    let cluster = Secured::of(1);
+    apply(&cluster, &role("'read'"), "--cert tls").ok();
+    for user in ["ana", "bob"] {
+        cluster.admin(&format!("user create {user} --role admin --password-file password"));
+    }
+    cluster.token("deploy", "admin");
+    cluster.admin("auth approvals on");
+    let file = format!(
+        "[tables.t]\n{}{}[rules.r]\nlimit = '9999/s'\nuntil = '2h'\n[settings]\nlog.slow_ms = 300\n[[rows]]\ntable = 't'\nkey = 'k'\nvalue.a = 1",
+        view("v", "t", "a"),
+        role("'write'")
+    );
+    let deploy = |text: &str, flags: &str| apply(&cluster, text, &format!("--ca ca/ca.crt --token-file deploy{flags}"));
+    assert_ends(&deploy(&file, ""), 7, "--propose");
+    let plan = deploy(&file, " --propose --json").json();
+    assert_ends(&deploy(&file, ""), 7, "steps done: 0 of 7");
+    // A token is no person, so its plan needs two users.
+    for user in ["ana", "bob"] {
+        cluster.run(&format!("login {user} --ca ca/ca.crt --password-file password --deadline 30s")).ok();
+        cluster.run(&format!("approve {} --yes --ca ca/ca.crt", plan["id"].as_str().expect("an id"))).ok();
+    }
+    assert_ends(&deploy(&file.replace("9999/s", "8888/s"), ""), 7, "steps done: 4 of 7");
+    assert_ends(&deploy(&file, ""), 0, "3 steps done");
+    deploy(&file, " --check").ok();
+}
