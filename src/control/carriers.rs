@@ -51,7 +51,7 @@ pub async fn plan_carriers(
     }
     let (shards, carriers) = groups(node, directory, picture, reports, planned);
     let now = node.clock().now().saturating_duration_since(started);
-    let mut plan = planner.plan(&shards, &carriers, &node.options().sizes, now);
+    let mut plan = planner.plan(&shards, &carriers, &node.tuning().sizes.get(), now);
     if directory.balancing_is_paused() {
         plan.steps.retain(|step| matches!(step, Step::Remove(_)));
     }
@@ -72,7 +72,7 @@ fn groups(
     reports: &Reports,
     planned: Planned<'_>,
 ) -> (Vec<Shard>, Vec<Carrier>) {
-    let sizes = node.options().sizes;
+    let sizes = node.tuning().sizes.get();
     let folded = folded(picture);
     let work = balance::work(&folded);
     let loads: BTreeMap<ShardId, u64> = folded.shards.iter().map(|entry| (entry.shard, entry.load)).collect();

@@ -78,7 +78,7 @@ pub async fn plan_sizes(
     directory: &Directory,
     picture: &Inventory,
 ) -> Result<bool> {
-    let sizes = writer.node().options().sizes;
+    let sizes = writer.node().tuning().sizes.get();
     let work = balance::work(picture);
     let work = |shard: ShardId| work.get(&shard).copied().unwrap_or_default();
     let serves_too_much = |shard: &ShardEntry| sizes.are_exceeded(shard.load, work(shard.shard));
@@ -190,7 +190,7 @@ async fn plan_merge(
     work: &impl Fn(ShardId) -> Work,
 ) -> Result<()> {
     let node = writer.node();
-    let sizes = node.options().sizes;
+    let sizes = node.tuning().sizes.get();
     let now = node.clock().now();
     let free = picture.shards.iter().filter(|known| !known.is_busy() && known.leader.is_some());
     let free: HashMap<ShardId, &ShardEntry> = free.map(|known| (known.shard, known)).collect();
@@ -248,7 +248,7 @@ async fn plan_split(
     let hot_for = history.lock().hot.get(&shard.shard).copied().unwrap_or_default();
     let observed =
         Observed { start: &descriptor.start, end: &descriptor.end, bytes: shard.bytes, hot_for, sample: &sample };
-    let at = match sizing::split_wanted(&observed, &table.layout, &node.options().sizes) {
+    let at = match sizing::split_wanted(&observed, &table.layout, &node.tuning().sizes.get()) {
         Split::Keep => return Ok(false),
         Split::ForLoad { at, left_percent } => {
             tracing::info!(shard = %shard.shard, load = shard.load, left_percent, "a shard has too much load");

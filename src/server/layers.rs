@@ -113,6 +113,27 @@ pub fn print(config: &Config) -> String {
     toml::to_string(config).expect("a config of numbers, texts and tables can be written as TOML")
 }
 
+/// The value of each key as text. Numbers and strings have the form that `--set` takes.
+pub(super) fn texts(config: &Config) -> BTreeMap<String, String> {
+    let table = Table::try_from(config).unwrap_or_default();
+    let text = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
+    leaves(&table).into_iter().filter_map(|key| get(&table, &key).map(|value| (key, text(value)))).collect()
+}
+
+/// Sets one key as `--set` does, and checks this key. Each problem begins with the key.
+pub(super) fn with_value(config: &Config, key: &str, text: &str) -> Result<Config, ConfigError> {
+    // A program can start a node with a path or a number that TOML cannot hold.
+    let unwritable = |error| ConfigError::one(format!("{key}: correct the configuration of this node first: {error}"));
+    let table = Table::try_from(config).map_err(unwritable)?;
+    let mut merged = Merged { table, origins: BTreeMap::new(), file: None };
+    merged.add_text(key, text, Origin::Flag(key.to_owned()))?;
+    let changed = Config::deserialize_from(merged.table).map_err(ConfigError::one)?;
+    match changed.problems().into_iter().find(|problem| problem.key == key) {
+        Some(problem) => Err(ConfigError::one(format!("{key}: {}", problem.message))),
+        None => Ok(changed),
+    }
+}
+
 struct Merged {
     table: Table,
     origins: BTreeMap<String, Origin>,

@@ -97,6 +97,7 @@ async fn start_in(data: PathBuf, limits: Limits) -> Result<Running, Error> {
         limits,
         ..Config::default()
     };
+    config.log.level = crate::ops::logs::first_level().unwrap_or(config.log.level);
     let listeners = Listeners::bind(&config).await?;
     let address = listeners
         .grpc_addr()

@@ -1,6 +1,6 @@
 //! Operators can see what goes wrong: in the status, the slow log, traces, metrics and alerts.
 
-mod collector;
+pub mod collector;
 mod prometheus;
 
 use std::time::Duration;

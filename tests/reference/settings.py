@@ -27,19 +27,21 @@ LARGEST = 2**63 - 1
 STRUCT = re.compile(
     r"(?m)^((?:///.*\n)*)(?:#\[.*\n)*#\[serde.*deny_unknown_fields.*\npub struct (\w+) \{\n((?: .*\n)*)\}"
 )
+LIVE = re.compile(r"const LIVE: &\[&str\] =\s*&\[([^]]*)\]")
 FIELD = re.compile(r"((?: *///.*\n)*)(?: *(?:#\[|//).*\n)* *pub (\w+): (?:\w+::)*(.+),")
 
 INTRODUCTION = """\
 A node takes each setting from the first of these sources that has it:
 
-1. a [flag of `trivet serve`](commands.md#trivet-serve); `--set KEY=VALUE` sets any key
-2. the variable, in which commas separate the items of a list
-3. the TOML file that `--config` or `TRIVET_CONFIG` names
-4. the default
+1. the [settings of the cluster](../operate/settings.md), for the keys that are marked as *live*
+2. a [flag of `trivet serve`](commands.md#trivet-serve); `--set KEY=VALUE` sets any key
+3. the variable, in which commas separate the items of a list
+4. the TOML file that `--config` or `TRIVET_CONFIG` names
+5. the default
 
-Unknown keys are errors. `trivet serve --check-config` prints the effective settings and exits. Each node has its own
-settings, and reads them when it starts. Some ranges depend on other keys; the tables show them with those keys
-at their defaults."""
+Unknown keys are errors. `trivet serve --check-config` prints the node's own settings and exits. A node reads them when
+it starts; `trivet cluster settings set` changes a live key without a restart. Some ranges depend on other keys; the
+tables show them with those keys at their defaults."""
 
 
 @dataclass(frozen=True)
@@ -77,6 +79,11 @@ def struct_of(known: list[Struct], name: str, values: dict[str, Any]) -> Struct:
         if struct.name == name and struct.fields.keys() == values.keys():
             return struct
     raise Incomplete(f"src/ has no struct {name} with the fields {', '.join(values)}: is the binary up to date?")
+
+
+def live_names(source: str) -> set[str]:
+    """Returns the keys and sections that a Rust file lists as changeable without a restart."""
+    return set(re.findall(r'"(.+?)"', "".join(LIVE.findall(source))))
 
 
 def variable(key: str) -> str:
@@ -121,6 +128,8 @@ def page(product: Product) -> str:
     sources = sorted((product.root / "src").rglob("*.rs"))
     known = [each for path in sources for each in structs(path.read_text(encoding="utf-8"))]
     root = struct_of(known, ROOT_STRUCT, config).fields
+    live = live_names((product.root / "src/server/settings/keys.rs").read_text(encoding="utf-8"))
+    require_found("live keys", live)
     missing: list[str] = []
 
     def keys(prefix: str, values: dict[str, Any], fields: dict[str, Field]) -> str:
@@ -132,8 +141,9 @@ def page(product: Product) -> str:
             if not isinstance(value, dict):
                 default = default_of(key, value)
                 accepted = allowed(product, key, value, unchanged)
-                rows.append([f"`{key}`", default, accepted, f"`{variable(key)}`", escape(fields[name].comment)])
-        return table(["key", "default", "allowed", "variable", "meaning"], rows)
+                mark = "yes" if live & {key, prefix.rstrip(".")} else ""
+                rows.append([f"`{key}`", default, accepted, mark, f"`{variable(key)}`", escape(fields[name].comment)])
+        return table(["key", "default", "allowed", "live", "variable", "meaning"], rows)
 
     blocks = [INTRODUCTION, "## Node", keys("", config, root)]
     for name, values in config.items():

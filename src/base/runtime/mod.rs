@@ -12,10 +12,12 @@
 //! [`Guarded`] is a stream that holds a permit while it is open, and that can be closed from outside. Both servers,
 //! gRPC and HTTP, use it. [`Lifecycle`] notifies the tasks of a node when the node stops.
 //! [`Stopwatch`] measures what a call waits for. [`Pool`] limits the threads of one kind of blocking work.
+//! [`Live`] is a value that an operator can change while tasks use it.
 
 mod clock;
 mod guarded;
 mod lifecycle;
+mod live;
 pub mod planted;
 mod pool;
 mod secrets;
@@ -29,6 +31,7 @@ mod timekeeper;
 pub use clock::{Clock, ManualClock};
 pub use guarded::{Guard, Guarded};
 pub use lifecycle::Lifecycle;
+pub use live::Live;
 pub use pool::Pool;
 pub use secrets::{cryptography, secret_bytes};
 pub use seen::SEEN_AHEAD_MAX_MS;

@@ -49,7 +49,7 @@ pub(super) struct Ended {
 }
 
 pub(super) struct Tracer {
-    sample_one_in: u64,
+    pub(super) sample_one_in: AtomicU64,
     calls: AtomicU64,
     queue: mpsc::Sender<Ended>,
 }
@@ -57,18 +57,19 @@ pub(super) struct Tracer {
 impl Tracer {
     pub(super) fn new(sample_one_in: u64) -> (Tracer, mpsc::Receiver<Ended>) {
         let (queue, spans) = mpsc::channel(QUEUE_SPANS_MAX);
-        (Tracer { sample_one_in, calls: AtomicU64::new(1), queue }, spans)
+        (Tracer { sample_one_in: AtomicU64::new(sample_one_in), calls: AtomicU64::new(1), queue }, spans)
     }
 
     /// The trace of a new call. The caller's decision to sample counts; without one, the call `may_begin` a trace.
     pub(super) fn begin(&self, parent: Option<TraceParent>, may_begin: bool) -> Option<Trace> {
+        let one_in = self.sample_one_in.load(Ordering::Relaxed);
         match parent {
             Some(parent) if parent.sampled => {
                 Some(Trace { own: TraceParent { span: span_id(), ..parent }, parent: Some(parent.span) })
             }
             Some(parent) => Some(Trace::passed_on(parent)),
-            None if !may_begin || self.sample_one_in == 0 => None,
-            None => self.calls.fetch_add(1, Ordering::Relaxed).is_multiple_of(self.sample_one_in).then(Trace::root),
+            None if !may_begin || one_in == 0 => None,
+            None => self.calls.fetch_add(1, Ordering::Relaxed).is_multiple_of(one_in).then(Trace::root),
         }
     }
 

@@ -11,7 +11,7 @@ use parking_lot::{Mutex, RwLock};
 use tokio::sync::{mpsc, oneshot};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::transport::Endpoint;
-use trivet_base::runtime::{Clock, Instant, random_u64, sleep, spawn, timeout, yield_now};
+use trivet_base::runtime::{Clock, Instant, Live, random_u64, sleep, spawn, timeout, yield_now};
 use trivet_base::types::{ClusterId, Error, NodeId, Result, ShardId, Timestamp};
 use trivet_raft::{Cut, Outgoing, Transport, TransportError};
 use trivet_wire::proto::internal::peer_client::PeerClient;
@@ -85,10 +85,12 @@ pub struct Peers {
     signs: mpsc::Sender<Sign>,
     /// Answers the requests that this node sends to itself.
     own_answers: OnceLock<Weak<dyn Answers>>,
+    /// The rate limit of each snapshot that this node sends, in bytes per second.
+    pub snapshot_rate: Live<u64>,
 }
 
 trivet_base::thread_safe!(
-    Peers: me, address, clock, credentials, cluster, addresses, links, answered, kept, signs, own_answers
+    Peers: me, address, clock, credentials, cluster, addresses, links, answered, kept, signs, own_answers, snapshot_rate
 );
 
 /// A reason to check whether a node is gone.
@@ -130,6 +132,7 @@ impl Peers {
         own.list(address);
         Arc::new(Peers {
             me,
+            snapshot_rate: Live::new(snapshots::SNAPSHOT_BYTES_PER_SECOND),
             address: address.to_owned(),
             clock,
             credentials,
@@ -315,9 +318,10 @@ impl Transport for PeerTransport {
     ) -> BoxFuture<'static, Result<Vote, TransportError>> {
         header.cluster = self.0.cluster.load(Ordering::Relaxed);
         let (address, credentials) = (self.0.address(to), self.0.credentials.clone());
+        let rate = self.0.snapshot_rate.clone();
         Box::pin(async move {
             let address = address.ok_or_else(|| TransportError::Unreachable(format!("{to} has no known address")))?;
-            snapshots::send(&credentials, &address, header, cut).await
+            snapshots::send(&credentials, &address, header, cut, rate).await
         })
     }
 }

@@ -30,4 +30,4 @@ mod snapshots;
 
 pub use calls::To;
 pub use links::{MESSAGE_BYTES_MAX, PeerTransport, Peers, STEP_FRAME, Sign, endpoint};
-pub use snapshots::{receive_header, stage};
+pub use snapshots::{SNAPSHOT_BYTES_PER_SECOND, receive_header, stage};

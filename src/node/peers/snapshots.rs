@@ -9,7 +9,7 @@ use bytes::Bytes;
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Status, Streaming};
-use trivet_base::runtime::{random_u64, sleep, spawn, spawn_blocking, timeout};
+use trivet_base::runtime::{Live, random_u64, sleep, spawn, spawn_blocking, timeout};
 use trivet_base::types::ShardId;
 use trivet_raft::{Cut, Staged, TransportError};
 use trivet_wire::proto::internal::snapshot_chunk::Part;
@@ -23,8 +23,8 @@ use super::metrics;
 const CHUNK_BYTES: usize = 256 << 10;
 /// Maximum number of chunks that are read from disk before the network has taken them.
 const CHUNKS_AHEAD_MAX: usize = 4;
-/// Rate limit of one transfer in bytes per second, which leaves bandwidth for everything else.
-const BYTES_PER_SECOND_MAX: usize = 64 << 20;
+/// Default rate limit of one transfer in bytes per second, which leaves bandwidth for everything else.
+pub const SNAPSHOT_BYTES_PER_SECOND: u64 = 64 << 20;
 /// A transfer is aborted after this long without progress.
 const PROGRESS_TIMEOUT: Duration = Duration::from_secs(20);
 /// Timeout of the installation, which follows the last chunk and may take longer than one chunk.
@@ -32,18 +32,19 @@ const INSTALL_TIMEOUT: Duration = Duration::from_secs(120);
 /// Maximum number of files in one snapshot. It only rejects invalid data: at the sender's file size it allows 16 TB.
 const FILES_MAX: u32 = 1_000_000;
 
-/// Sends a snapshot; returns the receiver's vote.
+/// Sends a snapshot with at most `rate` bytes per second; returns the receiver's vote.
 pub async fn send(
     credentials: &Credentials,
     address: &str,
     header: SnapshotHeader,
     cut: Box<dyn Cut>,
+    rate: Live<u64>,
 ) -> Result<Vote, TransportError> {
     let unreachable = |error: &dyn std::fmt::Display| TransportError::Unreachable(error.to_string());
     let endpoint = endpoint(address).map_err(|error| unreachable(&error.message))?;
     let channel = Channel::connect_as(credentials, address, &endpoint).await.map_err(|error| unreachable(&error))?;
     let (chunks, outgoing) = mpsc::channel(CHUNKS_AHEAD_MAX);
-    let feeder = spawn(feed(header, cut, chunks));
+    let feeder = spawn(feed(header, cut, rate, chunks));
     let _abandon = AbortOnDrop(feeder.abort_handle());
     let mut client = peer_client(channel);
     let call = client.snapshot(ReceiverStream::new(outgoing));
@@ -82,7 +83,12 @@ impl Drop for AbortOnDrop {
     }
 }
 
-async fn feed(header: SnapshotHeader, cut: Box<dyn Cut>, chunks: mpsc::Sender<SnapshotChunk>) -> Result<(), String> {
+async fn feed(
+    header: SnapshotHeader,
+    cut: Box<dyn Cut>,
+    rate: Live<u64>,
+    chunks: mpsc::Sender<SnapshotChunk>,
+) -> Result<(), String> {
     push(&chunks, Part::Header(header)).await?;
     let mut cut = Some(cut);
     let mut file = 0;
@@ -93,7 +99,7 @@ async fn feed(header: SnapshotHeader, cut: Box<dyn Cut>, chunks: mpsc::Sender<Sn
             .map_err(|_| "cutting a file was cancelled".to_owned())?;
         cut = Some(back);
         let Some(path) = next.map_err(|error| error.to_string())? else { break };
-        let sent = send_file(&path, file, &chunks).await;
+        let sent = send_file(&path, file, &rate, &chunks).await;
         let gone = path.clone();
         let removed = on_disk(move || std::fs::remove_file(gone)).await;
         sent?;
@@ -116,7 +122,12 @@ async fn push(chunks: &mpsc::Sender<SnapshotChunk>, part: Part) -> Result<(), St
     }
 }
 
-async fn send_file(path: &Path, file: u32, chunks: &mpsc::Sender<SnapshotChunk>) -> Result<(), String> {
+async fn send_file(
+    path: &Path,
+    file: u32,
+    rate: &Live<u64>,
+    chunks: &mpsc::Sender<SnapshotChunk>,
+) -> Result<(), String> {
     let failed = |error: std::io::Error| format!("cannot read {}: {error}", path.display());
     let opened = path.to_owned();
     let mut reader = on_disk(move || std::fs::File::open(opened)).await.map_err(failed)?;
@@ -136,7 +147,7 @@ async fn send_file(path: &Path, file: u32, chunks: &mpsc::Sender<SnapshotChunk>)
         let checksum = crc32fast::hash(&bytes);
         push(chunks, Part::Data(SnapshotData { file, bytes, checksum })).await?;
         ::metrics::counter!(metrics::SNAPSHOT_BYTES_SENT).increment(filled as u64);
-        sleep(Duration::from_secs_f64(filled as f64 / BYTES_PER_SECOND_MAX as f64)).await;
+        sleep(Duration::from_secs_f64(filled as f64 / rate.get().max(1) as f64)).await;
     }
 }
 

@@ -59,7 +59,7 @@ pub use verify::{Comparison, Difference, VERIFY_TIMEOUT, VerifyAsk, ViewCheck};
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use trivet_base::runtime::spawn;
+use trivet_base::runtime::{Live, spawn};
 use trivet_base::types::{Problem, Timestamp};
 
 use crate::membership::Member;
@@ -103,6 +103,8 @@ pub struct Views {
     pub comparison: Arc<Comparison>,
     /// Counts the bad documents of each view.
     pub censuses: Censuses,
+    /// The options of automatic comparisons.
+    pub scrub: Live<ScrubOptions>,
     problems: Arc<Mutex<Vec<Problem>>>,
 }
 
@@ -115,8 +117,9 @@ impl Views {
         let maintenance = worker::Maintenance { member: member.clone(), shards: shards.clone(), stops: stops.clone() };
         let problems = Arc::new(Mutex::default());
         spawn(workers::run(Arc::new(maintenance), fitness.clone(), problems.clone()));
-        spawn(scrub::run(comparison.clone(), scrub));
-        Views { shards, stops, comparison, censuses: Censuses::new(member.clone()), problems }
+        let scrub = Live::new(scrub);
+        spawn(scrub::run(comparison.clone(), scrub.clone()));
+        Views { shards, stops, comparison, censuses: Censuses::new(member.clone()), scrub, problems }
     }
 
     /// The problems of the views that this node maintains.

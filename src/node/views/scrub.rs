@@ -17,7 +17,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use trivet_base::catalog::TableEntry;
-use trivet_base::runtime::{Instant, random_u64, sleep};
+use trivet_base::runtime::{Instant, Live, random_u64, sleep};
 use trivet_base::types::{Reason, Result, ShardId, TableId};
 use trivet_shard::Shard;
 
@@ -48,14 +48,16 @@ impl Default for ScrubOptions {
     }
 }
 
-/// Compares views until the node stops.
-pub async fn run(comparison: Arc<Comparison>, options: ScrubOptions) {
-    if options.percent > 0 {
-        comparison.member.life().run_until_stopping(go_round(&comparison, options)).await;
-    }
+/// Compares views until the node stops. New options cancel the current comparison and begin a new schedule.
+pub async fn run(comparison: Arc<Comparison>, options: Live<ScrubOptions>) {
+    let rounds = options.restart_on_change(|options| go_round(&comparison, options));
+    comparison.member.life().run_until_stopping(rounds).await;
 }
 
 async fn go_round(comparison: &Comparison, options: ScrubOptions) {
+    if options.percent == 0 {
+        return;
+    }
     let member = &comparison.member;
     let mut due: HashMap<ShardId, Instant> = HashMap::new();
     let mut shares: HashMap<TableId, u32> = HashMap::new();

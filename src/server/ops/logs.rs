@@ -5,11 +5,13 @@
 //! hundreds of times. Debug and trace events are compiled out of release builds.
 
 use std::io;
+use std::sync::OnceLock;
 
 use serde::{Deserialize, Serialize};
-use tracing_subscriber::EnvFilter;
 use tracing_subscriber::filter::LevelFilter;
 use tracing_subscriber::fmt::MakeWriter;
+use tracing_subscriber::layer::SubscriberExt;
+use tracing_subscriber::{EnvFilter, Layer, Registry, reload};
 
 use super::log_targets::{PublicPaths, translate};
 
@@ -33,17 +35,49 @@ pub enum Format {
 const QUIET: &str = "h2=warn,hyper=warn,tonic=warn,tower=warn,openraft=error,openraft::raft=off,\
                      openraft::core::heartbeat::worker=off";
 
+/// The level that the log was started with, and the handle that replaces its filter.
+static INSTALLED: OnceLock<(String, reload::Handle<EnvFilter, Registry>)> = OnceLock::new();
+
 /// Checks a log level or filter. Returns what is wrong with it.
 pub fn check(level: &str) -> Result<(), String> {
     filter(level).map(|_| ())
 }
 
+/// Checks that each part of a filter is `LEVEL` or `MODULE=LEVEL`. So a mistyped level cannot silence all nodes, and no
+/// node has to compile a pattern.
+pub(crate) fn check_strictly(level: &str) -> Result<(), String> {
+    let is_level = |word: &str| !word.is_empty() && word.parse::<LevelFilter>().is_ok();
+    let is_module = |word: &str| word.chars().all(|c| c.is_ascii_alphanumeric() || "_:".contains(c));
+    let is_valid =
+        |part: &str| part.split_once('=').map_or(is_level(part), |(name, to)| is_module(name) && is_level(to));
+    match level.split(',').find(|part| !is_valid(part)) {
+        Some(part) => Err(format!("`{part}` is not a log level: write error, warn or info, or MODULE=LEVEL")),
+        None => Ok(()),
+    }
+}
+
+/// The level with which [`install`] has started the log.
+pub(crate) fn first_level() -> Option<String> {
+    INSTALLED.get().map(|(level, _)| level.clone())
+}
+
+/// Changes the level of the log to a checked one. Has no effect unless [`install`] has started the log.
+pub(crate) fn set_level(level: &str) {
+    if let (Some((_, handle)), Ok(filter)) = (INSTALLED.get(), filter(level))
+        && let Err(error) = handle.reload(filter)
+    {
+        tracing::warn!(%error, "the log level cannot be changed: restart the node");
+    }
+}
+
 /// Starts to send the log of this process to standard error. Only the first call has an effect, so several nodes in one
 /// test process share one log.
 pub fn install(level: &str, format: Format) -> Result<(), String> {
-    let filter = filter(level)?;
+    let (filter, handle) = reload::Layer::new(filter(level)?);
     // After the first call, tracing rejects the new subscriber and keeps the first one, as intended.
-    let _ = tracing::subscriber::set_global_default(subscriber(filter, format, io::stderr));
+    if tracing::subscriber::set_global_default(subscriber(filter, format, io::stderr)).is_ok() {
+        INSTALLED.get_or_init(|| (level.to_owned(), handle));
+    }
     if let Some(word) = level.split(',').find(|part| is_mistyped(part)) {
         tracing::warn!("`{word}` is not a log level, so the level is info: write error, warn or info, or MODULE=LEVEL");
     }
@@ -67,18 +101,20 @@ fn filter(level: &str) -> Result<EnvFilter, String> {
     parsed.map_err(|error| format!("`{level}` is not a log level or filter: {error}"))
 }
 
-fn subscriber<W>(filter: EnvFilter, format: Format, writer: W) -> Box<dyn tracing::Subscriber + Send + Sync>
+fn subscriber<F, W>(filter: F, format: Format, writer: W) -> Box<dyn tracing::Subscriber + Send + Sync>
 where
+    F: Layer<Registry> + Send + Sync,
     W: for<'a> MakeWriter<'a> + Send + Sync + 'static,
 {
-    let lines = tracing_subscriber::fmt().with_env_filter(filter).with_writer(writer).with_ansi(false);
+    let filtered = Registry::default().with(filter);
+    let lines = tracing_subscriber::fmt::layer().with_writer(writer).with_ansi(false);
     // The report of a failed write would go to the same closed pipe, and panic.
     let lines = lines.log_internal_errors(false);
     match format {
-        Format::Text => Box::new(lines.map_event_format(PublicPaths).finish()),
+        Format::Text => Box::new(filtered.with(lines.map_event_format(PublicPaths))),
         Format::Json => {
             let lines = lines.json().flatten_event(true).with_current_span(false).with_span_list(false);
-            Box::new(lines.map_event_format(PublicPaths).finish())
+            Box::new(filtered.with(lines.map_event_format(PublicPaths)))
         }
     }
 }
