@@ -17,7 +17,7 @@
 //! | create the missing object first | UNKNOWN_TABLE, UNKNOWN_NODE, UNKNOWN_SHARD, UNKNOWN_DOCUMENT | NOT_FOUND |
 //! | fetch the topology or read again, then retry | WRONG_EPOCH, CONFLICT, KEY_LOCKED | ABORTED |
 //! | slow down, free disk space | OVERLOADED, RATE_LIMITED, DISK_FULL | RESOURCE_EXHAUSTED |
-//! | ask the operator | REFUSED_BY_RULE, PERMISSION_DENIED | PERMISSION_DENIED |
+//! | ask the operator | REFUSED_BY_RULE, PERMISSION_DENIED, APPROVAL_REQUIRED | PERMISSION_DENIED |
 //! | log in, or renew the token or certificate | UNAUTHENTICATED | UNAUTHENTICATED |
 //! | allow more time | DEADLINE_EXCEEDED | DEADLINE_EXCEEDED |
 //! | repeat with the same request id | RESULT_UNDETERMINED | UNKNOWN |
@@ -94,7 +94,7 @@ pub fn code(reason: Reason) -> Code {
         Reason::UnknownTable | Reason::UnknownNode | Reason::UnknownShard | Reason::UnknownDocument => Code::NotFound,
         Reason::WrongEpoch | Reason::Conflict | Reason::KeyLocked => Code::Aborted,
         Reason::Overloaded | Reason::RateLimited | Reason::DiskFull => Code::ResourceExhausted,
-        Reason::RefusedByRule | Reason::PermissionDenied => Code::PermissionDenied,
+        Reason::RefusedByRule | Reason::PermissionDenied | Reason::ApprovalRequired => Code::PermissionDenied,
         Reason::Unauthenticated => Code::Unauthenticated,
         Reason::DeadlineExceeded => Code::DeadlineExceeded,
         Reason::ResultUndetermined => Code::Unknown,

@@ -9,6 +9,7 @@
 
 mod change;
 mod grant;
+mod plan;
 mod policy;
 mod principal;
 #[cfg(test)]
@@ -16,5 +17,6 @@ mod tests;
 
 pub use change::{PolicyChange, check_name};
 pub use grant::{Grant, Right, built_in_roles, matches};
+pub use plan::{Approvals, Plan, PlanProgress, PlanStep, Proposer};
 pub use policy::{Credential, Policy, Role, Settings, Token, User};
 pub use principal::{Keys, Need, Principal};

@@ -1,4 +1,5 @@
 //! The rows that store the [`Policy`]: `access/settings`, `access/role/…`, `access/user/…` and `access/token/…`.
+//! The [`Approvals`] are in `access/approvals`, `access/plan/…` and `access/progress/…`.
 
 use std::collections::BTreeMap;
 
@@ -6,31 +7,40 @@ use bytes::Bytes;
 use serde::de::DeserializeOwned;
 
 use super::rows::{RowKey, decode_row};
-use crate::access::Policy;
+use crate::access::{Approvals, Plan, PlanProgress, Policy, Role, Token, User};
 use crate::types::{Response, Result};
 
 /// The value that clients read instead of a row with a hash.
 const HIDDEN: Bytes = Bytes::from_static(br#"{"hidden":true}"#);
 
-/// Applies a changed row to the policy. `path` is the key without `access/`.
-pub(super) fn set(policy: &mut Policy, key: &RowKey, path: &str, value: Option<&[u8]>) -> Result<()> {
+/// Applies a changed row to the policy or the approvals. `path` is the key without `access/`.
+pub(super) fn set(
+    policy: &mut Policy,
+    approvals: &mut Approvals,
+    key: &RowKey,
+    path: &str,
+    value: Option<&[u8]>,
+) -> Result<()> {
     fn entry<T: DeserializeOwned>(
-        all: &mut BTreeMap<String, T>,
+        all: &mut BTreeMap<String, impl From<T>>,
         key: &RowKey,
         name: &str,
         value: Option<&[u8]>,
     ) -> Result<()> {
         match value {
-            Some(value) => all.insert(name.to_owned(), decode_row(key, value)?),
+            Some(value) => all.insert(name.to_owned(), decode_row::<T>(key, value)?.into()),
             None => all.remove(name),
         };
         Ok(())
     }
     match path.split_once('/').unwrap_or((path, "")) {
         ("settings", _) => policy.settings = value.map(|value| decode_row(key, value)).transpose()?.unwrap_or_default(),
-        ("role", name) => entry(&mut policy.roles, key, name, value)?,
-        ("user", name) => entry(&mut policy.users, key, name, value)?,
-        ("token", name) => entry(&mut policy.tokens, key, name, value)?,
+        ("role", name) => entry::<Role>(&mut policy.roles, key, name, value)?,
+        ("user", name) => entry::<User>(&mut policy.users, key, name, value)?,
+        ("token", name) => entry::<Token>(&mut policy.tokens, key, name, value)?,
+        ("approvals", _) => approvals.on = value.map(|value| decode_row(key, value)).transpose()?.unwrap_or_default(),
+        ("plan", id) => entry::<Plan>(&mut approvals.plans, key, id, value)?,
+        ("progress", id) => entry::<PlanProgress>(&mut approvals.progress, key, id, value)?,
         _ => {}
     }
     Ok(())

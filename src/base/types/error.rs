@@ -159,6 +159,8 @@ reasons! {
     PreconditionFailed = 61, "PRECONDITION_FAILED", Invalid;
     /// A unique key already belongs to a document with different content.
     KeyTaken = 62, "KEY_TAKEN", Invalid;
+    /// The change needs the approval of another user.
+    ApprovalRequired = 63, "APPROVAL_REQUIRED", Invalid;
     /// Stored bytes failed their checksum.
     Corruption = 50, "CORRUPTION", Corrupt;
     /// An internal error of the program or the machine.

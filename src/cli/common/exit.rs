@@ -78,6 +78,7 @@ impl From<Error> for Stop {
             (Reason::ReadOnlyTable | Reason::RefusedByRule | Reason::Unauthenticated | Reason::PermissionDenied, _) => {
                 Exit::Denied
             }
+            (Reason::ApprovalRequired, _) => Exit::Denied,
             (Reason::PreconditionFailed, _) => Exit::NotFound,
             (_, Kind::NotFound) => Exit::NotFound,
             (_, Kind::Invalid | Kind::Corrupt | Kind::Internal) => Exit::Error,
@@ -130,7 +131,10 @@ mod tests {
             "NOT_LEADER WRONG_EPOCH SHARD_NOT_HERE NO_QUORUM TOO_STALE OVERLOADED NOT_READY DEADLINE_EXCEEDED \
              RESULT_UNDETERMINED DISK_FULL VIEW_BEHIND RATE_LIMITED KEY_LOCKED SOURCE_BEHIND CONFLICT"
         );
-        assert_eq!(of(Exit::Denied), "READ_ONLY_TABLE REFUSED_BY_RULE UNAUTHENTICATED PERMISSION_DENIED");
+        assert_eq!(
+            of(Exit::Denied),
+            "READ_ONLY_TABLE REFUSED_BY_RULE UNAUTHENTICATED PERMISSION_DENIED APPROVAL_REQUIRED"
+        );
     }
 
     #[test]

@@ -1,16 +1,16 @@
-//! The subcommands of `trivet auth`: whoami, callers, enforce, relax, audit.
+//! The subcommands of `trivet auth`: whoami, callers, enforce, relax, approvals, audit.
 
 use std::time::Duration;
 
 use clap::Subcommand;
 use trivet_wire::access::{AccessChange, AuditedTables};
 
-use super::{all, change, list};
+use super::{all, approvals, change, list};
 use crate::common::exit::{Ended, Exit};
 use crate::common::global::Global;
 use crate::common::time;
 
-/// Turn authentication on and off, and choose what the audit log records.
+/// Turn authentication and approvals on and off, and choose what the audit log records.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Verb {
     /// Shows the identity of this command, and whether the cluster enforces authentication.
@@ -31,6 +31,14 @@ pub enum Verb {
     /// Makes all nodes admit callers without an identity, with all rights except `users`.
     #[command(after_help = "Example:\n  trivet auth relax --cert tls")]
     Relax,
+    /// Shows or sets whether changes need the approval of a second user.
+    ///
+    /// This covers tables, views, rules, links, settings, roles, users and tokens, and turning approvals off.
+    #[command(after_help = "Example:\n  trivet auth approvals on")]
+    Approvals {
+        /// The new mode [default: show the current one]
+        mode: Option<approvals::Mode>,
+    },
     /// Shows or sets the tables whose writes the audit log records, with keys but without values.
     #[command(after_help = "Examples:\n  trivet auth audit --writes 'orders*,prices'\n  trivet auth audit --no-writes")]
     Audit {
@@ -59,6 +67,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         Verb::Callers { last } => callers(last, global).await,
         Verb::Enforce => change(global, AccessChange::Enforce(true), "authentication is enforced").await,
         Verb::Relax => change(global, AccessChange::Enforce(false), "callers without an identity are admitted").await,
+        Verb::Approvals { mode } => approvals::set(mode, global).await,
         Verb::Audit { writes, no_writes: false } if writes.is_empty() => {
             list(global, ["tables"], all(global).await?.audited.into_iter().map(|pattern| [pattern.into()]))
         }

@@ -1,8 +1,9 @@
-//! The commands of a secured cluster: `cert`, `role`, `user`, `token`, `auth`, `login` and `logout`.
+//! The commands of a secured cluster: `cert`, `role`, `user`, `token`, `auth`, `approve`, `plan`, `login` and `logout`.
 //!
 //! No command takes a secret as an argument, because other users of the machine can see arguments. Passwords come from
 //! the terminal or from a file. Tokens come from the environment, from a file, or from the last login (`common::identity`).
 
+pub mod approvals;
 pub mod auth;
 pub mod cert;
 pub mod login;

@@ -4,7 +4,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use serde_json::{Value, json};
-use trivet_base::access::{Credential, Need, Principal};
+use trivet_base::access::{Credential, Need, Principal, Proposer};
 use trivet_base::catalog::Directory;
 use trivet_base::types::{Error, Reason, Request, Result, Transaction, Verb, percent_encoded};
 
@@ -174,6 +174,16 @@ impl Permit {
         self.inspect(|caller| (caller.name != name).then(|| name.clone()))?
     }
 
+    /// The caller as plans name it. `None` for a node, and for a caller without a valid identity.
+    pub fn proposer(&self) -> Option<Proposer> {
+        self.inspect(|caller| match self.credential.as_ref().ok()? {
+            Credential::Token { name, .. } if caller.name != name => Some(Proposer::User(caller.name.to_owned())),
+            Credential::Token { name, .. } => Some(Proposer::Program(format!("token:{name}"))),
+            Credential::Certificate(name) => Some(Proposer::Program(format!("certificate:{name}"))),
+            Credential::Node | Credential::Anonymous => None,
+        })?
+    }
+
     /// Writes to the audit log before a call takes effect. If that fails, only a caller with a node certificate may
     /// continue, so that an operator can repair the cluster.
     ///
@@ -191,7 +201,8 @@ impl Permit {
     /// Records an error if it denies access.
     #[cold]
     pub fn deny(&self, error: &Error, mut details: Value) {
-        if matches!(error.reason, Reason::Unauthenticated | Reason::PermissionDenied | Reason::RateLimited) {
+        use Reason::{ApprovalRequired, PermissionDenied, RateLimited, Unauthenticated};
+        if matches!(error.reason, Unauthenticated | PermissionDenied | RateLimited | ApprovalRequired) {
             ::metrics::counter!(DENIED).increment(1);
             self.keeper.audit.note_denial(self.keeper.member.clock().wall_ms(), || {
                 details["error"] = error.to_string().into();
@@ -200,7 +211,8 @@ impl Permit {
         }
     }
 
-    fn is_node(&self) -> bool {
+    /// Whether the caller has a node certificate.
+    pub fn is_node(&self) -> bool {
         matches!(self.credential, Ok(Credential::Node))
     }
 

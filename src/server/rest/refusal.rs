@@ -59,7 +59,7 @@ fn status(reason: Reason) -> StatusCode {
     use Reason::*;
     match (reason, reason.kind()) {
         (Unauthenticated, _) => StatusCode::UNAUTHORIZED,
-        (PermissionDenied | RefusedByRule, _) => StatusCode::FORBIDDEN,
+        (PermissionDenied | RefusedByRule | ApprovalRequired, _) => StatusCode::FORBIDDEN,
         (TableExists | TableInUse | ReadOnlyTable | KeyTaken | NodeIdTaken, _) => StatusCode::CONFLICT,
         (NotAnInteger | NotADocument | NotEnoughNodes | ClocksApart, _) => StatusCode::CONFLICT,
         (HistoryTrimmed | CursorTrimmed | RequestExpired, _) => StatusCode::GONE,

@@ -1,5 +1,6 @@
 //! Clusters with TLS and authentication, and a harness for them.
 
+mod approvals;
 mod audit;
 mod backups;
 mod capture;

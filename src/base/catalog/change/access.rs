@@ -18,6 +18,9 @@ pub fn change_access(directory: &Directory, change: PolicyChange, now_ms: u64) -
         let text = format!("users, roles and tokens need {}: run `trivet cluster upgrade` first", Level::ACCESS);
         return Err(Error::invalid(text));
     }
+    if change == PolicyChange::Enforce(false) && directory.approvals().on {
+        return Err(Error::invalid("approvals need callers with an identity: run `trivet auth approvals off` first"));
+    }
     let old = directory.policy();
     let new = old.changed(change, now_ms)?;
     if new == *old {

@@ -3,8 +3,13 @@
 //! `methods` has one decision for each method, and a method without one cannot be called. If the decision depends on
 //! the request, the guard reads the message itself. Only `kv` and `pipeline` check their own requests, which are too
 //! frequent to be decoded twice. `visible` removes from responses what the caller may not see.
+//!
+//! `plans` refuses the changes that lack an approval. `steps` says which requests need one, and `fields` prints them.
 
+pub mod fields;
 mod methods;
+pub mod plans;
+pub mod steps;
 pub mod visible;
 
 use std::sync::Arc;
@@ -15,6 +20,7 @@ use axum::extract::{Request, State};
 use axum::http::header::AUTHORIZATION;
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::Response;
+use http_body_util::BodyExt;
 use serde_json::json;
 use tonic::Status;
 use trivet_base::runtime::{random_u64, timeout};
@@ -24,6 +30,7 @@ use trivet_node::security::{Gatekeeper, Permit};
 use trivet_wire::{error_of_status, to_status};
 
 use self::methods::{Decision, RECORDED_MAX, Scope};
+use self::plans::Clearance;
 use super::explain::unknown_service;
 use super::parts::Caller;
 
@@ -75,7 +82,7 @@ impl Guard {
                     let directory = self.node.directory();
                     permit.check(|caller| check(&Scope { caller, directory: &directory }, message.clone()))
                 };
-                change = match checked() {
+                let described = match checked() {
                     // The catalog cache may be outdated, or still empty after a restart.
                     Err(error) if error.reason == Reason::UnknownTable => {
                         self.node.member().catch_up_with_catalog(self.node.clock().now() + CATALOG_TIMEOUT).await?;
@@ -83,18 +90,40 @@ impl Guard {
                     }
                     first => first?,
                 };
+                change = described.map(|described| (described, message));
             }
         }
-        let Some(change) = change else { return Ok(next.run(request).await) };
+        let Some((change, message)) = change else { return Ok(next.run(request).await) };
+        let step = match Box::pin(plans::clear(&self.node, &permit, method, &message)).await? {
+            Clearance::Exempt => None,
+            Clearance::Started(step) => Some(step),
+            Clearance::Repeated => return Ok(empty_response()),
+        };
 
         let (id, shown) = (format!("{:016x}", random_u64()), change.chars().take(RECORDED_MAX).collect::<String>());
-        permit.record("change", json!({ "id": id, "request": shown, "whole": shown == change })).await?;
+        let mut record = json!({ "id": id, "request": shown, "whole": shown == change });
+        if let Some(step) = &step {
+            record["approval"] = step.record.clone();
+        }
+        permit.record("change", record).await?;
         let response = next.run(request).await;
         // A unary call that fails has its status in the headers.
         let error = Status::from_header_map(response.headers()).map(|status| error_of_status(&status, true));
-        permit.note("outcome", json!({ "id": id, "outcome": error.map_or("OK", |error| error.reason.as_str()) }));
+        let outcome = error.as_ref().map_or("OK", |error| error.reason.as_str());
+        permit.note("outcome", json!({ "id": id, "outcome": outcome }));
+        if let Some(step) = step {
+            Box::pin(step.finish(&self.node, error.as_ref())).await;
+        }
         Ok(response)
     }
+}
+
+/// The successful response of a unary call, with a message without fields.
+fn empty_response() -> Response {
+    let (mut head, ()) = Status::ok("").into_http::<()>().into_parts();
+    let status = head.headers.remove(Status::GRPC_STATUS).map(|ok| (Status::GRPC_STATUS, ok));
+    let body = Body::from(vec![0_u8; 5]).with_trailers(std::future::ready(Some(Ok(status.into_iter().collect()))));
+    Response::from_parts(head, Body::new(body))
 }
 
 /// Returns the only message of a request, and leaves the same bytes in the request.

@@ -29,7 +29,7 @@ _KNOWN: tuple[tuple[type[Error], Kind, str], ...] = (
     (errors.Unavailable, "back off", "KEY_LOCKED"),
     (errors.Overloaded, "back off", "OVERLOADED"),
     (errors.RateLimited, "back off", "RATE_LIMITED"),
-    (errors.Denied, "invalid", "PERMISSION_DENIED REFUSED_BY_RULE"),
+    (errors.Denied, "invalid", "PERMISSION_DENIED REFUSED_BY_RULE APPROVAL_REQUIRED"),
     (errors.Unauthenticated, "invalid", "UNAUTHENTICATED"),
     (errors.Undetermined, "undetermined", "RESULT_UNDETERMINED"),
     (errors.Corrupt, "corrupt", "CORRUPTION"),
