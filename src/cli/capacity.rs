@@ -9,8 +9,8 @@ use crate::common::global::Global;
 
 /// Shows the processor time and disk that are left, and whether the cluster survives the loss of any node or zone.
 ///
-/// It survives if every shard keeps a quorum, no node needs over 80 % of its processor time at the present load, and the
-/// lost replicas fit on the other disks. The command also shows when the disks will be full, and how many nodes the
+/// It survives if every shard keeps a quorum, no node needs over 80 % of its processor time at the present load, and
+/// the lost replicas fit on the other disks. The command also shows when the disks will be full, and how many nodes the
 /// cluster needs.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:\n  trivet cluster capacity\n  trivet cluster capacity --check --json")]

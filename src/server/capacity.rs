@@ -1,7 +1,7 @@
 //! Reads the system for the capacity report, and shows the report as metrics.
 //!
-//! Only the leader of the catalog shows values. The other nodes show NaN, which `max` and `min` in Prometheus skip. A zero
-//! would make an autoscaler remove nodes.
+//! Only the leader of the catalog shows values. The other nodes show NaN, which `max` and `min` in Prometheus skip. A
+//! zero would make an autoscaler remove nodes.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::os::unix::fs::MetadataExt;

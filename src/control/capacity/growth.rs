@@ -1,9 +1,10 @@
 //! Forecasts when a disk will be full, from its free space during the last hours.
 //!
-//! Free space follows a saw-tooth: writes and running compactions take space, and finished compactions return it. So the
-//! history is cut into [`PARTS`], and only the *peak* of each part counts. The growth is the median of the slopes
+//! Free space follows a saw-tooth: writes and running compactions take space, and finished compactions return it. So
+//! the history is cut into [`PARTS`], and only the *peak* of each part counts. The growth is the median of the slopes
 //! between neighbouring peaks, which ignores a single import or a dropped table. The disk is full when the *dips* reach
-//! zero. The last hour gets a forecast of its own once its peaks lie below all older dips, so sudden growth shows early.
+//! zero. The last hour gets a forecast of its own once its peaks lie below all older dips, so sudden growth shows
+//! early.
 //!
 //! Out of scope: a cycle that is longer than one part looks like growth while the free space falls.
 

@@ -1,7 +1,8 @@
 //! Builds the capacity report from an inventory.
 //!
-//! The verdicts use the same numbers as the list of nodes. A node that is too busy or full *now* fails every loss that it
-//! outlives, even if the loss would relieve it. A known reason to fail counts even while some measurements are missing.
+//! The verdicts use the same numbers as the list of nodes. A node that is too busy or full *now* fails every loss that
+//! it outlives, even if the loss would relieve it. A known reason to fail counts even while some measurements are
+//! missing.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -77,7 +77,8 @@ pub fn needed(inventory: &Inventory, peak: f64, lacks_disk: bool) -> Option<(usi
 pub struct Needs(VecDeque<(Duration, u32)>);
 
 impl Needs {
-    /// Records the present need, and returns the recommendation that follows `current`. An unknown need changes nothing.
+    /// Records the present need, and returns the recommendation that follows `current`. An unknown need changes
+    /// nothing.
     pub fn recommend(&mut self, now: Duration, current: u32, needed: Option<u32>) -> u32 {
         self.0.push_back((now, needed.unwrap_or(current)));
         while self.0.get(1).is_some_and(|(at, _)| *at + FALL_AFTER <= now) {
