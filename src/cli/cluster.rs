@@ -8,6 +8,7 @@ use trivet_base::runtime::{Clock, sleep};
 use trivet_base::types::{Error, Level, Reason};
 use trivet_wire::admin::{ClusterStatus, LevelReport};
 
+use super::capacity::{self, Capacity};
 use super::render::{self, PauseAction};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
@@ -21,8 +22,10 @@ const WAIT_STEP: Duration = Duration::from_millis(200);
 pub enum Verb {
     Status(Status),
     Balance(Balance),
+    Capacity(Capacity),
     Pause(Pause),
     Resume(Resume),
+    Settings(crate::settings::Settings),
     Upgrade(Upgrade),
 }
 
@@ -83,8 +86,10 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
     match verb {
         Verb::Status(args) => status(&args, global).await,
         Verb::Balance(args) => balance(&args, global).await,
+        Verb::Capacity(args) => capacity::run(&args, global).await,
         Verb::Pause(args) => set_balancing(PauseAction::Pause, args.dry_run, global).await,
         Verb::Resume(args) => set_balancing(PauseAction::Resume, args.dry_run, global).await,
+        Verb::Settings(args) => crate::settings::run(args, global).await,
         Verb::Upgrade(args) => upgrade(args.dry_run, global).await,
     }
 }
