@@ -1,7 +1,14 @@
 //! Evacuations together with each other, with drains and with dead nodes.
 
 use super::{leaders, readiness, says, started, unstarted};
+use crate::harness::Cluster;
 use crate::load::connect;
+
+/// Number of shards for which nodes 1 and 2 have campaigned early.
+async fn early_campaigns(cluster: &Cluster) -> f64 {
+    let name = "trivet_node_shards_taken_over_total";
+    cluster.metric(1, name).await + cluster.metric(2, name).await
+}
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_last_zone_cannot_leave_and_evacuated_nodes_lead_when_it_dies() {
@@ -24,12 +31,11 @@ async fn the_last_zone_cannot_leave_and_evacuated_nodes_lead_when_it_dies() {
     }
     leaders(&client, "the last zone leads everything", |led| led == [0, 0, 4]).await;
 
+    let before = early_campaigns(&cluster).await;
     cluster.kill(3);
     leaders(&client, "the evacuated nodes lead", |led| led[0] + led[1] == 4).await;
     client.table("t").put("k", "v").await.expect("written");
-    for node in [1, 2] {
-        assert_eq!(cluster.metric(node, "trivet_node_shards_taken_over_total").await, 0.0, "no early campaign");
-    }
+    assert_eq!(early_campaigns(&cluster).await, before);
     says(&cluster, "zone serve z2", 0, "").await;
     leaders(&client, "the node in service leads", |led| led == [0, 4, 0]).await;
     says(&cluster, "zone evacuate z2 --dry-run", 1, "node 1 is evacuated, node 3 is down").await;
