@@ -77,13 +77,14 @@ async fn the_log_the_slow_log_traces_and_the_stop_delay_follow_their_settings() 
 #[tokio::test(flavor = "multi_thread")]
 async fn splits_carriers_and_background_checks_follow_their_settings() {
     let off = "carriers.gather_after_ms=0 views.scrub_percent=0 checks.replicas_percent=0 checks.canary_every_ms=0";
-    let cluster = configured(1, off).await;
+    // Only files count for the size of a shard, so the rows must exceed the write buffer by more than `split.mb`.
+    let cluster = configured(1, &format!("{off} write_buffer_mb=4")).await;
     cluster.create_hash_table("t", 2).await;
     cluster.create_hash_table("large", 1).await;
     let file = cluster.root().join("view.toml");
     std::fs::write(&file, VIEW).expect("written");
     cluster.trivet(&["view", "create", &file.to_string_lossy()]).ok();
-    fill(&cluster, "large", 3).await;
+    fill(&cluster, "large", 6).await;
     assert_eq!(cluster.shards("large").await.len(), 1);
 
     let rounds = ["trivet_view_scrubs_total", "trivet_checks_store_passes_total", "trivet_canaries_total"];
