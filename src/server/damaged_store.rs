@@ -37,6 +37,8 @@ const NOTE: &str = "DAMAGED";
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// Timeout of the request to one member.
 const ASK_TIMEOUT: Duration = Duration::from_secs(8);
+/// How long the last tasks of a stopped node may keep its store open.
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long a starting node asks. After a crash, its shards need some seconds to elect other leaders.
 const START_TIMEOUT: Duration = Duration::from_secs(10);
 /// A node that had to start with its damaged store runs at least this long before it stops again.
@@ -140,11 +142,16 @@ async fn ask(peers: &Peers, addresses: &[String]) -> Result<(), String> {
 pub(super) async fn replace_if_permitted(config: &Config) -> Result<(), Error> {
     let store = config.data.join(STORE);
     let Some(note) = Note::read(&store).filter(|note| note.node == config.id) else { return Ok(()) };
-    // If the store is still open, the start reports that.
-    let lock = File::open(store.join("LOCK")).ok();
-    let Some(_lock) = lock.filter(|file| flock(file, FlockOperation::NonBlockingLockExclusive).is_ok()) else {
+    // If the store cannot be locked, the start reports that.
+    let Ok(lock) = File::open(store.join("LOCK")) else { return Ok(()) };
+    let closed = timeout(CLOSE_TIMEOUT, async {
+        while flock(&lock, FlockOperation::NonBlockingLockExclusive).is_err() {
+            sleep(LOOK_EVERY).await;
+        }
+    });
+    if closed.await.is_none() {
         return Ok(());
-    };
+    }
     let clock = Clock::steady();
     let tls = config.security(&clock)?.map(|security| security.certificates.outgoing().clone());
     let credentials = tls.map(Into::into).unwrap_or_default();

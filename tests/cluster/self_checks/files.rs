@@ -49,13 +49,14 @@ pub async fn flip_in_file(cluster: &mut Cluster) {
 async fn a_store_with_a_flipped_bit_is_replaced_once_every_shard_can_do_without_it() {
     let mut cluster = Cluster::of(3).await;
     flip_in_file(&mut cluster).await;
-    run(&cluster, "table create pairs --hash --shards 3 --replication 2");
+    assert_eq!(cluster.stop(2), 0);
 
     check_often(&cluster);
-    reports(&cluster, "REPLICA_DAMAGED", "has no majority of undamaged voters").await;
+    reports(&cluster, "REPLICA_DAMAGED", "on node 2 is not healthy").await;
+    run(&cluster, "put t needs-both-nodes v");
     assert!(!cluster.node(3).directory.join("store.damaged").exists());
 
-    run(&cluster, "table drop pairs --yes");
+    cluster.start(2);
     gets_a_new_store(&cluster).await;
     cluster.checksums_equal("t").await;
     assert_eq!(cluster.stop(3), 0, "the process still handles signals");

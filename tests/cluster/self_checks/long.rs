@@ -51,7 +51,7 @@ async fn expiry_transactions_splits_merges_and_crashes_cause_no_difference() {
         let load = cluster.spawn(&load.split(' ').collect::<Vec<_>>());
         run(&cluster, "put emptied k v");
         run(&cluster, "put t brief v --ttl 1s");
-        run(&cluster, &format!("shard split {} --wait 60s", cluster.shards("t").await[0].id));
+        run(&cluster, &format!("shard split {}", cluster.shards("t").await[0].id));
         reaches(&cluster, SHARD_PASSES, total(&cluster, SHARD_PASSES).await + 10.0).await;
         let halves = cluster.shards("t").await;
         run(&cluster, &format!("shard merge {} {} --wait 60s", halves[0].id, halves[1].id));

@@ -1,5 +1,7 @@
 //! Rows that differ between replicas, although their files are intact.
 
+use trivet::wire::proto::v1::TransferLeaderRequest;
+
 use super::{DAMAGE_FOUND, REPAIRS, check_often, flip_in_rows, reaches, reports, run, total};
 use crate::harness::{Cluster, eventually, get_any, put};
 use crate::load::Load;
@@ -88,12 +90,16 @@ async fn a_damaged_replica_is_isolated_but_kept_while_the_other_two_differ() {
     let (leader, shard) = cluster.leader("t", "a").await;
     assert_ne!(leader, 3);
     eventually("the leadership cannot return", || async {
-        let said = cluster.trivet(&["shard", "transfer", &shard.to_string(), "--to", "3"]).said();
-        if said.contains("is damaged") { Ok(()) } else { Err(said) }
+        match cluster.cluster(1).transfer_leader(TransferLeaderRequest { shard, to_node: 3 }).await {
+            Err(refusal) if refusal.message().contains("is damaged") => Ok(()),
+            other => Err(format!("{other:?}")),
+        }
     })
     .await;
     assert_eq!((total(&cluster, DAMAGE_FOUND).await, total(&cluster, REPAIRS).await), (1.0, 0.0));
 
+    // The setting of the cluster overrides this one, also while the node starts.
+    cluster.node_mut(3).settings.push("checks.replicas_percent=0".to_owned());
     cluster.crash(3);
     reports(&cluster, "REPLICA_DAMAGED", "node 3").await;
     assert_eq!(cluster.metric(3, DAMAGE_FOUND).await, 0.0, "the node has remembered the damage");
