@@ -1,7 +1,7 @@
 //! Changes that need the approval of a second user.
 
 use trivet_base::types::{Error, Result};
-use trivet_wire::proto::v1::{ListPlansResponse, PlanInfo, ProposedStep};
+use trivet_wire::proto::v1::{ListPlansResponse, PlanInfo, ProposeRequest, ProposedStep};
 
 use super::admin::Admin;
 
@@ -17,8 +17,16 @@ impl Admin {
     ///
     /// Errors: `INVALID_REQUEST` if approvals are off, or if no step needs approval.
     pub async fn propose(&self, steps: Vec<ProposedStep>) -> Result<PlanInfo> {
-        let steps = &steps;
-        self.ask(None, |node, until| async move { node.propose(steps, until).await }).await
+        let request = &ProposeRequest { steps, check_only: false };
+        self.ask(None, |node, until| async move { node.propose(request, until).await }).await
+    }
+
+    /// Checks that the caller has every approval that these calls need. Stores nothing.
+    ///
+    /// Errors: `APPROVAL_REQUIRED`; `INVALID_REQUEST` without TLS.
+    pub async fn check_approved(&self, steps: Vec<ProposedStep>) -> Result<()> {
+        let request = &ProposeRequest { steps, check_only: true };
+        self.ask(None, |node, until| async move { node.propose(request, until).await }).await.map(drop)
     }
 
     /// Returns whether approvals are on, and the plans that this caller may see, each with its first step.

@@ -90,16 +90,18 @@ use trivet_base::access::Policy;
 use trivet_base::catalog::NodeState;
 use trivet_base::runtime::{Instant, Task, spawn};
 use trivet_base::types::{
-    Error, Link, LinkAction, LinkReport, NodeId, Problem, Result, RuleSet, ShardDescriptor, ShardId, TableId, ZoneChange, ZoneReport,
+    Error, Link, LinkAction, LinkReport, NodeId, Problem, Result, RuleSet, ShardDescriptor, ShardId, TableId,
+    ZoneChange, ZoneReport,
 };
 use trivet_node::Node;
 use trivet_node::peers::ask::{Answers, Question, decode, reply};
 use trivet_node::security::Permit;
 use trivet_wire::access::{AccessChange, AccessList, CallersResponse, IssuedToken, LoginRequest};
 use trivet_wire::admin::{
-    AccessEntry, BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, ProbeReport, Renaming,
-    RulesChange, RulesPreview, RulesReport, SettingsChange, SettingsOutcome, SettingsReport, ShardDetails, SlowCalls, SlowEntry, SplitPoint, SplitReport, TableChange,
-    TableDetails, TableLoads, Topology, ViewDetails, ViewVerification,
+    AccessEntry, BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView,
+    ProbeReport, Renaming, RulesChange, RulesPreview, RulesReport, SettingsChange, SettingsOutcome, SettingsReport,
+    ShardDetails, SlowCalls, SlowEntry, SplitPoint, SplitReport, TableChange, TableDetails, TableLoads, Topology,
+    ViewDetails, ViewVerification,
 };
 use trivet_wire::proto::v1::{CatalogObject, ExpectedObject};
 
@@ -143,7 +145,8 @@ impl Control {
         let writer = Arc::new(CatalogWriter::new(node.clone()));
         let balancer = Arc::new(Balancer::new(writer.clone(), started));
         let capacity = Capacity::new(node.clone());
-        let control = Arc::new(Control { node, started, writer, balancer, capacity, duties: parking_lot::Mutex::default() });
+        let control =
+            Arc::new(Control { node, started, writer, balancer, capacity, duties: parking_lot::Mutex::default() });
         // The node and its `Control` now refer to each other, until `Node::stop` drops this reference.
         control.node.set_control(control.clone());
         *control.duties.lock() = vec![
@@ -421,6 +424,16 @@ impl Control {
     /// Errors: `UNKNOWN_TABLE`; `INVALID_REQUEST`, also if no runner permits the link.
     pub fn create_link<'a>(&'a self, name: &'a str, link: Link) -> BoxFuture<'a, Result<bool>> {
         Box::pin(links::create_link(&self.node, name, link))
+    }
+
+    /// Fails as [`Control::create_link`] would after the earlier changes. Changes nothing.
+    pub fn check_link<'a>(
+        &'a self,
+        name: &'a str,
+        link: Link,
+        earlier: trivet_wire::proto::v1::EarlierChanges,
+    ) -> BoxFuture<'a, Result<()>> {
+        Box::pin(links::dry_run::check(&self.node, name, link, earlier))
     }
 
     /// Records an action for a link, and waits until the nodes that respond know it. The runner acts afterwards.

@@ -47,6 +47,7 @@ pub fn find(directory: &Directory, kind: ObjectKind, name: &str) -> Option<Catal
             let next = directory.table_by_name(&name_of_next(name));
             if let Some(next) = next.filter(|next| replaced_by(next) == Some(entry.descriptor.id)) {
                 object.replaced = definition_of(&entry.descriptor).to_string();
+                object.replaced_paused = entry.descriptor.view.as_ref().is_some_and(|view| view.paused);
                 entry = next;
             }
             (object.id, object.shards) = (entry.descriptor.id.0.into(), entry.shards.len() as u32);

@@ -6,9 +6,10 @@ use trivet_wire::admin::SHARDS_MAX;
 use trivet_wire::proto::v1::{CatalogObject, ObjectKind};
 
 use super::file::is_internal;
+use crate::common::leftovers::is_leftover;
 use crate::common::time::{parse_time_ms, show_duration_ms, show_time_ms};
 
-/// A file with these objects, except the tables that the cluster and the queues create by themselves.
+/// A file with these objects, except the tables that the cluster, queues and restores create by themselves.
 pub fn file(objects: &[CatalogObject]) -> String {
     let mut text = String::new();
     for object in objects {
@@ -21,7 +22,7 @@ pub fn file(objects: &[CatalogObject]) -> String {
                 continue;
             }
             ObjectKind::Unspecified => continue,
-            ObjectKind::Table | ObjectKind::View if is_internal(name) => continue,
+            ObjectKind::Table | ObjectKind::View if is_internal(name) || is_leftover(name) => continue,
             ObjectKind::Table if name.starts_with(QUEUE_TABLE_PREFIX) => continue,
             ObjectKind::Table | ObjectKind::View if fields.get("partitioning") != Some(&json!("range")) => {
                 fields.insert("shards".into(), object.shards.min(SHARDS_MAX).into());

@@ -59,7 +59,7 @@ pub struct WrittenRule {
     pub lasts: Option<String>,
 }
 
-#[derive(Deserialize)]
+#[derive(Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Row {
     pub table: Name,
@@ -84,7 +84,7 @@ struct Sections {
 struct TableFields {
     partitioning: Partitioning,
     group_delimiter: Option<String>,
-    shards: u32,
+    shards: Option<u32>,
     split: Vec<String>,
     replication: Option<i64>,
     history: Option<String>,
@@ -232,6 +232,9 @@ fn check_name(table: &str) -> Result<()> {
 
 fn table(name: &str, fields: TableFields) -> Result<Table> {
     check_name(name)?;
+    if fields.shards == Some(0) {
+        return Err(Error::invalid("`shards` is at least 1: omit it to let the cluster decide"));
+    }
     let partitioning = match fields.partitioning {
         Partitioning::Hash => v1::Partitioning::Hash,
         Partitioning::Range => v1::Partitioning::Range,
@@ -239,7 +242,7 @@ fn table(name: &str, fields: TableFields) -> Result<Table> {
     let request = v1::CreateTableRequest {
         name: name.to_owned(),
         partitioning: partitioning.into(),
-        shards: fields.shards,
+        shards: fields.shards.unwrap_or(0),
         split_points: fields.split.into_iter().map(Into::into).collect(),
         group_delimiter: fields.group_delimiter,
         replication: voters(fields.replication)?,

@@ -4,15 +4,17 @@ use std::collections::BTreeMap;
 
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
-use trivet_base::types::{Level, Link};
+use trivet_base::types::{Level, Link, LinkState};
+use trivet_client::Admin;
 use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{ChangeLinkRequest, CreateLinkRequest, LinkAction, ObjectKind};
 
+use super::file::Name;
 use super::plan::Plan;
 use crate::common::exit::{Ended, Stop};
 
-/// Drops and creates links. All drops come first, because a new link may need the table or the folder of an old one.
-pub fn links(plan: &mut Plan<'_>) -> Ended<()> {
+/// Drops links. This comes early, because an old link can prevent a new link or the time to live of its table.
+pub fn drops(plan: &mut Plan<'_>) -> Ended<()> {
     let (mut dropped, stored) = (plan.pruned(ObjectKind::Link, &plan.file.links), stored(plan)?);
     for (place, link) in &plan.file.links {
         let name = place.get_ref();
@@ -32,6 +34,30 @@ pub fn links(plan: &mut Plan<'_>) -> Ended<()> {
         let request = Request::ChangeLink(ChangeLinkRequest { name, action: LinkAction::Drop.into() });
         plan.add(expected, request).loses("the link loses its position and its dead letters");
     }
+    Ok(())
+}
+
+/// Warns of the stopped links of the file that the plan keeps.
+pub async fn warn_of_stops(plan: &mut Plan<'_>, admin: &Admin) {
+    let is_kept = |place: &&Name| plan.object(ObjectKind::Link, place.get_ref()).is_some();
+    let kept: Vec<&Name> = plan.file.links.keys().filter(is_kept).collect();
+    if kept.is_empty() {
+        return;
+    }
+    let reports = admin.links().await.unwrap_or_else(|error| {
+        plan.warnings.push(format!("cannot check whether the links run ({error}); see `trivet link list`"));
+        Vec::new()
+    });
+    for report in reports.into_iter().filter(|report| report.status.state == LinkState::Stopped) {
+        if let Some(place) = kept.iter().find(|place| *place.get_ref() == report.name) {
+            let why = report.status.error.unwrap_or_default();
+            plan.warn(place, format!("the link {place} has stopped: {why}; see `trivet link describe {place}`"));
+        }
+    }
+}
+
+/// Creates links.
+pub fn creations(plan: &mut Plan<'_>) -> Ended<()> {
     for (place, link) in &plan.file.links {
         let name = place.get_ref();
         if plan.object(ObjectKind::Link, name).is_some() {
@@ -39,6 +65,10 @@ pub fn links(plan: &mut Plan<'_>) -> Ended<()> {
         }
         if let Err(error) = plan.options.level.require(Level::LINKS, "links") {
             plan.refuse(place, error.message);
+        }
+        let table: Value = plan.read(ObjectKind::Table, link.table())?.unwrap_or_default();
+        if link.is_source() && table["ttl"].as_str().is_some_and(|ttl| ttl != "never") {
+            plan.refuse(place, format!("a link cannot feed {}, which has a `ttl`: remove it", link.table()));
         }
         let expected =
             vec![plan.change(ObjectKind::Link, name, Some(&json!(link))), plan.need_table(place, link.table())];

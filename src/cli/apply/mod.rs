@@ -1,13 +1,15 @@
 //! `trivet apply`: brings the cluster to the state that a file declares.
 //!
 //! `file` reads the file, and one call lists the objects of the cluster. `settings`, `tables`, `links`, `rows`, `rules`
-//! and `roles` compare the two, and add steps to a `plan`. `show` describes the steps, and `steps` sends them. Each is an
-//! ordinary request with the condition that its objects are still as the plan saw them. `export` writes a file.
+//! and `roles` compare the two, and add steps to a `plan`. `show` describes the steps, `rehearsal` checks them, and
+//! `steps` sends them. Each is an ordinary request with the condition that its objects are still as the plan saw them.
+//! `export` writes a file.
 
 mod export;
 mod file;
 mod links;
 mod plan;
+mod rehearsal;
 mod roles;
 mod rows;
 mod rules;
@@ -21,7 +23,7 @@ use std::path::PathBuf;
 use serde_json::{Value, json};
 use trivet_base::runtime::Clock;
 use trivet_client::Client;
-use trivet_wire::proto::v1::{ListObjectsResponse, ObjectKind, ProposedStep};
+use trivet_wire::proto::v1::{ListObjectsResponse, ObjectKind};
 
 use self::file::Declared;
 use self::plan::{Options, Plan};
@@ -81,7 +83,9 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     let file = file.map_err(|why| Stop::error(why).about(path.display()))?;
     let client = global.connect().await?;
     let options = Options { prune: args.prune, switches: args.switches, level: client.level(), now_ms };
-    let plan = make_plan(&file, options, &client, global).await?;
+    let list = client.admin().objects().await?;
+    let has_tls = list.tls;
+    let mut plan = make_plan(&file, list, options, &client, global).await?;
     plan.warnings.iter().for_each(|warning| eprintln!("warning: {warning}"));
     plan.obstacles.iter().for_each(|obstacle| eprintln!("trivet: {}: {obstacle}", path.display()));
 
@@ -92,20 +96,33 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         return preview(&plan, "the cluster differs from the file", Exit::Mismatch, global);
     } else if is_blocked {
         return summarize(&plan, 0, "nothing done", global).map(|()| Exit::Error);
-    } else if args.dry_run {
-        return preview(&plan, &format!("{number}; nothing done (--dry-run)"), Exit::Ok, global);
-    } else if !args.yes && !args.propose && plan.steps.iter().any(|step| step.destroys) {
+    }
+    let runs = !args.dry_run && !args.propose;
+    if runs && !args.yes && plan.steps.iter().any(|step| step.destroys) {
         preview(&plan, &format!("{number}; nothing done"), Exit::Usage, global)?;
         return Err(Stop::usage("a step causes a loss; add --yes to confirm"));
     }
-    steps::rehearse(&plan.steps, &client).await?;
-    if args.propose {
-        let calls = plan.steps.iter().filter_map(|step| step.of_catalog()?.call());
-        let calls = calls.map(|(method, request)| ProposedStep { method: method.into(), request });
-        return report_proposed(global, &client.admin().propose(calls.collect()).await?);
+    let mut checked = rehearsal::rehearse(&plan.steps, &client).await;
+    if checked.is_ok() && runs && has_tls {
+        checked = rehearsal::check_approvals(&plan.steps, &client).await;
+    }
+    plan.obstacles.extend(checked.as_ref().err().map(|stop| stop.message.clone()));
+    if args.dry_run {
+        preview(&plan, &format!("{number}; nothing done (--dry-run)"), Exit::Ok, global)?;
+        return checked.map(|()| Exit::Ok);
+    } else if args.propose {
+        checked?;
+        let proposed = client.admin().propose(rehearsal::calls(&plan.steps)).await?;
+        let diff: String = plan.steps.iter().map(show::text).collect();
+        if global.json() {
+            diff.lines().for_each(|line| eprintln!("{line}"));
+        } else {
+            say_text!("{diff}");
+        }
+        return report_proposed(global, &proposed);
     }
     let mut done = 0;
-    let ended = steps::run(&plan.steps, &mut done, &client, global).await;
+    let ended = if checked.is_ok() { steps::run(&plan.steps, &mut done, &client, global).await } else { checked };
     if ended.is_ok() || global.json() {
         summarize(&plan, done, &format!("{number} done"), global)?;
     }
@@ -113,9 +130,14 @@ pub async fn run(args: Args, global: &Global) -> Ended {
 }
 
 /// Plans all steps. Rules and roles come late, because they could refuse the other steps.
-async fn make_plan<'a>(file: &'a Declared, options: Options, client: &Client, global: &Global) -> Ended<Plan<'a>> {
+async fn make_plan<'a>(
+    file: &'a Declared,
+    list: ListObjectsResponse,
+    options: Options,
+    client: &Client,
+    global: &Global,
+) -> Ended<Plan<'a>> {
     let admin = client.admin();
-    let list = admin.objects().await?;
     check_access(file, &list)?;
     let hidden = hidden(&list).filter(|_| options.prune);
     let mut plan = Plan::new(file, list.objects, options);
@@ -124,14 +146,19 @@ async fn make_plan<'a>(file: &'a Declared, options: Options, client: &Client, gl
         plan.warnings.push("the file declares nothing".to_owned());
     }
     settings::settings(&mut plan, &admin).await?;
+    links::drops(&mut plan)?;
+    links::warn_of_stops(&mut plan, &admin).await;
     tables::tables(&mut plan)?;
+    tables::warn_of_zones(&mut plan, &admin).await?;
     tables::views(&mut plan)?;
-    links::links(&mut plan)?;
-    rows::rows(&mut plan, client, global).await?;
+    links::creations(&mut plan)?;
+    let unread = rows::rows(&mut plan, client, global).await?;
     tables::prune_views(&mut plan);
     rules::rules(&mut plan)?;
     roles::prune_roles(&mut plan, &admin).await?;
-    roles::roles(&mut plan)?;
+    roles::grants(&mut plan)?;
+    rows::unread_rows(&mut plan, unread)?;
+    roles::revokes(&mut plan)?;
     Ok(plan)
 }
 

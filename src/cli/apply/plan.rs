@@ -13,8 +13,9 @@ use trivet_base::types::{Level, Versioned};
 use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{self, CatalogObject, ExpectedObject, ObjectKind};
 
-use super::file::{Declared, Name, is_internal};
+use super::file::{Declared, Name, Row, is_internal};
 use crate::common::exit::{Ended, Stop};
+use crate::common::leftovers::is_leftover;
 
 /// What a step sends to the cluster.
 pub enum Action {
@@ -22,6 +23,8 @@ pub enum Action {
     Catalog(Box<v1::Step>),
     /// A put, if the row still has the version of `old`.
     Row { table: String, key: String, old: Option<Versioned>, value: Bytes },
+    /// A read of a row that the plan could not read, and a put if it differs.
+    UnreadRow(Row),
 }
 
 pub struct Step {
@@ -48,8 +51,18 @@ impl Step {
     pub fn of_catalog(&self) -> Option<&v1::Step> {
         match &self.action {
             Action::Catalog(step) => Some(step),
-            Action::Row { .. } => None,
+            Action::Row { .. } | Action::UnreadRow(_) => None,
         }
+    }
+
+    /// The request of a change of the catalog.
+    pub fn request(&self) -> Option<&Request> {
+        self.of_catalog()?.request.as_ref()
+    }
+
+    /// Whether the step changes rules or roles, and so can end a refusal.
+    pub fn changes_access(&self) -> bool {
+        matches!(self.request(), Some(Request::ApplyRules(_) | Request::ChangeAccess(_)))
     }
 }
 
@@ -84,6 +97,11 @@ impl<'a> Plan<'a> {
         self.objects.get(&(kind, name.to_owned()))
     }
 
+    /// Whether a step so far creates this table. Such a table has no id yet.
+    pub fn creates_table(&self, name: &str) -> bool {
+        self.object(ObjectKind::Table, name).is_some_and(|table| table.id == 0)
+    }
+
     /// The definition of an object after the steps so far.
     pub fn read<T: DeserializeOwned>(&self, kind: ObjectKind, name: &str) -> Ended<Option<T>> {
         let read = self.object(kind, name).map(|object| serde_json::from_str(&object.definition)).transpose();
@@ -99,7 +117,8 @@ impl<'a> Plan<'a> {
 
     /// The objects of a kind that the plan must drop.
     pub fn pruned<T>(&self, kind: ObjectKind, declared: &BTreeMap<Name, T>) -> Vec<String> {
-        let names = self.names(kind).filter(|name| kind != ObjectKind::View || !is_internal(name));
+        let names =
+            self.names(kind).filter(|name| kind != ObjectKind::View || !(is_internal(name) || is_leftover(name)));
         names.filter(|name| self.options.prune && !declared.contains_key(name.as_str())).cloned().collect()
     }
 

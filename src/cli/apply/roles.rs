@@ -1,7 +1,7 @@
-//! Plans the steps for roles. A role gets its new rights before it loses the old ones, so that no call fails which both
-//! definitions allow.
+//! Plans the steps for roles. All roles get their new rights before any loses an old one, so that no call fails which
+//! both the old and the new roles allow.
 
-use trivet_base::access::{Grant, Policy, PolicyChange};
+use trivet_base::access::{Grant, Policy, PolicyChange, Right};
 use trivet_client::Admin;
 use trivet_wire::access::{AccessChange, RoleInfo};
 use trivet_wire::admin::role_definition;
@@ -12,8 +12,8 @@ use super::file::RoleFields;
 use super::plan::{Plan, Step};
 use crate::common::exit::Ended;
 
-/// Creates and changes roles.
-pub fn roles(plan: &mut Plan<'_>) -> Ended<()> {
+/// Creates roles, and grants rights.
+pub fn grants(plan: &mut Plan<'_>) -> Ended<()> {
     for (place, desired) in &plan.file.roles {
         let name = place.get_ref();
         let info = |grants: &[Grant]| RoleInfo { name: name.clone(), grants: grants.iter().map(Into::into).collect() };
@@ -21,16 +21,29 @@ pub fn roles(plan: &mut Plan<'_>) -> Ended<()> {
             add(plan, name, Some(desired), AccessChange::CreateRole(info(desired)));
             continue;
         };
-        let (granted, revoked) = (without(desired, &old), without(&old, desired));
+        let granted = without(desired, &old);
         if !granted.is_empty() {
             match Policy::default().changed(PolicyChange::CreateRole(name.clone(), [&old[..], &granted].concat()), 0) {
                 Ok(both) => _ = add(plan, name, Some(&both.roles[name].grants), AccessChange::Grant(info(&granted))),
                 Err(error) => plan.refuse(place, format!("role {name}: {}: remove the old ones first", error.message)),
             }
         }
-        if !revoked.is_empty() {
-            add(plan, name, Some(desired), AccessChange::Revoke(info(&revoked)));
-        }
+    }
+    Ok(())
+}
+
+/// Revokes rights. The roles that lose `users` come last, because the caller needs that right for each step.
+pub fn revokes(plan: &mut Plan<'_>) -> Ended<()> {
+    let mut all = Vec::new();
+    for (place, desired) in &plan.file.roles {
+        let old = plan.read(ObjectKind::Role, place.get_ref())?.map(RoleFields::grants).unwrap_or_default();
+        all.push((place.get_ref(), desired, without(&old, desired)));
+    }
+    all.retain(|(_, _, revoked)| !revoked.is_empty());
+    all.sort_by_key(|(_, _, revoked)| revoked.iter().any(|grant| grant.allow.contains(&Right::Users)));
+    for (name, desired, revoked) in all {
+        let info = RoleInfo { name: name.clone(), grants: revoked.iter().map(Into::into).collect() };
+        add(plan, name, Some(desired), AccessChange::Revoke(info));
     }
     Ok(())
 }

@@ -1,21 +1,26 @@
 //! Plans the steps for rows, with one read for each table.
+//!
+//! A bad rule or role may refuse that read. It must not block the file that corrects it, so such rows are compared later.
 
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use trivet_base::types::{self, Operation, Write};
+use trivet_base::types::{self, Error, Operation, Reason, Write};
 use trivet_client::Client;
 use trivet_wire::proto::v1::ObjectKind;
 
 use super::file::Row;
 use super::links;
-use super::plan::{Action, Plan};
+use super::plan::{Action, Plan, Step};
 use crate::common::exit::{Ended, Stop};
 use crate::common::global::Global;
 use crate::common::limits::DryRun;
 
-/// Puts the rows whose values differ.
-pub async fn rows(plan: &mut Plan<'_>, client: &Client, global: &Global) -> Ended<()> {
+/// The next step for a row that stays refused.
+pub const REFUSAL_ADVICE: &str = "correct the rule or the role, or remove the row from the file";
+
+/// Puts the rows whose values differ. Returns the rows whose read was refused.
+pub async fn rows(plan: &mut Plan<'_>, client: &Client, global: &Global) -> Ended<Vec<(Row, Error)>> {
     let (mut by_table, mut limits) = (BTreeMap::<&str, Vec<&Row>>::new(), DryRun::new(global));
     for row in &plan.file.rows {
         let action = types::Action::Put { value: row.text().into(), ttl_ms: None };
@@ -23,7 +28,7 @@ pub async fn rows(plan: &mut Plan<'_>, client: &Client, global: &Global) -> Ende
         limits.check(write).await.map_err(|stop| Stop::error(plan.file.at(&row.table, stop.message)))?;
         by_table.entry(row.table.get_ref()).or_default().push(row);
     }
-    let links = links::stored(plan)?;
+    let (links, mut unread) = (links::stored(plan)?, Vec::new());
     for (table, rows) in by_table {
         plan.need_table(&rows[0].table, table);
         if let Some((name, _)) = links.iter().find(|(_, (link, _))| link.is_source() && link.table() == table) {
@@ -32,7 +37,13 @@ pub async fn rows(plan: &mut Plan<'_>, client: &Client, global: &Global) -> Ende
         // A table that the plan creates has no id yet.
         let stored = if plan.object(ObjectKind::Table, table).is_some_and(|table| table.id != 0) {
             let keys: Vec<Bytes> = rows.iter().map(|row| row.key.clone().into()).collect();
-            client.table(table).batch_get(&keys).await?.into_iter().map(|answer| answer.body).collect()
+            match client.table(table).batch_get(&keys).await {
+                Err(error) if is_refusal(&error) => {
+                    unread.extend(rows.into_iter().map(|row| (row.clone(), error.clone())));
+                    continue;
+                }
+                answers => answers?.into_iter().map(|answer| answer.body).collect(),
+            }
         } else {
             vec![None; rows.len()]
         };
@@ -42,5 +53,24 @@ pub async fn rows(plan: &mut Plan<'_>, client: &Client, global: &Global) -> Ende
             }
         }
     }
+    Ok(unread)
+}
+
+/// Adds the steps for rows whose read was refused. Fails unless an earlier step can end the refusal.
+pub fn unread_rows(plan: &mut Plan<'_>, unread: Vec<(Row, Error)>) -> Ended<()> {
+    for (row, error) in unread {
+        let subject = format!("cannot read row {} {}", row.table, row.key);
+        if !plan.steps.iter().any(Step::changes_access) {
+            let stop = Stop::from(error).about(plan.file.at(&row.table, subject));
+            return Err(Stop { message: format!("{}\n{REFUSAL_ADVICE}", stop.message), ..stop });
+        }
+        plan.warn(&row.table, format!("{subject} ({error}); a run compares it after it has changed rules and roles"));
+        plan.push(Action::UnreadRow(row));
+    }
     Ok(())
+}
+
+/// Whether a rule or a missing right has caused the error.
+pub fn is_refusal(error: &Error) -> bool {
+    matches!(error.reason, Reason::RefusedByRule | Reason::RateLimited | Reason::PermissionDenied)
 }

@@ -18,12 +18,16 @@ struct Change {
 }
 
 fn changes(step: &Step) -> Vec<Change> {
+    let field = |value: &[u8]| {
+        let document = serde_json::from_slice(value).ok().filter(|it: &Value| !it.is_string());
+        Map::from_iter([("value".to_owned(), document.unwrap_or_else(|| show(value).into()))])
+    };
     match &step.action {
+        Action::UnreadRow(row) => {
+            let (name, after) = (format!("{} {}", row.table, row.key), field(row.text().as_bytes()));
+            vec![Change { action: "set", kind: "row", name, before: Map::new(), after }]
+        }
         Action::Row { table, key, old, value } => {
-            let field = |value: &[u8]| {
-                let document = serde_json::from_slice(value).ok().filter(|it: &Value| !it.is_string());
-                Map::from_iter([("value".to_owned(), document.unwrap_or_else(|| show(value).into()))])
-            };
             let before = old.as_ref().map(|old| field(&old.value)).unwrap_or_default();
             let action = if old.is_some() { "change" } else { "create" };
             vec![Change { action, kind: "row", name: format!("{table} {key}"), before, after: field(value) }]

@@ -1,55 +1,59 @@
 //! Sends the steps of a plan to the cluster.
 //!
-//! The command keeps no state. After a failure or a kill, the next run plans the differences that are left.
+//! The command keeps no state. After a failure or a kill, the next run plans the differences that are left. A row that a
+//! rule or a role refuses waits for the later steps, which may correct that rule or role.
 
-use trivet_base::types::{Error, Reason, Result, Test};
+use std::collections::VecDeque;
+use std::time::Duration;
+
+use bytes::Bytes;
+use trivet_base::runtime::sleep;
+use trivet_base::types::{Error, Reason, Result, Test, Versioned};
 use trivet_client::Client;
-use trivet_wire::proto::v1;
 use trivet_wire::proto::v1::step::Request;
 
 use super::plan::{Action, Step};
+use super::rows::{REFUSAL_ADVICE, is_refusal};
 use super::show;
 use crate::common::exit::{Ended, Stop};
 use crate::common::global::Global;
 use crate::link::check_start;
 
-/// Has the cluster check the changes of tables before any step runs. They depend on its nodes and its feature level.
-pub async fn rehearse(steps: &[Step], client: &Client) -> Ended<()> {
-    for step in steps {
-        let mut request = step.of_catalog().and_then(|step| step.request.clone());
-        match &mut request {
-            Some(Request::CreateTable(request)) => request.dry_run = true,
-            Some(Request::AlterTable(request)) => request.dry_run = true,
-            _ => continue,
-        }
-        // Another run may just have created the table. The conditions of the step decide about that.
-        if let Err(error) = client.admin().run_step(&v1::Step { expected: Vec::new(), request }).await
-            && error.reason != Reason::TableExists
-        {
-            return Err(Stop::from(error).about(format!("cannot {}", show::title(step))));
-        }
-    }
-    Ok(())
-}
+/// How often a run repeats refused rows, while the nodes learn its rules and roles.
+const RETRIES_MAX: usize = 10;
+/// The time before each of these attempts.
+const RETRY_PAUSE: Duration = Duration::from_millis(200);
 
-/// Runs the steps in their order, until one fails. Counts the finished ones in `done`.
+/// Runs the steps, until one fails. Counts the finished ones in `done`.
 pub async fn run(steps: &[Step], done: &mut usize, client: &Client, global: &Global) -> Ended<()> {
-    for step in steps {
-        send(&step.action, client).await.map_err(|error| {
-            let advice = match error.reason {
-                Reason::ApprovalRequired => "request the approval with `trivet apply FILE --propose`",
-                _ => "the next run plans the rest",
-            };
+    let (mut left, mut client): (VecDeque<&Step>, _) = (steps.iter().collect(), client.clone());
+    let mut retries = if steps.iter().any(Step::changes_access) { RETRIES_MAX } else { 0 };
+    while let Some(step) = left.pop_front() {
+        let Err(error) = send(&step.action, &client).await else {
+            *done += 1;
+            if !global.json() {
+                say_text!("{}", show::text(step));
+            }
+            continue;
+        };
+        let is_refused_row = step.of_catalog().is_none() && is_refusal(&error);
+        if is_refused_row && left.iter().any(|later| later.changes_access()) {
+            left.push_back(step);
+        } else if is_refused_row && retries > 0 {
+            retries -= 1;
+            sleep(RETRY_PAUSE).await;
+            // A client refuses calls by the rules that it knows.
+            client = global.connect().await?;
+            left.push_front(step);
+        } else {
+            let advice = if is_refused_row { REFUSAL_ADVICE } else { "the next run plans the rest" };
             let stop = Stop::from(error).about(format!("cannot {}", show::title(step)));
-            Stop { message: format!("{}\nsteps done: {done} of {}; {advice}", stop.message, steps.len()), ..stop }
-        })?;
-        *done += 1;
-        if !global.json() {
-            say_text!("{}", show::text(step));
+            let message = format!("{}\nsteps done: {done} of {}; {advice}", stop.message, steps.len());
+            return Err(Stop { message, ..stop });
         }
     }
-    for step in steps.iter().filter_map(Step::of_catalog) {
-        if let Some(Request::CreateLink(link)) = &step.request {
+    for step in steps {
+        if let Some(Request::CreateLink(link)) = step.request() {
             check_start(&link.name, global).await?;
         }
     }
@@ -59,15 +63,24 @@ pub async fn run(steps: &[Step], done: &mut usize, client: &Client, global: &Glo
 async fn send(action: &Action, client: &Client) -> Result<()> {
     match action {
         Action::Catalog(step) => client.admin().run_step(step).await,
-        Action::Row { table, key, old, value } => {
-            let (table, test) =
-                (client.table(&**table), old.as_ref().map_or(Test::Absent, |old| Test::Version(old.timestamp)));
-            if table.compare_and_swap(key.clone(), test, Some(value.clone())).await?.body.applied
-                || table.get(key.clone()).await?.body.is_some_and(|row| row.value == value)
-            {
-                return Ok(());
+        Action::Row { table, key, old, value } => put(client, table, key, old.as_ref(), value).await,
+        Action::UnreadRow(row) => {
+            let table = row.table.get_ref().as_str();
+            match client.table(table).get(row.key.clone()).await?.body {
+                Some(old) if row.equals(&old.value) => Ok(()),
+                old => put(client, table, &row.key, old.as_ref(), &row.text().into()).await,
             }
-            Err(Error::new(Reason::PreconditionFailed, "the row has changed since the plan was made: plan again"))
         }
     }
+}
+
+/// Writes a row if it still has the version of `old`.
+async fn put(client: &Client, table: &str, key: &str, old: Option<&Versioned>, value: &Bytes) -> Result<()> {
+    let (table, test) = (client.table(table), old.map_or(Test::Absent, |old| Test::Version(old.timestamp)));
+    if table.compare_and_swap(key.to_owned(), test, Some(value.clone())).await?.body.applied
+        || table.get(key.to_owned()).await?.body.is_some_and(|row| row.value == value)
+    {
+        return Ok(());
+    }
+    Err(Error::new(Reason::PreconditionFailed, "the row has changed since the plan was made: plan again"))
 }

@@ -6,6 +6,7 @@ use serde::Deserialize;
 use serde_json::Value;
 use trivet_base::catalog::change::{REPLICATION_DEFAULT, name_of_next};
 use trivet_base::types::Edition;
+use trivet_client::Admin;
 use trivet_projection::Definition;
 use trivet_wire::admin::{table_definition, view_definition};
 use trivet_wire::proto::v1::step::Request;
@@ -54,6 +55,22 @@ pub fn tables(plan: &mut Plan<'_>) -> Ended<()> {
     Ok(())
 }
 
+/// Warns of zones without a node. The cluster accepts them, and places the read replicas elsewhere.
+pub async fn warn_of_zones(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
+    let tables = plan.file.tables.iter();
+    let zones: Vec<_> = tables.filter_map(|(place, it)| Some((place, it.new.read_replica_zone.as_ref()?))).collect();
+    if zones.is_empty() {
+        return Ok(());
+    }
+    let nodes = admin.topology().await?.nodes;
+    for (place, zone) in zones {
+        if !nodes.iter().any(|node| node.zone == *zone) {
+            plan.warn(place, format!("no node is in the zone {zone}; `trivet zone list` shows the zones"));
+        }
+    }
+    Ok(())
+}
+
 /// Creates, alters and replaces views.
 pub fn views(plan: &mut Plan<'_>) -> Ended<()> {
     for (place, view) in &plan.file.views {
@@ -65,24 +82,34 @@ pub fn views(plan: &mut Plan<'_>) -> Ended<()> {
         };
         let with_settings = |old: &Value| view_definition(&old.to_string(), view.replication, view.history_ms);
         let object = plan.object(ObjectKind::View, name).cloned().unwrap_or_default();
-        let mut is_replaced = !object.replaced.is_empty();
+        let (mut is_replaced, mut is_paused) = (!object.replaced.is_empty(), object.paused);
         if !derives_alike(&old, &view.definition) || old != with_settings(&old) {
+            if is_replaced {
+                // A new replacement begins paused only if the view that serves is paused.
+                is_paused = object.replaced_paused;
+            }
             abort_replacement(plan, name);
             old = plan.read(ObjectKind::View, name)?.unwrap_or(old);
             let request = v1::AlterTableRequest { name: name.clone(), ..Default::default() };
             alter(plan, ObjectKind::View, &old, &with_settings(&old), request)?;
             is_replaced = !derives_alike(&old, &view.definition);
-            if is_replaced {
+            if is_replaced && object.paused && !is_paused {
+                let next = name_of_next(name);
+                plan.refuse(
+                    place,
+                    format!("{next} is paused, and a new definition would start it: resume or drop it first"),
+                );
+            } else if is_replaced {
                 create_view(plan, place, view, &desired, true);
             }
         }
-        if object.paused && is_replaced {
+        if is_paused && is_replaced {
             let next = name_of_next(name);
             plan.warn(
                 place,
                 format!("the new definition of the view {name} is paused; `trivet view resume {next}` builds it"),
             );
-        } else if object.paused {
+        } else if is_paused {
             plan.warn(place, format!("the view {name} stays paused"));
         }
     }
@@ -165,10 +192,16 @@ fn create_view(plan: &mut Plan<'_>, place: &Name, view: &View, desired: &Value, 
         dry_run: false,
         replace,
     };
+    let empty = sources.iter().find(|source| replace && plan.creates_table(source));
     let step = plan.add(expected, Request::CreateView(request));
     step.causes(format!("reads all rows of {}", sources.join(", ")));
     if replace {
         step.causes("the old view serves until the new one is ready");
+    }
+    if let Some(table) = empty {
+        step.loses(&format!(
+            "the view then reads the new, empty table {table}; if a table was renamed, correct the file"
+        ));
     }
 }
 

@@ -15,6 +15,7 @@ pub mod global;
 #[doc(hidden)]
 pub mod golden;
 pub mod identity;
+pub mod leftovers;
 pub mod limits;
 pub mod signals;
 pub mod supervisor;

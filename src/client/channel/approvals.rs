@@ -25,9 +25,9 @@ impl Connection {
     }
 
     /// Stores a plan.
-    pub(crate) async fn propose(&self, steps: &[v1::ProposedStep], deadline: Instant) -> Result<v1::PlanInfo> {
+    pub(crate) async fn propose(&self, request: &v1::ProposeRequest, deadline: Instant) -> Result<v1::PlanInfo> {
         let (mut service, timeout) = self.approval(deadline).await?;
-        plain(service.propose(timed(v1::ProposeRequest { steps: steps.into() }, timeout)).await, CallKind::Read)
+        plain(service.propose(timed(request.clone(), timeout)).await, CallKind::Read)
     }
 
     /// Returns one plan, or all if the id is empty.

@@ -7,6 +7,7 @@
 //! Runners are ordinary clients, so that table may contain anything. It may also be unavailable, so no request for it
 //! runs during a change of the catalog.
 
+pub mod dry_run;
 pub mod duty;
 mod offers;
 mod problems;

@@ -2,6 +2,7 @@
 //!
 //! `guard` has admitted the caller. The rights for a plan are those for its steps, which this service checks.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use tonic::{Extensions, Request, Response, Status};
@@ -16,6 +17,7 @@ use trivet_wire::proto::v1::{self, approval_server};
 
 use super::deadline::Effect;
 use super::edge::Edge;
+use super::guard::effects::effects_of;
 use super::guard::fields::{escaped, lines_of};
 use super::guard::plans::{self, record_of, require_rights};
 use super::guard::steps::step_of;
@@ -85,6 +87,9 @@ impl Call {
     }
 
     async fn propose(&self, asked: &v1::ProposeRequest) -> Result<v1::PlanInfo> {
+        if asked.check_only && (self.permit.is_node() || !self.node.directory().approvals().on) {
+            return Ok(v1::PlanInfo::default());
+        }
         if asked.steps.len() > PLAN_STEPS_MAX {
             return Err(Error::invalid(format!("a plan has at most {PLAN_STEPS_MAX} steps: propose it in parts")));
         }
@@ -92,12 +97,16 @@ impl Call {
         for proposed in &asked.steps {
             steps.extend(step_of(&proposed.method, &proposed.request, self.now_ms())?.map(|(step, _)| step));
         }
-        if steps.is_empty() {
+        if steps.is_empty() && !asked.check_only {
             return Err(Error::invalid("no step needs approval: make the change without a proposal"));
         }
         self.permit.check(|caller| require_rights(caller, &self.node.directory(), &steps))?;
+        if asked.check_only {
+            return plans::require_approved(&self.node, &self.permit, steps).map(|()| v1::PlanInfo::default());
+        }
         let id = plans::propose(&self.node, &self.permit, steps).await?;
-        whole(&self.node.directory().plan(&id, self.now_ms())?)
+        let directory = self.node.directory();
+        whole(&directory.plan(&id, self.now_ms())?, &directory)
     }
 
     fn list(&self, id: &str) -> Result<v1::ListPlansResponse> {
@@ -107,7 +116,7 @@ impl Call {
             all.retain(|current| self.permit.inspect(|caller| self.sees(caller, &directory, current)) == Some(Ok(())));
             all.iter().map(|current| outline(current, 1)).collect()
         } else {
-            vec![whole(&self.visible(&directory, id)?)?]
+            vec![whole(&self.visible(&directory, id)?, &directory)?]
         };
         Ok(v1::ListPlansResponse { on: directory.approvals().on, plans })
     }
@@ -126,7 +135,7 @@ impl Call {
         let directory = self.node.directory();
         let approved = directory.plan(id, self.now_ms())?;
         self.permit.note("approved", record_of(&approved));
-        whole(&approved)
+        whole(&approved, &directory)
     }
 
     async fn withdraw(&self, id: &str) -> Result<v1::WithdrawResponse> {
@@ -175,11 +184,17 @@ fn outline(current: &CurrentPlan<'_>, steps_max: usize) -> v1::PlanInfo {
     }
 }
 
-/// A plan with all fields of all steps.
-fn whole(current: &CurrentPlan<'_>) -> Result<v1::PlanInfo> {
+/// A plan with all fields of all steps, and the effects of those that can still run.
+fn whole(current: &CurrentPlan<'_>, directory: &Directory) -> Result<v1::PlanInfo> {
     let mut info = outline(current, usize::MAX);
+    let (is_open, mut changed) = (current.state().is_open(), BTreeSet::<&String>::new());
     for (shown, step) in info.steps.iter_mut().zip(&current.plan.steps) {
         shown.details = lines_of(step)?;
+        if is_open && !shown.used {
+            let is_next = step.objects.iter().all(|object| !changed.contains(object));
+            shown.details.extend(effects_of(step, directory, is_next)?);
+            changed.extend(&step.objects);
+        }
     }
     Ok(info)
 }

@@ -27,6 +27,10 @@ impl link_server::Link for Links {
     async fn create_link(&self, request: Request<v1::CreateLinkRequest>) -> Answered<v1::CreateLinkResponse> {
         let (metadata, _, request) = request.into_parts();
         let create = async |control: &Control| {
+            if let Some(earlier) = request.dry_run.clone() {
+                control.check_link(&request.name, request.link()?, earlier).await?;
+                return Ok(v1::CreateLinkResponse { created: false });
+            }
             Ok(v1::CreateLinkResponse { created: control.create_link(&request.name, request.link()?).await? })
         };
         self.0.administer(&metadata, Effect::Change, create).await

@@ -17,7 +17,7 @@ fn json(link: &Link) -> String {
 impl v1::CreateLinkRequest {
     /// The request for this link.
     pub fn of(name: &str, link: &Link) -> v1::CreateLinkRequest {
-        v1::CreateLinkRequest { name: name.to_owned(), definition: json(link) }
+        v1::CreateLinkRequest { name: name.to_owned(), definition: json(link), dry_run: None }
     }
 
     /// Parses and checks the definition.
@@ -179,7 +179,7 @@ mod tests {
     const VALID: &str = r#"{"from": {"table": "orders"}, "to": {"connection": "search"}}"#;
 
     fn parse(definition: &str) -> Result<Link> {
-        v1::CreateLinkRequest { name: "out".into(), definition: definition.into() }.link()
+        v1::CreateLinkRequest { name: "out".into(), definition: definition.into(), dry_run: None }.link()
     }
 
     #[test]

@@ -80,6 +80,7 @@ async fn a_mistake_names_its_line_and_changes_nothing() {
         ("[tables.a]\nhistroy = '1h'", "line 3: unknown field `histroy`"),
         ("[tables.a]\nhistory = '1'", "line 2: table a: '1' is not a duration"),
         ("[tables.a]\nreplication = 0", "line 2: table a: `replication` is a number"),
+        ("[tables.a]\nshards = 0", "line 2: table a: `shards` is at least 1"),
         ("[tables.z]\nreplication = 5", "cannot create table z"),
         ("[tables.system]", "line 2: table system: the name is reserved"),
         ("[tables.t]\npartitioning = 'range'", "line 2: the partitioning of t cannot change"),
@@ -100,6 +101,9 @@ async fn a_mistake_names_its_line_and_changes_nothing() {
         assert_ends(&apply(&cluster, &format!("[tables.new]\n{text}"), ""), 1, words);
     }
     assert_ends(&apply(&cluster, "[tables.t]\npartitioning = 'range'", "--check"), 6, "cannot change");
+    assert_ends(&apply(&cluster, "[tables.z]\nreplication = 5", "--dry-run"), 1, "cannot create table z");
+    let far = "[tables.z]\nread_replicas = 1\nread_replica_zone = 'far'";
+    assert_ends(&apply(&cluster, far, "--check"), 6, "no node is in the zone far");
     assert_ends(&run(&cluster, "table describe new"), 3, "new");
     apply(&cluster, "[tables.t]", "--check --prune").ok();
     let idle = apply(&cluster, "[rules.r]\nmatch.table = 'x'\nuntil = 2001-01-01T00:00:00Z", "");
@@ -127,10 +131,52 @@ async fn pauses_and_switches_of_operators_survive_a_changed_file() {
     }
     assert_ends(&apply(&cluster, &file("third"), "--switches"), 0, "- on = false");
     assert!(admin.rules().await.expect("rules").rules["r"].on);
+    run(&cluster, "view resume v").ok();
+    assert_ends(&apply(&cluster, &file("fourth"), ""), 1, "v.next is paused, and a new definition would start it");
     run(&cluster, "view resume v.next").ok();
     eventually("the new view serves", || async {
         let view = admin.view("v").await.map_err(|error| error.message)?;
         if view.definition.contains("third") { Ok(()) } else { Err(view.definition) }
     })
     .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_file_corrects_the_rule_that_refuses_its_rows() {
+    let cluster = Cluster::of(1).await;
+    let file = |verb: &str, value: u32| {
+        let rule = format!("[rules.r]\nmatch = {{ table = 't', verb = '{verb}' }}\nrefuse = true\n");
+        format!("[tables.t]\n{rule}[[rows]]\ntable = 't'\nkey = 'k'\nvalue = {value}")
+    };
+    let refused = async |line: &str| {
+        eventually("the rule applies", || async { Some(run(&cluster, line)).filter(|it| it.code == 7).ok_or(line) })
+            .await
+    };
+    apply(&cluster, &file("read", 1), "").ok();
+    refused("get t k").await;
+    for flags in ["", "--check", "--dry-run", "--propose"] {
+        assert_ends(&apply(&cluster, &file("read", 1), flags), 7, "cannot read row t k");
+    }
+    assert_ends(&apply(&cluster, &file("history", 2), "--check"), 6, "set row t k");
+    assert_ends(&apply(&cluster, &file("history", 2), ""), 0, "2 steps done");
+    assert_ends(&apply(&cluster, &file("write", 2), ""), 0, "1 step done");
+    refused("put t other 1").await;
+    assert_ends(&apply(&cluster, &file("write", 3), ""), 7, "correct the rule");
+    assert_ends(&apply(&cluster, &file("history", 3), ""), 0, "2 steps done");
+    assert_eq!(run(&cluster, "get t k").ok().trim(), "3");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_stale_file_needs_confirmation_and_the_leftovers_of_a_restore_are_ignored() {
+    let cluster = Cluster::of(1).await;
+    let file = format!("[tables.gifts]\n{}", view("v", "gifts", "a"));
+    apply(&cluster, &file, "").ok();
+    run(&cluster, "table rename gifts wares").ok();
+    assert_ends(&apply(&cluster, &file, ""), 2, "the new, empty table gifts");
+    assert_ends(&run(&cluster, "table describe gifts"), 3, "gifts");
+
+    let exported = run(&cluster, "apply --export").ok();
+    apply(&cluster, &format!("[tables.'t.replaced-7']\n{}", view("'v.replaced-8'", "t.replaced-7", "a")), "").ok();
+    assert_eq!(run(&cluster, "apply --export").ok(), exported);
+    apply(&cluster, &exported, "--check --prune").ok();
 }

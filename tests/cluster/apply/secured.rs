@@ -56,13 +56,31 @@ async fn a_proposed_file_is_applied_only_as_it_was_approved() {
     let deploy = |text: &str, flags: &str| apply(&cluster, text, &format!("--ca ca/ca.crt --token-file deploy{flags}"));
     assert_ends(&deploy(&file, ""), 7, "--propose");
     let plan = deploy(&file, " --propose --json").json();
-    assert_ends(&deploy(&file, ""), 7, "steps done: 0 of 7");
+    let waiting = deploy(&file, "");
+    assert_ends(&waiting, 7, "steps done: 0 of 7");
+    assert!(waiting.said().contains("waits for approval") && !waiting.said().contains("--propose"), "{waiting:?}");
     // A token is no person, so its plan needs two users.
     for user in ["ana", "bob"] {
         cluster.run(&format!("login {user} --ca ca/ca.crt --password-file password --deadline 30s")).ok();
         cluster.run(&format!("approve {} --yes --ca ca/ca.crt", plan["id"].as_str().expect("an id"))).ok();
     }
-    assert_ends(&deploy(&file.replace("9999/s", "8888/s"), ""), 7, "steps done: 4 of 7");
-    assert_ends(&deploy(&file, ""), 0, "3 steps done");
+    assert_ends(&deploy(&file.replace("9999/s", "8888/s"), ""), 7, "steps done: 0 of 7");
+    assert_ends(&deploy(&file, ""), 0, "7 steps done");
+    assert_ends(&deploy(&file.replace("9999/s", "8888/s").replace("a = 1", "a = 2"), ""), 7, "steps done: 0 of 2");
     deploy(&file, " --check").ok();
+    assert_ends(&deploy("[tables.t]\nhistory = '1m'", " --propose"), 0, "loss: older versions are deleted");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_caller_regains_the_right_for_a_row_and_loses_the_right_for_roles_last() {
+    let cluster = Secured::of(1);
+    let file = |a: &str, b: &str| {
+        let role = |name, rights| format!("[roles.{name}]\ngrants = [{{ tables = '*', allow = [{rights}] }}]\n");
+        format!("[tables.t]\n{}{}[[rows]]\ntable = 't'\nkey = 'k'\nvalue = {b}", role("a", a), role("b", b))
+    };
+    apply(&cluster, &file("'users', 'schema'", "'read'"), "--cert tls").ok();
+    cluster.token("app", "a");
+    let next = file("'read', 'write'", "'write'");
+    assert_ends(&apply(&cluster, &next, "--ca ca/ca.crt --token-file app"), 0, "5 steps done");
+    apply(&cluster, &next, "--cert tls --check").ok();
 }

@@ -1,6 +1,8 @@
 //! Links in the file of `trivet apply`.
 
-use super::site::Site;
+use super::commands::create_source;
+use super::site::{FILES, Site};
+use crate::load::connect;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn apply_replaces_a_link_only_with_confirmation_and_never_ends_its_pause() {
@@ -27,4 +29,26 @@ async fn apply_replaces_a_link_only_with_confirmation_and_never_ends_its_pause()
     site.write("a.toml", "");
     site.run("apply a.toml --prune --yes").ok();
     site.fails("link describe hook", 3, "no link");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn apply_checks_a_replacement_first_warns_of_a_stop_and_frees_a_table_for_a_ttl() {
+    let site = Site::small().await;
+    let id = create_source(&site.cluster, |line| site.run(line)).await;
+    let statuses = connect(&site.cluster).await.table("trivet.links");
+    statuses.put(id.status_key(), r#"{"state":"stopped","error":"purged"}"#).await.expect("written");
+    site.write("old.toml", &site.run("apply --export").ok());
+    site.described("in", "the link has stopped", |link| link.to_string().contains("purged")).await;
+    site.fails("apply old.toml", 0, "the link in has stopped: purged");
+
+    // The connection does not allow the table, or an earlier link of the file takes the folder.
+    let replacement = "[links.in]\nfrom.table = 't'\nto = { connection = 'disk', path = 'files' }";
+    for file in [replacement.replace("'t'", "'fed'"), format!("{FILES}{replacement}")] {
+        site.write("a.toml", &file);
+        site.fails("apply a.toml --yes", 1, "cannot create link in");
+        site.run("apply old.toml --check --prune").ok();
+    }
+    site.write("a.toml", "[tables.fed]\nttl = '1d'");
+    site.run("apply a.toml --prune --yes").ok();
+    site.run("apply a.toml --prune --check").ok();
 }

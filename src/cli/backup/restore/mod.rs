@@ -34,7 +34,6 @@ use trivet_client::Client;
 pub use self::apply::Restored;
 use self::extras::Extras;
 use self::plan::Plan;
-pub use self::plan::is_staging;
 use super::damage::Survey;
 use super::extras::{RULES, USERS};
 use super::manifest::{Backup, Backups};
@@ -43,6 +42,7 @@ use super::rows::Reader;
 use super::{At, Keys};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
+pub use crate::common::leftovers::is_staging;
 use crate::common::{text, time};
 
 /// Restores tables, views and rules from a backup, into this or another cluster.

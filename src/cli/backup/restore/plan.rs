@@ -13,6 +13,7 @@ use super::state::{State, is_replacement, sources_of, time_of, with_sources};
 use super::{Job, Request, between};
 use crate::backup::manifest::{Backup, Backups, Settings, Table, View};
 use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::leftovers::{REPLACED, STAGING, is_leftover, is_staging};
 use crate::common::{text, time};
 
 /// The tables that a restore of all tables leaves alone if the cluster has them, each with the reason.
@@ -23,10 +24,6 @@ const KEPT: [(&str, &str); 4] = [
     ("trivet.idempotency", "callers may still repeat the cluster's own idempotency keys"),
 ];
 
-/// Part of the name under which a table or view is filled.
-const STAGING: &str = ".restoring-";
-/// Part of the name of a table or view that a restore has replaced.
-const REPLACED: &str = ".replaced-";
 /// Maximum number of names in the note about tables and queues that the backup lacks.
 const KEPT_SHOWN_MAX: usize = 10;
 /// Bytes of the digest in a staging name.
@@ -122,16 +119,6 @@ fn suffixed(name: &str, suffix: &str) -> String {
     name.chars().take(TABLE_NAME_BYTES_MAX - suffix.len()).chain(suffix.chars()).collect()
 }
 
-/// Whether a table or view belongs to a restore that has not finished.
-pub fn is_staging(name: &str) -> bool {
-    has_mark(name, STAGING)
-}
-
-/// Whether a name ends with this mark and a number.
-fn has_mark(name: &str, mark: &str) -> bool {
-    name.rsplit_once(mark).is_some_and(|(_, end)| !end.is_empty() && end.bytes().all(|c| c.is_ascii_hexdigit()))
-}
-
 impl<'a> Plan<'a> {
     /// Plans the tables and views of a restore.
     pub async fn new(job: &Job<'_>, backups: &'a Backups, state: &State<'a>, request: &Request) -> Ended<Plan<'a>> {
@@ -207,7 +194,7 @@ impl<'a> Plan<'a> {
         let mut views = job.client.admin().views().await?;
         views.retain(|view| {
             let name = &view.table.table.name;
-            let is_in_use = !is_staging(name) && !has_mark(name, REPLACED);
+            let is_in_use = !is_leftover(name);
             let is_planned = self.views.iter().any(|planned| planned.names.name == *name);
             is_in_use && !is_planned && view.sources.iter().any(|source| replaced.contains(source))
         });
@@ -326,7 +313,7 @@ impl<'a> Plan<'a> {
 fn kept_note<'n>(tables: impl Iterator<Item = &'n str>) -> Option<String> {
     let queue_prefix = table_of_queue("");
     let mut kept: Vec<String> = tables
-        .filter(|name| KEPT.iter().all(|(kept, _)| name != kept) && !is_staging(name) && !has_mark(name, REPLACED))
+        .filter(|name| KEPT.iter().all(|(kept, _)| name != kept) && !is_leftover(name))
         .map(|name| match name.strip_prefix(queue_prefix.as_str()) {
             Some(queue) => format!("queue {queue}"),
             None => format!("table {name}"),

@@ -316,7 +316,7 @@ fn create_link(scope: &Scope<'_>, request: v1::CreateLinkRequest) -> Checked {
     let link = request.link()?;
     let right = if link.is_source() { Write } else { Read };
     scope.looks(Need::Table(right, scope.directory.granted_name(link.table()), Keys::ALL))?;
-    Ok(Some(format!("{} {link:?}", request.name)))
+    Ok(request.dry_run.is_none().then(|| format!("{} {link:?}", request.name)))
 }
 
 /// The result shows rows of the view and keys of its sources.

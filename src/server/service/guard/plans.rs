@@ -8,8 +8,8 @@ use std::time::Duration;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 use trivet_base::access::{PlanStep, Principal, Proposer};
-use trivet_base::catalog::change::{PlanChange, PlanOutcome};
-use trivet_base::catalog::{CurrentPlan, Directory};
+use trivet_base::catalog::change::{self, PlanChange, PlanOutcome};
+use trivet_base::catalog::{CurrentPlan, Directory, PlanState};
 use trivet_base::runtime::{secret_bytes, timeout};
 use trivet_base::types::hex_bytes::encode as hex;
 use trivet_base::types::{Error, Kind, Reason, Result};
@@ -27,6 +27,8 @@ const CATALOG_TIMEOUT: Duration = Duration::from_secs(10);
 const FINISH_TIMEOUT: Duration = Duration::from_secs(3);
 /// Number of random bytes in the id of a plan.
 const ID_BYTES: usize = 6;
+/// The advice for a step of `trivet apply` that no open plan has.
+const PROPOSE_FILE: &str = "run `trivet apply FILE --propose`";
 
 /// Why a change is not refused.
 pub(super) enum Clearance {
@@ -83,7 +85,7 @@ async fn decide(node: &Node, permit: &Permit, method: &str, request: &[u8]) -> R
         if step_is_done(&node.directory(), &expected) {
             return Ok(Clearance::Repeated);
         }
-        return refusal("run `trivet apply FILE --propose`".into());
+        return refusal(PROPOSE_FILE.into());
     }
     summary.check_table(&node.directory())?;
     let others = if proposer.approvals_needed() == 1 { "another user" } else { "two users" };
@@ -127,6 +129,30 @@ pub async fn propose(node: &Node, permit: &Permit, steps: Vec<PlanStep>) -> Resu
         }
         other => Err(unexpected(&other)),
     }
+}
+
+/// Checks that each step is an unused step of an approved plan of the caller. Starts none.
+pub fn require_approved(node: &Node, permit: &Permit, steps: Vec<PlanStep>) -> Result<()> {
+    let (directory, now_ms, proposer) = (node.directory(), node.clock().wall_ms(), proposer(permit)?);
+    let (mut approved, mut waiting) = (Vec::new(), Vec::new());
+    for current in directory.plans(now_ms).into_iter().filter(|current| current.plan.proposer == proposer) {
+        let unused = current.plan.steps.iter().enumerate().filter(|(at, _)| !current.progress.used.contains(at));
+        match current.state() {
+            PlanState::Approved => approved.extend(unused.map(|(_, step)| step)),
+            PlanState::Waiting => waiting.extend(unused.map(|(_, step)| step)),
+            PlanState::Stale | PlanState::Used => {}
+        }
+    }
+    // A step that no plan has comes first, because the approval of a waiting plan would not be enough.
+    let lacking = steps.into_iter().filter(|step| !approved.contains(&step)).min_by_key(|step| waiting.contains(&step));
+    let Some(step) = lacking else { return Ok(()) };
+    let error = match change::change_plans(&directory, &PlanChange::Start(proposer, step), now_ms) {
+        Ok((PlanOutcome::Unplanned(why), _)) => Error::new(Reason::ApprovalRequired, format!("{why}: {PROPOSE_FILE}")),
+        Ok((other, _)) => unexpected(&other),
+        Err(error) => error,
+    };
+    permit.deny(&error, Value::Null);
+    Err(error)
 }
 
 /// Checks that a caller could make all these calls if approvals were off.

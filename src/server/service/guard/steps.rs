@@ -23,6 +23,7 @@ pub struct Summary {
     /// The effect in a few words. It can contain any text of the caller.
     pub title: String,
     objects: Vec<String>,
+    reads: Vec<String>,
     /// A table, and whether the request fails unless it exists, or unless it is absent.
     table_must_exist: Option<(String, bool)>,
 }
@@ -99,7 +100,8 @@ pub fn step_of(method: &str, request: &[u8], now_ms: u64) -> Result<Option<(Plan
     }
     match GUARDED.iter().find(|(guarded, _)| *guarded == method) {
         Some((_, read)) => Ok(read(request, now_ms)?.map(|(request, summary)| {
-            (PlanStep { method: method.to_owned(), request, objects: summary.objects.clone() }, summary)
+            let (objects, reads) = (summary.objects.clone(), summary.reads.clone());
+            (PlanStep { method: method.to_owned(), request, objects, reads }, summary)
         })),
         None if is_exempt(method) => Ok(None),
         None => Err(Error::invalid("a plan cannot have this method: name a path such as /trivet.v1.Table/Drop")),
@@ -118,15 +120,24 @@ pub(super) fn decode<M: Message + Default>(bytes: &[u8]) -> Result<M> {
 impl Summary {
     fn new(title: impl Into<String>, rows: impl IntoIterator<Item = RowKey>) -> Summary {
         let objects = rows.into_iter().map(|row| String::from_utf8_lossy(&row.encode()).into_owned()).collect();
-        Summary { title: title.into(), objects, table_must_exist: None }
+        Summary { title: title.into(), objects, reads: Vec::new(), table_must_exist: None }
     }
 
     /// A change of tables. The first one must exist, or be absent.
     fn of_tables(title: String, tables: &[&str], must_exist: bool) -> Summary {
         // The replacement of a view belongs to the state of that view.
         let replaced = tables.iter().filter_map(|table| table.strip_suffix(name_of_next("").as_str()));
-        let objects = tables.iter().copied().chain(replaced).map(|table| format!("table/{table}")).collect();
-        Summary { title, objects, table_must_exist: tables.first().map(|&table| (table.to_owned(), must_exist)) }
+        let objects =
+            tables.iter().copied().chain(replaced).flat_map(|table| [format!("table/{table}"), id_of(table)]).collect();
+        let table_must_exist = tables.first().map(|&table| (table.to_owned(), must_exist));
+        Summary { title, objects, reads: Vec::new(), table_must_exist }
+    }
+
+    /// Ties the approval to the tables that have these names. The request does not replace them.
+    fn tied_to(mut self, tables: impl IntoIterator<Item = impl AsRef<str>>) -> Summary {
+        self.reads = tables.into_iter().map(|table| id_of(table.as_ref())).collect();
+        self.objects.retain(|object| !self.reads.contains(object));
+        self
     }
 
     /// Fails as the request would, if its table exists or is missing. Programs that create their tables at each start
@@ -140,6 +151,11 @@ impl Summary {
             _ => Ok(()),
         }
     }
+}
+
+/// The object that says which table has a name.
+fn id_of(table: &str) -> String {
+    format!("table-id/{table}")
 }
 
 /// Queues, leases and link runners create their tables on first use, when no second user is present.
@@ -157,7 +173,7 @@ fn alter_table(asked: &v1::AlterTableRequest) -> Option<Summary> {
     let name = asked.name.as_str();
     (!asked.dry_run).then(|| match asked.new_name.as_deref() {
         Some(new_name) => Summary::of_tables(format!("rename {name} to {new_name}"), &[name, new_name], true),
-        None => Summary::of_tables(format!("alter {name}"), &[name], true),
+        None => Summary::of_tables(format!("alter {name}"), &[name], true).tied_to([name]),
     })
 }
 
@@ -167,9 +183,11 @@ fn rename_tables(asked: &v1::RenameTablesRequest) -> Option<Summary> {
 }
 
 fn create_view(asked: &v1::CreateViewRequest) -> Result<Option<Summary>> {
-    let name = Definition::parse_without_expressions(&asked.definition)?.name;
+    let definition = Definition::parse_without_expressions(&asked.definition)?;
+    let name = &definition.name;
     let title = format!("{} view {name}", if asked.replace { "replace" } else { "create" });
-    Ok((!asked.dry_run).then(|| Summary::of_tables(title, &[name.as_str()], asked.replace)))
+    Ok((!asked.dry_run)
+        .then(|| Summary::of_tables(title, &[name.as_str()], asked.replace).tied_to(definition.source_tables())))
 }
 
 /// A request that only turns rules on or off needs no approval.
@@ -186,8 +204,13 @@ fn apply_rules(asked: &v1::ApplyRulesRequest, now_ms: u64) -> Result<Option<Summ
 
 /// A plan stores only a valid definition, because another one may contain a secret.
 fn create_link(asked: &mut v1::CreateLinkRequest) -> Result<Option<Summary>> {
-    *asked = v1::CreateLinkRequest::of(&asked.name, &asked.link()?);
-    Ok(Some(Summary::new(format!("create link {}", asked.name), [RowKey::Link(asked.name.clone())])))
+    if asked.dry_run.is_some() {
+        return Ok(None);
+    }
+    let link = asked.link()?;
+    *asked = v1::CreateLinkRequest::of(&asked.name, &link);
+    let summary = Summary::new(format!("create link {}", asked.name), [RowKey::Link(asked.name.clone())]);
+    Ok(Some(summary.tied_to([link.table()])))
 }
 
 fn change_link(asked: &v1::ChangeLinkRequest) -> Option<Summary> {

@@ -1,0 +1,76 @@
+//! Has the cluster check a plan before any step runs, so that a file is rarely applied in part.
+//!
+//! Tables depend on the nodes and the feature level, links on the runners and on other links, and all steps on approvals.
+
+use serde::Deserialize;
+use serde_json::Value;
+use trivet_base::types::{Link, Reason};
+use trivet_client::Client;
+use trivet_wire::proto::v1::step::Request;
+use trivet_wire::proto::v1::{self, EarlierChanges, EarlierLink, ObjectKind, ProposedStep};
+
+use super::export::fields;
+use super::plan::Step;
+use super::show;
+use crate::common::exit::{Ended, Stop};
+
+/// Sends the changes of tables and the new links as dry runs.
+pub async fn rehearse(steps: &[Step], client: &Client) -> Ended<()> {
+    let mut earlier = EarlierChanges::default();
+    // The tables that earlier steps free from the link that feeds them, and those that they prepare for a link.
+    let (mut freed, mut prepared) = (Vec::new(), Vec::new());
+    for step in steps {
+        let Some(v1::Step { expected, mut request }) = step.of_catalog().cloned() else { continue };
+        match &mut request {
+            Some(Request::ChangeLink(request)) => {
+                earlier.dropped.push(request.name.clone());
+                let old = Link::deserialize(Value::from(fields(ObjectKind::Link, &expected[0].before)));
+                freed.extend(old.ok().filter(Link::is_source).map(|link| link.table().to_owned()));
+                continue;
+            }
+            Some(Request::CreateTable(request)) => {
+                request.dry_run = true;
+                prepared.push(request.name.clone());
+            }
+            Some(Request::AlterTable(request)) => {
+                request.dry_run = true;
+                if request.default_ttl_ms == Some(0) {
+                    prepared.push(request.name.clone());
+                } else if freed.contains(&request.name) {
+                    request.default_ttl_ms = None;
+                }
+            }
+            Some(Request::CreateLink(request)) => {
+                earlier.prepares_table = prepared.contains(&request.link()?.table().to_owned());
+                request.dry_run = Some(earlier.clone());
+                earlier
+                    .created
+                    .push(EarlierLink { name: request.name.clone(), definition: request.definition.clone() });
+            }
+            _ => continue,
+        }
+        // Another run may just have created the table. The conditions of the step decide about that.
+        if let Err(error) = client.admin().run_step(&v1::Step { expected: Vec::new(), request }).await
+            && error.reason != Reason::TableExists
+        {
+            return Err(Stop::from(error).about(format!("cannot {}", show::title(step))));
+        }
+    }
+    Ok(())
+}
+
+/// The calls that can need approval.
+pub fn calls(steps: &[Step]) -> Vec<ProposedStep> {
+    let calls = steps.iter().filter_map(|step| step.of_catalog()?.call());
+    calls.map(|(method, request)| ProposedStep { method: method.into(), request }).collect()
+}
+
+/// Fails if a step lacks an approval that it needs.
+pub async fn check_approvals(steps: &[Step], client: &Client) -> Ended<()> {
+    let calls = calls(steps);
+    if calls.is_empty() {
+        return Ok(());
+    }
+    let checked = client.admin().check_approved(calls).await.map_err(Stop::from);
+    checked.map_err(|stop| Stop { message: format!("{}\nsteps done: 0 of {}", stop.message, steps.len()), ..stop })
+}
