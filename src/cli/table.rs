@@ -283,13 +283,21 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
     Ok(Exit::Ok)
 }
 
-/// Renames a table, and names the views that stay with it.
+/// Renames a table, and names the views that stay with it and the rules that do not.
 async fn rename(change: TableChange, global: &Global) -> Ended<()> {
     let (client, old) = (global.connect().await?, change.table.clone());
     let views = client.admin().views().await?;
     let derived = views.iter().filter(|view| view.sources.contains(&old));
     let derived: Vec<&str> = derived.map(|view| view.table.table.name.as_str()).collect();
+    let new = change.new_name.clone().unwrap_or_default();
     alter(&client, change, None, global).await?;
+    // The rename has succeeded, even if the caller may not list the rules or the cluster's release has none.
+    let mut rules = client.admin().rules().await.map(|set| set.rules).unwrap_or_default();
+    rules.retain(|_, rule| rule.matches.covers_table(&old) && !rule.matches.covers_table(&new));
+    if !rules.is_empty() {
+        let names = Vec::from_iter(rules.into_keys()).join(", ");
+        eprintln!("note: these rules match the name {old}, and stop applying to the renamed table: {names}");
+    }
     if !derived.is_empty() {
         eprintln!(
             "note: these views stay with the renamed table, and ignore any new table {old}: {}",

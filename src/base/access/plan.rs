@@ -5,7 +5,8 @@
 //! is a text that changes when a request changes the object.
 //!
 //! A step is *started* before its call runs, and *used* after it. If the node fails in between, the objects show what
-//! has happened: a started step whose objects have changed counts as used, and any other one may run again.
+//! has happened: a started step whose objects have changed counts as used, and any other one may run again. A
+//! change of an object that the step only reads has another cause, and makes the plan stale.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -60,8 +61,19 @@ pub struct PlanStep {
     /// The encoded request, without secrets.
     #[serde(with = "hex_bytes")]
     pub request: Vec<u8>,
-    /// The objects that the request changes: `table/NAME`, `audit`, or the key of a catalog row.
+    /// The objects that the request changes: `table/NAME`, `audit`, or the key of a catalog row. A request that can
+    /// give a name to another table also changes `table-id/NAME`.
     pub objects: Vec<String>,
+    /// The objects that the request relies on and never changes, such as the `table-id/NAME` of a view's source.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub reads: Vec<String>,
+}
+
+impl PlanStep {
+    /// The objects that the request changes or relies on.
+    pub(crate) fn all_objects(&self) -> impl Iterator<Item = &String> {
+        self.objects.iter().chain(&self.reads)
+    }
 }
 
 /// The requests that a caller has proposed.
@@ -73,7 +85,7 @@ pub struct Plan {
     pub expires_ms: u64,
     /// The SHA-256 of the steps, in hex.
     pub hash: String,
-    /// The steps. Those that share an object run in this order.
+    /// The steps. Two of them run in this order if one changes an object of the other.
     pub steps: Vec<PlanStep>,
     /// The states of the objects that existed at the proposal.
     pub seen: BTreeMap<String, String>,

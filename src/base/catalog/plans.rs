@@ -65,7 +65,7 @@ impl Directory {
         let mut current = CurrentPlan { id, plan, progress, directory: self };
         current.progress.approvers.retain(|user| self.policy().users.contains_key(user));
         for at in current.progress.started.clone() {
-            if plan.steps.get(at).is_some_and(|step| current.changed_object_of(step).is_some()) {
+            if plan.steps.get(at).is_some_and(|step| current.has_taken_effect(step)) {
                 current.use_step(at);
             }
         }
@@ -76,7 +76,7 @@ impl Directory {
     /// access settings, so their versions would make plans stale without a cause.
     pub(super) fn state_of_object(&self, object: &str) -> Option<String> {
         match object.split_once('/').unwrap_or((object, "")) {
-            ("table", name) => {
+            (kind @ ("table" | "table-id"), name) => {
                 let table = self.descriptor(self.named(name)?)?;
                 // A view counts as replaced from the start of its replacement.
                 let next = self.named(&format!("{name}.next")).and_then(|id| self.descriptor(id));
@@ -84,7 +84,7 @@ impl Directory {
                 let TableDescriptor { history_ms, default_ttl_ms, read_replicas, read_replica_zone, .. } = table;
                 let (id, voters) = (next.unwrap_or(table).id.0, table.desired_replication.unwrap_or(table.replication));
                 let state = (id, voters, history_ms, default_ttl_ms, read_replicas, read_replica_zone);
-                Some(serde_json::json!(state).to_string())
+                Some(if kind == "table" { serde_json::json!(state).to_string() } else { id.to_string() })
             }
             ("link", name) => self.link(name).map(|row| row.id.to_string()),
             ("audit", _) => Some(self.policy().settings.audited.join(",")),
@@ -114,7 +114,7 @@ impl<'a> CurrentPlan<'a> {
 
     /// An object that makes the plan stale.
     pub(super) fn changed_object(&self) -> Option<&'a str> {
-        self.unused().find_map(|(_, step)| self.changed_object_of(step))
+        self.unused().flat_map(|(_, step)| step.all_objects()).map(String::as_str).find(|one| self.has_changed(one))
     }
 
     /// The unused steps, with their positions.
@@ -127,7 +127,7 @@ impl<'a> CurrentPlan<'a> {
         self.progress.started.remove(&at);
         let Some(step) = self.plan.steps.get(at).filter(|_| self.progress.used.insert(at)) else { return };
         for object in &step.objects {
-            if self.unused().any(|(_, later)| later.objects.contains(object)) {
+            if self.unused().any(|(_, later)| later.all_objects().any(|own| own == object)) {
                 self.progress.left.insert(object.clone(), self.directory.state_of_object(object));
             } else {
                 self.progress.left.remove(object);
@@ -135,10 +135,13 @@ impl<'a> CurrentPlan<'a> {
         }
     }
 
-    fn changed_object_of(&self, step: &'a PlanStep) -> Option<&'a str> {
-        step.objects.iter().map(String::as_str).find(|&object| {
-            let expected = self.progress.left.get(object).map_or(self.plan.seen.get(object), Option::as_ref);
-            expected != self.directory.state_of_object(object).as_ref()
-        })
+    fn has_taken_effect(&self, step: &PlanStep) -> bool {
+        let any_changed = |objects: &[String]| objects.iter().any(|object| self.has_changed(object));
+        any_changed(&step.objects) && !any_changed(&step.reads)
+    }
+
+    fn has_changed(&self, object: &str) -> bool {
+        let expected = self.progress.left.get(object).map_or(self.plan.seen.get(object), Option::as_ref);
+        expected != self.directory.state_of_object(object).as_ref()
     }
 }

@@ -275,3 +275,50 @@ async fn an_approved_plan_completes_after_its_node_fails_during_a_step() {
     })
     .await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_approval_of_a_view_or_link_covers_only_its_present_or_planned_table() {
+    let team = Team::of(1).await;
+    let ana = team.admin("ana").await;
+    let view = r#"{"name":"v","kind":"rekeyed","shards":1,"sources":[{"table":"h","partition_by":"user"}]}"#;
+    let view = v1::CreateViewRequest { definition: view.into(), ..Default::default() };
+    let link = r#"{"from": {"table": "h"}, "to": {"connection": "c"}}"#;
+    let link = v1::CreateLinkRequest::of("out", &serde_json::from_str(link).expect("a link"));
+    let rename = v1::AlterTableRequest { name: "h".into(), new_name: Some("old".into()), ..Default::default() };
+    for steps in [vec![step("View/Create", &view)], vec![step("Link/CreateLink", &link), step("Table/Alter", &rename)]]
+    {
+        team.approve("bob", &ana.propose(steps).await.expect("proposed").id);
+    }
+    team.refuses("ana", "table rename h old", 7, "must run first");
+    ana.propose(vec![step("Link/CreateLink", &link)]).await.expect("proposed");
+    for line in ["table create private --range", "table rename h old", "table rename private h"] {
+        team.0.admin(line);
+    }
+    let plans = ana.plans().await.expect("listed").plans;
+    assert_eq!(Vec::from_iter(plans.iter().map(|plan| plan.state.as_str())), ["stale"; 3]);
+
+    let view = "[views.w]\nkind = 'rekeyed'\nshards = 1\nsources = [{ table = 't', partition_by = 'user' }]";
+    team.0.write("shop.toml", &format!("[tables.t]\npartitioning = 'range'\n{view}\n"));
+    team.approve("bob", &plan_in(&team.run("ana", "apply shop.toml --propose").ok()));
+    team.run("ana", "apply shop.toml").ok();
+    team.run("ana", "view describe w").ok();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn users_see_the_values_data_and_rules_that_a_change_removes() {
+    let team = Team::of(1).await;
+    team.0.admin("table alter h --history 2h");
+    team.0
+        .write("rules.toml", "[closed]\nmatch.table = 'h'\nrefuse = true\n[wide]\nmatch.table = 'h*'\nrefuse = true\n");
+    team.0.admin("rule apply rules.toml");
+    let shown = |line: &str| team.approve("bob", &team.propose("ana", line));
+    let steps = shown("table alter h --history 1m --ttl 5s");
+    for text in ["current history: 2h", "current default ttl: none", "older than 1m is deleted", "expire after 5s"] {
+        assert!(steps.contains(text), "{steps}");
+    }
+    assert!(!shown("table alter h --history 3h").contains("loses data"));
+    let steps = shown("rule drop closed");
+    assert!(steps.contains("current rule closed: {") && !steps.contains("wide"), "{steps}");
+    let note = team.run("ana", "table rename h h2 --dry-run").err;
+    assert!(note.contains("stop applying to the renamed table: closed\n"), "{note}");
+}

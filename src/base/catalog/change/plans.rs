@@ -98,7 +98,7 @@ pub fn change_plans(directory: &Directory, change: &PlanChange, now_ms: u64) -> 
             return Err(Error::invalid("approvals are off: make the change without a proposal"));
         }
         PlanChange::Propose { id, proposer, hash, steps } => {
-            let objects = steps.iter().flat_map(|step| &step.objects);
+            let objects = steps.iter().flat_map(PlanStep::all_objects);
             let seen =
                 objects.filter_map(|object| Some((object.clone(), directory.state_of_object(object)?))).collect();
             let expires_ms = now_ms + PLAN_LASTS_MS;
@@ -200,7 +200,10 @@ fn start(plans: &mut [CurrentPlan<'_>], proposer: &Proposer, step: &PlanStep) ->
             continue;
         };
         let objects: BTreeSet<&String> = step.objects.iter().collect();
-        let first = current.unused().find(|(_, other)| other.objects.iter().any(|object| objects.contains(object)));
+        let first = current.unused().find(|(_, other)| {
+            other.all_objects().any(|object| objects.contains(object))
+                || other.objects.iter().any(|object| step.reads.contains(object))
+        });
         if let Some(stale) = staleness(current) {
             cause = stale;
         } else if current.state() == PlanState::Waiting {
@@ -216,7 +219,8 @@ fn start(plans: &mut [CurrentPlan<'_>], proposer: &Proposer, step: &PlanStep) ->
 }
 
 fn staleness(current: &CurrentPlan<'_>) -> Option<String> {
-    let object = current.changed_object()?.trim_start_matches("access/").replacen('/', " ", 1);
+    let object =
+        current.changed_object()?.trim_start_matches("access/").replace("table-id/", "table/").replacen('/', " ", 1);
     Some(format!("plan {} is stale, because {} has changed", current.id, object.escape_debug()))
 }
 

@@ -81,8 +81,12 @@ mod tests {
             switches: vec![v1::RuleSwitch { name: "c".into(), lasts_ms: Some(0), ..Default::default() }],
             ..Default::default()
         };
-        let mut step =
-            PlanStep { method: "/trivet.v1.Rule/Apply".into(), request: request.encode_to_vec(), objects: vec![] };
+        let mut step = PlanStep {
+            method: "/trivet.v1.Rule/Apply".into(),
+            request: request.encode_to_vec(),
+            objects: vec![],
+            reads: vec![],
+        };
         let text = r#"  | drop: "b"\r\u{1b}[2K\u{202e}"#;
         let expected = ["definitions:", "  | [a]", text, "switches:", "  name: c", "  lasts_ms: 0"];
         assert_eq!(lines_of(&step).expect("readable"), expected);

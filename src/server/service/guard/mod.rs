@@ -5,7 +5,9 @@
 //! frequent to be decoded twice. `visible` removes from responses what the caller may not see.
 //!
 //! `plans` refuses the changes that lack an approval. `steps` says which requests need one, and `fields` prints them.
+//! `effects` adds the values that they replace.
 
+pub mod effects;
 pub mod fields;
 mod methods;
 pub mod plans;

@@ -55,7 +55,7 @@ fn caller(number: usize) -> Proposer {
 /// Even requests change one role, and odd requests another one.
 fn step(request: usize) -> PlanStep {
     let objects = vec![format!("access/role/r{}", request % 2)];
-    PlanStep { method: "m".into(), request: request.to_be_bytes().into(), objects }
+    PlanStep { method: "m".into(), request: request.to_be_bytes().into(), objects, reads: Vec::new() }
 }
 
 fn proposal(id: usize, who: usize, requests: &[usize]) -> PlanChange {
@@ -213,4 +213,30 @@ fn stored_plans_are_bounded_and_expired_ones_are_removed() {
     assert_eq!(model.directory().approvals().plans.len(), 1);
     model.plans(PlanChange::Require(false), PLAN_LASTS_MS).expect("off");
     assert_eq!(model.directory().approvals(), &crate::access::Approvals::default());
+}
+
+#[test]
+fn the_replacement_of_a_table_does_not_count_as_the_effect_of_a_started_alter() {
+    let mut model = with_approvals();
+    let create = |model: &mut Model, empties: bool| {
+        let (directory, request) = (model.directory(), NewTable { empties, ..table("t", 1, 1) });
+        let created = create_table(&directory, &request, around(&directory, 1)).expect("a table");
+        model.write(&created.write).expect("applied");
+    };
+    create(&mut model, false);
+    let alter = PlanStep { objects: vec!["table/t".into()], reads: vec!["table-id/t".into()], ..step(0) };
+    let drop = PlanStep { objects: vec!["table/t".into(), "table-id/t".into()], ..step(1) };
+    let steps = vec![alter.clone(), drop.clone()];
+    for change in [
+        PlanChange::Propose { id: "1".into(), proposer: caller(0), hash: String::new(), steps },
+        PlanChange::Approve { id: "1".into(), user: "bob".into() },
+        PlanChange::Start(caller(0), alter),
+    ] {
+        model.plans(change, 0).expect("accepted");
+    }
+    create(&mut model, true);
+    let stale = Ok(PlanOutcome::Unplanned("plan 1 is stale, because table t has changed".into()));
+    assert_eq!(model.plans(PlanChange::Start(caller(0), drop.clone()), 0), stale);
+    model.plans(PlanChange::Finish { id: "1".into(), at: 0, succeeded: true }, 0).expect("finished late");
+    assert_eq!(model.plans(PlanChange::Start(caller(0), drop), 0), stale);
 }
