@@ -1,7 +1,8 @@
 //! Runs the three phases of a drill.
 //!
-//! Each phase probes all Raft groups at least once. The probes run while the evacuation begins and ends, because
-//! clients notice these moments most. Whatever stops the drill, the command then ends its evacuation.
+//! Each phase probes all Raft groups at least once, and ends with a check of the nodes. The probes run while the
+//! evacuation begins and ends, because clients notice these moments most. Whatever stops the drill, the command
+//! then ends its evacuation.
 
 use std::cell::Cell;
 use std::convert::Infallible;
@@ -163,7 +164,7 @@ impl<'a> Drill<'a> {
             }
             has_covered_all |= report.next.is_none();
             if has_covered_all && self.until.get().is_some_and(|until| self.clock.now() >= until) {
-                return Ok(());
+                return self.require_no_errors().await;
             }
             first = report.next.unwrap_or(ShardId::SYSTEM);
             sleep(PROBE_PAUSE).await;
@@ -193,13 +194,19 @@ impl<'a> Drill<'a> {
                     return Err(unhealthy("the target has not transferred its leaderships within 60 s".to_owned()));
                 }
             }
-            for problem in self.admin.status().await?.findings {
-                if problem.severity == Severity::Error && TRANSIENT.iter().all(|code| code.as_str() != problem.code) {
-                    return Err(unhealthy(problem.sentence));
-                }
-            }
+            self.require_no_errors().await?;
             sleep(WATCH_PAUSE).await;
         }
+    }
+
+    /// Probes can succeed although a node has an error, such as a full disk.
+    async fn require_no_errors(&self) -> Ended<()> {
+        for problem in self.admin.status().await?.findings {
+            if problem.severity == Severity::Error && TRANSIENT.iter().all(|code| code.as_str() != problem.code) {
+                return Err(unhealthy(problem.sentence));
+            }
+        }
+        Ok(())
     }
 
     /// Begins or renews the evacuation, and returns the time of its beginning.
