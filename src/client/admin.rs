@@ -8,9 +8,9 @@ use std::time::Duration;
 use trivet_base::runtime::{self, Instant};
 use trivet_base::types::{Error, Kind, KnownOutage, NodeId, Reason, Result, RuleSet, ShardId};
 use trivet_wire::admin::{
-    BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, ProbeReport, RulesChange,
-    RulesPreview, RulesReport, ShardDetails, SlowCalls, SlowFilter, SlowReport, SplitPoint, SplitReport, TableChange,
-    TableDetails, TableLoads, Topology, ViewDetails, ViewVerification,
+    BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, ProbeReport,
+    RulesChange, RulesPreview, RulesReport, ShardDetails, SlowCalls, SlowFilter, SlowReport, SplitPoint, SplitReport,
+    TableChange, TableDetails, TableLoads, Topology, ViewDetails, ViewVerification,
 };
 use trivet_wire::proto::v1;
 

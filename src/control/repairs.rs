@@ -7,15 +7,18 @@ use std::collections::BTreeMap;
 
 use futures::future::join_all;
 use trivet_base::catalog::{Directory, change};
-use trivet_base::types::{Error, NodeId, Reason, Result, ShardDescriptor, ShardId};
+use trivet_base::types::{Error, NodeId, ProblemCode, Reason, Result, ShardDescriptor, ShardId};
 use trivet_node::checks::{NewReplicaAsk, NewStoreAsk};
-use trivet_node::membership::{DamageAsk, DamageReport};
+use trivet_node::membership::DamageReport;
 use trivet_node::{Node, NodeReport};
 
 use crate::guests::apart;
 use crate::requests::{GATHER_TIMEOUT, led_by, report_within};
 use crate::shards::descriptor_of;
 use crate::writer::{CatalogWriter, STEP_TIMEOUT};
+
+/// A voter counts as a copy of its shard if it lacks at most this many of the entries that the leader has applied.
+const LAG_MAX: u64 = 256;
 
 /// Writes a new replica in place of a damaged one into the catalog, on the leader of shard 0.
 pub async fn replace_here(writer: &CatalogWriter, NewReplicaAsk { shard, replica }: NewReplicaAsk) -> Result<()> {
@@ -47,6 +50,11 @@ pub async fn permit_new_store(node: &Node, NewStoreAsk(damaged): NewStoreAsk) ->
     if directory.node(damaged).is_none() {
         return Err(obstacle(format!("node {} is not a member of the cluster", damaged.0)));
     }
+    // A starting node cannot read the settings of the cluster itself.
+    if directory.settings().any(|setting| setting == ("checks.replicas_percent", "0")) {
+        return Err(obstacle("the setting checks.replicas_percent is 0".to_owned()));
+    }
+    health.check_undisputed()?;
     // Check all groups: a replica that is moving away from the node still votes, but the catalog does not list it.
     directory.groups().filter(|row| !directory.is_dropped(row.table)).try_for_each(|row| health.check(row))
 }
@@ -67,10 +75,19 @@ impl Health {
         let others: Vec<NodeId> = node.directory().nodes().map(|row| row.id).filter(|&id| id != damaged).collect();
         let ask = |id| async move {
             let report = report_within(node, id).await?;
-            Some(((id, report), (id, node.member().peers().ask_for(id, &DamageAsk, GATHER_TIMEOUT).await.ok()?)))
+            Some(((id, report), (id, node.member().damage_on(id, GATHER_TIMEOUT).await?)))
         };
         let (reports, damage) = join_all(others.into_iter().map(ask)).await.into_iter().flatten().unzip();
         Health { damaged, reports, damage }
+    }
+
+    /// Checks that no replicas differ without a majority. A new store could copy the wrong rows, and give them one.
+    fn check_undisputed(&self) -> Result<()> {
+        let mut problems = self.reports.values().flat_map(|report| &report.problems);
+        if problems.any(|problem| problem.code == ProblemCode::ReplicasDiffer.as_str()) {
+            return Err(obstacle("replicas on other nodes differ, and no majority agrees".to_owned()));
+        }
+        Ok(())
     }
 
     /// Checks that a shard keeps a quorum of undamaged voters without the damaged node.
@@ -89,8 +106,12 @@ impl Health {
         for voter in voters.iter().filter(|voter| voter.node != self.damaged) {
             let report = self.reports.get(&voter.node).filter(|report| report.disk.is_none());
             let own = report.and_then(|report| report.shards.iter().find(|own| own.shard == row.id));
-            let follows =
-                own.is_some_and(|own| own.replica == voter.id && own.term == leader.term && own.failure.is_none());
+            let follows = own.is_some_and(|own| {
+                own.replica == voter.id
+                    && own.term == leader.term
+                    && own.failure.is_none()
+                    && own.last_log + LAG_MAX >= leader.applied
+            });
             if !follows || leader.needing_snapshots.contains(&voter.node) {
                 return Err(obstacle(format!("the replica of shard {number} on node {} is not healthy", voter.node.0)));
             }
@@ -106,7 +127,7 @@ impl Health {
 #[cfg(test)]
 mod tests {
     use serde_json::{from_value, json};
-    use trivet_base::types::{Incarnation, ReplicaDescriptor, ReplicaId, ReplicaRole, TableId};
+    use trivet_base::types::{Incarnation, Problem, ReplicaDescriptor, ReplicaId, ReplicaRole, TableId};
 
     use super::*;
 
@@ -127,7 +148,7 @@ mod tests {
             health.damage.insert(NodeId(id), DamageReport::default());
         }
         change(&mut health);
-        health.check(&row).is_ok()
+        health.check(&row).and(health.check_undisputed()).is_ok()
     }
 
     fn replica_on(health: &mut Health, node: u64) -> &mut trivet_node::ShardReport {
@@ -146,6 +167,9 @@ mod tests {
         assert!(!permits(5, |health| drop(health.reports.remove(&NodeId(3)))));
         assert!(!permits(3, |health| replica_on(health, 3).failure = Some("failed".into())));
         assert!(!permits(3, |health| replica_on(health, 3).term = 3));
+        assert!(!permits(3, |health| replica_on(health, 2).applied += LAG_MAX + 1));
+        let dispute = Problem::of_node(ProblemCode::ReplicasDiffer, NodeId(2), "the replicas differ");
+        assert!(!permits(3, |health| health.reports.get_mut(&NodeId(2)).unwrap().problems.push(dispute)));
         assert!(!permits(3, |health| replica_on(health, 2).joint = true));
         assert!(!permits(3, |health| replica_on(health, 2).voters.push(ReplicaId(9))));
         assert!(!permits(3, |health| replica_on(health, 2).needing_snapshots.push(NodeId(3))));

@@ -27,7 +27,15 @@ pub const CRATES: &[Crate] = &[
     Crate {
         name: "node",
         needs: "base wire client projection storage raft shard",
-        layers: &["peers", "membership", "monitor replicas rules security", "transactions", "router", "canaries checks views", "node"],
+        layers: &[
+            "peers",
+            "membership",
+            "monitor replicas rules security",
+            "transactions",
+            "router",
+            "canaries checks views",
+            "node",
+        ],
     },
     Crate {
         name: "control",

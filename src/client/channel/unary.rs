@@ -10,9 +10,9 @@ use trivet_base::types::{
     TraceParent, percent_encoded,
 };
 use trivet_wire::admin::{
-    BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, ProbeReport, RulesChange,
-    RulesPreview, RulesReport, ShardDetails, SlowCalls, SlowEntry, SlowFilter, SlowReport, SplitPoint, SplitReport,
-    TableChange, TableDetails, TableLoads, Topology, ViewDetails, ViewVerification,
+    BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, ProbeReport,
+    RulesChange, RulesPreview, RulesReport, ShardDetails, SlowCalls, SlowEntry, SlowFilter, SlowReport, SplitPoint,
+    SplitReport, TableChange, TableDetails, TableLoads, Topology, ViewDetails, ViewVerification,
 };
 use trivet_wire::proto::v1::{
     self, call::Call, cluster_client::ClusterClient, kv_client::KvClient, rule_client::RuleClient,

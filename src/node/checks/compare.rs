@@ -81,13 +81,18 @@ async fn check_piece(checks: &Checks, shard: &Shard) -> Result<()> {
             }
             tracing::error!(shard = %id, ?verdict, "the checksums of the replicas differ");
         }
-        checks.schedule.lock().of(id, clock.now()).advance(&verdict, epoch, ask.until, clock.now());
-        let Verdict::Outvoted(replicas) = verdict else { return Ok(()) };
-        for replica in replicas {
-            let Some(node) = status.node_of(replica) else { continue };
-            checks.member.peers().ask(node, &DiffersAsk { shard: id, replica, epoch }).await?;
+        let mut notified = Ok(());
+        if let Verdict::Outvoted(replicas) = &verdict {
+            for &replica in replicas {
+                let Some(node) = status.node_of(replica) else { continue };
+                notified =
+                    notified.and(checks.member.peers().ask(node, &DiffersAsk { shard: id, replica, epoch }).await);
+            }
         }
-        return Ok(());
+        // If a notification is lost, the pass repeats this piece.
+        let next = if notified.is_ok() { ask.until } else { Some(ask.from) };
+        checks.schedule.lock().of(id, clock.now()).advance(&verdict, epoch, next, clock.now());
+        return notified;
     }
     Err(Error::new(Reason::Conflict, "the shard has changed during the comparison"))
 }

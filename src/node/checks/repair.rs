@@ -15,7 +15,6 @@ use trivet_shard::Shard;
 
 use super::answering::AgreedAsk;
 use super::{Checks, IDLE_WAIT, metrics};
-use crate::membership::DamageAsk;
 use crate::peers::ask::Question;
 
 /// Interval at which a node with damage looks at its leaderships.
@@ -68,11 +67,14 @@ async fn isolate(checks: &Checks) {
         targets.sort();
         targets.dedup();
         if !targets.is_empty() {
-            let ask =
-                |node| async move { Some((node, member.peers().ask_often(node, &DamageAsk, IDLE_WAIT).await.ok()?)) };
+            let ask = |node| async move { Some((node, member.damage_on(node, IDLE_WAIT).await?)) };
             let others: BTreeMap<_, _> = join_all(targets.into_iter().map(ask)).await.into_iter().flatten().collect();
             let is_better = |group, to| own.covers(group) && others.get(&to).is_some_and(|other| !other.covers(group));
-            checks.handover.pass_on(is_better).await;
+            // A node with a full disk or a wrong clock may return the leadership, so it is the last choice.
+            let best = checks.handover.pass_on(|group, to| is_better(group, to) && checks.fitness.can_lead(to)).await;
+            if best.is_empty() {
+                checks.handover.pass_on(is_better).await;
+            }
         }
         checks.pause(if damage.is_empty() { IDLE_WAIT } else { ISOLATE_EVERY }).await;
     }

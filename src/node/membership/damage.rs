@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
-use trivet_base::types::{NodeId, Result, ShardId};
+use trivet_base::types::{NodeId, Reason, Result, ShardId};
 use trivet_shard::Shard;
 use trivet_storage::{Batch, Engine};
 
@@ -155,10 +155,19 @@ impl Member {
         DamageReport { store: self.damage().of_store().is_some(), shards }
     }
 
+    /// Asks another node for its damage. Returns `None` if it does not respond.
+    pub async fn damage_on(&self, node: NodeId, timeout: Duration) -> Option<DamageReport> {
+        match self.peers().ask_often(node, &DamageAsk, timeout).await {
+            // Releases before 0.4.0 know neither the request nor any damage.
+            Err(error) if error.reason == Reason::InvalidRequest => Some(DamageReport::default()),
+            answer => answer.ok(),
+        }
+    }
+
     /// Whether another node says that its replica of a shard or carrier is damaged.
     pub(crate) async fn is_damaged_on(&self, node: NodeId, shard: ShardId) -> bool {
         self.damage().is_checked()
-            && self.peers().ask_often(node, &DamageAsk, TARGET_TIMEOUT).await.is_ok_and(|report| report.covers(shard))
+            && self.damage_on(node, TARGET_TIMEOUT).await.is_some_and(|report| report.covers(shard))
     }
 }
 

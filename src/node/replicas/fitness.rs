@@ -30,7 +30,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use trivet_base::runtime::{Instant, Task, sleep, spawn};
-use trivet_base::types::{Error, Reason, Result};
+use trivet_base::types::{Error, NodeId, Reason, Result};
 use trivet_shard::Shard;
 use trivet_storage::LogWriter;
 
@@ -122,8 +122,13 @@ impl Fitness {
 
     /// Whether this node takes leaderships because of an evacuation or the preferred zone.
     pub fn accepts_leaderships(&self) -> bool {
-        let is_unfit = self.was_unfit_lately() || self.handover.damaged.load(Ordering::Relaxed);
-        !is_unfit && self.space.check().is_ok() && !self.member.life().is_stopping()
+        let declines = self.was_unfit_lately() || self.handover.damaged.load(Ordering::Relaxed);
+        !declines && self.space.check().is_ok() && !self.member.life().is_stopping()
+    }
+
+    /// Whether another node has free disk space and a correct clock, as far as this node knows.
+    pub(crate) fn can_lead(&self, other: NodeId) -> bool {
+        self.space.can_lead(other)
     }
 
     /// Whether the disk responds and has free space; the error says what is wrong.

@@ -27,8 +27,8 @@ pub use allocations::CountingAllocator;
 pub use declare::declare;
 pub use health::{Checks, Finding, Probes};
 pub use http::{Balancing, Endpoints, Http};
-pub(crate) use process::{memory_limit, processor_reading};
 pub use process::{ProcessorTime, processor_time};
+pub(crate) use process::{memory_limit, processor_reading};
 pub use recorder::Recorder;
 
 /// The metrics of this module.

@@ -10,8 +10,9 @@ use trivet_node::{Node, Sizes};
 
 use crate::config::{Config, Split};
 
-/// Makes the node use a configuration. A part whose values stay the same is not disturbed.
-pub fn apply(config: &Config, node: &Node) {
+/// Makes the node use a configuration. A part whose values stay the same is not disturbed. The configuration is
+/// not final until the node has read the settings of the cluster.
+pub fn apply(config: &Config, is_final: bool, node: &Node) {
     let tuning = node.tuning();
     tuning.replace_lost_after.set(Duration::from_millis(config.timers.replace_lost_ms));
     tuning.sizes.set(sizes(config));
@@ -20,7 +21,10 @@ pub fn apply(config: &Config, node: &Node) {
     tuning.calls_max.store(config.overload.calls_max as usize, Ordering::Relaxed);
     node.member().peers().snapshot_rate.set(config.balance.snapshot_mb_per_second << 20);
     node.views().scrub.set(scrub(config));
-    node.checks().set_options(config.checks.replicas());
+    // Turning the checks off erases the record of damage, which the settings of the cluster may still need.
+    if is_final || config.checks.replicas_percent > 0 {
+        node.checks().set_options(config.checks.replicas());
+    }
     node.canaries().set_interval(Duration::from_millis(config.checks.canary_every_ms));
     node.monitor().set_slow_ms(config.log.slow_ms);
     node.monitor().set_sample_one_in(config.trace.sample_one_in);

@@ -29,15 +29,16 @@ pub(super) struct Settings {
 }
 
 struct Applied {
-    stored: BTreeMap<String, String>,
+    /// The settings of the cluster, once the node has read the catalog.
+    stored: Option<BTreeMap<String, String>>,
     effective: Config,
 }
 
 impl Settings {
     /// Applies the configuration, and follows the catalog until the node stops.
     pub(super) fn start(config: &Config, node: &Arc<Node>) -> Arc<Settings> {
-        effects::apply(config, node);
-        let applied = Mutex::new(Applied { stored: BTreeMap::new(), effective: config.clone() });
+        effects::apply(config, false, node);
+        let applied = Mutex::new(Applied { stored: None, effective: config.clone() });
         let settings = Arc::new(Settings { node: Arc::downgrade(node), configured: config.clone(), applied });
         node.tuning().register(settings.clone());
         let (member, follower) = (node.member().clone(), settings.clone());
@@ -62,12 +63,13 @@ impl Settings {
         let Some(node) = self.node.upgrade() else { return };
         // The catalog is read under the lock, so an older state never replaces a newer one.
         let mut applied = self.applied.lock();
-        let stored = node.directory().settings().map(|(key, value)| (key.to_owned(), value.to_owned())).collect();
-        if applied.stored == stored {
+        let directory = node.directory();
+        let stored = directory.settings().map(|(key, value)| (key.to_owned(), value.to_owned())).collect();
+        if directory.cluster().is_none() || applied.stored.as_ref() == Some(&stored) {
             return;
         }
         let effective = effective(&self.configured, &stored);
-        effects::apply(&effective, &node);
+        effects::apply(&effective, true, &node);
         if effective.log.level != applied.effective.log.level {
             logs::set_level(&effective.log.level);
         }
@@ -77,7 +79,7 @@ impl Settings {
                 tracing::info!(%key, %value, "a setting has changed");
             }
         }
-        *applied = Applied { stored, effective };
+        *applied = Applied { stored: Some(stored), effective };
     }
 }
 
