@@ -31,7 +31,7 @@ fn the_binary_and_the_tests_of_each_crate_use_libraries_with_the_same_features()
     compare("the binary with Kafka", &["-p", "trivet", "--features", "kafka", "--edges", "no-dev"]);
     compare("the workspace (tests/one-build)", &["--workspace"]);
     // `cargo tree` confuses the two builds of a library if both a build script and the package itself need it.
-    for name in CRATES.iter().map(|known| known.name).chain(["tests", "tidy"]) {
+    for name in CRATES.iter().map(|known| known.name).chain(["simulation", "tests", "tidy"]) {
         compare(&format!("{name} (tests/one-build)"), &["-p", &format!("trivet-{name}"), "--edges", "no-build"]);
     }
     report(
