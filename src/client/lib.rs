@@ -54,6 +54,7 @@ mod apply;
 mod approvals;
 mod backoff;
 mod backup;
+mod between;
 mod caching;
 mod changes;
 mod channel;
@@ -70,6 +71,8 @@ mod known_rules;
 mod links;
 mod lookup;
 mod map;
+mod mirror;
+mod mirrored;
 mod near;
 mod options;
 mod origin;
@@ -97,6 +100,7 @@ pub use access::login;
 pub use admin::Admin;
 #[doc(hidden)]
 pub use backoff::Backoff;
+pub use between::ChangesBetween;
 pub use caching::{Caching, LoadError, Loaded, Source};
 pub use changes::{Changes, Followed};
 #[cfg(test)]
@@ -104,6 +108,7 @@ pub(crate) use channel::fake;
 pub use channel::{Caller, Connection};
 pub use edits::{Counter, Refreshed};
 pub use feed::Claimed;
+pub use mirrored::MirroredSchema;
 pub use options::{Options, ReadFrom};
 pub use rollback::{Difference, Rollback, RollbackReport};
 pub use scan::Scan;
@@ -179,6 +184,12 @@ impl Client {
         Client { core: self.core.clone(), origin: Origin { trace: Some(parent), ..self.origin.clone() } }
     }
 
+    /// Returns a client whose reads and snapshots show the stored rows, also on a mirror or a fenced cluster. It is meant
+    /// for the runner of a mirror: the rows after the cut can contain parts of transactions.
+    pub fn beyond_cut(&self) -> Client {
+        Client { core: self.core.clone(), origin: Origin { beyond_cut: true, ..self.origin.clone() } }
+    }
+
     /// Returns a client with this class and this user, where given.
     #[doc(hidden)]
     pub fn called_by(&self, class: Option<Class>, user: Option<&str>) -> Client {
@@ -201,9 +212,9 @@ impl Client {
 
     /// Returns a client with this class and user, where this one has none.
     pub(crate) fn unless_said(&self, class: Class, user: &str) -> Client {
-        let Origin { class: said, user: named, trace, unless_version } = self.origin.clone();
+        let Origin { class: said, user: named, .. } = self.origin.clone();
         let origin =
-            Origin { class: said.or(Some(class)), user: named.or_else(|| Some(user.into())), trace, unless_version };
+            Origin { class: said.or(Some(class)), user: named.or_else(|| Some(user.into())), ..self.origin.clone() };
         Client { core: self.core.clone(), origin }
     }
 

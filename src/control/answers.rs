@@ -19,6 +19,7 @@ use crate::holds::{self, HoldAsk};
 use crate::levels::{self, UpgradeAsk};
 use crate::links::{self, LinkAsk};
 use crate::merges::{self, MergeAsk};
+use crate::mirror::{self, MirrorAsk};
 use crate::moves::{self, MoveAsk};
 use crate::node_states::{self, BalancingAsk, DecommissionAsk, NodeStateAsk};
 use crate::rules::{self, RulesAsk};
@@ -74,6 +75,7 @@ async fn answer_at_once(
         PlansAsk::KIND => lead(writer, body, |ask| approvals::change_plans_here(writer, ask)).await,
         HoldAsk::KIND => lead(writer, body, |ask| holds::hold_here(writer, ask)).await,
         LinkAsk::KIND => lead(writer, body, |ask| links::change_here(writer, ask)).await,
+        MirrorAsk::KIND => lead(writer, body, |ask| mirror::change_here(writer, ask)).await,
         ChangeViewAsk::KIND => lead(writer, body, |ask| views::change_view_here(writer, ask)).await,
         SplitAsk::KIND => lead(writer, body, |ask| splits::split_here(writer, ask)).await,
         MergeAsk::KIND => lead(writer, body, |ask| merges::merge_here(writer, ask)).await,

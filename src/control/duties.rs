@@ -28,7 +28,7 @@ const VIEWS_AT_ONCE: usize = 4;
 /// Does the catalog's automatic work until the node begins to stop.
 pub async fn run(writer: Arc<CatalogWriter>) {
     let node = writer.node();
-    let mut for_links = None;
+    let (mut for_links, mut for_mirror) = (None, None);
     while !node.member().life().is_stopping() {
         sleep(LOOK_WAIT).await;
         if !node.member().leads_system() {
@@ -38,11 +38,14 @@ pub async fn run(writer: Arc<CatalogWriter>) {
         if for_links.is_none() && node.directory().name_is_taken(LINKS_TABLE) {
             for_links = Some(spawn(links::duty::run(writer.clone())));
         }
+        if for_mirror.is_none() && node.directory().mirror().is_some() {
+            for_mirror = Some(spawn(crate::mirror::keep_releasing(writer.clone())));
+        }
         if let Err(error) = look(&writer).await {
             tracing::debug!(%error, "automatic work on the catalog failed; retrying");
         }
     }
-    if let Some(task) = for_links {
+    for task in for_links.into_iter().chain(for_mirror) {
         let _ = task.await;
     }
 }

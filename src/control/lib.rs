@@ -9,7 +9,7 @@
 //! here lowest first, and none uses a part of a later item.
 //!
 //! - `printable`: escapes the text of callers; `objects`: describes what `trivet apply` manages; `conditions`: makes a
-//!   change depend on such objects.
+//!   change depend on such objects, and on the role that `mirrored` checks.
 //! - `writer`: changes the catalog as its leader; `requests`: asks other nodes; `revisions`: waits for catalog caches.
 //! - `guests`: has a guest leave its carrier; `copies`: counts present and desired voters; `arrivals`: waits for nodes
 //!   that are still starting; `shards`: leaders, checksums and descriptions of shards; `age`: ages as text.
@@ -19,7 +19,7 @@
 //!   feature level; `holds`: keeps history for backups; `rules`: changes rules; `access`: roles, users, tokens and
 //!   logins; `links`: creates and changes links, and reads what their runners report; `settings` of the cluster.
 //! - `approvals`: stores the plans that need a second user, and starts their steps.
-//! - `zones`: evacuations and the preferred zone.
+//! - `zones`: evacuations and the preferred zone; `mirror`: the role of the cluster in a pair of clusters.
 //! - Automatic work. `sizes`: splits and merges shards; `carriers`: lets shards share logs; `balance`: runs these two,
 //!   and moves replicas and leaderships; `recovery`: completes a recovery from a lost quorum; `duties`: bootstraps the
 //!   catalog, replaces wiped replicas, finishes drops; `editions`: has views repaired after their rules have changed;
@@ -56,6 +56,8 @@ mod levels;
 mod links;
 mod members;
 mod merges;
+mod mirror;
+mod mirrored;
 mod moves;
 mod node_states;
 mod objects;
@@ -90,8 +92,8 @@ use trivet_base::access::Policy;
 use trivet_base::catalog::NodeState;
 use trivet_base::runtime::{Instant, Task, spawn};
 use trivet_base::types::{
-    Error, Link, LinkAction, LinkReport, NodeId, Problem, Result, RuleSet, ShardDescriptor, ShardId, TableId,
-    ZoneChange, ZoneReport,
+    Error, Link, LinkAction, LinkId, LinkReport, MirrorChange, MirrorReport, MirrorRow, MirrorSchema, NodeId, Problem,
+    Result, RuleSet, ShardDescriptor, ShardId, TableId, ZoneChange, ZoneReport,
 };
 use trivet_node::Node;
 use trivet_node::peers::ask::{Answers, Question, decode, reply};
@@ -441,6 +443,34 @@ impl Control {
     /// Errors: `UNKNOWN_DOCUMENT`; `INVALID_REQUEST` for a sweep or retry of a paused link.
     pub fn change_link<'a>(&'a self, name: &'a str, action: LinkAction) -> BoxFuture<'a, Result<()>> {
         Box::pin(links::change_link(&self.node, name, action))
+    }
+
+    /// The report on the mirror row in this node's catalog cache. `None` if the cluster is not part of a pair.
+    pub fn mirror(&self) -> BoxFuture<'_, Result<Option<MirrorReport>>> {
+        Box::pin(mirror::report(&self.node))
+    }
+
+    /// Like [`Control::mirror`], with every change of the row that was acknowledged before the call.
+    pub fn newest_mirror(&self) -> BoxFuture<'_, Result<Option<MirrorReport>>> {
+        Box::pin(async {
+            revisions::wait_for_newest(&self.node).await?;
+            self.mirror().await
+        })
+    }
+
+    /// The newest mirror row, and the mirrored tables and views unless their fingerprint is `known`.
+    pub fn mirror_schema(&self, known: Option<u64>) -> BoxFuture<'_, Result<MirrorSchema>> {
+        Box::pin(async move {
+            revisions::wait_for_newest(&self.node).await?;
+            Ok(self.node.directory().mirror_schema(known, self.node.clock().wall_ms()))
+        })
+    }
+
+    /// Changes the mirror row that the caller has `seen` with this link. Returns the new row, unless it was removed.
+    ///
+    /// Errors: `PRECONDITION_FAILED`, `INVALID_REQUEST`, `UNKNOWN_DOCUMENT`, `TABLE_IN_USE`.
+    pub fn change_mirror(&self, seen: LinkId, change: MirrorChange) -> BoxFuture<'_, Result<Option<MirrorRow>>> {
+        Box::pin(mirror::change(&self.node, seen, change))
     }
 
     /// Changes the rules, all together or not at all. For a dry run, all nodes observe the new rules for ten seconds.

@@ -17,6 +17,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         "trivet/v1/approval.proto",
         "trivet/v1/backup.proto",
         "trivet/v1/link.proto",
+        "trivet/v1/mirror.proto",
         "trivet/v1/apply.proto",
         "trivet/v1/zone.proto",
         "trivet/v1/settings.proto",

@@ -13,8 +13,8 @@ use super::zones::ZonesRow;
 use crate::access::{Approvals, Policy};
 use crate::keyspace::{Layout, ShardMap};
 use crate::types::{
-    ClusterId, Edition, Incarnation, LinkRow, NodeId, ReplicaDescriptor, ReplicaRole, Result, Rule, ShardDescriptor,
-    ShardId, TableDescriptor, TableId, TableState, Timestamp,
+    ClusterId, Edition, Incarnation, LinkRow, MirrorRow, NodeId, ReplicaDescriptor, ReplicaRole, Result, Rule,
+    ShardDescriptor, ShardId, TableDescriptor, TableId, TableState, Timestamp, WriteFloor,
 };
 
 /// One state of the catalog cache: all rows with their versions, and indexes derived from them. It never changes.
@@ -26,6 +26,8 @@ pub struct Directory {
     left: BTreeMap<NodeId, Stored<LeftRow>>,
     balancing: Option<Stored<BalancingRow>>,
     zones: Option<Stored<ZonesRow>>,
+    mirror: Option<Stored<MirrorRow>>,
+    write_floor: Option<Stored<WriteFloor>>,
     recovery: Option<Stored<RecoveryRow>>,
     level: Option<Stored<LevelRow>>,
     holds: BTreeMap<String, Stored<HoldRow>>,
@@ -205,6 +207,16 @@ impl Directory {
         Some((name, self.link(name)?))
     }
 
+    /// The cluster's part in a pair of a primary and its mirror.
+    pub fn mirror(&self) -> Option<&MirrorRow> {
+        self.mirror.as_ref().map(|stored| &stored.row)
+    }
+
+    /// The bounds from the last takeover. They are zero if there was none.
+    pub fn write_floor(&self) -> WriteFloor {
+        self.write_floor.as_ref().map(|stored| stored.row).unwrap_or_default()
+    }
+
     /// All rules, by name.
     pub fn rules(&self) -> impl Iterator<Item = (&str, &Rule)> {
         self.rules.iter().map(|(name, stored)| (name.as_str(), &stored.row))
@@ -230,12 +242,13 @@ impl Directory {
         &self.approvals
     }
 
-    /// The oldest version of a table that a backup or a link still needs. `None` if none needs its history.
+    /// The oldest version of a table that a backup, a link or a mirror still needs. `None` if none needs any.
     pub fn held_from(&self, table: TableId, now_ms: u64) -> Option<Timestamp> {
         let holds = self.holds().map(|(_, hold)| hold);
         let holds = holds.filter(|hold| hold.until_ms > now_ms && hold.tables.contains(&table));
         let links = self.links().filter(|(_, row)| row.table == table);
-        holds.map(|hold| hold.from).chain(links.map(|(_, row)| row.keep_from)).min()
+        let mirror = self.mirror().filter(|_| self.has_mirrored_rows(table)).map(|row| row.held_from(now_ms));
+        holds.map(|hold| hold.from).chain(links.map(|(_, row)| row.keep_from)).chain(mirror).min()
     }
 
     /// When a table was created; zero if the catalog does not say.
@@ -388,6 +401,8 @@ impl Directory {
             RowKey::Left(id) => self.left.get(id).map(|stored| stored.version),
             RowKey::Balancing => self.balancing.as_ref().map(|stored| stored.version),
             RowKey::Zones => self.zones.as_ref().map(|stored| stored.version),
+            RowKey::Mirror => self.mirror.as_ref().map(|stored| stored.version),
+            RowKey::WriteFloor => self.write_floor.as_ref().map(|stored| stored.version),
             RowKey::Recovery => self.recovery.as_ref().map(|stored| stored.version),
             RowKey::Level => self.level.as_ref().map(|stored| stored.version),
             RowKey::Hold(place) => self.holds.get(place).map(|stored| stored.version),
@@ -425,6 +440,8 @@ impl Directory {
             RowKey::Left(id) => replace(&mut self.left, *id, read(key, version, value)?),
             RowKey::Balancing => self.balancing = read(key, version, value)?,
             RowKey::Zones => self.zones = read(key, version, value)?,
+            RowKey::Mirror => self.mirror = read(key, version, value)?,
+            RowKey::WriteFloor => self.write_floor = read(key, version, value)?,
             RowKey::Recovery => self.recovery = read(key, version, value)?,
             RowKey::Level => self.level = read(key, version, value)?,
             RowKey::Hold(place) => replace(&mut self.holds, place.clone(), read(key, version, value)?),

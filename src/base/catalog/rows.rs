@@ -45,6 +45,10 @@ pub enum RowKey {
     Zones,
     /// The value of one configuration key for all nodes: a string.
     Setting(String),
+    /// The cluster's part in a pair of clusters: [`MirrorRow`](crate::types::MirrorRow).
+    Mirror,
+    /// The bounds from the last takeover: [`WriteFloor`](crate::types::WriteFloor).
+    WriteFloor,
 }
 
 /// Kinds of ids that the catalog allocates. No id is allocated twice.
@@ -81,6 +85,8 @@ impl RowKey {
             RowKey::Left(id) => format!("left/{:020}", id.0),
             RowKey::Balancing => "balancing".to_owned(),
             RowKey::Zones => "zones".to_owned(),
+            RowKey::Mirror => "mirror".to_owned(),
+            RowKey::WriteFloor => "write_floor".to_owned(),
             RowKey::Recovery => "recovery".to_owned(),
             RowKey::Level => "level".to_owned(),
             RowKey::Hold(place) => format!("hold/{place}"),
@@ -117,6 +123,8 @@ impl RowKey {
             "left" => rest.parse().ok().map(|id| RowKey::Left(NodeId(id))),
             "balancing" => Some(RowKey::Balancing),
             "zones" => Some(RowKey::Zones),
+            "mirror" => Some(RowKey::Mirror),
+            "write_floor" => Some(RowKey::WriteFloor),
             "recovery" => Some(RowKey::Recovery),
             "level" => Some(RowKey::Level),
             "hold" => Some(RowKey::Hold(rest.to_owned())),
@@ -410,6 +418,8 @@ mod tests {
             (RowKey::Left(NodeId(7)), "left/00000000000000000007"),
             (RowKey::Balancing, "balancing"),
             (RowKey::Zones, "zones"),
+            (RowKey::Mirror, "mirror"),
+            (RowKey::WriteFloor, "write_floor"),
             (RowKey::Recovery, "recovery"),
             (RowKey::Level, "level"),
             (RowKey::Hold("s3://a/b".into()), "hold/s3://a/b"),

@@ -37,6 +37,8 @@ impl Level {
     pub const SETTINGS: Level = Level(3);
     /// From this level on, all nodes compare their replicas in the background.
     pub const CHECKS: Level = Level(3);
+    /// From this level on, all nodes follow the role of their cluster in a pair of a primary and its mirror.
+    pub const MIRROR: Level = Level(3);
     /// The newest level that this build knows. New clusters begin with it.
     pub const NEWEST: Level = Level::TRANSACTIONS;
 

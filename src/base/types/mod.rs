@@ -17,6 +17,7 @@ mod level;
 mod limits;
 mod link;
 mod lookup;
+mod mirror;
 mod older;
 mod outage;
 mod position;
@@ -46,10 +47,15 @@ pub use level::Level;
 pub use limits::{Limits, SHARDS_MAX};
 pub use link::{
     Cascades, ConnectionKind, ConnectionOffer, Difference, LINKS_TABLE, Link, LinkAction, LinkId, LinkReport,
-    LinkRequests, LinkRow, LinkSource, LinkState, LinkStatus, LinkTarget, OnBadRow, RUNNERS_TAG, RetainedLog,
-    RunnerOffer, SourceTable, TopicFormat, Verification,
+    LinkRequests, LinkRow, LinkSource, LinkState, LinkStatus, LinkTarget, OnBadRow, PeerOffer, RUNNERS_TAG,
+    RetainedLog, RunnerOffer, SourceTable, TopicFormat, Verification,
 };
 pub use lookup::{Lookup, ViewKey, ViewRow};
+pub use mirror::{
+    CutSchema, IDEMPOTENCY_TABLE, MIRROR_HOLD_MS_DEFAULT, MirrorChange, MirrorCut, MirrorFacts, MirrorReport,
+    MirrorRole, MirrorRow, MirrorSchema, MirrorState, MirrorStatus, MirrorVerification, MirroredTable, WriteFloor,
+    is_mirrored, no_mirror,
+};
 pub use outage::{KnownOutage, in_words, lost_majority, nodes_are_down};
 pub use position::{Position, Step};
 pub use problem::{Problem, ProblemCode, Severity};

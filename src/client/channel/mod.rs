@@ -27,6 +27,7 @@ pub(crate) mod fake;
 mod flight;
 mod link;
 mod link_service;
+mod mirror;
 mod queue;
 mod settings;
 #[cfg(test)]
@@ -81,6 +82,17 @@ pub struct Caller<'a> {
     pub user: Option<&'a str>,
     /// The trace context. Without one, a request that a node sends on behalf of a call gets the context of that call.
     pub trace: Option<&'a TraceParent>,
+}
+
+/// How a node treats a pipelined call.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct CallOptions {
+    /// The node must not forward the call.
+    pub forwarded: bool,
+    /// A read gets the stored rows, whatever the role of the cluster.
+    pub beyond_cut: bool,
+    /// A read of one key gets an empty value if the key has this version.
+    pub unless_version: Option<Timestamp>,
 }
 
 struct Handle {
@@ -205,18 +217,31 @@ impl Connection {
         forwarded: bool,
         caller: Caller<'_>,
     ) -> Result<Response> {
-        self.call_unless(table, request, deadline, forwarded, caller, None).await
+        self.call_with(table, request, deadline, caller, CallOptions { forwarded, ..CallOptions::default() }).await
     }
 
-    /// Like [`Connection::call_for`], but a read of one key gets an empty value if the key has `unless_version`.
-    pub(crate) async fn call_unless<'a>(
+    /// Like [`Connection::call_for`], for a call that a node forwards.
+    #[doc(hidden)]
+    pub async fn forward(
+        &self,
+        table: TableRef<'_>,
+        request: &Request,
+        deadline: Instant,
+        beyond_cut: bool,
+        caller: Caller<'_>,
+    ) -> Result<Response> {
+        let options = CallOptions { forwarded: true, beyond_cut, unless_version: None };
+        self.call_with(table, request, deadline, caller, options).await
+    }
+
+    /// Like [`Connection::call_for`], with all options.
+    pub(crate) async fn call_with<'a>(
         &self,
         table: impl Into<TableRef<'a>>,
         request: &Request,
         deadline: Instant,
-        forwarded: bool,
         caller: Caller<'_>,
-        unless_version: Option<Timestamp>,
+        options: CallOptions,
     ) -> Result<Response> {
         let link = self.started();
         let timeout = deadline.saturating_duration_since(link.clock.now());
@@ -225,9 +250,10 @@ impl Connection {
         }
         let weight = weigh(request)?;
         let write = request.is_write();
-        let mut call = wire::encode_call(0, table, request, timeout, forwarded);
+        let mut call = wire::encode_call(0, table, request, timeout, options.forwarded);
+        call.beyond_cut = options.beyond_cut;
         if let Some(wire::proto::v1::call::Call::Get(get)) = &mut call.call {
-            get.unless_version = unless_version.map(|version| version.0);
+            get.unless_version = options.unless_version.map(|version| version.0);
         }
         call.rank = caller.rank.number().into();
         call.user = caller.user.map(str::to_owned).unwrap_or_default();

@@ -47,7 +47,10 @@ pub async fn release_history(writer: &CatalogWriter) -> Result<()> {
     let reports = reports(node).await?;
     // The catalog's version never goes back, so one wrong status with a future version would end the hold for good.
     let now = Timestamp::from_millis(node.clock().wall_ms());
-    let needed = reports.iter().map(|report| (report.row.id, report.status.keep_from.min(now))).collect();
+    // The links of a mirror sweep before they run again, so they need no history.
+    let is_mirror = node.directory().mirror().is_some_and(|row| row.role.reads_at_cut());
+    let from = |needed: Timestamp| if is_mirror { now } else { needed.min(now) };
+    let needed = reports.iter().map(|report| (report.row.id, from(report.status.keep_from))).collect();
     if change::advance_links(&node.directory(), &needed)?.is_some() {
         writer.write_if_due(|directory| change::advance_links(directory, &needed)).await?;
     }
@@ -99,5 +102,6 @@ async fn delete_page(writer: &CatalogWriter, cursor: Option<Bytes>) -> Result<Op
 }
 
 fn ids(directory: &Directory) -> BTreeSet<LinkId> {
-    directory.links().map(|(_, row)| row.id).collect()
+    let of_mirror = directory.mirror().into_iter().flat_map(|row| row.kept_rows_ids());
+    directory.links().map(|(_, row)| row.id).chain(of_mirror).collect()
 }

@@ -24,6 +24,7 @@ use crate::printable::printable;
 use crate::requests::ask_leader;
 use crate::revisions::{wait_for_newest, wait_until_known};
 use crate::writer::CatalogWriter;
+pub use offers::wait_for_cluster_connection;
 pub use problems::problems;
 pub use reports::reports;
 

@@ -1,10 +1,10 @@
-//! Checks a new link against the connections that the runners offer.
+//! Checks a new link or mirror against the connections that the runners offer.
 
 use std::time::Duration;
 
 use trivet_base::catalog::change::no_runner;
 use trivet_base::runtime::sleep;
-use trivet_base::types::{ConnectionKind, LINKS_TABLE, Link, RUNNERS_TAG, Result, RunnerOffer, ScanBounds};
+use trivet_base::types::{ConnectionKind, Error, LINKS_TABLE, Link, RUNNERS_TAG, Result, RunnerOffer, ScanBounds};
 use trivet_node::Node;
 
 use super::table;
@@ -18,9 +18,25 @@ const PAGES_MAX: usize = 8;
 
 /// Waits until a runner permits the link. Returns the kind of its connections.
 pub async fn wait_for_permission(node: &Node, link: &Link) -> Result<ConnectionKind> {
+    wait_for(node, |offers| permission(offers, link)).await
+}
+
+/// Waits until a runner has a connection of this name to a Trivet cluster.
+pub async fn wait_for_cluster_connection(node: &Node, name: &str) -> Result<()> {
+    let check = |offers: &[RunnerOffer]| match offers {
+        [] => Err(no_runner()),
+        _ if offers.iter().any(|offer| offer.clusters.contains_key(name)) => Ok(()),
+        _ => Err(Error::invalid(format!(
+            "there is no connection '{name}' to a Trivet cluster: add it to the connections file"
+        ))),
+    };
+    wait_for(node, check).await
+}
+
+async fn wait_for<T>(node: &Node, check: impl Fn(&[RunnerOffer]) -> Result<T>) -> Result<T> {
     let deadline = node.clock().now() + OFFER_TIMEOUT;
     loop {
-        let permitted = offers(node).await.and_then(|offers| permission(&offers, link));
+        let permitted = offers(node).await.and_then(|offers| check(&offers));
         if permitted.is_ok() || node.clock().now() >= deadline {
             return permitted;
         }
@@ -77,7 +93,7 @@ mod tests {
             let error = permission(&offers, &link).expect_err(refusal_so_far);
             assert!(error.message.contains(refusal_so_far), "{error}");
             let connections = [(name.into(), ConnectionOffer { kind, tables: vec![table.into()] })].into();
-            offers.insert(offers.len() / 2, RunnerOffer { connections });
+            offers.insert(offers.len() / 2, RunnerOffer { connections, ..RunnerOffer::default() });
         }
         assert_eq!(permission(&offers, &link), Ok(ConnectionKind::S3));
     }

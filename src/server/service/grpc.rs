@@ -40,6 +40,7 @@ use super::kv::Kv;
 use super::library::Library;
 use super::link::Links;
 use super::listen::{self, Connections};
+use super::mirror::Mirror;
 use super::orders::Orders;
 use super::parts::Caller;
 use super::queue::Queues;
@@ -84,7 +85,7 @@ const ENDLESS_METHODS: [&str; 2] = ["/trivet.v1.Kv/Pipeline", "/trivet.internal.
 /// The health name that says whether the node can answer reads at the level `any`.
 const HEALTH_OF_ANY: &str = "trivet.level.any";
 /// The names under which health is reported: one for each service, and the empty name for the whole server.
-const HEALTH_NAMES: [&str; 16] = [
+const HEALTH_NAMES: [&str; 17] = [
     "",
     "trivet.v1.Kv",
     "trivet.v1.Table",
@@ -95,6 +96,7 @@ const HEALTH_NAMES: [&str; 16] = [
     "trivet.v1.Approval",
     "trivet.v1.Backup",
     "trivet.v1.Link",
+    "trivet.v1.Mirror",
     "trivet.v1.Zone",
     "trivet.v1.Settings",
     "trivet.v1.Apply",
@@ -333,6 +335,7 @@ fn core_services(edge: &Edge) -> RoutesBuilder {
         .add_service(bounded!(edge, v1::cluster_server::ClusterServer::new(Cluster::new(edge.clone()))))
         .add_service(bounded!(edge, v1::apply_server::ApplyServer::new(Apply(edge.clone()))))
         .add_service(bounded!(edge, v1::link_server::LinkServer::new(Links(edge.clone()))))
+        .add_service(bounded!(edge, v1::mirror_server::MirrorServer::new(Mirror(edge.clone()))))
         .add_service(bounded!(edge, v1::zone_server::ZoneServer::new(Zones(edge.clone()))))
         .add_service(bounded!(edge, v1::settings_server::SettingsServer::new(Settings(edge.clone()))))
         .add_service(bounded!(edge, v1::rule_server::RuleServer::new(Rule::new(edge.clone()))));

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use tokio::sync::Mutex;
 use trivet_base::runtime::{random_u64, sleep, timeout_at};
-use trivet_base::types::{Error, Kind, Limits, Reason, Request, RequestId, Result};
+use trivet_base::types::{Error, IDEMPOTENCY_TABLE, Kind, Limits, Reason, Request, RequestId, Result};
 use trivet_node::router::Context;
 use trivet_node::security::Permit;
 use trivet_wire::Question;
@@ -23,8 +23,6 @@ use trivet_wire::proto::v1::{self, compare_and_swap_request::Expected};
 
 use super::edge::Edge;
 
-/// The table with the time of each key's first use. The first key creates it.
-const IDEMPOTENCY_TABLE: &str = "trivet.idempotency";
 /// How long the table keeps a key: one day.
 const KEPT_MS: u64 = 86_400_000;
 /// Maximum length of a key.

@@ -55,6 +55,7 @@ mod link;
 mod listen;
 mod measure;
 pub mod metrics;
+mod mirror;
 mod older;
 mod orders;
 mod parts;

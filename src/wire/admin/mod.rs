@@ -16,6 +16,7 @@ mod documents;
 mod former_names;
 mod levels;
 mod links;
+mod mirror;
 mod monitoring;
 mod probes;
 mod rules;

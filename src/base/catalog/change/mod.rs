@@ -21,6 +21,7 @@ mod levels;
 mod link_conflicts;
 mod links;
 mod merges;
+mod mirror;
 mod nodes;
 mod plans;
 mod recovery;
@@ -47,6 +48,7 @@ pub use holds::hold_history;
 pub use levels::{check_level, set_level};
 pub use links::{advance_links, change_link, check_link, create_link, no_runner};
 pub use merges::{abandon_merge, begin_merge, finish_merge};
+pub use mirror::{advance_mirror, change_mirror};
 pub use nodes::{
     SYSTEM_HISTORY_MS, SYSTEM_TABLE, SYSTEM_VOTERS_MAX, admit_node, bootstrap_cluster, join_node, remove_node,
     replace_incarnation, set_balancing, set_node_state, system_shard,

@@ -1,0 +1,53 @@
+//! A moment at which the tables of both clusters are equal.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use crate::types::{TableId, Timestamp};
+
+/// This cluster's tables at `local` equal the peer's tables at `source`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct MirrorCut {
+    /// The version in the peer.
+    pub source: Timestamp,
+    /// The version in this cluster.
+    pub local: Timestamp,
+    /// The cut has all writes that the peer had acknowledged at this time of this cluster, in milliseconds since 1970.
+    pub requested_ms: u64,
+    /// The peer's table for each local table. A table that is missing here is not part of the cut.
+    pub tables: BTreeMap<TableId, TableId>,
+    /// The tables and views as they were at the cut.
+    #[serde(default)]
+    pub schema: CutSchema,
+}
+
+/// The mirrored parts of the definitions of tables and views. A rollback to the cut restores them.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct CutSchema {
+    /// The name of each local table.
+    pub names: BTreeMap<TableId, String>,
+    /// The history window and the default time to live of each table and view, in milliseconds.
+    pub settings: BTreeMap<String, (u64, Option<u64>)>,
+    /// The definition of each view.
+    pub views: BTreeMap<String, String>,
+}
+
+impl MirrorCut {
+    /// The same cut as the peer stores it, with a time of the peer.
+    pub fn reversed(&self, requested_ms: u64) -> MirrorCut {
+        let tables = self.tables.iter().map(|(&local, &source)| (source, local)).collect();
+        let names = self.schema.names.iter().filter_map(|(id, name)| Some((*self.tables.get(id)?, name.clone())));
+        let schema = CutSchema { names: names.collect(), ..self.schema.clone() };
+        MirrorCut { source: self.local, local: self.source, requested_ms, tables, schema }
+    }
+}
+
+/// Lower bounds for the writes of a cluster that has taken over from another one. They outlast the pair.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WriteFloor {
+    /// When the cluster took over, in milliseconds since 1970. The other cluster may have applied an older request.
+    pub requests_from_ms: u64,
+    /// The other cluster's version at the last cut. New versions are later.
+    pub versions_after: Timestamp,
+}

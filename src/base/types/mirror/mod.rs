@@ -1,0 +1,19 @@
+//! A pair of clusters as plain values.
+//!
+//! The *primary* accepts writes, and the *mirror* copies its tables. Each cluster has a [`MirrorRow`] in its catalog,
+//! which only a [`MirrorChange`] can change. The mirror's runner writes each [`MirrorCut`] and its [`MirrorStatus`] to
+//! the table of links, because they change twice a second.
+
+mod change;
+mod cut;
+mod report;
+mod row;
+#[cfg(test)]
+mod tests;
+mod transition;
+
+pub use change::MirrorChange;
+pub use cut::{CutSchema, MirrorCut, WriteFloor};
+pub use report::{MirrorReport, MirrorSchema, MirrorState, MirrorStatus, MirrorVerification, MirroredTable};
+pub use row::{IDEMPOTENCY_TABLE, MIRROR_HOLD_MS_DEFAULT, MirrorRole, MirrorRow, is_mirrored};
+pub use transition::{MirrorFacts, no_mirror};

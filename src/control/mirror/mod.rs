@@ -1,0 +1,12 @@
+//! Changes the mirror row, and reads what the runners report about the pair.
+//!
+//! As for links, nodes call neither a runner nor the other cluster. Runners and commands request each step (`changes`).
+//! `reports` combines the row with the cut and the statuses in `trivet.links`, and `problems` judges the result.
+
+mod changes;
+mod problems;
+mod reports;
+
+pub use changes::{MirrorAsk, change, change_here, keep_releasing};
+pub use problems::findings;
+pub use reports::report;

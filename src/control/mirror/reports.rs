@@ -1,0 +1,55 @@
+//! Combines the mirror row with the cut and the statuses that the runners have written.
+
+use trivet_base::types::{Error, LINKS_TABLE, MirrorReport, MirrorStatus, Reason, Result, Versioned};
+use trivet_node::Node;
+
+use crate::links::table;
+use crate::printable::printable;
+
+/// Maximum number of texts in a list of a status.
+const TEXTS_MAX: usize = 1_024;
+
+/// The report on the mirror row in this node's catalog cache. Without a row, it reads nothing.
+pub async fn report(node: &Node) -> Result<Option<MirrorReport>> {
+    let directory = node.directory();
+    let (Some(cluster), Some(row)) = (directory.cluster(), directory.mirror()) else { return Ok(None) };
+    // A primary has no such table until a runner reports to it.
+    let keys = directory.name_is_taken(LINKS_TABLE).then(|| vec![row.cut_key(), row.status_key(), row.standby_key()]);
+    let mut stored = table::read(node, keys.unwrap_or_default()).await?.into_iter();
+    let [cut, status, standby] = std::array::from_fn(|_| stored.next().flatten());
+    let now_ms = node.clock().wall_ms();
+    let age_ms = |stored: &Versioned| now_ms.saturating_sub(stored.timestamp.millis());
+    let cut = match cut {
+        _ if !row.role.reads_at_cut() => None,
+        None => row.cut.clone(),
+        Some(cut) => Some(serde_json::from_slice(&cut.value).map_err(|_| unreadable("cut"))?),
+    };
+    Ok(Some(MirrorReport {
+        cluster,
+        now_ms,
+        row: row.clone(),
+        cut,
+        status_age_ms: status.as_ref().map_or(now_ms.saturating_sub(row.since_ms), age_ms),
+        status: status.as_ref().map(read_status).unwrap_or_default(),
+        standby: standby.as_ref().filter(|stored| MirrorReport::is_recent(age_ms(stored))).map(read_status),
+    }))
+}
+
+/// Runners are ordinary clients, so a status may contain anything.
+fn read_status(stored: &Versioned) -> MirrorStatus {
+    let mut status = serde_json::from_slice::<MirrorStatus>(&stored.value)
+        .unwrap_or_else(|_| MirrorStatus { error: Some(unreadable("status").message), ..MirrorStatus::default() });
+    let (examples, failure) = status.verification.as_mut().map(|it| (&mut it.examples, &mut it.error)).unzip();
+    for list in [&mut status.copying, &mut status.dropped].into_iter().chain(examples) {
+        *list = list.iter().take(TEXTS_MAX).map(|text| printable(text)).collect();
+    }
+    for text in failure.into_iter().chain([&mut status.error]).flatten().chain([&mut status.runner]) {
+        *text = printable(text);
+    }
+    status
+}
+
+fn unreadable(row: &str) -> Error {
+    let text = format!("the mirror's {row} in {LINKS_TABLE} cannot be read: run the same release on runners and nodes");
+    Error::new(Reason::PreconditionFailed, text)
+}

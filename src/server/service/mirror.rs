@@ -1,0 +1,45 @@
+//! `trivet.v1.Mirror`: reads and changes the mirror row. `guard` has checked the caller.
+
+use tonic::{Request, Response, Status};
+use trivet_base::types::LinkId;
+use trivet_control::Control;
+use trivet_wire::proto::v1::{self, mirror_server};
+
+use super::deadline::Effect;
+use super::edge::Edge;
+use super::guard::visible::Visible;
+
+type Answered<A> = Result<Response<A>, Status>;
+
+/// The implementation behind `MirrorServer`.
+pub struct Mirror(pub Edge);
+
+#[tonic::async_trait]
+impl mirror_server::Mirror for Mirror {
+    async fn get_mirror(&self, request: Request<v1::GetMirrorRequest>) -> Answered<v1::GetMirrorResponse> {
+        let visible = Visible::to(request.extensions());
+        let get = async |control: &Control| {
+            Ok(v1::GetMirrorResponse::new(control.newest_mirror().await?.map(|report| visible.mirror(report))))
+        };
+        self.0.administer(request.metadata(), Effect::None, get).await
+    }
+
+    async fn get_mirror_schema(
+        &self,
+        request: Request<v1::GetMirrorSchemaRequest>,
+    ) -> Answered<v1::GetMirrorSchemaResponse> {
+        let (known, visible) = (request.get_ref().known, Visible::to(request.extensions()));
+        let get = async |control: &Control| {
+            Ok(v1::GetMirrorSchemaResponse::new(&visible.mirror_schema(control.mirror_schema(known).await?)))
+        };
+        self.0.administer(request.metadata(), Effect::None, get).await
+    }
+
+    async fn change_mirror(&self, request: Request<v1::ChangeMirrorRequest>) -> Answered<v1::ChangeMirrorResponse> {
+        let (metadata, _, request) = request.into_parts();
+        let change = async |control: &Control| {
+            control.change_mirror(LinkId(request.link), request.decoded()?).await.map(v1::ChangeMirrorResponse::new)
+        };
+        self.0.administer(&metadata, Effect::Change, change).await
+    }
+}
