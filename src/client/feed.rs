@@ -1,11 +1,19 @@
 //! The writes of a link's runner: it claims all shards of its table, and then feeds their ranges.
 
+use std::collections::BTreeMap;
+
 use bytes::Bytes;
+use futures::{StreamExt, TryStreamExt, stream};
 use trivet_base::keyspace::Layout;
-use trivet_base::types::{Claim, ClaimedShard, Error, Fed, FedRange, Feed, LinkId, Reason, Request, Response, Result};
+use trivet_base::types::{
+    Claim, ClaimedShard, Error, Fed, FedRange, Feed, LinkId, Reason, Request, Response, Result, TableId,
+};
 
 use super::map::Anchor;
-use super::{ReadFrom, Table};
+use super::{Client, ReadFrom, Table};
+
+/// Maximum number of shards that are claimed at the same time.
+const CLAIMS_MAX: usize = 64;
 
 /// A table that a runner has claimed.
 #[derive(Clone, Debug)]
@@ -20,6 +28,26 @@ pub struct Claimed {
     pub value_bytes_max: usize,
 }
 
+impl Client {
+    /// Like [`Client::table`], but waits until the client's map of the cluster has this id under the name.
+    ///
+    /// Errors: `UNKNOWN_TABLE` if the table was renamed or dropped.
+    pub async fn table_with_id(&self, name: &str, id: TableId) -> Result<Table> {
+        /// A node that lags may answer a fetch, so several are made.
+        const FETCHES_MAX: usize = 5;
+        let (topologies, until) = (&self.core.topologies, self.core.clock.now() + self.deadline());
+        let mut fetches = 0;
+        while self.core.table_id(name) != Some(id) {
+            if fetches == FETCHES_MAX {
+                return Err(Error::new(Reason::UnknownTable, format!("{name} was renamed or dropped: try again")));
+            }
+            fetches += 1;
+            topologies.newer(topologies.ended(), until).await;
+        }
+        Ok(self.table(name))
+    }
+}
+
 impl Table {
     /// Makes the runner with this token the only writer of a table that `link` feeds, and returns the link's positions.
     /// The call can be repeated. The timeout applies to each shard. Needs the right `schema`.
@@ -27,15 +55,24 @@ impl Table {
     /// Errors: `PRECONDITION_FAILED` if a greater token has claimed a shard, or if the link does not feed the table.
     pub async fn claim(&self, link: LinkId, token: u64) -> Result<Claimed> {
         let first = self.claim_shard(Claim { link, token, start: Bytes::new() }).await?;
-        let layout =
-            self.core.topologies.current().as_ref().and_then(|map| Some(map.table(&self.name)?.layout.clone()));
-        let layout =
-            layout.ok_or_else(|| Error::new(Reason::UnknownTable, format!("table '{}' was dropped", self.name)))?;
+        let entry = self.core.topologies.current().as_ref().and_then(|map| map.table(&self.name).cloned());
+        let entry =
+            entry.ok_or_else(|| Error::new(Reason::UnknownTable, format!("table '{}' was dropped", self.name)))?;
+        let layout = entry.layout.clone();
         let (_, end) = layout.table_range();
+        let starts: Vec<Bytes> =
+            entry.shards.iter().skip(1).map(|shard| Bytes::copy_from_slice(&shard.start)).collect();
+        let claims = stream::iter(starts).map(|start: Bytes| async move {
+            self.claim_shard(Claim { link, token, start: start.clone() }).await.map(|shard| (start, shard))
+        });
+        let mut claimed: BTreeMap<Bytes, ClaimedShard> = claims.buffer_unordered(CLAIMS_MAX).try_collect().await?;
         let ClaimedShard { mut ranges, mut key_bytes_max, mut value_bytes_max } = first;
         // Each answer names the start of the next shard, so splits and merges meanwhile leave no gap.
         while let Some(start) = ranges.last().map(|last| last.end.clone()).filter(|start| *start < end) {
-            let next = self.claim_shard(Claim { link, token, start }).await?;
+            let next = match claimed.remove(&start) {
+                Some(next) => next,
+                None => self.claim_shard(Claim { link, token, start }).await?,
+            };
             ranges.extend(next.ranges);
             key_bytes_max = key_bytes_max.min(next.key_bytes_max);
             value_bytes_max = value_bytes_max.min(next.value_bytes_max);

@@ -3,6 +3,7 @@
 //! ```text
 //!  MySQL, PostgreSQL, Kafka --source--> events --feed--> table
 //!  table --reader--> records --sink--> webhook, files, S3, MySQL, PostgreSQL, Kafka
+//!  another cluster --mirror--> all tables
 //!  progress, dead letters --> the table trivet.links
 //! ```
 //!
@@ -22,6 +23,7 @@ mod feed;
 #[cfg(feature = "kafka")]
 mod kafka;
 mod letters;
+pub mod mirror;
 mod mysql;
 mod position;
 mod postgres;

@@ -56,7 +56,7 @@ pub const CRATES: &[Crate] = &[
             "sink",
             "letters reader",
             "progress",
-            "feed kafka mysql postgres",
+            "feed kafka mirror mysql postgres",
             "sql",
             "systems",
             "runner",

@@ -3,6 +3,7 @@
 //! Any value in the file may be a secret, even by mistake. So errors name only connections, fields and line numbers.
 //! Only links open the files and directories that a connection names, so a missing one affects no other connection.
 
+mod cluster;
 mod database;
 mod fields;
 #[cfg(feature = "kafka")]
@@ -17,8 +18,11 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::path::Path;
 
-use trivet_base::types::{ConnectionOffer, Error, Link, Result, RunnerOffer};
+use trivet_base::runtime::Clock;
+use trivet_base::types::{ConnectionOffer, Error, Link, PeerOffer, Result, RunnerOffer};
+use trivet_client::Client;
 
+pub use self::cluster::Cluster;
 pub use self::database::Database;
 use self::fields::Fields;
 #[cfg(feature = "kafka")]
@@ -33,7 +37,10 @@ const CONNECTIONS_MAX: usize = 256;
 
 /// The connections of a runner. The default has none, and so permits no link.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Connections(BTreeMap<String, Connection>);
+pub struct Connections {
+    systems: BTreeMap<String, Connection>,
+    clusters: BTreeMap<String, Cluster>,
+}
 
 /// One connection.
 #[derive(Clone, PartialEq, Eq)]
@@ -73,16 +80,35 @@ impl Connections {
 
     /// The connections without their addresses and secrets.
     pub fn offer(&self) -> RunnerOffer {
-        RunnerOffer { connections: self.0.iter().map(|(name, it)| (name.clone(), it.offer())).collect() }
+        RunnerOffer {
+            connections: self.systems.iter().map(|(name, it)| (name.clone(), it.offer())).collect(),
+            clusters: self.clusters.keys().map(|name| (name.clone(), PeerOffer::default())).collect(),
+        }
+    }
+
+    /// Connects to the Trivet cluster behind a connection.
+    ///
+    /// Errors: `INVALID_REQUEST`; those of [`Client::connect`].
+    pub async fn connect(&self, name: &str) -> Result<Client> {
+        let text = format!("there is no connection '{name}' to a Trivet cluster: add it to the connections file");
+        self.clusters.get(name).ok_or_else(|| Error::invalid(text))?.connect(&Clock::system()).await
+    }
+
+    /// The connections to other clusters, by name.
+    pub(crate) fn clusters(&self) -> &BTreeMap<String, Cluster> {
+        &self.clusters
     }
 
     /// The connections of a link by name, if the link may use them.
     ///
     /// Errors: `INVALID_REQUEST`.
     pub(crate) fn for_link(&self, link: &Link) -> Result<BTreeMap<String, Connection>> {
-        let find = |name: &String| Some((name.clone(), self.0.get(name)?.clone()));
-        let used = Connections(link.connections().iter().filter_map(find).collect());
-        used.offer().permits(link).map(|_| used.0)
+        let find = |name: &String| Some((name.clone(), self.systems.get(name)?.clone()));
+        let used = Connections {
+            systems: link.connections().iter().filter_map(find).collect(),
+            clusters: self.clusters.clone(),
+        };
+        used.offer().permits(link).map(|_| used.systems)
     }
 }
 
@@ -96,15 +122,20 @@ fn parse(bytes: &[u8], folder: &Path) -> Result<Connections, String> {
     if file.len() > CONNECTIONS_MAX {
         return Err(format!("it has more than {CONNECTIONS_MAX} connections: divide them among several runners"));
     }
-    let mut connections = BTreeMap::new();
+    let mut connections = Connections::default();
     for (name, value) in file {
         let toml::Value::Table(table) = value else {
             return Err("a field belongs to no connection: begin each connection with a line such as [search]".into());
         };
         Link::check_connection_name(&name).map_err(|error| error.message)?;
         let (fields, failed) = (Fields { table, folder }, |why| format!("connection '{name}': {why}"));
+        if let Some(url) = fields.url("url").map_err(failed)?.filter(|url| url.scheme() == "trivet") {
+            let cluster = Cluster::parse(&url, &fields).map_err(failed)?;
+            connections.clusters.insert(name, cluster);
+            continue;
+        }
         let (target, tables) = (Target::parse(&fields).map_err(failed)?, fields.tables().map_err(failed)?);
-        connections.insert(name, Connection { target, tables });
+        connections.systems.insert(name, Connection { target, tables });
     }
-    Ok(Connections(connections))
+    Ok(connections)
 }

@@ -77,7 +77,7 @@ impl Target {
     }
 
     pub(super) fn parse(fields: &Fields<'_>) -> Result<Target, String> {
-        let forms = "begin it with https://, file:///, s3://, mysql://, postgres:// or kafka://";
+        let forms = "begin it with https://, file:///, s3://, mysql://, postgres://, kafka:// or trivet://";
         let url = fields.url("url")?.ok_or_else(|| format!("`url` is missing: {forms}"))?;
         let is_folder = url.query().is_none() && url.fragment().is_none() && url.port().is_none();
         match (url.scheme(), url.to_file_path()) {
@@ -94,7 +94,7 @@ impl Target {
             ("file", Ok(directory)) if is_folder => {
                 fields.only("a directory", &["url", "tables"]).map(|()| Target::Files(directory))
             }
-            _ => Err(format!("`url` names no webhook, directory, bucket, database or broker: {forms}")),
+            _ => Err(format!("`url` names no webhook, directory, bucket, database, broker or cluster: {forms}")),
         }
     }
 }

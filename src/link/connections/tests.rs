@@ -9,6 +9,7 @@ use super::*;
 
 const HOOK: &str = "url = 'https://127.0.0.1/hunter2?hunter2'\nsecret_file = 'hunter2'\ntables = ['t']\n";
 const BUCKET: &str = "url = 's3://b/hunter2/'\nregion = 'eu-1'\ntables = ['t']\n";
+const CLUSTER: &str = "url = 'trivet://127.0.0.1:1'\ntoken_file = 'hunter2'\n";
 const FILES: &str = "url = 'file:///hunter2'\ntables = ['t']\n";
 
 fn read(folder: &TempDir, text: impl AsRef<[u8]>) -> Result<Connections> {
@@ -67,6 +68,12 @@ fn errors_name_the_mistake_and_repeat_no_value() {
         (format!("{BUCKET}endpoint = 'http://127.0.0.1/hunter2'"), "allow_http = true"),
         (format!("{BUCKET}endpoint = 'https://a:hunter2@127.0.0.1'"), "user or a password"),
         (format!("{BUCKET}endpoint = 'https://127.0.0.1?hunter2'"), "`endpoint` is not a URL"),
+        (CLUSTER.to_owned(), "`ca_file` is missing"),
+        (CLUSTER.replace(":1", ":1/hunter2"), "like trivet://HOST:7401"),
+        (format!("{CLUSTER}tls = false"), "`token_file` needs TLS"),
+        (format!("{CLUSTER}tables = ['t']"), "`tables` for a Trivet cluster"),
+        (format!("{CLUSTER}endpoints = ['hunter2']"), "`endpoints` must list"),
+        (format!("{CLUSTER}ca_file = 'a'\nnode_name = 'hunter2 '"), "`node_name`"),
         (String::new(), "`url` is missing"),
         ((0..CONNECTIONS_MAX).map(|n| format!("[c{n}]\n")).collect(), "more than 256"),
         ("#".repeat(FILE_BYTES_MAX as usize), "larger than 256 KiB"),
@@ -84,7 +91,7 @@ fn a_connection_to_kafka_lists_its_brokers_and_has_a_whole_login() {
     let folder = TempDir::new().unwrap();
     let read = |url: &str, more: &str| read(&folder, format!("[a]\nurl = 'kafka://{url}'\ntables = ['t']\n{more}"));
     let found = read("a%40b@One:1", "brokers = ['[::1]:2', 'one:1']\npassword_file = 'p'\nsasl = 'plain'").unwrap();
-    let Target::Kafka(kafka) = &found.0["a"].target else { panic!("{found:?}") };
+    let Target::Kafka(kafka) = &found.systems["a"].target else { panic!("{found:?}") };
     assert_eq!(kafka.brokers, [("::1".to_owned(), 2), ("one".to_owned(), 1)].into());
     assert_eq!((kafka.user.as_deref(), kafka.mechanism, kafka.uses_tls), (Some("a@b"), "PLAIN", true));
     for (url, more, words) in [

@@ -23,7 +23,8 @@ use super::Progress;
 use crate::letters::{self, DeadLetter, Letters, dead_letters};
 use crate::position::Position;
 
-const OWNER: &str = "owner";
+/// The row with the token.
+pub const OWNER: &str = "owner";
 const POSITION: &str = "position";
 /// Maximum number of dead letters in one write.
 const LETTERS_PER_WRITE: usize = 100;
@@ -80,7 +81,18 @@ impl Claim {
         self.write(vec![set(self.link.key(POSITION), Some(position)), set(self.link.status_key(), Some(status))]).await
     }
 
-    async fn write(&self, operations: Vec<Operation>) -> Result<Timestamp> {
+    /// The version of the claim. Each later claim has a greater one.
+    pub fn version(&self) -> Timestamp {
+        self.version
+    }
+
+    /// Reads a row.
+    pub async fn read<T: DeserializeOwned>(&self, key: Bytes) -> Result<Option<T>> {
+        Ok(read(&self.table, key).await?.map(|(value, _)| value))
+    }
+
+    /// Writes claimed rows together, and returns their version.
+    pub async fn write(&self, operations: Vec<Operation>) -> Result<Timestamp> {
         let conditions = vec![Condition { key: self.link.key(OWNER), test: Test::Version(self.version) }];
         let outcome = self.table.batch(Write { request: None, conditions, operations }).await?.body;
         if outcome.applied { Ok(outcome.timestamp) } else { Err(replaced()) }
@@ -96,7 +108,8 @@ async fn read<T: DeserializeOwned>(table: &Table, key: Bytes) -> Result<Option<(
     Ok(Some((value, row.timestamp)))
 }
 
-fn set(key: Bytes, value: Option<&impl Serialize>) -> Operation {
+/// Puts a row, or deletes it.
+pub fn set(key: Bytes, value: Option<&impl Serialize>) -> Operation {
     Operation { key, action: value.map_or(Action::Delete, |value| Action::Put { value: to_json(value), ttl_ms: None }) }
 }
 

@@ -2,7 +2,11 @@
 //!
 //! A worker that holds the lease of its link claims the saved progress. It then runs the `pump` of a sink, or feeds a
 //! table. The lease only avoids double work: all parts stay correct if two runners believe that they have a link.
+//!
+//! With connections to other clusters (`peers`), the runner also serves the mirror (`pair`).
 
+mod pair;
+mod peers;
 mod pump;
 mod retention;
 mod successors;
@@ -15,21 +19,23 @@ mod worker;
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::path::PathBuf;
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::sync::watch;
 use trivet_base::runtime::{Clock, Task, sleep, spawn, spawn_blocking, timeout};
-use trivet_base::types::{Error, LINKS_TABLE, LinkId, LinkReport, Reason, Result, RunnerOffer};
+use trivet_base::types::{Error, LINKS_TABLE, LinkId, LinkReport, Reason, Result};
 use trivet_client::Client;
-use trivet_wire::admin::NewTable;
 
+use self::pair::PairWorker;
 use self::successors::{offer_key, successors};
 use self::warnings::Warnings;
 use self::worker::{Desired, Worker};
 use crate::connections::Connections;
 use crate::context::{Context, LastError};
-use crate::progress::to_json;
+use crate::mirror::Peers;
+use crate::progress::{put_row, to_json};
 use crate::source::Sources;
 use crate::systems::Systems;
 
@@ -41,8 +47,6 @@ const OFFER_EVERY: Duration = Duration::from_secs(2);
 const OFFER_LASTS: Duration = Duration::from_secs(10);
 /// How long an ending runner waits until its workers have saved their positions and released their leases.
 const END_MAX: Duration = Duration::from_secs(3);
-/// The history window of the table of links, in milliseconds. Nothing reads the old versions.
-const HISTORY_MS: u64 = 60_000;
 
 /// Runs the links of a cluster.
 pub struct Runner {
@@ -75,13 +79,18 @@ impl Runner {
 
     async fn serve(&self, connections: Connections, sources: Replaced, end: impl Future) -> Result<()> {
         let (connections, mut workers) = (watch::Sender::new(connections), Workers::new());
+        let peers = watch::Sender::new(Peers::new());
+        let (client, runner, clock) = (self.client.clone(), self.name.clone(), self.clock.clone());
+        let pair = spawn(PairWorker { client, runner, clock, peers: peers.subscribe() }.run());
         let result = tokio::select! {
+            never = peers::keep_probing(connections.subscribe(), &peers, &self.clock) => match never {},
             never = self.keep_reading(&connections), if sources.is_none() => match never {},
-            never = self.keep_offering(connections.subscribe()) => match never {},
+            never = self.keep_offering(connections.subscribe(), peers.subscribe()) => match never {},
             error = self.keep_working(connections.subscribe(), &sources, &mut workers) => Err(error),
             _ = end => Ok(()),
         };
-        let tasks: Vec<Task<()>> = workers.into_values().map(|(_, task)| task).collect();
+        drop(peers);
+        let tasks: Vec<Task<()>> = workers.into_values().map(|(_, task)| task).chain([pair]).collect();
         let table = self.client.table(LINKS_TABLE);
         // If this fails, the offer and the leases expire.
         timeout(END_MAX, futures::future::join(futures::future::join_all(tasks), table.delete(self.key()))).await;
@@ -99,28 +108,22 @@ impl Runner {
         }
     }
 
-    async fn keep_offering(&self, mut connections: watch::Receiver<Connections>) -> Infallible {
+    async fn keep_offering(
+        &self,
+        mut connections: watch::Receiver<Connections>,
+        mut peers: watch::Receiver<Peers>,
+    ) -> Infallible {
         let mut warnings = Warnings::default();
         loop {
-            let offer = connections.borrow_and_update().offer();
-            let error = self.offer(&offer).await.err();
+            let mut offer = connections.borrow_and_update().offer();
+            offer.clusters.extend(peers.borrow_and_update().iter().map(|(name, peer)| (name.clone(), peer.offer())));
+            let error = put_row(&self.client, self.key().into(), to_json(&offer), Some(OFFER_LASTS)).await.err();
             let pause = if error.is_some() { POLL_EVERY } else { OFFER_EVERY };
             // Another runner is creating the table.
             let error = error.filter(|error| error.reason != Reason::TableExists);
             warnings.note(error.map(|error| format!("the runner cannot offer its connections: {}", error.message)));
-            timeout(pause, connections.changed()).await;
+            timeout(pause, futures::future::select(pin!(connections.changed()), pin!(peers.changed()))).await;
         }
-    }
-
-    async fn offer(&self, offer: &RunnerOffer) -> Result<()> {
-        let table = self.client.table(LINKS_TABLE);
-        let put = || table.put_ttl(self.key(), to_json(offer), OFFER_LASTS);
-        match put().await {
-            Err(error) if error.reason == Reason::UnknownTable => {}
-            result => return result.map(drop),
-        }
-        self.client.admin().create_table(NewTable { history_ms: HISTORY_MS, ..NewTable::hash(LINKS_TABLE, 1) }).await?;
-        put().await.map(drop)
     }
 
     fn key(&self) -> String {

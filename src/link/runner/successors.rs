@@ -16,13 +16,18 @@ pub fn offer_key(runner: &str) -> String {
 
 /// The offers of the runners that should work in place of this one. Empty unless its node is evacuated.
 pub async fn successors(client: &Client, runner: &str) -> Result<Vec<RunnerOffer>> {
-    let key_of = |node: NodeId| offer_key(&format!("node-{}", node.0));
-    let evacuated: Vec<String> = client.evacuated_nodes().into_iter().map(key_of).collect();
-    if !evacuated.contains(&offer_key(runner)) {
+    let runner_of = |node: NodeId| format!("node-{}", node.0);
+    let evacuated: Vec<String> = client.evacuated_nodes().into_iter().map(runner_of).collect();
+    if !evacuated.iter().any(|name| name == runner) {
         return Ok(Vec::new());
     }
+    others(client, &evacuated).await
+}
+
+/// The offers of all runners except these.
+pub async fn others(client: &Client, runners: &[String]) -> Result<Vec<RunnerOffer>> {
     let scan = client.table(LINKS_TABLE).scan(ScanBounds::Tag(RUNNERS_TAG.into()));
     let rows = scan.limit(OFFERS_MAX).collect().await?;
-    let in_service = rows.into_iter().filter(|row| evacuated.iter().all(|key| row.key != key.as_bytes()));
-    Ok(in_service.filter_map(|row| serde_json::from_slice(&row.value?).ok()).collect())
+    let others = rows.into_iter().filter(|row| runners.iter().all(|name| row.key != offer_key(name)));
+    Ok(others.filter_map(|row| serde_json::from_slice(&row.value?).ok()).collect())
 }

@@ -21,7 +21,7 @@ use crate::source::Sources;
 use crate::systems::Systems;
 
 /// How long the lease of a link lasts after its last renewal.
-const LEASE: Duration = Duration::from_secs(5);
+pub const LEASE: Duration = Duration::from_secs(5);
 /// How often a worker without the lease checks whether it is free.
 const STANDBY_EVERY: Duration = Duration::from_millis(500);
 /// How often a worker saves its progress.

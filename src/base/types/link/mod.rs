@@ -17,7 +17,7 @@ mod verification;
 
 pub use definition::{Cascades, Link, LinkSource, LinkTarget, OnBadRow, TopicFormat};
 pub use keys::{LINKS_TABLE, RUNNERS_TAG};
-pub use offer::{ConnectionKind, ConnectionOffer, RunnerOffer};
+pub use offer::{ConnectionKind, ConnectionOffer, PeerOffer, RunnerOffer};
 pub use row::{LinkAction, LinkId, LinkRequests, LinkRow};
 pub use status::{LinkReport, LinkState, LinkStatus, RetainedLog};
 pub use tables::SourceTable;

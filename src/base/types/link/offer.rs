@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::Link;
-use crate::types::{Error, Result};
+use crate::types::{ClusterId, Error, Result};
 
 /// The kind of system behind a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -73,14 +73,38 @@ pub struct ConnectionOffer {
     pub tables: Vec<String>,
 }
 
+/// A connection to another Trivet cluster. Both fields are `None` until the runner has tried it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PeerOffer {
+    /// The cluster that has answered last.
+    pub cluster: Option<ClusterId>,
+    /// Why the last attempt to reach the cluster has failed.
+    pub error: Option<String>,
+}
+
+impl PeerOffer {
+    /// Whether this cluster answers at the connection. False for `None`.
+    pub fn reaches(&self, cluster: Option<ClusterId>) -> bool {
+        cluster.is_some() && self.cluster == cluster && self.error.is_none()
+    }
+}
+
 /// The connections of one runner.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RunnerOffer {
     /// The connections, by name.
     pub connections: BTreeMap<String, ConnectionOffer>,
+    /// The connections to other clusters, by name. Only a mirror uses them.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub clusters: BTreeMap<String, PeerOffer>,
 }
 
 impl RunnerOffer {
+    /// The name of a connection that leads to this cluster.
+    pub fn connection_to(&self, cluster: ClusterId) -> Option<&str> {
+        self.clusters.iter().find(|(_, peer)| peer.cluster == Some(cluster)).map(|(name, _)| name.as_str())
+    }
+
     /// Checks that the runner may run this link.
     ///
     /// Errors: `INVALID_REQUEST`.
@@ -106,6 +130,10 @@ impl RunnerOffer {
     ///
     /// Errors: `INVALID_REQUEST`.
     pub fn kind_for(&self, name: &str, table: &str) -> Result<ConnectionKind> {
+        if self.clusters.contains_key(name) {
+            let text = format!("the connection '{name}' is a Trivet cluster: use it with `trivet mirror create`");
+            return Err(Error::invalid(text));
+        }
         let Some(connection) = self.connections.get(name) else {
             return Err(Error::invalid(format!("there is no connection '{name}': add it to the connections file")));
         };

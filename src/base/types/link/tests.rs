@@ -45,7 +45,7 @@ fn durations_have_bounds_and_the_default_lag_allows_for_the_interval() {
 fn a_runner_permits_only_the_listed_tables_on_its_own_connections() {
     let offer = |name: &str, table: &str| {
         let connection = ConnectionOffer { kind: ConnectionKind::Webhook, tables: vec![table.into()] };
-        RunnerOffer { connections: [(name.into(), connection)].into() }
+        RunnerOffer { connections: [(name.into(), connection)].into(), ..RunnerOffer::default() }
     };
     assert_eq!(offer("search", "orders").permits(&link()), Ok(()));
     assert!(offer("search", "orders2").permits(&link()).is_err());
@@ -94,7 +94,7 @@ fn with(sort: usize, field: &str, value: impl Into<Value>) -> Link {
 
 fn offer_of(kinds: &[ConnectionKind]) -> RunnerOffer {
     let offers = kinds.iter().map(|&kind| ConnectionOffer { kind, tables: vec!["t".into()] });
-    RunnerOffer { connections: ["c".into(), "d".into()].into_iter().zip(offers).collect() }
+    RunnerOffer { connections: ["c".into(), "d".into()].into_iter().zip(offers).collect(), ..RunnerOffer::default() }
 }
 
 #[test]

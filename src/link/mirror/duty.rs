@@ -1,0 +1,148 @@
+//! The work of the runner that holds the lease, for each role of its cluster.
+//!
+//! The runner of a mirror pairs the clusters, and then runs rounds. A stop does not end them: each one checks whether the
+//! cause still exists. In all other roles, the runner completes takeovers, and reports whether it could follow the peer.
+
+use std::convert::Infallible;
+use std::time::Duration;
+
+use tokio::sync::watch;
+use trivet_base::runtime::{Clock, sleep, sleep_until};
+use trivet_base::types::{Class, Error, MirrorChange, MirrorRole, MirrorRow, MirrorStatus, Reason, Result};
+use trivet_client::Client;
+
+use super::peer::{Peers, reach, refusal};
+use super::round::Follower;
+use super::status::Reporter;
+use super::store::Store;
+use super::takeover::{self, Rounds};
+use super::verify;
+use crate::context::Failure;
+use crate::progress::{put_row, to_json};
+
+/// The time between the starts of two rounds.
+const ROUND_EVERY: Duration = Duration::from_millis(500);
+/// The pause after a round that has found a cause to stop.
+const STOPPED_PAUSE: Duration = Duration::from_secs(1);
+/// How often the runner of a cluster that is no mirror checks the peer.
+const STANDBY_EVERY: Duration = Duration::from_secs(1);
+
+/// The work for a pair of clusters.
+pub struct Duty<'a> {
+    /// A client of the runner's cluster.
+    pub local: &'a Client,
+    /// The name of the runner.
+    pub runner: &'a str,
+    /// The clock.
+    pub clock: &'a Clock,
+    /// The runner's connections to other clusters.
+    pub peers: &'a watch::Receiver<Peers>,
+    /// The token of the runner's lease.
+    pub lease: u64,
+}
+
+impl Duty<'_> {
+    /// Does the work of this row's role. The caller drops the future when the role has ended.
+    pub async fn run(&self, row: &MirrorRow) -> Result<()> {
+        if row.role != MirrorRole::Mirror {
+            match Box::pin(self.stand_by(row.clone())).await {}
+        }
+        let Duty { local, clock, lease, .. } = *self;
+        let store = Store::claim(local, row, lease).await?;
+        let Some(report) = local.admin().mirror().await?.filter(|it| it.row.link == row.link) else { return Ok(()) };
+        let (reporter, (ours, theirs)) = (&Reporter::new(&report, self.runner, store, clock), Default::default());
+        let follower = Follower { local, clock, reporter, lease, row: row.clone(), ours, theirs, session: None };
+        tokio::select! {
+            () = Box::pin(self.follow(follower)) => Ok(()),
+            never = reporter.keep_reporting(row) => match never {},
+            never = Box::pin(self.keep_verifying(reporter)) => match never {},
+        }
+    }
+
+    /// Runs rounds until the role has ended.
+    async fn follow(&self, mut follower: Follower<'_>) {
+        loop {
+            let mut next = self.clock.now() + ROUND_EVERY;
+            let result = match follower.refresh().await {
+                Ok(true) => self.step(&mut follower).await,
+                Ok(false) => return,
+                Err(failure) => Err(failure),
+            };
+            if let Err(failure) = result {
+                if matches!(failure, Failure::Stop(_)) {
+                    next = self.clock.now() + STOPPED_PAUSE;
+                }
+                follower.reporter.note_failure(failure);
+            }
+            sleep_until(next).await;
+        }
+    }
+
+    async fn step(&self, follower: &mut Follower<'_>) -> Result<(), Failure> {
+        follower.reporter.note_resumes(follower.row.resumes);
+        let (name, primary) = reach(&self.peers.borrow(), &follower.row)?;
+        let refused = |error| refusal(error).at(&name);
+        if follower.row.peer.is_none() {
+            primary.admin().accept_mirror(self.local.cluster(), &follower.row).await.map_err(refused)?;
+            let paired = MirrorChange::Paired(primary.cluster());
+            follower.row = self.local.admin().change_mirror(&follower.row, paired).await?;
+        }
+        follower.theirs.refresh(&primary).await.map_err(refused)?;
+        let ours = follower.row.clone();
+        let theirs = follower.theirs.row.clone().filter(|theirs| theirs.pair == ours.pair);
+        *follower.reporter.primary.lock() = theirs.is_some().then(|| primary.clone());
+        if let Some(theirs) = theirs {
+            let mut rounds = RoundsFrom { primary: &primary, follower };
+            if takeover::advance_switch(self.local, &primary, self.clock, &ours, &theirs, &mut rounds).await? {
+                return Ok(());
+            }
+        }
+        follower.round(&primary).await
+    }
+
+    async fn keep_verifying(&self, reporter: &Reporter) -> Infallible {
+        loop {
+            sleep(ROUND_EVERY).await;
+            let Some(primary) = reporter.primary.lock().clone() else { continue };
+            verify::serve(self.local, &primary, reporter).await;
+        }
+    }
+
+    async fn stand_by(&self, mut row: MirrorRow) -> Infallible {
+        let mut status = MirrorStatus { runner: self.runner.to_owned(), ..MirrorStatus::default() };
+        loop {
+            let error = self.attend(&mut row).await.err().map(|(Failure::Restart(why) | Failure::Stop(why))| why);
+            if let Some(why) = error.as_ref().filter(|_| error != status.error) {
+                tracing::warn!("the runner could not follow the other cluster: {why}");
+            }
+            status.error = error;
+            let critical = self.local.class(Class::Critical);
+            if let Err(error) = put_row(&critical, row.standby_key(), to_json(&status), None).await {
+                tracing::debug!(%error, "could not report that the runner stands by");
+            }
+            sleep(STANDBY_EVERY).await;
+        }
+    }
+
+    async fn attend(&self, row: &mut MirrorRow) -> Result<(), Failure> {
+        let reached = reach(&self.peers.borrow(), row);
+        if let (Ok((name, _)), None) = (&reached, &row.connection) {
+            *row = self.local.admin().change_mirror(row, MirrorChange::Connect(name.clone())).await?;
+        }
+        takeover::attend(self.local, reached.as_ref().ok().map(|(_, peer)| peer), self.clock).await?;
+        reached.map(drop)
+    }
+}
+
+/// The rounds that a switch runs.
+struct RoundsFrom<'a, 'f> {
+    primary: &'a Client,
+    follower: &'a mut Follower<'f>,
+}
+
+impl Rounds for RoundsFrom<'_, '_> {
+    async fn round(&mut self) -> Result<()> {
+        let result = self.follower.round(self.primary).await;
+        result.map_err(|(Failure::Restart(why) | Failure::Stop(why))| Error::new(Reason::PreconditionFailed, why))
+    }
+}

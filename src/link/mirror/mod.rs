@@ -1,0 +1,33 @@
+//! The mirror: keeps all tables of this cluster equal to those of another one, the primary, at a recent moment.
+//!
+//! ```text
+//!  primary:  snapshot T, changes up to T --feeds--> mirror:  snapshot L, cut (T, L)
+//! ```
+//!
+//! Readers of the mirror see the newest *cut*, so they never see a part of a round. `duty` has the work of each role,
+//! `round` leads from one cut to the next, and [`takeover`] changes the roles.
+//!
+//! Invariants
+//! - At L, each table of a stored cut has the rows of its source at T.
+//! - A runner that was replaced can store neither rows nor a cut.
+//! - Only an operator gives up the copy of a table that the primary has dropped.
+
+mod compare;
+mod duty;
+mod peer;
+mod plan;
+mod round;
+mod rows;
+mod schema;
+mod status;
+mod store;
+mod tables;
+pub mod takeover;
+mod transfer;
+mod verify;
+mod views;
+mod writer;
+
+pub(crate) use self::duty::Duty;
+pub(crate) use self::peer::{Peer, Peers, connection_for};
+pub(crate) use self::schema::Schema;

@@ -1,0 +1,231 @@
+//! One round of a mirror: from the last cut to the next one.
+//!
+//! 1. Take a snapshot T of the primary. If its schema is the same before and after that, it is the schema at T.
+//! 2. Create and claim the local tables, and bring their rows to T (`transfer`). Readers still see the last cut.
+//! 3. Align names, settings and views, take a local snapshot L, and store the cut (T, L).
+//!
+//! A round may fail or be dropped at any point. The next one then claims all again, which voids the writes that are
+//! still under way. It repeats the changes since the stored cut, and these include every key that the failed round wrote.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use futures::future::try_join;
+use futures::{StreamExt, TryStreamExt, stream};
+use parking_lot::Mutex;
+use trivet_base::runtime::Clock;
+use trivet_base::types::{Error, MirrorCut, MirrorRow, Reason, TableDescriptor, TableId, Timestamp};
+use trivet_client::Client;
+
+use super::peer::check_primary;
+use super::plan::{Plan, plan};
+use super::rows::Side;
+use super::schema::Schema;
+use super::status::Reporter;
+use super::store::{Progress, Store};
+use super::tables;
+use super::transfer::{TABLES_MAX, Target, Transfer};
+use super::writer::Writer;
+use crate::context::Failure;
+
+/// How often a round begins again at once because the schema of the primary has changed.
+const RESTARTS_MAX: usize = 5;
+/// Maximum number of dropped tables that the status names.
+const DROPPED_MAX: usize = 100;
+
+/// Follows the primary for one role of the mirror.
+pub struct Follower<'a> {
+    /// A client of the mirror.
+    pub local: &'a Client,
+    /// The clock.
+    pub clock: &'a Clock,
+    /// Gets the status.
+    pub reporter: &'a Reporter,
+    /// The token of the runner's lease.
+    pub lease: u64,
+    /// The newest row of the role.
+    pub row: MirrorRow,
+    /// The schema of the mirror.
+    pub ours: Schema,
+    /// The schema of the primary. It must have been read before the first round.
+    pub theirs: Schema,
+    /// `None` unless the last round has succeeded.
+    pub session: Option<Session>,
+}
+
+/// What one successful round leaves to the next.
+pub struct Session {
+    store: Arc<Store>,
+    cut: Option<MirrorCut>,
+    progress: Progress,
+    writers: BTreeMap<TableId, Writer>,
+    /// The fingerprints of both schemas when they were last aligned.
+    aligned: Option<[Option<u64>; 2]>,
+}
+
+impl Follower<'_> {
+    /// Reads the mirror's schema and row. Returns false if the role has ended.
+    pub async fn refresh(&mut self) -> Result<bool, Failure> {
+        self.ours.refresh(self.local).await?;
+        let row = self.ours.row.as_ref().filter(|row| (row.link, row.term) == (self.row.link, self.row.term));
+        Ok(row.map(|row| self.row.clone_from(row)).is_some())
+    }
+
+    /// Stores a cut that has all writes which the primary has acknowledged before the call.
+    pub async fn round(&mut self, primary: &Client) -> Result<(), Failure> {
+        let mut restarts = 0;
+        loop {
+            let fingerprint = self.theirs.fingerprint;
+            let Err(failure) = Box::pin(self.attempt(primary)).await else { return Ok(()) };
+            restarts += 1;
+            if restarts > RESTARTS_MAX
+                || self.theirs.refresh(primary).await.is_err()
+                || self.theirs.fingerprint == fingerprint
+            {
+                return Err(failure);
+            }
+        }
+    }
+
+    async fn attempt(&mut self, primary: &Client) -> Result<(), Failure> {
+        check_primary(&self.row, self.theirs.row.as_ref())?;
+        let mut session = match self.session.take() {
+            Some(session) => session,
+            None => self.open().await?,
+        };
+        if !self.refresh().await? {
+            return Err(Failure::Restart("the role of this cluster has changed".into()));
+        }
+        let (requested, requested_ms) = (self.clock.now(), self.ours.now_ms);
+        let plan = self.prepare(&mut session).await?;
+        let source = self.theirs.snapshot(primary).await?;
+        // Only shards remember a snapshot. Without tables, a node with a slower clock may choose an earlier one.
+        let source = session.cut.as_ref().map_or(source, |cut| source.max(cut.source));
+        let (tables, ()) = try_join(self.transfer(&mut session, plan, primary, source), self.confirm(primary)).await?;
+        let schema = tables::describe(&self.theirs, &tables);
+        let fingerprints = Some([self.ours.fingerprint, self.theirs.fingerprint]);
+        if session.aligned != fingerprints {
+            // Changes of the schema carry no token, so this write checks that no other runner has taken over.
+            session.store.save(&session.progress, None).await?;
+            tables::align(self.local, self.row.link, &mut self.ours, &schema).await.map_err(obstacle)?;
+            session.aligned = fingerprints;
+        }
+        let local = self.ours.snapshot(self.local).await?;
+        let local = session.cut.as_ref().map_or(local, |cut| local.max(cut.local));
+        let cut = MirrorCut { source, local, requested_ms, tables, schema };
+        let (copies, dropped) = Default::default();
+        session.progress = Progress { copies, dropped, is_sweeping: false, ..session.progress };
+        session.store.save(&session.progress, Some(&cut)).await.map_err(obstacle)?;
+        self.reporter.note_cut(&cut, session.progress.sweeps, requested);
+        tables::drop_outgoing(self.local, self.row.link, &self.ours, &cut.tables).await?;
+        self.session = Some(Session { cut: Some(cut), ..session });
+        Ok(())
+    }
+
+    async fn open(&self) -> Result<Session, Failure> {
+        let store = Arc::new(Store::claim(self.local, &self.row, self.lease).await?);
+        *self.reporter.store.lock() = store.clone();
+        let (cut, progress) = store.load().await?;
+        Ok(Session { store, cut, progress, writers: BTreeMap::new(), aligned: None })
+    }
+
+    /// Pairs the tables. Stops if the round would delete rows that the primary has dropped or lost.
+    async fn prepare(&self, Session { store, cut, progress, .. }: &mut Session) -> Result<Plan<'_>, Failure> {
+        let saved = progress.clone();
+        self.note_sweep(progress, cut.is_some());
+        let mut followed = cut.as_ref().map(|cut| cut.tables.clone()).unwrap_or_default();
+        followed.extend(progress.copies.iter().map(|(&local, copy)| (local, copy.source)));
+        let plan = plan(&self.theirs.tables(), &self.ours.tables(), &followed, &progress.dropped);
+        let needs_consent = |table: &&TableDescriptor| {
+            cut.as_ref().is_some_and(|cut| cut.tables.contains_key(&table.id)) && !self.row.drops.contains(&table.id)
+        };
+        let dropped: Vec<_> = plan.orphans.iter().copied().filter(needs_consent).collect();
+        progress.dropped.extend(dropped.iter().map(|table| table.id));
+        if *progress != saved {
+            store.save(progress, None).await?;
+        }
+        let names: Vec<String> = dropped.iter().take(DROPPED_MAX).map(|table| table.name.clone()).collect();
+        self.reporter.status.lock().dropped.clone_from(&names);
+        if progress.stopped_at == Some(self.row.resumes) {
+            let text = "the primary was recovered from a lost quorum, and may lack writes that the mirror has: on the \
+                        mirror, run `trivet mirror promote` to keep them, or `trivet mirror resume` to give them up";
+            return Err(Failure::Stop(text.into()));
+        }
+        if !names.is_empty() {
+            return Err(Failure::Stop(format!(
+                "the primary has dropped {}, and the mirror keeps its copy: save the rows that you need, then run \
+                 `trivet mirror resume --drop {}` on the mirror",
+                names.join(", "),
+                names.join(" --drop ")
+            )));
+        }
+        Ok(plan)
+    }
+
+    /// Begins a comparison of all tables on request, and after a recovery, which loses writes without any change.
+    fn note_sweep(&self, progress: &mut Progress, has_cut: bool) {
+        let raise = |known: &mut u64, now: u64| std::mem::replace(known, now.max(*known)) < now;
+        let has_lost = raise(&mut progress.source_recovered_ms, self.theirs.recovered_ms);
+        let is_recovered = raise(&mut progress.local_recovered_ms, self.ours.recovered_ms);
+        if raise(&mut progress.sweeps, self.row.sweeps) || has_lost || is_recovered {
+            progress.copies.clear();
+            progress.is_sweeping = true;
+        }
+        if has_lost && has_cut {
+            progress.stopped_at = Some(self.row.resumes);
+        }
+    }
+
+    /// Checks that the primary still has the role and the schema that it had before the snapshot.
+    async fn confirm(&self, primary: &Client) -> Result<(), Failure> {
+        let mut now = self.theirs.clone();
+        now.refresh(primary).await?;
+        if now.fingerprint != self.theirs.fingerprint {
+            return Err(Failure::Restart("the tables of the primary are changing; the mirror tries again".into()));
+        }
+        check_primary(&self.row, now.row.as_ref())
+    }
+
+    /// Brings the rows to the snapshot `at`. Returns the source of each local table.
+    async fn transfer(
+        &self,
+        Session { store, cut, progress, writers, .. }: &mut Session,
+        plan: Plan<'_>,
+        primary: &Client,
+        at: Timestamp,
+    ) -> Result<BTreeMap<TableId, TableId>, Failure> {
+        let (local, link, token, mut claims) = (self.local, self.row.link, store.token(), Vec::new());
+        for (source, table) in plan.pairs {
+            let source = Side::new(primary, source, at);
+            let table = match table {
+                Some(table) => table.clone(),
+                None => tables::create(local, link, &self.ours, &source).await.map_err(obstacle)?,
+            };
+            let known = writers.remove(&table.id).filter(|writer| writer.name() == table.name);
+            claims.push(async move {
+                let writer = match known {
+                    Some(writer) => writer,
+                    None => Writer::claim(local, &table, link, token).await?,
+                };
+                Ok::<_, Error>(Target { source, table, writer })
+            });
+        }
+        let mut targets: Vec<Target> = stream::iter(claims).buffer_unordered(TABLES_MAX).try_collect().await?;
+        let (cut, clock) = (cut.as_ref().filter(|_| !progress.is_sweeping), self.clock);
+        let progress = Mutex::new((progress, clock.now()));
+        let transfer = Transfer { local, clock, reporter: self.reporter, store, cut, progress };
+        transfer.run(&mut targets).await.map_err(obstacle)?;
+        let sources = targets.iter().map(|target| (target.table.id, target.source.table.id)).collect();
+        *writers = targets.into_iter().map(|target| (target.table.id, target.writer)).collect();
+        Ok(sources)
+    }
+}
+
+/// Stops the mirror at an error that only an operator can remove.
+fn obstacle(error: Error) -> Failure {
+    use Reason::{ApprovalRequired, KeyTooLarge, PermissionDenied, TableInUse, ValueTooLarge};
+    match error.reason {
+        ApprovalRequired | KeyTooLarge | PermissionDenied | TableInUse | ValueTooLarge => Failure::Stop(error.message),
+        _ => error.into(),
+    }
+}

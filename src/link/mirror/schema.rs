@@ -1,0 +1,47 @@
+//! A copy of a cluster's mirror row, tables and views. A refresh transfers the tables only if they have changed.
+
+use trivet_base::types::{MirrorRow, MirroredTable, Result, TableDescriptor, Timestamp};
+use trivet_client::Client;
+
+/// The part of a catalog that concerns the mirror.
+#[derive(Clone, Default)]
+pub struct Schema {
+    /// The mirror row.
+    pub row: Option<MirrorRow>,
+    /// The mirrored tables and views.
+    pub all: Vec<MirroredTable>,
+    /// The cluster's time at the last refresh, in milliseconds since 1970.
+    pub now_ms: u64,
+    /// When the cluster was last recovered from a lost quorum, or zero.
+    pub recovered_ms: u64,
+    /// Changes with each change of a table or view, and with each recovery.
+    pub fingerprint: Option<u64>,
+}
+
+impl Schema {
+    /// Reads the catalog linearizably.
+    pub async fn refresh(&mut self, client: &Client) -> Result<()> {
+        let read = client.admin().mirror_schema(self.fingerprint).await?;
+        (self.row, self.now_ms, self.recovered_ms) = (read.row, read.now_ms, read.recovered_ms);
+        if let Some(all) = read.tables {
+            (self.all, self.fingerprint) = (all, Some(read.fingerprint));
+        }
+        Ok(())
+    }
+
+    /// The tables, without the views.
+    pub fn tables(&self) -> Vec<&TableDescriptor> {
+        self.all.iter().map(|it| &it.table).filter(|table| table.view.is_none()).collect()
+    }
+
+    /// The table or view with this name.
+    pub fn named(&self, name: &str) -> Option<&TableDescriptor> {
+        self.all.iter().map(|it| &it.table).find(|table| table.name == name)
+    }
+
+    /// The present as a snapshot of the tables, whatever the role of the cluster is.
+    pub async fn snapshot(&self, client: &Client) -> Result<Timestamp> {
+        let names: Vec<&str> = self.tables().into_iter().map(|table| table.name.as_str()).collect();
+        client.beyond_cut().snapshot(&names).await
+    }
+}

@@ -1,0 +1,88 @@
+//! Creates, renames, alters and drops the tables of a mirror.
+//!
+//! The cut cannot hide such changes. So names change only just before a cut, and a table is dropped only after a cut
+//! without it. Replicas and later splits are each cluster's own choice.
+
+use std::collections::BTreeMap;
+
+use trivet_base::keyspace::Layout;
+use trivet_base::types::{CutSchema, LinkId, Partitioning, Reason, Result, SHARDS_MAX, TableDescriptor, TableId};
+use trivet_client::Client;
+use trivet_wire::admin::{NewTable, Renaming, TableChange};
+
+use super::plan::{OUTGOING, incoming};
+use super::rows::Side;
+use super::schema::Schema;
+use super::views;
+
+/// Creates the local table for a source, with about the same shards.
+pub async fn create(client: &Client, link: LinkId, ours: &Schema, source: &Side) -> Result<TableDescriptor> {
+    let TableDescriptor { id, name, partitioning, history_ms, default_ttl_ms, .. } = source.table.clone();
+    let name = if ours.named(&name).is_some() { incoming(id) } else { name };
+    let single = NewTable { partitioning, history_ms, ..NewTable::hash(name, 1) };
+    let (points, layout) = (source.split_points(SHARDS_MAX as usize).await?, Layout::of(&source.table));
+    let mut table = NewTable { shards: u32::try_from(points.len() + 1).unwrap_or(SHARDS_MAX), ..single.clone() };
+    if table.partitioning != Partitioning::Hash {
+        table.split_points = points.iter().filter_map(|point| layout.decode(point).ok()).collect();
+    }
+    let change = client.admin().mirrored(link);
+    match change.create_table(table, default_ttl_ms).await {
+        // The shards of the primary exceed a limit of this cluster.
+        Err(error) if matches!(error.reason, Reason::InvalidRequest | Reason::KeyTooLarge) => {
+            Ok(change.create_table(single, default_ttl_ms).await?.table)
+        }
+        created => Ok(created?.table),
+    }
+}
+
+/// The schema of the primary for a cut in which the local tables have these sources.
+pub fn describe(theirs: &Schema, sources: &BTreeMap<TableId, TableId>) -> CutSchema {
+    let all: BTreeMap<_, _> = theirs.all.iter().map(|it| (it.table.id, &it.table)).collect();
+    CutSchema {
+        names: sources.iter().filter_map(|(&local, source)| Some((local, all.get(source)?.name.clone()))).collect(),
+        settings: all.values().map(|it| (it.name.clone(), (it.history_ms, it.default_ttl_ms))).collect(),
+        views: views::definitions(&theirs.all),
+    }
+}
+
+/// Gives the local tables their wanted names and settings, and sets the others aside. Then aligns the views.
+pub async fn align(client: &Client, link: LinkId, ours: &mut Schema, wanted: &CutSchema) -> Result<()> {
+    let (change, mut renamings) = (client.admin().mirrored(link), Vec::new());
+    ours.refresh(client).await?;
+    for table in ours.tables() {
+        let new_name = wanted.names.get(&table.id).cloned().unwrap_or_else(|| format!("{OUTGOING}{}", table.id.0));
+        if ours.named(&new_name).is_some_and(|holder| holder.view.is_some()) {
+            change.drop_table(&new_name).await?;
+        }
+        if new_name != table.name {
+            renamings.push(Renaming { name: table.name.clone(), id: table.id, new_name, restart_history: false });
+        }
+    }
+    if !renamings.is_empty() {
+        change.rename_tables(renamings).await?;
+    }
+    views::align(client, link, &wanted.views).await?;
+    ours.refresh(client).await?;
+    for (name, &(history_ms, default_ttl_ms)) in &wanted.settings {
+        if ours.named(name).is_some_and(|it| (it.history_ms, it.default_ttl_ms) != (history_ms, default_ttl_ms)) {
+            let settings = TableChange { table: name.clone(), history_ms: Some(history_ms), ..TableChange::default() };
+            change.alter_table(settings, default_ttl_ms).await?;
+        }
+    }
+    Ok(())
+}
+
+/// Drops the tables that were set aside. `sources` has the tables of the stored cut.
+pub async fn drop_outgoing(
+    client: &Client,
+    link: LinkId,
+    ours: &Schema,
+    sources: &BTreeMap<TableId, TableId>,
+) -> Result<()> {
+    for table in ours.tables() {
+        if table.name.starts_with(OUTGOING) && !sources.contains_key(&table.id) {
+            client.admin().mirrored(link).drop_table(&table.name).await?;
+        }
+    }
+    Ok(())
+}

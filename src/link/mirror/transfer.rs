@@ -1,0 +1,146 @@
+//! Brings the rows of local tables to a snapshot of the primary.
+//!
+//! A table gets the changes since the last cut. If it has another source than at the cut, or if these changes are
+//! trimmed, it is compared whole and gets the difference. Such a *copy* saves the keys that it has left. The next runner
+//! first feeds the changes since the copy's snapshot, and then continues with these keys at its own snapshot.
+
+use std::time::Duration;
+
+use futures::future::try_join;
+use futures::{StreamExt, TryStreamExt, stream};
+use parking_lot::Mutex;
+use trivet_base::runtime::{Clock, Instant};
+use trivet_base::types::{MirrorCut, Reason, Result, TableDescriptor, Timestamp};
+use trivet_client::Client;
+
+use super::compare::{Compared, Mismatch, SPANS_MAX, Span, compare_spans, spans};
+use super::rows::Side;
+use super::status::Reporter;
+use super::store::{Progress, Store, TableCopy};
+use super::writer::Writer;
+
+/// Maximum number of tables whose changes are read at once, each with two pages in memory.
+pub const TABLES_MAX: usize = 64;
+/// Maximum number of tables that are copied at once.
+const COPIES_MAX: usize = 4;
+/// Maximum number of copies that the status names.
+const NAMES_MAX: usize = 20;
+/// How often the progress of the copies is saved.
+const SAVE_EVERY: Duration = Duration::from_millis(500);
+
+/// A table of the primary at the snapshot, and its claimed local table.
+pub struct Target {
+    /// The table of the primary.
+    pub source: Side,
+    /// The local table.
+    pub table: TableDescriptor,
+    /// Its writer.
+    pub writer: Writer,
+}
+
+/// The transfer of one round.
+pub struct Transfer<'a> {
+    /// A client of the mirror.
+    pub local: &'a Client,
+    /// The clock.
+    pub clock: &'a Clock,
+    /// Gets the numbers of rows.
+    pub reporter: &'a Reporter,
+    /// Saves the progress.
+    pub store: &'a Store,
+    /// The last cut, unless all tables are to be compared.
+    pub cut: Option<&'a MirrorCut>,
+    /// The progress, and when it was last saved.
+    pub progress: Mutex<(&'a mut Progress, Instant)>,
+}
+
+impl Transfer<'_> {
+    /// Makes each local table equal to its source.
+    pub async fn run(&self, targets: &mut [Target]) -> Result<()> {
+        let replays: Vec<_> = targets.iter_mut().map(|target| self.catch_up(target)).collect();
+        let mut left: Vec<_> = stream::iter(replays).buffer_unordered(TABLES_MAX).try_collect().await?;
+        left.retain(|(_, pending)| !pending.is_empty());
+        let mut names: Vec<String> = left.iter().map(|(target, _)| target.source.table.name.clone()).collect();
+        let copies: Vec<_> = left.into_iter().map(|(target, pending)| self.copy(target, pending)).collect();
+        let mut copies = stream::iter(copies).buffer_unordered(COPIES_MAX);
+        loop {
+            self.reporter.status.lock().copying = names.iter().take(NAMES_MAX).cloned().collect();
+            match copies.next().await {
+                None => return Ok(()),
+                Some(Ok(copied)) => names.retain(|name| *name != copied),
+                Some(Err(error)) => return self.save_after(Duration::ZERO).await.and(Err(error)),
+            }
+        }
+    }
+
+    /// Feeds the changes that a table lacks. Returns the keys that must be compared.
+    async fn catch_up<'t>(&self, target: &'t mut Target) -> Result<(&'t mut Target, Vec<Span>)> {
+        let (local, source) = (target.table.id, target.source.table.id);
+        let begun = self.progress.lock().0.copies.get(&local).cloned();
+        let at_cut =
+            || Some(TableCopy { source: *self.cut?.tables.get(&local)?, at: self.cut?.source, pending: vec![] });
+        if let Some(known) = begun.or_else(at_cut).filter(|known| known.source == source) {
+            match self.replay(target, known.at).await {
+                Ok(()) => return Ok((target, known.pending)),
+                Err(error) if error.reason == Reason::CursorTrimmed => {
+                    tracing::warn!(table = target.table.name, "the primary lacks the history: the mirror compares");
+                }
+                Err(error) => return Err(error),
+            }
+        }
+        let all = spans(&target.source).await?;
+        Ok((target, all))
+    }
+
+    async fn replay(&self, target: &mut Target, after: Timestamp) -> Result<()> {
+        let mut pages = target.source.changes(after);
+        let mut page = pages.try_next().await?;
+        while let Some(rows) = page {
+            let count = rows.len() as u64;
+            // A comparison may follow a failed read, so no feed may remain in flight then.
+            let (next, ()) = try_join(async { Ok(pages.try_next().await) }, target.writer.write(rows)).await?;
+            self.reporter.status.lock().rows += count;
+            page = next?;
+        }
+        Ok(())
+    }
+
+    /// Compares these keys and feeds the difference. Returns the name of the source.
+    async fn copy(&self, Target { source, table, writer }: &mut Target, pending: Vec<Span>) -> Result<String> {
+        let now = self.local.beyond_cut().snapshot(&[&table.name]).await?;
+        let mut steps = compare_spans(source, &Side::new(self.local, table, now), &pending).ready_chunks(SPANS_MAX);
+        let mut copy = TableCopy { source: source.table.id, at: source.at, pending };
+        while let Some(results) = steps.next().await {
+            let (mut repairs, mut count) = (Vec::new(), 0);
+            for result in results {
+                let Compared { rows, mismatches, rest } = result?;
+                repairs.extend(mismatches.into_iter().map(Mismatch::repair));
+                count += rows;
+                copy.pending.retain(|span| span.end != rest.end);
+                copy.pending.extend(Some(rest).filter(|rest| rest.start < rest.end));
+            }
+            writer.write(repairs).await?;
+            self.progress.lock().0.copies.insert(table.id, copy.clone());
+            self.save_after(SAVE_EVERY).await?;
+            self.reporter.note_copied(count);
+        }
+        Ok(source.table.name.clone())
+    }
+
+    /// Saves the progress if the last save is this old.
+    async fn save_after(&self, age: Duration) -> Result<()> {
+        let progress = {
+            let (progress, saved) = &mut *self.progress.lock();
+            if self.clock.now() < *saved + age {
+                return Ok(());
+            }
+            *saved = self.clock.now();
+            Progress::clone(progress)
+        };
+        match self.store.save(&progress, None).await {
+            // With very long keys, the next runner continues from an older progress.
+            Err(error) if error.reason == Reason::ValueTooLarge => Ok(()),
+            saved => saved,
+        }
+    }
+}
