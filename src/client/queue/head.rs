@@ -15,6 +15,7 @@
 
 use std::collections::BTreeMap;
 
+use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use trivet_base::types::{Condition, Operation, Result, Test, Versioned};
 
@@ -44,6 +45,11 @@ impl Floor {
     pub(super) fn put(self, lane: Lane) -> Operation {
         rows::put(lane.key("floor", ""), rows::to_json(&self.0))
     }
+}
+
+/// The keys of the heads in the table of a queue. Deleting them is safe: workers then scan the whole schedules once.
+pub fn head_keys() -> Vec<Bytes> {
+    Lane::all_from(0).map(|lane| lane.key("head", "")).collect()
 }
 
 /// The row `head` of a lane.

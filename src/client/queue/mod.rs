@@ -63,6 +63,7 @@ mod work;
 
 pub use expiry::Expiry;
 pub use handle::{Queue, queue_of_table, table_of_queue};
+pub use head::head_keys;
 pub use inspect::{Counts, DEAD_PAGE_MAX, DeadLetters};
 pub use job::{
     ATTEMPTS_DEFAULT, BODY_BYTES_MAX, DELAY_MAX, DONE_KEPT, Due, Job, KEY_BYTES_MAX, LEASE_DEFAULT, LEASE_MAX,

@@ -1,0 +1,152 @@
+//! Finds what a superseded cluster has after the cut at which its peer was promoted.
+//!
+//! With the history, these are all versions after the cut. Without it, the rows still show their versions, but deletions
+//! have left no trace. A comparison with the new primary finds them: as of the cut, or else as it is now. If it has
+//! written a key since the cut, nothing shows whether this cluster has deleted that key or never had it. Such a key is
+//! saved as `absent`.
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use futures::TryStreamExt;
+use serde_json::{Value, json};
+use trivet_base::keyspace::Layout;
+use trivet_base::types::{CutSchema, Error, MirrorCut, Result, Row, TableDescriptor, TableId, Timestamp};
+use trivet_client::Client;
+
+use super::file::Draft;
+use super::steps::is_trimmed;
+use crate::mirror::compare::{Mismatch, compare};
+use crate::mirror::rows::Side;
+use crate::mirror::schema::Schema;
+use crate::mirror::views;
+
+/// Writes the losses of a claimed cluster to a file.
+pub struct Losses<'a> {
+    /// A client of the cluster.
+    pub local: &'a Client,
+    /// A client of the new primary.
+    pub peer: Option<&'a Client>,
+    /// The cut.
+    pub cut: &'a MirrorCut,
+    /// The file.
+    pub file: &'a mut Draft,
+}
+
+impl Losses<'_> {
+    /// Saves the changes of the schema, and then those of the rows up to the snapshot `now`.
+    pub async fn save(mut self, schema: &Schema, now: Timestamp) -> Result<()> {
+        for line in schema_changes(&self.cut.schema, schema) {
+            self.file.line(&line)?;
+            self.file.saved.schema_changes += 1;
+        }
+        for table in schema.tables() {
+            let (side, source) = (Side::new(self.local, table, now), self.cut.tables.get(&table.id).copied());
+            let after = if source.is_some() { self.cut.local } else { Timestamp::ZERO };
+            match self.save_versions(&side, after).await {
+                Err(error) if is_trimmed(&error) => {
+                    self.file.line(&json!({"type": "compared", "table": table.name}))?;
+                    self.file.saved.compared.push(table.name.clone());
+                    if let Some(source) = source {
+                        self.save_deletions(&side, source).await?;
+                    }
+                    self.save_rows(&side, after).await?;
+                }
+                saved => saved?,
+            }
+        }
+        Ok(())
+    }
+
+    async fn save_versions(&mut self, side: &Side, after: Timestamp) -> Result<()> {
+        let mut pages = side.changes(after);
+        while let Some(rows) = pages.try_next().await? {
+            rows.into_iter().try_for_each(|row| self.file.row(&side.table.name, row))?;
+        }
+        Ok(())
+    }
+
+    async fn save_rows(&mut self, side: &Side, after: Timestamp) -> Result<()> {
+        let mut next = Some(Layout::of(&side.table).table_range().0);
+        while let Some(start) = next {
+            let rows;
+            (rows, next) = side.page(start).await?;
+            for row in rows.into_iter().filter(|row| row.timestamp > after) {
+                self.file.row(&side.table.name, row)?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn save_deletions(&mut self, side: &Side, source: TableId) -> Result<()> {
+        let peer = self.peer.ok_or_else(|| {
+            Error::invalid(format!(
+                "{} lacks the history since the cut, so it must be compared with the new primary: pass --connections",
+                side.table.name
+            ))
+        })?;
+        let mut theirs = Schema::default();
+        theirs.refresh(peer).await?;
+        // If the new primary has dropped or truncated the table, it has deleted these keys too.
+        let Some(table) = theirs.tables().into_iter().find(|table| table.id == source) else { return Ok(()) };
+        match self.save_missing(side, &Side::new(peer, table, self.cut.source)).await {
+            Err(error) if is_trimmed(&error) => {
+                let now = peer.beyond_cut().snapshot(&[&table.name]).await?;
+                self.save_missing(side, &Side::new(peer, table, now)).await
+            }
+            saved => saved,
+        }
+    }
+
+    /// Saves the keys that only the new primary has.
+    async fn save_missing(&mut self, ours: &Side, theirs: &Side) -> Result<()> {
+        let (table, mut results) = (&ours.table.name, compare(ours, theirs));
+        while let Some(compared) = results.try_next().await? {
+            for mismatch in compared.mismatches {
+                let Mismatch { key, wanted: None, found: Some(found) } = mismatch else { continue };
+                if found.timestamp <= self.cut.source {
+                    self.file.row(table, Row { key, timestamp: ours.at, value: None, expires_ms: None })?;
+                } else if let Ok(key) = std::str::from_utf8(&key) {
+                    self.file.line(&json!({"type": "absent", "table": table, "key": key}))?;
+                } else {
+                    self.file.line(&json!({"type": "absent", "table": table, "key_base64": STANDARD.encode(&key)}))?;
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+/// One line for each table and view that differs from the cut.
+fn schema_changes(then: &CutSchema, now: &Schema) -> Vec<Value> {
+    let (mut gone, mut lines) = (then.names.clone(), Vec::new());
+    let tables: Vec<_> = now.tables().into_iter().map(|table| (table, gone.remove(&table.id))).collect();
+    for (TableDescriptor { name, partitioning, history_ms, default_ttl_ms, .. }, former) in tables {
+        let line = |kind: &str| {
+            json!({
+                "type": kind, "table": name, "partitioning": partitioning,
+                "history_ms": history_ms, "default_ttl_ms": default_ttl_ms,
+            })
+        };
+        let Some(former) = former else {
+            let count = gone.len();
+            gone.retain(|_, former| former != name);
+            lines.push(line(if gone.len() < count { "truncated" } else { "created" }));
+            continue;
+        };
+        if former != *name {
+            lines.push(json!({"type": "renamed", "table": name, "from": former}));
+        }
+        if then.settings.get(&former) != Some(&(*history_ms, *default_ttl_ms)) {
+            lines.push(line("altered"));
+        }
+    }
+    lines.extend(gone.values().map(|name| json!({"type": "dropped", "table": name})));
+    let views = views::definitions(&now.all);
+    for (name, definition) in views.iter().filter(|&(name, definition)| then.views.get(name) != Some(definition)) {
+        let kind = if then.views.contains_key(name) { "view_changed" } else { "view" };
+        lines.push(json!({"type": kind, "table": name, "definition": definition}));
+    }
+    let dropped = then.views.keys().filter(|name| !views.contains_key(*name));
+    lines.extend(dropped.map(|name| json!({"type": "view_dropped", "table": name})));
+    lines
+}

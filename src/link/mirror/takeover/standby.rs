@@ -1,0 +1,47 @@
+//! The duties of a runner whose cluster is no mirror: it completes what other processes have left, and fences the earlier
+//! of two primaries.
+
+use std::time::Duration;
+
+use trivet_base::runtime::{Clock, timeout};
+use trivet_base::types::{MirrorChange, MirrorRole, Result};
+use trivet_client::Client;
+
+use super::fence::{fence_peer, supersede, supersedes};
+use super::handover::PAUSE_MAX;
+use super::promote;
+use super::steps::{read_peer_row, refused};
+
+/// How long a runner leaves a promotion to its command.
+const PROMOTION_WAIT: Duration = Duration::from_secs(3);
+/// How long a runner waits for the peer's row. A silent peer must not prolong the pause of a switch.
+const PEER_WAIT_MAX: Duration = Duration::from_secs(3);
+
+/// Does what is due. `peer` is `None` while the other cluster is unreachable.
+pub async fn attend(local: &Client, peer: Option<&Client>, clock: &Clock) -> Result<()> {
+    let schema = local.admin().mirror_schema(None).await?;
+    let Some(ours) = schema.row else { return Ok(()) };
+    let age = Duration::from_millis(schema.now_ms.abs_diff(ours.since_ms));
+    if ours.role == MirrorRole::Promoting && age > PROMOTION_WAIT {
+        for warning in promote::finish(local, clock, &ours).await?.warnings {
+            tracing::warn!("the runner has completed a promotion, but {warning}");
+        }
+        return Ok(());
+    }
+    let mut result = Ok(());
+    if let Some(peer) = peer {
+        let silent = || Err(refused("the other cluster does not respond: check it and the connection"));
+        match timeout(PEER_WAIT_MAX, read_peer_row(peer, &ours)).await.unwrap_or_else(silent) {
+            Ok(theirs) if supersedes(&theirs, &ours) => return supersede(local, &ours, &theirs).await.map(drop),
+            // The promotion would lose all further writes of this cluster.
+            Ok(theirs) if theirs.role == MirrorRole::Promoting => return Ok(()),
+            Ok(theirs) if ours.peer_may_write => return fence_peer(local, peer, &ours, theirs).await,
+            read => result = read.map(drop),
+        }
+    }
+    if ours.role == MirrorRole::HandingOver && age > PAUSE_MAX {
+        local.admin().change_mirror(&ours, MirrorChange::Cancel).await?;
+        tracing::warn!("the mirror has not completed its switch, so this cluster accepts writes again");
+    }
+    result
+}
