@@ -38,6 +38,7 @@ mod link;
 mod loads;
 mod lookup;
 mod merge;
+mod mirror;
 mod node;
 mod orders;
 mod queue;

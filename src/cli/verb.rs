@@ -8,8 +8,8 @@ use crate::backup::StartCluster;
 use crate::common::exit::Ended;
 use crate::common::global::Global;
 use crate::{
-    apply, backup, batch, bench, cluster, data, drill, edit, export, import, lease, link, lookup, node, orders, queue,
-    rollback, rule, scan, security, shard, slow, snapshot, table, view, watch, zone,
+    apply, backup, batch, bench, cluster, data, drill, edit, export, import, lease, link, lookup, mirror, node, orders,
+    queue, rollback, rule, scan, security, shard, slow, snapshot, table, view, watch, zone,
 };
 
 #[allow(missing_docs, reason = "clap prints the comments of the arguments' types, which a comment here would replace")]
@@ -47,6 +47,8 @@ pub enum Verb {
     Lease(lease::Verb),
     #[command(subcommand)]
     Link(link::Verb),
+    #[command(subcommand)]
+    Mirror(mirror::Verb),
     #[command(subcommand)]
     Shard(shard::Verb),
     #[command(subcommand)]
@@ -125,6 +127,7 @@ async fn dispatch(verb: Verb, global: &Global, start_cluster: StartCluster) -> E
         Verb::Queue(verb) => queue::run(verb, global).await,
         Verb::Lease(verb) => lease::run(verb, global).await,
         Verb::Link(verb) => link::run(verb, global).await,
+        Verb::Mirror(verb) => mirror::run(verb, global).await,
         Verb::Shard(verb) => shard::run(verb, global).await,
         Verb::Node(verb) => node::run(verb, global).await,
         Verb::Zone(verb) => zone::run(verb, global).await,

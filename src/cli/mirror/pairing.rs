@@ -1,0 +1,110 @@
+//! `trivet mirror create` and `drop`, which begin and end a pair.
+
+use std::time::Duration;
+
+use serde_json::json;
+use trivet_base::types::{MirrorReport, MirrorRole};
+
+use super::show;
+use super::watch::{Watch, has_stopped, refusal};
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::global::Global;
+use crate::common::time;
+
+/// Makes this cluster, which must have no tables, the mirror of another one.
+///
+/// The command returns when the primary has accepted the mirror, and `trivet mirror wait` waits for the copy. After a
+/// refusal (exit code 1) or the timeout (4), this cluster is as before. If the primary needs an approval (7), the
+/// mirror starts once it has one.
+#[derive(Clone, Debug, clap::Args)]
+#[command(after_help = "Example:\n  trivet mirror create east")]
+pub struct Create {
+    /// Name of the connection to the primary, in the connections file of this cluster's runners
+    connection: String,
+    /// How long the primary keeps changes for a mirror that does not follow; after that, the mirror compares all rows
+    #[arg(long, value_name = "DURATION", default_value = "24h", value_parser = time::parse_duration)]
+    hold: Duration,
+    /// How long to wait for the primary
+    #[arg(long, value_name = "DURATION", default_value = "1m", value_parser = time::parse_duration)]
+    timeout: Duration,
+}
+
+/// Ends the pair on this cluster. Run it on both.
+///
+/// A primary keeps its tables. A mirror deletes them with --discard. To keep them, drop the pair on the primary, promote
+/// the mirror, and then drop it there with --force.
+#[derive(Clone, Debug, clap::Args)]
+#[command(after_help = "Examples:\n  trivet mirror drop --yes\n  trivet mirror drop --discard --yes")]
+pub struct Drop {
+    /// Delete all mirrored tables and views of this cluster, which must not be the primary
+    #[arg(long)]
+    discard: bool,
+    /// Also if both clusters may accept writes afterwards
+    #[arg(long, conflicts_with = "discard")]
+    force: bool,
+    /// Confirm that no more writes are to be copied
+    #[arg(long)]
+    yes: bool,
+}
+
+/// Runs `mirror create`.
+pub async fn create(Create { connection, hold, timeout }: Create, global: &Global) -> Ended {
+    let client = global.connect().await?;
+    client.admin().create_mirror(&connection, show::millis(hold)).await.map_err(refusal)?;
+    let watch = Watch::new(client).await?;
+    let has_answer = |report: &MirrorReport| report.row.peer.is_some() || has_stopped(report) || needs_approval(report);
+    let report = match watch.until("reached the primary", watch.deadline(timeout), has_answer).await {
+        Ok(report) if report.row.peer.is_some() => report,
+        Ok(report) if needs_approval(&report) => {
+            let why = report.status.error.unwrap_or_default();
+            let message = format!("the mirror starts after an approval on the primary: {why}");
+            return Err(Stop { exit: Exit::Denied, message });
+        }
+        Ok(report) => undo(&watch, Stop::error(report.status.error.unwrap_or_default())).await?,
+        Err(stop) => undo(&watch, stop).await?,
+    };
+    let text = format!("this cluster is now the mirror of {connection}; `trivet mirror wait` waits for the copy");
+    show::print(&report, &text, &[], global)
+}
+
+/// Whether the primary has stored the pairing as a plan. The status has only the text of that error.
+fn needs_approval(report: &MirrorReport) -> bool {
+    report.status.error.as_ref().is_some_and(|error| error.contains("trivet approve"))
+}
+
+/// Removes the row of an unpaired mirror, and fails with `stop`. Succeeds if the runner has paired it at the last moment.
+async fn undo(watch: &Watch, stop: Stop) -> Ended<MirrorReport> {
+    let Err(error) = watch.client.admin().drop_mirror(&watch.first.row, false).await else {
+        return Err(stop.about("no mirror was created"));
+    };
+    match watch.read().await {
+        Ok(report) if report.row.pair == watch.first.row.pair && report.row.peer.is_some() => Ok(report),
+        _ => {
+            eprintln!("trivet: this cluster keeps trying until you run `trivet mirror drop --yes`: {}", error.message);
+            Err(stop)
+        }
+    }
+}
+
+/// Runs `mirror drop`.
+pub async fn drop(Drop { discard, force, yes }: Drop, global: &Global) -> Ended {
+    let watch = Watch::connect(global).await?;
+    if discard {
+        watch.require(&[MirrorRole::Mirror, MirrorRole::Promoting, MirrorRole::Fenced], "the mirror")?;
+    }
+    if !yes {
+        let effect =
+            if discard { "all mirrored tables of this cluster are deleted" } else { "no more writes are copied" };
+        return Err(Stop::usage(format!("{effect}, and a new mirror must start empty; add --yes to confirm")));
+    }
+    let (admin, row) = (watch.client.admin(), &watch.first.row);
+    let dropped = if discard { admin.discard_mirror(row).await } else { admin.drop_mirror(row, force).await };
+    dropped.map_err(refusal)?;
+    if global.json() {
+        say!("{}", json!({"dropped": true, "discarded": discard}));
+    } else {
+        let tables = if discard { "deleted its copy" } else { "keeps its tables" };
+        say!("this cluster has left the pair and {tables}; the other one needs its own `trivet mirror drop`");
+    }
+    Ok(Exit::Ok)
+}

@@ -1,0 +1,83 @@
+//! `trivet mirror wait` and `resume`. Both succeed only when the mirror has stored a new cut.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use trivet_base::types::{MirrorChange, MirrorReport, MirrorRole, TableId};
+
+use super::show;
+use super::watch::{Watch, later_cut, wrong_cluster};
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::global::Global;
+use crate::common::time;
+
+/// How long `resume --drop` waits until the runner has noticed a drop.
+const NOTICE_MAX: Duration = Duration::from_secs(15);
+
+/// Waits until the mirror has all writes that the primary had acknowledged before this command.
+///
+/// Run it on either cluster. The exit code is 1 if the mirror has stopped. It is 4 after the timeout, or after a minute
+/// without a runner.
+#[derive(Clone, Debug, clap::Args)]
+#[command(after_help = "Example:\n  trivet mirror wait --timeout 1h")]
+pub struct Wait {
+    /// How long to wait for the mirror
+    #[arg(long, value_name = "DURATION", default_value = "5m", value_parser = time::parse_duration)]
+    timeout: Duration,
+}
+
+/// Continues a mirror that has stopped, and waits for its next cut.
+///
+/// Run it on the mirror. The exit code is 1 if the mirror stops again.
+#[derive(Clone, Debug, clap::Args)]
+#[command(after_help = "Examples:\n  trivet mirror resume\n  trivet mirror resume --drop carts")]
+pub struct Resume {
+    /// Delete the copy of this table, which the primary has dropped; can be repeated
+    #[arg(long, value_name = "TABLE")]
+    drop: Vec<String>,
+    #[command(flatten)]
+    wait: Wait,
+}
+
+/// Runs `mirror wait`.
+pub async fn wait(Wait { timeout }: Wait, global: &Global) -> Ended {
+    let watch = Watch::connect(global).await?;
+    let (row, deadline) = (&watch.first.row, watch.deadline(timeout));
+    let report = if row.role == MirrorRole::Mirror {
+        watch.while_running("caught up", deadline, later_cut(&watch.first)).await?
+    } else if row.role == MirrorRole::Promoting || row.superseded || row.discarding {
+        return Err(wrong_cluster(row, "a mirror or its primary"));
+    } else {
+        let version = watch.client.beyond_cut().snapshot(&[]).await?;
+        watch.while_running("caught up", deadline, |report| report.status.source >= version).await?
+    };
+    show::print(&report, "the mirror has all writes from before this command", &[], global)
+}
+
+/// Runs `mirror resume`.
+pub async fn resume(Resume { drop, wait }: Resume, global: &Global) -> Ended {
+    let watch = Watch::connect(global).await?;
+    watch.require(&[MirrorRole::Mirror], "the mirror")?;
+    let (deadline, number) = (watch.deadline(wait.timeout), watch.first.row.resumes + 1);
+    watch.change(MirrorChange::Resume { number, drops: dropped_tables(&watch, &drop).await? }).await?;
+    let report = watch.while_running("continued", deadline, later_cut(&watch.read().await?)).await?;
+    show::print(&report, "the mirror follows its primary", &[], global)
+}
+
+/// The ids of these copies. Refuses a table that the primary still has, because its later drop would not stop the mirror.
+async fn dropped_tables(watch: &Watch, names: &[String]) -> Ended<BTreeSet<TableId>> {
+    let mut ids = BTreeSet::new();
+    for name in names {
+        let id = watch.client.admin().table(name).await?.table.id;
+        let is_dropped = |it: &MirrorReport| it.status.dropped.contains(name) || watch.first.row.drops.contains(&id);
+        let mut follows = later_cut(&watch.first);
+        match watch.until("stopped", watch.deadline(NOTICE_MAX), |it| is_dropped(it) || follows(it)).await {
+            Ok(report) if is_dropped(&report) => ids.insert(id),
+            Err(stop) if stop.exit != Exit::Unavailable => return Err(stop),
+            _ => {
+                return Err(Stop::error(format!("the mirror has seen no drop of {name}: check `trivet mirror status`")));
+            }
+        };
+    }
+    Ok(ids)
+}

@@ -1,0 +1,70 @@
+//! `trivet mirror verify`. The runner compares, because only it has the connection; the command waits for its result.
+
+use std::time::Duration;
+
+use trivet_base::runtime::Instant;
+use trivet_base::types::{MirrorChange, MirrorReport, MirrorRole, MirrorVerification};
+
+use super::show;
+use super::watch::Watch;
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::global::Global;
+use crate::common::{text, time};
+
+/// Compares the rows, expiry times and definitions of both clusters at one cut, while writes continue.
+///
+/// Run it on the mirror. A row is missing if only the primary has it, and extra if only the mirror has it. The exit code
+/// is 6 if the clusters differ, 1 if the mirror has stopped, and 4 if the comparison did not finish.
+#[derive(Clone, Debug, clap::Args)]
+#[command(after_help = "Examples:\n  trivet mirror verify\n  trivet mirror verify --repair")]
+pub struct Args {
+    /// Correct the mirror, and compare again; the exit code is that of the second comparison
+    #[arg(long)]
+    repair: bool,
+    /// How long to wait for the result
+    #[arg(long, value_name = "DURATION", default_value = "24h", value_parser = time::parse_duration)]
+    timeout: Duration,
+}
+
+/// Runs `mirror verify`.
+pub async fn run(Args { repair, timeout }: Args, global: &Global) -> Ended {
+    let watch = Watch::connect(global).await?;
+    watch.require(&[MirrorRole::Mirror], "the mirror")?;
+    let deadline = watch.deadline(timeout);
+    let (mut report, mut found) = compare(&watch, &watch.first, deadline).await?;
+    let mut before_repair = None;
+    if repair && found.differences > 0 {
+        if !global.json() {
+            say!("{}\nrepairing", with_examples(&found));
+        }
+        before_repair = Some(show::verification_json(&found));
+        let sweep = watch.change(MirrorChange::Sweep(report.row.sweeps + 1)).await?.sweeps;
+        let swept = watch.while_running("repaired its rows", deadline, |it| it.status.sweeps >= sweep).await?;
+        (report, found) = compare(&watch, &swept, deadline).await?;
+    }
+    show::print(&report, &with_examples(&found), &[("before_repair", before_repair.into())], global)?;
+    if found.differences == 0 {
+        return Ok(Exit::Ok);
+    }
+    let step =
+        if repair { "run `trivet shard checksum` on both clusters" } else { "run `trivet mirror verify --repair`" };
+    let message = format!("the mirror has {}: {step}", text::count(found.differences, "difference"));
+    Err(Stop { exit: Exit::Mismatch, message })
+}
+
+/// Returns the result of a comparison that has begun after the report `before`.
+async fn compare(watch: &Watch, before: &MirrorReport, deadline: Instant) -> Ended<(MirrorReport, MirrorVerification)> {
+    let request = watch.change(MirrorChange::Verify(before.row.verifies + 1)).await?.verifies;
+    let is_answered = |it: &MirrorReport| it.status.verification.as_ref().is_some_and(|it| it.request >= request);
+    let report = watch.while_running("compared its rows", deadline, is_answered).await?;
+    let found = report.status.verification.clone().expect("the wait ends with a result");
+    if let Some(error) = &found.error {
+        let message = format!("the comparison did not finish: {error}; repeat the command");
+        return Err(Stop { exit: Exit::Unavailable, message });
+    }
+    Ok((report, found))
+}
+
+fn with_examples(found: &MirrorVerification) -> String {
+    found.examples.iter().fold(show::verification(found), |text, example| text + "\n  " + example)
+}
