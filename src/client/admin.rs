@@ -37,7 +37,7 @@ pub struct Admin {
 
 /// Whether a cluster map contains a table.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Presence {
+pub(super) enum Presence {
     Present,
     Absent,
 }
@@ -376,6 +376,7 @@ impl Admin {
                         outage.note(&error);
                         let error = outage.explain(error);
                         match error.kind() {
+                            _ if error.reason == Reason::SourceBehind => return Err(error),
                             Kind::Redirect | Kind::Refresh | Kind::BackOff | Kind::Unavailable => last = Some(error),
                             _ => return Err(error),
                         }
@@ -394,7 +395,7 @@ impl Admin {
     }
 
     /// Waits until the table is present in this client's own cluster map, or absent from it.
-    async fn settle(&self, name: &str, desired: Presence) {
+    pub(super) async fn settle(&self, name: &str, desired: Presence) {
         let present = desired == Presence::Present;
         let topologies = &self.core.topologies;
         let deadline = self.core.clock.now() + SETTLE_MAX;

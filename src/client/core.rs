@@ -15,6 +15,7 @@ use trivet_base::types::{
 
 use super::caching::flights::Flights;
 use super::changes::Beginnings;
+use super::channel::CallOptions;
 use super::hot::Hot;
 use super::known_rules::Manner;
 use super::map::{Anchor, ShardState};
@@ -178,7 +179,8 @@ impl Core {
                 }
             };
             let until = trouble.attempt_until(now, deadline);
-            let result = if self.options.pipelined {
+            // Unary calls cannot read beyond the cut.
+            let result = if self.options.pipelined || origin.beyond_cut {
                 let table = TableRef { name: table, id: Some(target.table) };
                 let rank = |class| origin.rank(request, class, &self.drawn, || self.clock.wall_ms());
                 let caller = Caller {
@@ -187,7 +189,12 @@ impl Core {
                     user: origin.user.as_deref(),
                     trace: origin.trace.as_ref(),
                 };
-                target.connection.call_unless(table, request, until, false, caller, origin.unless_version).await
+                let options = CallOptions {
+                    forwarded: false,
+                    beyond_cut: origin.beyond_cut,
+                    unless_version: origin.unless_version,
+                };
+                target.connection.call_with(table, request, until, caller, options).await
             } else {
                 // Boxed, so that this large future does not enlarge that of every pipelined call.
                 Box::pin(target.connection.call_unary_for(origin, table, request, until)).await

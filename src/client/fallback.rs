@@ -128,7 +128,7 @@ impl Table {
 
     async fn execute_until(&self, request: &Request, anchor: Anchor<'_>, deadline: Instant) -> Result<Response> {
         // Only pipelined streams tell the client about rules that forbid sharing.
-        let shares = self.core.options.share_reads && self.core.options.pipelined;
+        let shares = self.core.options.share_reads && self.core.options.pipelined && !self.origin.beyond_cut;
         let reader = if shares { self.core.hot.count(request) } else { None };
         if reader.as_ref().is_some_and(|reader| reader.is_hot)
             && let Some(result) = Box::pin(self.read_shared(request, deadline)).await

@@ -62,9 +62,26 @@ struct First {
 /// A followed key range within one shard, with its own requests.
 struct Piece {
     part: Part,
-    /// The caller has received all changes of this range that were acknowledged before this time.
-    proven: Option<Instant>,
+    proven: Proven,
     pauses: Backoff,
+}
+
+/// The times before which the caller has received all changes of a range.
+#[derive(Clone, Copy)]
+struct Proven {
+    /// For the changes that this cluster has acknowledged.
+    here: Option<Instant>,
+    /// For the changes that the primary of a mirror has acknowledged.
+    source: Option<Instant>,
+}
+
+impl Proven {
+    /// The ages refer to the time at which the node answered. That time is unknown here, so this subtracts them from the
+    /// time of the request, which was earlier.
+    fn of(header: &Header, asked: Instant) -> Proven {
+        let time = |age: Option<Duration>| asked.checked_sub(age?);
+        Proven { here: time(header.age), source: time(header.source_age) }
+    }
 }
 
 /// The pause before the next request of a range.
@@ -94,7 +111,7 @@ pub struct Following<A> {
 pub(super) fn is_final(error: &Error) -> bool {
     let passes =
         matches!(error.kind(), Kind::Redirect | Kind::Refresh | Kind::Unavailable | Kind::Undetermined | Kind::BackOff);
-    !passes || error.reason == Reason::WrongCluster
+    !passes || matches!(error.reason, Reason::WrongCluster | Reason::SourceBehind)
 }
 
 impl<A: Ask> Following<A> {
@@ -191,7 +208,7 @@ impl<A: Ask> Following<A> {
         self.write_bounds_as_stored();
         let cursor = ChangesCursor::decode(&first.body.cursor, &layout, &self.request.bounds)?;
         self.layout = Some(layout);
-        let proven = first.header.age.and_then(|age| asked.checked_sub(age));
+        let proven = Proven::of(&first.header, asked);
         self.header = Some(first.header);
         for part in cursor.parts {
             self.follow(part, proven);
@@ -210,8 +227,9 @@ impl<A: Ask> Following<A> {
         assert!(ranges == requests, "{ranges} ranges are followed with {requests} requests");
         pieces.sort_by(|one, other| one.part.start.cmp(&other.part.start));
         // The page is as old as its oldest range. If the age of any range is unknown, so is that of the page.
-        let oldest = pieces.iter().map(|piece| piece.proven).min().flatten();
-        header.age = oldest.map(|oldest| self.clock.now().saturating_duration_since(oldest));
+        let age = |oldest: Option<Option<Instant>>| Some(self.clock.now().saturating_duration_since(oldest??));
+        header.age = age(pieces.iter().map(|piece| piece.proven.here).min());
+        header.source_age = age(pieces.iter().map(|piece| piece.proven.source).min());
         let mut cursor = ChangesCursor { parts: pieces.into_iter().map(|piece| piece.part.clone()).collect() };
         cursor.join();
         let cursor: Bytes = cursor.encode(layout, &self.request.bounds);
@@ -230,14 +248,12 @@ impl<A: Ask> Following<A> {
             .as_ref()
             .ok_or_else(|| Error::internal("a response for a key range arrived before the start position was known"))?;
         let cursor = ChangesCursor::decode(&page.body.cursor, layout, &self.request.bounds)?;
-        // The age refers to the time at which the node answered. That time is unknown here, so subtract the age from
-        // the time of the request, which was earlier.
-        let proven = page.header.age.and_then(|age| asked.checked_sub(age));
+        let proven = Proven::of(&page.header, asked);
         self.header = Some(page.header);
         let same = matches!(&cursor.parts[..], [_]);
         let Some(before) = self.pieces[number].take() else { return Ok(Vec::new()) };
         for part in cursor.parts {
-            let proven = proven.max(before.proven);
+            let proven = Proven { here: proven.here.max(before.proven.here), ..proven };
             if same {
                 let pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
                 self.pieces[number] = Some(Piece { part, proven, pauses });
@@ -249,7 +265,7 @@ impl<A: Ask> Following<A> {
         Ok(page.body.changes)
     }
 
-    fn follow(&mut self, part: Part, proven: Option<Instant>) {
+    fn follow(&mut self, part: Part, proven: Proven) {
         let free = self.pieces.iter().position(Option::is_none);
         let piece = Some(Piece { part, proven, pauses: Backoff::new(PAUSE_FIRST, PAUSE_LONGEST) });
         let number = match free {
@@ -353,6 +369,7 @@ mod tests {
             only: None,
             changes_max: 10,
             wait: Duration::from_secs(5),
+            until: None,
         };
         let script = Script(Arc::new(Mutex::new(pages.into())));
         let mut following = Following::new(script, Clock::system(), request);

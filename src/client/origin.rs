@@ -16,6 +16,8 @@ pub(super) struct Origin {
     pub(super) trace: Option<TraceParent>,
     /// The version whose value the caller has. A read of one key that finds this version may get an empty value.
     pub(super) unless_version: Option<Timestamp>,
+    /// Whether reads want the stored rows, whatever the role of the cluster.
+    pub(super) beyond_cut: bool,
 }
 
 impl Origin {

@@ -116,6 +116,8 @@ impl Trouble {
         self.avoid = None;
         let next = match error.kind() {
             Kind::Invalid | Kind::Internal => Next::Fail(self.last_word(error.clone())),
+            // A read does not wait for a mirror, and all nodes would give the same answer.
+            Kind::Unavailable if error.reason == Reason::SourceBehind => Next::Fail(self.last_word(error.clone())),
             Kind::NotFound => {
                 self.unknown_table += 1;
                 if error.reason == Reason::UnknownTable && self.unknown_table <= UNKNOWN_TABLE_MAX {

@@ -63,15 +63,16 @@ impl Client {
     ///
     /// At this version, the tables contain every write that was acknowledged before the call. With each write, they
     /// contain all that its client had written or read before. The version stays readable for the history window of each
-    /// table.
+    /// table. On a mirror, the version is that of the newest cut.
     ///
     /// Errors: `UNKNOWN_TABLE`, and `INVALID_REQUEST` for a view, because views lag behind their sources.
     pub async fn snapshot(&self, tables: &[&str]) -> Result<Timestamp> {
         let names: Vec<String> = tables.iter().map(|&name| name.to_owned()).collect();
         let clock = self.core.clock.clone();
         let until = clock.now() + self.core.options.admin_deadline;
-        let asked = &names;
-        let chosen = self.admin().ask(None, |node, until| async move { node.snapshot(asked, until).await }).await?;
+        let (asked, beyond_cut) = (&names, self.origin.beyond_cut);
+        let chosen =
+            self.admin().ask(None, |node, until| async move { node.snapshot(asked, beyond_cut, until).await }).await?;
         if let Some(version) = chosen {
             return Ok(version);
         }

@@ -65,8 +65,8 @@ impl Table {
     }
 
     /// Returns a handle whose gets, scans and lookups fail with `SOURCE_BEHIND` unless the answer has a
-    /// [source age](trivet_base::types::Header::source_age) of at most `age`. Only a table that a link feeds and its views
-    /// have one. A read does not wait for the link. [`Table::or_older`] does not relax the bound, but
+    /// [source age](trivet_base::types::Header::source_age) of at most `age`. Only tables that a link or a mirror feeds
+    /// and their views have one. A read does not wait for the link. [`Table::or_older`] does not relax the bound, but
     /// [`Table::or_value`] replaces the error.
     pub fn max_source_age(&self, age: Duration) -> Table {
         Table { max_source_age: Some(age), ..self.clone() }
@@ -136,7 +136,9 @@ impl Table {
     /// Reads one key, given in its stored form.
     async fn get_stored(&self, key: Bytes, level: ReadLevel) -> Result<Answer<Option<Versioned>>> {
         match level {
-            ReadLevel::MaxAge(age) if self.core.near.is_some() => Box::pin(self.get_near(key, age)).await,
+            ReadLevel::MaxAge(age) if self.core.near.is_some() && !self.origin.beyond_cut => {
+                Box::pin(self.get_near(key, age)).await
+            }
             _ => self.get_from_cluster(key, level).await,
         }
     }

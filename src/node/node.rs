@@ -1,12 +1,12 @@
 //! The node itself: it puts its parts together, starts them and stops them.
 
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 
 use futures::future::{BoxFuture, join_all};
 use parking_lot::{Mutex, RwLock};
 use tokio::sync::{mpsc, watch};
 use trivet_base::catalog::{Directory, NodeState};
-use trivet_base::runtime::{Clock, Instant, spawn};
+use trivet_base::runtime::{Clock, Instant, sleep, spawn};
 use trivet_base::types::{Error, NodeId, QUOTAS_TABLE, Rank, Reason, Request, Response, Result};
 use trivet_shard::Registry;
 use trivet_storage::{Engine, LogWriter};
@@ -20,7 +20,7 @@ use crate::membership::{self, Member, MemberClocks, MemberOptions, Reach};
 use crate::monitor::{Monitor, Notices};
 use crate::peers::ask::Answers;
 use crate::replicas::{self, DiskSpace, Fitness, Handover, Host, SIGNS_MAX, Takeover};
-use crate::router::{Context, Freshness, Router, Routing};
+use crate::router::{CUT_RENEWAL_INTERVAL, Context, Freshness, Router, Routing};
 use crate::rules::{Rows, Rules};
 use crate::security::Gatekeeper;
 use crate::views::Views;
@@ -136,6 +136,7 @@ impl Node {
         node.member.peers().set_own_answers(Arc::downgrade(&own));
         let rows: Arc<dyn Rows> = node.clone();
         node.rules.connect(Arc::downgrade(&rows));
+        spawn(renew_cuts(node.member.clone(), Arc::downgrade(&node)));
         Ok(node)
     }
 
@@ -305,6 +306,27 @@ impl Node {
 impl Rows for Node {
     fn execute(&self, request: Request, rank: Rank, deadline: Instant) -> BoxFuture<'_, Result<Response>> {
         Box::pin(self.router.execute(QUOTAS_TABLE, request, Context::new(deadline, rank)))
+    }
+}
+
+/// Keeps the node's knowledge of the cut recent while the cluster is a mirror.
+async fn renew_cuts(member: Arc<Member>, node: Weak<Node>) {
+    let mut catalog = member.directory_changes();
+    let renew = async {
+        while let Some(node) = node.upgrade() {
+            let is_mirror = node.router.renew_cut().await;
+            drop(node);
+            if is_mirror {
+                sleep(CUT_RENEWAL_INTERVAL).await;
+            } else if catalog.changed().await.is_err() {
+                return;
+            }
+        }
+    };
+    tokio::select! {
+        biased;
+        () = member.life().stopped() => {}
+        () = renew => {}
     }
 }
 

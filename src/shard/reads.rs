@@ -387,7 +387,9 @@ impl Shard {
 
     /// Makes sure that no later version gets a timestamp at or before `moment`. If necessary, appends an entry to the
     /// log for this.
-    async fn pass(&self, moment: Timestamp, deadline: Instant) -> Result<()> {
+    ///
+    /// Errors: `NOT_LEADER` if the entry is needed and this replica does not lead.
+    pub async fn pass(&self, moment: Timestamp, deadline: Instant) -> Result<()> {
         if self.state().last_timestamp >= moment {
             return Ok(());
         }

@@ -9,7 +9,7 @@
 //! cleaned up if the worker disappears. Pins are not replicated, so a new leader has none. Normally the workers renew
 //! their pins with the new leader before it advances the horizon. Otherwise they have to start building their views
 //! again. No pin, however old, holds back more than [`PINNED_MAX_MS`] of history beyond the window. The same limit
-//! applies to history that the catalog holds for backups and links.
+//! applies to history that the catalog holds for backups and links. Only the cut of a mirror is kept without a limit.
 
 use std::collections::HashMap;
 use std::sync::atomic::Ordering;
@@ -65,6 +65,11 @@ impl Shard {
     ///
     /// `held` is the start of the history that backups and links still need.
     pub async fn maintain(&self, held: Option<Timestamp>, deadline: Instant) {
+        self.maintain_up_to(Timestamp::MAX, held, deadline).await;
+    }
+
+    /// Like [`Shard::maintain`], but the horizon never passes `horizon_max`, however old that is.
+    pub async fn maintain_up_to(&self, horizon_max: Timestamp, held: Option<Timestamp>, deadline: Instant) {
         let now = self.clock.now();
         self.shared.marks.lock().retain(|mark| now.saturating_duration_since(mark.noted) < CHECKSUM_MARK_AGE_MAX);
         self.searches.forget_unused(now);
@@ -82,7 +87,7 @@ impl Shard {
         }
         let horizon_ms = self.clock.wall_ms().saturating_sub(self.shard_queue.history_ms.load(Ordering::Relaxed));
         let horizon = Timestamp::from_millis(horizon_ms).min(state.resolved());
-        let horizon = self.pins.bound(horizon, held, now);
+        let horizon = self.pins.bound(horizon, held, now).min(horizon_max);
         // For an idle shard, the last step may be shorter than the minimum. Otherwise the horizon would never pass the
         // shard's last deletions, and they would never be trimmed.
         let moved = horizon.millis() >= state.horizon.millis() + HORIZON_STEP_MS;

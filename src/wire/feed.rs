@@ -57,7 +57,7 @@ pub(super) fn encode_claim(table: &str, claim: &Claim) -> v1::ClaimRequest {
 
 impl Question for v1::FeedRequest {
     fn convert(self) -> Result<(String, Request)> {
-        let feed = Feed {
+        let mut feed = Feed {
             link: LinkId(self.link),
             token: self.token,
             start: self.start,
@@ -66,8 +66,12 @@ impl Question for v1::FeedRequest {
             to: self.to_position,
             mark: self.mark.map(Timestamp),
             seen: self.seen.map(Timestamp),
-            rows: self.rows.into_iter().map(|row| (row.key, row.value)).collect(),
+            rows: Vec::with_capacity(self.rows.len()),
+            expires_ms: Vec::new(),
         };
+        for row in self.rows {
+            feed.push(row.key, row.value, row.expires_ms);
+        }
         Ok((self.table, Request::Feed(Box::new(feed))))
     }
 }
@@ -83,7 +87,10 @@ pub(super) fn encode_feed(table: &str, feed: &Feed) -> v1::FeedRequest {
         to_position: feed.to.clone(),
         mark: feed.mark.map(|mark| mark.0),
         seen: feed.seen.map(|seen| seen.0),
-        rows: feed.rows.iter().cloned().map(|(key, value)| v1::FedRow { key, value }).collect(),
+        rows: feed
+            .rows_with_expiry()
+            .map(|(key, value, expires_ms)| v1::FedRow { key: key.clone(), value: value.clone(), expires_ms })
+            .collect(),
     }
 }
 

@@ -31,6 +31,8 @@ pub struct IncomingCall {
     /// Whether another node forwarded the call. If so, this node must answer or refuse the call and not forward it
     /// again.
     pub forwarded: bool,
+    /// Whether a read wants the stored rows, whatever the role of the cluster.
+    pub beyond_cut: bool,
     /// The table's id, if the caller knows it.
     pub table: Option<TableId>,
     /// How important the call is, if the caller says so.
@@ -90,6 +92,7 @@ pub fn call(call: v1::Call, limits: &Limits) -> IncomingCall {
         partial,
         patience: (call.deadline_ms != 0).then(|| Duration::from_millis(call.deadline_ms.into())),
         forwarded: call.forwarded,
+        beyond_cut: call.beyond_cut,
         table: Some(TableId(call.table_id)).filter(|id| id.0 != 0),
         // Only nodes make calls that are never refused.
         rank: Rank::from_number(call.rank).filter(|rank| call.forwarded || *rank != Rank::TOP),
@@ -320,6 +323,7 @@ mod tests {
                 only,
                 changes_max,
                 wait: Duration::from_millis(millis),
+                until: (millis % 2 == 0).then_some(Timestamp(millis)),
             },
         )
     }

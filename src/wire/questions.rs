@@ -162,6 +162,7 @@ impl Question for v1::ChangesRequest {
             only,
             changes_max: rows(self.limit),
             wait: Duration::from_millis(self.wait_ms.into()),
+            until: self.until.map(Timestamp),
         };
         Ok((self.table, Request::Changes(changes)))
     }
@@ -285,6 +286,7 @@ pub(super) fn encode_changes(table: &str, changes: &ChangesRequest) -> v1::Chang
         only: only.into(),
         limit: changes.changes_max as u64,
         wait_ms: u32::try_from(changes.wait.as_millis()).unwrap_or(u32::MAX),
+        until: changes.until.map(|version| version.0),
     }
 }
 

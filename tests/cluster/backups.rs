@@ -246,7 +246,10 @@ async fn a_snapshot_shows_all_tables_at_one_version() {
         }
         // Every node can choose a snapshot for clients in other languages.
         for node in cluster.ids() {
-            let request = trivet::wire::proto::v1::SnapshotRequest { tables: vec!["t".into(), "other".into()] };
+            let request = trivet::wire::proto::v1::SnapshotRequest {
+                tables: vec!["t".into(), "other".into()],
+                beyond_cut: false,
+            };
             let chosen = cluster.kv(node).snapshot(request).await.expect("a version").into_inner().version;
             assert!(chosen > version.parse().expect("a number"));
         }

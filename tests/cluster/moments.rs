@@ -67,7 +67,7 @@ async fn a_node_with_an_outdated_catalog_neither_denies_a_table_nor_leaves_it_ou
     cluster.start(3);
     for tables in [vec!["t".to_owned()], Vec::new()] {
         eventually("an answer of node 3", || async {
-            let mut request = tonic::Request::new(SnapshotRequest { tables: tables.clone() });
+            let mut request = tonic::Request::new(SnapshotRequest { tables: tables.clone(), beyond_cut: false });
             request.set_timeout(Duration::from_secs(2));
             let status = cluster.kv(3).snapshot(request).await.expect_err("the node cannot know the tables");
             assert_ne!(status.code(), tonic::Code::NotFound, "{status}");

@@ -141,8 +141,9 @@ impl ChangesCursor {
         }
         let whose = rest.try_get_u32().map_err(|_| refuse("is too short"))?;
         if whose != fingerprint(layout, bounds, false) {
-            let text = "the cursor belongs to other bounds, or to a table that was emptied, restored or replaced since: \
-                        discard it or its checkpoint, and follow after version 0, which returns all rows of a new table";
+            let text = "the cursor belongs to other bounds, to another cluster, or to a table that was emptied, \
+                        restored or replaced since: discard it or its checkpoint, and follow after version 0, which \
+                        returns all rows of a new table";
             return Err(Error::new(Reason::InvalidCursor, text));
         }
         let parts = read_parts(&mut rest).filter(|_| rest.is_empty()).ok_or_else(|| refuse("cannot be decoded"))?;

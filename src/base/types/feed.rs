@@ -36,9 +36,27 @@ pub struct Feed {
     pub seen: Option<Timestamp>,
     /// Distinct keys of the user with their values. Each gets a version, even the deletion of an absent key.
     pub rows: Vec<(Bytes, Option<Bytes>)>,
+    /// When the values of the first rows expire, in milliseconds since 1970. The other values never expire. A value
+    /// that has already expired deletes its key.
+    pub expires_ms: Vec<Option<u64>>,
 }
 
 impl Feed {
+    /// Adds a row.
+    pub fn push(&mut self, key: Bytes, value: Option<Bytes>, expires_ms: Option<u64>) {
+        if expires_ms.is_some() {
+            self.expires_ms.resize(self.rows.len(), None);
+            self.expires_ms.push(expires_ms);
+        }
+        self.rows.push((key, value));
+    }
+
+    /// The key, the value and the expiry time of each row.
+    pub fn rows_with_expiry(&self) -> impl Iterator<Item = (&Bytes, &Option<Bytes>, Option<u64>)> {
+        let expiries = self.expires_ms.iter().copied().chain(std::iter::repeat(None));
+        self.rows.iter().zip(expiries).map(|((key, value), expires_ms)| (key, value, expires_ms))
+    }
+
     /// The number of bytes of the keys and values.
     pub fn row_bytes(&self) -> usize {
         self.rows.iter().map(|(key, value)| key.len() + value.as_ref().map_or(0, Bytes::len)).sum()

@@ -316,6 +316,8 @@ pub struct ChangesRequest {
     pub changes_max: usize,
     /// How long to wait for a change if there is none yet.
     pub wait: Duration,
+    /// Return no change after this version. A page then waits for all shards, but not beyond `wait`.
+    pub until: Option<Timestamp>,
 }
 
 /// Kinds of changes.
@@ -386,7 +388,8 @@ pub struct Header {
     /// Whether the response is older than the read level allows, because the reader accepts that during an outage.
     pub degraded: bool,
     /// For reads of a table that a link feeds, and of its views: the response has every change that the link's sources
-    /// had committed at least this long before the read began. None if there is no proof.
+    /// had committed at least this long before the read began. On a mirror, the source is the primary. None if there is
+    /// no proof.
     pub source_age: Option<Duration>,
 }
 

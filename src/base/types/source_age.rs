@@ -39,7 +39,8 @@ fn check(header: &Header, table: &str, max: Duration) -> Result<()> {
     let text = match header.source_age {
         Some(age) if age <= max => return Ok(()),
         Some(age) => format!(
-            "{table} may be {} ms behind its source, and the read allows {} ms: see `trivet link list`",
+            "{table} may be {} ms behind its source, and the read allows {} ms: see `trivet link list` or \
+             `trivet mirror status`",
             age.as_nanos().div_ceil(1_000_000),
             max.as_millis()
         ),

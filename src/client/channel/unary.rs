@@ -95,9 +95,14 @@ impl Connection {
     }
 
     /// Has the node choose a snapshot of these tables. `None` if the node's build does not know this call.
-    pub(crate) async fn snapshot(&self, tables: &[String], deadline: Instant) -> Result<Option<Timestamp>> {
+    pub(crate) async fn snapshot(
+        &self,
+        tables: &[String],
+        beyond_cut: bool,
+        deadline: Instant,
+    ) -> Result<Option<Timestamp>> {
         let (channel, timeout) = self.channel(deadline).await?;
-        let question = timed(v1::SnapshotRequest { tables: tables.to_vec() }, timeout);
+        let question = timed(v1::SnapshotRequest { tables: tables.to_vec(), beyond_cut }, timeout);
         match KvClient::new(channel).snapshot(question).await {
             Err(status) if status.code() == tonic::Code::Unimplemented => Ok(None),
             reply => Ok(Some(Timestamp(plain(reply, CallKind::Read)?.version))),

@@ -12,6 +12,7 @@
 //! - `handover`: transfers leaderships: one on request, all of them before a stop.
 //! - `fitness`: transfers leaderships while the disk is stalled or the clock is wrong.
 //! - `disk_space`: transfers leaderships when the disk is nearly full, and later refuses log entries.
+//! - `history`: how much history a shard keeps for backups, links and a mirror.
 //! - `sweeper`: removes deleted rows from the disk; `reclaim`: frees the disk space of dropped tables and of replicas
 //!   that have moved away.
 //!
@@ -28,6 +29,7 @@ mod fitness;
 mod former_names;
 mod guests;
 mod handover;
+mod history;
 mod hosting;
 mod members;
 mod merges;
@@ -47,6 +49,7 @@ pub use fitness::Fitness;
 #[doc(hidden)]
 pub use former_names::*;
 pub use handover::{Handover, NeededAsk, StoppingAsk, TransferAsk};
+pub(crate) use history::has_unknown_claim;
 pub use hosting::Host;
 #[cfg(test)]
 pub(crate) use members::tests::real;

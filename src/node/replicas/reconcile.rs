@@ -157,14 +157,8 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
     let now = host.member.clock().now();
     if maintains {
         memory.maintained = Some(now);
-        // On a nearly full disk, free space is more important than the next backup or a lagging link.
-        let wall_ms = host.member.clock().wall_ms();
-        let held = |shard: &Shard| {
-            let from = directory.held_from(directory.shard(shard.id())?.table, wall_ms)?;
-            let voters = shard.group().status().voters;
-            host.fitness.space().is_enough_on(voters.into_values()).then_some(from)
-        };
-        let tasks = replicas.iter().map(|shard| shard.maintain(held(shard), now + MAINTENANCE_TIMEOUT));
+        let tasks =
+            replicas.iter().map(|shard| super::history::maintain(host, &directory, shard, now + MAINTENANCE_TIMEOUT));
         futures::future::join_all(tasks).await;
     }
 }

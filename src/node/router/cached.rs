@@ -52,6 +52,9 @@ impl Router {
         if table == SYSTEM_TABLE || meant.is_some_and(|meant| meant != entry.descriptor.id) {
             return None;
         }
+        if directory.feeding_mirror(entry.descriptor.id).is_some() {
+            return None;
+        }
         let key = entry.layout.encode(key);
         let descriptor = entry.shards.locate(&key).clone();
         let shard = self.member.replicas().get(descriptor.id).filter(|shard| shard.is_leader())?;
@@ -68,6 +71,7 @@ impl Router {
         }
         let answer = |get: &CachedGet| {
             let served = get.read()?;
+            self.check_claim(get.descriptor.table, &get.shard, false).ok()?;
             self.requests.read.increment(1);
             self.requests.batched.increment(1);
             get.shard.load().count(&get.key);

@@ -10,6 +10,9 @@
 //! The first page fixes a position for every piece, so a client that continues from its cursor receives every later
 //! change.
 //!
+//! A request with `until` has an end. Its page waits for all pieces, and requests each again until it has reached that
+//! version or the page is full. Only leaders answer it, so that successive requests find their changes in the same tail.
+//!
 //! If a piece no longer lies in one shard when it is requested (`WRONG_EPOCH`), it is cut again. A position is valid
 //! for whichever shard owns the range, so splits, merges, moves and failovers need no other handling.
 //!
@@ -27,18 +30,18 @@ use trivet_base::catalog::TableEntry;
 use trivet_base::keyspace::{ChangesCursor, Filter, Part};
 use trivet_base::runtime::{Instant, timeout_at};
 use trivet_base::types::{
-    Answer, Change, ChangeKind, ChangesPage, ChangesRequest, Error, Header, Kind, Position, Reason, Request, Response,
-    Result, ShardDescriptor, TableState, Timestamp, Versioned,
+    Answer, Change, ChangeKind, ChangesPage, ChangesRequest, Error, Header, Kind, Level, Position, Reason, Request,
+    Response, Result, ShardDescriptor, TableState, Timestamp, Versioned,
 };
 use trivet_projection as projection;
-use trivet_shard::{FollowRequest, Shard};
+use trivet_shard::{FollowRequest, Served, Shard};
 use trivet_storage as storage;
 
 use super::entry_point::{Router, mismatched};
 use super::routing::{Context, RoutePolicy, Routed};
 
 /// A page is answered this long before the caller's deadline, so that the response arrives in time.
-const HEADROOM: Duration = Duration::from_millis(50);
+pub(super) const HEADROOM: Duration = Duration::from_millis(50);
 /// How long a request forwarded to another node waits there for changes. Shorter than the timeout of an attempt.
 const WAIT_ELSEWHERE_MAX: Duration = Duration::from_secs(1);
 /// A local replica whose newest proof of age is older than this counts as lagging; the leader is asked instead.
@@ -87,6 +90,9 @@ impl Router {
         request: ChangesRequest,
         context: Context,
     ) -> Result<Answer<ChangesPage>> {
+        if request.until.is_some() {
+            self.member.directory().level().level.require(Level::LINKS, "changes up to a version")?;
+        }
         let layout = &entry.layout;
         let cursor = match &request.cursor {
             Some(bytes) => ChangesCursor::decode(bytes, layout, &request.bounds)?,
@@ -123,16 +129,17 @@ impl Page<'_> {
             self.ask(&entry, part, None, &mut pieces, &mut asked);
         }
         let (mut changes, mut bytes, mut header) = (Vec::new(), 0, None);
+        let is_bounded = self.request.until.is_some();
         loop {
             let unbegun = pieces.iter().flatten().any(|piece| piece.part.position.is_none());
             let next = if unbegun {
                 // The first cursor must contain a position for every piece, so wait for all of them.
                 timeout_at(self.latest, asked.next()).await.flatten()
-            } else if changes.is_empty() {
+            } else if changes.is_empty() || is_bounded && self.has_space(&changes, bytes) {
                 // This timeout is for pieces whose shard cannot be reached or still searches. The next page gets the
                 // result of such a search.
                 timeout_at(self.until + HEADROOM / 2, asked.next()).await.flatten()
-            } else if bytes < self.router.limits.page_bytes_max && changes.len() < self.request.changes_max {
+            } else if self.has_space(&changes, bytes) {
                 asked.next().now_or_never().flatten()
             } else {
                 None
@@ -147,8 +154,9 @@ impl Page<'_> {
                     bytes += received.changes.iter().map(size).sum::<usize>();
                     changes.extend(received.changes);
                     header = Some(received.header);
+                    let wants_more = quiet && (!late || received.got_on && changes.is_empty()) || is_bounded && !late;
                     for part in received.parts {
-                        if quiet && (!late || received.got_on && changes.is_empty()) && !self.context.forwarded {
+                        if wants_more && !self.context.forwarded {
                             self.ask(&entry, part, received.proven, &mut pieces, &mut asked);
                         } else {
                             pieces.push(Some(Piece { part, proven: received.proven }));
@@ -179,7 +187,11 @@ impl Page<'_> {
         Ok(self.answer(&entry, changes, pieces, header))
     }
 
-    /// Cuts a range of the cursor at the shard boundaries, and requests each piece.
+    fn has_space(&self, changes: &[Change], bytes: usize) -> bool {
+        bytes < self.router.limits.page_bytes_max && changes.len() < self.request.changes_max
+    }
+
+    /// Cuts a range of the cursor at the shard boundaries, and requests each piece that has not reached its end.
     fn ask<'s>(
         &'s self,
         entry: &Arc<TableEntry>,
@@ -193,7 +205,9 @@ impl Page<'_> {
             assert!(shards <= 1, "a piece of a page of changes lies in {shards} shards of {}", entry.descriptor.name);
             let (entry, number, this) = (entry.clone(), pieces.len(), part.clone());
             pieces.push(Some(Piece { part, proven }));
-            asked.push(async move { (number, self.piece(&entry, this).await) }.boxed());
+            if this.position.as_ref().zip(self.request.until).is_none_or(|(position, last)| !position.covers(last)) {
+                asked.push(async move { (number, self.piece(&entry, this).await) }.boxed());
+            }
         }
     }
 
@@ -209,6 +223,7 @@ impl Page<'_> {
         // The page is as old as its oldest piece. If a piece has no proof, the age is unknown.
         let oldest = pieces.iter().map(|piece| piece.proven).min().flatten();
         header.age = oldest.map(|oldest| self.router.member.clock().now().saturating_duration_since(oldest));
+        header.source_age = None;
         pieces.sort_by(|one, other| one.part.start.cmp(&other.part.start));
         let cursor = ChangesCursor { parts: pieces.into_iter().map(|piece| piece.part).collect() };
         let cursor = cursor.encode(&entry.layout, &self.request.bounds);
@@ -240,7 +255,8 @@ impl Page<'_> {
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| {
             // A piece without a position begins at the current state of this replica. If the replica lags, the client
             // receives some older changes too, but misses none.
-            let now = || Position::after(shard.state().resolved_within(&part.start, &part.end));
+            let last = request.until.unwrap_or(Timestamp::MAX);
+            let now = || Position::after(shard.state().resolved_within(&part.start, &part.end).min(last));
             let follow = FollowRequest {
                 start: part.start.clone(),
                 end: part.end.clone(),
@@ -250,10 +266,19 @@ impl Page<'_> {
                     changes_max: request.changes_max.max(1),
                     bytes_max: PIECE_BYTES_MAX,
                 },
-                until: None,
-                with_progress: false,
+                until: request.until,
+                with_progress: request.until.is_some(),
             };
-            async move { shard.changes(descriptor.epoch, follow, until).await }
+            async move {
+                // An idle shard would never reach the last version.
+                if request.until.is_some() && last.millis() <= router.member.clock().wall_ms() {
+                    shard.pass(last, context.deadline).await?;
+                }
+                let served = shard.changes(descriptor.epoch, follow, until).await?;
+                router.check_claim(descriptor.table, &shard, context.beyond_cut)?;
+                // The replica's proof also covers the changes after the last version.
+                Ok(Served { age: served.age.filter(|_| request.until.is_none()), ..served })
+            }
         };
         let remote = || {
             let alone = ChangesCursor { parts: vec![part.clone()] };
@@ -261,7 +286,7 @@ impl Page<'_> {
             let cursor = Some(alone.encode(layout, &request.bounds));
             Request::Changes(ChangesRequest { cursor, after: None, wait, ..request.clone() })
         };
-        let any_replica = context.forwarded || router.copy_keeps_up(entry, &part.start);
+        let any_replica = context.forwarded || request.until.is_none() && router.copy_keeps_up(entry, &part.start);
         let policy = RoutePolicy { any_replica, repeatable: true, only_anchor: false };
         let routed = router.routing.route_with(entry, &part.start, policy, context, local, remote).await?;
         match routed {

@@ -37,6 +37,7 @@ use trivet_base::types::{
 use trivet_shard::{Served, Shard, SourceProof};
 
 use super::budget::{Budget, Share, groups_at_once};
+use super::cuts::Cuts;
 use super::freshness::{Freshness, Reached};
 use super::lookup::KeyFormats;
 use super::metrics::Requests;
@@ -67,11 +68,12 @@ pub struct Router {
     unknown_tables: Mutex<HashMap<String, Instant>>,
     /// The catalog cache contains all changes that were acknowledged before this time.
     pub(super) catalog_confirmed: Mutex<Option<Instant>>,
+    pub(super) cuts: Cuts,
 }
 
 trivet_base::thread_safe!(
     Router: member, routing, freshness, limits, key_formats, fitness, transactions, requests, reading_bytes,
-    unknown_tables, catalog_confirmed
+    unknown_tables, catalog_confirmed, cuts
 );
 
 impl Router {
@@ -95,6 +97,7 @@ impl Router {
             unknown_tables: Mutex::default(),
             catalog_confirmed: Mutex::default(),
             key_formats: KeyFormats::default(),
+            cuts: Cuts::default(),
         }
     }
 
@@ -116,39 +119,23 @@ impl Router {
         // Convert the keys to the form in which the view stores them. Do this before the request is forwarded, because
         // a node of an older release does not do it.
         let request = if entry.descriptor.view.is_some() { of_view(request) } else { request };
+        self.requests.of(&request).increment(1);
         let response = match request {
-            Request::Write(write) => {
-                self.requests.write.increment(1);
-                self.write(&entry, write, context).await.map(Response::Written)
+            _ if self.depends_on_role(&entry, &request, &context) => {
+                Box::pin(self.read_by_role(&entry, request, context)).await
             }
+            Request::Write(write) => self.write(&entry, write, context).await.map(Response::Written),
             Request::Transact(transaction) => {
-                self.requests.write.increment(1);
                 Box::pin(self.transact(&entry, transaction, context)).await.map(Response::Written)
             }
-            Request::Claim(claim) => {
-                self.requests.write.increment(1);
-                Box::pin(self.claim(&entry, claim, context)).await
-            }
-            Request::Feed(feed) => {
-                self.requests.write.increment(1);
-                Box::pin(self.feed(&entry, &feed, context)).await
-            }
-            Request::Read(read) => {
-                self.requests.read.increment(1);
-                self.read(&entry, read, context).await.map(Response::Values)
-            }
-            Request::Scan(scan) => {
-                self.requests.scan.increment(1);
-                Box::pin(self.page(&entry, scan, context)).await.map(Response::Page)
-            }
+            Request::Claim(claim) => Box::pin(self.claim(&entry, claim, context)).await,
+            Request::Feed(feed) => Box::pin(self.feed(&entry, &feed, context)).await,
+            Request::Read(read) => self.read(&entry, read, context).await.map(Response::Values),
+            Request::Scan(scan) => Box::pin(self.page(&entry, scan, context)).await.map(Response::Page),
             Request::History { key, before, rows_max } => {
-                self.requests.history.increment(1);
                 Box::pin(self.history(&entry, key, before, rows_max, context)).await.map(Response::Page)
             }
-            Request::Changes(changes) => {
-                self.requests.changes.increment(1);
-                Box::pin(self.changes(&entry, changes, context)).await.map(Response::Changes)
-            }
+            Request::Changes(changes) => Box::pin(self.changes(&entry, changes, context)).await.map(Response::Changes),
         };
         response.inspect(|response| self.member.clock().observe(response.as_of()))
     }
@@ -194,7 +181,7 @@ impl Router {
         Err(unknown())
     }
 
-    async fn read(
+    pub(super) async fn read(
         &self,
         entry: &Arc<TableEntry>,
         read: Read,
@@ -291,12 +278,13 @@ impl Router {
         let hold = move |bytes| share.map_or(Ok(()), |share| share.hold(bytes));
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| async move {
             self.check_level(entry, &shard, level)?;
-            match &entry.descriptor.view {
+            let served = match &entry.descriptor.view {
                 _ if serves_sealed(entry, &shard, level) => Box::pin(shard.read_sealed(keys, hold)).await,
                 None => shard.read_within(descriptor.epoch, keys, level, context.deadline, hold).await,
                 Some(view) => {
+                    let (shard, descriptor) = (&shard, &descriptor);
                     Box::pin(async move {
-                        let reach = self.freshness.reach_view(entry, view, &shard, level, context.deadline);
+                        let reach = self.freshness.reach_view(entry, view, shard, level, context.deadline);
                         let reached = waiting(Wait::View, pin!(reach)).await?;
                         let served =
                             shard.read_within(descriptor.epoch, keys, reached.level, context.deadline, hold).await?;
@@ -304,7 +292,8 @@ impl Router {
                     })
                     .await
                 }
-            }
+            };
+            self.check_claim(descriptor.table, &shard, context.beyond_cut).and(served)
         };
         let remote = || {
             let keys = positions.iter().map(|&position| read.keys[position].clone()).collect();
@@ -329,7 +318,7 @@ impl Router {
 
     /// The newest versions of a key, up to the limits of a page. The page has a cursor if it ended because of the size
     /// of the values.
-    async fn history(
+    pub(super) async fn history(
         &self,
         entry: &Arc<TableEntry>,
         key: Bytes,
@@ -343,7 +332,11 @@ impl Router {
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| {
             let encoded = encoded.clone();
             let before = before.unwrap_or(Timestamp::MAX);
-            async move { shard.history(descriptor.epoch, encoded, before, (rows_max, bytes_max), context.deadline).await }
+            async move {
+                let served =
+                    shard.history(descriptor.epoch, encoded, before, (rows_max, bytes_max), context.deadline).await;
+                self.check_claim(descriptor.table, &shard, context.beyond_cut).and(served)
+            }
         };
         let remote = || Request::History { key: key.clone(), before, rows_max };
         let policy = RoutePolicy { any_replica: false, repeatable: true, only_anchor: true };

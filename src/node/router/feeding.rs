@@ -1,4 +1,5 @@
-//! Routes the claims and feeds of links, and refuses all other writes to the tables that links feed.
+//! Routes the claims and feeds of links, and refuses all other writes to the tables that links feed. In a
+//! cluster that is no primary, the mirror counts as the link of all mirrored tables.
 //!
 //! The node that proposes a command checks its catalog cache, and names the revision in the command. The shard orders
 //! claims and writes by these revisions, so an outdated cache cannot let them mix.
@@ -12,12 +13,13 @@ use std::time::Duration;
 use trivet_base::catalog::TableEntry;
 use trivet_base::runtime::Instant;
 use trivet_base::types::{
-    Answer, Claim, ClaimedShard, Error, Feed, Level, LinkId, Reason, Request, Response, Result, ShardDescriptor,
-    Timestamp,
+    Answer, Claim, ClaimedShard, Error, Feed, Level, LinkId, Reason, Request, RequestId, Response, Result,
+    ShardDescriptor, Timestamp, is_mirrored,
 };
 use trivet_shard::Shard;
 
 use super::entry_point::{Router, mismatched};
+use super::roles::not_primary;
 use super::routing::{Context, RoutePolicy, Routed};
 
 /// How long a confirmation of the catalog cache counts: less than `link drop` waits for a silent node.
@@ -100,7 +102,7 @@ impl Router {
         shard.admit(context.rank)?;
         let fed_at = || {
             let directory = self.member.directory();
-            directory.feeding_link(entry.descriptor.id).filter(|(_, row)| row.id == link).map(|_| directory.revision())
+            (directory.fed_by(entry.descriptor.id) == Some(link)).then(|| directory.revision())
         };
         // A link that the cache lacks may be new.
         let lasts = if fed_at().is_some() { CONFIRMATION_LASTS } else { Duration::ZERO };
@@ -108,27 +110,43 @@ impl Router {
         self.member.directory().level().level.require(Level::LINKS, "links")?;
         fed_at().ok_or_else(|| {
             let table = &entry.descriptor.name;
-            let text = format!("the link was dropped, or does not feed {table}; `trivet link list` shows the links");
+            let mut text =
+                format!("the link was dropped, or does not feed {table}; `trivet link list` shows the links");
+            if let Some(row) = self.member.directory().mirror() {
+                text = format!("this cluster is {} now, or {text}", row.role.in_words());
+            }
             Error::new(Reason::PreconditionFailed, text)
         })
     }
 
     /// Returns a revision of the catalog at which no link feeds these tables.
     ///
-    /// Errors: `READ_ONLY_TABLE`.
-    pub(super) async fn require_unfed(&self, tables: &[Arc<TableEntry>], deadline: Instant) -> Result<Timestamp> {
-        if let Ok(revision) = self.unfed_at(tables) {
-            return Ok(revision);
+    /// Errors: `READ_ONLY_TABLE`; `REQUEST_EXPIRED` if the former primary may have applied the request.
+    pub(super) async fn require_unfed(
+        &self,
+        tables: &[Arc<TableEntry>],
+        request: Option<&RequestId>,
+        deadline: Instant,
+    ) -> Result<Timestamp> {
+        match self.unfed_at(tables, request) {
+            Err(error) if error.reason == Reason::ReadOnlyTable => {}
+            decided => return decided,
         }
+        // The first write after a takeover must succeed on every node.
+        let lasts =
+            if self.member.directory().passive_mirror().is_some() { Duration::ZERO } else { CONFIRMATION_LASTS };
         let until = deadline.min(self.member.clock().now() + REFUSAL_WAIT_MAX);
         // Without a confirmation, the link in the cache remains the best explanation.
-        let _ = Box::pin(self.confirm_catalog(CONFIRMATION_LASTS, until)).await;
-        self.unfed_at(tables)
+        let _ = Box::pin(self.confirm_catalog(lasts, until)).await;
+        self.unfed_at(tables, request)
     }
 
-    fn unfed_at(&self, tables: &[Arc<TableEntry>]) -> Result<Timestamp> {
+    fn unfed_at(&self, tables: &[Arc<TableEntry>], request: Option<&RequestId>) -> Result<Timestamp> {
         let directory = self.member.directory();
         for entry in tables {
+            if let Some(row) = directory.feeding_mirror(entry.descriptor.id) {
+                return Err(not_primary(row, &entry.descriptor.name));
+            }
             if let Some((link, _)) = directory.feeding_link(entry.descriptor.id) {
                 let table = &entry.descriptor.name;
                 let text = format!(
@@ -137,18 +155,29 @@ impl Router {
                 return Err(Error::new(Reason::ReadOnlyTable, text));
             }
         }
+        let floor = directory.write_floor();
+        let is_older = request.is_some_and(|request| request.issued_ms < floor.requests_from_ms);
+        if is_older && tables.iter().any(|entry| is_mirrored(&entry.descriptor.name)) {
+            let text = "the request was issued before this cluster became the primary, and the former primary may have \
+                        applied it: read the key to find out, and use a new request id if it has not";
+            return Err(Error::new(Reason::RequestExpired, text));
+        }
+        self.member.clock().observe(floor.versions_after);
         Ok(directory.revision())
     }
 
     /// Waits until the catalog cache contains every change that was acknowledged at least `age` ago.
-    async fn confirm_catalog(&self, age: Duration, deadline: Instant) -> Result<()> {
+    pub(super) async fn confirm_catalog(&self, age: Duration, deadline: Instant) -> Result<()> {
         let now = self.member.clock().now();
         if self.catalog_confirmed.lock().is_some_and(|at| now < at + age) {
             return Ok(());
         }
         // The original error may name the catalog's leader, which the caller would take for that of its shard.
         self.member.catch_up_with_catalog(deadline).await.map_err(|error| {
-            Error::new(Reason::NoQuorum, format!("a link needs the catalog, which is unavailable: {}", error.message))
+            Error::new(
+                Reason::NoQuorum,
+                format!("a link or mirror needs the catalog, which is unavailable: {}", error.message),
+            )
         })?;
         let mut confirmed = self.catalog_confirmed.lock();
         *confirmed = (*confirmed).max(Some(now));

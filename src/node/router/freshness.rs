@@ -26,6 +26,7 @@ use trivet_projection::stops_at_bad_documents;
 use trivet_shard::Shard;
 
 use super::newest::{NewestAnswer, newest_of_shards};
+use super::roles::role_changes;
 use super::source_age::{SourceAge, is_fed};
 use crate::membership::Member;
 use crate::membership::feed_times::{ReadSeries, densest};
@@ -295,6 +296,11 @@ impl Freshness {
                 Error::new(Reason::UnknownTable, format!("a source of {} was dropped", entry.descriptor.name))
             })?;
             let answers = newest_of_shards(&self.member, source.shards.iter(), awaited).await?;
+            if directory.mirror().is_some()
+                && answers.iter().any(|answer| answer.claimed_at > Some(directory.revision()))
+            {
+                return Err(role_changes());
+            }
             if is_fed(&directory, source) {
                 source_age = answers.iter().map(|answer| answer.source_age).max().max(source_age);
             }

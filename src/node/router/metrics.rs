@@ -1,6 +1,7 @@
 //! The metrics of requests for data.
 
 use metrics::Counter;
+use trivet_base::types::Request;
 
 /// Requests forwarded to another node.
 pub const FORWARDED: &str = "trivet_door_forwarded_total";
@@ -29,6 +30,17 @@ pub(super) struct Requests {
 }
 
 impl Requests {
+    /// The counter for this kind of request.
+    pub(super) fn of(&self, request: &Request) -> &Counter {
+        match request {
+            Request::Write(_) | Request::Transact(_) | Request::Claim(_) | Request::Feed(_) => &self.write,
+            Request::Read(_) => &self.read,
+            Request::Scan(_) => &self.scan,
+            Request::History { .. } => &self.history,
+            Request::Changes(_) => &self.changes,
+        }
+    }
+
     /// Registers the counters with the installed recorder.
     pub(super) fn look_up() -> Requests {
         let of = |kind: &'static str| metrics::counter!(REQUESTS, "kind" => kind);

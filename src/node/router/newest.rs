@@ -52,6 +52,9 @@ pub struct NewestAnswer {
     /// The source age of that version, at a moment after the request.
     #[serde(default, skip_serializing_if = "SourceAge::is_unmarked")]
     pub source_age: SourceAge,
+    /// The revision of the catalog that the claim of the shard names, if it has one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub claimed_at: Option<Timestamp>,
 }
 
 impl NewestAnswer {
@@ -64,7 +67,14 @@ impl NewestAnswer {
             return Err(Error::new(Reason::WrongEpoch, format!("{} is being merged into another shard", replica.id())));
         }
         let source_age = SourceAge::of(member, replica.id(), &state).await;
-        Ok(NewestAnswer { start: state.start.to_vec(), end: state.end.to_vec(), at: state.last_timestamp, source_age })
+        let claimed_at = replica.claimant().map(|(_, revision)| revision);
+        Ok(NewestAnswer {
+            start: state.start.to_vec(),
+            end: state.end.to_vec(),
+            at: state.last_timestamp,
+            source_age,
+            claimed_at,
+        })
     }
 }
 

@@ -85,14 +85,17 @@ impl Router {
                 async move {
                     self.check_level(&entry, &shard, request.level)?;
                     shard.load().count(&request.start);
+                    let checked = |served| self.check_claim(descriptor.table, &shard, context.beyond_cut).and(served);
                     if serves_sealed(&entry, &shard, request.level) {
-                        return Box::pin(shard.scan_sealed(request)).await;
+                        return checked(Box::pin(shard.scan_sealed(request)).await);
                     }
                     let Some(view) = &entry.descriptor.view else {
                         if is_stored {
-                            return Box::pin(shard.scan_stored(descriptor.epoch, request, context.deadline)).await;
+                            return checked(
+                                Box::pin(shard.scan_stored(descriptor.epoch, request, context.deadline)).await,
+                            );
                         }
-                        return shard.scan(descriptor.epoch, request, context.deadline).await;
+                        return checked(shard.scan(descriptor.epoch, request, context.deadline).await);
                     };
                     let reach =
                         Box::pin(self.freshness.reach_view(&entry, view, &shard, request.level, context.deadline));

@@ -48,12 +48,14 @@ pub struct Context {
     pub table: Option<TableId>,
     /// How important the call is.
     pub rank: Rank,
+    /// A read gets the stored rows, whatever the role of the cluster.
+    pub beyond_cut: bool,
 }
 
 impl Context {
     /// The context of a call that no other node has forwarded.
     pub fn new(deadline: Instant, rank: Rank) -> Context {
-        Context { deadline, forwarded: false, table: None, rank }
+        Context { deadline, forwarded: false, table: None, rank, beyond_cut: false }
     }
 }
 
@@ -237,7 +239,7 @@ impl Routing {
                             let caller = Caller { rank: context.rank, ruled: None, user: None, trace: None };
                             waiting(
                                 Wait::Forward,
-                                Box::pin(connection.call_for(table, &remote(), deadline, true, caller)),
+                                Box::pin(connection.forward(table, &remote(), deadline, context.beyond_cut, caller)),
                             )
                             .await
                         }

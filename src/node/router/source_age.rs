@@ -44,11 +44,11 @@ impl SourceAge {
     }
 }
 
-/// Whether a link feeds this table, or a source of this view.
+/// Whether a link or a mirror feeds this table, or a source of this view.
 pub(super) fn is_fed(directory: &Directory, entry: &TableEntry) -> bool {
     let table = &entry.descriptor;
     let tables = table.view.as_ref().map_or(std::slice::from_ref(&table.id), |view| &view.sources);
-    tables.iter().any(|table| directory.feeding_link(*table).is_some())
+    tables.iter().any(|table| directory.fed_by(*table).is_some())
 }
 
 /// Whether the link that has claimed a shard still feeds it. A shard keeps the mark of a dropped link.

@@ -44,7 +44,8 @@ impl Router {
         let anchor = layout.encode(first);
         let write = &write;
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| async move {
-            let unfed_at = self.require_unfed(std::slice::from_ref(entry), context.deadline).await?;
+            let unfed_at =
+                self.require_unfed(std::slice::from_ref(entry), write.request.as_ref(), context.deadline).await?;
             self.fitness.refuse_write(&shard)?;
             shard.admit(context.rank)?;
             let mut command = Command::of(descriptor.epoch, write.clone());
@@ -103,8 +104,9 @@ impl Router {
         }
         let (command, tables) = (&command, &tables);
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| async move {
+            let unfed_at = self.require_unfed(tables, command.write.request.as_ref(), context.deadline).await?;
             let mut command = command.clone();
-            command.settings.unfed_at = Some(self.require_unfed(tables, context.deadline).await?);
+            command.settings.unfed_at = Some(unfed_at);
             let body = self.transactions.run(&shard, &command, context.rank, context.deadline).await?;
             let as_of = shard.state().last_timestamp.max(body.timestamp);
             Ok(Served {

@@ -192,7 +192,7 @@ impl Comparison {
     ) -> Result<(Vec<(Bytes, Version)>, Option<Bytes>)> {
         let layout: &Layout = &source.layout;
         let shard_end = Bytes::copy_from_slice(&source.shards.locate(start).end).min(end.clone());
-        let context = Context::new(deadline, Rank::TOP);
+        let context = Context { beyond_cut: true, ..Context::new(deadline, Rank::TOP) };
         let request = page_request(start.clone(), shard_end.clone(), at, rows_max);
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| {
             let request = request.clone();

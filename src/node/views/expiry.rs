@@ -8,6 +8,9 @@
 //! since ([`Expiries`]). It scans again after a change of the leader or the range, and when it has used up the expiries
 //! that fit into its memory. The task also runs while views are paused or after they were dropped, because nothing else
 //! frees the space of these rows.
+//!
+//! A mirror receives the deletions of its primary. It deletes only the rows that remain although they expired before its
+//! cut. The other roles without writes delete nothing, because their changes would count as lost writes.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,7 +18,9 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use trivet_base::runtime::{Instant, Task, sleep, spawn, yield_now};
-use trivet_base::types::{Action, Condition, Epoch, Operation, Position, ReadLevel, Result, ShardId, Test, Write};
+use trivet_base::types::{
+    Action, Condition, Epoch, MirrorRole, Operation, Position, ReadLevel, Result, ShardId, Test, Write,
+};
 use trivet_shard::{FollowRequest, PageRequest, Shard};
 use trivet_storage::changes::{ChangedVersion, PageLimits};
 
@@ -121,6 +126,11 @@ impl Deleter<'_> {
         let has_more_changes = self.follow().await?;
         let clock = self.member.clock();
         let now_ms = clock.wall_ms().max(self.shard.state().last_timestamp.millis());
+        let now_ms = match self.member.directory().feeding_mirror(self.shard.state().table) {
+            None => now_ms,
+            Some(row) if row.role == MirrorRole::Mirror => now_ms.min(row.keep_from.millis()),
+            Some(_) => 0,
+        };
         let due = self.expiries.due(now_ms, BATCH_ROWS);
         let has_more_due = due.len() == BATCH_ROWS;
         if !due.is_empty() {

@@ -59,6 +59,9 @@ impl Follower {
         let types::Request::Changes(mut changes) = question else {
             return Err(Error::internal("a request for changes was decoded as a request of a different type"));
         };
+        if changes.until.is_some() {
+            return Err(Error::invalid("a stream of changes has no end: use `until` with ChangesPage"));
+        }
         changes.wait = if changes.wait.is_zero() { EVERY } else { changes.wait.max(EVERY_MIN) };
         let behind = Behind { edge: edge.clone(), table };
         let following = Following::new(behind, edge.clock().clone(), changes);

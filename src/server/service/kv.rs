@@ -234,7 +234,8 @@ impl kv_server::Kv for Kv {
     async fn snapshot(&self, request: Request<v1::SnapshotRequest>) -> Result<Response<v1::SnapshotResponse>, Status> {
         let started = self.edge.clock().now();
         let until = started + deadline::granted(deadline::asked(request.metadata()));
-        let chosen = snapshot::choose(&self.edge, &distinct(request.into_inner().tables), until).await;
+        let v1::SnapshotRequest { tables, beyond_cut } = request.into_inner();
+        let chosen = snapshot::choose(&self.edge, &distinct(tables), beyond_cut, until).await;
         self.edge.answered(Method::Snapshot, started);
         let version = chosen.map_err(|error| self.refused(&error))?.0;
         Ok(Response::new(v1::SnapshotResponse { version }))

@@ -146,7 +146,7 @@ impl SizeLimit {
         let value_bytes_max = edge.limits().value_bytes_max.max(1);
         let mut together_max = (ANSWER_BYTES_MAX / value_bytes_max).max(1);
         let mut together = (self.bytes_max / value_bytes_max).clamp(1, together_max);
-        let (mut values, mut bytes) = (Vec::new(), 0);
+        let (mut values, mut bytes) = (Vec::<Answer<_>>::new(), 0);
         while values.len() < read.keys.len() {
             let end = read.keys.len().min(values.len() + together);
             let group = Read { keys: read.keys[values.len()..end].to_vec(), ..read.clone() };
@@ -161,6 +161,12 @@ impl SizeLimit {
                 }
                 Err(error) => return Err(error),
             };
+            // One response of a mirror shows one cut.
+            if values.first().zip(answers.first()).is_some_and(|(first, next)| first.header.as_of != next.header.as_of)
+                && edge.entry_point().node().is_some_and(|(node, _)| node.router().answers_at_cut(table))
+            {
+                break;
+            }
             for answer in answers {
                 bytes += size(&answer);
                 if bytes > self.bytes_max && !values.is_empty() {

@@ -15,20 +15,33 @@ use super::edge::Edge;
 /// Longest wait for a change of the catalog.
 const RENEWAL_MAX: Duration = Duration::from_millis(200);
 
-/// Chooses a version for these tables, or for all tables if there are no names.
-pub async fn choose(edge: &Edge, tables: &[String], until: Instant) -> Result<Timestamp> {
+/// Chooses a version for these tables, or for all tables if there are no names. A mirror chooses its cut, unless
+/// `beyond_cut` is set.
+pub async fn choose(edge: &Edge, tables: &[String], beyond_cut: bool, until: Instant) -> Result<Timestamp> {
     // The catalog cache may lack a table, and is empty after a restart.
     if let Some((node, _)) = edge.entry_point().node()
         && (tables.is_empty() || tables.iter().any(|name| node.directory().table_by_name(name).is_none()))
     {
         node.member().catch_up_with_catalog(until).await?;
     }
-    snapshot::choose(&Reads { edge }, tables, edge.clock(), until).await
+    let cut = || async move {
+        match edge.entry_point().node().filter(|_| !beyond_cut) {
+            Some((node, _)) => node.router().snapshot_at_cut(tables, until).await,
+            None => Ok(None),
+        }
+    };
+    if let Some(version) = cut().await? {
+        return Ok(version);
+    }
+    let present = snapshot::choose(&Reads { edge, beyond_cut }, tables, edge.clock(), until).await;
+    // The cluster may have become a mirror meanwhile.
+    cut().await?.map_or(present, Ok)
 }
 
 /// The reads of this node.
 struct Reads<'a> {
     edge: &'a Edge,
+    beyond_cut: bool,
 }
 
 impl SnapshotReads for Reads<'_> {
@@ -52,7 +65,7 @@ impl SnapshotReads for Reads<'_> {
         let wrong_type = || Error::internal("the response to a read has the wrong type");
         async move {
             let read = Request::Read(Read { keys: vec![key.clone()], level, any_replica: false });
-            let context = Context::new(until, Rank::TOP);
+            let context = Context { beyond_cut: self.beyond_cut, ..Context::new(until, Rank::TOP) };
             if let (ReadLevel::Linearizable, Some((node, _))) = (level, edge.entry_point().node()) {
                 // The read comes first, because it names the cause if the shard is down.
                 edge.answer(&table, read.clone(), context).await?;

@@ -46,7 +46,7 @@ impl Ledger {
         }
         let timestamp = self.advance(stamped);
         let mut versions = Vec::with_capacity(feed.rows.len());
-        for (key, value) in &feed.rows {
+        for (key, value, expires_ms) in feed.rows_with_expiry() {
             if let Some(seen) = feed.seen
                 && work
                     .scratch
@@ -55,7 +55,10 @@ impl Ledger {
             {
                 continue;
             }
-            versions.push((key.clone(), Version { timestamp, value: value.clone(), expires_ms: None }));
+            // Views and compaction rely on this: no value expires before it was written.
+            let value = value.clone().filter(|_| expires_ms.is_none_or(|expiry| expiry > timestamp.millis()));
+            let expires_ms = expires_ms.filter(|_| value.is_some());
+            versions.push((key.clone(), Version { timestamp, value, expires_ms }));
         }
         let skipped = i64::try_from(feed.rows.len() - versions.len()).ok();
         self.keep(timestamp, versions, None, work);

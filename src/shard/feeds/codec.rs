@@ -10,10 +10,11 @@ impl FeedCommand {
     pub(crate) fn to_log(&self) -> log::FeedCommand {
         let (link, token, what) = match self.clone() {
             FeedCommand::Claim { link, token, revision } => (link, token, What::ClaimAt(revision.0)),
-            FeedCommand::Feed(Feed { link, token, start, end, from, to, mark, seen, rows }) => {
+            FeedCommand::Feed(Feed { link, token, start, end, from, to, mark, seen, rows, expires_ms }) => {
+                let expires_ms = expires_ms.into_iter().map(|expiry| expiry.map_or(0, |ms| ms.max(1))).collect();
                 let (mark, seen) = (mark.map(|mark| mark.0), seen.map(|seen| seen.0));
                 let rows = rows.into_iter().map(|(key, value)| log::MendedRow { key, value }).collect();
-                (link, token, What::Feed(log::Feed { start, end, from, to, mark, seen, rows }))
+                (link, token, What::Feed(log::Feed { start, end, from, to, mark, seen, rows, expires_ms }))
             }
         };
         log::FeedCommand { link: link.0, token, what: Some(what) }
@@ -23,10 +24,11 @@ impl FeedCommand {
         let link = LinkId(link);
         Ok(match what.ok_or_else(|| Error::internal("the command of a link has no content"))? {
             What::ClaimAt(revision) => FeedCommand::Claim { link, token, revision: Timestamp(revision) },
-            What::Feed(log::Feed { start, end, from, to, mark, seen, rows }) => {
+            What::Feed(log::Feed { start, end, from, to, mark, seen, rows, expires_ms }) => {
+                let expires_ms = expires_ms.into_iter().map(|ms| (ms != 0).then_some(ms)).collect();
                 let (mark, seen) = (mark.map(Timestamp), seen.map(Timestamp));
                 let rows = rows.into_iter().map(|row| (row.key, row.value)).collect();
-                FeedCommand::Feed(Feed { link, token, start, end, from, to, mark, seen, rows })
+                FeedCommand::Feed(Feed { link, token, start, end, from, to, mark, seen, rows, expires_ms })
             }
         })
     }

@@ -52,12 +52,18 @@ impl FeedCommand {
     pub(super) fn bytes(&self) -> usize {
         match self {
             FeedCommand::Claim { .. } => 0,
-            FeedCommand::Feed(feed) => feed.bytes() + 8 * feed.rows.len(),
+            FeedCommand::Feed(feed) => feed.bytes() + 8 * (feed.rows.len() + feed.expires_ms.len()),
         }
     }
 }
 
 impl Shard {
+    /// The link that has claimed the shard, and a revision of the catalog at which it fed the table.
+    pub fn claimant(&self) -> Option<(LinkId, Timestamp)> {
+        let state = self.shared.state.load();
+        Some((state.feeds.link()?, state.feeds.revision))
+    }
+
     /// Claims the shard for a link that fed its table at this `revision` of the catalog. Returns the ranges from
     /// [`Claim::start`] on.
     ///

@@ -15,6 +15,7 @@ pub const BUILT_IN: &[(&str, &str)] = &[
     ("operator", "monitor, cluster"),
     ("viewer", "monitor"),
     ("backup", "read *, backup"),
+    ("mirror", "read *, write *, schema *, monitor, backup, runner"),
 ];
 
 /// Further roles. `t` is a range table with groups, `h` a hash table, and `v` a view of `h`.
@@ -43,6 +44,7 @@ pub fn covers(has: &str, needs: &str) -> bool {
                 pattern == table || (pattern.ends_with('*') && table.starts_with(pattern.trim_end_matches('*')));
             match verb {
                 "identity" => true,
+                "runner" => own == "runner" || own == "cluster",
                 "see" => on_table || own == "monitor",
                 _ => own == verb && on_table && key.starts_with(prefix),
             }
@@ -143,6 +145,14 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
         add("trivet.v1.Apply", "RunStep", message, &format!("schema t2, {needs}"));
     }
 
+    let request = Some(step::Request::DropTable(DropTableRequest { name: "t2".into(), dry_run: true }));
+    let mirrored = with!(RunStepRequest { step: Step { expected: vec![], request }, mirror: 1_u64 });
+    add("trivet.v1.Apply", "RunStep", mirrored, "schema t2, runner");
+    add("trivet.v1.Mirror", "GetMirror GetMirrorSchema", vec![], "identity");
+    for (change, needs) in [("cancel", "runner"), ("promote", "cluster"), ("discard", "cluster, schema *")] {
+        add("trivet.v1.Mirror", "ChangeMirror", with!(ChangeMirrorRequest { change: format!("{change:?}") }), needs);
+    }
+
     let (links, definition) = ("trivet.v1.Link", r#"{"from": {"table": "t2"}, "to": {"connection": "c"}}"#);
     add(links, "ListLinks", vec![], "identity");
     add(links, "CreateLink", with!(CreateLinkRequest { name: "out", definition: definition }), "cluster, read t2");
@@ -237,8 +247,11 @@ fn rows(mut add: impl FnMut(&str, Vec<u8>, &str)) {
     let claim = ClaimRequest { table: "t".into(), ..ClaimRequest::default() };
     add("Claim", claim.encode_to_vec(), "schema t");
     add("Pipeline", piped(call::Call::Claim(claim), false), "schema t");
-    let feed =
-        FeedRequest { table: "t".into(), rows: vec![FedRow { key: "eu/1".into(), value: None }], ..Default::default() };
+    let feed = FeedRequest {
+        table: "t".into(),
+        rows: vec![FedRow { key: "eu/1".into(), value: None, expires_ms: None }],
+        ..Default::default()
+    };
     add("Feed", feed.encode_to_vec(), "write t");
     add("Pipeline", piped(call::Call::Feed(Box::new(feed)), false), "write t");
     add("Snapshot", vec![], "identity");

@@ -98,6 +98,7 @@ pub(super) async fn serve_call(started: Started) -> Finished {
         partial,
         patience: timeout,
         forwarded,
+        beyond_cut,
         table: table_id,
         rank,
         user,
@@ -139,7 +140,7 @@ pub(super) async fn serve_call(started: Started) -> Finished {
             };
             let result = match steered {
                 Ok(Steered { rank, fallback, wait }) => {
-                    let context = router::Context { deadline, forwarded, table: table_id, rank };
+                    let context = router::Context { deadline, forwarded, table: table_id, rank, beyond_cut };
                     let size_limit = SizeLimit::on_stream(partial);
                     let sent_by = if forwarded { SentBy::Node } else { SentBy::Client };
                     let subject =
