@@ -51,6 +51,7 @@ mod load;
 mod long;
 mod lookups;
 mod merges;
+mod mirror;
 mod moments;
 mod monitoring;
 mod near_cache;

@@ -1,0 +1,15 @@
+//! The mirror, tested from outside on a pair of real clusters with real runners.
+
+mod commands;
+mod cuts;
+mod features;
+mod following;
+mod load;
+mod model;
+mod monitoring;
+mod orders;
+pub mod pair;
+mod reads;
+mod roles;
+mod security;
+mod takeovers;
