@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
-use jepsen::run::{self, Arguments, Treatment};
+use jepsen::run::{self, Arguments, Measurement, Treatment};
 
 /// Runs workloads against a cluster of the shipped binary, injects faults, and checks what the clients saw.
 #[derive(Parser)]
@@ -23,6 +23,8 @@ enum Inner {
         /// The directory with the histories
         directory: std::path::PathBuf,
     },
+    /// Measures the lag of a mirror over a round trip of 80 ms, the write pause of a switch, and a promotion
+    MeasureMirror(Measurement),
     /// Delays, drops and reorders the packets of the network namespace in which it is started
     #[command(hide = true)]
     Packets(Treatment),
@@ -34,6 +36,7 @@ fn main() -> ExitCode {
     let done = match line.inner {
         Some(Inner::Packets(treatment)) => run::treat_packets(treatment).map(|()| true),
         Some(Inner::Check { directory }) => jepsen::report::check_again(&directory),
+        Some(Inner::MeasureMirror(options)) => run::measure_mirror(&options).map(|()| true),
         None => run::start(&line.arguments),
     };
     match done {

@@ -12,6 +12,7 @@ pub mod bank;
 pub mod catalog;
 pub mod changes;
 pub mod counter;
+pub mod mirror;
 pub mod past;
 pub mod queue;
 pub mod refusals;

@@ -2,6 +2,7 @@
 //! nodes of test clusters.
 
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -50,13 +51,31 @@ impl Needs {
     }
 }
 
+/// The nodes of one cluster, and how they are configured.
+#[derive(Clone, Debug)]
+pub struct Site {
+    /// The ids of the nodes, which are also their ports at the bridge.
+    pub ids: RangeInclusive<u64>,
+    /// The connections file with which each node starts a link runner.
+    pub connections: Option<PathBuf>,
+    /// Whether the nodes keep their default settings, instead of those that make rare work frequent.
+    pub default_settings: bool,
+}
+
+impl Site {
+    /// The first `count` nodes, configured for a run with faults.
+    pub fn of(count: u64) -> Site {
+        Site { ids: 1..=count, connections: None, default_settings: false }
+    }
+}
+
 /// The facilities that this machine offers to test clusters.
 pub struct Machine {
     /// The binary under test.
     pub binary: PathBuf,
     /// The binary of an earlier release, if one was named.
     pub older: Option<PathBuf>,
-    /// The largest number of nodes that a cluster may have.
+    /// The largest number of nodes that a run may have.
     pub count: u64,
     /// The record of everything that the harness creates on this machine.
     pub record: Arc<Record>,
@@ -92,13 +111,14 @@ impl Machine {
     /// Creates the addresses, disks and proxies for the nodes of a new cluster.
     pub(super) async fn nodes(
         &self,
-        count: u64,
+        site: &Site,
         wants: Needs,
         logs: &Path,
     ) -> Result<(Vec<Arc<NodeConfig>>, Vec<Proxy>)> {
         if let Some(lack) = self.lacks(wants) {
             bail!("{lack}");
         }
+        let count = *site.ids.end();
         ensure!(count <= self.count, "{count} nodes requested, but only {} are prepared", self.count);
         let number = self.clusters.fetch_add(1, Ordering::Relaxed);
         // A rolling upgrade begins with a cluster of the earlier release.
@@ -107,7 +127,7 @@ impl Machine {
         let certificate = wants.tls.then(create).transpose()?;
         let mut proxies = Vec::new();
         let mut nodes = Vec::new();
-        for id in 1..=count {
+        for id in site.ids.clone() {
             let name = format!("c{number}n{id}");
             let image = if wants.disk { Some(Image::make(&self.record, &name)?) } else { None };
             // The data directory is in memory if possible, because the tests do not measure the speed of this machine's
@@ -154,10 +174,12 @@ impl Machine {
                 log: logs.join(format!("n{id}.log")),
                 shim,
                 certificate: certificate.clone(),
+                connections: site.connections.clone(),
+                default_settings: site.default_settings,
             }));
         }
         if let Some(net) = &self.net {
-            let ports: Vec<_> = (1..).zip(proxies.iter().map(|proxy| proxy.port)).collect();
+            let ports: Vec<_> = site.ids.clone().zip(proxies.iter().map(|proxy| proxy.port)).collect();
             net.lead_clients(&ports)?;
         }
         Ok((nodes, proxies))

@@ -27,7 +27,7 @@ use trivet::client::Connection;
 use trivet::runtime::Clock;
 
 pub use access::Access;
-pub use ground::{Machine, Needs};
+pub use ground::{Machine, Needs, Site};
 use node::{Entry, Node, NodeConfig};
 pub use scraper::Scraper;
 
@@ -83,15 +83,15 @@ pub struct Cluster {
 pub type Held = OwnedMutexGuard<Node>;
 
 impl Cluster {
-    /// Bootstraps a cluster of `count` nodes and waits until it is healthy.
+    /// Bootstraps a cluster and waits until it is healthy.
     pub async fn found(
         ground: Arc<Machine>,
-        count: u64,
+        site: &Site,
         wants: Needs,
         logs: &std::path::Path,
         clock: Stopwatch,
     ) -> Result<Arc<Cluster>> {
-        let (fixed, proxies) = ground.nodes(count, wants, logs).await?;
+        let (fixed, proxies) = ground.nodes(site, wants, logs).await?;
         let peers: Vec<String> = fixed.iter().map(|node| format!("{}={}", node.id, node.advertise)).collect();
         let entry = Entry::Founder(peers.join(","));
         let made = |fixed: &Arc<NodeConfig>| {
@@ -131,7 +131,11 @@ impl Cluster {
 
     /// The properties of a node that never change.
     pub fn fixed(&self, id: u64) -> &Arc<NodeConfig> {
-        &self.fixed[place(id)]
+        &self.fixed[self.place(id)]
+    }
+
+    fn place(&self, id: u64) -> usize {
+        usize::try_from(id - self.fixed[0].id).expect("a small number")
     }
 
     /// The network between the nodes. Returns an error if the nodes have no network namespaces.
@@ -146,7 +150,7 @@ impl Cluster {
         ids.sort_unstable();
         let mut held = Vec::new();
         for id in ids {
-            held.push(self.nodes[place(id)].clone().lock_owned().await);
+            held.push(self.nodes[self.place(id)].clone().lock_owned().await);
         }
         held
     }
@@ -220,7 +224,7 @@ impl Cluster {
                     *led.entry(leader.0).or_default() += 1;
                 }
                 if let Some((&node, _)) = led.iter().max_by_key(|(_, count)| **count) {
-                    return Some(node).filter(|node| (1..=self.fixed.len() as u64).contains(node));
+                    return Some(node).filter(|node| self.ids().contains(node));
                 }
             }
         }
@@ -263,10 +267,6 @@ impl Cluster {
             let _ = node.lock().await.kill();
         }
     }
-}
-
-fn place(id: u64) -> usize {
-    usize::try_from(id).expect("a small number") - 1
 }
 
 /// Records nodes that exit by themselves, and restarts them.

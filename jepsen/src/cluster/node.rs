@@ -55,6 +55,10 @@ pub struct NodeConfig {
     pub shim: Option<(PathBuf, Shim)>,
     /// The certificate, if the node uses TLS.
     pub certificate: Option<Certificate>,
+    /// The connections file, if the node starts a link runner.
+    pub connections: Option<PathBuf>,
+    /// Whether the node keeps its default settings.
+    pub default_settings: bool,
 }
 
 impl NodeConfig {
@@ -153,14 +157,19 @@ impl Node {
         command.args(["serve", "--id", &fixed.id.to_string(), "--data"]).arg(&fixed.data);
         command.args(["--listen", &fixed.listen.to_string(), "--advertise", &fixed.advertise.to_string()]);
         command.args(["--http", &fixed.http.to_string()]);
-        // The smallest allowed sizes, so that flushes and compactions happen even in a run of one minute.
-        command.args(["--block-cache-mb", "8", "--write-buffer-mb", "4"]);
-        // Compare views with their sources every two seconds. A node logs a difference as an ERROR, which fails the
-        // run, because no fault excuses that line.
-        command.args(["--set", "views.scrub_every_ms=2000"]);
-        if fixed.other.is_none() {
+        if !fixed.default_settings {
+            // The smallest allowed sizes, so that flushes and compactions happen even in a run of one minute.
+            command.args(["--block-cache-mb", "8", "--write-buffer-mb", "4"]);
+            // Compare views with their sources every two seconds. A node logs a difference as an ERROR, which fails
+            // the run, because no fault excuses that line.
+            command.args(["--set", "views.scrub_every_ms=2000"]);
+        }
+        if fixed.other.is_none() && !fixed.default_settings {
             // Shards join their carriers again between two faults. Earlier releases do not know this key.
             command.args(["--set", "carriers.gather_after_ms=100"]);
+        }
+        if let Some(connections) = &fixed.connections {
+            command.env("TRIVET_LINKS_CONNECTIONS", connections);
         }
         if let Some(certificate) = &fixed.certificate {
             command.env("TRIVET_TLS_DIR", &certificate.directory);
@@ -194,6 +203,14 @@ impl Node {
     /// The pid of the node's process, from the start until the harness has killed it or noticed its exit.
     pub fn pid(&self) -> Option<u32> {
         self.process.as_ref().map(Child::id)
+    }
+
+    /// The process of the node's link runner, which is its only child.
+    pub fn runner(&self) -> Result<Pid> {
+        let threads = fs::read_dir(format!("/proc/{}/task", self.pid().context("the node was not started")?))?;
+        let mut lists = threads.flatten().filter_map(|thread| fs::read_to_string(thread.path().join("children")).ok());
+        let child = lists.find_map(|list| Pid::from_raw(list.split(' ').next()?.parse().ok()?));
+        child.with_context(|| format!("node {} has no link runner", self.fixed.id))
     }
 
     fn signal(&self, signal: Signal) -> Result<()> {

@@ -85,6 +85,11 @@ impl Recorder {
         self.state().events.len()
     }
 
+    /// Number of matching lines after the first `known` ones.
+    pub fn count_after(&self, known: usize, matches: impl Fn(&Event) -> bool) -> usize {
+        self.state().events.iter().skip(known).filter(|event| matches(event)).count()
+    }
+
     /// Whether the history has no lines yet.
     pub fn is_empty(&self) -> bool {
         self.len() == 0

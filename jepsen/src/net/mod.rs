@@ -45,6 +45,8 @@ pub const HTTP: u16 = 7500;
 
 /// Timeout of a probe on a healthy link, which normally takes microseconds.
 const PROBE_WITHIN: Duration = Duration::from_millis(250);
+/// Number of probes in each direction by which a round trip is measured.
+const ROUND_TRIP_PROBES: u32 = 9;
 /// Maximum time that [`Net::probe`] waits for a link without a fault.
 const CALM_WITHIN: Duration = Duration::from_secs(40);
 
@@ -240,6 +242,17 @@ impl Net {
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
         bail!("cannot probe port {to}: other faults affected all its links for {CALM_WITHIN:?}")
+    }
+
+    /// Measures the round trip between two ports: the sum of the median times of probes in both directions.
+    pub async fn round_trip(&self, one: Port, other: Port) -> Result<Duration> {
+        let mut sum = Duration::ZERO;
+        for (from, to) in [(one, other), (other, one)] {
+            let passed = self.probes.send(from, to, ROUND_TRIP_PROBES, PROBE_WITHIN).await?;
+            ensure!(passed.count == ROUND_TRIP_PROBES, "probes from {from} to {to} are lost");
+            sum += passed.median();
+        }
+        Ok(sum)
     }
 
     /// A port whose link to `to` has no fault.

@@ -1,4 +1,4 @@
-//! Delays, drops and reorders all packets that arrive in a network namespace.
+//! Delays, drops and reorders packets: all that arrive at a node, or those that the bridge forwards between regions.
 //!
 //! The kernel hands each packet to a program of the harness (NFQUEUE), which releases it later or drops it. The program
 //! is this binary itself, started inside the namespace, because a queue belongs to the namespace in which it was
@@ -7,6 +7,7 @@
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
+use std::ops::RangeInclusive;
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
@@ -16,7 +17,7 @@ use clap::Args;
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 
-use super::{Net, Port};
+use super::{Net, Port, address};
 use crate::cluster::record::Record;
 
 /// The number of the queue. All namespaces can use the same one, because each has its own queues.
@@ -46,9 +47,11 @@ pub struct Treatment {
     pub seed: u64,
 }
 
-/// A running program that delays, drops and reorders the packets that arrive at a node.
+/// A running program that delays, drops and reorders packets.
 pub struct Treated {
     space: PathBuf,
+    /// For each rule of `iptables` that selects the packets: its chain and its conditions.
+    selectors: Vec<String>,
     child: Child,
     active: bool,
 }
@@ -56,7 +59,27 @@ pub struct Treated {
 impl Net {
     /// Starts to delay, drop and reorder the packets that arrive at a node.
     pub fn treat(&self, record: &Record, node: Port, treatment: Treatment) -> Result<Treated> {
-        let space = self.space(node);
+        Treated::start(record, self.space(node), vec!["INPUT".to_owned()], treatment)
+    }
+
+    /// Starts to delay the packets between two ranges of ports, in each direction. One program at the bridge holds
+    /// these packets, and sees no others.
+    pub fn delay_between(
+        &self,
+        record: &Record,
+        one: &RangeInclusive<Port>,
+        other: &RangeInclusive<Port>,
+        delay: Duration,
+    ) -> Result<Treated> {
+        let range = |ports: &RangeInclusive<Port>| format!("{}-{}", address(*ports.start()), address(*ports.end()));
+        let selector = |from, to| format!("FORWARD -m iprange --src-range {} --dst-range {}", range(from), range(to));
+        let treatment = Treatment { delay: delay.as_millis() as u64, jitter: 0, loss: 0, reorder: 0, seed: 0 };
+        Treated::start(record, self.hub(), vec![selector(one, other), selector(other, one)], treatment)
+    }
+}
+
+impl Treated {
+    fn start(record: &Record, space: PathBuf, selectors: Vec<String>, treatment: Treatment) -> Result<Treated> {
         let Treatment { delay, jitter, loss, reorder, seed } = treatment;
         let child = Command::new("nsenter")
             .arg(format!("--net={}", space.display()))
@@ -68,17 +91,16 @@ impl Net {
             .spawn()
             .context("cannot run nsenter; install util-linux")?;
         record.pid(child.id())?;
-        let treated = Treated { space, child, active: true };
+        let treated = Treated { space, selectors, child, active: true };
         treated.rule("-A")?;
         Ok(treated)
     }
-}
 
-impl Treated {
     fn rule(&self, verb: &str) -> Result<()> {
-        let number = QUEUE.to_string();
-        let rule = ["iptables", "-w", verb, "INPUT", "-j", "NFQUEUE", "--queue-num", &number, "--queue-bypass"];
-        super::feed(&self.space, &rule, "")
+        self.selectors.iter().try_for_each(|selector| {
+            let rule = format!("iptables -w {verb} {selector} -j NFQUEUE --queue-num {QUEUE} --queue-bypass");
+            super::feed(&self.space, &rule.split(' ').collect::<Vec<_>>(), "")
+        })
     }
 
     /// Lets packets pass unchanged again. Packets that are still held are lost.
@@ -135,6 +157,11 @@ pub fn serve(treatment: Treatment) -> Result<()> {
     let mut queue = nfq::Queue::open().context("cannot open NFQUEUE: the kernel lacks it or does not allow it")?;
     queue.bind(QUEUE).context("cannot bind the packet queue: another program may use it")?;
     queue.set_queue_max_len(QUEUE, HELD_MAX)?;
+    if matches!(treatment, Treatment { jitter: 0, loss: 0, reorder: 0, .. }) {
+        // All packets are treated alike, so the kernel need neither split large ones nor copy their bytes.
+        queue.set_recv_gso(QUEUE, true)?;
+        queue.set_copy_range(QUEUE, 0)?;
+    }
     queue.set_nonblocking(true);
     let mut random = SmallRng::seed_from_u64(treatment.seed);
     let mut held: BinaryHeap<Reverse<Held>> = BinaryHeap::new();

@@ -21,7 +21,7 @@ pub fn check_again(directory: &Path) -> anyhow::Result<bool> {
         directory.display()
     );
     let run = run(directory);
-    let workloads = workload::all();
+    let workloads = workload::known();
     let mut all_hold = true;
     for history in &histories {
         let workload = workloads.iter().find(|workload| workload.name() == history.name);

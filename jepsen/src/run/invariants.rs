@@ -19,11 +19,17 @@ const SHOWN: usize = 3;
 /// Operations to which [`OPERATION_MAX`] does not apply, because they make many calls, each with its own deadline. Each
 /// entry is the name of a history (`None` for all) and the name of the operation. Most of them read a table or a view
 /// page by page, `load` writes its rows one by one, and `verify` checks a view shard by shard. The steps of a queue
-/// repeat their writes after conflicts.
-const MANY_CALLS: [(Option<&str>, &str); 10] = [
+/// repeat their writes after conflicts. The roles of a mirror change by commands.
+const MANY_CALLS: [(Option<&str>, &str); 16] = [
     (None, "scan"),
     (None, "final"),
     (Some("bank-tables"), "backup"),
+    (Some("mirror"), "cut"),
+    (Some("mirror"), "fence"),
+    (Some("mirror"), "promote"),
+    (Some("mirror"), "rejoin"),
+    (Some("mirror"), "snapshot"),
+    (Some("mirror"), "switch"),
     (Some("queue"), "ack"),
     (Some("queue"), "put"),
     (Some("queue"), "take"),

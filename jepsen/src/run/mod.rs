@@ -12,9 +12,12 @@
 //! operations, a nemesis struck too rarely or without operations in flight, or transactions did not take both
 //! [`paths`]. A vacuous run fails, and so does a run that a checker cannot decide.
 //!
+//! The workload `mirror` needs two clusters, so it has stages of its own ([`mirror`]).
+//!
 //! A [`plan`] lists runs to make one after the other. The [`table`] has one row for each run.
 
 mod invariants;
+mod mirror;
 mod parameters;
 mod paths;
 mod plan;
@@ -28,7 +31,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
 use trivet::types::Level;
 
@@ -36,6 +39,7 @@ use crate::cluster::{Machine, Needs};
 use crate::history::Stopwatch;
 use crate::nemesis::{self, Nemesis};
 use crate::workload::{self, Workload};
+pub use mirror::measure::Measurement;
 use parameters::Run;
 
 /// Added to the seed of a repeated run, so that it makes other random choices.
@@ -50,7 +54,7 @@ pub struct Arguments {
     /// Duration of the faults, in seconds
     #[arg(long, value_name = "SECONDS", default_value_t = 60)]
     time: u64,
-    /// Workloads to run at the same time (default: all)
+    /// Workloads to run at the same time (default: all except `mirror`, which runs alone)
     #[arg(long, value_name = "NAME", value_delimiter = ',')]
     workload: Vec<String>,
     /// Nemeses that strike during the run, independently of each other (default: kill); `none` for a run without faults
@@ -59,7 +63,7 @@ pub struct Arguments {
     /// Make all planned runs, one after the other; --short and --long choose the plan
     #[arg(long, conflicts_with_all = ["nemesis", "time"])]
     all: bool,
-    /// With --all: the runs of CI, within eleven minutes (the default)
+    /// With --all: the runs of CI, within twelve minutes (the default)
     #[arg(long, requires = "all", conflicts_with = "long")]
     short: bool,
     /// With --all: every family of nemeses alone, then pairs, five minutes each
@@ -106,17 +110,32 @@ pub fn start(arguments: &Arguments) -> Result<bool> {
         list();
         return Ok(true);
     }
-    let named = std::env::var_os("TRIVET_BINARY").map(PathBuf::from);
-    let binary =
-        arguments.binary.clone().or(named).context("no binary to test: set TRIVET_BINARY or pass --binary FILE")?;
-    let binary = binary.canonicalize().with_context(|| format!("{}", binary.display()))?;
-    let nodes_max = planned(arguments).iter().map(|run| nodes_of(run, arguments.nodes)).max();
+    let (planned, binary) = (planned(arguments)?, binary(arguments.binary.clone())?);
+    let nodes_max = planned.iter().map(|run| nodes_of(run, arguments.nodes) * if run.mirror { 2 } else { 1 }).max();
     let older = arguments.older.as_ref().map(|path| path.canonicalize().with_context(|| format!("{}", path.display())));
     let ground = Arc::new(Machine::prepare(binary, older.transpose()?, nodes_max.unwrap_or(arguments.nodes))?);
+    run_and_clean_up(&ground, all_runs(arguments, planned, &ground))
+}
+
+/// Measures a mirror and prints the figures. Like [`start`], it needs a process with only one thread.
+pub fn measure_mirror(options: &Measurement) -> Result<()> {
+    let ground = Arc::new(Machine::prepare(binary(options.binary.clone())?, None, 2 * options.nodes)?);
+    run_and_clean_up(&ground, mirror::measure::make(options, &ground))
+}
+
+/// The binary under test: the given one, or that of the environment.
+fn binary(given: Option<PathBuf>) -> Result<PathBuf> {
+    let named = std::env::var_os("TRIVET_BINARY").map(PathBuf::from);
+    let binary = given.or(named).context("no binary to test: set TRIVET_BINARY or pass --binary FILE")?;
+    binary.canonicalize().with_context(|| format!("{}", binary.display()))
+}
+
+/// Runs `work` until it ends or a signal interrupts it. Then removes all that the harness has created.
+fn run_and_clean_up<T>(ground: &Machine, work: impl Future<Output = Result<T>>) -> Result<T> {
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?;
     let ran = runtime.block_on(async {
         tokio::select! {
-            ran = all_runs(arguments, &ground) => ran,
+            ran = work => ran,
             _ = interrupted() => Err(anyhow::anyhow!("interrupted")),
         }
     });
@@ -147,8 +166,8 @@ async fn interrupted() {
 }
 
 fn list() {
-    println!("Workloads (--workload NAME,NAME; all run at the same time on one cluster):");
-    for workload in workload::all() {
+    println!("Workloads (--workload NAME,NAME; all run at the same time on one cluster, but mirror alone on two):");
+    for workload in workload::known() {
         println!("  {:<18} {}", workload.name(), workload.promise());
     }
     println!("\nNemeses (--nemesis NAME,NAME; `kill` picks one of kill-one, kill-all and so on for each strike):");
@@ -161,8 +180,9 @@ fn list() {
 
 /// The workloads with these names, or all if there are no names.
 fn workloads(names: &[String]) -> Result<Vec<Arc<dyn Workload>>> {
+    let known = if names.is_empty() { workload::all() } else { workload::known() };
     let mut all: BTreeMap<&str, Arc<dyn Workload>> =
-        workload::all().into_iter().map(|workload| (workload.name(), Arc::from(workload))).collect();
+        known.into_iter().map(|workload| (workload.name(), Arc::from(workload))).collect();
     if names.is_empty() {
         return Ok(all.into_values().collect());
     }
@@ -176,13 +196,27 @@ fn workloads(names: &[String]) -> Result<Vec<Arc<dyn Workload>>> {
 }
 
 /// The runs that the arguments request.
-fn planned(arguments: &Arguments) -> Vec<plan::Planned> {
-    if arguments.all {
-        return plan::runs(arguments.long);
+fn planned(arguments: &Arguments) -> Result<Vec<plan::Planned>> {
+    let mirror = arguments.workload.iter().any(|name| name == workload::mirror::NAME);
+    if mirror {
+        ensure!(arguments.workload.len() == 1, "the workload mirror has two clusters of its own; name no other");
+        ensure!(!arguments.tls, "the workload mirror runs without TLS; leave out --tls");
+        for name in arguments.nemesis.iter().filter(|name| *name != "none") {
+            let is_possible = plan::MIRROR_NEMESES.iter().any(|family| name.starts_with(family));
+            ensure!(is_possible, "the workload mirror has no nemesis {name}; use {}", plan::MIRROR_NEMESES.join(", "));
+        }
     }
-    let names = if arguments.nemesis.is_empty() { vec!["kill".to_owned()] } else { arguments.nemesis.clone() };
-    let run = plan::Planned { nemeses: names, seconds: arguments.time, tls: arguments.tls };
-    (0..arguments.seeds).map(|_| run.clone()).collect()
+    if arguments.all {
+        let is_requested = |run: &plan::Planned| arguments.workload.is_empty() || run.mirror == mirror;
+        return Ok(plan::runs(arguments.long).into_iter().filter(is_requested).collect());
+    }
+    let nemeses = match arguments.nemesis.as_slice() {
+        [] if mirror => plan::MIRROR_NEMESES.map(str::to_owned).to_vec(),
+        [] => vec!["kill".to_owned()],
+        names => names.to_vec(),
+    };
+    let run = plan::Planned { nemeses, seconds: arguments.time, tls: arguments.tls, mirror };
+    Ok((0..arguments.seeds).map(|_| run.clone()).collect())
 }
 
 /// The number of nodes for a run: the requested number, or more if a nemesis needs more.
@@ -191,7 +225,12 @@ fn nodes_of(run: &plan::Planned, asked: u64) -> u64 {
     nemeses.map(|nemesis| nemesis.nodes_wanted()).fold(asked, u64::max)
 }
 
-async fn all_runs(arguments: &Arguments, ground: &Arc<Machine>) -> Result<bool> {
+/// Makes one run and returns its row for the table.
+async fn make(run: Run, ground: &Arc<Machine>) -> Result<table::Row> {
+    if run.is_mirror() { mirror::make(run, ground).await } else { stages::make(run, ground).await }
+}
+
+async fn all_runs(arguments: &Arguments, planned: Vec<plan::Planned>, ground: &Arc<Machine>) -> Result<bool> {
     let possible = |nemesis: &dyn Nemesis| match ground.lacks(nemesis.wants()) {
         Some(lack) => Err(lack.to_owned()),
         None if nemesis.nodes_min() > arguments.nodes => {
@@ -199,7 +238,6 @@ async fn all_runs(arguments: &Arguments, ground: &Arc<Machine>) -> Result<bool> 
         }
         None => Ok(()),
     };
-    let planned = planned(arguments);
     let seed = arguments.seed.unwrap_or_else(trivet::runtime::random_u64);
     if ground.net.is_none() {
         eprintln!("skipped: faults that need network namespaces or separate disks, because they need root");
@@ -207,6 +245,10 @@ async fn all_runs(arguments: &Arguments, ground: &Arc<Machine>) -> Result<bool> 
     std::fs::create_dir_all(&arguments.results).with_context(|| format!("{}", arguments.results.display()))?;
     let (count, mut rows, mut bad) = (planned.len(), Vec::new(), Vec::new());
     for (number, planned) in planned.into_iter().enumerate() {
+        if planned.mirror && arguments.all && ground.net.is_none() {
+            eprintln!("skipped: the workload mirror, because network namespaces need root");
+            continue;
+        }
         let nodes = nodes_of(&planned, arguments.nodes);
         let mut nemeses = Vec::new();
         let mut left_out = Vec::new();
@@ -236,7 +278,8 @@ async fn all_runs(arguments: &Arguments, ground: &Arc<Machine>) -> Result<bool> 
         let wants = nemeses
             .iter()
             .fold(Needs { tls: planned.tls, ..Needs::default() }, |wants, nemesis| wants.and(nemesis.wants()));
-        let mut workloads = workloads(&arguments.workload)?;
+        let names = if planned.mirror { vec![workload::mirror::NAME.to_owned()] } else { arguments.workload.clone() };
+        let mut workloads = workloads(&names)?;
         // A rolling upgrade does not raise the feature level of the earlier release.
         if wants.older && arguments.workload.is_empty() {
             eprintln!("skipped: the workloads that need a newer feature level than the first");
@@ -254,8 +297,8 @@ async fn all_runs(arguments: &Arguments, ground: &Arc<Machine>) -> Result<bool> 
             directory,
             keep: arguments.history.is_some(),
         };
-        eprintln!("run {} of {count}: {} for {} s, seed {}", number + 1, run.name, run.seconds, run.seed);
-        let mut row = match stages::make(run.clone(), ground).await {
+        eprintln!("run {} of {count}: {} for {} s, seed {}", number + 1, run.title(), run.seconds, run.seed);
+        let mut row = match make(run.clone(), ground).await {
             Ok(row) => row,
             // If the run with one seed cannot be completed, the runs with the other seeds still take place.
             Err(error) if arguments.seeds > 1 => {
@@ -271,7 +314,7 @@ async fn all_runs(arguments: &Arguments, ground: &Arc<Machine>) -> Result<bool> 
             run.seed = run.seed.wrapping_add(AGAIN);
             run.directory.set_extension("again");
             eprintln!("repeating the run, because it tested too little: {}, seed {}", run.name, run.seed);
-            row = stages::make(run, ground).await?;
+            row = make(run, ground).await?;
             table::append(&arguments.results, &row)?;
         }
         bad.extend(row.problems.iter().map(|problem| format!("  {}, seed {}: {problem}", row.name, row.seed)));
@@ -293,4 +336,31 @@ async fn all_runs(arguments: &Arguments, ground: &Arc<Machine>) -> Result<bool> 
 /// Prints the progress.
 fn say(clock: Stopwatch, what: &str) {
     eprintln!("  {:6.1} s  {what}", clock.now_ns() as f64 / 1e9);
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::FromArgMatches;
+
+    use super::*;
+
+    /// For each run that a command line requests: whether it is that of a mirror.
+    fn mirrors(line: &str) -> Result<Vec<bool>> {
+        let command = Arguments::augment_args(clap::Command::new("run").no_binary_name(true));
+        let arguments = Arguments::from_arg_matches(&command.get_matches_from(line.split(' ')))?;
+        Ok(planned(&arguments)?.iter().map(|run| run.mirror).collect())
+    }
+
+    #[test]
+    fn the_workload_mirror_is_part_of_each_plan_and_runs_alone() {
+        for line in ["--all --short", "--all --long"] {
+            assert_eq!(mirrors(line).unwrap().iter().filter(|mirror| **mirror).count(), 1);
+        }
+        assert_eq!(mirrors("--all --workload mirror").unwrap(), [true]);
+        assert_eq!(mirrors("--workload mirror --nemesis kill-all").unwrap(), [true]);
+        assert!(!mirrors("--all --workload set").unwrap().contains(&true));
+        for line in ["--workload mirror,set", "--workload mirror --tls", "--workload mirror --nemesis clock"] {
+            assert!(mirrors(line).is_err(), "{line}");
+        }
+    }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::cluster::Needs;
 use crate::nemesis::Nemesis;
-use crate::workload::Workload;
+use crate::workload::{Workload, mirror};
 
 /// The parameters of one run.
 #[derive(Clone)]
@@ -25,6 +25,16 @@ pub(super) struct Run {
 }
 
 impl Run {
+    /// Whether this is a run of the workload `mirror`, on two clusters.
+    pub(super) fn is_mirror(&self) -> bool {
+        self.workloads.iter().any(|workload| workload.name() == mirror::NAME)
+    }
+
+    /// The name of the run in messages and tables.
+    pub(super) fn title(&self) -> String {
+        if self.is_mirror() { format!("{}: {}", mirror::NAME, self.name) } else { self.name.clone() }
+    }
+
     /// The command that repeats the random choices of this run.
     pub(super) fn command(&self) -> String {
         let Run { seconds, nodes, seed, rate, .. } = self;

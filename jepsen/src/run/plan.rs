@@ -9,13 +9,20 @@ pub(super) struct Planned {
     pub seconds: u64,
     /// Whether nodes and clients use TLS.
     pub tls: bool,
+    /// Whether the run has two clusters and the workload `mirror`.
+    pub mirror: bool,
 }
 
-/// Duration of the faults in a short run, in seconds. CI has eleven minutes for all eight runs, and each of them
-/// also takes time before and after the faults.
+/// Duration of the faults in a short run, in seconds. CI has eleven minutes for the eight runs of one cluster,
+/// and each of them also takes time before and after the faults.
 const SHORT_SECONDS: u64 = 50;
 /// Duration of the faults in a long run, in seconds. This is enough for twenty strikes of each nemesis.
 const LONG_SECONDS: u64 = 300;
+
+/// Duration of the faults in the short run of a mirror, in seconds. With its takeovers, the run takes about a minute.
+const SHORT_MIRROR_SECONDS: u64 = 15;
+/// The families of nemeses that can strike inside the regions of a mirror.
+pub(super) const MIRROR_NEMESES: [&str; 3] = ["kill", "pause", "partition"];
 
 /// The first run of a plan uses TLS, and so does each run this many after it.
 const TLS_EVERY: usize = 3;
@@ -71,8 +78,11 @@ pub(super) fn runs(long: bool) -> Vec<Planned> {
         seconds,
         // A node whose clock is hours behind rightly refuses certificates that are minutes old.
         tls: number.is_multiple_of(TLS_EVERY) && !names.contains("clock"),
+        mirror: false,
     };
-    names.iter().enumerate().map(planned).collect()
+    let seconds = if long { LONG_SECONDS } else { SHORT_MIRROR_SECONDS };
+    let mirror = Planned { nemeses: MIRROR_NEMESES.map(str::to_owned).to_vec(), seconds, tls: false, mirror: true };
+    names.iter().enumerate().map(planned).chain([mirror]).collect()
 }
 
 #[cfg(test)]

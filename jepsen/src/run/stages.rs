@@ -20,7 +20,7 @@ use super::say;
 use super::strikes::{Strike, counted, span, strike, too_few};
 use super::table::Row;
 use crate::check::Verdict;
-use crate::cluster::{Access, Cluster, HEALTHY_WITHIN, Machine, Scraper};
+use crate::cluster::{Access, Cluster, HEALTHY_WITHIN, Machine, Scraper, Site};
 use crate::history::{FaultSpan, History, Kind, Recorder, Stopwatch, write_faults};
 use crate::report::{self, Judged};
 use crate::workload::{Context, Workload};
@@ -42,7 +42,7 @@ pub(super) async fn make(run: Run, ground: &Arc<Machine>) -> Result<Row> {
     std::fs::create_dir_all(&run.directory).with_context(|| format!("{}", run.directory.display()))?;
     let directory = run.directory.canonicalize()?;
     let clock = Stopwatch::start();
-    let cluster = Cluster::found(ground.clone(), run.nodes, run.wants, &directory, clock).await?;
+    let cluster = Cluster::found(ground.clone(), &Site::of(run.nodes), run.wants, &directory, clock).await?;
     create_tables(&cluster.access, &run.workloads).await?;
     let (stop, stopped) = watch::channel(false);
     let contexts = contexts(&run, &cluster, clock, &directory, &stopped)?;
@@ -60,17 +60,7 @@ pub(super) async fn make(run: Run, ground: &Arc<Machine>) -> Result<Row> {
 
     cluster.heal().await?;
     let healed_ns = clock.now_ns();
-    say(clock, "all faults have ended");
-    if !pulse.all_answer(healed_ns, HEALTHY_WITHIN).await {
-        problems.push(format!("I3: some shards do not accept writes {HEALTHY_WITHIN:?} after the last fault"));
-    }
-    let healthy = match cluster.healthy(HEALTHY_WITHIN).await {
-        Ok(_) => Some((clock.now_ns() - healed_ns) / 1_000_000),
-        Err(error) => {
-            problems.push(format!("I3: {error}"));
-            None
-        }
-    };
+    let healthy = recover(&cluster, &pulse, healed_ns, clock, &mut problems).await;
     tokio::time::sleep(QUIET_END).await;
     stop.send_replace(true);
     problems.extend(end(working).await);
@@ -88,18 +78,59 @@ pub(super) async fn make(run: Run, ground: &Arc<Machine>) -> Result<Row> {
     problems.extend(invariants::logs(&cluster, &run.nemeses));
     let changes = invariants::changes_of_guests(&cluster);
     say(clock, &format!("the guests of carriers have changed {changes} times"));
+    problems.extend(bounds(&shown));
+    conclude(&run, &directory, &contexts, Observed { strikes: struck.made, shown, healthy, problems }, clock).await
+}
 
-    let faults: Vec<FaultSpan> = struck.made.iter().map(span).collect();
-    write_faults(&directory, &faults)?;
+/// Waits until the cluster has recovered from its faults. Returns after how many milliseconds it was healthy.
+pub(super) async fn recover(
+    cluster: &Cluster,
+    pulse: &Pulse,
+    healed_ns: u64,
+    clock: Stopwatch,
+    problems: &mut Vec<String>,
+) -> Option<u64> {
+    say(clock, "all faults have ended");
+    if !pulse.all_answer(healed_ns, HEALTHY_WITHIN).await {
+        problems.push(format!("I3: some shards do not accept writes {HEALTHY_WITHIN:?} after the last fault"));
+    }
+    match cluster.healthy(HEALTHY_WITHIN).await {
+        Ok(_) => Some((clock.now_ns() - healed_ns) / 1_000_000),
+        Err(error) => {
+            problems.push(format!("I3: {error}"));
+            None
+        }
+    }
+}
+
+/// What a run has shown besides its histories.
+pub(super) struct Observed {
+    pub strikes: Vec<Strike>,
+    pub shown: pulse::Measurements,
+    /// The result of [`recover`].
+    pub healthy: Option<u64>,
+    pub problems: Vec<String>,
+}
+
+/// Judges the histories of a run whose nodes have ended, reports the result, and returns the row for the table.
+pub(super) async fn conclude(
+    run: &Run,
+    directory: &std::path::Path,
+    contexts: &[Context],
+    observed: Observed,
+    clock: Stopwatch,
+) -> Result<Row> {
+    let Observed { strikes: made, shown, healthy, mut problems } = observed;
+    let faults: Vec<FaultSpan> = made.iter().map(span).collect();
+    write_faults(directory, &faults)?;
     let mut histories = Vec::new();
-    for context in &contexts {
+    for context in contexts {
         context.history.flush()?;
         histories.push(History { faults: faults.clone(), ..context.history.history() });
     }
     say(clock, "checking the histories");
     let verdicts = judge(&run.workloads, &histories).await?;
     problems.extend(histories.iter().flat_map(invariants::deadlines));
-    problems.extend(bounds(&shown));
     let short = run.seconds <= SHORT_SECONDS;
     let mut shortfalls = Vec::new();
     for (workload, (history, verdict)) in run.workloads.iter().zip(histories.iter().zip(&verdicts)) {
@@ -108,8 +139,11 @@ pub(super) async fn make(run: Run, ground: &Arc<Machine>) -> Result<Row> {
         problems.extend(lacks.iter().map(|what| format!("vacuous: {}: {what}", workload.name())));
         shortfalls.push(lacks);
     }
-    let strikes = counted(&run.nemeses, &struck.made, &histories);
-    problems.extend(too_few(&run, &strikes));
+    let strikes = counted(&run.nemeses, &made, &histories);
+    // The run of a mirror makes each of its faults at least once, however long that takes.
+    if !run.is_mirror() {
+        problems.extend(too_few(run, &strikes));
+    }
     // Worst first: violations, then other problems, then what the run did not test.
     problems.sort_by_key(|problem| match problem {
         one if one.starts_with("VIOLATION") => 0,
@@ -123,7 +157,7 @@ pub(super) async fn make(run: Run, ground: &Arc<Machine>) -> Result<Row> {
         histories.iter().map(|history| (history.name.clone(), verbs(history))).collect();
     let all: usize = histories.iter().map(|history| history.operations.len()).sum();
     let row = Row {
-        name: run.name.clone(),
+        name: run.title(),
         seed: run.seed,
         seconds: run.seconds,
         nodes: run.nodes,
@@ -142,11 +176,11 @@ pub(super) async fn make(run: Run, ground: &Arc<Machine>) -> Result<Row> {
         verdict: &verdicts[at],
         shortfalls: &shortfalls[at],
     };
-    leave(&run, &directory, &row, &struck.made, (0..histories.len()).map(judged).collect())?;
+    leave(run, directory, &row, &made, (0..histories.len()).map(judged).collect())?;
     Ok(row)
 }
 
-async fn create_tables(access: &Access, workloads: &[Arc<dyn Workload>]) -> Result<()> {
+pub(super) async fn create_tables(access: &Access, workloads: &[Arc<dyn Workload>]) -> Result<()> {
     let client = access.client(Options::default()).await?;
     let tables = workloads.iter().flat_map(|workload| workload.tables());
     for table in tables.chain([pulse::table()]) {
@@ -159,7 +193,7 @@ async fn create_tables(access: &Access, workloads: &[Arc<dyn Workload>]) -> Resu
     Ok(())
 }
 
-fn contexts(
+pub(super) fn contexts(
     run: &Run,
     cluster: &Cluster,
     clock: Stopwatch,
@@ -170,6 +204,7 @@ fn contexts(
     let context = |(number, workload): (usize, &Arc<dyn Workload>)| {
         Ok(Context {
             cluster: cluster.access.clone(),
+            peer: None,
             binary: cluster.ground.binary.clone(),
             directory: directory.to_owned(),
             history: Recorder::to_file(directory, workload.name(), clock)?,
@@ -185,7 +220,7 @@ fn contexts(
 /// The name of a running workload, and its task.
 type Working = (&'static str, JoinHandle<Result<()>>);
 
-fn begin(workloads: &[Arc<dyn Workload>], contexts: &[Context]) -> Vec<Working> {
+pub(super) fn begin(workloads: &[Arc<dyn Workload>], contexts: &[Context]) -> Vec<Working> {
     let start = |(workload, context): (&Arc<dyn Workload>, &Context)| {
         let (workload, context) = (workload.clone(), context.clone());
         (workload.name(), tokio::spawn(async move { workload.run(context).await }))
@@ -208,7 +243,7 @@ async fn wait_for_guests(run: &Run, cluster: &Cluster) -> Option<String> {
 }
 
 /// Waits until the workloads have ended, and returns their problems.
-async fn end(working: Vec<Working>) -> Vec<String> {
+pub(super) async fn end(working: Vec<Working>) -> Vec<String> {
     let mut problems = Vec::new();
     for (name, task) in working {
         match tokio::time::timeout(END_WITHIN, task).await {
@@ -223,7 +258,7 @@ async fn end(working: Vec<Working>) -> Vec<String> {
 }
 
 /// Makes the final reads of all workloads at the same time, and returns their problems.
-async fn finish(workloads: &[Arc<dyn Workload>], contexts: &[Context]) -> Vec<String> {
+pub(super) async fn finish(workloads: &[Arc<dyn Workload>], contexts: &[Context]) -> Vec<String> {
     let reads = (workloads.iter().zip(contexts))
         .map(|(workload, context)| tokio::time::timeout(END_WITHIN, workload.finish(context.clone())));
     let mut problems = Vec::new();
@@ -310,7 +345,7 @@ fn leave(run: &Run, directory: &std::path::Path, row: &Row, strikes: &[Strike], 
         }
     }
     if row.problems.is_empty() {
-        println!("passed: {}", run.name);
+        println!("passed: {}", row.name);
         if !run.keep {
             std::fs::remove_dir_all(directory)?;
             return Ok(());

@@ -37,6 +37,25 @@ pub(super) struct Strikes {
     pub problems: Vec<String>,
 }
 
+impl Strikes {
+    /// Prints and records the result of one strike.
+    pub(super) fn note(&mut self, name: &'static str, result: anyhow::Result<Struck>, clock: Stopwatch) {
+        match result {
+            Ok(struck) => {
+                let took = (struck.to_ns - struck.from_ns) as f64 / 1e9;
+                say(clock, &format!("{name} {} for {took:.1} s: {}", struck.target, struck.proof));
+                self.made.push((name, struck));
+            }
+            Err(error) if error.is::<Prevented>() => say(clock, &format!("{name}: {error:#}")),
+            Err(error) => {
+                say(clock, &format!("{name}: {error:#}"));
+                let kind = if error.is::<Misbehaved>() { "I8" } else { "I9" };
+                self.problems.push(format!("{kind}: {name}: {error:#}"));
+            }
+        }
+    }
+}
+
 /// Lets all nemeses strike until the time is over.
 pub(super) async fn strike(run: &Run, cluster: &Arc<Cluster>, clock: Stopwatch) -> Strikes {
     let until = Instant::now() + Duration::from_secs(run.seconds);
@@ -71,20 +90,10 @@ async fn strikes_of(nemesis: Arc<dyn Nemesis>, stage: Stage, mut random: SmallRn
     while next < until {
         tokio::time::sleep_until(next).await;
         next += Duration::from_secs_f64(random.random_range(BETWEEN));
-        match nemesis.strike(&stage, &mut random).await {
-            Ok(struck) => {
-                let took = (struck.to_ns - struck.from_ns) as f64 / 1e9;
-                say(stage.clock, &format!("{} {} for {took:.1} s: {}", nemesis.name(), struck.target, struck.proof));
-                strikes.made.push((nemesis.name(), struck));
-            }
-            Err(error) if error.is::<Prevented>() => say(stage.clock, &format!("{}: {error:#}", nemesis.name())),
-            Err(error) => {
-                say(stage.clock, &format!("{}: {error:#}", nemesis.name()));
-                let kind = if error.is::<Misbehaved>() { "I8" } else { "I9" };
-                strikes.problems.push(format!("{kind}: {}: {error:#}", nemesis.name()));
-                // The failed strike may have left a fault behind, so this nemesis stops. The others continue.
-                break;
-            }
+        strikes.note(nemesis.name(), nemesis.strike(&stage, &mut random).await, stage.clock);
+        // A failed strike may have left a fault behind, so this nemesis stops. The others continue.
+        if !strikes.problems.is_empty() {
+            break;
         }
         next = next.max(Instant::now() + REST);
     }

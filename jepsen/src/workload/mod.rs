@@ -19,6 +19,7 @@ mod catalog;
 mod changes;
 mod counter;
 mod follower;
+pub(crate) mod mirror;
 mod past;
 mod queue;
 mod register;
@@ -49,6 +50,8 @@ const HALF_SHARE: f64 = 0.5;
 pub struct Context {
     /// How clients reach the cluster.
     pub cluster: Access,
+    /// How clients reach the second cluster, if the run has one.
+    pub peer: Option<Access>,
     /// Path of the binary under test.
     pub binary: PathBuf,
     /// The directory of the run. It is kept if the run fails.
@@ -137,7 +140,14 @@ impl Floors {
     }
 }
 
-/// All workloads.
+/// The workloads of [`all`], and `mirror`, which runs alone on two clusters.
+pub fn known() -> Vec<Box<dyn Workload>> {
+    let mut known = all();
+    known.push(Box::new(mirror::Mirror));
+    known
+}
+
+/// All workloads that share one cluster.
 pub fn all() -> Vec<Box<dyn Workload>> {
     vec![
         Box::new(register::Registers),

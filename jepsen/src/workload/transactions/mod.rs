@@ -47,7 +47,7 @@ async fn leave(admin: &Admin, table: &str, random: &mut StdRng) -> Result<(), Er
 }
 
 /// Runs `work` to its end. Returns `None` if the stop signal comes first.
-async fn unless_stopped<T>(context: &Context, work: impl Future<Output = T>) -> Option<T> {
+pub(super) async fn unless_stopped<T>(context: &Context, work: impl Future<Output = T>) -> Option<T> {
     let mut stop = context.stop.clone();
     let stopped = async move { drop(stop.wait_for(|stop| *stop).await) };
     tokio::select! {
@@ -58,7 +58,7 @@ async fn unless_stopped<T>(context: &Context, work: impl Future<Output = T>) -> 
 }
 
 /// Takes a snapshot of these tables, within the deadline of other calls.
-async fn snapshot(client: &Client, tables: &[&str]) -> Result<Timestamp, Error> {
+pub(super) async fn snapshot(client: &Client, tables: &[&str]) -> Result<Timestamp, Error> {
     let taken = tokio::time::timeout(TIMEOUT, client.snapshot(tables)).await;
     taken.unwrap_or_else(|_| Err(Error::new(Reason::DeadlineExceeded, "no snapshot was taken in time")))
 }
