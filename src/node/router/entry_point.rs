@@ -24,7 +24,8 @@ use std::sync::atomic::AtomicUsize;
 use std::time::Duration;
 
 use bytes::Bytes;
-use futures::future::join_all;
+use futures::future::Either::{Left, Right};
+use futures::future::{FutureExt, TryFutureExt, join_all};
 use parking_lot::Mutex;
 use trivet_base::catalog::TableEntry;
 use trivet_base::keyspace::of_view;
@@ -116,28 +117,34 @@ impl Router {
             let text = format!("the name {table} now belongs to another table: look the table up again");
             return Err(Error::new(Reason::ShardNotHere, text));
         }
+        let response = self.dispatch(&entry, request, context).await;
+        response.inspect(|response| self.member.clock().observe(response.as_of()))
+    }
+
+    /// Selects the work for a request. This is not an `async fn`, whose future would keep a further copy of the request.
+    fn dispatch<'a>(
+        &'a self,
+        entry: &'a Arc<TableEntry>,
+        request: Request,
+        context: Context,
+    ) -> impl Future<Output = Result<Response>> + 'a {
         // Convert the keys to the form in which the view stores them. Do this before the request is forwarded, because
         // a node of an older release does not do it.
         let request = if entry.descriptor.view.is_some() { of_view(request) } else { request };
         self.requests.of(&request).increment(1);
-        let response = match request {
-            _ if self.depends_on_role(&entry, &request, &context) => {
-                Box::pin(self.read_by_role(&entry, request, context)).await
-            }
-            Request::Write(write) => self.write(&entry, write, context).await.map(Response::Written),
+        let boxed = match request {
+            _ if self.depends_on_role(entry, &request, &context) => self.read_by_role(entry, request, context).boxed(),
+            Request::Write(write) => return Left(Left(self.write(entry, write, context).map_ok(Response::Written))),
+            Request::Read(read) => return Left(Right(self.read(entry, read, context).map_ok(Response::Values))),
             Request::Transact(transaction) => {
-                Box::pin(self.transact(&entry, transaction, context)).await.map(Response::Written)
+                self.transact(entry, transaction, context).map_ok(Response::Written).boxed()
             }
-            Request::Claim(claim) => Box::pin(self.claim(&entry, claim, context)).await,
-            Request::Feed(feed) => Box::pin(self.feed(&entry, &feed, context)).await,
-            Request::Read(read) => self.read(&entry, read, context).await.map(Response::Values),
-            Request::Scan(scan) => Box::pin(self.page(&entry, scan, context)).await.map(Response::Page),
-            Request::History { key, before, rows_max } => {
-                Box::pin(self.history(&entry, key, before, rows_max, context)).await.map(Response::Page)
-            }
-            Request::Changes(changes) => Box::pin(self.changes(&entry, changes, context)).await.map(Response::Changes),
+            Request::Claim(claim) => self.claim(entry, claim, context).boxed(),
+            Request::Feed(feed) => async move { self.feed(entry, &feed, context).await }.boxed(),
+            Request::Scan(scan) => self.page(entry, scan, context).map_ok(Response::Page).boxed(),
+            Request::History { .. } | Request::Changes(_) => self.read_stored(entry, request, context).boxed(),
         };
-        response.inspect(|response| self.member.clock().observe(response.as_of()))
+        Right(boxed)
     }
 
     /// Returns the table with this name. If the node does not know the name, its catalog cache may be outdated. So the

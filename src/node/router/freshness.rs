@@ -26,7 +26,6 @@ use trivet_projection::stops_at_bad_documents;
 use trivet_shard::Shard;
 
 use super::newest::{NewestAnswer, newest_of_shards};
-use super::roles::role_changes;
 use super::source_age::{SourceAge, is_fed};
 use crate::membership::Member;
 use crate::membership::feed_times::{ReadSeries, densest};
@@ -299,7 +298,7 @@ impl Freshness {
             if directory.mirror().is_some()
                 && answers.iter().any(|answer| answer.claimed_at > Some(directory.revision()))
             {
-                return Err(role_changes());
+                return Err(Error::new(Reason::Conflict, "the role of the cluster may have changed: try again"));
             }
             if is_fed(&directory, source) {
                 source_age = answers.iter().map(|answer| answer.source_age).max().max(source_age);

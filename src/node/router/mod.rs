@@ -13,7 +13,8 @@
 //! - `freshness`: the age of a replica of a view, and the wait until it is fresh enough for a read; `newest`: the
 //!   newest versions of the view's sources.
 //! - `source_age`: how far an answer can be behind the sources of links.
-//! - `roles`: reads in a pair of clusters; `at_cut`: those of a mirror; `cuts`: what a node knows about the cut.
+//! - `roles`: reads in a pair of clusters; `at_cut`: those of a mirror; `cuts`: what a node knows about the cut;
+//!   `confirming`: how it learns that.
 //!
 //! Out of scope: the connections of clients (`service`), and the order of writes (`shard`).
 
@@ -22,6 +23,7 @@ mod beginning;
 mod budget;
 mod cached;
 mod changes;
+mod confirming;
 mod cuts;
 mod entry_point;
 mod feeding;
@@ -37,7 +39,7 @@ mod writing;
 
 pub use budget::ANSWER_BYTES_MAX;
 pub use cached::CachedGet;
-pub(crate) use cuts::CUT_RENEWAL_INTERVAL;
+pub(crate) use confirming::CUT_RENEWAL_INTERVAL;
 pub use entry_point::{Router, mismatched};
 pub use freshness::{Freshness, SourceLag};
 pub use newest::{NewestAsk, NewestOfOneAsk, answer_one, answer_several, newest_of_shards};
