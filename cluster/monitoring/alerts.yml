@@ -274,6 +274,60 @@ groups:
           summary: "A zone or a node is out of service."
           remedy: "When its nodes work again, end the evacuation with `trivet zone serve`."
 
+      - alert: TrivetMirrorNotRunning
+        expr: max by (job, code) (trivet_problems{code="MIRROR_NOT_RUNNING"}) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The runner of the mirror has not reported for 10 s."
+          remedy: "Check that the mirror cluster works, that it has a runner with the connection to the primary, and that this runner reaches both clusters."
+
+      - alert: TrivetMirrorLags
+        expr: max by (job, code) (trivet_problems{code="MIRROR_LAGS"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The mirror is more than 30 s behind its primary."
+          remedy: "Check with `trivet mirror status` that the mirror advances. Repair the network between the clusters, or add nodes to the mirror."
+
+      - alert: TrivetMirrorStopped
+        expr: max by (job, code) (trivet_problems{code="MIRROR_STOPPED"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The mirror cannot continue without an operator."
+          remedy: "Remove the cause that `trivet mirror status` names, and run `trivet mirror resume` on the mirror."
+
+      - alert: TrivetMirrorSwitching
+        expr: max by (job, code) (trivet_problems{code="MIRROR_SWITCHING"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The cluster refuses writes until a switch or promotion ends."
+          remedy: "Start the runner of the mirror, which finishes both. Or run `trivet mirror switch --cancel` on the cluster that hands over, or repeat `trivet mirror promote`."
+
+      - alert: TrivetMirrorFenced
+        expr: max by (job, code) (trivet_problems{code="MIRROR_FENCED"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The cluster is a former primary, and refuses clients."
+          remedy: "Send the clients to the new primary. Make this cluster its mirror with `trivet mirror rejoin`."
+
+      - alert: TrivetMirrorPeerNotFenced
+        expr: max by (job, code) (trivet_problems{code="MIRROR_PEER_NOT_FENCED"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "After a promotion, the old primary may still accept writes."
+          remedy: "Keep clients away from the old primary, or run `trivet mirror fence` there. The problem ends when a runner reaches it. If it is lost for good, run `trivet mirror drop`."
+
       - alert: TrivetUnreachable
         expr: up{job=~"trivet.*"} == 0
         for: 2m

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use clap::Subcommand;
-use trivet_base::types::Partitioning;
+use trivet_base::types::{MirrorRole, Partitioning, is_mirrored};
 use trivet_client::Client;
 use trivet_wire::admin::{HISTORY_MS_DEFAULT, NewTable, TableChange};
 
@@ -12,7 +12,7 @@ use super::loads::{self, SortBy};
 use super::render;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::{text, time};
+use crate::common::{pair, text, time};
 
 /// Create, list, describe, alter, rename, truncate and drop tables.
 #[derive(Clone, Debug, Subcommand)]
@@ -262,6 +262,9 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
             let client = global.connect().await?;
             let details = client.admin().table(&args.name).await?;
             let shards = text::count(details.shards.len(), "shard");
+            if details.table.view.is_none() {
+                note_mirror(&client, &args.name).await;
+            }
             if !args.yes && !args.dry_run {
                 let text =
                     format!("this permanently deletes table {} with its {shards}; add --yes to confirm", args.name);
@@ -281,6 +284,16 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         }
     }
     Ok(Exit::Ok)
+}
+
+/// Says that the drop of a primary's table stops the mirror.
+async fn note_mirror(client: &Client, table: &str) {
+    if is_mirrored(table) && pair::role(client).await == Some(MirrorRole::Primary) {
+        eprintln!(
+            "note: the drop stops the mirror, which keeps its copy until you run `trivet mirror resume --drop {table}` \
+             there"
+        );
+    }
 }
 
 /// Renames a table, and names the views that stay with it and the rules that do not.

@@ -1,7 +1,7 @@
 //! The administrative operations behind `trivet apply`.
 
 use trivet_base::types::{Error, Kind, Reason, Result};
-use trivet_wire::proto::v1::{ListObjectsRequest, ListObjectsResponse, Step};
+use trivet_wire::proto::v1::{ListObjectsRequest, ListObjectsResponse, RunStepRequest, Step};
 
 use super::admin::{Admin, QUESTION_MAX};
 
@@ -28,6 +28,10 @@ impl Admin {
     /// Errors: `PRECONDITION_FAILED` if an object has changed; `RESULT_UNDETERMINED` if the cluster stays unavailable;
     /// those of the request.
     pub async fn run_step(&self, step: &Step) -> Result<()> {
+        self.send_step(&RunStepRequest { step: Some(step.clone()), mirror: None }).await
+    }
+
+    pub(super) async fn send_step(&self, step: &RunStepRequest) -> Result<()> {
         let turn =
             |error: Error, kind, reason| if error.kind() == kind { Error::new(reason, error.message) } else { error };
         let repeated = self.ask(None, |node, until| async move {

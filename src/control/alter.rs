@@ -6,6 +6,7 @@ use trivet_node::Node;
 use trivet_node::peers::ask::Question;
 use trivet_wire::admin::{NewTable, TableChange, TableDetails};
 
+use crate::conditions::rehearse;
 use crate::copies;
 use crate::requests::ask_leader;
 use crate::revisions::wait_until_known;
@@ -70,7 +71,9 @@ pub async fn alter_here(writer: &CatalogWriter, request: AlterAsk) -> Result<(Ta
     let node = writer.node();
     let AlterAsk { table: name, change, dry_run } = request;
     if dry_run {
-        let (table, _) = change::alter_table(&node.directory(), &name, &change)?;
+        let directory = node.directory();
+        let (table, write) = change::alter_table(&directory, &name, &change)?;
+        rehearse(&directory, write)?;
         return Ok((table, Timestamp::ZERO));
     }
     let altered = writer

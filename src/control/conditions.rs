@@ -7,12 +7,12 @@
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
-use trivet_base::catalog::Directory;
-use trivet_base::types::{Condition, Error, Reason, Result, TABLE_NAME_BYTES_MAX, Test, Write};
+use trivet_base::catalog::{Directory, RowKey};
+use trivet_base::types::{Condition, Error, LinkId, Reason, Result, TABLE_NAME_BYTES_MAX, Test, Write};
 use trivet_wire::proto::v1::{ExpectedObject, ObjectKind};
 
-use crate::objects;
 use crate::printable::printable;
+use crate::{mirrored, objects};
 
 /// Maximum number of objects of one step. A step may drop all rules and create as many others.
 const EXPECTED_MAX: usize = 512;
@@ -23,7 +23,11 @@ tokio::task_local! {
 
 /// The objects that must be unchanged when the catalog changes.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Conditions(Vec<Seen>);
+pub struct Conditions {
+    objects: Vec<Seen>,
+    /// For the runner of a mirror: the link that the mirror row must have.
+    mirror: Option<LinkId>,
+}
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct Seen {
@@ -62,7 +66,12 @@ impl Conditions {
             id: it.id,
             definition: it.before.clone(),
         };
-        Ok(Conditions(expected.iter().map(seen).collect()))
+        Ok(Conditions { objects: expected.iter().map(seen).collect(), mirror: None })
+    }
+
+    /// With a link, the step may change the tables of a mirror, and requires that the mirror row has this link.
+    pub fn for_mirror(self, mirror: Option<LinkId>) -> Conditions {
+        Conditions { mirror, ..self }
     }
 
     /// Runs `work`. Its changes of the catalog fail with `PRECONDITION_FAILED` unless the conditions hold.
@@ -78,8 +87,10 @@ impl Conditions {
 
 /// Builds a change if the conditions of this task hold, so that it takes effect only while they hold.
 pub fn build(directory: &Directory, change: impl FnOnce(&Directory) -> Result<Option<Write>>) -> Result<Option<Write>> {
-    let mut rows = Vec::new();
-    for Seen { kind, name, id, definition } in Conditions::current().into_iter().flat_map(|all| all.0) {
+    let (mut rows, conditions) = (Vec::new(), Conditions::current());
+    let mirror = conditions.as_ref().and_then(|all| all.mirror);
+    mirror.map_or(Ok(()), |link| mirrored::require_role(directory, link))?;
+    for Seen { kind, name, id, definition } in conditions.into_iter().flat_map(|all| all.objects) {
         let kind =
             ObjectKind::try_from(kind).map_err(|_| Error::invalid("unknown kind of object: upgrade all nodes"))?;
         let found = objects::find(directory, kind, &name).unwrap_or_default();
@@ -91,6 +102,9 @@ pub fn build(directory: &Directory, change: impl FnOnce(&Directory) -> Result<Op
         rows.extend(objects::rows(directory, kind, &name));
     }
     let Some(mut write) = change(directory)? else { return Ok(None) };
+    if mirror.is_some() || mirrored::check(directory, &write)? {
+        rows.push(RowKey::Mirror);
+    }
     for row in rows {
         let key = row.encode();
         if write.conditions.iter().all(|condition| condition.key != key) {
@@ -98,6 +112,11 @@ pub fn build(directory: &Directory, change: impl FnOnce(&Directory) -> Result<Op
         }
     }
     Ok(Some(write))
+}
+
+/// Fails as [`build`] would for the write of a dry run.
+pub fn rehearse(directory: &Directory, write: Option<Write>) -> Result<()> {
+    build(directory, |_| Ok(write)).map(drop)
 }
 
 /// Whether the catalog shows the result of a step.

@@ -1,7 +1,7 @@
 //! Finds the problems of the cluster, in the catalog and in the reports of nodes.
 //!
 //! The status uses the reports of all nodes. The metrics of a node use only what this node knows, so they cost no
-//! request and need no quorum. Only the problems of links need a read, which ends after a second.
+//! request and need no quorum. Only the problems of links and mirrors need a read, which ends after a second.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -14,7 +14,7 @@ use trivet_node::membership::Bootstrap;
 use trivet_node::monitor::metrics::show_problems;
 use trivet_node::{Node, NodeReport, ShardReport};
 
-use crate::{copies, holds, links, zones};
+use crate::{copies, holds, links, mirror, zones};
 
 /// Interval at which the gauges of problems are updated.
 const SHOW_EVERY: Duration = Duration::from_secs(2);
@@ -24,8 +24,8 @@ pub async fn run(node: Arc<Node>) {
     let show = async {
         loop {
             sleep(SHOW_EVERY).await;
-            let of_links = links::problems(&node).await;
-            show_problems(&[problems_seen_here(&node), of_links].concat());
+            let (of_links, (of_mirror, _)) = futures::join!(links::problems(&node), mirror::findings(&node));
+            show_problems(&[problems_seen_here(&node), of_links, of_mirror].concat());
         }
     };
     node.member().life().run_until_stopping(show).await;

@@ -15,7 +15,7 @@ use trivet_wire::admin::{ClusterStatus, NodeDetails, TableDetails, Topology};
 use crate::balance::balance;
 use crate::problems::{self, problems_in_catalog};
 use crate::tables::tables;
-use crate::{clocks, copies, holds, levels, links, recovery, zones};
+use crate::{clocks, copies, holds, levels, links, mirror, recovery, zones};
 use reports::Reports;
 use shards::ShardProblems;
 
@@ -54,8 +54,12 @@ fn nodes(node: &Node, alive: impl Fn(NodeId) -> bool) -> Vec<NodeDetails> {
 /// The current status, as the nodes report it.
 pub async fn status(node: &Node) -> ClusterStatus {
     // Without a leader of the catalog there is no balance report. The problems are reported all the same.
-    let ((directory, reports), balance, of_links) =
-        futures::join!(reports::collect(node), timeout(NOTES_TIMEOUT, balance(node, None)), links::problems(node));
+    let ((directory, reports), balance, of_links, (of_mirror, role)) = futures::join!(
+        reports::collect(node),
+        timeout(NOTES_TIMEOUT, balance(node, None)),
+        links::problems(node),
+        mirror::findings(node)
+    );
     let ids: Vec<NodeId> = directory.nodes().map(|row| row.id).collect();
     let balance = balance.and_then(Result::ok);
     let mut findings = problems_in_catalog(node, &directory);
@@ -92,6 +96,7 @@ pub async fn status(node: &Node) -> ClusterStatus {
     }
     findings.extend(of_shards.into_problems(&directory));
     findings.extend(of_links);
+    findings.extend(of_mirror);
     tables.retain(|table| table.table.id != TableId::SYSTEM);
     let tables = tables.into_iter().map(|table| copies::details(&table.table, table.shards)).collect();
     let mut nodes = nodes(node, |id| reports.contains_key(&id));
@@ -108,6 +113,7 @@ pub async fn status(node: &Node) -> ClusterStatus {
     }
     let mut notes = balance.as_ref().map(|report| notes::of_balance(&directory, report, &reports)).unwrap_or_default();
     let now_ms = node.clock().wall_ms();
+    notes.extend(role);
     notes.extend(copies::note(&directory));
     notes.extend(notes::of_views(&directory));
     notes.extend(recovery::notes(&directory, now_ms));

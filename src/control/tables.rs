@@ -17,7 +17,7 @@ use trivet_node::peers::ask::Question;
 use trivet_wire::admin::{HISTORY_MS_DEFAULT, NewTable, ShardDetails, TableDetails};
 
 use crate::arrivals::arrivals;
-use crate::conditions::Conditions;
+use crate::conditions::{Conditions, rehearse};
 use crate::copies;
 use crate::copies::ADD_A_NODE;
 use crate::placement::{self, Candidate};
@@ -243,7 +243,9 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, request: Crea
         change::create_table(directory, &new, |shards| place(directory, &hosts, shards, &new))
     };
     if request.dry_run {
-        let Creation { table, shards, .. } = build(&node.directory())?;
+        let directory = node.directory();
+        let Creation { table, shards, write } = build(&directory)?;
+        rehearse(&directory, Some(write))?;
         return Ok(Created { table, shards, revision: Timestamp::ZERO });
     }
     let created = writer
@@ -306,7 +308,9 @@ pub async fn drop_table(node: &Node, name: &str, dry_run: bool) -> Result<TableI
 /// table's rows in the catalog are removed later.
 pub async fn drop_here(writer: &CatalogWriter, request: DropAsk) -> Result<(TableId, Timestamp)> {
     if request.dry_run {
-        let (id, _) = change::drop_table(&writer.node().directory(), &request.name)?;
+        let directory = writer.node().directory();
+        let (id, write) = change::drop_table(&directory, &request.name)?;
+        rehearse(&directory, Some(write))?;
         return Ok((id, Timestamp::ZERO));
     }
     let dropped = writer.change(|directory| change::drop_table(directory, &request.name).map(Some)).await?;

@@ -29,8 +29,8 @@ impl From<&Grant> for GrantInfo {
 impl From<&Policy> for AccessList {
     fn from(policy: &Policy) -> AccessList {
         let Policy { settings, roles, users, tokens } = policy.clone();
-        let built_in =
-            built_in_roles().iter().map(|(&name, grant)| RoleInfo { name: name.into(), grants: vec![grant.into()] });
+        let built_in = built_in_roles().iter().filter(|(name, _)| !policy.roles.contains_key(**name));
+        let built_in = built_in.map(|(&name, grant)| RoleInfo { name: name.into(), grants: vec![grant.into()] });
         let roles = roles
             .into_iter()
             .map(|(name, role)| RoleInfo { name, grants: role.grants.iter().map(Into::into).collect() });

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::grant::{Grant, built_in_roles, check_pattern};
+use super::grant::{Grant, MIRROR_ROLE, built_in_roles, check_pattern};
 use super::policy::{Policy, Role, Token, User};
 use crate::types::{Error, Reason, Result};
 
@@ -84,15 +84,20 @@ impl Policy {
             PolicyChange::CreateRole(name, grants) => {
                 let mut role = Role::default();
                 role.grant(grants)?;
-                create(&mut next.roles, self.roles.len(), "role", own_role(&name)?, role)?;
+                if name != MIRROR_ROLE || self.holder_of(&name).is_some() {
+                    self.own_role(&name)?;
+                }
+                create(&mut next.roles, self.roles.len(), "role", &name, role)?;
             }
-            PolicyChange::Grant(name, grants) => known(&mut next.roles, "role", own_role(&name)?)?.grant(grants)?,
-            PolicyChange::Revoke(name, grants) => known(&mut next.roles, "role", own_role(&name)?)?.revoke(&grants)?,
+            PolicyChange::Grant(name, grants) => {
+                known(&mut next.roles, "role", self.own_role(&name)?)?.grant(grants)?
+            }
+            PolicyChange::Revoke(name, grants) => {
+                known(&mut next.roles, "role", self.own_role(&name)?)?.revoke(&grants)?
+            }
             PolicyChange::DropRole(name) => {
-                known(&mut next.roles, "role", own_role(&name)?)?;
-                let users = self.users.iter().map(|(holder, user)| (holder, &user.roles));
-                let tokens = self.tokens.iter().map(|(holder, token)| (holder, &token.roles));
-                if let Some((holder, _)) = users.chain(tokens).find(|(_, roles)| roles.contains(&name)) {
+                known(&mut next.roles, "role", self.own_role(&name)?)?;
+                if let Some(holder) = self.holder_of(&name) {
                     return Err(Error::invalid(format!(
                         "{holder} has the role {name}: change or remove {holder} first"
                     )));
@@ -142,6 +147,21 @@ impl Policy {
             }
         }
         Ok(next)
+    }
+
+    fn own_role<'a>(&self, name: &'a str) -> Result<&'a str> {
+        if built_in_roles().contains_key(name) && !self.roles.contains_key(name) {
+            let text = format!("the role {name} is built in and cannot be changed: create another one");
+            return Err(Error::invalid(text));
+        }
+        Ok(name)
+    }
+
+    /// A user or token that has this role.
+    fn holder_of(&self, role: &str) -> Option<&String> {
+        let users = self.users.iter().map(|(holder, user)| (holder, &user.roles));
+        let tokens = self.tokens.iter().map(|(holder, token)| (holder, &token.roles));
+        users.chain(tokens).find(|(_, roles)| roles.iter().any(|own| own == role)).map(|(holder, _)| holder)
     }
 
     fn check_roles(&self, roles: &[String]) -> Result<()> {
@@ -206,13 +226,6 @@ impl Role {
         self.grants.retain(|grant| !grant.allow.is_empty());
         Ok(())
     }
-}
-
-fn own_role(name: &str) -> Result<&str> {
-    if built_in_roles().contains_key(name) {
-        return Err(Error::invalid(format!("the role {name} is built in and cannot be changed: create another one")));
-    }
-    Ok(name)
 }
 
 fn create<T: PartialEq>(all: &mut BTreeMap<String, T>, count: usize, kind: &str, name: &str, new: T) -> Result<()> {

@@ -10,6 +10,9 @@ use crate::types::{Error, Result, check_table_name};
 /// Maximum length of a key prefix in a grant.
 const PREFIX_BYTES_MAX: usize = 256;
 
+/// The built-in role for the runner of a mirror. A cluster that does not use it can define its own role of this name.
+pub(super) const MIRROR_ROLE: &str = "mirror";
+
 /// Something that a role may allow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -129,6 +132,7 @@ pub fn built_in_roles() -> &'static BTreeMap<&'static str, Grant> {
             ("operator", grant(&[Right::Monitor, Right::Cluster])),
             ("viewer", grant(&[Right::Monitor])),
             ("backup", grant(&[Right::Read, Right::Backup])),
+            (MIRROR_ROLE, grant(&[Right::Read, Right::Write, Right::Schema, Right::Monitor, Right::Backup])),
         ])
     });
     &ROLES

@@ -1,6 +1,6 @@
 //! Identifies a caller, and decides whether its roles allow a call.
 
-use super::grant::{Grant, Right, matches};
+use super::grant::{Grant, MIRROR_ROLE, Right, matches};
 use super::policy::{Credential, Policy};
 use crate::types::{Error, Reason, Result};
 
@@ -105,6 +105,11 @@ impl Principal<'_> {
     /// Like [`Principal::meets`], but returns `PERMISSION_DENIED` with the missing right.
     pub fn require(&self, need: Need<'_>) -> Result<()> {
         if self.meets(need) { Ok(()) } else { Err(Error::new(Reason::PermissionDenied, self.lack(need))) }
+    }
+
+    /// Whether the caller has the built-in role `mirror`.
+    pub fn runs_mirror(&self) -> bool {
+        self.roles.iter().any(|role| role == MIRROR_ROLE) && !self.policy.roles.contains_key(MIRROR_ROLE)
     }
 
     #[cold]

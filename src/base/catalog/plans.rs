@@ -87,6 +87,7 @@ impl Directory {
                 Some(if kind == "table" { serde_json::json!(state).to_string() } else { id.to_string() })
             }
             ("link", name) => self.link(name).map(|row| row.id.to_string()),
+            ("mirror", _) => self.mirror().map(|row| format!("{} {}", row.link, row.resumes)),
             ("audit", _) => Some(self.policy().settings.audited.join(",")),
             _ => self.version(&RowKey::parse(object.as_bytes()).ok()??).map(|version| version.0.to_string()),
         }

@@ -130,6 +130,22 @@ codes! {
          restore the table from a backup.";
     Evacuated = "EVACUATED", Warning, "A zone or a node is out of service.",
         "When its nodes work again, end the evacuation with `trivet zone serve`.";
+    MirrorNotRunning = "MIRROR_NOT_RUNNING", Warning, "The runner of the mirror has not reported for 10 s.",
+        "Check that the mirror cluster works, that it has a runner with the connection to the primary, and that this \
+         runner reaches both clusters.";
+    MirrorLags = "MIRROR_LAGS", Warning, "The mirror is more than 30 s behind its primary.",
+        "Check with `trivet mirror status` that the mirror advances. Repair the network between the clusters, or add \
+         nodes to the mirror.";
+    MirrorStopped = "MIRROR_STOPPED", Warning, "The mirror cannot continue without an operator.",
+        "Remove the cause that `trivet mirror status` names, and run `trivet mirror resume` on the mirror.";
+    MirrorSwitching = "MIRROR_SWITCHING", Warning, "The cluster refuses writes until a switch or promotion ends.",
+        "Start the runner of the mirror, which finishes both. Or run `trivet mirror switch --cancel` on the cluster \
+         that hands over, or repeat `trivet mirror promote`.";
+    MirrorFenced = "MIRROR_FENCED", Warning, "The cluster is a former primary, and refuses clients.",
+        "Send the clients to the new primary. Make this cluster its mirror with `trivet mirror rejoin`.";
+    MirrorPeerNotFenced = "MIRROR_PEER_NOT_FENCED", Warning, "After a promotion, the old primary may still accept writes.",
+        "Keep clients away from the old primary, or run `trivet mirror fence` there. The problem ends when a runner \
+         reaches it. If it is lost for good, run `trivet mirror drop`.";
 }
 
 impl ProblemCode {

@@ -159,6 +159,7 @@ async fn make_plan<'a>(
     roles::grants(&mut plan)?;
     rows::unread_rows(&mut plan, unread)?;
     roles::revokes(&mut plan)?;
+    rehearsal::refuse_mirrored(&mut plan, client).await;
     Ok(plan)
 }
 

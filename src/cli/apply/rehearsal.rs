@@ -4,15 +4,31 @@
 
 use serde::Deserialize;
 use serde_json::Value;
-use trivet_base::types::{Link, Reason};
+use trivet_base::types::{Link, MirrorRole, Reason};
 use trivet_client::Client;
 use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{self, EarlierChanges, EarlierLink, ObjectKind, ProposedStep};
 
 use super::export::fields;
-use super::plan::Step;
+use super::plan::{Action, Plan, Step};
 use super::show;
 use crate::common::exit::{Ended, Stop};
+use crate::common::pair;
+
+/// Notes the steps that only the primary of a pair can take. The dry run decides about other settings of a table.
+pub async fn refuse_mirrored(plan: &mut Plan<'_>, client: &Client) {
+    let is_mirrored = |step: &&Step| {
+        matches!(step.action, Action::Row { .. })
+            || matches!(step.request(), Some(Request::CreateTable(_) | Request::CreateView(_) | Request::DropTable(_)))
+    };
+    let titles: Vec<String> = plan.steps.iter().filter(is_mirrored).map(show::title).collect();
+    if !titles.is_empty()
+        && let Some(role) = pair::role(client).await.filter(|&role| role != MirrorRole::Primary)
+    {
+        let (role, advice) = (role.in_words(), "apply the file to the primary first, then run `trivet mirror wait`");
+        plan.obstacles.extend(titles.iter().map(|title| format!("cannot {title}: this cluster is {role}; {advice}")));
+    }
+}
 
 /// Sends the changes of tables and the new links as dry runs.
 pub async fn rehearse(steps: &[Step], client: &Client) -> Ended<()> {

@@ -27,7 +27,7 @@ use super::restore::is_staging;
 use super::{At, extras, keep, outage};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::{text, time};
+use crate::common::{pair, text, time};
 
 /// How often one command begins or continues a backup, if tables are replaced while it runs.
 const ATTEMPTS_MAX: u32 = 4;
@@ -246,6 +246,15 @@ impl Taker<'_> {
         let mut all = admin.tables().await?;
         // The positions of links are useless without the links, and their short history would limit `restore --as-of`.
         all.retain(|details| details.table.name != LINKS_TABLE || !names.is_empty());
+        // A mirror is read at its cut, at which its own tables and those that it is still copying may not exist.
+        let mut after_cut: Vec<TableDetails> = Vec::new();
+        if let Some(cut) = pair::report(self.client).await.and_then(|report| report.cut).filter(|_| names.is_empty()) {
+            let has = |table: &TableId| cut.tables.contains_key(table);
+            (all, after_cut) = all.into_iter().partition(|TableDetails { table, .. }| {
+                table.view.as_ref().map_or(has(&table.id), |view| view.sources.iter().all(has))
+            });
+        }
+        let wanted = |name: &String| wanted(name) && after_cut.iter().all(|details| details.table.name != *name);
         let existing: Vec<String> = all.iter().map(|details| details.table.name.clone()).collect();
         if let Some(name) = names.iter().find(|name| !existing.contains(name)) {
             return Err(Stop { exit: Exit::NotFound, message: format!("there is no table or view '{name}'") });

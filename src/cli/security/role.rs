@@ -11,7 +11,7 @@ use crate::common::global::Global;
 /// Define what users and tokens may do.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Verb {
-    /// Creates a role. The roles admin, operator, viewer and backup are built in.
+    /// Creates a role. The roles admin, operator, viewer, backup and mirror are built in.
     #[command(after_help = "Example:\n  trivet role create shop --table 'orders*' --prefix eu/ --allow read,write")]
     Create(Grants),
     /// Adds rights to a role.

@@ -19,9 +19,8 @@ impl Connection {
     }
 
     /// Runs a step. It can be repeated, so a broken connection counts as it does for a read.
-    pub(crate) async fn run_step(&self, step: v1::Step, deadline: Instant) -> Result<()> {
+    pub(crate) async fn run_step(&self, step: v1::RunStepRequest, deadline: Instant) -> Result<()> {
         let (channel, timeout) = self.channel(deadline).await?;
-        let request = timed(v1::RunStepRequest { step: Some(step) }, timeout);
-        of_newer_build(ApplyClient::new(channel).run_step(request).await).map(drop)
+        of_newer_build(ApplyClient::new(channel).run_step(timed(step, timeout)).await).map(drop)
     }
 }

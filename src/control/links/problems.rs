@@ -8,8 +8,11 @@ use crate::printable::printable;
 
 /// The problems of all links.
 pub async fn problems(node: &Node) -> Vec<Problem> {
+    // A suspended link cannot follow, but its database still keeps the log for it.
+    let is_suspended = node.directory().passive_mirror().is_some();
+    let counts = |problem: &Problem| !is_suspended || problem.code == ProblemCode::LinkRetainsLog.as_str();
     let cause = match reports(node).await {
-        Ok(reports) => return reports.iter().flat_map(of_link).collect(),
+        Ok(reports) => return reports.iter().flat_map(of_link).filter(counts).collect(),
         Err(error) => error.message,
     };
     let unknown = |name: &str| Problem {

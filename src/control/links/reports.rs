@@ -21,7 +21,12 @@ pub async fn reports(node: &Node) -> Result<Vec<LinkReport>> {
     let keys = directory.links().map(|(_, row)| row.id.status_key()).collect();
     let statuses = table::read(node, keys).await?;
     let now_ms = node.clock().wall_ms();
-    Ok(directory.links().zip(statuses).map(|((name, row), stored)| report(name, row, stored, now_ms)).collect())
+    let reports = directory.links().zip(statuses).map(|((name, row), stored)| {
+        // Only the primary of a pair runs its links.
+        let paused = row.paused || directory.passive_mirror().is_some();
+        report(name, &LinkRow { paused, ..row.clone() }, stored, now_ms)
+    });
+    Ok(reports.collect())
 }
 
 /// The report on one link. An unreadable status counts as none.

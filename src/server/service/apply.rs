@@ -2,10 +2,11 @@
 //! has checked the caller.
 
 use tonic::{Request, Response, Status};
-use trivet_base::types::{Error, Kind};
+use trivet_base::types::{Error, Kind, LinkId};
 use trivet_control::{Conditions, Control};
 use trivet_wire::access::AccessChange::{CreateRole, DropRole, Grant, Revoke};
 use trivet_wire::proto::v1::auth_server::Auth as _;
+use trivet_wire::proto::v1::backup_server::Backup as _;
 use trivet_wire::proto::v1::link_server::Link as _;
 use trivet_wire::proto::v1::rule_server::Rule as _;
 use trivet_wire::proto::v1::settings_server::Settings as _;
@@ -17,6 +18,7 @@ use trivet_wire::{error_of_status, to_status};
 
 use super::admin::{Table, View};
 use super::auth::Auth;
+use super::backup::Backup;
 use super::deadline::Effect;
 use super::edge::Edge;
 use super::guard::visible::Visible;
@@ -50,6 +52,7 @@ impl apply_server::Apply for Apply {
         let (metadata, extensions, asked) = request.into_parts();
         let v1::Step { expected, request: change } = asked.step.unwrap_or_default();
         let conditions = Conditions::of(&expected).map_err(|error| to_status(&error))?;
+        let conditions = conditions.for_mirror(asked.mirror.map(LinkId));
         let call = Request::from_parts(metadata.clone(), extensions, ());
         if let Err(refusal) = conditions.guard(self.pass_on(call, change)).await {
             // The request may be a repetition, which fails because its first copy has succeeded.
@@ -71,6 +74,7 @@ impl Apply {
             Change::CreateTable(it) => Table::new(edge).create(call.map(|()| it)).await.map(drop),
             Change::AlterTable(it) => Table::new(edge).alter(call.map(|()| it)).await.map(drop),
             Change::DropTable(it) => table_server::Table::drop(&Table::new(edge), call.map(|()| it)).await.map(drop),
+            Change::RenameTables(it) => Backup(edge).rename(call.map(|()| it)).await.map(drop),
             Change::CreateView(it) => View::new(edge).create(call.map(|()| it)).await.map(drop),
             Change::ApplyRules(it) => Rule::new(edge).apply(call.map(|()| it)).await.map(drop),
             Change::CreateLink(it) => Links(edge).create_link(call.map(|()| it)).await.map(drop),

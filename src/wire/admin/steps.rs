@@ -37,6 +37,7 @@ impl Step {
             Request::CreateTable(request) => ("/trivet.v1.Table/Create", request.encode_to_vec()),
             Request::AlterTable(request) => ("/trivet.v1.Table/Alter", request.encode_to_vec()),
             Request::DropTable(request) => ("/trivet.v1.Table/Drop", request.encode_to_vec()),
+            Request::RenameTables(request) => ("/trivet.v1.Backup/Rename", request.encode_to_vec()),
             Request::CreateView(request) => ("/trivet.v1.View/Create", request.encode_to_vec()),
             Request::ApplyRules(request) => ("/trivet.v1.Rule/Apply", request.encode_to_vec()),
             Request::CreateLink(request) => ("/trivet.v1.Link/CreateLink", request.encode_to_vec()),

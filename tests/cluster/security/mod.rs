@@ -1,6 +1,6 @@
 //! Clusters with TLS and authentication, and a harness for them.
 
-mod approvals;
+pub mod approvals;
 mod audit;
 mod backups;
 mod capture;

@@ -110,6 +110,11 @@ pub fn change_link(directory: &Directory, name: &str, action: LinkAction) -> Res
         let text = format!("there is no link '{name}'; `trivet link list` shows them");
         return Err(Error::new(Reason::UnknownDocument, text));
     };
+    if let Some(mirror) = directory.passive_mirror().filter(|_| !matches!(action, LinkAction::Pause | LinkAction::Drop))
+    {
+        let role = mirror.role.in_words();
+        return Err(Error::invalid(format!("this cluster is {role}, so its links do not run: use the primary")));
+    }
     let (key, mut draft) = (RowKey::Link(name.to_owned()), Draft::new(directory));
     match action {
         LinkAction::Pause if row.paused => return Ok(None),
@@ -145,6 +150,15 @@ pub fn change_link(directory: &Directory, name: &str, action: LinkAction) -> Res
     draft.finish().map(Some)
 }
 
+/// Pauses all links of a cluster that takes over. Each sweeps when it is resumed, because it has missed changes.
+pub(super) fn pause_links(draft: &mut Draft<'_>) {
+    let directory = draft.directory;
+    for (name, row) in directory.links() {
+        let requests = LinkRequests { sweeps: row.requests.sweeps + 1, ..row.requests };
+        draft.put(&RowKey::Link(name.to_owned()), &LinkRow { paused: true, requests, ..row.clone() });
+    }
+}
+
 /// Releases the history before the version that each link still needs, if that frees at least a minute. Returns `None`
 /// if nothing changes.
 pub fn advance_links(directory: &Directory, needed: &BTreeMap<LinkId, Timestamp>) -> Result<Option<Write>> {
@@ -161,6 +175,10 @@ pub fn advance_links(directory: &Directory, needed: &BTreeMap<LinkId, Timestamp>
 
 /// Refuses to drop, replace or rename a table that links need.
 pub(super) fn refuse_linked(directory: &Directory, table: &TableDescriptor) -> Result<()> {
+    if table.name == LINKS_TABLE && directory.mirror().is_some() {
+        let text = format!("the mirror needs {LINKS_TABLE}: run `trivet mirror drop` first");
+        return Err(Error::new(Reason::TableInUse, text));
+    }
     let needing = directory.links().filter(|(_, row)| row.table == table.id || table.name == LINKS_TABLE);
     let names: Vec<&str> = needing.map(|(name, _)| name).collect();
     let text = match names[..] {

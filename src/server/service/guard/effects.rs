@@ -5,10 +5,11 @@
 
 use trivet_base::access::PlanStep;
 use trivet_base::catalog::Directory;
-use trivet_base::types::{Result, TableDescriptor, show_duration_ms};
+use trivet_base::types::{MirrorChange, Result, TableDescriptor, show_duration_ms};
 use trivet_wire::proto::v1;
 
 use super::fields::escaped;
+use super::mirror::CHANGE_MIRROR;
 use super::steps::decode;
 
 /// The lines that follow the fields of an unused step. `is_next`: no earlier unused step changes its objects.
@@ -25,6 +26,13 @@ pub fn effects_of(step: &PlanStep, directory: &Directory, is_next: bool) -> Resu
             let old = directory.rules().filter(|(name, _)| is_changed(name));
             old.map(|(name, rule)| format!("current rule {name}: {}", serde_json::json!(rule))).collect()
         }
+        CHANGE_MIRROR => match decode::<v1::ChangeMirrorRequest>(&step.request)?.decoded()? {
+            MirrorChange::Resume { drops, .. } => {
+                let tables = drops.into_iter().filter_map(|table| directory.descriptor(table));
+                tables.map(|table| format!("loses data: the copy of {} is deleted", table.name)).collect()
+            }
+            _ => Vec::new(),
+        },
         _ => Vec::new(),
     };
     Ok(lines.into_iter().map(|line: String| escaped(&line)).collect())

@@ -17,6 +17,8 @@ use trivet_wire::proto::orders::v1 as orders;
 use trivet_wire::proto::queue::v1 as queue;
 use trivet_wire::proto::v1;
 
+use super::mirror;
+
 /// Maximum number of characters of a request in the audit log.
 pub(super) const RECORDED_MAX: usize = 16 << 10;
 
@@ -135,6 +137,10 @@ pub(super) const METHODS: &[(&str, Decision)] = &[
     ("/trivet.v1.Link/ListLinks", Decision::Identity),
     ("/trivet.v1.Link/CreateLink", by!(v1::CreateLinkRequest, create_link)),
     ("/trivet.v1.Link/ChangeLink", by!(v1::ChangeLinkRequest, operate)),
+    // Every link runner asks for the role.
+    ("/trivet.v1.Mirror/GetMirror", Decision::Identity),
+    ("/trivet.v1.Mirror/GetMirrorSchema", Decision::Identity),
+    (mirror::CHANGE_MIRROR, by!(v1::ChangeMirrorRequest, change_mirror)),
     ("/trivet.v1.Settings/ListSettings", MONITOR),
     ("/trivet.v1.Settings/ChangeSettings", by!(v1::ChangeSettingsRequest, operate)),
     // The next three services reach their tables with the node's certificate, so the guard checks these tables.
@@ -293,6 +299,9 @@ fn run_step(scope: &Scope<'_>, request: v1::RunStepRequest) -> Checked {
         return Err(Error::invalid("the step has no request that this node knows"));
     };
     let record = check(scope, message)?;
+    if request.mirror.is_some() {
+        mirror::check_step(scope.caller, &step)?;
+    }
     for object in &step.expected {
         match object.kind() {
             v1::ObjectKind::Table | v1::ObjectKind::View => scope.sees(&object.name),
@@ -301,6 +310,11 @@ fn run_step(scope: &Scope<'_>, request: v1::RunStepRequest) -> Checked {
         }?;
     }
     Ok(record)
+}
+
+fn change_mirror(scope: &Scope<'_>, request: v1::ChangeMirrorRequest) -> Checked {
+    let change = request.decoded()?;
+    mirror::require_rights(scope.caller, &change).map(|()| Some(format!("{change:?}")))
 }
 
 /// A view copies its sources.

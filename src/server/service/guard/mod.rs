@@ -5,11 +5,12 @@
 //! frequent to be decoded twice. `visible` removes from responses what the caller may not see.
 //!
 //! `plans` refuses the changes that lack an approval. `steps` says which requests need one, and `fields` prints them.
-//! `effects` adds the values that they replace.
+//! `effects` adds the values that they replace. `mirror` has the decisions for a pair of clusters.
 
 pub mod effects;
 pub mod fields;
 mod methods;
+mod mirror;
 pub mod plans;
 pub mod steps;
 pub mod visible;

@@ -19,6 +19,7 @@ use trivet_node::security::Permit;
 use trivet_wire::proto::v1;
 
 use super::methods::{Decision, Scope, decision};
+use super::mirror;
 use super::steps::{RUN_STEP, decode, step_of};
 
 /// How long a call waits for the newest catalog.
@@ -67,6 +68,12 @@ async fn decide(node: &Node, permit: &Permit, method: &str, request: &[u8]) -> R
     // This node may have missed that approvals were turned on.
     catch_up(node).await?;
     if !node.directory().approvals().on {
+        return Ok(Clearance::Exempt);
+    }
+    if method == RUN_STEP && decode::<v1::RunStepRequest>(request)?.mirror.is_some() {
+        return mirror::require_runner(permit).map(|()| Clearance::Exempt);
+    }
+    if method == mirror::CHANGE_MIRROR && mirror::is_harmless(&node.directory(), &decode(request)?) {
         return Ok(Clearance::Exempt);
     }
     let ((step, summary), proposer) = (needed?, proposer(permit)?);

@@ -7,11 +7,13 @@ use prost::Message;
 use trivet_base::access::PlanStep;
 use trivet_base::catalog::change::{name_of_next, unknown_table};
 use trivet_base::catalog::{Directory, RowKey};
-use trivet_base::types::{Error, LINKS_TABLE, Reason, Result};
+use trivet_base::types::{Error, LINKS_TABLE, LinkId, MirrorChange, Reason, Result};
 use trivet_client::queue::{LEASES_TABLE, table_of_queue};
 use trivet_projection::Definition;
 use trivet_wire::access::AccessChange;
 use trivet_wire::proto::v1;
+
+use super::mirror;
 
 /// The method that wraps a request of another method. It needs approval if that request does.
 pub(super) const RUN_STEP: &str = "/trivet.v1.Apply/RunStep";
@@ -55,6 +57,7 @@ const GUARDED: &[(&str, Reader)] = &[
     ("/trivet.v1.Rule/Apply", read!(v1::ApplyRulesRequest, |asked, now_ms| apply_rules(asked, now_ms))),
     ("/trivet.v1.Link/CreateLink", read!(v1::CreateLinkRequest, |asked, _| create_link(asked))),
     ("/trivet.v1.Link/ChangeLink", read!(v1::ChangeLinkRequest, |asked, _| Ok(change_link(asked)))),
+    (mirror::CHANGE_MIRROR, read!(v1::ChangeMirrorRequest, |asked, _| change_mirror(asked))),
     ("/trivet.v1.Settings/ChangeSettings", read!(v1::ChangeSettingsRequest, |asked, _| Ok(change_settings(asked)))),
     ("/trivet.v1.Auth/Change", read!(v1::AccessChange, |asked, _| Ok(change_access(asked)))),
     ("/trivet.v1.Backup/Rename", read!(v1::RenameTablesRequest, |asked, _| Ok(rename_tables(asked)))),
@@ -83,6 +86,7 @@ const EXEMPT: &[(&str, &str)] = &[
     ("trivet.v1.Settings", "ListSettings"),
     ("trivet.v1.Backup", "Limits ExportAccess"),
     ("trivet.v1.Link", "ListLinks"),
+    ("trivet.v1.Mirror", "GetMirror GetMirrorSchema"),
     ("trivet.orders.v1.Orders", "CreateOrder Checkout Transition GetOrder ListUserOrders UserStats GetProduct Archive"),
     ("trivet.queue.v1.Queue", "Put PutInTransaction Take Ack Fail Renew Cancel Revive Reschedule Receive"),
     ("trivet.queue.v1.Queue", "List Get Count ListDead"),
@@ -219,6 +223,16 @@ fn change_link(asked: &v1::ChangeLinkRequest) -> Option<Summary> {
         Drop => Some(Summary::new(format!("drop link {}", asked.name), [RowKey::Link(asked.name.clone())])),
         Unspecified | Pause | Resume | Sweep | Retry | Verify => None,
     }
+}
+
+/// The approval of a mirror covers its cluster, also if `mirror create` is repeated and draws another number.
+fn change_mirror(asked: &mut v1::ChangeMirrorRequest) -> Result<Option<Summary>> {
+    let mut change = asked.decoded()?;
+    if let MirrorChange::Accept { pair, .. } = &mut change {
+        *pair = 0;
+    }
+    *asked = v1::ChangeMirrorRequest::new(LinkId(asked.link), &change);
+    Ok(mirror::title(&change).map(|title| Summary::new(title, [RowKey::Mirror])))
 }
 
 fn change_settings(asked: &v1::ChangeSettingsRequest) -> Option<Summary> {

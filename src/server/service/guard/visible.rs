@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use tonic::Extensions;
 use trivet_base::access::{Keys, Need, Right};
-use trivet_base::types::{LINKS_TABLE, LinkReport};
+use trivet_base::types::{LINKS_TABLE, LinkReport, MirrorReport, MirrorSchema};
 use trivet_control::without_key;
 use trivet_node::security::Permit;
 use trivet_wire::admin::{BalanceReport, SlowEntry};
@@ -40,6 +40,29 @@ impl Visible {
             found.examples.clear();
         }
         (sees_all || self.table(table)).then_some(report)
+    }
+
+    /// Removes the keys from a report, and the names of tables, unless the caller may see them.
+    pub fn mirror(&self, mut report: MirrorReport) -> MirrorReport {
+        if self.rows(LINKS_TABLE) {
+            return report;
+        }
+        let status = &mut report.status;
+        status.verification.iter_mut().for_each(|found| found.examples.clear());
+        if !self.table("*") {
+            (status.copying, status.dropped, status.error, status.verification) = Default::default();
+            (report.cut, report.standby, report.row.cut, report.row.switch_error) = Default::default();
+        }
+        report
+    }
+
+    /// Removes all tables unless the caller sees all. A runner would take a part of them for the whole.
+    pub fn mirror_schema(&self, mut schema: MirrorSchema) -> MirrorSchema {
+        if !self.table("*") {
+            schema.tables = None;
+            schema.row.iter_mut().for_each(|row| (row.cut, row.switch_error) = (None, None));
+        }
+        schema
     }
 
     /// Whether the caller may see all objects of this kind.

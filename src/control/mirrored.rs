@@ -1,0 +1,61 @@
+//! Lets only the mirror's runner change the tables and views of a cluster that is not the primary.
+//!
+//! The check looks at the finished write, so it covers every kind of request. The write then depends on the
+//! mirror row, so it cannot race a change of the role. Replicas, shards and the state of a view are local, and
+//! any caller may change them.
+
+use trivet_base::catalog::{Directory, RowKey, decode_row};
+use trivet_base::types::{
+    Action, Error, LinkId, Operation, Reason, Result, TableDescriptor, TableId, Write, is_mirrored,
+};
+
+/// Checks that a runner which knows the mirror row with this `link` may still change tables.
+pub fn require_role(directory: &Directory, link: LinkId) -> Result<()> {
+    let text = "the cluster has taken another role meanwhile; `trivet mirror status` shows it";
+    let row = directory.passive_mirror().filter(|row| row.link == link);
+    row.map(drop).ok_or_else(|| Error::new(Reason::PreconditionFailed, text))
+}
+
+/// Checks the write of any other caller. Returns whether it is allowed only in the present role.
+///
+/// Errors: `READ_ONLY_TABLE`.
+pub fn check(directory: &Directory, write: &Write) -> Result<bool> {
+    let tables: Vec<TableDescriptor> = write.operations.iter().filter_map(table_of).collect();
+    let mut changes = tables.iter().map(|new| (directory.descriptor(new.id), new));
+    // A view takes the place of another one when it is ready, in each cluster by itself.
+    let ends_replacement =
+        changes.clone().any(|(old, new)| old.and_then(replaced).is_some() && replaced(new).is_none());
+    let mirror_key = RowKey::Mirror.encode();
+    if ends_replacement || write.operations.iter().any(|operation| operation.key == mirror_key) {
+        return Ok(false);
+    }
+    let changed = changes.find(|&(old, new)| {
+        old.into_iter().chain([new]).any(|table| is_mirrored(&table.name)) && old.is_none_or(|old| differs(old, new))
+    });
+    match directory.passive_mirror() {
+        Some(row) if changed.is_some() => {
+            let role = row.role.in_words();
+            let text = format!("this cluster is {role}, so its tables and views cannot change: use the primary");
+            Err(Error::new(Reason::ReadOnlyTable, text))
+        }
+        _ => Ok(changed.is_some()),
+    }
+}
+
+/// The table whose row an operation writes.
+fn table_of(operation: &Operation) -> Option<TableDescriptor> {
+    match (RowKey::parse(&operation.key), &operation.action) {
+        (Ok(Some(key @ RowKey::Table(_))), Action::Put { value, .. }) => decode_row(&key, value).ok(),
+        _ => None,
+    }
+}
+
+fn replaced(table: &TableDescriptor) -> Option<TableId> {
+    table.view.as_ref()?.replaces
+}
+
+/// Whether a table changes in something that a mirror copies. A view's definition changes only with a name.
+fn differs(old: &TableDescriptor, new: &TableDescriptor) -> bool {
+    (&old.name, &old.state, old.history_ms, old.default_ttl_ms)
+        != (&new.name, &new.state, new.history_ms, new.default_ttl_ms)
+}
