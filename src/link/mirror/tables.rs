@@ -11,6 +11,7 @@ use trivet_client::Client;
 use trivet_wire::admin::{NewTable, Renaming, TableChange};
 
 use super::plan::{OUTGOING, incoming};
+use super::renames::rename;
 use super::rows::Side;
 use super::schema::Schema;
 use super::views;
@@ -51,16 +52,16 @@ pub async fn align(client: &Client, link: LinkId, ours: &mut Schema, wanted: &Cu
     ours.refresh(client).await?;
     for table in ours.tables() {
         let new_name = wanted.names.get(&table.id).cloned().unwrap_or_else(|| format!("{OUTGOING}{}", table.id.0));
-        if ours.named(&new_name).is_some_and(|holder| holder.view.is_some()) {
-            change.drop_table(&new_name).await?;
+        // A drop names no id, so a late one would hit the table.
+        if let Some(id) = ours.named(&new_name).filter(|holder| holder.view.is_some()).map(|view| view.id) {
+            let aside = format!("mirror.view-{}", id.0);
+            renamings.push(Renaming { name: new_name.clone(), id, new_name: aside, restart_history: false });
         }
         if new_name != table.name {
             renamings.push(Renaming { name: table.name.clone(), id: table.id, new_name, restart_history: false });
         }
     }
-    if !renamings.is_empty() {
-        change.rename_tables(renamings).await?;
-    }
+    rename(&change, renamings).await?;
     views::align(client, link, &wanted.views).await?;
     ours.refresh(client).await?;
     for (name, &(history_ms, default_ttl_ms)) in &wanted.settings {

@@ -1,7 +1,7 @@
 //! Stops the writes of a former primary.
 //!
-//! The role alone does not stop a node with an outdated catalog. So a cluster counts as fenced only after all its shards
-//! are claimed.
+//! The role alone does not stop a node with an outdated catalog. So a cluster counts as fenced only after all its
+//! shards are claimed.
 
 use futures::FutureExt;
 use trivet_base::types::{MirrorChange, MirrorRole, MirrorRow, Result};

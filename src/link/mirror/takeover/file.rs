@@ -1,8 +1,8 @@
 //! The file in which a rejoin saves the lost changes: JSON lines that only their owner can read.
 //!
-//! The lines go to a draft beside the file. The draft gets the file's name by a hard link once it is complete and synced.
-//! So the file is never partial and never replaces another one. Its first line names the rejoin, so a repeated command
-//! recognises its own file. The calls block, which suits a command that does nothing else.
+//! The lines go to a draft beside the file. The draft gets the file's name by a hard link once it is complete and
+//! synced. So the file is never partial and never replaces another one. Its first line names the rejoin, so a repeated
+//! command recognises its own file. The calls block, which suits a command that does nothing else.
 
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, BufWriter, Read, Write};

@@ -39,8 +39,8 @@ pub trait Rounds: Send {
     fn round(&mut self) -> impl Future<Output = Result<()>> + Send;
 }
 
-/// Makes, completes or gives up a switch. The runner of a mirror calls this before each round, with the rows that it has
-/// last read. Returns true if a row may have changed.
+/// Makes, completes or gives up a switch. The runner of a mirror calls this before each round, with the rows that it
+/// has last read. Returns true if a row may have changed.
 pub async fn advance_switch(
     local: &Client,
     peer: &Client,
@@ -177,7 +177,8 @@ impl Switch<'_> {
             return take_over(self.local, self.ours, theirs).await;
         }
         if theirs.role == MirrorRole::HandingOver && (theirs.term, theirs.switches) <= (self.ours.term, number) {
-            // Writes that the primary accepts after a promotion would be lost. An unreachable mirror must not delay them.
+            // Writes that the primary accepts after a promotion would be lost. An unreachable mirror must not delay
+            // them.
             let report = timeout(ROUND_MAX, read_report(self.local)).await;
             if matches!(report, Some(Ok(report)) if report.row.link != self.ours.link) {
                 return Ok(());

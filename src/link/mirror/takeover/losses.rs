@@ -1,9 +1,9 @@
 //! Finds what a superseded cluster has after the cut at which its peer was promoted.
 //!
-//! With the history, these are all versions after the cut. Without it, the rows still show their versions, but deletions
-//! have left no trace. A comparison with the new primary finds them: as of the cut, or else as it is now. If it has
-//! written a key since the cut, nothing shows whether this cluster has deleted that key or never had it. Such a key is
-//! saved as `absent`.
+//! With the history, these are all versions after the cut. Without it, the rows still show their versions, but
+//! deletions have left no trace. A comparison with the new primary finds them: as of the cut, or else as it is now. If
+//! it has written a key since the cut, nothing shows whether this cluster has deleted that key or never had it. Such a
+//! key is saved as `absent`.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;

@@ -3,8 +3,8 @@
 //! A [`switch`] needs both clusters and loses nothing. [`promote()`] needs only the mirror, and loses the writes after
 //! its cut. [`fence()`] stops the old primary, and [`rejoin()`] saves its lost writes and makes it the mirror.
 //!
-//! The mirror rows hold all progress. So a process may end after any step, and another one continues from the rows. Each
-//! change of a row, each claim and each change of a table names the link id of one role. A process that was frozen
+//! The mirror rows hold all progress. So a process may end after any step, and another one continues from the rows.
+//! Each change of a row, each claim and each change of a table names the link id of one role. A process that was frozen
 //! therefore changes nothing once that role has ended. Within a role, all processes work towards the same state.
 
 mod fence;

@@ -70,6 +70,11 @@ async fn attempt(local: &Client, clock: &Clock, row: &MirrorRow) -> Result<Promo
     let mut claimed = claim_all(local, row).await?;
     let mut rollback = Rollback { client: local, row, cut: &cut, undone: Undone::default() };
     let mut warnings = Vec::new();
+    if claimed.schema.recovered_ms > cut.local.millis() {
+        let text = "this cluster was recovered from a lost quorum after the cut, and may lack rows of it: check its \
+                    tables, and back up the old primary before it rejoins";
+        warnings.push(text.to_owned());
+    }
     for name in rollback.restore_rows(&mut claimed).await? {
         warnings
             .push(format!("{name} lacks the history of the cut, and may have parts of later writes: check its rows"));

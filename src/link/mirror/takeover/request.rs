@@ -82,11 +82,11 @@ pub async fn switch(local: &Client) -> Result<Switched> {
     }
 }
 
-/// Lets a cluster that is handing over accept writes again, or withdraws the request of a mirror. Returns false if there
-/// is nothing to cancel.
+/// Lets a cluster that is handing over accept writes again, or withdraws the request of a mirror. Returns false if
+/// there is nothing to cancel.
 ///
-/// Only the primary decides about a switch. If it has become a mirror already, a runner completes the switch even though
-/// the request is withdrawn.
+/// Only the primary decides about a switch. If it has become a mirror already, a runner completes the switch even
+/// though the request is withdrawn.
 ///
 /// Errors: `PRECONDITION_FAILED` if the switch was faster.
 pub async fn cancel_switch(local: &Client) -> Result<bool> {

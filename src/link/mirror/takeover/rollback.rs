@@ -1,21 +1,24 @@
 //! Returns the rows, tables and views of a claimed cluster to a cut.
 //!
-//! The changes after the cut name the keys, and reads as of the cut give their values. So the work does not grow with the
-//! size of the tables. A key that has its value already is skipped, so a repeated rollback needs no checkpoint. Views get
-//! the restored rows like any other changes.
+//! The changes after the cut name the keys, and reads as of the cut give their values. So the client reads only changed
+//! rows. A key that has its value already is skipped, so a repeated rollback needs no checkpoint. Views get the
+//! restored rows like any other changes.
 //!
 //! A refused change of a table or view is only a warning: a cluster must be able to take over during a disaster.
+
+use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::try_join;
 use futures::{StreamExt, TryStreamExt, stream};
 use serde::Serialize;
+use trivet_base::runtime::sleep;
 use trivet_base::types::{
     Kind, MirrorCut, MirrorRow, ReadLevel, Reason, Result, Row, ScanBounds, Timestamp, Versioned,
 };
 use trivet_client::Client;
 
-use super::steps::{Claimed, claim_all, is_trimmed, refused};
+use super::steps::{Claimed, as_conflict, claim_all, is_trimmed, refused};
 use crate::mirror::rows::Side;
 use crate::mirror::schema::Schema;
 use crate::mirror::tables;
@@ -23,10 +26,15 @@ use crate::mirror::writer::Writer;
 
 /// Maximum number of tables that are rolled back at once.
 const TABLES_MAX: usize = 16;
-/// Maximum number of keys of a table whose values are in memory.
+/// The number of keys of the first read of a table, and of the largest one.
+const KEYS_FIRST: usize = 32;
 const KEYS_MAX: usize = 1_024;
+/// A read has about this many bytes if its values are as large as the largest one of the read before.
+const READ_BYTES: usize = 4 << 20;
 /// How often the schema is compared before a refusal counts. Another process may be making the same changes.
-const SCHEMA_ATTEMPTS_MAX: usize = 4;
+const SCHEMA_ATTEMPTS_MAX: usize = 10;
+/// The pause between these attempts.
+const SCHEMA_PAUSE: Duration = Duration::from_millis(20);
 
 /// What one run of a rollback has changed.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -54,7 +62,8 @@ pub struct Rollback<'a> {
 impl Rollback<'_> {
     /// Restores the rows of the tables of the cut. Returns the names of those that lack the history for this.
     pub async fn restore_rows(&mut self, claimed: &mut Claimed) -> Result<Vec<String>> {
-        let (now, then, mut jobs) = (claimed.schema.snapshot(self.client).await?, self.cut.local, Vec::new());
+        let (now, then, mut jobs) =
+            (claimed.schema.snapshot(self.client).await.map_err(as_conflict)?, self.cut.local, Vec::new());
         for (table, writer) in &mut claimed.tables {
             if self.cut.tables.contains_key(&table.id) {
                 let side = Side::new(self.client, table, now.max(then));
@@ -66,7 +75,7 @@ impl Rollback<'_> {
             match result {
                 Ok(rows) => self.undone.rows += rows,
                 Err(error) if is_trimmed(&error) => trimmed.push(name),
-                Err(error) => return Err(error),
+                Err(error) => return Err(as_conflict(error)),
             }
         }
         Ok(trimmed)
@@ -81,6 +90,10 @@ impl Rollback<'_> {
             if error.reason == Reason::PreconditionFailed || !matches!(error.kind(), Kind::Invalid | Kind::NotFound) {
                 return Err(error.clone());
             }
+            if matches!(error.reason, Reason::ApprovalRequired | Reason::PermissionDenied) {
+                break;
+            }
+            sleep(SCHEMA_PAUSE).await;
         }
         if let Some(error) = refusal {
             return Ok(Some(format!(
@@ -127,13 +140,16 @@ impl Rollback<'_> {
 async fn restore_table(side: &Side, then: Timestamp, writer: &mut Writer) -> Result<u64> {
     let table = side.client.table_with_id(&side.table.name, side.table.id).await?;
     let (past, mut pages, mut written) = (table.at(ReadLevel::AsOf(then)), side.changes(then), 0);
-    let mut schema = Schema::default();
+    let (mut schema, mut count) = (Schema::default(), KEYS_FIRST);
     while let Some(page) = pages.try_next().await? {
         let mut keys: Vec<Bytes> = page.into_iter().map(|row| row.key).collect();
         keys.sort_unstable();
         keys.dedup();
-        for keys in keys.chunks(KEYS_MAX) {
+        while !keys.is_empty() {
+            let keys = &keys.split_off(keys.len().saturating_sub(count));
             let (wanted, found) = try_join(past.batch_get(keys), table.batch_get(keys)).await?;
+            let sizes = wanted.iter().chain(&found).filter_map(|answer| Some(answer.body.as_ref()?.value.len()));
+            count = (READ_BYTES / sizes.fold(1, usize::max)).clamp(1, KEYS_MAX);
             let mut rows = Vec::new();
             for ((key, wanted), found) in keys.iter().zip(wanted).zip(found) {
                 let row = to_row(key.clone(), wanted.body);

@@ -1,5 +1,5 @@
-//! The duties of a runner whose cluster is no mirror: it completes what other processes have left, and fences the earlier
-//! of two primaries.
+//! The duties of a runner whose cluster is no mirror: it completes what other processes have left, and fences the
+//! earlier of two primaries.
 
 use std::time::Duration;
 
@@ -35,7 +35,10 @@ pub async fn attend(local: &Client, peer: Option<&Client>, clock: &Clock) -> Res
             Ok(theirs) if supersedes(&theirs, &ours) => return supersede(local, &ours, &theirs).await.map(drop),
             // The promotion would lose all further writes of this cluster.
             Ok(theirs) if theirs.role == MirrorRole::Promoting => return Ok(()),
-            Ok(theirs) if ours.peer_may_write => return fence_peer(local, peer, &ours, theirs).await,
+            // A recovery from a lost quorum can return a fenced peer to its earlier term.
+            Ok(theirs) if ours.peer_may_write || supersedes(&ours, &theirs) => {
+                return fence_peer(local, peer, &ours, theirs).await;
+            }
             read => result = read.map(drop),
         }
     }

@@ -27,7 +27,8 @@ pub struct Claimed {
     pub tables: Vec<(TableDescriptor, Writer)>,
 }
 
-/// Claims all shards. This waits for prepared transactions, and stops the writes through nodes with an outdated catalog.
+/// Claims all shards. This waits for prepared transactions, and stops the writes through nodes with an outdated
+/// catalog.
 pub async fn claim_all(client: &Client, row: &MirrorRow) -> Result<Claimed> {
     let mut schema = Schema::default();
     schema.refresh(client).await?;
@@ -38,7 +39,7 @@ pub async fn claim_all(client: &Client, row: &MirrorRow) -> Result<Claimed> {
     for table in schema.tables().into_iter().cloned() {
         claims.push(async move { Writer::claim(client, &table, row.link, TOKEN).await.map(|writer| (table, writer)) });
     }
-    let tables = stream::iter(claims).buffered(TABLES_MAX).try_collect().await?;
+    let tables = stream::iter(claims).buffered(TABLES_MAX).try_collect().await.map_err(as_conflict)?;
     Ok(Claimed { schema, tables })
 }
 
@@ -75,6 +76,14 @@ pub async fn repeat_on_conflict<'a, T>(mut step: impl FnMut() -> BoxFuture<'a, R
         sleep(pauses.next()).await;
     }
     step().await
+}
+
+/// Makes a conflict of the errors that a call gets if the name of its table has passed to another table or to a view.
+pub fn as_conflict(error: Error) -> Error {
+    match error.reason {
+        Reason::InvalidRequest | Reason::ReadOnlyTable | Reason::WrongEpoch => refused(error.message),
+        _ => error,
+    }
 }
 
 /// Whether a read has failed because the table no longer has the history.
