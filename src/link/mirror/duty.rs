@@ -45,7 +45,7 @@ impl Duty<'_> {
     /// Does the work of this row's role. The caller drops the future when the role has ended.
     pub async fn run(&self, row: &MirrorRow) -> Result<()> {
         if row.role != MirrorRole::Mirror {
-            match Box::pin(self.stand_by(row.clone())).await {}
+            match Box::pin(self.keep_attending(row.clone())).await {}
         }
         let Duty { local, clock, lease, .. } = *self;
         let store = Store::claim(local, row, lease).await?;
@@ -108,7 +108,7 @@ impl Duty<'_> {
         }
     }
 
-    async fn stand_by(&self, mut row: MirrorRow) -> Infallible {
+    async fn keep_attending(&self, mut row: MirrorRow) -> Infallible {
         let mut status = MirrorStatus { runner: self.runner.to_owned(), ..MirrorStatus::default() };
         loop {
             let error = self.attend(&mut row).await.err().map(|(Failure::Restart(why) | Failure::Stop(why))| why);
@@ -118,7 +118,7 @@ impl Duty<'_> {
             status.error = error;
             let critical = self.local.class(Class::Critical);
             if let Err(error) = put_row(&critical, row.standby_key(), to_json(&status), None).await {
-                tracing::debug!(%error, "could not report that the runner stands by");
+                tracing::debug!(%error, "could not report the status of the runner");
             }
             sleep(STANDBY_EVERY).await;
         }

@@ -16,6 +16,7 @@ mod compare;
 mod duty;
 mod peer;
 mod plan;
+mod renames;
 mod round;
 mod rows;
 mod schema;

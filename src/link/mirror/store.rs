@@ -24,7 +24,7 @@ const PROGRESS: &str = "progress";
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Progress {
-    /// The copies that have begun since the cut, by local table.
+    /// How far each local table has come since the cut.
     pub copies: BTreeMap<TableId, TableCopy>,
     /// The local tables whose sources were dropped. A new table of the same name does not overwrite them.
     pub dropped: BTreeSet<TableId>,

@@ -57,19 +57,33 @@ pub struct Transfer<'a> {
 impl Transfer<'_> {
     /// Makes each local table equal to its source.
     pub async fn run(&self, targets: &mut [Target]) -> Result<()> {
+        match self.feed_all(targets).await {
+            Ok(()) => Ok(()),
+            Err(error) => self.save_after(Duration::ZERO).await.and(Err(error)),
+        }
+    }
+
+    async fn feed_all(&self, targets: &mut [Target]) -> Result<()> {
         let replays: Vec<_> = targets.iter_mut().map(|target| self.catch_up(target)).collect();
-        let mut left: Vec<_> = stream::iter(replays).buffer_unordered(TABLES_MAX).try_collect().await?;
+        let (mut replays, mut results) = (stream::iter(replays).buffer_unordered(TABLES_MAX), Vec::new());
+        while let Some(result) = replays.next().await {
+            match result {
+                Err(error) if !matches!(error.reason, Reason::UnknownTable | Reason::InvalidCursor) => {
+                    return Err(error);
+                }
+                // A table that is often truncated must not interrupt the long replay of another one each time.
+                result => results.push(result),
+            }
+        }
+        let mut left = results.into_iter().collect::<Result<Vec<_>>>()?;
         left.retain(|(_, pending)| !pending.is_empty());
         let mut names: Vec<String> = left.iter().map(|(target, _)| target.source.table.name.clone()).collect();
         let copies: Vec<_> = left.into_iter().map(|(target, pending)| self.copy(target, pending)).collect();
         let mut copies = stream::iter(copies).buffer_unordered(COPIES_MAX);
         loop {
             self.reporter.status.lock().copying = names.iter().take(NAMES_MAX).cloned().collect();
-            match copies.next().await {
-                None => return Ok(()),
-                Some(Ok(copied)) => names.retain(|name| *name != copied),
-                Some(Err(error)) => return self.save_after(Duration::ZERO).await.and(Err(error)),
-            }
+            let Some(copied) = copies.try_next().await? else { return Ok(()) };
+            names.retain(|name| *name != copied);
         }
     }
 
@@ -81,7 +95,11 @@ impl Transfer<'_> {
             || Some(TableCopy { source: *self.cut?.tables.get(&local)?, at: self.cut?.source, pending: vec![] });
         if let Some(known) = begun.or_else(at_cut).filter(|known| known.source == source) {
             match self.replay(target, known.at).await {
-                Ok(()) => return Ok((target, known.pending)),
+                Ok(()) => {
+                    let copy = TableCopy { at: target.source.at, ..known.clone() };
+                    self.progress.lock().0.copies.insert(local, copy);
+                    return Ok((target, known.pending));
+                }
                 Err(error) if error.reason == Reason::CursorTrimmed => {
                     tracing::warn!(table = target.table.name, "the primary lacks the history: the mirror compares");
                 }

@@ -12,6 +12,7 @@ use trivet_client::Client;
 use trivet_wire::admin::{NewView, Renaming};
 
 use super::plan::OUTGOING;
+use super::renames::rename;
 
 /// The definition of each view, by name. A view that is being replaced has the definition of its replacement.
 pub fn definitions(all: &[MirroredTable]) -> BTreeMap<String, String> {
@@ -56,9 +57,7 @@ pub async fn align(client: &Client, link: LinkId, wanted: &BTreeMap<String, Stri
     for view in dropped {
         change.drop_table(&view.name).await?;
     }
-    if !renamings.is_empty() {
-        change.rename_tables(renamings).await?;
-    }
+    rename(&change, renamings).await?;
     for (name, definition) in missing {
         let (definition, replace) = (named(&definition, &name), replaced.iter().any(|view| view.name == name));
         change

@@ -90,7 +90,7 @@ async fn the_mirror_follows_views_swapped_names_and_a_restore() {
     assert!(west.run("scan w --tag y").ok().contains("\"x\""));
 
     let former = id_of(&east, "t").await;
-    run_all(&east, &["view drop w --yes", "table rename v u", "restore place --replace"]);
+    run_all(&east, &["view drop w", "table rename v u", "restore place --replace"]);
     become_equal(&east, &west).await;
     east.run(&format!("table drop t.replaced-{former} --yes")).ok();
     become_equal(&east, &west).await;
@@ -134,7 +134,7 @@ async fn a_first_copy_stops_at_a_smaller_limit_and_the_next_runner_continues_it(
     assert_eq!(report_before.status.copying, ["r"]);
 
     west.stop_runner();
-    run_all(&east, &["put r last small", "put r 0/1 changed", "delete r 0/2", "delete r 8/999"]);
+    run_all(&east, &["put r last small", "put r 0/1 changed", "del r 0/2", "del r 8/999"]);
     table.put_ttl("0/new", "v", Duration::from_secs(3_600)).await.expect("written");
     for (region, key) in [(&east, "3/"), (&west, "6/")] {
         region.run(&format!("shard split {} --at {key}", region.cluster.shards("r").await[0].id)).ok();
@@ -159,7 +159,7 @@ async fn the_mirror_follows_neither_its_own_cluster_nor_a_new_one_at_the_same_ad
     let before = content(&west).await;
 
     east.kill();
-    east.cluster.wipe(1);
+    std::fs::remove_dir_all(&east.cluster.node(1).directory).expect("removed");
     east.cluster.start(1);
     east.cluster.healthy().await;
     run_all(&east, &["table create t --hash", "put t k 2"]);
@@ -205,7 +205,7 @@ mod long {
         become_equal(&east, &west).await;
         west.stop_runner();
         let (cut, same) = (report(&west).await.cut.expect("a cut"), west.client.table("t").get("same").await);
-        east.run("delete t deleted").ok();
+        east.run("del t deleted").ok();
         eventually("the history is trimmed", || async {
             let table = east.client.table("t");
             let now = table.put("changed", "2").await.expect("written").body.timestamp;
