@@ -4,6 +4,7 @@
 //! call changes nothing that another call depends on.
 
 use prost::Message;
+use trivet::types::{LinkId, MirrorChange};
 use trivet::wire::proto::orders::v1 as orders;
 use trivet::wire::proto::queue::v1 as queue;
 use trivet::wire::proto::v1::*;
@@ -151,6 +152,16 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
     add("trivet.v1.Mirror", "GetMirror GetMirrorSchema", vec![], "identity");
     for (change, needs) in [("cancel", "runner"), ("promote", "cluster"), ("discard", "cluster, schema *")] {
         add("trivet.v1.Mirror", "ChangeMirror", with!(ChangeMirrorRequest { change: format!("{change:?}") }), needs);
+    }
+    for change in [
+        MirrorChange::Yield(Default::default()),
+        MirrorChange::TakeOver(Default::default()),
+        MirrorChange::FinishPromotion(Default::default()),
+        MirrorChange::Supersede(Default::default()),
+        MirrorChange::FinishRejoin(None),
+    ] {
+        let message = ChangeMirrorRequest::new(LinkId(0), &change).encode_to_vec();
+        add("trivet.v1.Mirror", "ChangeMirror", message, "runner, write *, schema *");
     }
 
     let (links, definition) = ("trivet.v1.Link", r#"{"from": {"table": "t2"}, "to": {"connection": "c"}}"#);

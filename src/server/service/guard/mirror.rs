@@ -24,7 +24,17 @@ pub(super) fn require_rights(caller: &Principal<'_>, change: &MirrorChange) -> R
     if matches!(change, Resume { drops, .. } if !drops.is_empty()) || *change == Discard {
         caller.require(Need::Table(Right::Schema, "*", Keys::ALL))?;
     }
+    if brings_cut(change) {
+        caller.require(Need::Table(Right::Write, "*", Keys::ALL))?;
+        caller.require(Need::Table(Right::Schema, "*", Keys::ALL))?;
+    }
     Ok(())
+}
+
+/// Whether the caller supplies a cut. A runner may roll back to it, and drop the tables that it lacks.
+fn brings_cut(change: &MirrorChange) -> bool {
+    use MirrorChange::{FinishPromotion, FinishRejoin, Supersede, TakeOver, Yield};
+    matches!(change, Yield(_) | TakeOver(_) | FinishPromotion(_) | Supersede(_) | FinishRejoin(_))
 }
 
 /// The effect of a change that needs approval, in a few words.
