@@ -127,6 +127,12 @@ impl Shard {
         }
     }
 
+    /// Keeps the recent changes in memory for a consumer that returns only after it has read all other shards. Without
+    /// this, each round with long searches would cause the same searches in the next round.
+    pub fn hold_recent_changes(&self) {
+        self.shared.tail.lock().hold(self.clock.now());
+    }
+
     /// A proof that a page may state, and the position that it needs for this. While keys of the range are locked, the
     /// proof is older than the given one.
     fn covered_by(&self, proof: Proof, request: &FollowRequest) -> Option<(Proof, Timestamp)> {

@@ -29,6 +29,8 @@ pub const TAIL_BYTES_MAX: usize = 8 << 20;
 const CHANGE_BYTES: usize = 96;
 /// A tail that no consumer has read for this long is dropped.
 const IDLE_MAX: Duration = Duration::from_secs(30);
+/// How long [`Tail::hold`] lasts.
+const HOLD_LASTS: Duration = Duration::from_secs(3_600);
 
 /// The changes with one timestamp.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -60,6 +62,7 @@ impl Applied {
 #[derive(Debug, Default)]
 pub struct Tail {
     kept: Option<Kept>,
+    held_until: Option<Instant>,
 }
 
 #[derive(Debug)]
@@ -77,10 +80,15 @@ impl Tail {
         self.kept.is_some()
     }
 
+    /// Lets the tail outlast a long time without reads. Its size stays bounded.
+    pub fn hold(&mut self, now: Instant) {
+        self.held_until = Some(now + HOLD_LASTS);
+    }
+
     /// Adds applied changes. No effect if no consumer follows the shard.
     pub fn push(&mut self, applied: Vec<Applied>, now: Instant) {
         let Some(kept) = &mut self.kept else { return };
-        if now.saturating_duration_since(kept.looked_at) > IDLE_MAX {
+        if now.saturating_duration_since(kept.looked_at) > IDLE_MAX && self.held_until < Some(now) {
             self.kept = None;
             return;
         }
@@ -180,6 +188,18 @@ mod tests {
         tail.restart(Timestamp(20));
         assert_eq!(times(tail.after(Timestamp(7), Timestamp(20), now, ALL)), None, "the changes up to 20 are unknown");
         assert_eq!(times(tail.after(Timestamp(20), Timestamp(20), now, ALL)), Some(vec![]));
+    }
+
+    #[test]
+    fn held_changes_outlast_a_long_search_and_are_freed_after_the_hold() {
+        let (now, mut tail) = (Clock::system().now(), Tail::default());
+        tail.hold(now);
+        assert_eq!(times(tail.after(Timestamp(1), Timestamp(4), now, ALL)), None);
+        let searched = now + 10 * IDLE_MAX;
+        tail.push(vec![applied(5, 1)], searched);
+        assert_eq!(times(tail.after(Timestamp(4), Timestamp(5), searched, ALL)), Some(vec![5]));
+        tail.push(vec![applied(6, 1)], searched + HOLD_LASTS);
+        assert!(!tail.is_kept());
     }
 
     #[test]

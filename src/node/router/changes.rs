@@ -270,6 +270,9 @@ impl Page<'_> {
                 with_progress: request.until.is_some(),
             };
             async move {
+                if request.until.is_some() {
+                    shard.hold_recent_changes();
+                }
                 // An idle shard would never reach the last version.
                 if request.until.is_some() && last.millis() <= router.member.clock().wall_ms() {
                     shard.pass(last, context.deadline).await?;
