@@ -147,6 +147,28 @@ async fn a_first_copy_stops_at_a_smaller_limit_and_the_next_runner_continues_it(
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_failed_round_keeps_its_finished_tables_and_a_fenced_primary_is_still_copied() {
+    let small = Cluster::of_nodes(1, |node| node.settings.push("limits.value_bytes_max=100000".to_owned()));
+    let pair = Pair::on(Cluster::unstarted(1), small).await;
+    pair.east.run("table create t --hash --shards 1").ok();
+    pair.mirror();
+    let Pair { east, mut west } = pair;
+    west.stop_runner();
+    run_all(&east, &["put t k 1", "table create new --range"]);
+    east.client.table("new").put("k", vec![b'x'; 100_001]).await.expect("written");
+    west.start_runner().await;
+    stopped(&west, "limits.value_bytes_max").await;
+    let fed = west.client.beyond_cut().table("t").get("k").await.expect("read").body.expect("fed");
+
+    west.stop_runner();
+    run_all(&east, &["table truncate new --yes", "put t last 2", "mirror fence --yes"]);
+    west.start_runner().await;
+    west.shows("the mirror continues", |status| status["state"] == "following").await;
+    run_all(&west, &["mirror wait", "mirror promote --accept-loss", "get t last"]);
+    assert_eq!(west.client.table("t").get("k").await.expect("read").body, Some(fed), "the row is fed once");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn the_mirror_follows_neither_its_own_cluster_nor_a_new_one_at_the_same_address() {
     let mut pair = Pair::idle(Cluster::unstarted(1), Cluster::unstarted(1)).await;
     pair.west.write("connections.toml", &(pair.east.connection() + &pair.west.connection()));

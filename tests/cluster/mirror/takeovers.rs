@@ -4,6 +4,7 @@
 
 mod promotions;
 mod races;
+mod recoveries;
 mod rejoins;
 mod switches;
 
