@@ -88,8 +88,8 @@ async fn write(writer: usize, mut clients: Vec<Client>, outcomes: Arc<Mutex<Outc
     }
 }
 
-async fn mirrored() -> Pair {
-    let pair = Pair::of(3).await;
+async fn mirrored(nodes: u64) -> Pair {
+    let pair = Pair::of(nodes).await;
     pair.east.run("table create receipts --hash --shards 2").ok();
     pair.east.run("table create counts --range --split 2").ok();
     pair.mirror();
@@ -126,7 +126,7 @@ async fn observe(pair: &Pair, load: &Load, cuts: &mut Vec<Cut>) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_cut_equals_the_primary_although_nodes_and_the_runner_are_killed() {
-    let mut pair = mirrored().await;
+    let mut pair = mirrored(3).await;
     let load = Load::start(&[&pair.east]);
     let mut cuts = Vec::new();
     observe(&pair, &load, &mut cuts).await;
@@ -163,8 +163,8 @@ async fn every_cut_equals_the_primary_although_nodes_and_the_runner_are_killed()
     }
 }
 
-async fn switch_under_load(times: u32) {
-    let Pair { east, west } = mirrored().await;
+async fn switch_under_load(nodes: u64, times: u32) {
+    let Pair { east, west } = mirrored(nodes).await;
     let load = Load::start(&[&east, &west]);
     load.progress().await;
     for _ in 0..times {
@@ -186,12 +186,12 @@ async fn switch_under_load(times: u32) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_switch_there_and_back_loses_no_write() {
-    switch_under_load(rounds(1)).await;
+    switch_under_load(1, rounds(1)).await;
 }
 
 mod long {
     #[tokio::test(flavor = "multi_thread")]
-    async fn twenty_switches_lose_no_write() {
-        super::switch_under_load(10).await;
+    async fn twenty_switches_between_clusters_of_three_nodes_lose_no_write() {
+        super::switch_under_load(3, 10).await;
     }
 }

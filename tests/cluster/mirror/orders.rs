@@ -85,6 +85,7 @@ async fn no_cut_or_backup_has_an_order_without_its_business_key_and_no_repeat_cr
     pair.east.run("rule apply limit.toml").ok();
     let orders = Orders::new(pair.east.client.clone());
     await_single_writes(&pair.east, &orders).await;
+    submit(&orders, "kept", "first").await;
     pair.mirror();
 
     let Pair { east, west } = &mut pair;
@@ -100,15 +101,15 @@ async fn no_cut_or_backup_has_an_order_without_its_business_key_and_no_repeat_cr
         backups.push(region.cluster.root().join(format!("backup-{round}")));
     }
     west.kill_runner();
-    let lost = submit(&orders, "lost", "first").await;
+    submit(&orders, "lost", "first").await;
     stop.cancel();
     let mut carts = submitter.await.expect("every submission succeeds");
-    carts.push(lost.found.order.business_key);
+    carts.extend(["kept", "lost"].map(str::to_owned));
     east.kill();
 
     let cut = Cut::promote(west);
     let kept = &checked_orders(west, "", None).await;
-    assert!(kept.contains_key("cart-0") && !kept.contains_key("lost"), "{kept:?}");
+    assert!(kept.contains_key("kept") && !kept.contains_key("lost"), "{kept:?}");
     let orders = &Orders::new(west.client.clone());
     let repeats = stream::iter(&carts).for_each_concurrent(REPEATS_AT_ONCE, |cart| async move {
         let (repeated, again) = (submit(orders, cart, "first").await.found, submit(orders, cart, "second").await);

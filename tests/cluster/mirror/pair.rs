@@ -163,15 +163,18 @@ impl Region {
     /// Starts the runner, and waits until the cluster lists its connections.
     pub async fn start_runner(&mut self) {
         assert!(self.runner.is_none(), "the runner of {} runs already", self.name);
+        let (links, key) = (self.client.table("trivet.links"), format!("{{runners}}/{}", self.name));
+        // The offer of a killed runner stays for a while.
+        let former = links.get(key.clone()).await.ok().and_then(|answer| answer.body);
         let log = std::fs::File::options().create(true).append(true).open(self.cluster.root().join("runner.log"));
         let log = log.expect("a log file");
         let mut command = self.command(&format!("link run --connections connections.toml --name {}", self.name));
         command.arg("--until-stdin-closes").stdin(Stdio::piped());
         let child = command.stdout(log.try_clone().expect("a second handle")).stderr(log).spawn();
         self.runner = Some(child.expect("trivet starts"));
-        let (links, key) = (self.client.table("trivet.links"), format!("{{runners}}/{}", self.name));
         eventually("the runner offers its connections", || async {
-            links.get(key.clone()).await.map_err(Some)?.body.ok_or(None::<trivet::types::Error>)
+            let offer = links.get(key.clone()).await.map_err(Some)?.body;
+            offer.filter(|offer| Some(offer) != former.as_ref()).ok_or(None::<trivet::types::Error>)
         })
         .await;
     }

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use rand::RngExt;
 use serde_json::Value;
 
 use super::state::{QUEUE_TABLE, State, Written};
@@ -29,7 +28,8 @@ impl Run {
         self.is_cut_off = true;
         self.steps(steps).await;
         self.is_cut_off = false;
-        if self.random.random_bool(0.5) {
+        // West is down while its peer is promoted. East keeps running, so the runners fence it.
+        if self.primary.name == "west" {
             self.primary.stop_runner();
             self.primary.kill();
         }
