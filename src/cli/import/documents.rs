@@ -24,6 +24,8 @@ pub struct Documents {
     document: Vec<u8>,
     /// The line on which the current array starts; `None` outside of an array.
     array: Option<u64>,
+    /// The first two tables that lines of changes have named.
+    tables: Vec<String>,
 }
 
 type Fields<'a> = BTreeMap<String, &'a RawValue>;
@@ -31,7 +33,16 @@ type Fields<'a> = BTreeMap<String, &'a RawValue>;
 impl Documents {
     /// Reads the documents of a text. `lines` contains the line number of the text's next byte.
     pub fn new(text: Text, lines: Lines) -> Documents {
-        Documents { text, lines, document: Vec::new(), array: None }
+        Documents { text, lines, document: Vec::new(), array: None, tables: Vec::new() }
+    }
+
+    /// Warnings about the documents so far.
+    pub fn notes(&self) -> Vec<String> {
+        let [first, second] = self.tables.as_slice() else { return Vec::new() };
+        vec![format!(
+            "the file has changes of several tables, such as {first:?} and {second:?}, and an import writes all of \
+             them to one table; to keep them apart, select the lines of each table"
+        )]
     }
 
     /// The next row; `None` at the end. Errors start with their line number. The boolean says whether more rows may
@@ -49,7 +60,7 @@ impl Documents {
         if !whole && serde_json::from_slice::<&RawValue>(&self.document).is_err_and(|error| error.is_eof()) {
             return Some((Err(format!("line {line}: the document is longer than {RECORD_BYTES_MAX} bytes")), false));
         }
-        Some((row(&self.document, shape, line), whole))
+        Some((row(&self.document, shape, line, &mut self.tables), whole))
     }
 
     /// Skips the text between documents and returns the line of the next document.
@@ -130,7 +141,7 @@ impl Documents {
     }
 }
 
-fn row(document: &[u8], shape: &Shape, line: u64) -> Result<Row, String> {
+fn row(document: &[u8], shape: &Shape, line: u64, tables: &mut Vec<String>) -> Result<Row, String> {
     let json = std::str::from_utf8(document).map_err(|_| format!("line {line}: not UTF-8"))?.trim_ascii_end();
     let fields: Fields<'_> = serde_json::from_str(json).map_err(|error| {
         format!(
@@ -140,7 +151,7 @@ fn row(document: &[u8], shape: &Shape, line: u64) -> Result<Row, String> {
         )
     })?;
     let row = match &shape.key {
-        None => exported(&fields, line),
+        None => exported(&fields, line, tables),
         Some(template) => template.key(|name| key_field(&fields, name)).map(|key| {
             let value = if json.contains(['\n', '\r']) { text::compact_json(json) } else { json.to_owned() };
             Row { line, key, value: value.into(), expires_ms: None }
@@ -187,17 +198,25 @@ fn describe_error(json: &str, error: &serde_json::Error) -> String {
     format!("{what} at column {}", error.column())
 }
 
-/// Reads the key, value and expiry time from a line of `trivet export`.
-fn exported(fields: &Fields<'_>, line: u64) -> Result<Row, String> {
+/// Reads the key, value and expiry time from a line of `trivet export`, or from a change as links and
+/// `mirror rejoin` write it.
+fn exported(fields: &Fields<'_>, line: u64, tables: &mut Vec<String>) -> Result<Row, String> {
     let quoted = |name: &str| fields.get(name).and_then(|value| serde_json::from_str::<String>(value.get()).ok());
+    let is_change = ["type", "table", "version", "expires_ms"].iter().all(|name| fields.contains_key(*name));
     let bytes = |name: &str| match (quoted(name), quoted(&format!("{name}_hex"))) {
         (Some(text), None) => Ok(Bytes::from(text)),
         (None, Some(digits)) => text::unhex(&digits),
+        _ if is_change => Err("this change is no put of text: use `trivet del` or `trivet put` for it".to_owned()),
         _ => Err(format!(
             "expected a line of `trivet export` with '{name}' or '{name}_hex'; for other documents, define the \
              keys with --key"
         )),
     };
-    let expires_ms = quoted("expires").map(|time| time::parse_time_ms(&time)).transpose()?;
+    let mut expires_ms = quoted("expires").map(|time| time::parse_time_ms(&time)).transpose()?;
+    if is_change {
+        expires_ms = expires_ms.or_else(|| fields.get("expires_ms")?.get().parse().ok());
+        let table = quoted("table").filter(|table| tables.len() < 2 && !tables.contains(table));
+        tables.extend(table);
+    }
     Ok(Row { line, key: bytes("key")?, value: bytes("value")?, expires_ms })
 }

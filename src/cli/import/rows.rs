@@ -130,7 +130,7 @@ impl Rows {
     pub fn notes(&self) -> Vec<String> {
         match &self.source {
             Source::Table(table) => table.notes(),
-            Source::Documents(_) => Vec::new(),
+            Source::Documents(documents) => documents.notes(),
         }
     }
 }

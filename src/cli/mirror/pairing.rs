@@ -3,13 +3,16 @@
 use std::time::Duration;
 
 use serde_json::json;
-use trivet_base::types::{MirrorReport, MirrorRole};
+use trivet_base::types::{MirrorReport, MirrorRole, MirrorState, no_mirror};
 
 use super::show;
-use super::watch::{Watch, has_stopped, refusal};
+use super::watch::{Watch, has_stopped, later_cut, peer_has_left, refusal};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::time;
+
+/// How long `drop --discard` looks for signs of the primary.
+const PROBE_MAX: Duration = Duration::from_secs(5);
 
 /// Makes this cluster, which must have no tables, the mirror of another one.
 ///
@@ -39,8 +42,8 @@ pub struct Drop {
     /// Delete all mirrored tables and views of this cluster, which must not be the primary
     #[arg(long)]
     discard: bool,
-    /// Also if both clusters may accept writes afterwards
-    #[arg(long, conflicts_with = "discard")]
+    /// Also if both clusters may accept writes afterwards or, with --discard, if this may be the only copy of some rows
+    #[arg(long)]
     force: bool,
     /// Confirm that no more writes are to be copied
     #[arg(long)]
@@ -50,8 +53,16 @@ pub struct Drop {
 /// Runs `mirror create`.
 pub async fn create(Create { connection, hold, timeout }: Create, global: &Global) -> Ended {
     let client = global.connect().await?;
+    let was_paired = client.admin().mirror().await?.is_some_and(|report| report.row.peer.is_some());
     client.admin().create_mirror(&connection, show::millis(hold)).await.map_err(refusal)?;
     let watch = Watch::new(client).await?;
+    if was_paired {
+        let mut advances = later_cut(&watch.first);
+        let copies = |it: &MirrorReport| it.state() == MirrorState::Copying && it.status.rows > watch.first.status.rows;
+        let works =
+            watch.while_running("reached the primary", watch.deadline(timeout), |it| copies(it) || advances(it));
+        works.await.map_err(|stop| stop.about("this cluster is a mirror already"))?;
+    }
     let has_answer = |report: &MirrorReport| report.row.peer.is_some() || has_stopped(report) || needs_approval(report);
     let report = match watch.until("reached the primary", watch.deadline(timeout), has_answer).await {
         Ok(report) if report.row.peer.is_some() => report,
@@ -86,18 +97,48 @@ async fn undo(watch: &Watch, stop: Stop) -> Ended<MirrorReport> {
     }
 }
 
+/// Fails if this cluster may have rows that no reachable cluster has.
+async fn require_other_copy(watch: &Watch) -> Ended<()> {
+    let MirrorReport { row, cut, .. } = &watch.first;
+    let (cause, command) = if row.superseded && !row.rejoining && !row.discarding {
+        ("the writes that the promotion has lost are not saved", "rejoin")
+    } else if cut.is_some() && !watch.follows_within(PROBE_MAX).await && !peer_has_left(&watch.read().await?) {
+        ("the mirror does not follow its primary", "promote")
+    } else {
+        return Ok(());
+    };
+    Err(Stop::error(format!(
+        "{cause}, so this may be the only copy of some rows: keep them with `trivet mirror {command}`, or add --force \
+         to delete them"
+    )))
+}
+
 /// Runs `mirror drop`.
 pub async fn drop(Drop { discard, force, yes }: Drop, global: &Global) -> Ended {
-    let watch = Watch::connect(global).await?;
+    let client = global.connect().await?;
+    if client.admin().mirror().await?.is_none() {
+        let message = "this cluster has no mirror and is none, so there is nothing to drop".into();
+        return Err(Stop { message, ..no_mirror().into() });
+    }
+    let watch = Watch::new(client).await?;
+    let (admin, row) = (watch.client.admin(), &watch.first.row);
     if discard {
         watch.require(&[MirrorRole::Mirror, MirrorRole::Promoting, MirrorRole::Fenced], "the mirror")?;
+    } else if row.role == MirrorRole::Mirror && row.peer.is_some() {
+        return Err(Stop::error(
+            "this cluster is a mirror: add --discard to delete its tables. To keep them, first drop the pair on the \
+             primary, because a promotion fences a primary that is still paired; then run `trivet mirror promote` and \
+             `trivet mirror drop --force` here",
+        ));
     }
     if !yes {
         let effect =
             if discard { "all mirrored tables of this cluster are deleted" } else { "no more writes are copied" };
         return Err(Stop::usage(format!("{effect}, and a new mirror must start empty; add --yes to confirm")));
     }
-    let (admin, row) = (watch.client.admin(), &watch.first.row);
+    if discard && !force {
+        require_other_copy(&watch).await?;
+    }
     let dropped = if discard { admin.discard_mirror(row).await } else { admin.drop_mirror(row, force).await };
     dropped.map_err(refusal)?;
     if global.json() {

@@ -1,19 +1,24 @@
 //! `trivet mirror fence` and `rejoin`, the commands for the old primary around a promotion.
 
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use serde_json::json;
-use trivet_base::types::{MirrorChange, MirrorRole, MirrorRow};
+use trivet_base::runtime::{sleep, timeout};
+use trivet_base::types::{LINKS_TABLE, MirrorChange, MirrorRole, MirrorRow};
 use trivet_client::Client;
 use trivet_link::Connections;
 use trivet_link::mirror::takeover::{self, Rejoined};
 
 use super::show;
 use super::takeover::undone;
-use super::watch::{Watch, refusal, wrong_cluster};
+use super::watch::{POLL_EVERY, Watch, refusal, without_peer, wrong_cluster};
 use crate::common::exit::{Ended, Stop};
 use crate::common::global::Global;
 use crate::common::text;
+
+/// How long a rejoin waits for the runner's next check of the peer.
+const CHECK_MAX: Duration = Duration::from_secs(2);
 
 /// Makes a primary refuse all writes, and reads of the present.
 ///
@@ -84,6 +89,9 @@ pub async fn rejoin(Rejoin { save, connections }: Rejoin, global: &Global) -> En
         Some(file) => Some(connect_peer(&file, row).await?),
         None => None,
     };
+    if peer.is_none() && row.superseded && !row.rejoining {
+        check_peer(&watch).await?;
+    }
     let Rejoined { term, already, saved, undone: rolled_back, has_cut, warnings } =
         takeover::rejoin(&watch.client, peer.as_ref(), &save).await.map_err(refusal)?;
     if already && saved.is_none() {
@@ -102,6 +110,29 @@ pub async fn rejoin(Rejoin { save, connections }: Rejoin, global: &Global) -> En
     let text = format!("{lines}{}this cluster is now the mirror, in term {term}{reads}", undone(&rolled_back));
     let fields = [("saved", totals), ("undone", json!(rolled_back)), ("warnings", warnings.into())];
     show::print(&watch.read().await?, &text, &fields, global)
+}
+
+/// Fails if the runner finds that the peer has left the pair. Warns if no runner can tell.
+async fn check_peer(watch: &Watch) -> Ended<()> {
+    let links = watch.client.table(LINKS_TABLE);
+    let version = || async { Some(links.get(watch.first.row.standby_key()).await.ok()?.body?.timestamp) };
+    let next_check = async {
+        let before = version().await;
+        while version().await == before {
+            sleep(POLL_EVERY).await;
+        }
+    };
+    let is_new = watch.first.standby.is_some() && timeout(CHECK_MAX, next_check).await.is_some();
+    let report = watch.read().await?;
+    if let Some(advice) = without_peer(&report) {
+        return Err(Stop::error(advice));
+    }
+    if !is_new || report.standby.is_none_or(|standby| standby.error.is_some()) {
+        eprintln!(
+            "trivet: no runner confirms that the new primary is still paired: run `trivet mirror wait` afterwards"
+        );
+    }
+    Ok(())
 }
 
 /// Connects to the peer. The row names no connection if this cluster has never had a runner.

@@ -5,7 +5,7 @@ use std::time::Duration;
 use serde_json::{Value, json};
 use trivet_base::types::{MirrorReport, MirrorRole, MirrorState, MirrorVerification, Timestamp};
 
-use super::watch::{Watch, next_step, no_runner};
+use super::watch::{Watch, follows, next_step, no_runner, without_peer};
 use crate::common::exit::{Ended, Exit};
 use crate::common::global::Global;
 use crate::common::{text, time};
@@ -37,9 +37,12 @@ pub async fn status(Args { check }: Args, global: &Global) -> Ended {
     Ok(if check && !follows(&report) { Exit::Unhealthy } else { Exit::Ok })
 }
 
-/// Whether the pair is in its normal state.
-pub fn follows(report: &MirrorReport) -> bool {
-    report.state() == MirrorState::Following && report.status.error.is_none() && next_step(&report.row).is_none()
+/// The state of the runner. It counts as following only while its rounds succeed.
+fn state(report: &MirrorReport) -> &'static str {
+    match report.state() {
+        MirrorState::Following | MirrorState::Copying if report.status.error.is_some() => "retrying",
+        state => state.as_str(),
+    }
 }
 
 fn lines(report: &MirrorReport) -> impl Iterator<Item = (&'static str, String)> {
@@ -54,18 +57,18 @@ fn lines(report: &MirrorReport) -> impl Iterator<Item = (&'static str, String)> 
         ("role", Some(format!("{}, term {}", row.role.as_str(), row.term))),
         ("writes", Some(if row.is_primary() { "accepted" } else { "refused" }.to_owned())),
         ("peer", Some(peer + &connection)),
-        ("state", has_mirror.then(|| report.state().as_str().to_owned())),
+        ("state", has_mirror.then(|| state(report).to_owned())),
         ("copying", (!status.copying.is_empty()).then(copied)),
         ("cut", cut_source(report).map(moment)),
         ("lag", report.lag().map(lag)),
         ("runner", Some(status.runner.clone()).filter(|name| !name.is_empty())),
         ("last verify", status.verification.as_ref().map(verification)),
         ("switch", row.switch_requested_ms.map(|ms| format!("requested at {}", time::show_time_ms(ms)))),
-        ("last switch", row.switch_error.clone()),
+        ("last switch", row.switch_error.as_ref().map(|why| format!("failed: {why}"))),
         ("error", if is_silent { Some(no_runner(row)) } else { status.error.clone() }),
         ("own runner", report.standby.as_ref().and_then(|standby| standby.error.clone())),
         ("warning", row.peer_may_write.then(|| TWO_PRIMARIES.to_owned())),
-        ("next step", next_step(row).map(str::to_owned)),
+        ("next step", without_peer(report).or(next_step(row)).map(str::to_owned)),
     ];
     lines.into_iter().filter_map(|(label, text)| Some((label, text?)))
 }
@@ -129,7 +132,7 @@ fn to_json(report: &MirrorReport) -> Value {
     json!({
         "role": row.role, "term": row.term, "accepts_writes": row.is_primary(),
         "cluster": report.cluster.to_string(), "peer": row.peer.map(|peer| peer.to_string()),
-        "connection": row.connection, "state": report.state(), "error": status.error,
+        "connection": row.connection, "state": state(report), "error": status.error,
         "runner": status.runner, "rows": status.rows, "copying": status.copying, "dropped": status.dropped,
         "lag_ms": report.lag().map(millis),
         "cut": cut_source(report).map(|source| cut(source, report.cut.as_ref().map(|it| it.local))),

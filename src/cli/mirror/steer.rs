@@ -6,7 +6,7 @@ use std::time::Duration;
 use trivet_base::types::{MirrorChange, MirrorReport, MirrorRole, TableId};
 
 use super::show;
-use super::watch::{Watch, later_cut, wrong_cluster};
+use super::watch::{Watch, has_stopped, later_cut, wrong_cluster};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::time;
@@ -58,8 +58,8 @@ pub async fn wait(Wait { timeout }: Wait, global: &Global) -> Ended {
 pub async fn resume(Resume { drop, wait }: Resume, global: &Global) -> Ended {
     let watch = Watch::connect(global).await?;
     watch.require(&[MirrorRole::Mirror], "the mirror")?;
-    let (deadline, number) = (watch.deadline(wait.timeout), watch.first.row.resumes + 1);
-    watch.change(MirrorChange::Resume { number, drops: dropped_tables(&watch, &drop).await? }).await?;
+    let (deadline, drops) = (watch.deadline(wait.timeout), dropped_tables(&watch, &drop).await?);
+    watch.change(MirrorChange::Resume { number: watch.read().await?.row.resumes + 1, drops }).await?;
     let report = watch.while_running("continued", deadline, later_cut(&watch.read().await?)).await?;
     show::print(&report, "the mirror follows its primary", &[], global)
 }
@@ -70,12 +70,25 @@ async fn dropped_tables(watch: &Watch, names: &[String]) -> Ended<BTreeSet<Table
     for name in names {
         let id = watch.client.admin().table(name).await?.table.id;
         let is_dropped = |it: &MirrorReport| it.status.dropped.contains(name) || watch.first.row.drops.contains(&id);
+        // While another drop stops the mirror, a request without drops only makes the runner look again.
+        let now = watch.read().await?;
+        let looks_again =
+            !is_dropped(&now) && now.status.error.as_ref().is_some_and(|why| why.contains("resume --drop"));
+        if looks_again {
+            watch.change(MirrorChange::Resume { number: now.row.resumes + 1, drops: BTreeSet::new() }).await?;
+        }
+        let has_looked = |it: &MirrorReport| looks_again && it.row.resumes > now.row.resumes && has_stopped(it);
         let mut follows = later_cut(&watch.first);
-        match watch.until("stopped", watch.deadline(NOTICE_MAX), |it| is_dropped(it) || follows(it)).await {
+        match watch
+            .until("stopped", watch.deadline(NOTICE_MAX), |it| is_dropped(it) || has_looked(it) || follows(it))
+            .await
+        {
             Ok(report) if is_dropped(&report) => ids.insert(id),
             Err(stop) if stop.exit != Exit::Unavailable => return Err(stop),
             _ => {
-                return Err(Stop::error(format!("the mirror has seen no drop of {name}: check `trivet mirror status`")));
+                return Err(Stop::error(format!(
+                    "the mirror has seen no drop of {name}: check `trivet mirror status`"
+                )));
             }
         };
     }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use serde_json::json;
 use trivet_base::runtime::timeout_at;
-use trivet_base::types::{MirrorReport, MirrorRole};
+use trivet_base::types::MirrorRole;
 use trivet_link::mirror::takeover::{self, Undone};
 
 use super::show::{self, TWO_PRIMARIES};
@@ -16,6 +16,10 @@ use crate::common::{text, time};
 
 /// How long the preview of a promotion looks for signs of the primary.
 const PROBE_MAX: Duration = Duration::from_secs(3);
+/// How long the preview of a switch waits for new cuts. The request for a real switch expires after this time.
+const CHECK_MAX: Duration = Duration::from_secs(10);
+/// The advice if a switch gets no answer.
+const IF_LOST: &str = "if the primary is lost, run `trivet mirror promote`";
 /// The operator's work after a takeover.
 const AFTERWARDS: &str = "send the clients here, and resume the links that `trivet link list` shows";
 
@@ -62,7 +66,14 @@ pub async fn switch(Switch { dry_run, cancel, timeout }: Switch, global: &Global
     let deadline = watch.deadline(timeout);
     let text = if dry_run {
         takeover::check_switch(&watch.first).map_err(refusal)?;
-        let report = watch.while_running("reached the primary", deadline, later_cut(&watch.first)).await?;
+        let deadline = deadline.min(watch.deadline(CHECK_MAX));
+        let report = match watch.while_running("reached the primary", deadline, later_cut(&watch.first)).await {
+            Err(Stop { exit: exit @ Exit::Unavailable, .. }) => {
+                let message = format!("the mirror gets no new cuts: check its runner and the primary; {IF_LOST}");
+                return Err(Stop { exit, message });
+            }
+            report => report?,
+        };
         format!(
             "the mirror follows with a lag of {}\n\
              a switch would pause the writes, copy the last ones, and make this cluster the primary\n\
@@ -71,7 +82,8 @@ pub async fn switch(Switch { dry_run, cancel, timeout }: Switch, global: &Global
         )
     } else {
         let Some(switched) = timeout_at(deadline, takeover::switch(&watch.client)).await else {
-            let message = "the switch has not ended yet, and may still happen: check `trivet mirror status`".into();
+            let message =
+                format!("the switch has not ended yet, and may still happen: check `trivet mirror status`; {IF_LOST}");
             return Err(Stop { exit: Exit::Unavailable, message });
         };
         let switched = switched.map_err(refusal)?;
@@ -116,7 +128,9 @@ pub async fn promote(Promote { accept_loss, dry_run }: Promote, global: &Global)
             Err(Stop::usage("nothing was changed; add --accept-loss to confirm"))
         };
     }
-    eprintln!("trivet: after a promotion, {TWO_PRIMARIES}");
+    if watch.first.cut.is_some() || row.peer_may_write {
+        eprintln!("trivet: after a promotion, {TWO_PRIMARIES}");
+    }
     let promoted = takeover::promote(&watch.client, &watch.clock).await.map_err(refusal)?;
     for warning in &promoted.warnings {
         eprintln!("trivet: {warning}");
@@ -133,11 +147,7 @@ pub async fn promote(Promote { accept_loss, dry_run }: Promote, global: &Global)
 }
 
 async fn preview(watch: &Watch, global: &Global) -> Ended {
-    // The status still says "following" just after the loss of the primary. Only new cuts prove that it answers.
-    let mut advances = later_cut(&watch.first);
-    let is_decided = |report: &MirrorReport| !show::follows(report) || advances(report);
-    let probed = watch.until("reached the primary", watch.deadline(PROBE_MAX), is_decided).await;
-    let (answers, report) = (probed.is_ok_and(|report| show::follows(&report)), watch.read().await?);
+    let (answers, report) = (watch.follows_within(PROBE_MAX).await, watch.read().await?);
     let Some(cut) = &report.cut else {
         return Err(Stop::error(
             "the mirror has no cut yet, so its tables are incomplete: wait with `trivet mirror wait`",

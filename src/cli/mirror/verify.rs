@@ -18,7 +18,8 @@ use crate::common::{text, time};
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:\n  trivet mirror verify\n  trivet mirror verify --repair")]
 pub struct Args {
-    /// Correct the mirror, and compare again; the exit code is that of the second comparison
+    /// Make the mirror equal to the primary, which deletes its extra rows, and compare again; the exit code is that of
+    /// the second comparison
     #[arg(long)]
     repair: bool,
     /// How long to wait for the result
@@ -46,8 +47,12 @@ pub async fn run(Args { repair, timeout }: Args, global: &Global) -> Ended {
     if found.differences == 0 {
         return Ok(Exit::Ok);
     }
-    let step =
-        if repair { "run `trivet shard checksum` on both clusters" } else { "run `trivet mirror verify --repair`" };
+    let step = if repair {
+        "run `trivet shard checksum` on both clusters"
+    } else {
+        "`trivet mirror verify --repair` deletes the rows that only the mirror has, and overwrites those that differ; \
+         export them first if you need them"
+    };
     let message = format!("the mirror has {}: {step}", text::count(found.differences, "difference"));
     Err(Stop { exit: Exit::Mismatch, message })
 }

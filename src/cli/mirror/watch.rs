@@ -3,14 +3,16 @@
 use std::time::Duration;
 
 use trivet_base::runtime::{Clock, Instant, sleep};
-use trivet_base::types::{Error, MirrorChange, MirrorReport, MirrorRole, MirrorRow, MirrorState, Reason, no_mirror};
+use trivet_base::types::{
+    Error, MirrorChange, MirrorReport, MirrorRole, MirrorRow, MirrorState, MirrorStatus, Reason, no_mirror,
+};
 use trivet_client::Client;
 
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 
 /// How often a waiting command reads the report.
-const POLL_EVERY: Duration = Duration::from_millis(50);
+pub const POLL_EVERY: Duration = Duration::from_millis(50);
 /// A waiting command says why it waits after this time, and then at most this often.
 const EXPLAIN_EVERY: Duration = Duration::from_secs(5);
 /// A runner reports every second. After this many milliseconds without a status, it has probably ended.
@@ -60,6 +62,13 @@ impl Watch {
     /// The end of a timeout that begins now.
     pub fn deadline(&self, timeout: Duration) -> Instant {
         self.clock.now() + timeout.min(TIMEOUT_MAX)
+    }
+
+    /// Whether the mirror follows its primary. Only new cuts prove that, because the status notices an outage late.
+    pub async fn follows_within(&self, timeout: Duration) -> bool {
+        let mut advances = later_cut(&self.first);
+        let is_decided = |report: &MirrorReport| !follows(report) || advances(report);
+        self.until("reached the primary", self.deadline(timeout), is_decided).await.is_ok_and(|it| follows(&it))
     }
 
     /// Like [`Watch::until`], but fails if the mirror stops first.
@@ -129,9 +138,30 @@ pub fn later_cut(than: &MirrorReport) -> impl FnMut(&MirrorReport) -> bool + use
     }
 }
 
+/// Whether the pair is in its normal state.
+pub fn follows(report: &MirrorReport) -> bool {
+    report.state() == MirrorState::Following && report.status.error.is_none() && next_step(&report.row).is_none()
+}
+
 /// Whether the mirror does nothing until an operator acts.
 pub fn has_stopped(report: &MirrorReport) -> bool {
     report.state() == MirrorState::Stopped && report.status.resumes >= report.row.resumes
+}
+
+/// Whether this cluster's runner reaches the peer, and finds that it has dropped the pair. A status has only the text.
+pub fn peer_has_left(report: &MirrorReport) -> bool {
+    let says = |status: &MirrorStatus, words| status.error.as_ref().is_some_and(|error| error.contains(words));
+    (has_stopped(report) && says(&report.status, "has dropped this mirror"))
+        || report.standby.as_ref().is_some_and(|standby| says(standby, "is not paired with this one"))
+}
+
+/// The advice for a fenced cluster that has no peer to rejoin.
+pub fn without_peer(report: &MirrorReport) -> Option<&'static str> {
+    let row = &report.row;
+    (row.role == MirrorRole::Fenced && !row.rejoining && !row.discarding && peer_has_left(report)).then_some(
+        "the other cluster has left the pair: keep the tables with `trivet mirror drop --force`, or add --discard to \
+         delete them",
+    )
 }
 
 /// The advice for a pair on which the mirror's runner does not report.

@@ -86,6 +86,9 @@ pub struct Drop {
     /// Show what would be dropped; drop nothing
     #[arg(long)]
     dry_run: bool,
+    /// Accepted as in `table drop`; a view needs no confirmation
+    #[arg(long = "yes")]
+    _yes: bool,
 }
 
 /// Runs a `view` subcommand.

@@ -27,6 +27,7 @@ pub mod takeover;
 mod transfer;
 mod verify;
 mod views;
+mod witness;
 mod writer;
 
 pub(crate) use self::duty::Duty;

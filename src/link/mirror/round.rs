@@ -9,6 +9,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use futures::future::try_join;
 use futures::{StreamExt, TryStreamExt, stream};
@@ -25,6 +26,7 @@ use super::status::Reporter;
 use super::store::{Progress, Store};
 use super::tables;
 use super::transfer::{TABLES_MAX, Target, Transfer};
+use super::witness;
 use super::writer::Writer;
 use crate::context::Failure;
 
@@ -32,6 +34,8 @@ use crate::context::Failure;
 const RESTARTS_MAX: usize = 5;
 /// Maximum number of dropped tables that the status names.
 const DROPPED_MAX: usize = 100;
+/// The primary may have restarted during a transfer that took this long, so its witness is checked again.
+const SLOW_TRANSFER: Duration = Duration::from_secs(1);
 
 /// Follows the primary for one role of the mirror.
 pub struct Follower<'a> {
@@ -91,7 +95,7 @@ impl Follower<'_> {
         check_primary(&self.row, self.theirs.row.as_ref())?;
         let mut session = match self.session.take() {
             Some(session) => session,
-            None => self.open().await?,
+            None => self.open(primary).await?,
         };
         if !self.refresh().await? {
             return Err(Failure::Restart("the role of this cluster has changed".into()));
@@ -122,10 +126,20 @@ impl Follower<'_> {
         Ok(())
     }
 
-    async fn open(&self) -> Result<Session, Failure> {
+    /// Claims and reads the stored state. Begins a comparison of all tables if a cluster has gone back in time.
+    async fn open(&self, primary: &Client) -> Result<Session, Failure> {
         let store = Arc::new(Store::claim(self.local, &self.row, self.lease).await?);
         *self.reporter.store.lock() = store.clone();
-        let (cut, progress) = store.load().await?;
+        let (cut, mut progress) = store.load().await?;
+        let found = witness::current(primary, &self.row).await.map_err(obstacle)?;
+        if found < progress.witness {
+            progress.copies.clear();
+            (progress.witness, progress.is_sweeping) = (found, true);
+            progress.stopped_at = cut.is_some().then_some(self.row.resumes);
+            store.save(&progress, None).await?;
+        } else if progress.witness == 0 && cut.is_some() {
+            progress.is_sweeping |= witness::lacks_own_writes(self.local, primary, &self.row).await?;
+        }
         Ok(Session { store, cut, progress, writers: BTreeMap::new(), aligned: None })
     }
 
@@ -147,8 +161,9 @@ impl Follower<'_> {
         let names: Vec<String> = dropped.iter().take(DROPPED_MAX).map(|table| table.name.clone()).collect();
         self.reporter.status.lock().dropped.clone_from(&names);
         if progress.stopped_at == Some(self.row.resumes) {
-            let text = "the primary was recovered from a lost quorum, and may lack writes that the mirror has: on the \
-                        mirror, run `trivet mirror promote` to keep them, or `trivet mirror resume` to give them up";
+            let text = "the primary was recovered from a lost quorum or started from old copies of its disks, and may \
+                        lack writes that the mirror has: on the mirror, run `trivet mirror promote` to keep them, or \
+                        `trivet mirror resume` to give them up";
             return Err(Failure::Stop(text.into()));
         }
         if !names.is_empty() {
@@ -212,9 +227,18 @@ impl Follower<'_> {
         }
         let mut targets: Vec<Target> = stream::iter(claims).buffer_unordered(TABLES_MAX).try_collect().await?;
         let (cut, clock) = (cut.as_ref().filter(|_| !progress.is_sweeping), self.clock);
-        let progress = Mutex::new((progress, clock.now()));
+        let (known, began) = (progress.witness, clock.now());
+        let progress = Mutex::new((progress, began));
         let transfer = Transfer { local, clock, reporter: self.reporter, store, cut, progress };
-        transfer.run(&mut targets).await.map_err(obstacle)?;
+        let raise = async {
+            let raised = witness::raise(primary, &self.row, known).await?;
+            transfer.progress.lock().0.witness = raised;
+            Ok(raised)
+        };
+        let (raised, ()) = try_join(Box::pin(raise), transfer.run(&mut targets)).await.map_err(obstacle)?;
+        if clock.now() > began + SLOW_TRANSFER {
+            witness::check(primary, &self.row, raised).await?;
+        }
         let sources = targets.iter().map(|target| (target.table.id, target.source.table.id)).collect();
         *writers = targets.into_iter().map(|target| (target.table.id, target.writer)).collect();
         Ok(sources)

@@ -18,7 +18,8 @@ use trivet_client::Client;
 use super::compare::Span;
 use crate::progress::{Claim, OWNER, set, to_json};
 
-const PROGRESS: &str = "progress";
+/// The name of the row with the [`Progress`].
+pub const PROGRESS: &str = "progress";
 
 /// What the next runner must know besides the cut.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -36,7 +37,9 @@ pub struct Progress {
     pub source_recovered_ms: u64,
     /// The recoveries of the mirror up to this time are handled.
     pub local_recovered_ms: u64,
-    /// After a recovery of the primary, the mirror stays stopped while its row counts this many resumes.
+    /// The newest value of the witness that the primary has acknowledged.
+    pub witness: i64,
+    /// After the primary has lost writes, the mirror stays stopped while its row counts this many resumes.
     pub stopped_at: Option<u64>,
 }
 

@@ -99,7 +99,8 @@ impl Claim {
     }
 }
 
-async fn read<T: DeserializeOwned>(table: &Table, key: Bytes) -> Result<Option<(T, Timestamp)>> {
+/// Reads a row of JSON with its version.
+pub async fn read<T: DeserializeOwned>(table: &Table, key: Bytes) -> Result<Option<(T, Timestamp)>> {
     let Some(row) = table.get(key.clone()).await?.body else { return Ok(None) };
     let value = serde_json::from_slice(&row.value).map_err(|_| {
         let key = String::from_utf8_lossy(&key);

@@ -12,9 +12,9 @@ use std::time::Duration;
 use trivet_base::runtime::Instant;
 use trivet_base::types::{LinkRequests, LinkState, LinkStatus, OnBadRow, RetainedLog, Timestamp, Verification};
 
-pub use self::claim::{Claim, OWNER, set, to_json};
+pub use self::claim::{Claim, OWNER, read, set, to_json};
 pub use self::saver::Saver;
-pub use self::table::put_row;
+pub use self::table::{create_table, put_row};
 use crate::letters::{DeadLetter, LETTERS_MAX, Letters};
 use crate::position::{Phase, Position};
 use crate::reader::Chunk;

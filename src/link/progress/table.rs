@@ -25,6 +25,11 @@ pub async fn put_row(client: &Client, key: Bytes, value: Bytes, ttl: Option<Dura
         Err(error) if error.reason == Reason::UnknownTable => {}
         result => return result,
     }
-    client.admin().create_table(NewTable { history_ms: HISTORY_MS, ..NewTable::hash(LINKS_TABLE, 1) }).await?;
+    create_table(client).await?;
     put().await
+}
+
+/// Creates the table of links.
+pub async fn create_table(client: &Client) -> Result<()> {
+    client.admin().create_table(NewTable { history_ms: HISTORY_MS, ..NewTable::hash(LINKS_TABLE, 1) }).await.map(drop)
 }

@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use serde_json::json;
-use trivet::types::{FedRange, Feed};
+use trivet::types::{FedRange, Feed, MirrorChange};
 
 use super::pair::{Pair, Region};
-use crate::harness::eventually;
+use crate::harness::{Cluster, eventually};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_refused_mirror_leaves_no_trace_and_a_drop_needs_a_choice() {
@@ -14,9 +14,10 @@ async fn a_refused_mirror_leaves_no_trace_and_a_drop_needs_a_choice() {
     let Pair { east, west } = &pair;
     west.write("connections.toml", &(east.connection() + &west.connection()));
     east.cluster.create_hash_table("t", 1).await;
-    for command in ["status", "wait", "verify", "resume", "switch", "promote", "fence", "rejoin --save f", "drop"] {
+    for command in ["status", "wait", "verify", "resume", "switch", "promote", "fence", "rejoin --save f"] {
         west.fails(&format!("mirror {command}"), 3, "trivet mirror create");
     }
+    west.fails("mirror drop --yes", 3, "nothing to drop");
     east.fails("mirror create west", 1, "must be empty");
     prints(west, "mirror create west", 1, "no mirror was created").await;
     for region in [east, west] {
@@ -28,7 +29,9 @@ async fn a_refused_mirror_leaves_no_trace_and_a_drop_needs_a_choice() {
     east.fails("mirror drop", 2, "--yes");
     east.fails("mirror drop --discard --yes", 1, "--endpoints of the mirror");
     west.fails("mirror drop --yes", 1, "--discard");
+    west.fails("mirror drop --yes", 1, "first drop the pair on the primary");
     east.run("mirror drop --yes").ok();
+    west.fails("mirror create east", 1, "the primary has dropped this mirror");
     for command in ["wait", "resume", "verify", "switch --dry-run"] {
         prints(west, &format!("mirror {command}"), 1, "the primary has dropped this mirror").await;
     }
@@ -43,7 +46,9 @@ async fn a_refused_mirror_leaves_no_trace_and_a_drop_needs_a_choice() {
     west.fails("mirror status", 3, "has no mirror");
     west.client.admin().create_mirror("east", 0).await.expect("a mirror without a cut");
     for command in ["promote", "promote --accept-loss"] {
-        west.fails(&format!("mirror {command}"), 1, "no cut yet");
+        let refused = west.run(&format!("mirror {command}"));
+        assert!(refused.code == 1 && refused.err.contains("no cut yet"), "{refused:?}");
+        assert!(!refused.err.contains("both clusters"), "{refused:?}");
     }
     east.thaw();
 }
@@ -112,7 +117,7 @@ async fn verify_finds_and_repairs_exactly_the_damaged_rows_while_writes_continue
         }
     });
     let compared = west.run("mirror verify -o json");
-    assert!(compared.code == 6 && compared.err.contains("--repair"), "{compared:?}");
+    assert!(compared.code == 6 && compared.err.contains("--repair` deletes the rows"), "{compared:?}");
     let examples = compared.json_whatever()["verification"]["examples"].take();
     let mut examples: Vec<String> = serde_json::from_value(examples).expect("texts");
     examples.sort();
@@ -125,6 +130,61 @@ async fn verify_finds_and_repairs_exactly_the_damaged_rows_while_writes_continue
     load.abort();
     assert!(load.await.is_err_and(|error| error.is_cancelled()), "no write has failed");
     assert_eq!(west.rows("t").await, east.rows("t").await);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_rejoin_is_refused_after_the_new_primary_has_left_the_pair() {
+    let Pair { east, west } = Pair::mirrored(1).await;
+    east.run("table create u --hash --shards 1").ok();
+    west.catch_up();
+    east.run("table drop u --yes").ok();
+    west.fails("mirror wait", 1, "has dropped u");
+    west.fails("mirror resume --drop t", 1, "no drop of t");
+    east.run("put t a lost").ok();
+    west.run("mirror promote --accept-loss").ok();
+    east.shows("the old primary is fenced", |status| status["superseded"] == true).await;
+    east.fails("mirror drop --discard --yes", 1, "only copy");
+    west.run("mirror drop --force --yes").ok();
+    prints(&east, "mirror status", 0, "has left the pair").await;
+    east.fails("mirror rejoin --save lost", 1, "has left the pair");
+    east.run("mirror drop --force --yes").ok();
+    assert_eq!(east.rows("t").await["a"], "lost");
+    assert_eq!(east.run("view drop absent --yes").code, 3);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_status_shows_failing_rounds_and_dates_a_failed_switch() {
+    let Pair { east, mut west } = Pair::mirrored(1).await;
+    east.run("mirror fence --yes").ok();
+    west.stop_runner();
+    let admin = west.client.admin();
+    let row = admin.mirror().await.expect("a report").expect("a mirror").row;
+    eventually("the status shows the failure", || async {
+        let status = json!({"state": "following", "error": "no answer"}).to_string();
+        west.client.table("trivet.links").put(row.status_key(), status).await.expect("written");
+        let status = west.status();
+        if status["state"] == "retrying" { Ok(()) } else { Err(status) }
+    })
+    .await;
+    admin.change_mirror(&row, MirrorChange::RequestSwitch(1)).await.expect("requested");
+    west.start_runner().await;
+    prints(&west, "mirror status", 0, "(requested at 2").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_import_of_lost_writes_keeps_their_expiry_and_names_mixed_tables() {
+    let east = Region::new("east", Cluster::unstarted(1)).await;
+    east.cluster.create_hash_table("t", 1).await;
+    let later_ms = east.client.snapshot(&[]).await.expect("a snapshot").millis() + 3_600_000;
+    let line = |table, key, ms: u64| {
+        json!({"type": "put", "table": table, "version": "1", "key": key, "value": "v", "expires_ms": ms}).to_string()
+    };
+    east.write("lost.jsonl", &[line("t", "live", later_ms), line("u", "expired", 1)].join("\n"));
+    let imported = east.run("import t lost.jsonl -o json");
+    assert!(imported.err.contains("several tables"), "{imported:?}");
+    assert_eq!(imported.json()["expired"], 1);
+    let row = east.client.table("t").get("live").await.expect("read").body.expect("a row");
+    assert!(row.expires_ms.is_some_and(|ms| ms.abs_diff(later_ms) < 60_000), "{row:?}");
 }
 
 /// Writes wrong rows to the only shard of `t`, as a faulty runner would.

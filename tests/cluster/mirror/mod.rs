@@ -7,6 +7,7 @@ mod following;
 mod load;
 mod model;
 mod monitoring;
+mod old_disks;
 mod orders;
 pub mod pair;
 mod reads;

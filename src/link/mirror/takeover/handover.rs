@@ -14,6 +14,7 @@
 
 use std::time::Duration;
 
+use chrono::DateTime;
 use trivet_base::runtime::{Clock, SEEN_AHEAD_MAX_MS, sleep, timeout};
 use trivet_base::types::{MirrorChange, MirrorReport, MirrorRole, MirrorRow, Result};
 use trivet_client::Client;
@@ -73,6 +74,13 @@ pub async fn advance_switch(
 /// The age of a mirror's open request.
 pub fn request_age(report: &MirrorReport) -> Option<Duration> {
     report.row.switch_requested_ms.map(|requested_ms| Duration::from_millis(report.now_ms.abs_diff(requested_ms)))
+}
+
+/// The change that ends the request of this row. The cause stays in the status, so it gets a time.
+pub fn end_switch(row: &MirrorRow, why: &str) -> MirrorChange {
+    let time = row.switch_requested_ms.and_then(|ms| DateTime::from_timestamp_millis(ms.try_into().ok()?));
+    let time = time.map(|time| format!(" (requested at {time:?})")).unwrap_or_default();
+    MirrorChange::EndSwitch { number: row.switches, error: format!("{why}{time}") }
 }
 
 /// Whether a switch lacks only its last step.
@@ -188,7 +196,7 @@ impl Switch<'_> {
             error = CANCELLED.to_owned();
         }
         tracing::warn!("the switch did not happen: {error}");
-        self.local.admin().change_mirror(self.ours, MirrorChange::EndSwitch { number, error }).await.map(drop)
+        self.local.admin().change_mirror(self.ours, end_switch(self.ours, &error)).await.map(drop)
     }
 }
 

@@ -7,7 +7,7 @@ use trivet_base::runtime::{sleep, timeout};
 use trivet_base::types::{Error, MirrorChange, MirrorReport, MirrorRole, MirrorState, Reason, Result};
 use trivet_client::Client;
 
-use super::handover::{END_MAX, request_age};
+use super::handover::{END_MAX, end_switch, request_age};
 use super::steps::{read_report, read_row, refused, role_changed};
 
 /// A mirror with a greater lag refuses the request.
@@ -32,7 +32,11 @@ pub fn check_switch(report: &MirrorReport) -> Result<()> {
     let cause = report.status.error.as_ref().map(|error| format!(" ({error})")).unwrap_or_default();
     Err(refused(match (report.state(), report.cut.as_ref().and(report.lag())) {
         _ if role != MirrorRole::Mirror => format!("this cluster is {}: request a switch on a mirror", role.in_words()),
-        (MirrorState::NotRunning, _) => "the mirror has no runner: start `trivet link run`".to_owned(),
+        (MirrorState::NotRunning, _) => {
+            "the mirror has no runner: start `trivet link run`; if the primary is lost, run `trivet \
+             mirror promote`"
+                .to_owned()
+        }
         (MirrorState::Stopped, _) => format!("the mirror has stopped{cause}: correct that before a switch"),
         (_, None) => "the mirror has no cut yet: wait with `trivet mirror wait`".to_owned(),
         (_, Some(lag)) if lag > LAG_MAX => format!(
@@ -75,7 +79,8 @@ pub async fn switch(local: &Client) -> Result<Switched> {
         };
         if age > END_MAX {
             let text = "no runner has completed the switch in time: check `trivet mirror status` on both clusters; if \
-                        the primary is still handing over, run `trivet mirror switch --cancel` there";
+                        the primary is still handing over, run `trivet mirror switch --cancel` there; if it is lost, \
+                        run `trivet mirror promote` here";
             withdraw(local, &report, text).await?;
             return Err(Error::new(Reason::DeadlineExceeded, text));
         }
@@ -119,6 +124,6 @@ async fn withdraw(local: &Client, MirrorReport { row, .. }: &MirrorReport, why: 
     if row.switch_requested_ms.is_none() {
         return Ok(false);
     }
-    let end = MirrorChange::EndSwitch { number: row.switches, error: why.to_owned() };
+    let end = end_switch(row, why);
     local.admin().change_mirror(row, end).await.map(|_| true)
 }

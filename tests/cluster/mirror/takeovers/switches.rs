@@ -46,7 +46,8 @@ async fn a_cancellation_on_either_cluster_gives_the_writes_back() {
     east.client.admin().change_mirror(&handing_over, late).await.expect_err("a frozen runner cannot decide");
     west.start_runner().await;
     let ended = wait_for_row(&west, "the request ends", |row| row.switch_requested_ms.is_none()).await;
-    assert_eq!(ended.switch_error.as_deref(), Some("it was cancelled on the primary"));
+    let error = ended.switch_error.as_deref().expect("a cause");
+    assert_eq!(error.split(" (requested at ").next(), Some("it was cancelled on the primary"));
 
     west.stop_runner();
     let number = hand_over(&east, &west).await.switches;
