@@ -109,15 +109,17 @@ pub(super) struct Facts<'a> {
     pub writes: BTreeMap<u64, Write<'a>>,
     pub observations: Vec<Observation<'a>>,
     pub terms: Vec<Term<'a>>,
-    /// The index of the rejoin, and the rows that it has saved.
-    pub rejoin: Option<(usize, Saved)>,
+    /// The rejoin, with any outcome.
+    pub rejoin: Option<&'a Operation>,
+    /// The index of a completed rejoin, and the rows that it has saved.
+    pub saved: Option<(usize, Saved)>,
 }
 
 impl<'a> Facts<'a> {
     /// Reads a history. Fails if an operation is malformed, or if the primary is unknown at some time.
     pub fn of(history: &'a History) -> Result<Facts<'a>> {
         let terms = terms(history)?;
-        let (mut writes, mut observations, mut rejoin) = (BTreeMap::new(), Vec::new(), None);
+        let (mut writes, mut observations, mut saved) = (BTreeMap::new(), Vec::new(), None);
         for (place, operation) in history.operations.iter().enumerate() {
             let mut observe =
                 |scope, contents, source| observations.push(Observation { place, operation, scope, contents, source });
@@ -139,11 +141,12 @@ impl<'a> Facts<'a> {
                     let (contents, source) = parse(&operation.output)?;
                     observe(0..u64::MAX, contents, Some(source));
                 }
-                "rejoin" => rejoin = Some((place, parse(&operation.output)?)),
+                "rejoin" => saved = Some((place, parse(&operation.output)?)),
                 _ => {}
             }
         }
-        Ok(Facts { history, writes, observations, terms, rejoin })
+        let rejoin = history.all("rejoin").next().map(|(_, rejoin)| rejoin);
+        Ok(Facts { history, writes, observations, terms, rejoin, saved })
     }
 
     /// The acknowledged writes whose elements an answer could show, but lacks.
@@ -155,17 +158,12 @@ impl<'a> Facts<'a> {
 
     /// Whether the file of the rejoin has this element.
     pub fn is_saved(&self, element: u64) -> bool {
-        self.rejoin.as_ref().is_some_and(|(_, saved)| saved.elements.contains(&element))
-    }
-
-    /// The operation with this name that has changed the roles. A history has at most one.
-    pub fn step(&self, f: &'a str) -> Option<&'a Operation> {
-        self.history.all(f).next().map(|(_, operation)| operation)
+        self.saved.as_ref().is_some_and(|(_, saved)| saved.elements.contains(&element))
     }
 
     /// Whether the rejoin may have rolled back the region of this operation before the operation ended.
     pub fn may_follow_rejoin(&self, operation: &Operation) -> bool {
-        self.step("rejoin").is_some_and(|rejoin| rejoin.key == operation.key && rejoin.start <= end(operation))
+        self.rejoin.is_some_and(|rejoin| rejoin.key == operation.key && rejoin.start <= end(operation))
     }
 
     /// A finding about the region of the last of these operations.

@@ -19,7 +19,7 @@ pub(super) fn check(facts: &Facts<'_>) -> Vec<Finding> {
             findings.extend(lost(facts, seen));
         }
     }
-    if let Some((place, saved)) = &facts.rejoin {
+    if let Some((place, saved)) = &facts.saved {
         for write in facts.writes.values() {
             findings.extend(wrongly_saved(write, saved).map(|what| facts.finding(what.into(), &[write.place, *place])));
         }
@@ -60,7 +60,7 @@ fn not_rolled_back(facts: &Facts<'_>, seen: &Observation<'_>) -> Option<Finding>
     let shown = seen.contents.elements.iter().filter_map(|element| facts.writes.get(element));
     let write = shown.filter(|write| write.is_lost || facts.is_saved(write.change.element)).find(|write| {
         write.operation.key != seen.operation.key
-            || facts.step("rejoin").is_some_and(|rejoin| end(rejoin) < seen.operation.start)
+            || facts.rejoin.is_some_and(|rejoin| end(rejoin) < seen.operation.start)
     })?;
     let what = "an answer shows a write that the promotion has given up";
     Some(facts.finding(what.into(), &[write.place, seen.place]))

@@ -77,8 +77,7 @@ impl Script<'_> {
                     self.strikes.note("pause-runner", Ok(struck), self.clock);
                 }
             }
-            west.mirror(&["wait"]).await?;
-            self.answers(west, "cut", Kind::Ok, 1).await?;
+            tokio::try_join!(west.mirror(&["wait"]), self.answers(west, "cut", Kind::Ok, 1))?;
         }
         tokio::time::sleep_until(until).await;
         Ok(())
