@@ -236,9 +236,18 @@ fn a_repeated_request_counts_once() {
 
 #[test]
 fn cuts_changes_and_keys_have_a_fixed_format() {
-    let json = r#"{"yield":{"source":5,"local":7,"requested_ms":1,"tables":{"9":2}}}"#;
-    assert_eq!(serde_json::to_string(&Yield(cut())).expect("JSON"), json);
-    assert_eq!(serde_json::from_str::<MirrorChange>(json).expect("a change"), Yield(cut()));
+    let json = concat!(
+        r#"{"yield":{"source":5,"local":7,"requested_ms":1,"tables":{"9":2},"#,
+        r#""schema":{"names":{"9":"t"},"settings":{"t":[60000,null]},"views":{"v":"{}"}}}}"#
+    );
+    let schema = CutSchema {
+        names: [(TableId(9), "t".to_owned())].into(),
+        settings: [("t".to_owned(), (60_000, None))].into(),
+        views: [("v".to_owned(), "{}".to_owned())].into(),
+    };
+    let change = Yield(MirrorCut { schema, ..cut() });
+    assert_eq!(serde_json::to_string(&change).expect("JSON"), json);
+    assert_eq!(serde_json::from_str::<MirrorChange>(json).expect("a change"), change);
     assert_eq!(MirrorRow { pair: u64::MAX, term: 17, ..MirrorRow::default() }.cut_key(), "{0000000000000010}/cut");
     let names = ["t", "queue.mail", IDEMPOTENCY_TABLE, "trivet.links", "system"];
     assert_eq!(names.map(is_mirrored), [true, true, true, false, false]);
