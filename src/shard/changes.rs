@@ -35,6 +35,7 @@ use trivet_storage::mvcc::Version;
 use super::age::Proof;
 use super::changes_page::{FollowRequest, ShardChanges};
 use super::handle::{Served, Shard};
+use super::metrics;
 use super::scratch::is_settled;
 use super::searches::{Search, Subject};
 use super::state::State;
@@ -127,10 +128,10 @@ impl Shard {
         }
     }
 
-    /// Keeps the recent changes in memory for a consumer that returns only after it has read all other shards. Without
-    /// this, each round with long searches would cause the same searches in the next round.
-    pub fn hold_recent_changes(&self) {
-        self.shared.tail.lock().hold(self.clock.now());
+    /// Keeps the recent changes after this version in memory, for a consumer that may not ask for a long time.
+    pub fn hold_recent_changes(&self, after: Timestamp) {
+        let mut tail = self.shared.tail.lock();
+        tail.hold(after, self.state().last_timestamp, self.clock.now());
     }
 
     /// A proof that a page may state, and the position that it needs for this. While keys of the range are locked, the
@@ -218,6 +219,7 @@ impl Shard {
                 "the position belongs to a read of the whole state, not to a search for changes; this is a fault in Trivet: report it",
             ));
         };
+        ::metrics::counter!(metrics::CHANGE_SEARCHES).increment(1);
         let positions = [began.clone(), request.position.clone()];
         Ok(self.searches.start(subject, positions, self.clock.now(), move || {
             let horizon = shared.state.load().trimmable().expired_at();

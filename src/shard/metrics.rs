@@ -14,6 +14,10 @@ pub const GATE_READS: &str = "trivet_shard_gate_reads";
 pub const PROOFS_ASKED: &str = "trivet_shard_proofs_asked_total";
 /// Keys read on a thread that may wait for the disk.
 pub const READS_FROM_DISK: &str = "trivet_shard_reads_from_disk_total";
+/// Memory of the recent changes of all replicas.
+pub const RECENT_CHANGES_BYTES: &str = "trivet_shard_recent_changes_bytes";
+/// Pages of changes that were searched among the stored versions.
+pub const CHANGE_SEARCHES: &str = "trivet_shard_change_searches_total";
 /// Commands refused because the shard's queue or the log writer's queue was full.
 pub const OVERLOADED: &str = "trivet_shard_overloaded_total";
 /// Shortest time that commands have waited in a queue, one value for each tenth of a second, by queue.
@@ -36,6 +40,15 @@ pub fn describe() {
         "Requests for a proof of how old their data is, sent by followers and learners to their leader"
     );
     metrics::describe_counter!(READS_FROM_DISK, "Keys read on a thread that may wait for the disk");
+    metrics::describe_gauge!(
+        RECENT_CHANGES_BYTES,
+        metrics::Unit::Bytes,
+        "Memory of the recent changes that replicas keep for views, watches, links and a mirror"
+    );
+    metrics::describe_counter!(
+        CHANGE_SEARCHES,
+        "Pages of changes that were no longer in memory, so that a replica had to read its keys to find them"
+    );
     metrics::describe_histogram!(
         QUEUE_WAIT,
         metrics::Unit::Seconds,

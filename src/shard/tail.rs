@@ -11,11 +11,15 @@
 //!   other means than applying commands (a snapshot, or the absorption of another shard), the tail restarts.
 //! - The tail costs nothing if no consumer follows the shard. Otherwise it holds at most [`TAIL_BYTES_MAX`], however
 //!   slow the consumers are. A consumer that is too slow for the tail has to search the versions.
+//! - A mirror *holds* the tails of all shards. So a held tail releases the changes that its consumers have passed, and
+//!   all held tails of a process share a budget.
 //!
 //! Out of scope: the versions that a change replaced (`replaced`).
 
 use std::collections::VecDeque;
 use std::sync::Arc;
+use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -31,6 +35,35 @@ const CHANGE_BYTES: usize = 96;
 const IDLE_MAX: Duration = Duration::from_secs(30);
 /// How long [`Tail::hold`] lasts.
 const HOLD_LASTS: Duration = Duration::from_secs(3_600);
+/// While the tails of a process have more bytes than this, a held tail keeps only an equal share of them. A tail shrinks
+/// only when it gets a change, so together they can reach twice this size.
+const HELD_BYTES_MAX: usize = 128 << 20;
+
+static BUDGET: Budget = Budget::new(HELD_BYTES_MAX);
+
+/// The memory of several tails.
+#[derive(Debug)]
+struct Budget {
+    bytes_max: usize,
+    bytes: AtomicUsize,
+    tails: AtomicUsize,
+}
+
+impl Budget {
+    const fn new(bytes_max: usize) -> Budget {
+        Budget { bytes_max, bytes: AtomicUsize::new(0), tails: AtomicUsize::new(0) }
+    }
+
+    /// Whether a held tail of this size must shrink.
+    fn is_exceeded_by(&self, bytes: usize) -> bool {
+        self.bytes.load(Relaxed) > self.bytes_max && bytes > self.bytes_max / self.tails.load(Relaxed).max(1)
+    }
+}
+
+/// The bytes in all tails of this process.
+pub fn bytes_in_use() -> usize {
+    BUDGET.bytes.load(Relaxed)
+}
 
 /// The changes with one timestamp.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -59,10 +92,17 @@ impl Applied {
 }
 
 /// The tail of one replica.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub struct Tail {
     kept: Option<Kept>,
     held_until: Option<Instant>,
+    budget: &'static Budget,
+}
+
+impl Default for Tail {
+    fn default() -> Tail {
+        Tail { kept: None, held_until: None, budget: &BUDGET }
+    }
 }
 
 #[derive(Debug)]
@@ -71,7 +111,30 @@ struct Kept {
     from: Timestamp,
     commands: VecDeque<Arc<Applied>>,
     bytes: usize,
+    budget: &'static Budget,
     looked_at: Instant,
+    /// The oldest position that a consumer has named since `released_at`.
+    needed: Timestamp,
+    released_at: Instant,
+}
+
+impl Kept {
+    /// Drops the oldest command while it meets a condition.
+    fn shrink_while(&mut self, condition: impl Fn(&Kept, &Applied) -> bool) {
+        while let Some(oldest) = self.commands.front().filter(|oldest| condition(self, oldest)) {
+            let (bytes, timestamp) = (oldest.bytes(), oldest.timestamp);
+            self.commands.pop_front();
+            self.budget.bytes.fetch_sub(bytes, Relaxed);
+            (self.bytes, self.from) = (self.bytes - bytes, timestamp);
+        }
+    }
+}
+
+impl Drop for Kept {
+    fn drop(&mut self) {
+        self.budget.bytes.fetch_sub(self.bytes, Relaxed);
+        self.budget.tails.fetch_sub(1, Relaxed);
+    }
 }
 
 impl Tail {
@@ -80,18 +143,38 @@ impl Tail {
         self.kept.is_some()
     }
 
-    /// Lets the tail outlast a long time without reads. Its size stays bounded.
-    pub fn hold(&mut self, now: Instant) {
+    /// Keeps the changes after `position`, also through a long time without reads. Releases the older ones that no
+    /// consumer has needed lately. `now_at` is the timestamp of the applied state.
+    pub fn hold(&mut self, position: Timestamp, now_at: Timestamp, now: Instant) {
         self.held_until = Some(now + HOLD_LASTS);
+        let kept = self.note_consumer(position, now_at, now);
+        if now.saturating_duration_since(kept.released_at) > IDLE_MAX {
+            kept.shrink_while(|kept, oldest| oldest.timestamp <= kept.needed);
+            (kept.needed, kept.released_at) = (position, now);
+        }
+    }
+
+    /// Begins to record changes, unless the tail does so already.
+    fn note_consumer(&mut self, position: Timestamp, now_at: Timestamp, now: Instant) -> &mut Kept {
+        let budget = self.budget;
+        let kept = self.kept.get_or_insert_with(|| {
+            budget.tails.fetch_add(1, Relaxed);
+            let commands = VecDeque::new();
+            Kept { from: now_at, commands, bytes: 0, budget, looked_at: now, needed: position, released_at: now }
+        });
+        (kept.looked_at, kept.needed) = (now, kept.needed.min(position));
+        kept
     }
 
     /// Adds applied changes. No effect if no consumer follows the shard.
     pub fn push(&mut self, applied: Vec<Applied>, now: Instant) {
         let Some(kept) = &mut self.kept else { return };
-        if now.saturating_duration_since(kept.looked_at) > IDLE_MAX && self.held_until < Some(now) {
+        let is_held = self.held_until >= Some(now);
+        if now.saturating_duration_since(kept.looked_at) > IDLE_MAX && !is_held {
             self.kept = None;
             return;
         }
+        let bytes_before = kept.bytes;
         for mut command in applied {
             if command.timestamp <= kept.from {
                 continue;
@@ -106,20 +189,15 @@ impl Tail {
                 None => kept.commands.insert(place, Arc::new(command)),
             }
         }
-        while kept.bytes > TAIL_BYTES_MAX
-            && let Some(oldest) = kept.commands.pop_front()
-        {
-            kept.bytes -= oldest.bytes();
-            kept.from = oldest.timestamp;
-        }
+        kept.budget.bytes.fetch_add(kept.bytes - bytes_before, Relaxed);
+        kept.shrink_while(|kept, _| kept.bytes > TAIL_BYTES_MAX || is_held && kept.budget.is_exceeded_by(kept.bytes));
     }
 
     /// Clears the tail and restarts it at the timestamp `now_at`. Call this after a change of the state that was not
     /// passed to [`Tail::push`].
     pub fn restart(&mut self, now_at: Timestamp) {
         if let Some(kept) = &mut self.kept {
-            kept.commands.clear();
-            kept.bytes = 0;
+            kept.shrink_while(|_, _| true);
             kept.from = now_at;
         }
     }
@@ -134,9 +212,7 @@ impl Tail {
         now: Instant,
         bytes_max: usize,
     ) -> Option<(Vec<Arc<Applied>>, bool)> {
-        let kept =
-            self.kept.get_or_insert_with(|| Kept { from: now_at, commands: VecDeque::new(), bytes: 0, looked_at: now });
-        kept.looked_at = now;
+        let kept = self.note_consumer(position, now_at, now);
         if position < kept.from {
             return None;
         }
@@ -193,13 +269,55 @@ mod tests {
     #[test]
     fn held_changes_outlast_a_long_search_and_are_freed_after_the_hold() {
         let (now, mut tail) = (Clock::system().now(), Tail::default());
-        tail.hold(now);
+        tail.hold(Timestamp(1), Timestamp(4), now);
         assert_eq!(times(tail.after(Timestamp(1), Timestamp(4), now, ALL)), None);
         let searched = now + 10 * IDLE_MAX;
         tail.push(vec![applied(5, 1)], searched);
         assert_eq!(times(tail.after(Timestamp(4), Timestamp(5), searched, ALL)), Some(vec![5]));
         tail.push(vec![applied(6, 1)], searched + HOLD_LASTS);
         assert!(!tail.is_kept());
+    }
+
+    #[test]
+    fn a_hold_releases_only_the_changes_that_all_consumers_have_passed() {
+        let (start, mut tail) = (Clock::system().now(), Tail::default());
+        let later = |periods: u32| start + 2 * periods * IDLE_MAX;
+        let kept = |tail: &Tail| tail.kept.as_ref().map(|kept| (kept.from.0, kept.commands.len()));
+        tail.hold(Timestamp(0), Timestamp(0), start);
+        tail.push((1..=9).map(|at| applied(at, 1)).collect(), start);
+        tail.hold(Timestamp(6), Timestamp(9), later(1));
+        assert_eq!(kept(&tail), Some((0, 9)), "a failed round may begin again at its first position");
+        tail.after(Timestamp(3), Timestamp(9), later(1), ALL);
+        tail.hold(Timestamp(8), Timestamp(9), later(2));
+        assert_eq!(kept(&tail), Some((3, 6)), "a slower consumer keeps its changes");
+        tail.hold(Timestamp(9), Timestamp(9), later(3));
+        assert_eq!(times(tail.after(Timestamp(7), Timestamp(9), later(3), ALL)), None);
+        assert_eq!(times(tail.after(Timestamp(8), Timestamp(9), later(3), ALL)), Some(vec![9]));
+    }
+
+    #[test]
+    fn held_tails_share_a_budget_and_return_their_part_of_it() {
+        static SMALL: Budget = Budget::new(100_000);
+        let (now, used) = (Clock::system().now(), || SMALL.bytes.load(Relaxed));
+        let mut tails: Vec<Tail> = (0..10).map(|_| Tail { budget: &SMALL, ..Tail::default() }).collect();
+        for tail in &mut tails {
+            tail.hold(Timestamp(0), Timestamp(0), now);
+        }
+        tails[0].push((1..=80).map(|at| applied(at, 1_000)).collect(), now);
+        assert!(tails[0].after(Timestamp(0), Timestamp(80), now, ALL).is_some(), "one busy shard may use the budget");
+        for at in 81..200 {
+            for tail in &mut tails {
+                tail.push(vec![applied(at, 1_000)], now);
+                assert!(used() <= 2 * SMALL.bytes_max);
+            }
+        }
+        assert!(used() <= SMALL.bytes_max, "{}", used());
+        for tail in &mut tails {
+            assert_eq!(times(tail.after(Timestamp(191), Timestamp(199), now, ALL)), Some((192..200).collect()));
+        }
+        tails[0].restart(Timestamp(200));
+        tails.truncate(1);
+        assert_eq!((used(), SMALL.tails.load(Relaxed)), (0, 1));
     }
 
     #[test]

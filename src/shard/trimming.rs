@@ -21,6 +21,7 @@ use trivet_base::types::{TableId, Timestamp};
 
 use super::handle::Shard;
 use super::proposer::PendingKind;
+use super::{metrics, tail};
 
 /// How long a checksum mark is kept for late requests.
 const CHECKSUM_MARK_AGE_MAX: Duration = Duration::from_secs(60);
@@ -73,6 +74,7 @@ impl Shard {
         let now = self.clock.now();
         self.shared.marks.lock().retain(|mark| now.saturating_duration_since(mark.noted) < CHECKSUM_MARK_AGE_MAX);
         self.searches.forget_unused(now);
+        ::metrics::gauge!(metrics::RECENT_CHANGES_BYTES).set(tail::bytes_in_use() as f64);
         let state = self.state();
         self.ahead.note(&state, self.clock.wall_ms(), false);
         if !self.is_leader() {

@@ -2,6 +2,9 @@
 //!
 //! Backups, links and the mirror of a primary can do without their history, so it yields to a nearly full disk. A cluster
 //! that is no primary keeps its history in any case: reads, a promotion and a rejoin need the state at the cut.
+//!
+//! The leaders of a mirror also keep their recent changes in memory. A promotion then finds the changes after the cut
+//! without reading all keys, and so does the first round after a switch.
 
 use trivet_base::catalog::Directory;
 use trivet_base::runtime::Instant;
@@ -22,6 +25,9 @@ pub(super) async fn maintain(host: &Host, directory: &Directory, shard: &Shard, 
         Some(row) if !row.is_primary() || has_space() => row.held_from(wall_ms),
         _ => Timestamp::MAX,
     };
+    if let Some(row) = directory.feeding_mirror(table).filter(|row| row.role.reads_at_cut() && shard.is_leader()) {
+        shard.hold_recent_changes(row.keep_from);
+    }
     shard.maintain_up_to(horizon_max, held, deadline).await;
 }
 

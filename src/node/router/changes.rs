@@ -270,8 +270,10 @@ impl Page<'_> {
                 with_progress: request.until.is_some(),
             };
             async move {
+                // A mirror returns only after it has read all other shards. Without the hold, each round with long
+                // searches would cause the same searches in the next round.
                 if request.until.is_some() {
-                    shard.hold_recent_changes();
+                    shard.hold_recent_changes(follow.position.after);
                 }
                 // An idle shard would never reach the last version.
                 if request.until.is_some() && last.millis() <= router.member.clock().wall_ms() {

@@ -113,6 +113,36 @@ async fn two_promotions_at_once_leave_exactly_the_cut_after_each_step() {
     }
 }
 
+/// A search reads all keys of a shard, so the time of a promotion would grow with the tables.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_promotion_finds_the_changes_after_the_cut_in_memory() {
+    // A shard that joins a carrier begins its recent changes anew.
+    let cluster = || Cluster::of_nodes(1, |node| node.settings.push("carriers.gather_after_ms=0".into()));
+    let mut pair = Pair::on(cluster(), cluster()).await;
+    pair.east.cluster.create_hash_table("t", 1).await;
+    pair.mirror();
+    let Pair { east, west } = &mut pair;
+    eventually("the mirror keeps its recent changes", || async {
+        east.client.table("t").put("a", "copied").await.expect("written");
+        let bytes = west.cluster.metric(1, "trivet_shard_recent_changes_bytes").await;
+        if bytes > 0.0 { Ok(()) } else { Err(bytes) }
+    })
+    .await;
+    copy_all(east, west).await;
+    let link = report(west).await.row.link;
+    eventually("the feed is applied", || async {
+        let fed = west.client.table("t").feed(prepare_feed(west, link, "t", "a", LATE).await).await;
+        if fed.as_ref().is_ok_and(|fed| fed.applied) { Ok(()) } else { Err(fed) }
+    })
+    .await;
+
+    let searches = || west.cluster.metric(1, "trivet_shard_change_searches_total");
+    let before = searches().await;
+    assert_eq!(promote(west).await.undone.rows, 1);
+    assert_eq!(searches().await, before);
+    assert_eq!(west.rows("t").await, east.rows("t").await);
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn promotions_within_a_switch_end_with_one_primary() {
     let Pair { mut east, mut west } = Pair::mirrored(1).await;
