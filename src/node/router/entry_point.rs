@@ -38,6 +38,7 @@ use trivet_base::types::{
 use trivet_shard::{Served, Shard, SourceProof};
 
 use super::budget::{Budget, Share, groups_at_once};
+use super::catalog::Confirmations;
 use super::cuts::Cuts;
 use super::freshness::{Freshness, Reached};
 use super::lookup::KeyFormats;
@@ -67,14 +68,13 @@ pub struct Router {
     reading_bytes: AtomicUsize,
     /// When each unknown table name was last looked up.
     unknown_tables: Mutex<HashMap<String, Instant>>,
-    /// The catalog cache contains all changes that were acknowledged before this time.
-    pub(super) catalog_confirmed: Mutex<Option<Instant>>,
+    pub(super) catalog: Confirmations,
     pub(super) cuts: Cuts,
 }
 
 trivet_base::thread_safe!(
     Router: member, routing, freshness, limits, key_formats, fitness, transactions, requests, reading_bytes,
-    unknown_tables, catalog_confirmed, cuts
+    unknown_tables, catalog, cuts
 );
 
 impl Router {
@@ -96,7 +96,7 @@ impl Router {
             requests: Requests::look_up(),
             reading_bytes: AtomicUsize::new(0),
             unknown_tables: Mutex::default(),
-            catalog_confirmed: Mutex::default(),
+            catalog: Confirmations::default(),
             key_formats: KeyFormats::default(),
             cuts: Cuts::default(),
         }

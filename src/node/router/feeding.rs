@@ -106,7 +106,7 @@ impl Router {
         };
         // A link that the cache lacks may be new.
         let lasts = if fed_at().is_some() { CONFIRMATION_LASTS } else { Duration::ZERO };
-        self.confirm_catalog(lasts, context.deadline).await?;
+        self.catalog.confirm(&self.member, lasts, context.deadline).await?;
         self.member.directory().level().level.require(Level::LINKS, "links")?;
         fed_at().ok_or_else(|| {
             let table = &entry.descriptor.name;
@@ -137,7 +137,7 @@ impl Router {
             if self.member.directory().passive_mirror().is_some() { Duration::ZERO } else { CONFIRMATION_LASTS };
         let until = deadline.min(self.member.clock().now() + REFUSAL_WAIT_MAX);
         // Without a confirmation, the link in the cache remains the best explanation.
-        let _ = Box::pin(self.confirm_catalog(lasts, until)).await;
+        let _ = Box::pin(self.catalog.confirm(&self.member, lasts, until)).await;
         self.unfed_at(tables, request)
     }
 
@@ -164,24 +164,6 @@ impl Router {
         }
         self.member.clock().observe(floor.versions_after);
         Ok(directory.revision())
-    }
-
-    /// Waits until the catalog cache contains every change that was acknowledged at least `age` ago.
-    pub(super) async fn confirm_catalog(&self, age: Duration, deadline: Instant) -> Result<()> {
-        let now = self.member.clock().now();
-        if self.catalog_confirmed.lock().is_some_and(|at| now < at + age) {
-            return Ok(());
-        }
-        // The original error may name the catalog's leader, which the caller would take for that of its shard.
-        self.member.catch_up_with_catalog(deadline).await.map_err(|error| {
-            Error::new(
-                Reason::NoQuorum,
-                format!("a link or mirror needs the catalog, which is unavailable: {}", error.message),
-            )
-        })?;
-        let mut confirmed = self.catalog_confirmed.lock();
-        *confirmed = (*confirmed).max(Some(now));
-        Ok(())
     }
 }
 

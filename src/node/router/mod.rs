@@ -5,7 +5,8 @@
 //! - `entry_point`: `(table, Request) -> Response`. It answers a request from a local replica, or forwards it
 //!   to a node that can answer.
 //! - `routing`: makes the attempts for one request, and chooses the error if all of them fail.
-//! - `writing`: batches and transactions; `feeding`: the claims and feeds of links.
+//! - `writing`: batches and transactions; `feeding`: the claims and feeds of links; `catalog`: proves to them that the
+//!   catalog cache is current.
 //! - `cached`: gets that a local leader answers together, from memory.
 //! - `budget`: limits the memory of reads of many keys.
 //! - `paging`: scans, page by page; `changes`: the changes of a table, page by page.
@@ -22,6 +23,7 @@ mod at_cut;
 mod beginning;
 mod budget;
 mod cached;
+mod catalog;
 mod changes;
 mod confirming;
 mod cuts;

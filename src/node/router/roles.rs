@@ -132,7 +132,7 @@ impl Router {
         let is_current = system.catch_up(deadline, false).await.is_ok()
             && timeout_at(deadline, self.member.wait_for_revision(system.state().last_timestamp)).await.is_some();
         if !is_current {
-            self.confirm_catalog(Duration::ZERO, deadline).await?;
+            self.catalog.confirm(&self.member, Duration::ZERO, deadline).await?;
         }
         self.check_role(row)
     }
