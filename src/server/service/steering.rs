@@ -1,13 +1,18 @@
 //! Applies the rules of operators to a call, before the node executes it.
+//!
+//! No rule concerns the table of links or the work of a mirror. Otherwise a rule for clients could stop the mirror, keep
+//! its own correction from arriving there, and block a promotion halfway.
 
 use std::net::IpAddr;
 use std::time::Duration;
 
 use futures::future::Either;
+use trivet_base::access::{Keys, Need, Right};
 use trivet_base::runtime;
 use trivet_base::runtime::Instant;
-use trivet_base::types::{Facts, Rank, Request, Result, Transaction, Verb};
+use trivet_base::types::{Facts, LINKS_TABLE, Rank, Request, Result, Transaction, Verb};
 use trivet_node::rules::Verdict;
+use trivet_node::security::Permit;
 
 use super::edge::Edge;
 
@@ -47,6 +52,19 @@ impl Steered {
 }
 
 impl Edge {
+    /// Whether a request is the work of a mirror's runner or of a takeover. Any client can set `beyond_cut`, so the
+    /// caller must also be allowed to write the cut.
+    pub fn is_work_of_mirror(&self, request: &Request, beyond_cut: bool, permit: Option<&Permit>) -> bool {
+        let is_primary = || self.entry_point().node()?.0.directory().mirror().map(|row| row.is_primary());
+        let is_needed = match request {
+            // On a primary, the feeds are those of links.
+            Request::Feed(_) => is_primary() == Some(false),
+            Request::Claim(_) => is_primary().is_some(),
+            _ => beyond_cut && !request.is_write() && is_primary().is_some(),
+        };
+        is_needed && permit.is_none_or(|permit| permit.meets(Need::Table(Right::Write, LINKS_TABLE, Keys::ALL)))
+    }
+
     /// Applies the rules to a call: refuses it, or determines how to execute it.
     ///
     /// `request` has the keys of the call, if it names any.
@@ -61,7 +79,7 @@ impl Edge {
         rank: Rank,
         deadline: Instant,
     ) -> Result<Steered> {
-        let Some(rules) = self.rules() else { return Ok(Steered::unchanged(rank)) };
+        let Some(rules) = self.rules().filter(|_| table != LINKS_TABLE) else { return Ok(Steered::unchanged(rank)) };
         let call = Facts { table, verb, user: asker.user, class: rank.class(), address: asker.address };
         let verdict = if rules.counts_exactly(&call) {
             // Boxed, because the future of every call would otherwise have space for this rare one.

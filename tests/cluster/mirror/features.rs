@@ -79,6 +79,33 @@ async fn a_mirror_takes_its_tables_from_the_primary_and_keeps_its_own_settings()
     east.fails("table drop u --yes", 7, "this cluster is fenced");
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_rule_that_refuses_all_clients_stops_neither_the_mirror_nor_a_takeover() {
+    let pair = Pair::mirrored(1).await;
+    let Pair { east, west } = &pair;
+    for region in [east, west] {
+        region.write("closed.toml", "[closed]\nexcept.user = 'shop'\nrefuse = true\n");
+        region.run("rule apply closed.toml").ok();
+        eventually("the rule acts", || async {
+            Some(region.run("get t a")).filter(|got| !got.said().contains("REFUSED_BY_RULE")).map_or(Ok(()), Err)
+        })
+        .await;
+    }
+    east.run("table create u --hash --shards 1").ok();
+    east.run("put u a 1 --on-behalf-of shop").ok();
+    west.catch_up();
+    west.run("mirror verify").ok();
+    west.switch().await;
+    west.run("put u a 2 --on-behalf-of shop").ok();
+    east.catch_up();
+    east.run("mirror promote --accept-loss").ok();
+    west.shows("the old primary is fenced", |status| status["role"] == "fenced").await;
+    west.run("mirror rejoin --save lost.jsonl").ok();
+    west.catch_up();
+    assert_eq!(west.run("get u a --on-behalf-of shop").ok().trim(), "2");
+    west.fails("get u a", 7, "REFUSED_BY_RULE");
+}
+
 /// Waits until the runner reports that it has paused the links.
 async fn pauses_links(region: &Region) {
     eventually("the links are paused", || async {

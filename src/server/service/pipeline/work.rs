@@ -130,8 +130,8 @@ pub(super) async fn serve_call(started: Started) -> Finished {
                 if let Err(error) = allowed {
                     edge.meters().failed(&error);
                     Err(error)
-                } else if forwarded {
-                    // The node that received the call from the client has applied the rules.
+                } else if forwarded || edge.is_work_of_mirror(&request, beyond_cut, permit.as_deref()) {
+                    // The node that has forwarded a call has applied the rules.
                     Ok(Steered::unchanged(rank))
                 } else {
                     let asker = Asker { user: Some(&*user).filter(|user| !user.is_empty()), address };
