@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
-use trivet_base::types::{Level, Link, LinkState};
+use trivet_base::types::{ConnectionKind, Level, Link, LinkReport, LinkState};
 use trivet_client::Admin;
 use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{ChangeLinkRequest, CreateLinkRequest, LinkAction, ObjectKind};
@@ -33,6 +33,28 @@ pub fn drops(plan: &mut Plan<'_>) -> Ended<()> {
         let expected = vec![plan.change(ObjectKind::Link, &name, None)];
         let request = Request::ChangeLink(ChangeLinkRequest { name, action: LinkAction::Drop.into() });
         plan.add(expected, request).loses("the link loses its position and its dead letters");
+    }
+    Ok(())
+}
+
+/// Refuses a new link that takes the folder of a link that the plan drops. It would stop at that link's manifests.
+pub async fn refuse_used_folders(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
+    let is_new = |(place, _): &(&Name, &Link)| plan.object(ObjectKind::Link, place.get_ref()).is_none();
+    let new: Vec<(&Name, &Link)> = plan.file.links.iter().filter(is_new).collect();
+    if new.is_empty() || !plan.steps.iter().any(|step| matches!(step.request(), Some(Request::ChangeLink(_)))) {
+        return Ok(());
+    }
+    for LinkReport { name, row, .. } in admin.links().await? {
+        if plan.object(ObjectKind::Link, &name).is_some() || !row.kind.is_some_and(ConnectionKind::has_folders) {
+            continue;
+        }
+        let folder = row.link.path(&name);
+        for &(place, link) in &new {
+            if link.to.connection == row.link.to.connection && link.path(place.get_ref()) == folder {
+                let why = format!("the folder {folder} has the files of the present link {name}");
+                plan.refuse(place, format!("{why}, which a new link cannot continue: set another `to.path`"));
+            }
+        }
     }
     Ok(())
 }

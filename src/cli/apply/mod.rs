@@ -147,6 +147,7 @@ async fn make_plan<'a>(
     }
     settings::settings(&mut plan, &admin).await?;
     links::drops(&mut plan)?;
+    links::refuse_used_folders(&mut plan, &admin).await?;
     links::warn_of_stops(&mut plan, &admin).await;
     tables::tables(&mut plan)?;
     tables::warn_of_zones(&mut plan, &admin).await?;

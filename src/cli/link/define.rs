@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use trivet_base::types::Link;
@@ -50,9 +51,22 @@ pub struct Definitions {
     pub links: BTreeMap<String, Link>,
 }
 
+/// The links of a file that may also have the other sections of `trivet apply`.
+#[derive(Deserialize)]
+struct AmongOthers {
+    #[serde(default)]
+    links: BTreeMap<String, Link>,
+}
+
+impl From<AmongOthers> for Definitions {
+    fn from(AmongOthers { links }: AmongOthers) -> Definitions {
+        Definitions { links }
+    }
+}
+
 /// Runs `link check`.
 pub async fn check(args: Check, global: &Global) -> Ended {
-    let (links, connections) = (read(&args.file)?, Connections::read(&args.connections)?);
+    let (links, connections) = (read::<AmongOthers>(&args.file)?, Connections::read(&args.connections)?);
     let (mut rows, mut exit) = (Vec::new(), Exit::Ok);
     for (name, link) in &links {
         let error = trivet_link::check(&connections, name, link).await.err().map(|error| error.message);
@@ -75,7 +89,7 @@ pub async fn check(args: Check, global: &Global) -> Ended {
 
 /// Runs `link create`.
 pub async fn create(args: Create, global: &Global) -> Ended {
-    let links = read(&args.file)?;
+    let links = read::<Definitions>(&args.file)?;
     let admin = global.connect().await?.admin();
     for (name, link) in &links {
         match admin.create_link(name, link).await? {
@@ -90,12 +104,12 @@ pub async fn create(args: Create, global: &Global) -> Ended {
     Ok(Exit::Ok)
 }
 
-fn read(file: &Path) -> Ended<BTreeMap<String, Link>> {
-    parse(&files::read_text(file, FILE_BYTES_MAX)?).map_err(|why| Stop::error(why).about(file.display()))
+fn read<T: DeserializeOwned + Into<Definitions>>(file: &Path) -> Ended<BTreeMap<String, Link>> {
+    parse::<T>(&files::read_text(file, FILE_BYTES_MAX)?).map_err(|why| Stop::error(why).about(file.display()))
 }
 
-fn parse(text: &str) -> Result<BTreeMap<String, Link>, String> {
-    let Definitions { links } = toml::from_str(text).map_err(|error| explain_toml(text, &error))?;
+fn parse<T: DeserializeOwned + Into<Definitions>>(text: &str) -> Result<BTreeMap<String, Link>, String> {
+    let Definitions { links } = toml::from_str::<T>(text).map_err(|error| explain_toml(text, &error))?.into();
     if links.is_empty() {
         return Err("the file has no link: begin one with [links.NAME]".to_owned());
     }
@@ -121,6 +135,10 @@ pub fn explain_toml(text: &str, error: &toml::de::Error) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn parse(text: &str) -> Result<BTreeMap<String, Link>, String> {
+        super::parse::<Definitions>(text)
+    }
 
     const START: &str = "[links.out]\nfrom = { table = 'orders' }\n";
 

@@ -32,6 +32,26 @@ async fn apply_replaces_a_link_only_with_confirmation_and_never_ends_its_pause()
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn apply_keeps_a_link_to_files_if_its_replacement_would_take_the_same_folder() {
+    let site = Site::small().await;
+    let declare = |name: &str, to: &str| {
+        let link = format!("[links.{name}]\nfrom.table = 't'\nto = {{ connection = 'disk', {to} }}");
+        site.write("a.toml", &format!("[rules.open]\n{link}"));
+    };
+    declare("out", "interval = '100ms'");
+    site.run("link check a.toml --connections connections.toml").ok();
+    site.run("apply a.toml").ok();
+    for (name, to) in [("out", "interval = '200ms'"), ("renamed", "path = 'out'")] {
+        declare(name, to);
+        site.fails("apply a.toml --prune --yes", 1, "set another `to.path`");
+        assert!(site.run("link describe out").ok().contains("100ms"));
+    }
+    declare("out", "interval = '200ms', path = 'next'");
+    site.run("apply a.toml --yes").ok();
+    site.wait("out").ok();
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn apply_checks_a_replacement_first_warns_of_a_stop_and_frees_a_table_for_a_ttl() {
     let site = Site::small().await;
     let id = create_source(&site.cluster, |line| site.run(line)).await;
