@@ -145,7 +145,7 @@ pub async fn drop(Drop { discard, force, yes }: Drop, global: &Global) -> Ended 
         say!("{}", json!({"dropped": true, "discarded": discard}));
     } else {
         let tables = if discard { "deleted its copy" } else { "keeps its tables" };
-        say!("this cluster has left the pair and {tables}; the other one needs its own `trivet mirror drop`");
+        say!("this cluster has left the pair and {tables}; if the other one has not, run `trivet mirror drop` there");
     }
     Ok(Exit::Ok)
 }

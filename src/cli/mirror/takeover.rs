@@ -20,6 +20,9 @@ const PROBE_MAX: Duration = Duration::from_secs(3);
 const CHECK_MAX: Duration = Duration::from_secs(10);
 /// The advice if a switch gets no answer.
 const IF_LOST: &str = "if the primary is lost, run `trivet mirror promote`";
+/// The ways to take over from a primary that answers.
+const WITHOUT_LOSS: &str = "`trivet mirror switch` would lose nothing; if you have fenced the primary, run `trivet mirror \
+                            wait`, and a promotion loses nothing either";
 /// The operator's work after a takeover.
 const AFTERWARDS: &str = "send the clients here, and resume the links that `trivet link list` shows";
 
@@ -153,7 +156,7 @@ async fn preview(watch: &Watch, global: &Global) -> Ended {
             "the mirror has no cut yet, so its tables are incomplete: wait with `trivet mirror wait`",
         ));
     };
-    let advice = if answers { "\nthe primary answers: `trivet mirror switch` would lose nothing" } else { "" };
+    let advice = if answers { format!("\nthe primary answers: {WITHOUT_LOSS}") } else { String::new() };
     let text = format!(
         "the last cut has all writes up to {}, {} ago\n\
          a promotion loses the primary's later writes; if it returns, `trivet mirror rejoin` saves them to a file\n\

@@ -50,7 +50,7 @@ impl Writer {
     pub async fn write(&mut self, rows: Vec<Row>) -> Result<()> {
         let mut rows: BTreeMap<_, _> =
             rows.into_iter().map(|row| (self.claimed.layout.encode(&row.key), row)).collect();
-        rows.values().try_for_each(|row| self.check(row))?;
+        self.check(&rows)?;
         let (mut pauses, mut failures) = (Backoff::new(PAUSE_FIRST, PAUSE_LONGEST), 0);
         while !rows.is_empty() {
             match self.feed(&mut rows).await {
@@ -60,11 +60,17 @@ impl Writer {
             }
             sleep(pauses.next()).await;
             self.claimed = claim(&self.table, self.claimed.layout.table, self.link, self.token).await?;
+            // The nodes may have restarted with other limits.
+            self.check(&rows)?;
         }
         Ok(())
     }
 
-    fn check(&self, row: &Row) -> Result<()> {
+    fn check(&self, rows: &BTreeMap<Bytes, Row>) -> Result<()> {
+        rows.values().try_for_each(|row| self.check_row(row))
+    }
+
+    fn check_row(&self, row: &Row) -> Result<()> {
         for (reason, what, bytes, max) in [
             (Reason::KeyTooLarge, "key", row.key.len(), self.claimed.key_bytes_max),
             (Reason::ValueTooLarge, "value", row.value.as_ref().map_or(0, Bytes::len), self.claimed.value_bytes_max),
@@ -72,7 +78,7 @@ impl Writer {
             if bytes > max {
                 let text = format!(
                     "{} has a {what} of {bytes} bytes, but the mirror accepts only {max}: raise \
-                     `limits.{what}_bytes_max` on its nodes",
+                     `limits.{what}_bytes_max` on its nodes, and run `trivet mirror resume` there",
                     self.name()
                 );
                 return Err(Error::new(reason, text));

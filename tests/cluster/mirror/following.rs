@@ -147,6 +147,22 @@ async fn a_first_copy_stops_at_a_smaller_limit_and_the_next_runner_continues_it(
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_limit_that_is_lowered_later_stops_the_mirror_with_its_name_until_it_is_raised() {
+    let Pair { east, mut west } = Pair::mirrored(1).await;
+    west.cluster.kill(1);
+    west.cluster.node_mut(1).settings.push("limits.value_bytes_max=100000".to_owned());
+    west.start().await;
+    east.client.table("t").put("k", vec![b'x'; 100_001]).await.expect("written");
+    stopped(&west, "limits.value_bytes_max").await;
+
+    west.cluster.kill(1);
+    west.cluster.node_mut(1).settings.pop();
+    west.start().await;
+    west.run("mirror resume").ok();
+    become_equal(&east, &west).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_failed_round_keeps_its_finished_tables_and_a_fenced_primary_is_still_copied() {
     let small = Cluster::of_nodes(1, |node| node.settings.push("limits.value_bytes_max=100000".to_owned()));
     let pair = Pair::on(Cluster::unstarted(1), small).await;
