@@ -84,7 +84,7 @@ async fn a_rule_that_refuses_all_clients_stops_neither_the_mirror_nor_a_takeover
     let pair = Pair::mirrored(1).await;
     let Pair { east, west } = &pair;
     for region in [east, west] {
-        region.write("closed.toml", "[closed]\nexcept.user = 'shop'\nrefuse = true\n");
+        region.write("closed.toml", "[closed]\nmatch.table = '*'\nexcept.user = 'shop'\nrefuse = true\n");
         region.run("rule apply closed.toml").ok();
         eventually("the rule acts", || async {
             Some(region.run("get t a")).filter(|got| !got.said().contains("REFUSED_BY_RULE")).map_or(Ok(()), Err)
