@@ -11,8 +11,8 @@
 //!   other means than applying commands (a snapshot, or the absorption of another shard), the tail restarts.
 //! - The tail costs nothing if no consumer follows the shard. Otherwise it holds at most [`TAIL_BYTES_MAX`], however
 //!   slow the consumers are. A consumer that is too slow for the tail has to search the versions.
-//! - A mirror *holds* the tails of all shards. So a held tail releases the changes that its consumers have passed, and
-//!   all held tails of a process share a budget.
+//! - A mirror *holds* the tails of all shards: they stay even without reads. To bound their memory, held tails drop the
+//!   changes that their consumers have read, and share one budget.
 //!
 //! Out of scope: the versions that a change replaced (`replaced`).
 
@@ -35,8 +35,8 @@ const CHANGE_BYTES: usize = 96;
 const IDLE_MAX: Duration = Duration::from_secs(30);
 /// How long [`Tail::hold`] lasts.
 const HOLD_LASTS: Duration = Duration::from_secs(3_600);
-/// While the tails of a process have more bytes than this, a held tail keeps only an equal share of them. A tail shrinks
-/// only when it gets a change, so together they can reach twice this size.
+/// The budget for all tails of a process, in bytes. Above it, each held tail shrinks to an equal share when it gets its
+/// next change. Idle tails do not shrink, so the total can reach about twice the budget.
 const HELD_BYTES_MAX: usize = 128 << 20;
 
 static BUDGET: Budget = Budget::new(HELD_BYTES_MAX);
@@ -54,7 +54,7 @@ impl Budget {
         Budget { bytes_max, bytes: AtomicUsize::new(0), tails: AtomicUsize::new(0) }
     }
 
-    /// Whether a held tail of this size must shrink.
+    /// Whether the budget is used up, and a tail of `bytes` has more than its share.
     fn is_exceeded_by(&self, bytes: usize) -> bool {
         self.bytes.load(Relaxed) > self.bytes_max && bytes > self.bytes_max / self.tails.load(Relaxed).max(1)
     }
@@ -113,7 +113,7 @@ struct Kept {
     bytes: usize,
     budget: &'static Budget,
     looked_at: Instant,
-    /// The oldest position that a consumer has named since `released_at`.
+    /// The oldest position that any consumer has requested since `released_at`.
     needed: Timestamp,
     released_at: Instant,
 }
@@ -154,7 +154,7 @@ impl Tail {
         }
     }
 
-    /// Begins to record changes, unless the tail does so already.
+    /// Records the position of a consumer. The first call starts the tail.
     fn note_consumer(&mut self, position: Timestamp, now_at: Timestamp, now: Instant) -> &mut Kept {
         let budget = self.budget;
         let kept = self.kept.get_or_insert_with(|| {

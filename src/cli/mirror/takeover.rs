@@ -20,7 +20,7 @@ const PROBE_MAX: Duration = Duration::from_secs(3);
 const CHECK_MAX: Duration = Duration::from_secs(10);
 /// The advice if a switch gets no answer.
 const IF_LOST: &str = "if the primary is lost, run `trivet mirror promote`";
-/// The ways to take over from a primary that answers.
+/// The advice in the preview of a promotion if the primary still answers.
 const WITHOUT_LOSS: &str = "`trivet mirror switch` would lose nothing; if you have fenced the primary, run `trivet mirror \
                             wait`, and a promotion loses nothing either";
 /// The operator's work after a takeover.

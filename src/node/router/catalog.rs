@@ -1,7 +1,7 @@
-//! Confirms that the catalog cache is current, once for all calls that wait at the same time.
+//! Confirms that the catalog cache is current. Concurrent calls share one request to the catalog's leader.
 //!
-//! During a switch, the primary confirms its role for each write that it refuses. With one request to the catalog's
-//! leader for each of them, the refusals would delay the switch.
+//! During a switch, the primary confirms its role before it refuses a write. A separate request for each write would
+//! overload the nodes and delay the switch.
 
 use std::time::Duration;
 

@@ -5,7 +5,7 @@
 //! - `entry_point`: `(table, Request) -> Response`. It answers a request from a local replica, or forwards it
 //!   to a node that can answer.
 //! - `routing`: makes the attempts for one request, and chooses the error if all of them fail.
-//! - `writing`: batches and transactions; `feeding`: the claims and feeds of links; `catalog`: proves to them that the
+//! - `writing`: batches and transactions; `feeding`: the claims and feeds of links; `catalog`: confirms that the
 //!   catalog cache is current.
 //! - `cached`: gets that a local leader answers together, from memory.
 //! - `budget`: limits the memory of reads of many keys.

@@ -1,7 +1,7 @@
 //! Applies the rules of operators to a call, before the node executes it.
 //!
-//! No rule concerns the table of links or the work of a mirror. Otherwise a rule for clients could stop the mirror, keep
-//! its own correction from arriving there, and block a promotion halfway.
+//! Rules do not apply to the table `trivet.links` or to the requests of a mirror's runner. Otherwise a rule for clients
+//! could stop the mirror or block a promotion.
 
 use std::net::IpAddr;
 use std::time::Duration;
@@ -52,8 +52,8 @@ impl Steered {
 }
 
 impl Edge {
-    /// Whether a request is the work of a mirror's runner or of a takeover. Any client can set `beyond_cut`, so the
-    /// caller must also be allowed to write the cut.
+    /// Whether a request comes from a mirror's runner or from `trivet mirror`. Any client can set `beyond_cut`, so the
+    /// caller also needs the right to write `trivet.links`.
     pub fn is_work_of_mirror(&self, request: &Request, beyond_cut: bool, permit: Option<&Permit>) -> bool {
         let is_primary = || self.entry_point().node()?.0.directory().mirror().map(|row| row.is_primary());
         let is_needed = match request {

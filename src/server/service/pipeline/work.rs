@@ -131,7 +131,7 @@ pub(super) async fn serve_call(started: Started) -> Finished {
                     edge.meters().failed(&error);
                     Err(error)
                 } else if forwarded || edge.is_work_of_mirror(&request, beyond_cut, permit.as_deref()) {
-                    // The node that has forwarded a call has applied the rules.
+                    // The forwarding node has applied the rules already, and a mirror is exempt from them.
                     Ok(Steered::unchanged(rank))
                 } else {
                     let asker = Asker { user: Some(&*user).filter(|user| !user.is_empty()), address };
