@@ -1,6 +1,6 @@
 # The image of a node and of the command line. From the root of the repository:
 #
-#   docker build --file cluster/container/Dockerfile --tag trivet:0.4.0 .
+#   docker build --file cluster/container/Dockerfile --tag trivet:0.5.0 .
 
 FROM rust:1-bookworm AS build
 RUN apt-get update && apt-get install --yes --no-install-recommends clang libclang-dev libssl-dev pkg-config zlib1g-dev
