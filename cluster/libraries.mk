@@ -1,4 +1,4 @@
-# Shortens the first build by a minute. `make` reads this file before the Makefiles of C libraries (MAKEFILES in lib.sh).
+# Shortens the first build by a minute. `make` reads this file before the Makefiles of C libraries (.cargo/config.toml).
 #
 # jemalloc compiles each source three times, with debug information that the linker strips: NAME.sym.o to list its
 # symbols, NAME.o for libjemalloc.a, and NAME.pic.o for libjemalloc_pic.a. Rust links only the last one, so the others

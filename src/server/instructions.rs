@@ -6,15 +6,13 @@ use super::Error;
 
 /// Fails if RocksDB would end the process with SIGILL on this processor. Call it before a store is opened.
 pub fn check_processor() -> Result<(), Error> {
-    // Only `cluster/rocksdb` compiles with these instructions, and it keeps its library under this path.
-    let needs_them = option_env!("ROCKSDB_LIB_DIR").is_some_and(|path| path.contains("/trivet/rocksdb/"));
-    match missing().filter(|_| needs_them) {
+    match missing().filter(|_| trivet_storage::NEEDS_CHECKSUM_INSTRUCTIONS) {
         None => Ok(()),
         Some(name) => Err(Error::System {
             what: format!("this processor lacks {name}, which this build uses for checksums"),
             source: io::Error::other(
                 "give a virtual machine the processor type `host`, or Westmere or newer; \
-                 or build with `cargo build --release`, which runs on every processor",
+                 or build with `ROCKSDB_COMPILE=1 cargo build --release`, which runs on every processor",
             ),
         }),
     }

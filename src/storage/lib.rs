@@ -94,3 +94,6 @@ pub use written::Written;
 pub const RESERVE_BYTES: u64 = 256 << 20;
 /// Upper limit of the reserve on small devices: the size of the device divided by this number.
 const RESERVE_PART: u64 = 8;
+
+/// Whether RocksDB computes checksums with SSE 4.2 and PCLMULQDQ on x86-64, as the build of `cluster/rocksdb` does.
+pub const NEEDS_CHECKSUM_INSTRUCTIONS: bool = cfg!(shared_rocksdb);

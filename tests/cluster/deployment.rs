@@ -116,8 +116,7 @@ async fn the_compose_file_starts_a_secured_cluster_and_renews_its_certificate() 
 #[cfg(target_arch = "x86_64")]
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_names_the_instruction_that_its_processor_lacks() {
-    let has_fast_checksums = option_env!("ROCKSDB_LIB_DIR").is_some_and(|path| path.contains("/trivet/rocksdb/"));
-    if !has_fast_checksums || Command::new("qemu-x86_64").arg("--version").output().is_err() {
+    if !trivet_storage::NEEDS_CHECKSUM_INSTRUCTIONS || Command::new("qemu-x86_64").arg("--version").output().is_err() {
         return println!("skipped: an old processor (it needs qemu-x86_64, and a build with cluster/rocksdb)");
     }
     let mut emulator = crate::harness::run("qemu-x86_64".as_ref());

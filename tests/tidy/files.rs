@@ -8,6 +8,7 @@ use crate::source::{Source, code_of, files, line_of, report, rust_files};
 
 /// Names allowed at the top level of the repository.
 const TOP_LEVEL: &[&str] = &[
+    ".cargo",
     ".ci",
     ".clippy.toml",
     ".config",

@@ -379,12 +379,12 @@ impl Drop for Cluster {
 
 /// The root of the repository.
 pub fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the package of the tests is in the repository")
+    Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
 /// Path of the binary under test: `TRIVET_BINARY` if set, else the one in the target directory of this test.
 pub fn binary_path() -> PathBuf {
-    let built = || Path::new(env!("CARGO_TARGET_TMPDIR")).with_file_name("release").join("trivet");
+    let built = || PathBuf::from(env!("CARGO_BIN_EXE_trivet"));
     let path = std::env::var_os("TRIVET_BINARY").map_or_else(built, PathBuf::from);
     assert!(path.is_file(), "{} is missing: `tests/run cluster` builds it, or set TRIVET_BINARY", path.display());
     path

@@ -6,6 +6,7 @@ mod declared;
 mod faults;
 mod feeds;
 mod files;
+#[cfg(feature = "kafka")]
 mod kafka;
 mod letters;
 mod lifecycle;
