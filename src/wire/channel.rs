@@ -14,6 +14,7 @@ use std::task::{Context, Poll};
 
 use futures::future::BoxFuture;
 use hyper_util::rt::TokioIo;
+use tokio::io::{AsyncRead, AsyncWrite};
 use tokio_util::either::Either;
 use tonic::body::Body;
 use tonic::codegen::{Service, StdError, http};
@@ -42,6 +43,21 @@ thread_local! {
 /// Makes this thread open all further connections with `dial`. None restores the real network.
 pub fn dial_with(dial: Option<Rc<Dial>>) {
     DIAL.with(|cell| *cell.borrow_mut() = dial);
+}
+
+/// A connection for [`dial_with`] that speaks HTTP/2 over a stream in memory. It does not reconnect if the stream ends.
+#[doc(hidden)]
+pub async fn over_stream<S>(endpoint: Endpoint, stream: S) -> Result<Simulated, StdError>
+where
+    S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
+{
+    let mut unused = Some(TokioIo::new(stream));
+    let connector = tower::service_fn(move |_: http::Uri| {
+        std::future::ready(unused.take().ok_or(io::Error::from(io::ErrorKind::ConnectionRefused)))
+    });
+
+    let channel = endpoint.connect_with_connector(connector).await?;
+    Ok(Simulated::new(tower::ServiceExt::map_err(channel, StdError::from)))
 }
 
 /// The header with the id of the cluster that a call is intended for.
@@ -209,11 +225,17 @@ impl Service<http::Request<Body>> for Channel {
 mod tests {
     use super::*;
 
+    /// DNS cannot encode an empty label, so the resolver rejects this name without a request to a name server.
+    const UNRESOLVABLE: &str = "nowhere..invalid:7401";
+
     #[tokio::test]
     async fn the_error_of_a_failed_connection_names_the_cause() {
-        let free =
-            std::net::TcpListener::bind("127.0.0.1:0").and_then(|listener| listener.local_addr()).expect("a port");
-        for (address, cause) in [(free.to_string(), "refuses"), ("nowhere.invalid:7401".to_owned(), "resolved")] {
+        // The socket reserves its port against other tests, but does not listen.
+        let socket = tokio::net::TcpSocket::new_v4().expect("a socket");
+        socket.bind(([127, 0, 0, 1], 0).into()).expect("a port");
+        let free = socket.local_addr().expect("an address");
+
+        for (address, cause) in [(free.to_string(), "refuses"), (UNRESOLVABLE.to_owned(), "resolved")] {
             let endpoint = Endpoint::from_shared(format!("http://{address}")).expect("an address");
             let Err(error) = Channel::connect(&address, &endpoint).await else { panic!("{address} answers") };
             assert!(why_not(&*error).contains(cause), "{address}: {}", why_not(&*error));
@@ -225,7 +247,7 @@ mod tests {
         for address in ["127.0.0.1:7401", "[::1]:7401", "localhost:7401"] {
             assert_eq!(resolve(address).await.expect("resolved"), [address]);
         }
-        assert!(resolve("nowhere.invalid:7401").await.is_err());
+        assert!(resolve(UNRESOLVABLE).await.is_err());
     }
 
     #[test]

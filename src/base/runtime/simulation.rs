@@ -212,6 +212,14 @@ impl Scope {
         task
     }
 
+    /// Calls `work` as a part of this scope. Tasks that it starts belong to the scope.
+    pub fn within<T>(self, work: impl FnOnce() -> T) -> T {
+        let outer = CURRENT.replace(self.0);
+        let result = work();
+        CURRENT.set(outer);
+        result
+    }
+
     /// Pauses all tasks of the scope, as SIGSTOP does. Time continues.
     pub fn pause(self) {
         with(|world| world.scopes[self.0].paused = true);
@@ -284,10 +292,7 @@ impl<T> Future for Scoped<T> {
         if put_off {
             return Poll::Pending;
         }
-        let outer = CURRENT.replace(scope);
-        let polled = self.future.as_mut().poll(context);
-        CURRENT.set(outer);
-        polled
+        Scope(scope).within(|| self.future.as_mut().poll(context))
     }
 }
 

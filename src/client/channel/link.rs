@@ -231,8 +231,8 @@ impl Link {
     }
 }
 
-/// Opens a connection without a stream.
-pub(super) async fn open(address: &str, credentials: &Credentials) -> Result<Channel, Failed> {
+/// The settings of a connection to this address.
+pub(super) fn endpoint(address: &str) -> Result<Endpoint, Failed> {
     let endpoint = Endpoint::from_shared(format!("http://{address}"))
         .map_err(|error| Failed::unreachable(format!("has an invalid address: {error}")))?
         .connect_timeout(CONNECT_MAX)
@@ -242,6 +242,12 @@ pub(super) async fn open(address: &str, credentials: &Credentials) -> Result<Cha
         .keep_alive_while_idle(true)
         .initial_stream_window_size(STREAM_WINDOW)
         .initial_connection_window_size(CONNECTION_WINDOW);
+    Ok(endpoint)
+}
+
+/// Opens a connection without a stream.
+pub(super) async fn open(address: &str, credentials: &Credentials) -> Result<Channel, Failed> {
+    let endpoint = endpoint(address)?;
     Channel::connect_as(credentials, address, &endpoint).await.map_err(|error| match distrust(&*error) {
         Some(_) => Failed { why: why_not(&*error), cause: Cause::Distrusted },
         None if awaits_name_server(address) => Failed::silent(address),
