@@ -83,6 +83,11 @@ pub fn stream_stored(text: &str) -> io::Result<()> {
 
 /// Prints on the standard error. A failure is ignored, because there is no other place to report it.
 pub fn print_error(text: &str) {
+    // The test harness captures only the printing macros, which panic if they cannot write.
+    if cfg!(test) {
+        return eprint!("{}", escaped(text));
+    }
+
     let _ = io::stderr().write_all(escaped(text).as_bytes());
 }
 
@@ -101,6 +106,11 @@ impl Write for ErrorWriter {
 }
 
 fn write(bytes: &[u8]) -> io::Result<()> {
+    if cfg!(test) {
+        print!("{}", String::from_utf8_lossy(bytes));
+        return Ok(());
+    }
+
     let mut out = io::stdout().lock();
     out.write_all(bytes)?;
     out.flush()
