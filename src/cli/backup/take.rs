@@ -37,6 +37,8 @@ const CONTINUED_AGE_MS_MAX: u64 = 15 * 60_000;
 
 /// What to back up, and where.
 #[derive(Clone, Debug, clap::Args)]
+// clap names a group after each struct, and the `Args` that contain these have the same name.
+#[group(skip)]
 pub struct Args {
     #[command(flatten)]
     at: At,
