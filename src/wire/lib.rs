@@ -44,6 +44,8 @@ pub use former_names::*;
 pub const CLASS_HEADER: &str = "trivet-class";
 /// Metadata of a unary call: the end user on whose behalf it is made.
 pub const USER_HEADER: &str = "trivet-user";
+/// Metadata of the answer to `Cluster.Topology`: present if the node that answers is an unoptimised build.
+pub const UNOPTIMISED_HEADER: &str = "trivet-unoptimised";
 
 pub use pipeline::{IncomingCall, answer, call, decode_answer, encode_call, encode_timeout, waits_for_changes};
 pub use questions::{Question, max_source_age, read_level};

@@ -10,6 +10,7 @@
 //! This module does not compare runs. To compare two builds, interleave their runs, and look at operations per server
 //! CPU-second first.
 
+mod builds;
 #[cfg(feature = "peers")]
 mod etcd;
 mod journal;
@@ -65,6 +66,8 @@ use crate::data::{parse_age, parse_level, parse_read_from, show_level, show_read
 /// orders); list (read the 20 newest orders of a user; needs the views of `trivet order setup`); lookup (like
 /// scan, but by value; --table must be a view that is ordered by created_ms); transact (write one
 /// key each in TABLE, TABLE_2 and TABLE_3 in one transaction).
+///
+/// A warning on the standard error says if a node or this program is an unoptimised build.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
@@ -246,15 +249,26 @@ impl Args {
 
 /// Runs `bench`.
 pub async fn run(args: Args, global: &Global) -> Ended {
+    // This only reads back, and measures nothing.
+    if let Some(journal) = &args.verify_only {
+        return verify::check_only(journal, global).await;
+    }
+
+    builds::warn_about_this_program();
+    #[cfg(feature = "peers")]
+    if args.target != Peer::Trivet {
+        return Box::pin(run_benchmark(args, global)).await;
+    }
+    builds::with_node_check(global, Box::pin(run_benchmark(args, global))).await
+}
+
+async fn run_benchmark(args: Args, global: &Global) -> Ended {
     match &args.scenario {
         Some(Scenario::Sale(args)) => return Box::pin(sale::run(args, global)).await,
         Some(Scenario::Orders(args)) => return Box::pin(orders::run(args, global)).await,
         Some(Scenario::Queue(args)) => return queue::run(args, global).await,
         Some(Scenario::Stampede(args)) => return stampede::run(args, global).await,
         None => {}
-    }
-    if let Some(journal) = &args.verify_only {
-        return verify::check_only(journal, global).await;
     }
     if let Some(journal) = &args.verify {
         return verify::run(journal, &args, global).await;

@@ -9,7 +9,7 @@
 use std::time::Duration;
 
 use prost::Message;
-use tonic::metadata::MetadataMap;
+use tonic::metadata::{MetadataMap, MetadataValue};
 use tonic::{Request, Response, Status};
 use trivet_base::catalog::NodeState;
 use trivet_base::runtime::timeout_at;
@@ -281,7 +281,13 @@ impl cluster_server::Cluster for Cluster {
             topology.tables.retain(|table| visible.table(&table.name));
             whole(topology, size_limit)
         };
-        self.edge.administer(request.metadata(), Effect::None, answer).await
+        let mut response = self.edge.administer(request.metadata(), Effect::None, answer).await?;
+
+        // `trivet bench` reads this. It is metadata, because programs build the messages with struct literals.
+        if cfg!(debug_assertions) {
+            response.metadata_mut().insert(trivet_wire::UNOPTIMISED_HEADER, MetadataValue::from_static("true"));
+        }
+        Ok(response)
     }
 
     async fn status(&self, request: Request<v1::StatusRequest>) -> Result<Response<v1::StatusResponse>, Status> {
