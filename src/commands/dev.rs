@@ -56,6 +56,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
                     "the node runs until you press Ctrl-C; HTTP with JSON, console and metrics: http://{}",
                     cluster.http_address()
                 );
+                eprintln!("{}", next_steps(&cluster.endpoint()));
             }
             signals.next().await;
             Ok(None)
@@ -89,6 +90,34 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         Some(status) if !status.success() => std::process::exit(code(status)),
         _ => Ok(Exit::Ok),
     }
+}
+
+/// Commands that use the new node from another shell.
+fn next_steps(endpoint: &str) -> String {
+    let trivet = shell_word(&own_command());
+    format!(
+        "next, in another terminal:
+  export TRIVET_ENDPOINTS={endpoint}
+  {trivet} table create carts --hash
+  {trivet} put carts 42 '{{\"items\": 3}}'
+  {trivet} get carts 42"
+    )
+}
+
+/// The name of this program if a shell found it on the PATH. Otherwise, as after `cargo run`, its absolute path.
+fn own_command() -> String {
+    let called = std::env::args_os().next().map_or_else(|| PathBuf::from("trivet"), PathBuf::from);
+    let is_on_path = called.components().count() == 1;
+    let command = if is_on_path { called } else { std::path::absolute(&called).unwrap_or(called) };
+    command.display().to_string()
+}
+
+/// Quotes a text if a shell would split or expand it.
+fn shell_word(text: &str) -> String {
+    if text.chars().all(|character| character.is_alphanumeric() || "/._-".contains(character)) {
+        return text.to_owned();
+    }
+    format!("'{}'", text.replace('\'', r"'\''"))
 }
 
 /// Starts the cluster into which `backup verify --restore` restores.
