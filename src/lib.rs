@@ -3,23 +3,25 @@
 //! Applications begin at [`client::Client`]. Without the default feature `server`, this crate is the client alone and
 //! needs neither RocksDB nor openraft.
 //!
-//! The code is in the crates beside this file, which docs/internals/architecture.md explains. This crate gives their
-//! modules the paths that programs use.
+//! The code is in the crates beside this file, which docs/internals/architecture.md explains. `src/api/` lists each of
+//! their names that programs may use. All other names of those crates are internal.
 
-#[doc(inline)]
-pub use {
-    trivet_base::{access, catalog, keyspace, limits, runtime, types},
-    trivet_client::{self as client, orders, queue},
-    trivet_wire as wire,
+mod api;
+
+pub use api::{
+    base::{access, catalog, keyspace, limits, runtime, types},
+    client::{client, orders, queue},
+    wire::wire,
 };
 #[cfg(feature = "server")]
-#[doc(inline)]
-pub use {
-    trivet_control::{self as control, placement, recover},
-    trivet_node::{self as node, membership, monitor, peers, replicas, router, rules, security, views},
-    trivet_projection as projection, trivet_raft as raft,
-    trivet_server::{self as server, console, ops, service, testing},
-    trivet_shard as shard, trivet_storage as storage,
+pub use api::{
+    control::{control, placement, recover},
+    node::{membership, monitor, node, peers, replicas, router, rules, security, views},
+    projection::projection,
+    raft::raft,
+    server::{console, ops, server, service, testing},
+    shard::shard,
+    storage::storage,
 };
 
 #[cfg(feature = "server")]
