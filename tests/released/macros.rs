@@ -1,4 +1,4 @@
-//! Helpers for the recorded programs, `client.rs` and `library.rs` of each release.
+//! Helpers for the recorded programs, `client.rs`, `library.rs` and `mocks.rs` of each release.
 //!
 //! A crate that compiles such a program declares this module first, with `#[macro_use]`, and imports `any` at its root.
 
@@ -21,4 +21,18 @@ macro_rules! fields {
     ($type:ty { $($field:tt: $kind:ty),* }) => {{
         $(let _: &$kind = &any::<$type>().$field;)*
     }};
+}
+
+/// Implements a server trait for `Mock`, with exactly these methods and with streams of these messages.
+macro_rules! mock {
+    ($service:path { $(type $stream:ident = $message:ty;)* $(fn $method:ident($request:ty) -> $response:ty;)* }) => {
+        #[tonic::async_trait]
+        impl $service for Mock {
+            $(type $stream = tonic::codegen::tokio_stream::Empty<Result<$message, tonic::Status>>;)*
+
+            $(async fn $method(&self, _: tonic::Request<$request>) -> Result<tonic::Response<$response>, tonic::Status> {
+                crate::any()
+            })*
+        }
+    };
 }

@@ -76,9 +76,13 @@ class Library:
             self.paths.update((new_id(number), entry) for number, entry in crate["paths"].items())
 
         self.offered: set[str] = set()  # every public path, re-exports included
-        self.public: dict[str, str] = {}  # id: the shortest path of an item that is not a module
+        self.aliases: dict[str, list[str]] = {}  # id: all public paths of an item that is not a module
         name, crate = next(iter(crates.items()))
         self.offer(f"{name}:{crate['root']}", "trivet", ())
+        # id: the shortest of these paths
+        self.public = {
+            item: min(paths, key=lambda path: (path.count("::"), path)) for item, paths in self.aliases.items()
+        }
 
     def offer(self, module: str, path: str, around: tuple[str, ...]) -> None:
         """Collects the public items of a module. `around` has the modules through which `path` leads."""
@@ -105,5 +109,5 @@ class Library:
             self.offered.add(name)
             if what(self.index[target]) == "module":
                 self.offer(target, name, (*around, module))
-            elif target not in self.public or name.count("::") < self.public[target].count("::"):
-                self.public[target] = name
+            else:
+                self.aliases.setdefault(target, []).append(name)
