@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use openraft::raft::StreamAppendError;
+use openraft::raft::AppendError;
 use prost::Message;
 use trivet_base::types::NodeId;
 use trivet_wire::proto::internal as proto;
@@ -205,25 +205,27 @@ pub fn decode_append(bytes: Bytes) -> Result<(AppendRequest, u64)> {
     Ok((request, message.held))
 }
 
-/// Encodes the response to an append request.
-pub fn encode_append_response(response: &AppendResponse) -> Bytes {
+/// The log id at which an append request ends.
+pub fn last_of(request: &AppendRequest) -> Option<LogId> {
+    request.entries.last().map(|entry| entry.id).or(request.prev_log_id)
+}
+
+/// Encodes the response to an append request that ended at `last`.
+pub fn encode_append_response(response: &AppendResponse, last: Option<LogId>) -> Bytes {
     use proto::append_response::Outcome;
     let outcome = match response {
-        AppendResponse::Success => Outcome::Success(true),
-        AppendResponse::PartialSuccess(Some(id)) => Outcome::PartialSuccess(log_id_to_proto(id)),
+        Ok(matched) if *matched == last => Outcome::Success(true),
+        Ok(Some(id)) => Outcome::PartialSuccess(log_id_to_proto(id)),
         // The follower accepted nothing, and its log does not even match at the entry before the request. That is a
         // conflict.
-        AppendResponse::PartialSuccess(None) | AppendResponse::Conflict => Outcome::Conflict(true),
-        AppendResponse::HigherVote(vote) => Outcome::HigherVote(vote_to_proto(vote)),
+        Ok(None) | Err(AppendError::Conflict { .. }) => Outcome::Conflict(true),
+        Err(AppendError::HigherVote(vote)) => Outcome::HigherVote(vote_to_proto(vote)),
     };
     encode(&proto::AppendResponse { outcome: Some(outcome) })
 }
 
-/// Result of an append request: the log id up to which the logs match, or the reason for the refusal.
-pub type Appended = std::result::Result<Option<LogId>, StreamAppendError<super::types::TypeConfig>>;
-
 /// Decodes the response to a request that contained the entries after `previous`, up to `last`.
-pub fn decode_append_response(bytes: Bytes, previous: Option<LogId>, last: Option<LogId>) -> Result<Appended> {
+pub fn decode_append_response(bytes: Bytes, previous: Option<LogId>, last: Option<LogId>) -> Result<AppendResponse> {
     use proto::append_response::Outcome;
     let message: proto::AppendResponse = decode("the response to an append request", bytes)?;
     Ok(match message.outcome.ok_or(CodecError::Missing("the outcome of an append request"))? {
@@ -234,9 +236,9 @@ pub fn decode_append_response(bytes: Bytes, previous: Option<LogId>, last: Optio
                 what: "the response to an append request",
                 why: "it reports a conflict before the first entry".to_owned(),
             })?;
-            Err(StreamAppendError::Conflict(previous))
+            Err(AppendError::Conflict { log_id: previous, hint: None })
         }
-        Outcome::HigherVote(vote) => Err(StreamAppendError::HigherVote(vote_from_proto(Some(vote))?)),
+        Outcome::HigherVote(vote) => Err(AppendError::HigherVote(vote_from_proto(Some(vote))?)),
     })
 }
 
@@ -245,15 +247,18 @@ pub fn encode_vote_request(request: &VoteRequest) -> Bytes {
     encode(&proto::VoteRequest {
         vote: Some(vote_to_proto(&request.vote)),
         last_log: request.last_log_id.as_ref().map(log_id_to_proto),
-        leadership_transfer: request.leadership_transfer,
+        leadership_transfer: request.leadership_transfer_from.is_some(),
     })
 }
 
-/// Decodes a vote request or a pre-vote request.
-pub fn decode_vote_request(bytes: Bytes) -> Result<VoteRequest> {
+/// Decodes a vote request or a pre-vote request for a voter whose vote is `own`.
+///
+/// openraft honours a transfer only from the leader that the voter follows, to protect read leases. Trivet has none, and
+/// its message names no leader. So every transfer counts as one from the voter's leader.
+pub fn decode_vote_request(bytes: Bytes, own: Option<Vote>) -> Result<VoteRequest> {
     let message: proto::VoteRequest = decode("a vote request", bytes)?;
     let mut request = VoteRequest::new(vote_from_proto(message.vote)?, message.last_log.map(log_id_from_proto));
-    request.leadership_transfer = message.leadership_transfer;
+    request.leadership_transfer_from = own.filter(|_| message.leadership_transfer);
     Ok(request)
 }
 
@@ -345,20 +350,20 @@ mod tests {
         assert_eq!((decoded.vote, decoded.prev_log_id, decoded.leader_commit), (append.vote, append.prev_log_id, None));
         assert_eq!(decoded.entries, entries);
         let mut request = VoteRequest::new(Vote::new(3, 4), Some(id(5)));
-        request.leadership_transfer = true;
-        assert_eq!(decode_vote_request(encode_vote_request(&request)), Ok(request));
+        let own = Some(Vote::new_committed(2, 7));
+        assert_eq!(decode_vote_request(encode_vote_request(&request), own), Ok(request.clone()));
+        request.leadership_transfer_from = own;
+        assert_eq!(decode_vote_request(encode_vote_request(&request), own), Ok(request));
         let response = VoteResponse::new(Vote::new(3, 4), None, true);
         assert_eq!(decode_vote_response(encode_vote_response(&response)), Ok(response));
         let transfer = TransferRequest::new(Vote::new_committed(3, 4), 20, Some(id(5)));
         assert_eq!(decode_transfer(encode_transfer(&transfer)), Ok(transfer));
-        let answer = |response: AppendResponse| {
-            decode_append_response(encode_append_response(&response), Some(id(4)), Some(id(6))).expect("decodes")
-        };
-        assert_eq!(answer(AppendResponse::Success), Ok(Some(id(6))));
-        assert_eq!(answer(AppendResponse::PartialSuccess(Some(id(5)))), Ok(Some(id(5))));
-        assert_eq!(answer(AppendResponse::Conflict), Err(StreamAppendError::Conflict(id(4))));
-        let higher = Vote::new(9, 9);
-        assert_eq!(answer(AppendResponse::HigherVote(higher)), Err(StreamAppendError::HigherVote(higher)));
+        let conflict = AppendError::Conflict { log_id: id(4), hint: None };
+        for response in [Ok(Some(id(6))), Ok(Some(id(5))), Err(conflict), Err(AppendError::HigherVote(Vote::new(9, 9)))]
+        {
+            let encoded = encode_append_response(&response, Some(id(6)));
+            assert_eq!(decode_append_response(encoded, Some(id(4)), Some(id(6))), Ok(response));
+        }
     }
 
     #[test]
@@ -366,7 +371,7 @@ mod tests {
         assert_eq!(decode_entry(Bytes::new()), Err(CodecError::Missing("the log id of an entry")));
         let no_payload = encode(&proto::Entry { id: Some(log_id_to_proto(&id(1))), payload: None });
         assert_eq!(decode_entry(no_payload), Err(CodecError::Missing("the payload of an entry")));
-        assert_eq!(decode_vote_request(Bytes::new()), Err(CodecError::Missing("the vote")));
+        assert_eq!(decode_vote_request(Bytes::new(), None), Err(CodecError::Missing("the vote")));
         assert_eq!(decode_mark(Bytes::new()), Err(CodecError::Missing("the membership of a mark")));
         let stranger = proto::Membership { configs: vec![proto::Config { voters: vec![1] }], members: Vec::new() };
         assert!(matches!(membership_from_proto(stranger), Err(CodecError::Invalid { .. })));

@@ -11,7 +11,7 @@ use bytes::Bytes;
 use super::codec::{self, CodecError};
 use super::receive::carries_entries;
 use super::transport::Kind;
-use super::types::{AppendRequest, AppendResponse, LogEntry};
+use super::types::{AppendRequest, LogEntry, Vote};
 
 /// Passes the bytes to every decoder.
 pub fn check(bytes: &[u8]) {
@@ -19,7 +19,7 @@ pub fn check(bytes: &[u8]) {
     same(&bytes, codec::decode_vote, codec::encode_vote);
     same(&bytes, codec::decode_log_id, codec::encode_log_id);
     same(&bytes, codec::decode_mark, |(applied, members)| codec::encode_mark(applied.as_ref(), members));
-    same(&bytes, codec::decode_vote_request, codec::encode_vote_request);
+    same(&bytes, |bytes| codec::decode_vote_request(bytes, Some(Vote::new(1, 1))), codec::encode_vote_request);
     same(&bytes, codec::decode_vote_response, codec::encode_vote_response);
     same(&bytes, codec::decode_transfer, codec::encode_transfer);
     entry(&bytes);
@@ -77,13 +77,7 @@ fn answer(bytes: &Bytes) {
     let ids = codec::decode_log_id(bytes.clone()).ok();
     for previous in [None, ids] {
         let Ok(read) = codec::decode_append_response(bytes.clone(), previous, ids) else { continue };
-        let said: AppendResponse = match &read {
-            Ok(agreed) if *agreed == ids => AppendResponse::Success,
-            Ok(agreed) => AppendResponse::PartialSuccess(*agreed),
-            Err(openraft::raft::StreamAppendError::Conflict(_)) => AppendResponse::Conflict,
-            Err(openraft::raft::StreamAppendError::HigherVote(vote)) => AppendResponse::HigherVote(*vote),
-        };
-        let again = codec::decode_append_response(codec::encode_append_response(&said), previous, ids);
+        let again = codec::decode_append_response(codec::encode_append_response(&read, ids), previous, ids);
         assert_eq!(again.expect("it was just encoded"), read);
     }
 }

@@ -11,6 +11,7 @@ use openraft::type_config::async_runtime::watch::WatchReceiver;
 use openraft::{Instant as _, ServerState};
 use prost::Message;
 use tokio::sync::{oneshot, watch};
+use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{self, Clock, Task};
 use trivet_base::types::{NodeId, Outcomes, ReplicaId, ShardId};
 use trivet_storage::{Engine, Family, LogWriter, Lookup, Tier, log_keys};
@@ -67,9 +68,8 @@ pub(super) struct Inner {
 }
 
 impl Group {
-    /// Recovers a replica from storage and starts it. The replica takes part in elections at once. It needs no grace
-    /// period, because the only promise that a voter makes is its vote, which is durable. There are no read leases:
-    /// [`Group::confirm`] always asks a quorum.
+    /// Recovers a replica from storage and starts it. A replica that followed a leader follows it for another
+    /// `election_max`, unless that leader campaigns or is replaced by [`Group::take_over`].
     pub async fn start(
         options: Options,
         engine: Arc<dyn Engine>,
@@ -82,6 +82,9 @@ impl Group {
         check_log_owner(&*engine, &options)?;
         let log = LogStore::open(options.shard, engine.clone(), writer, options.log)
             .map_err(|error| GroupError::Start(error.to_string()))?;
+        if planted::is(Bug::LeaderRestore) {
+            log.repeat_term_of(options.replica);
+        }
         let cutter = machine.cutter();
         let (applier, applied) = Applier::open(options.shard, machine, engine, log.clone())
             .map_err(|error| GroupError::Start(error.to_string()))?;
@@ -133,9 +136,9 @@ impl Group {
         let members: BTreeMap<u64, NodeId> = members.into_iter().map(|(replica, node)| (replica.0, node)).collect();
         match self.inner.raft.initialize(members).await {
             Ok(()) | Err(RaftError::APIError(InitializeError::NotAllowed(_))) => Ok(()),
-            Err(RaftError::APIError(error @ InitializeError::NotInMembers(_))) => {
-                Err(GroupError::Start(error.to_string()))
-            }
+            Err(RaftError::APIError(
+                error @ (InitializeError::NotInMembers(_) | InitializeError::InvalidMembership(_)),
+            )) => Err(GroupError::Start(error.to_string())),
             Err(RaftError::Fatal(_)) => Err(GroupError::Stopped),
         }
     }

@@ -25,7 +25,7 @@
 //!   followers committed.
 //! - Only [`ProposeError::NotLeader`] means that a proposal certainly has no effect.
 //! - Linearizable reads confirm the leadership with a quorum each time (`confirm`). There are no read leases, so there
-//!   is no grace period after a restart and no assumption about clocks.
+//!   is no assumption about clocks.
 //! - The commit position is not stored. A restarted replica learns it from its leader.
 //! - A replica id is never reused. A replica refuses to start on another replica's log.
 //!
@@ -34,8 +34,7 @@
 //! read from one storage snapshot, so that the log position matches the content. The files are sent one by one, on a
 //! separate connection.
 //!
-//! Background tasks: `keeper` trims the log when it has grown. `pulse` sends a leader's heartbeats, and stops
-//! openraft's own timer while the replica leads or receives messages from a leader.
+//! Background tasks: `keeper` trims the log when it has grown. `pulse` sends a leader's heartbeats.
 //!
 //! A group is created in one of two ways. The first members of a new shard bootstrap an empty group ([`Group::found`]).
 //! When a shard is split, the new shard's group starts with members and a state ([`InitialState`]).

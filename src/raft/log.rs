@@ -145,6 +145,14 @@ impl LogStore {
         &self.shared.promises
     }
 
+    /// For a planted fault: if `leader` led before its restart, its next campaign is for the same term.
+    pub fn repeat_term_of(&self, leader: trivet_base::types::ReplicaId) {
+        let mut state = self.shared.state.lock();
+        if let Some(vote) = state.vote.as_mut().filter(|vote| vote.committed && vote.leader_id.node_id == leader.0) {
+            vote.leader_id.term -= 1;
+        }
+    }
+
     /// Size of the log in bytes.
     pub fn bytes(&self) -> u64 {
         self.shared.state.lock().sizes.bytes()

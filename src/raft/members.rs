@@ -91,7 +91,7 @@ impl Group {
         }
     }
 
-    /// Converts the error of a failed change. openraft changes voters in two steps and does not say which one failed.
+    /// Converts the error of a failed change. openraft may change voters in two steps, and does not say which one failed.
     /// But if the first step was committed, the entry `at` is no longer the last one that has set the members.
     async fn explain(&self, at: Option<LogId>, error: Failure) -> ChangeError {
         let definite = match error {
@@ -110,6 +110,9 @@ impl Group {
                 ChangeMembershipError::EmptyMembership(_)
                 | ChangeMembershipError::LearnerNotFound(_)
                 | ChangeMembershipError::UnsupportedMembershipTransition(_)
+                | ChangeMembershipError::UnprovenReadWriteIntersection(_)
+                | ChangeMembershipError::WriteVoterWithoutReceiveLogs(_)
+                | ChangeMembershipError::UserDefined(_)
                 | ChangeMembershipError::NodeMetadataChanged(_) => ChangeError::Invalid(error.to_string()),
             },
         };

@@ -9,12 +9,6 @@
 //! followers may apply entries later. A read at a follower that must see a certain version then waits longer, or asks
 //! the leader.
 //!
-//! openraft stamps each append request with its creation time. A response proves that the follower still followed this
-//! leader at the time in the stamp. But openraft also counts the response for later requests that end at the same log
-//! position, such as an empty request after the last entries. So after a pause, a leader could take old responses as
-//! proof that it still leads. To prevent this, [`with_clock_limit`] gives the new request an earlier stamp: the time of
-//! the oldest request in flight whose response openraft could also count for the new one.
-//!
 //! The type of an error decides how soon openraft retries: after a pause for *unreachable*, at once for *network*. A
 //! closed connection may already have been replaced, so it is reported as *network*. A node that is absent or refuses
 //! the message is reported as *unreachable*.
@@ -35,9 +29,10 @@ use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError
 use openraft::network::{
     Backoff, NetBackoff, NetSnapshot, NetStreamAppend, NetTransferLeader, NetVote, RPCOption, RaftNetworkFactory,
 };
-use openraft::raft::{SnapshotResponse, StreamAppendResult, TransferLeaderError, TransferLeaderResponse};
+use openraft::raft::{AppendResult, SnapshotResponse, TransferLeaderError, TransferLeaderResponse};
 use openraft::{OptionalSend, RPCTypes};
 use tokio::sync::oneshot;
+use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{self, Clock, Instant};
 use trivet_base::types::{NodeId, ReplicaId, ShardId};
 use trivet_wire::proto::internal as proto;
@@ -46,7 +41,6 @@ use super::apply::SnapshotFiles;
 use super::commit_delay::{CommitDelay, FollowerReads};
 use super::log::LogStore;
 use super::options::Timers;
-use super::runtime::with_clock_limit;
 use super::transport::{Kind, Outgoing, Transport, TransportError};
 use super::types::{AppendRequest, LogId, Snapshot, TransferRequest, TypeConfig, Vote, VoteRequest, VoteResponse};
 use super::{codec, metrics};
@@ -83,9 +77,7 @@ impl Behind {
 pub struct Network {
     group: ShardId,
     from: ReplicaId,
-    /// Timeout for the response to an append request: longer than any healthy sync of a log, and short enough to detect
-    /// a broken link.
-    append_timeout: Duration,
+    timers: Timers,
     /// The log of this replica. It knows the index up to which all members hold the entries, and append requests send
     /// this index to the followers.
     log: LogStore,
@@ -107,8 +99,8 @@ impl Network {
         transport: Arc<dyn Transport>,
         clock: Clock,
     ) -> Network {
-        let (append_timeout, follower_reads) = (2 * timers.election_max, FollowerReads::default());
-        Network { group, from, append_timeout, log, behind, follower_reads, transport, clock }
+        let follower_reads = FollowerReads::default();
+        Network { group, from, timers, log, behind, follower_reads, transport, clock }
     }
 }
 
@@ -116,8 +108,19 @@ impl RaftNetworkFactory<TypeConfig> for Network {
     type Network = Peer;
 
     async fn new_client(&mut self, target: u64, node: &NodeId) -> Peer {
-        Peer { network: self.clone(), to: ReplicaId(target), node: *node }
+        Peer { network: self.clone(), to: ReplicaId(target), node: *node, traffic: Traffic::Log }
     }
+
+    async fn new_heartbeat_client(&mut self, target: u64, node: &NodeId) -> Peer {
+        Peer { network: self.clone(), to: ReplicaId(target), node: *node, traffic: Traffic::Heartbeats }
+    }
+}
+
+/// What the append requests of a client carry.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Traffic {
+    Log,
+    Heartbeats,
 }
 
 /// The client for one other replica.
@@ -126,6 +129,7 @@ pub struct Peer {
     network: Network,
     to: ReplicaId,
     node: NodeId,
+    traffic: Traffic,
 }
 
 type Answer = oneshot::Receiver<Result<Bytes, TransportError>>;
@@ -146,6 +150,16 @@ fn bad_answer(error: codec::CodecError) -> RpcError {
 }
 
 impl Peer {
+    /// Timeout for the response to an append request.
+    fn append_timeout(&self) -> Duration {
+        match self.traffic {
+            // Longer than any healthy sync of a log, and short enough to detect a broken link.
+            Traffic::Log => 2 * self.network.timers.election_max,
+            // openraft sends no other heartbeat meanwhile, so a longer wait would turn one lost message into an election.
+            Traffic::Heartbeats => self.network.timers.heartbeat,
+        }
+    }
+
     fn send(&self, kind: Kind, payload: Bytes) -> Answer {
         let Network { group, from, .. } = self.network;
         self.network.transport.send(self.node, Outgoing { group, from, to: self.to, kind, payload })
@@ -180,6 +194,9 @@ impl NetVote<TypeConfig> for Peer {
     async fn vote(&mut self, request: VoteRequest, option: RPCOption) -> Result<VoteResponse, RpcError> {
         let answer = self.ask(Kind::Vote, codec::encode_vote_request(&request), option.hard_ttl()).await?;
         let answer = codec::decode_vote_response(answer).map_err(bad_answer)?;
+        if planted::is(Bug::LeaderRestore) && answer.vote.leader_id == request.vote.leader_id {
+            return Ok(VoteResponse::new(request.vote, request.last_log_id, true));
+        }
         if !answer.vote_granted && answer.last_log_id > request.last_log_id {
             self.network.behind.note();
         }
@@ -264,7 +281,7 @@ impl NetStreamAppend<TypeConfig> for Peer {
         &'s mut self,
         input: S,
         _: RPCOption,
-    ) -> BoxFuture<'s, Result<BoxStream<'s, Result<StreamAppendResult<TypeConfig>, RpcError>>, RpcError>>
+    ) -> BoxFuture<'s, Result<BoxStream<'s, Result<AppendResult<TypeConfig>, RpcError>>, RpcError>>
     where
         S: Stream<Item = AppendRequest> + OptionalSend + Unpin + 'static,
     {
@@ -285,19 +302,10 @@ impl NetStreamAppend<TypeConfig> for Peer {
 
 /// An append request in flight.
 struct InFlight {
-    sent: Instant,
     previous: Option<LogId>,
     last: Option<LogId>,
     bytes: usize,
     answer: Answer,
-}
-
-/// Latest time with which openraft may stamp the next request; `None` if no request is in flight. If the next request
-/// has no entries, it ends at the same log position as the last requests in flight, and openraft counts their responses
-/// for it too. So the limit is the time at which the oldest of these requests was sent.
-fn answerable_by(in_flight: &VecDeque<InFlight>) -> Option<Instant> {
-    let end = in_flight.back()?.last;
-    in_flight.iter().rev().take_while(|request| request.last == end).last().map(|request| request.sent)
 }
 
 type Timer = Pin<Box<dyn Future<Output = ()> + Send>>;
@@ -326,8 +334,7 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Appends<S> {
             if self.in_flight.len() >= WINDOW_REQUESTS || self.bytes >= WINDOW_BYTES {
                 return;
             }
-            let stamped_by = answerable_by(&self.in_flight);
-            match with_clock_limit(stamped_by, || input.poll_next_unpin(context)) {
+            match input.poll_next_unpin(context) {
                 Poll::Ready(Some(request)) => self.send_or_delay(request),
                 Poll::Ready(None) => self.input = None,
                 Poll::Pending => break,
@@ -355,14 +362,13 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Appends<S> {
 
     fn send(&mut self, request: AppendRequest) {
         let previous = request.prev_log_id;
-        let last = request.entries.last().map(|entry| entry.id).or(previous);
+        let last = codec::last_of(&request);
         self.peer.network.log.promises().note_committed(request.leader_commit);
         let payload = codec::encode_append(&request, self.peer.network.log.held());
         let bytes = payload.len();
-        let sent = self.peer.network.clock.now();
         let answer = self.peer.send(Kind::Append, payload);
         self.bytes += bytes;
-        self.in_flight.push_back(InFlight { sent, previous, last, bytes, answer });
+        self.in_flight.push_back(InFlight { previous, last, bytes, answer });
         if self.deadline.is_none() {
             self.restart_clock();
         }
@@ -370,7 +376,7 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Appends<S> {
 
     fn restart_clock(&mut self) {
         let network = &self.peer.network;
-        self.deadline = (!self.in_flight.is_empty()).then(|| network.clock.now() + network.append_timeout);
+        self.deadline = (!self.in_flight.is_empty()).then(|| network.clock.now() + self.peer.append_timeout());
     }
 
     /// Whether the response to the oldest request is overdue. If it is not, the task is woken when the deadline has
@@ -398,7 +404,7 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Appends<S> {
 }
 
 impl<S: Stream<Item = AppendRequest> + Unpin> Stream for Appends<S> {
-    type Item = Result<StreamAppendResult<TypeConfig>, RpcError>;
+    type Item = Result<AppendResult<TypeConfig>, RpcError>;
 
     fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Self::Item>> {
         let this = &mut *self;
@@ -411,11 +417,11 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Stream for Appends<S> {
         };
         let Poll::Ready(answer) = oldest.answer.poll_unpin(context) else {
             if this.overdue(context) {
-                ::metrics::counter!(metrics::APPENDS_OVERDUE).increment(1);
+                if this.peer.traffic == Traffic::Log {
+                    ::metrics::counter!(metrics::APPENDS_OVERDUE).increment(1);
+                }
                 this.end();
-                return Poll::Ready(Some(Err(this
-                    .peer
-                    .timeout(RPCTypes::AppendEntries, this.peer.network.append_timeout))));
+                return Poll::Ready(Some(Err(this.peer.timeout(RPCTypes::AppendEntries, this.peer.append_timeout()))));
             }
             return Poll::Pending;
         };

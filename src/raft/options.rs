@@ -14,7 +14,7 @@ const APPEND_ENTRIES_MAX: u64 = 512;
 /// Capacity of the queue of calls (messages from other replicas, proposals and reads) for a group's openraft core.
 /// Callers wait while it is full.
 const REQUESTS_MAX: u64 = 1_024;
-/// Capacity of the queue of events for the same core: completed writes, responses of followers, timer ticks.
+/// Capacity of the queue of events for the same core: completed writes, responses of followers, timers.
 const NOTIFICATIONS_MAX: u64 = 2_048;
 /// Capacity of the queue of commands from the core to the group's state machine. It is small, so that the core waits
 /// for a slow state machine.
@@ -119,11 +119,13 @@ impl Options {
             snapshot_policy: SnapshotPolicy::Never,
             max_in_snapshot_log_to_keep: u64::MAX,
             api_channel_size: Some(REQUESTS_MAX),
-            api_batch_capacity: PROPOSALS_PER_TURN,
+            api_batch_capacity: Some(PROPOSALS_PER_TURN),
             notification_channel_size: Some(NOTIFICATIONS_MAX),
             state_machine_channel_size: Some(MACHINE_COMMANDS_MAX),
             log_stage_capacity: Some(1),
-            backoff: BACKOFF.to_owned(),
+            backoff: Some(BACKOFF.to_owned()),
+            // `pulse` sends the heartbeats.
+            enable_tick: false,
             // A replica that cannot win an election must not disturb a leader that a quorum follows.
             enable_pre_vote: Some(true),
             // A leader without responses from a quorum stops sending, so that its followers can elect another one.
@@ -131,9 +133,7 @@ impl Options {
             // A leader must not silently repair a log that lost entries. openraft reports the loss only in debug
             // builds, so the storage checks its own mark of the synced log at each start.
             allow_log_reversion: Some(false),
-            // A leader sends entries to its followers before its own log is durable. So a restarted leader may lack
-            // entries that its followers have committed. If it resumed its term without an election, it would give
-            // their indexes to new entries.
+            // A restarted leader would campaign without a pre-vote, and could depose its successor.
             enable_leader_restore: Some(planted::is(Bug::LeaderRestore)),
             ..Config::default()
         };

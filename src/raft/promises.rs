@@ -33,6 +33,11 @@ impl Promises {
         self.revise();
     }
 
+    /// The replica's newest vote.
+    pub fn vote(&self) -> Option<Vote> {
+        *self.vote.lock()
+    }
+
     /// Whether this is the replica's newest vote. If so, it has voted for no later leader.
     pub fn has_vote(&self, vote: &Vote) -> bool {
         self.vote.lock().as_ref() == Some(vote) || planted::is(Bug::VoteIgnored)

@@ -1,24 +1,9 @@
-//! The heartbeat task of one replica. While the replica leads, the task sends heartbeats. Otherwise, the task lets
-//! openraft's election timer run only when the leader is silent.
-//!
-//! openraft's own timer would wake every replica five times per heartbeat interval, leading or not, to check whether a
-//! heartbeat or an election is due. With a thousand groups on a node, these checks would be most of the cost of idle
-//! groups, and nearly always nothing is due.
-//!
-//! So this module stops that timer while it is not needed ([`ElectionTimer`]): while the replica leads, or has received
-//! a message from its leader within the last [`SILENT_BEATS_MAX`] beats. A *beat* is one heartbeat interval. The task
-//! in this module wakes only once per beat, and then usually reads only two words of memory.
-//!
-//! Stopping the timer can delay an election, and has no other effect. openraft alone decides which replica may campaign
-//! and when, and its timer runs again long before an election is due. Only a message that was accepted counts as a
-//! message from the leader. So a deposed leader that continues to send cannot prevent the election of a successor.
+//! The heartbeat task of one replica. It wakes once in each *beat*, which is one heartbeat interval. While the replica
+//! leads, the task sends heartbeats in place of openraft's timer. Otherwise it notes whether the leader is silent.
 //!
 //! The groups of a node share [`SLOTS`] time slots for their beats, instead of each having its own time. All heartbeats
 //! of one slot to the same node are sent in one flush, and that node receives them in one read. That halves the cost of
 //! a heartbeat.
-//!
-//! Out of scope: leaders on nodes that are known to be dead (`replicas::takeover`). This module handles leaders that
-//! are only silent.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -27,10 +12,10 @@ use std::time::Duration;
 use trivet_base::runtime::{self, Clock, Task, random_u64};
 
 use super::group::Inner;
-use super::status::{GroupRole, Status};
+use super::status::GroupRole;
 
-/// Number of beats without a message from the leader after which openraft's timer runs again. So a silence is noticed
-/// within three beats, which is less than the shortest time after which a voter may campaign.
+/// Number of beats without a message after which a leader counts as silent. So a silence is noticed within three beats,
+/// which is less than the shortest time after which a voter may campaign.
 const SILENT_BEATS_MAX: u32 = 2;
 
 /// Number of time slots in a heartbeat interval. It is small, so that many groups share a slot, but large enough that a
@@ -57,40 +42,11 @@ impl LeaderActivity {
         self.steadily.load(Ordering::Relaxed) || self.lately.load(Ordering::Relaxed)
     }
 
-    fn take(&self) -> bool {
-        self.lately.swap(false, Ordering::Relaxed)
-    }
-}
-
-/// What a replica knows of its leader at a beat.
-#[derive(Clone, Copy)]
-struct LeaderContact {
-    /// The replica knows which replica leads.
-    known: bool,
-    /// The leader has sent a message since the last beat.
-    active: bool,
-}
-
-/// Decides whether openraft's own timer runs.
-#[derive(Debug)]
-struct ElectionTimer {
-    /// Number of beats since the last message from the leader. When a replica starts, its leader counts as silent.
-    silent: u32,
-}
-
-impl ElectionTimer {
-    fn new() -> ElectionTimer {
-        ElectionTimer { silent: SILENT_BEATS_MAX }
-    }
-
-    /// Whether the timer should run from this beat on.
-    fn at_beat(&mut self, part: GroupRole, leader: LeaderContact) -> bool {
-        self.silent = if leader.active { 0 } else { self.silent.saturating_add(1) };
-        match part {
-            GroupRole::Leader => false,
-            GroupRole::Follower | GroupRole::Learner => !leader.known || self.silent >= SILENT_BEATS_MAX,
-            GroupRole::Candidate | GroupRole::Stopped => true,
-        }
+    /// Ends a beat. `silent_beats` counts the beats since the leader's last message.
+    fn end_beat(&self, silent_beats: &mut u32) {
+        let was_active = self.lately.swap(false, Ordering::Relaxed);
+        *silent_beats = if was_active { 0 } else { silent_beats.saturating_add(1) };
+        self.steadily.store(*silent_beats < SILENT_BEATS_MAX, Ordering::Relaxed);
     }
 }
 
@@ -100,7 +56,7 @@ pub fn spawn(inner: &Arc<Inner>, clock: &Clock) -> Task<()> {
     runtime::spawn(async move {
         let mut status = inner.status.subscribe();
         let beat = inner.options.timers.heartbeat;
-        let mut ticking = ElectionTimer::new();
+        let mut silent_beats = SILENT_BEATS_MAX;
         let mut next = clock.now() + until_slot(beat, random_u64() % SLOTS, clock.wall_ms());
         loop {
             let stopped = status.wait_for(|status| status.part == GroupRole::Stopped);
@@ -112,11 +68,9 @@ pub fn spawn(inner: &Arc<Inner>, clock: &Clock) -> Task<()> {
             while next <= clock.now() {
                 next += beat;
             }
-            let (part, leader_known) = part_of(&status.borrow());
-            let run =
-                ticking.at_beat(part, LeaderContact { known: leader_known, active: inner.leader_activity.take() });
-            inner.leader_activity.steadily.store(ticking.silent < SILENT_BEATS_MAX, Ordering::Relaxed);
-            inner.raft.runtime_config().tick(run);
+            inner.leader_activity.end_beat(&mut silent_beats);
+
+            let part = status.borrow().part;
             // If the core's queue is full, this call waits for a place in it like every other sender.
             if part == GroupRole::Leader && inner.raft.trigger().heartbeat().await.is_err() {
                 return;
@@ -133,10 +87,6 @@ fn until_slot(beat: Duration, slot: u64, wall_ms: u64) -> Duration {
     Duration::from_millis((turn + beat_ms - wall_ms % beat_ms) % beat_ms)
 }
 
-fn part_of(status: &Status) -> (GroupRole, bool) {
-    (status.part, status.leader.is_some())
-}
-
 /// Longest time until a silence is noticed, see [`SILENT_BEATS_MAX`].
 #[cfg(test)]
 fn noticed_within(heartbeat: Duration) -> Duration {
@@ -148,26 +98,20 @@ mod tests {
     use super::*;
     use crate::Timers;
 
-    const ACTIVE: LeaderContact = LeaderContact { known: true, active: true };
-    const SILENT: LeaderContact = LeaderContact { known: true, active: false };
-    const UNKNOWN: LeaderContact = LeaderContact { known: false, active: false };
-
     #[test]
-    fn the_election_timer_stops_only_while_there_is_an_active_leader() {
-        let mut ticking = ElectionTimer::new();
-        assert!(ticking.at_beat(GroupRole::Follower, SILENT), "a started replica has received no message yet");
-        assert!(!ticking.at_beat(GroupRole::Follower, ACTIVE));
-        assert!(!ticking.at_beat(GroupRole::Follower, SILENT), "one missing heartbeat is tolerated");
-        assert!(ticking.at_beat(GroupRole::Follower, SILENT), "two missing heartbeats are a silence");
-        assert!(ticking.at_beat(GroupRole::Follower, SILENT));
-        assert!(!ticking.at_beat(GroupRole::Learner, ACTIVE));
-        assert!(ticking.at_beat(GroupRole::Follower, LeaderContact { active: true, ..UNKNOWN }), "no leader is known");
-        assert!(ticking.at_beat(GroupRole::Candidate, UNKNOWN));
-        assert!(!ticking.at_beat(GroupRole::Leader, SILENT), "a leader needs no election timer");
-        assert!(
-            ticking.at_beat(GroupRole::Follower, SILENT),
-            "a deposed leader has received no message for several beats"
-        );
+    fn a_leader_is_silent_after_two_beats_without_a_message() {
+        let activity = LeaderActivity::default();
+        let mut silent_beats = SILENT_BEATS_MAX;
+        let mut is_steady_after_beat = || {
+            activity.end_beat(&mut silent_beats);
+            activity.is_steady()
+        };
+        assert!(!is_steady_after_beat(), "a started replica has received no message yet");
+
+        activity.note();
+        assert!(is_steady_after_beat());
+        assert!(is_steady_after_beat(), "one missing heartbeat is tolerated");
+        assert!(!is_steady_after_beat());
     }
 
     #[test]

@@ -12,14 +12,14 @@ use std::task::{Context, Poll};
 
 use bytes::Bytes;
 use futures::FutureExt;
-use openraft::raft::TransferLeaderError;
+use openraft::raft::{AppendError, TransferLeaderError};
 use tokio::sync::oneshot;
 use trivet_base::runtime;
 
 use super::codec::{self, CodecError};
 use super::group::Inner;
 use super::transport::Kind;
-use super::types::{AppendResponse, VoteResponse};
+use super::types::VoteResponse;
 
 type Handler = Pin<Box<dyn Future<Output = Result<Bytes, String>> + Send>>;
 
@@ -28,7 +28,7 @@ pub fn dispatch(inner: &Inner, kind: Kind, payload: Bytes, answer: oneshot::Send
     if kind == Kind::Append
         && codec::decode_confirmation(payload.clone()).is_some_and(|vote| inner.log.promises().has_vote(&vote))
     {
-        let _ = answer.send(Ok(codec::encode_append_response(&AppendResponse::Success)));
+        let _ = answer.send(Ok(codec::encode_append_response(&Ok(None), None)));
         return;
     }
     let handler = match handler(inner, kind, payload) {
@@ -75,24 +75,25 @@ fn handler(inner: &Inner, kind: Kind, payload: Bytes) -> Result<Handler, CodecEr
             // frames of other groups, so a few cached entries would keep all of it in memory. Hence the copy.
             let (request, held) = codec::decode_append(Bytes::copy_from_slice(&payload))?;
             inner.log.note_held(held);
+            let last = codec::last_of(&request);
             let leader_activity = inner.leader_activity.clone();
             Box::pin(async move {
                 let response = raft.append_entries(request).await.map_err(|error| error.to_string())?;
-                if !matches!(response, AppendResponse::HigherVote(_)) {
+                if !matches!(response, Err(AppendError::HigherVote(_))) {
                     leader_activity.note();
                 }
-                Ok(codec::encode_append_response(&response))
+                Ok(codec::encode_append_response(&response, last))
             })
         }
         Kind::Vote => {
-            let request = codec::decode_vote_request(payload)?;
+            let request = codec::decode_vote_request(payload, inner.log.promises().vote())?;
             Box::pin(async move {
                 let response = raft.vote(request).await.map_err(|error| error.to_string())?;
                 Ok(codec::encode_vote_response(&response))
             })
         }
         Kind::PreVote => {
-            let request = codec::decode_vote_request(payload)?;
+            let request = codec::decode_vote_request(payload, inner.log.promises().vote())?;
             Box::pin(async move {
                 let response = raft.pre_vote(request).await.map_err(|error| error.to_string())?;
                 Ok(codec::encode_vote_response(&response))

@@ -1,22 +1,14 @@
 //! The async runtime for openraft: tokio, but with the tasks and random numbers of `trivet_base::runtime`, so that a
 //! simulation controls those too.
-//!
-//! [`with_clock_limit`] holds the clock back while openraft creates an append request. openraft stamps the request with
-//! the current time, and takes a response as proof that the follower still followed the leader at that time. But it
-//! counts a response for every request up to the log position in the response, even for an empty request that was
-//! created after the follower had responded. For such a request, the response proves nothing. `network` knows which
-//! requests are in flight, so it limits the time in the stamp.
 
-use std::cell::Cell;
 use std::convert::Infallible;
 use std::future::Future;
-use std::ops::{Add, AddAssign, Sub, SubAssign};
 use std::time::Duration;
 
 use openraft::{AsyncRuntime, OptionalSend};
 use openraft_rt_tokio::TokioRuntime;
 use rand::TryRng;
-use trivet_base::runtime::{self, Clock, Task};
+use trivet_base::runtime::{self, Task};
 
 /// openraft's async runtime, based on tokio.
 #[derive(Debug)]
@@ -45,75 +37,11 @@ impl TryRng for Random {
     }
 }
 
-thread_local! {
-    static CLOCK_LIMIT: Cell<Option<runtime::Instant>> = const { Cell::new(None) };
-}
-
-/// Runs `call`. Meanwhile, openraft's clock does not go beyond `moment`. With `None`, the clock runs normally.
-pub fn with_clock_limit<T>(moment: Option<runtime::Instant>, call: impl FnOnce() -> T) -> T {
-    /// Restores the previous limit, also after a panic.
-    struct GoOn(Option<runtime::Instant>);
-    impl Drop for GoOn {
-        fn drop(&mut self) {
-            CLOCK_LIMIT.set(self.0);
-        }
-    }
-    let _go_on = GoOn(CLOCK_LIMIT.replace(moment));
-    call()
-}
-
-/// A point in time, for openraft.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Moment(runtime::Instant);
-
-impl openraft::Instant for Moment {
-    fn now() -> Moment {
-        let now = Clock::system().now();
-        Moment(CLOCK_LIMIT.get().map_or(now, |moment| moment.min(now)))
-    }
-}
-
-impl Add<Duration> for Moment {
-    type Output = Moment;
-
-    fn add(self, duration: Duration) -> Moment {
-        Moment(self.0 + duration)
-    }
-}
-
-impl AddAssign<Duration> for Moment {
-    fn add_assign(&mut self, duration: Duration) {
-        self.0 += duration;
-    }
-}
-
-impl Sub<Duration> for Moment {
-    type Output = Moment;
-
-    fn sub(self, duration: Duration) -> Moment {
-        Moment(self.0 - duration)
-    }
-}
-
-impl Sub<Moment> for Moment {
-    type Output = Duration;
-
-    fn sub(self, earlier: Moment) -> Duration {
-        self.0 - earlier.0
-    }
-}
-
-impl SubAssign<Duration> for Moment {
-    fn sub_assign(&mut self, duration: Duration) {
-        self.0 -= duration;
-    }
-}
-
 impl AsyncRuntime for Runtime {
     type JoinError = tokio::task::JoinError;
     type JoinHandle<T: OptionalSend + 'static> = Task<T>;
     type Sleep = <TokioRuntime as AsyncRuntime>::Sleep;
-    type Instant = Moment;
+    type Instant = <TokioRuntime as AsyncRuntime>::Instant;
     type TimeoutError = <TokioRuntime as AsyncRuntime>::TimeoutError;
     type Timeout<R, T: Future<Output = R> + OptionalSend> = <TokioRuntime as AsyncRuntime>::Timeout<R, T>;
     type ThreadLocalRng = Random;
@@ -134,19 +62,16 @@ impl AsyncRuntime for Runtime {
         TokioRuntime::sleep(duration)
     }
 
-    // `TokioRuntime` expects its own type of instant. So this function and `timeout_at` call tokio directly.
-    #[allow(clippy::disallowed_methods)]
-    fn sleep_until(deadline: Moment) -> Self::Sleep {
-        tokio::time::sleep_until(deadline.0)
+    fn sleep_until(deadline: Self::Instant) -> Self::Sleep {
+        TokioRuntime::sleep_until(deadline)
     }
 
     fn timeout<R, F: Future<Output = R> + OptionalSend>(duration: Duration, future: F) -> Self::Timeout<R, F> {
         TokioRuntime::timeout(duration, future)
     }
 
-    #[allow(clippy::disallowed_methods)]
-    fn timeout_at<R, F: Future<Output = R> + OptionalSend>(deadline: Moment, future: F) -> Self::Timeout<R, F> {
-        tokio::time::timeout_at(deadline.0, future)
+    fn timeout_at<R, F: Future<Output = R> + OptionalSend>(deadline: Self::Instant, future: F) -> Self::Timeout<R, F> {
+        TokioRuntime::timeout_at(deadline, future)
     }
 
     fn is_panic(error: &tokio::task::JoinError) -> bool {

@@ -39,7 +39,7 @@ pub type Membership = openraft::Membership<u64, NodeId>;
 /// Voters and learners, with the entry that set them.
 pub type StoredMembership = alias::StoredMembershipOf<TypeConfig>;
 /// Contents of a log entry.
-pub type Payload = openraft::EntryPayload<Command, u64, NodeId>;
+pub type Payload = openraft::EntryPayload<Command, Membership>;
 /// Log position and members of a snapshot.
 pub type SnapshotMeta = alias::SnapshotMetaOf<TypeConfig>;
 /// openraft's handle of one group.
@@ -49,11 +49,11 @@ pub type Metrics = openraft::RaftMetrics<TypeConfig>;
 /// The part of the metrics that changes with leadership and members.
 pub type ServerMetrics = openraft::metrics::RaftServerMetrics<TypeConfig>;
 /// A snapshot with its data.
-pub type Snapshot = openraft::Snapshot<LeaderId, u64, NodeId, SnapshotFiles>;
+pub type Snapshot = openraft::Snapshot<LeaderId, Membership, SnapshotFiles>;
 /// An append request.
 pub type AppendRequest = openraft::raft::AppendEntriesRequest<TypeConfig>;
-/// Response to an append request.
-pub type AppendResponse = openraft::raft::AppendEntriesResponse<TypeConfig>;
+/// Response to an append request: the log id up to which the logs match, or the reason for the refusal.
+pub type AppendResponse = openraft::raft::AppendResult<TypeConfig>;
 /// A vote request.
 pub type VoteRequest = openraft::raft::VoteRequest<TypeConfig>;
 /// Response to a vote request.
@@ -116,11 +116,6 @@ impl RaftEntry for LogEntry {
 
     fn log_id_parts(&self) -> (&LeaderId, u64) {
         (&self.id.leader_id, self.id.index)
-    }
-
-    fn set_log_id(&mut self, new: LogId) {
-        self.id = new;
-        self.encoded = None;
     }
 
     fn get_membership(&self) -> Option<Membership> {
