@@ -93,13 +93,13 @@ impl Follower<'_> {
 
     async fn attempt(&mut self, primary: &Client) -> Result<(), Failure> {
         check_primary(&self.row, self.theirs.row.as_ref())?;
-        let mut session = match self.session.take() {
+        // A new session reads the witness, so that a recovery and the witness that it has lowered cause a single stop.
+        let knows_recovery = |session: &Session| session.progress.source_recovered_ms >= self.theirs.recovered_ms;
+        let mut session = match self.session.take().filter(knows_recovery) {
             Some(session) => session,
             None => self.open(primary).await?,
         };
-        if !self.refresh().await? {
-            return Err(Failure::Restart("the role of this cluster has changed".into()));
-        }
+        self.require_role().await?;
         let (requested, requested_ms) = (self.clock.now(), self.ours.now_ms);
         let plan = self.prepare(&mut session).await?;
         let source = self.theirs.snapshot(primary).await?;
@@ -126,21 +126,40 @@ impl Follower<'_> {
         Ok(())
     }
 
+    /// Like [`Follower::refresh`], but fails if the role has ended.
+    async fn require_role(&mut self) -> Result<(), Failure> {
+        if self.refresh().await? {
+            Ok(())
+        } else {
+            Err(Failure::Restart("the role of this cluster has changed".into()))
+        }
+    }
+
     /// Claims and reads the stored state. Begins a comparison of all tables if a cluster has gone back in time.
-    async fn open(&self, primary: &Client) -> Result<Session, Failure> {
+    async fn open(&mut self, primary: &Client) -> Result<Session, Failure> {
         let store = Arc::new(Store::claim(self.local, &self.row, self.lease).await?);
         *self.reporter.store.lock() = store.clone();
         let (cut, mut progress) = store.load().await?;
         let found = witness::current(primary, &self.row).await.map_err(obstacle)?;
         if found < progress.witness {
-            progress.copies.clear();
-            (progress.witness, progress.is_sweeping) = (found, true);
+            progress.note_loss(found, self.recoveries_until_ms(primary).await?);
+            // The calls above may have waited through the outage. A resume from that time does not accept this loss.
+            self.require_role().await?;
             progress.stopped_at = cut.is_some().then_some(self.row.resumes);
             store.save(&progress, None).await?;
         } else if progress.witness == 0 && cut.is_some() {
             progress.is_sweeping |= witness::lacks_own_writes(self.local, primary, &self.row).await?;
         }
         Ok(Session { store, cut, progress, writers: BTreeMap::new(), aligned: None })
+    }
+
+    /// A time that separates the past recoveries of the primary from its future ones.
+    ///
+    /// A recovered primary serves requests shortly before its catalog shows the recovery. But a recovery has the time
+    /// of its plan, and no node runs between the plan and its application.
+    async fn recoveries_until_ms(&self, primary: &Client) -> Result<u64, Failure> {
+        let schema = primary.admin().mirror_schema(self.theirs.fingerprint).await?;
+        Ok(schema.now_ms.max(schema.recovered_ms))
     }
 
     /// Pairs the tables. Stops if the round would delete rows that the primary has dropped or lost.

@@ -43,6 +43,17 @@ pub struct Progress {
     pub stopped_at: Option<u64>,
 }
 
+impl Progress {
+    /// Adopts a smaller witness, and begins a comparison of all tables. The comparison also handles the primary's
+    /// recoveries up to this time, so they cause no further stop.
+    pub fn note_loss(&mut self, witness: i64, recoveries_until_ms: u64) {
+        self.witness = witness;
+        self.source_recovered_ms = self.source_recovered_ms.max(recoveries_until_ms);
+        self.copies.clear();
+        self.is_sweeping = true;
+    }
+}
+
 /// A copy of a whole table. Outside of `pending`, the local table lacks only the changes after `at`.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TableCopy {
