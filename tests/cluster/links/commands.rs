@@ -58,6 +58,7 @@ fn verified(request: &Value, missing: u64, bad_rows: u64) -> Value {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn verify_succeeds_only_on_a_new_clean_result_and_other_commands_show_all_findings() {
     let site = Site::with(Cluster::of(1).await, "").await;
     let id = create_source(&site.cluster, |line| site.run(line)).await;

@@ -6,6 +6,7 @@ use super::receiver::{PATH, Receiver, Reply, SECRET, TOKEN};
 use super::site::{FILES, HOOK, Site};
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_link_sends_only_while_a_connection_allows_its_table() {
     let mut site = Site::small().await;
     site.run("put t a 1").ok();
@@ -14,10 +15,10 @@ async fn a_link_sends_only_while_a_connection_allows_its_table() {
 
     site.write("connections.toml", &site.connections("another"));
     site.offers("first", "another").await;
-    // The other link is not affected. Waiting for it gives the runner time to end the first, and then to send.
-    site.wait("files").ok();
+    site.described("hook", "the runner ends the link", |found| found["state"] == "not_running").await;
     let connections = site.receiver.state().connections;
     site.run("put t b 2").ok();
+    // The other link is not affected.
     site.assert_delivered("files").await;
     site.fails("link wait hook --timeout 1s", 4, "hook");
     assert_eq!(site.shown("hook"), "a=1");
@@ -36,6 +37,7 @@ async fn a_link_sends_only_while_a_connection_allows_its_table() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_failing_webhook_is_reported_without_secrets_and_no_redirect_is_followed() {
     const CHECK: &str = "link check links.toml --connections connections.toml";
     let (site, elsewhere) = (Site::small().await, Receiver::start().await);

@@ -32,6 +32,7 @@ async fn apply_replaces_a_link_only_with_confirmation_and_never_ends_its_pause()
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn apply_keeps_a_link_to_files_if_its_replacement_would_take_the_same_folder() {
     let site = Site::small().await;
     let declare = |name: &str, to: &str| {
@@ -52,6 +53,7 @@ async fn apply_keeps_a_link_to_files_if_its_replacement_would_take_the_same_fold
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn apply_checks_a_replacement_first_warns_of_a_stop_and_frees_a_table_for_a_ttl() {
     let site = Site::small().await;
     let id = create_source(&site.cluster, |line| site.run(line)).await;

@@ -198,6 +198,7 @@ pub async fn run_seed(seed: u64) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_webhook_and_files_get_every_version_under_faults() {
     run_seed(0).await;
 }

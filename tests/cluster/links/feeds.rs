@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Debug;
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt};
@@ -19,6 +20,7 @@ use crate::load::connect;
 
 const TOTALS: &str = "name = 'totals'\nkind = 'aggregate'\nshards = 1\n[[sources]]\ntable = 't'\n\
                       partition_by = 'user'\n[aggregates]\nrows = 'count'\n";
+const HOUR: Duration = Duration::from_secs(3_600);
 const ROW: Option<Bytes> = Some(Bytes::from_static(br#"{"user":"ana"}"#));
 
 #[track_caller]
@@ -43,6 +45,40 @@ fn feed_of(link: LinkId, token: u64, range: &FedRange, to: &'static str) -> Feed
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_feed_applies_once_and_its_mark_gives_reads_a_source_age() {
+    // A shard may refuse feeds while it joins a carrier.
+    let mut cluster = Cluster::of_nodes(1, |node| node.settings.push("carriers.gather_after_ms=0".into()));
+    cluster.start(1);
+    cluster.healthy().await;
+    for name in ["trivet.links", "t"] {
+        cluster.create_hash_table(name, 1).await;
+    }
+    let client = connect(&cluster).await;
+    let link = create_link(&client).await;
+    let table = client.table("t").within(HEALTHY_WITHIN);
+    let whole = table.claim(link, 1).await.expect("claimed").ranges.remove(0);
+    fails(table.put("a", "{}").await, Reason::ReadOnlyTable, "the link in feeds t");
+
+    let first = Feed { rows: vec![("a".into(), ROW)], ..feed_of(link, 1, &whole, "1") };
+    assert!(table.feed(first.clone()).await.expect("answered").applied);
+    let acknowledged = Instant::now();
+    assert!(!table.feed(first).await.expect("answered").applied);
+    let version = table.get("a").await.expect("read").body.expect("fed").timestamp;
+    let bounded = table.max_source_age(HOUR);
+    assert_eq!(bounded.get("a").await.expect_err("no mark").reason, Reason::SourceBehind);
+
+    let marked = Feed { from: "1".into(), mark: Some(version), ..feed_of(link, 1, &whole, "2") };
+    assert!(table.feed(marked).await.expect("answered").applied);
+    let age_min = acknowledged.elapsed();
+    let answer = eventually("the table has a source age", || bounded.get("a")).await;
+    assert!(answer.header.source_age >= Some(age_min), "the mark is older than {age_min:?}: {answer:?}");
+    assert_eq!(answer.body.map(|row| row.value), ROW);
+    let strict = table.max_source_age(Duration::ZERO);
+    assert_eq!(strict.get("a").await.expect_err("too old").reason, Reason::SourceBehind);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn only_the_newest_runner_writes_to_a_table_until_its_link_is_dropped() {
     let mut cluster = Cluster::of(3).await;
     for name in ["trivet.links", "other", "t"] {

@@ -27,6 +27,7 @@ fn assert_letters(site: &Site, keys: &[&str]) -> Vec<Value> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_dead_letter_stays_until_its_key_is_delivered() {
     let mut site = Site::small().await;
     for number in 0..40 {

@@ -9,6 +9,7 @@ use super::writers::Writers;
 use crate::harness::eventually;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_bad_definition_creates_nothing() {
     let site = Site::small().await;
     site.run("table create private --hash").ok();

@@ -8,6 +8,7 @@ use super::site::{FILES, HOOK, LINKS, Site};
 use crate::harness::{Cluster, Shim, eventually, rounds};
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long"]
 async fn a_webhook_and_files_get_every_version_with_more_seeds() {
     for seed in 1..=rounds(6) {
         run_seed(seed.into()).await;
@@ -39,6 +40,7 @@ async fn trimmed(site: &Site, table: &str, version: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_paused_link_keeps_the_history_of_its_table_for_a_day() {
     let mut cluster = Cluster::unstarted(1);
     let Some(shim) = Shim::of_node(&mut cluster, 1) else { return };

@@ -3,7 +3,9 @@
 use super::site::{FILES, Site};
 use crate::harness::{Cluster, HEALTHY_WITHIN, eventually, wait};
 
+/// The runner must stop the last link within the few seconds for which `link create` waits.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn a_link_continues_neither_a_lost_archive_nor_that_of_a_dropped_link() {
     let site = Site::small().await;
     site.run("put t a 1").ok();
@@ -22,6 +24,7 @@ async fn a_link_continues_neither_a_lost_archive_nor_that_of_a_dropped_link() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_runner_exits_when_another_cluster_has_its_endpoints() {
     let mut cluster = Cluster::of(1).await;
     let file = cluster.root().join("connections.toml");

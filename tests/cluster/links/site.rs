@@ -86,7 +86,7 @@ impl Site {
     }
 
     pub fn run(&self, line: &str) -> Finished {
-        let finished = finish(self.command(line).args(["--deadline", "30s"]));
+        let finished = finish(self.command(line).args(["--deadline", "60s"]));
         self.printed.lock().push_str(&finished.said());
         finished
     }

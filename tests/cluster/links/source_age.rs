@@ -124,6 +124,7 @@ async fn all_interfaces_refuse(site: &Site, client: &Client, max: Duration) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
 async fn answers_prove_their_source_age_and_reads_can_bound_it() {
     let (server, cluster) = tokio::join!(Server::start(Engine::Postgres), Cluster::of(3));
     let Some(mut server) = server else { return };

@@ -9,6 +9,7 @@ use super::pair::{Pair, Region};
 use crate::harness::{Cluster, eventually};
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn a_refused_mirror_leaves_no_trace_and_a_drop_needs_a_choice() {
     let pair = Pair::of(1).await;
     let Pair { east, west } = &pair;
@@ -54,6 +55,7 @@ async fn a_refused_mirror_leaves_no_trace_and_a_drop_needs_a_choice() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn previews_change_nothing_and_each_command_names_its_cluster() {
     let Pair { east, mut west } = Pair::mirrored(1).await;
     for command in ["verify", "resume", "switch", "switch --dry-run", "promote", "promote --accept-loss"] {
@@ -95,6 +97,7 @@ async fn previews_change_nothing_and_each_command_names_its_cluster() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn verify_finds_and_repairs_exactly_the_damaged_rows_while_writes_continue() {
     let mut pair = Pair::of(1).await;
     pair.east.cluster.create_hash_table("t", 1).await;
@@ -133,6 +136,7 @@ async fn verify_finds_and_repairs_exactly_the_damaged_rows_while_writes_continue
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn a_rejoin_is_refused_after_the_new_primary_has_left_the_pair() {
     let Pair { east, west } = Pair::mirrored(1).await;
     east.run("table create u --hash --shards 1").ok();
@@ -153,6 +157,7 @@ async fn a_rejoin_is_refused_after_the_new_primary_has_left_the_pair() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn the_status_shows_failing_rounds_and_dates_a_failed_switch() {
     let Pair { east, mut west } = Pair::mirrored(1).await;
     east.run("mirror fence --yes").ok();
@@ -172,6 +177,7 @@ async fn the_status_shows_failing_rounds_and_dates_a_failed_switch() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn an_import_of_lost_writes_keeps_their_expiry_and_names_mixed_tables() {
     let east = Region::new("east", Cluster::unstarted(1)).await;
     east.cluster.create_hash_table("t", 1).await;

@@ -18,6 +18,7 @@ fn lake(region: &Region) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn a_mirror_takes_its_tables_from_the_primary_and_keeps_its_own_settings() {
     let (mut pair, third) = tokio::join!(Pair::idle(Cluster::unstarted(1), Cluster::unstarted(1)), Cluster::of(1));
     for region in [&mut pair.east, &mut pair.west] {
@@ -142,7 +143,7 @@ async fn links_follow_the_primary(engine: Engine) {
 
     for (id, old, new) in [(1, east, west), (2, west, east)] {
         new.catch_up();
-        new.run("mirror switch").ok();
+        new.switch().await;
         tokio::join!(pauses_links(old), pauses_links(new));
         server.sql(&format!("UPDATE goods SET id = {id}")).await;
         for line in ["link resume in", "link resume out", "link wait in", "link wait out"] {
@@ -156,11 +157,13 @@ async fn links_follow_the_primary(engine: Engine) {
 
 mod long {
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice databases"]
     async fn a_link_from_postgres_survives_a_switch_there_and_back() {
         super::links_follow_the_primary(super::Engine::Postgres).await;
     }
 
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice databases"]
     async fn a_link_from_mariadb_survives_a_switch_there_and_back() {
         super::links_follow_the_primary(super::Engine::Mariadb).await;
     }

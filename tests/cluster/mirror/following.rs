@@ -79,7 +79,7 @@ async fn the_mirror_follows_views_swapped_names_and_a_restore() {
     // One round gets all these changes.
     west.stop_runner();
     run_all(&east, &["table rename t x", "table rename r t", "table rename x r", "table rename v w", "put t b 3"]);
-    run_all(&east, &["table alter t --ttl never --history 2h", "table create v --hash", "put v k 4"]);
+    run_all(&east, &["table alter t --ttl never --history 2h", "table create v --hash --shards 1", "put v k 4"]);
     west.start_runner().await;
     become_equal(&east, &west).await;
     assert_eq!((id_of(&west, "r").await, id_of(&west, "t").await, id_of(&west, "w").await), ids, "nothing is copied");
@@ -99,14 +99,17 @@ async fn the_mirror_follows_views_swapped_names_and_a_restore() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_dropped_table_stays_even_if_its_name_returns() {
     let Pair { east, mut west } = Pair::mirrored(1).await;
-    run_all(&east, &["table create u --hash", "put t k old", "put u k old"]);
+    run_all(&east, &["table create u --hash --shards 1", "put t k old", "put u k old"]);
     west.catch_up();
     let before = content(&west).await;
     east.run("table drop t --yes").ok();
     stopped(&east, "resume --drop t").await;
 
     west.stop_runner();
-    run_all(&east, &["table create t --hash", "table drop u --yes", "table create u --range", "put u k new"]);
+    run_all(
+        &east,
+        &["table create t --hash --shards 1", "table drop u --yes", "table create u --range", "put u k new"],
+    );
     west.start_runner().await;
     assert_eq!(stopped(&west, "--drop u").await.status.dropped, ["t", "u"]);
     assert_eq!(content(&west).await, before);
@@ -115,6 +118,7 @@ async fn a_dropped_table_stays_even_if_its_name_returns() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn a_first_copy_stops_at_a_smaller_limit_and_the_next_runner_continues_it() {
     const ROWS: u64 = 9_000;
     let small = Cluster::of_nodes(1, |node| node.settings.push("limits.value_bytes_max=100000".to_owned()));
@@ -147,6 +151,7 @@ async fn a_first_copy_stops_at_a_smaller_limit_and_the_next_runner_continues_it(
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn a_limit_that_is_lowered_later_stops_the_mirror_with_its_name_until_it_is_raised() {
     let Pair { east, mut west } = Pair::mirrored(1).await;
     west.cluster.kill(1);
@@ -163,6 +168,7 @@ async fn a_limit_that_is_lowered_later_stops_the_mirror_with_its_name_until_it_i
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn a_failed_round_keeps_its_finished_tables_and_a_fenced_primary_is_still_copied() {
     let small = Cluster::of_nodes(1, |node| node.settings.push("limits.value_bytes_max=100000".to_owned()));
     let pair = Pair::on(Cluster::unstarted(1), small).await;
@@ -185,6 +191,7 @@ async fn a_failed_round_keeps_its_finished_tables_and_a_fenced_primary_is_still_
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn the_mirror_follows_neither_its_own_cluster_nor_a_new_one_at_the_same_address() {
     let mut pair = Pair::idle(Cluster::unstarted(1), Cluster::unstarted(1)).await;
     pair.west.write("connections.toml", &(pair.east.connection() + &pair.west.connection()));
@@ -207,11 +214,14 @@ async fn the_mirror_follows_neither_its_own_cluster_nor_a_new_one_at_the_same_ad
 }
 
 mod long {
+    use std::process::Stdio;
+
     use trivet::types::Reason;
 
     use super::*;
 
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice mirror"]
     async fn a_runner_that_was_frozen_undoes_nothing() {
         let Pair { east, west } = Pair::mirrored(1).await;
         east.run("put t k 1").ok();
@@ -219,7 +229,7 @@ mod long {
         let mut second = crate::harness::binary();
         second.args("link run --connections connections.toml --name second --until-stdin-closes".split(' '));
         second.env("TRIVET_ENDPOINTS", west.cluster.endpoints().join(",")).current_dir(west.cluster.root());
-        let mut second = second.stdin(std::process::Stdio::piped()).spawn().expect("trivet starts");
+        let mut second = second.stdin(Stdio::piped()).stderr(Stdio::null()).spawn().expect("trivet starts");
         run_all(&east, &["put t k 2", "table rename t u", "table create t --range", "put t k 3"]);
         become_equal(&east, &west).await;
         let wanted = content(&east).await;
@@ -236,6 +246,7 @@ mod long {
     }
 
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice mirror"]
     async fn tables_are_compared_if_the_primary_has_trimmed_their_changes() {
         let Pair { east, mut west } = Pair::of(1).await;
         run_all(&east, &["table create t --hash --history 2s", "put t same 1", "put t changed 1", "put t deleted 1"]);
@@ -257,6 +268,7 @@ mod long {
     }
 
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice mirror"]
     async fn a_primary_that_has_lost_writes_in_a_recovery_stops_a_smaller_mirror_until_it_is_resumed() {
         let pair = Pair::on(Cluster::unstarted(3), Cluster::unstarted(1)).await;
         run_all(&pair.east, &["table create t --hash --replication 3", "put t kept 1"]);
@@ -266,11 +278,7 @@ mod long {
         east.cluster.kill(1);
         east.run("put t lost 1").ok();
         west.catch_up();
-        east.kill();
-        east.write("survivor.json", &east.run("debug recover collect --data node1").ok());
-        east.run("debug recover plan survivor.json --lost 2,3 --save plan.json").ok();
-        east.run("debug recover apply plan.json --data node1 --yes-i-accept-that-data-may-be-lost").ok();
-        east.cluster.start(1);
+        east.recover();
         stopped(&west, "lost quorum").await;
         assert!(west.rows("t").await.contains_key("lost"));
         west.run("mirror resume").ok();

@@ -31,6 +31,7 @@ async fn row(region: &Region) -> MirrorRow {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn both_clusters_show_their_role_and_each_problem_of_the_pair() {
     let Pair { mut east, mut west } = Pair::mirrored(1).await;
     let dropped = east.run("table drop t --yes");
@@ -69,6 +70,7 @@ mod long {
     use super::*;
 
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice mirror"]
     async fn both_clusters_warn_while_the_mirror_has_no_runner() {
         let Pair { east, mut west } = Pair::mirrored(1).await;
         west.kill_runner();

@@ -71,6 +71,7 @@ async fn await_single_writes(region: &Region, orders: &Orders) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn no_cut_or_backup_has_an_order_without_its_business_key_and_no_repeat_creates_a_second() {
     let mut cluster = Cluster::of_nodes(3, |node| node.settings.push("carriers.gather_after_ms=0".into()));
     let Some(shim) = Shim::of_node(&mut cluster, 1) else { return };

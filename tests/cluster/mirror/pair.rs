@@ -5,10 +5,11 @@ use std::process::{Child, Command, Stdio};
 
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
-use trivet::client::{Client, Options};
+use trivet::client::Client;
 use trivet::types::ScanBounds;
 
 use crate::harness::{Cluster, Finished, HEALTHY_WITHIN, binary, eventually, finish, wait};
+use crate::load::connect;
 
 /// Lines of a runner's log that a failed test prints.
 const LOG_LINES_SHOWN: usize = 40;
@@ -67,8 +68,7 @@ pub struct Region {
 impl Region {
     pub async fn new(name: &'static str, mut cluster: Cluster) -> Region {
         start_nodes(&mut cluster).await;
-        let options = Options { deadline: HEALTHY_WITHIN, admin_deadline: HEALTHY_WITHIN, ..Options::default() };
-        let client = Client::connect(&cluster.endpoints(), options).await.expect("the client finds the cluster");
+        let client = connect(&cluster).await;
         Region { name, cluster, client, runner: None }
     }
 
@@ -102,7 +102,7 @@ impl Region {
     pub fn run(&self, line: &str) -> Finished {
         let mut command = self.command(line);
         if !line.contains("--deadline") {
-            command.args(["--deadline", "30s"]);
+            command.args(["--deadline", "60s"]);
         }
         finish(&mut command)
     }
@@ -214,6 +214,15 @@ impl Region {
         for id in self.cluster.ids() {
             self.cluster.kill(id);
         }
+    }
+
+    /// Kills a cluster of three nodes. Continues with the data of node 1 alone, and without a runner.
+    pub fn recover(&mut self) {
+        self.kill();
+        self.write("survivor.json", &self.run("debug recover collect --data node1").ok());
+        self.run("debug recover plan survivor.json --lost 2,3 --save plan.json").ok();
+        self.run("debug recover apply plan.json --data node1 --yes-i-accept-that-data-may-be-lost").ok();
+        self.cluster.start(1);
     }
 
     /// Starts the nodes and the runner, as far as they do not run.

@@ -104,6 +104,7 @@ async fn every_kind_of_read_shows_the_cut_and_its_lag() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn rows_keep_their_expiry_times_and_expire_with_the_cut() {
     let mut mirror = ByHand::mirror(Cluster::of(1).await).await;
     let (table, stored) = (mirror.client.table("t"), mirror.client.beyond_cut().table("t"));
@@ -123,6 +124,7 @@ async fn rows_keep_their_expiry_times_and_expire_with_the_cut() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn a_fenced_cluster_deletes_no_expired_rows_for_its_views() {
     let mut site = ByHand::primary(Cluster::of(1).await).await;
     site.client.admin().create_view(NewView::of(VIEW)).await.expect("a view");
@@ -139,6 +141,7 @@ async fn a_fenced_cluster_deletes_no_expired_rows_for_its_views() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn all_nodes_agree_on_the_cut_although_one_has_missed_a_change_of_the_role() {
     let mut site = ByHand::primary(Cluster::of(3).await).await;
     for key in KEYS {
@@ -185,6 +188,7 @@ async fn all_nodes_agree_on_the_cut_although_one_has_missed_a_change_of_the_role
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn a_takeover_ends_request_ids_and_cursors_but_a_cancelled_switch_does_not() {
     let (east, west) = tokio::join!(Cluster::of(1), Cluster::of(1));
     let (mut east, mut west) = tokio::join!(ByHand::primary(east), ByHand::mirror(west));
@@ -242,6 +246,7 @@ async fn a_takeover_ends_request_ids_and_cursors_but_a_cancelled_switch_does_not
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn the_changes_between_two_versions_equal_the_writes_between_them() {
     let ByHand { cluster, client, .. } = ByHand::primary(Cluster::of(1).await).await;
     client.admin().create_table(NewTable::hash("many", 8)).await.expect("created");
@@ -296,6 +301,7 @@ mod long {
     }
 
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice mirror"]
     async fn a_mirror_and_a_fenced_cluster_keep_their_history_for_a_month() {
         let keeps = async |is_mirror| {
             let mut cluster = Cluster::unstarted(1);

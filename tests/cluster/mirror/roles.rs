@@ -8,6 +8,7 @@ use super::pair::Region;
 use crate::harness::{Cluster, eventually};
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn a_cancellation_and_a_handover_exclude_each_other_and_the_role_survives_a_crash() {
     let mut east = Region::new("east", Cluster::unstarted(3)).await;
     east.cluster.create_hash_table("t", 1).await;

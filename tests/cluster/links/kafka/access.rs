@@ -15,6 +15,7 @@ use super::mock::Mock;
 use crate::harness::{binary, finish};
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice kafka"]
 async fn a_link_reaches_only_what_its_connection_permits() {
     run_all(&[
         ("moved", a_running_link_does_not_follow_a_broker_to_an_unlisted_address),

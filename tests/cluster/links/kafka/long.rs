@@ -18,6 +18,7 @@ use crate::harness::{Cluster, rounds};
 use crate::links::site::Site;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice kafka"]
 async fn a_round_trip_ends_equal_after_all_faults_in_any_order() {
     for seed in (1..=rounds(3)).map(u64::from) {
         let mut faults = [Fault::KilledRunner, Fault::FrozenRunner, Fault::KilledNode, Fault::NewLeaders, Fault::Sweep];
@@ -28,6 +29,7 @@ async fn a_round_trip_ends_equal_after_all_faults_in_any_order() {
 
 /// Prints the rows a second of a first copy, and of changes while an import makes them. `KAFKA_ROWS` sets their number.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "a measurement"]
 async fn speed_of_a_round_trip() {
     let count: usize = std::env::var("KAFKA_ROWS").map_or(200_000, |text| text.parse().expect("a number of rows"));
     let mock = Mock::start(3);
@@ -60,6 +62,7 @@ async fn speed_of_a_round_trip() {
 /// `KAFKA_CONNECTION` names a file with the fields of one connection, without a heading and without `tables`. Its paths
 /// are absolute, and its user may create topics and use transactions.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long"]
 async fn a_real_broker_hides_aborted_records_refuses_large_ones_and_adds_partitions() {
     let Some(path) = std::env::var_os("KAFKA_CONNECTION") else {
         println!("note: no real Kafka was tested, because KAFKA_CONNECTION is not set");

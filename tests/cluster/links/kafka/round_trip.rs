@@ -33,6 +33,7 @@ pub enum Fault {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice kafka"]
 async fn a_table_that_travels_through_a_topic_ends_equal_after_faults() {
     run(0, 1, &[Fault::NewLeaders, Fault::Sweep, Fault::KilledRunner]).await;
 }

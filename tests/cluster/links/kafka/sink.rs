@@ -9,6 +9,7 @@ use super::mock::Mock;
 use super::topic::{Topic, header, shown};
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice kafka"]
 async fn a_table_feeds_a_topic_by_each_rule() {
     run_all(&[
         ("records", records_have_headers_and_the_partitions_of_java),

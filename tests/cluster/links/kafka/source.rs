@@ -11,6 +11,7 @@ use super::topic::WITHIN;
 const EMPTY: Option<&str> = Some("{}");
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice kafka"]
 async fn a_topic_feeds_a_table_by_each_rule() {
     run_all(&[
         ("json", objects_put_tombstones_delete_and_other_values_are_dead_letters),

@@ -1,4 +1,4 @@
-//! The types, the checks and the traps of MariaDB as a source. The module `long` repeats them with MySQL.
+//! The types, the checks and the traps of MariaDB as a source. The module `long` adds slow cases and MySQL.
 
 mod checks;
 mod fixture;
@@ -26,16 +26,19 @@ async fn traps(engine: Engine) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
 async fn all_types_and_keys_arrive_exactly() {
     rows(Engine::Mariadb).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
 async fn no_trap_of_the_log_gives_wrong_rows() {
     traps(Engine::Mariadb).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
 async fn the_check_names_each_problem_and_its_correction() {
     checks::run(Engine::Mariadb).await;
 }
@@ -44,29 +47,44 @@ mod long {
     use super::*;
 
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "long"]
     async fn all_types_and_keys_of_mysql_arrive_exactly() {
         rows(Engine::Mysql).await;
     }
 
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "long"]
     async fn no_trap_of_the_log_of_mysql_gives_wrong_rows() {
         traps(Engine::Mysql).await;
     }
 
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "long"]
     async fn the_check_names_each_problem_of_mysql() {
         checks::run(Engine::Mysql).await;
     }
 
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice databases"]
     async fn a_link_follows_a_failover() {
         positions::failover(Engine::Mariadb).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "long"]
+    async fn a_link_follows_a_failover_of_mysql() {
         positions::failover(Engine::Mysql).await;
     }
 
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice databases"]
     async fn large_transactions_resume_in_their_middle() {
         positions::large_transactions(Engine::Mariadb).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "long"]
+    async fn large_transactions_of_mysql_resume_in_their_middle() {
         positions::large_transactions(Engine::Mysql).await;
     }
 }

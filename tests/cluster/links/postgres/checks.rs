@@ -22,6 +22,7 @@ impl Fixture {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
 async fn the_printed_statements_prepare_a_database() {
     let settings = [
         "wal_level=replica",
@@ -73,6 +74,7 @@ async fn the_printed_statements_prepare_a_database() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
 async fn each_kind_of_login_works_over_verified_tls() {
     let Some(it) = Fixture::start(&["t"], Options { tls: true, ..Options::default() }).await else { return };
     let rules = "local all root trust\nhostssl all hashed samehost md5\nhostssl all plain samehost password\n\

@@ -48,6 +48,7 @@ const CASES: &[(&str, &str)] = &[
 ];
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
 async fn tables_stay_equal_through_ddl() {
     let Some(it) = Fixture::start(&["t"], Options::default()).await else { return };
     let tables: Vec<String> = (0..CASES.len()).map(|n| format!("t_{n}")).collect();

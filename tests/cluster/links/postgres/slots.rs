@@ -18,6 +18,7 @@ impl Fixture {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
 async fn a_slot_advances_warns_and_is_removed() {
     let Some(it) = Fixture::linked_with(&["max_slot_wal_keep_size=8MB"], "").await else { return };
     let noise = it.server.value(NOISE).await;
@@ -42,6 +43,7 @@ async fn a_slot_advances_warns_and_is_removed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
 async fn a_gap_in_the_log_stops_the_link() {
     let Some(it) = Fixture::linked().await else { return };
     let slot = it.server.value("SELECT slot_name FROM pg_replication_slots").await;
@@ -66,6 +68,7 @@ mod long {
     use super::*;
 
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice databases"]
     async fn a_link_follows_a_promotion_but_no_other_server() {
         let Some(mut it) = Fixture::linked().await else { return };
         it.pause().await;
@@ -89,6 +92,7 @@ mod long {
     }
 
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice databases"]
     async fn a_successor_takes_the_slot_inside_a_transaction_and_keeps_it() {
         let Some(mut it) = Fixture::linked().await else { return };
         it.site.start_runner("second").await;

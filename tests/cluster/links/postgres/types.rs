@@ -72,6 +72,7 @@ const OTHERS: &[[&str; 3]] = &[
 ];
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
 async fn the_copy_and_the_log_give_the_expected_bytes() {
     let Some(it) = Fixture::start(&["t", "keys"], Options::default()).await else { return };
     let single = |[name, text, json]: &[&str; 3]| (format!("{name} DEFAULT $${text}$$"), (*json).to_owned());
@@ -107,6 +108,7 @@ async fn the_copy_and_the_log_give_the_expected_bytes() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
 async fn chunks_follow_the_index_of_a_composite_key() {
     let Some(it) = Fixture::start(&["t"], Options::default()).await else { return };
     // The rows are large, so the table has several chunks. Without its operators, citext sorts `B` before `a`.
@@ -132,6 +134,7 @@ mod long {
     use super::*;
 
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice databases"]
     async fn other_encodings_become_utf8_or_dead_letters() {
         let links = ["latin1", "sql_ascii"];
         let Some(it) = Fixture::start(&links, Options::default()).await else { return };

@@ -5,6 +5,7 @@ use super::{Fixture, eventually};
 const WAITS: &str = "the sweep waits for a transaction";
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
 async fn sweeps_wait_for_a_commit_that_waits_for_a_standby() {
     let settings = ["synchronous_standby_names=absent", "synchronous_commit=off", "wal_writer_delay=10s"];
     let Some(it) = Fixture::linked_with(&settings, "from.sweep_every = '1s'").await else { return };
@@ -41,6 +42,7 @@ mod long {
     use super::*;
 
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice databases"]
     async fn a_sweep_waits_for_writes_from_before_the_publication() {
         let Some(it) = Fixture::linked().await else { return };
         it.pause().await;

@@ -32,16 +32,19 @@ async fn run_cases(engine: Engine) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
 async fn mariadb_keeps_the_promises_of_a_source() {
     run_cases(Engine::Mariadb).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
 async fn postgres_keeps_the_promises_of_a_source() {
     run_cases(Engine::Postgres).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
 async fn each_change_takes_effect_once_under_faults() {
     faults::run_seed(&[Engine::Mariadb, Engine::Postgres], 0).await;
 }
@@ -51,11 +54,13 @@ mod long {
     use crate::harness::rounds;
 
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "long"]
     async fn mysql_keeps_the_promises_of_a_source() {
         run_cases(Engine::Mysql).await;
     }
 
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "long"]
     async fn each_change_takes_effect_once_with_mysql_and_more_seeds() {
         for seed in 1..=rounds(3) {
             faults::run_seed(&[Engine::Mariadb, Engine::Mysql, Engine::Postgres], seed.into()).await;

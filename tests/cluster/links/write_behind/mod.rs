@@ -144,11 +144,13 @@ async fn cases(engine: Engine) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
 async fn rows_reach_mariadb_and_postgres_exactly_or_become_dead_letters() {
     finish(JoinSet::from_iter([Engine::Mariadb, Engine::Postgres].map(cases))).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
 async fn each_change_takes_effect_once_under_kills_and_a_frozen_runner() {
     finish(JoinSet::from_iter([Engine::Mariadb, Engine::Postgres].map(|engine| faults::run(engine, 1)))).await;
 }
@@ -157,11 +159,13 @@ mod long {
     use super::*;
 
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "long"]
     async fn rows_reach_mysql_exactly_or_become_dead_letters() {
         cases(Engine::Mysql).await;
     }
 
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "long"]
     async fn each_change_takes_effect_once_over_several_rounds_of_faults() {
         let engines = [Engine::Mysql, Engine::Mariadb, Engine::Postgres];
         finish(JoinSet::from_iter(engines.map(|engine| faults::run(engine, 3)))).await;

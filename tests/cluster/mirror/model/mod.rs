@@ -253,11 +253,13 @@ impl Run {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn a_mirror_follows_every_kind_of_change() {
     Run::start(1, 1).await.finish(FOLLOWING).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn takeovers_lose_only_what_the_file_of_the_rejoin_has() {
     Run::start(2, 1).await.finish(TAKEOVERS).await;
 }
@@ -271,6 +273,7 @@ mod long {
 
     /// Every fourth seed has clusters of three nodes.
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "long"]
     async fn random_sequences_agree_with_the_model() {
         let chosen = std::env::var("TRIVET_SEED").map(|seed| seed.parse::<u64>().expect("TRIVET_SEED is a number"));
         for seed in chosen.map_or(1..=u64::from(crate::harness::rounds(12)), |seed| seed..=seed) {

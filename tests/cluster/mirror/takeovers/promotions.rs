@@ -73,6 +73,7 @@ async fn assert_equal(one: &Region, other: &Region) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn two_promotions_at_once_leave_exactly_the_cut_after_each_step() {
     let Pair { east: mut primary, west: mut mirror } = Pair::mirrored(1).await;
     primary.stop_runner();
@@ -115,6 +116,7 @@ async fn two_promotions_at_once_leave_exactly_the_cut_after_each_step() {
 
 /// A search reads all keys of a shard, so the time of a promotion would grow with the tables.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn a_promotion_finds_the_changes_after_the_cut_in_memory() {
     // A shard that joins a carrier begins its recent changes anew.
     let cluster = || Cluster::of_nodes(1, |node| node.settings.push("carriers.gather_after_ms=0".into()));
@@ -174,6 +176,7 @@ mod long {
     use super::*;
 
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice mirror"]
     async fn a_runner_completes_a_promotion_without_the_primary_and_one_node() {
         let pair = Pair::on(Cluster::unstarted(1), Cluster::unstarted(3)).await;
         run_all(&pair.east, &["table create t --hash", "table create u --hash", "put t a 1", "put t b 2"]);
@@ -190,7 +193,9 @@ mod long {
         assert_eq!((west.rows("t").await, west.rows("u").await.len()), (rows, 0));
     }
 
+    /// The duration of a round reduces the difference that the switch measures between the clocks.
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice timing"]
     async fn a_mirror_with_a_slow_clock_refuses_a_switch_and_has_later_versions_after_a_promotion() {
         let mut ahead = Cluster::unstarted(1);
         let Some(shim) = Shim::of_node(&mut ahead, 1) else { return };

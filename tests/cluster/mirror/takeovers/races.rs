@@ -5,13 +5,14 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use tokio::sync::Barrier;
+use tokio_util::sync::CancellationToken;
 use trivet::types::{Reason, Result, is_mirrored};
 use trivet::wire::admin::{NewTable, NewView, TableChange};
 
 use super::{copy_all, hand_over, run_all};
 use crate::mirror::pair::{Pair, Region};
 
-/// Maximum number of changes of one kind.
+/// Maximum number of changes of one kind. The last one waits for the handover, however slow that is.
 const CHANGES_MAX: u64 = 200;
 
 #[derive(Clone, Copy, Debug)]
@@ -43,10 +44,13 @@ impl Change {
     }
 
     /// Makes one change, waits for the start, and continues until the cluster refuses. Returns the number of successes.
-    async fn race(self, region: &Region, start: &Barrier) -> u64 {
+    async fn race(self, region: &Region, start: &Barrier, handed_over: &CancellationToken) -> u64 {
         self.make(region, 1).await.expect("a primary accepts the change");
         start.wait().await;
         for number in 2..=CHANGES_MAX {
+            if number == CHANGES_MAX {
+                handed_over.cancelled().await;
+            }
             if let Err(error) = self.make(region, number).await {
                 assert_eq!(error.reason, Reason::ReadOnlyTable, "{self:?}: {error}");
                 return number - 1;
@@ -63,6 +67,7 @@ async fn tables(region: &Region) -> BTreeMap<String, Option<u64>> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn the_new_primary_has_exactly_the_acknowledged_changes_of_tables_and_views() {
     let Pair { mut east, mut west } = Pair::mirrored(1).await;
     for name in ["a", "e", "r0"] {
@@ -79,9 +84,12 @@ async fn the_new_primary_has_exactly_the_acknowledged_changes_of_tables_and_view
         let all = east.client.admin().mirror_schema(None).await.expect("the schema").tables.expect("visible");
         all.into_iter().map(|it| (it.table.id, it.table.name, it.table.default_ttl_ms)).collect::<Vec<_>>()
     };
-    let (counts, at_handover) = tokio::join!(join_all(changes.map(|change| change.race(&east, &start))), async {
+    let handed_over = CancellationToken::new();
+    let races = join_all(changes.map(|change| change.race(&east, &start, &handed_over)));
+    let (counts, at_handover) = tokio::join!(races, async {
         start.wait().await;
         hand_over(&east, &west).await;
+        handed_over.cancel();
         schema().await
     });
     assert_eq!(schema().await, at_handover, "the last round could miss a later change");

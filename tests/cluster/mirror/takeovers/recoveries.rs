@@ -4,7 +4,7 @@ mod long {
     use trivet::types::LINKS_TABLE;
 
     use crate::harness::Cluster;
-    use crate::mirror::pair::{Pair, Region};
+    use crate::mirror::pair::Pair;
     use crate::mirror::takeovers::{promote, wait_for_row};
 
     async fn mirrored(east_nodes: u64, west_nodes: u64) -> Pair {
@@ -14,16 +14,8 @@ mod long {
         pair
     }
 
-    /// Continues with the data of node 1 alone, and without a runner.
-    fn recover(region: &mut Region) {
-        region.kill();
-        region.write("survivor.json", &region.run("debug recover collect --data node1").ok());
-        region.run("debug recover plan survivor.json --lost 2,3 --save plan.json").ok();
-        region.run("debug recover apply plan.json --data node1 --yes-i-accept-that-data-may-be-lost").ok();
-        region.cluster.start(1);
-    }
-
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice mirror"]
     async fn an_old_primary_that_has_lost_its_fence_is_fenced_again() {
         let Pair { mut east, west } = mirrored(3, 1).await;
         east.stop_runner();
@@ -31,16 +23,17 @@ mod long {
         east.cluster.kill(1);
         promote(&west).await;
         wait_for_row(&west, "the old primary is fenced", |row| !row.peer_may_write).await;
-        recover(&mut east);
+        east.recover();
         east.shows("it is fenced again", |status| status["role"] == "fenced").await;
     }
 
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice mirror"]
     async fn a_promotion_warns_if_the_mirror_was_recovered_after_its_cut() {
         let Pair { east: _east, mut west } = mirrored(1, 3).await;
         west.stop_runner();
         west.cluster.checksums_equal(LINKS_TABLE).await;
-        recover(&mut west);
+        west.recover();
         west.shows("it answers", |status| status["role"] == "mirror").await;
         let warnings = promote(&west).await.warnings;
         assert!(warnings.iter().any(|warning| warning.contains("lost quorum")), "{warnings:?}");

@@ -10,6 +10,7 @@ use crate::harness::HEALTHY_WITHIN;
 use crate::mirror::pair::Pair;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn a_rejoin_destroys_nothing_before_it_has_a_new_private_file() {
     let Pair { mut east, mut west } = Pair::mirrored(1).await;
     east.stop_runner();
@@ -77,6 +78,7 @@ mod long {
     }
 
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice mirror"]
     async fn without_history_the_file_has_the_last_state_of_each_lost_key() {
         let Pair { mut east, mut west } = Pair::of(1).await;
         run_all(&east, &["table create t --hash --shards 1 --history 2s", "put t a 1", "put t b 1", "put t c 1"]);
@@ -109,6 +111,7 @@ mod long {
     }
 
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice mirror"]
     async fn commands_that_are_killed_again_and_again_lose_nothing() {
         let Pair { mut east, mut west } = Pair::mirrored(1).await;
         east.stop_runner();

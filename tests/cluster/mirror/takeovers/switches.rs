@@ -6,7 +6,9 @@ use trivet_link::mirror::takeover;
 use super::{change, copy_all, decide_switch, hand_over, report, wait_for_row};
 use crate::mirror::pair::Pair;
 
+/// Each switch must end before its request expires.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn a_runner_continues_a_switch_after_each_step() {
     let Pair { east: mut primary, west: mut mirror } = Pair::mirrored(1).await;
     for step in ["handed-over", "claimed", "decided", "decided-without-a-runner"] {
@@ -33,6 +35,7 @@ async fn a_runner_continues_a_switch_after_each_step() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn a_cancellation_on_either_cluster_gives_the_writes_back() {
     let Pair { mut east, mut west } = Pair::mirrored(1).await;
     east.stop_runner();
@@ -64,6 +67,7 @@ mod long {
     use crate::harness::eventually;
 
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice mirror"]
     async fn an_old_request_expires_and_a_primary_ends_a_handover_without_its_mirror() {
         let Pair { east, mut west } = Pair::mirrored(1).await;
         west.stop_runner();
@@ -87,7 +91,9 @@ mod long {
         copy_all(&east, &mut west).await;
     }
 
+    /// The switch must end before its request expires.
     #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice timing"]
     async fn two_commands_make_one_switch_which_needs_a_runner_on_the_primary() {
         let Pair { mut east, west } = Pair::mirrored(1).await;
         east.stop_runner();
