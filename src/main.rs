@@ -7,7 +7,6 @@ mod commands;
 
 use std::process::ExitCode;
 
-use clap::Parser;
 use tikv_jemallocator::Jemalloc;
 use trivet::ops::CountingAllocator;
 
@@ -21,5 +20,7 @@ fn main() -> ExitCode {
     }
     #[cfg(feature = "planted")]
     trivet::runtime::planted::plant_from_environment();
-    commands::Cli::parse().run().into()
+
+    let arguments: Vec<_> = std::env::args_os().collect();
+    commands::Cli::from_arguments(&arguments).unwrap_or_else(|error| error.exit()).run().into()
 }

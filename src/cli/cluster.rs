@@ -17,7 +17,7 @@ use crate::common::time;
 /// Poll interval of `cluster status --wait` and `cluster balance --wait`.
 const WAIT_STEP: Duration = Duration::from_millis(200);
 
-/// Show the state of the cluster; pause and resume automatic balancing; finish an upgrade.
+/// Shows health and capacity, changes settings, pauses balancing, and finishes an upgrade.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Verb {
     Status(Status),

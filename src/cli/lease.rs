@@ -18,7 +18,7 @@ use crate::common::{text, time};
 /// Pause before `--wait` tries again during an outage.
 const RETRY_AFTER: Duration = Duration::from_millis(250);
 
-/// Run a command on one machine at a time.
+/// Runs a command on one machine at a time.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Verb {
     Run(Run),

@@ -15,7 +15,7 @@ use crate::common::time;
 /// Poll interval of the subcommands that wait.
 const WAIT_STEP: Duration = Duration::from_millis(200);
 
-/// List nodes, and drain, serve, keep as a spare or decommission a node.
+/// Lists, drains and decommissions nodes, keeps them as spares, and returns them to service.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Verb {
     List(List),

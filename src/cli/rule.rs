@@ -18,7 +18,7 @@ use crate::common::{files, time};
 /// Maximum size of a file with rules. The nodes accept less, and name their limit.
 const FILE_BYTES_MAX: usize = 1 << 20;
 
-/// Change what happens to some of the calls, and turn features of applications on and off.
+/// Manages rate limits, block lists and feature switches.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Verb {
     Apply(Apply),

@@ -16,7 +16,7 @@ use crate::common::{text, time};
 /// Poll interval of the subcommands that wait.
 pub const WAIT_STEP: Duration = Duration::from_millis(100);
 
-/// List, describe, check, split, merge and move shards, and transfer their leadership.
+/// Lists, describes, checks, splits, merges and moves shards, and changes their leaders.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Verb {
     List(List),

@@ -14,7 +14,7 @@ use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::{pair, text, time};
 
-/// Create, list, describe, alter, rename, truncate and drop tables.
+/// Creates, lists, describes, alters, renames, truncates and drops tables.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Verb {
     Create(Create),

@@ -22,7 +22,7 @@ const WAIT_STEP: Duration = Duration::from_millis(200);
 /// Maximum number of shards that a warning names. The JSON output has all.
 const NAMED_MAX: usize = 20;
 
-/// List zones, take one out of service and back, or choose the zone that leads.
+/// Lists zones, takes one out of service and back, or chooses the zone that leads.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Verb {
     List(List),

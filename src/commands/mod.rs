@@ -7,10 +7,14 @@
 mod completions;
 mod debug;
 mod dev;
+mod overview;
 mod serve;
 #[cfg(test)]
 mod tests;
 
+use std::ffi::OsString;
+
+use clap::error::ErrorKind;
 use clap::{CommandFactory, Parser, Subcommand};
 use futures::FutureExt;
 use futures::future::LocalBoxFuture;
@@ -19,22 +23,9 @@ use trivet_cli::common::exit::{Ended, Exit, Stop};
 use trivet_cli::common::global::Global;
 
 /// A distributed, sharded key-value store whose replicas know how stale their data is.
-///
-/// Commands that read or write data take a TABLE, then a KEY. You can connect to any node of the cluster.
 #[derive(Debug, Parser)]
-#[command(name = "trivet", version, max_term_width = 100, propagate_version = false)]
-#[command(after_help = "\
-Exit codes:
-  0 done   1 failed   2 wrong usage   3 not found, or a condition did not hold
-  4 unavailable, timed out or outcome unknown   5 cluster not healthy
-  6 verification found a mismatch   7 denied
-
-Examples:
-  trivet table create orders --hash --shards 8
-  trivet put orders o-1 '{\"amount\": 1177}'
-  trivet get orders o-1 -o json
-  trivet scan orders --prefix o- --limit 10
-  trivet cluster status")]
+#[command(name = "trivet", version, max_term_width = overview::WIDTH_MAX, propagate_version = false)]
+#[command(after_help = format!("{}\n\n{}", overview::NOTES, overview::EXAMPLES))]
 pub struct Cli {
     #[command(flatten)]
     global: Global,
@@ -62,6 +53,16 @@ enum Verb {
 struct Version {}
 
 impl Cli {
+    /// Parses a command line. As usual with clap, the help is returned as an error.
+    pub fn from_arguments(arguments: &[OsString]) -> Result<Cli, clap::Error> {
+        Cli::try_parse_from(arguments).map_err(|error| match error.kind() {
+            ErrorKind::DisplayHelp | ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand => {
+                overview::lay_out(Cli::command(), None).try_get_matches_from(arguments).err().unwrap_or(error)
+            }
+            _ => error,
+        })
+    }
+
     /// Runs the command, and prints its error on the standard error if it fails.
     pub fn run(self) -> Exit {
         let Cli { global, verb } = self;

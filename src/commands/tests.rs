@@ -16,7 +16,7 @@ fn helps(command: &mut clap::Command, name: &str, into: &mut String) {
 #[test]
 #[cfg(not(feature = "peers"))]
 fn every_command_has_a_help_text() {
-    let mut command = Cli::command().term_width(100);
+    let mut command = overview::lay_out(Cli::command().term_width(100), Some(100));
     command.build();
     let mut text = String::new();
     helps(&mut command, "trivet", &mut text);
@@ -25,6 +25,46 @@ fn every_command_has_a_help_text() {
         let help = text[at + 1..].split("\n$ ").next().unwrap_or_default();
         let is_group = help.contains("\nCommands:\n");
         assert!(is_group || help.contains("\nExample"), "no example: {}", help.lines().next().unwrap_or_default());
+    }
+}
+
+#[test]
+fn every_command_is_in_exactly_one_group() {
+    let root = Cli::command();
+    let visible = root.get_subcommands().filter(|command| !command.is_hide_set());
+    let mut commands: Vec<&str> = visible.map(clap::Command::get_name).collect();
+    commands.sort_unstable();
+
+    let mut grouped: Vec<&str> = overview::GROUPS.iter().flat_map(|(_, names)| names.iter().copied()).collect();
+    grouped.sort_unstable();
+    assert_eq!(grouped, commands, "list each command once in GROUPS of src/commands/overview.rs");
+
+    for (heading, _) in overview::GROUPS {
+        assert!(heading.ends_with(" commands"), "the reference would miss the group {heading}");
+    }
+}
+
+#[test]
+fn every_summary_begins_with_a_verb_in_the_third_person() {
+    let root = Cli::command();
+    let mut pending: Vec<&clap::Command> = root.get_subcommands().collect();
+    while let Some(command) = pending.pop() {
+        let summary = command.get_about().unwrap_or_default().to_string();
+        let verb = summary.split([' ', ',']).next().unwrap_or_default();
+        assert!(verb.ends_with('s'), "write \"Lists\", not \"List\": {}: {summary}", command.get_name());
+        pending.extend(command.get_subcommands());
+    }
+}
+
+#[test]
+fn every_way_to_ask_for_help_shows_the_examples_and_then_the_groups() {
+    for line in ["trivet -h", "trivet --help", "trivet help"] {
+        let arguments: Vec<OsString> = line.split(' ').map(OsString::from).collect();
+        let help = Cli::from_arguments(&arguments).expect_err("the help").to_string();
+
+        let headings: Vec<&str> = help.lines().filter(|line| line.ends_with(':') && !line.starts_with(' ')).collect();
+        assert!(headings.starts_with(&["Examples:", "Setup commands:"]), "{line}: {help}");
+        assert!(!headings.contains(&"Commands:"), "{line}: {help}");
     }
 }
 

@@ -36,9 +36,9 @@ def options(arguments: list[Argument]) -> str:
     return table(["argument", "meaning", "default"][:columns], rows)
 
 
-def index(name: str, commands: dict[str, Help]) -> str:
-    """Returns the table of the commands directly below this one."""
-    below = [f"{name} {word}" for word in commands[name].commands]
+def index(name: str, words: list[str], commands: dict[str, Help]) -> str:
+    """Returns the table of some commands directly below this one."""
+    below = [f"{name} {word}" for word in words]
     rows = [[link(each.removeprefix("trivet "), each), escape(commands[each].about[0].rstrip("."))] for each in below]
     return table(["command", "purpose"], rows)
 
@@ -66,7 +66,9 @@ def page(product: Product) -> str:
     require_found("arguments", [name for name, command in commands.items() if command.arguments and name != "trivet"])
     require_described("add a doc comment to these commands and arguments", undescribed(commands))
 
-    blocks = [*about(root)[1:], "`trivet COMMAND --help` prints the same text as this page.", index("trivet", commands)]
+    blocks = [*about(root)[1:], "`trivet COMMAND --help` prints the same text as this page."]
+    for heading, words in root.groups.items():
+        blocks += [f"## {heading}", index("trivet", words, commands)]
     blocks += ["## Common options", "Every command accepts these options.", options(root.common), *notes(root)]
     for name, command in list(commands.items())[1:]:
         level = "##" if name.count(" ") == 1 else "###"
@@ -75,5 +77,5 @@ def page(product: Product) -> str:
         blocks += [f"{level} {name}", *about(command)]
         if own or not command.commands:
             blocks += [code(command.usage), options(own)]
-        blocks += [index(name, commands), *notes(command)]
+        blocks += [index(name, command.commands, commands), *notes(command)]
     return document("Commands", "the help of the binary", blocks)

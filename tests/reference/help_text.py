@@ -28,10 +28,12 @@ class Help:
     """Paragraphs. Those that begin with a space are laid out by hand."""
     usage: str
     commands: list[str] = field(default_factory=list)
+    groups: dict[str, list[str]] = field(default_factory=dict)
+    """The same commands by their headings."""
     arguments: list[Argument] = field(default_factory=list)
     common: list[Argument] = field(default_factory=list)
     notes: list[tuple[str, str]] = field(default_factory=list)
-    """What follows the options: blocks with a title, such as examples, and paragraphs with an empty title."""
+    """Blocks with a title, such as examples, and the paragraphs below the options, with an empty title."""
 
 
 def unwrap(text: str) -> str:
@@ -67,12 +69,18 @@ def parse(text: str) -> Help:
     if not found:
         raise Incomplete(f"this help has no usage line:\n{text}")
     usage, _, rest = rest.partition("\n\n")
+    about, examples_title, examples = about.partition("\nExamples:\n")
     paragraphs = [part if part.startswith(" ") else unwrap(part) for part in about.split("\n\n") if part.strip()]
     parsed = Help(paragraphs, "\n".join(line.strip() for line in usage.splitlines()))
+    if examples:
+        parsed.notes.append((examples_title.strip(), textwrap.dedent(examples).rstrip()))
+
     for section in re.split(r"\n\n(?=\S)", rest.rstrip()):
         title, _, body = section.partition("\n")
-        if title == "Commands:":
-            parsed.commands = [name for name in re.findall(r"(?m)^  (\S+)", body) if name != "help"]
+        if title == "Commands:" or title.endswith(" commands:"):
+            names = [name for name in re.findall(r"(?m)^  (\S+)", body) if name != "help"]
+            parsed.groups[title.removesuffix(":")] = names
+            parsed.commands += names
         elif title in ("Arguments:", "Options:"):
             parsed.arguments += arguments(body)
         elif title == "Common options:":

@@ -76,6 +76,15 @@ class Commands(unittest.TestCase):
         self.assertEqual(parsed.arguments[1:], [help_text.Argument("--format <FORMAT>", meaning, "from the name", "")])
         self.assertEqual(parsed.notes, [("Example:", "trivet import a.csv")])
 
+    def test_leading_examples_and_groups_of_commands_are_found(self):
+        parsed = help_text.parse(
+            "A store\n\nExamples:\n  trivet get\n\nUsage: trivet\n\n"
+            "Read commands:\n  get  Reads a\n       key\n\nWrite commands:\n  put  Sets\n"
+        )
+        self.assertEqual((parsed.about, parsed.notes), (["A store"], [("Examples:", "trivet get")]))
+        self.assertEqual(parsed.groups, {"Read commands": ["get"], "Write commands": ["put"]})
+        self.assertEqual(parsed.commands, ["get", "put"])
+
     def test_commands_and_arguments_without_help_are_named(self):
         found = {"import": help_text.parse(HELP), "bare": help_text.parse("Usage: trivet bare\n")}
         self.assertEqual(command_line.undescribed(found), ["bare", "import <FILE>"])

@@ -38,7 +38,7 @@ fn read(help: &str) -> (Vec<String>, Vec<String>) {
         }
         if indent == 0 {
             (part, choices) = (text, false);
-        } else if part == "Commands:" && indent == 2 && first != "help" {
+        } else if lists_commands(part) && indent == 2 && first != "help" {
             below.push(first.to_owned());
         } else if part == "Arguments:" && indent == 2 {
             (about, choices) = (first.to_owned(), false);
@@ -69,10 +69,21 @@ fn read(help: &str) -> (Vec<String>, Vec<String>) {
     (offered, below)
 }
 
+/// Whether a heading stands above all subcommands, or above a group of them.
+fn lists_commands(heading: &str) -> bool {
+    heading == "Commands:" || heading.ends_with(" commands:")
+}
+
 #[test]
 fn flags_arguments_and_subcommands_are_read_from_help_text() {
     let help = "\
 Reads a key
+
+Examples:
+  trivet list
+
+Write commands:
+  put  Sets
 
 Commands:
   list  Lists
@@ -102,7 +113,7 @@ Options:
   -o, --output <OUTPUT>  How, in which form
 ";
     let (offered, below) = read(help);
-    assert_eq!(below, ["list"]);
+    assert_eq!(below, ["put", "list"]);
     let expected = [
         "<TABLE>",
         "[FILE]",

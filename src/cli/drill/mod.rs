@@ -33,7 +33,7 @@ const DURATION_MAX: Duration = Duration::from_secs(24 * 3_600);
 /// Shortest expiry. A renewal must fit into it several times.
 const EXPIRY_MIN: Duration = Duration::from_secs(2);
 
-/// Take a node or a zone out of service for a while, and report what clients noticed.
+/// Takes a node or a zone out of service for a while, and reports what clients noticed.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Verb {
     /// Takes a node out of service, brings it back, and reports what clients noticed.

@@ -17,7 +17,7 @@ use crate::common::global::Global;
 pub use define::explain_toml;
 pub use steer::check_start;
 
-/// Feed tables from MySQL, PostgreSQL and Kafka, or send them there and to webhooks, files and S3.
+/// Copies tables from and to MySQL, PostgreSQL and Kafka, and to webhooks, files and S3.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Verb {
     Run(runner::Args),

@@ -17,7 +17,7 @@ use clap::Subcommand;
 use crate::common::exit::Ended;
 use crate::common::global::Global;
 
-/// Keep a copy of all tables in a second cluster, and move the writes there.
+/// Keeps a copy of all tables in a second cluster, and moves the writes there.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Verb {
     Create(pairing::Create),

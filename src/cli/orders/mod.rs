@@ -23,7 +23,7 @@ use crate::common::time;
 /// The times that `--created` accepts as numbers: from 1980 to 2100. A date such as 20261226 lies outside.
 const NUMERIC_TIMES_MS: Range<u64> = 315_532_800_000..4_102_444_800_000;
 
-/// Create, update, read, list and archive orders: a sample application built on tables and views.
+/// Creates, updates, lists and archives orders: a sample application on tables and views.
 ///
 /// Each business key has exactly one order. An order moves through a fixed set of statuses and records every step in
 /// its trace. Run `trivet order setup` first.

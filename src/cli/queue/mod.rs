@@ -19,7 +19,7 @@ use crate::common::{text, time};
 
 pub use work::emptied;
 
-/// Put jobs into queues, and work on them.
+/// Puts jobs into queues, and works on them.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Verb {
     Put(Put),

@@ -23,7 +23,7 @@ pub struct Approve {
     yes: bool,
 }
 
-/// List and withdraw the changes that need approval.
+/// Lists and withdraws the changes that need approval.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Verb {
     /// Lists your plans of the last day, and those that you have the rights for.

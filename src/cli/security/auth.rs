@@ -10,7 +10,7 @@ use crate::common::exit::{Ended, Exit};
 use crate::common::global::Global;
 use crate::common::time;
 
-/// Turn authentication and approvals on and off, and choose what the audit log records.
+/// Turns authentication and approvals on and off, and chooses what the audit log records.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Verb {
     /// Shows the identity of this command, and whether the cluster enforces authentication.

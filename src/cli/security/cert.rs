@@ -32,7 +32,7 @@ const BACKDATED: Duration = Duration::from_secs(3_600);
 /// The longest lifetime: a hundred years.
 const LIFETIME_MAX: Duration = Duration::from_secs(100 * 366 * 24 * 3_600);
 
-/// Create an authority and certificates for nodes and clients.
+/// Creates an authority and certificates for nodes and clients.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Verb {
     /// Creates an authority: ca.crt and ca.key. Keep ca.key offline, and use one authority for each cluster.

@@ -10,7 +10,7 @@ use crate::common::exit::{Ended, Stop};
 use crate::common::global::Global;
 use crate::common::{files, time};
 
-/// Asks for a password, and stores a token with which the next commands work for twelve hours.
+/// Asks for a password, and stores a token that the next commands use for twelve hours.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  export TRIVET_CA=tls/ca.crt\n  trivet login ana")]
 pub struct Login {

@@ -8,7 +8,7 @@ use super::{all, change, list};
 use crate::common::exit::{Ended, Stop};
 use crate::common::global::Global;
 
-/// Define what users and tokens may do.
+/// Defines what users and tokens may do.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Verb {
     /// Creates a role. The roles admin, operator, viewer, backup and mirror are built in.

@@ -10,7 +10,7 @@ use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::time::{parse_duration, show_time_ms};
 
-/// Manage the tokens of programs.
+/// Manages the tokens of programs.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Verb {
     /// Creates a token and prints it. The cluster stores only its hash, so it cannot be shown again.

@@ -10,7 +10,7 @@ use crate::common::exit::Ended;
 use crate::common::files::new_password;
 use crate::common::global::Global;
 
-/// Manage people with passwords, and programs with client certificates.
+/// Manages people with passwords, and programs with client certificates.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Verb {
     /// Creates a user, and asks for the password.

@@ -18,7 +18,7 @@ use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::render::{self, PauseAction};
 
-/// Create, list, describe, verify, rebuild, pause, resume and drop views.
+/// Creates, lists, describes, verifies, rebuilds, pauses, resumes and drops views.
 ///
 /// A view is a table that the cluster derives from other tables (its sources) and keeps up to date: for example orders
 /// sorted by user, totals per user, or documents joined from several tables. Read it like a table (`get`, `scan`,

@@ -16,14 +16,14 @@ use trivet::types::NodeId;
 use trivet_cli::common::exit::{Ended, Exit, Stop};
 use trivet_cli::common::global::Global;
 
-/// Work on the data directories of stopped nodes.
+/// Works on the data directories of stopped nodes.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Verb {
     #[command(subcommand)]
     Recover(Recover),
 }
 
-/// Recover shards that have permanently lost a majority of their replicas.
+/// Recovers shards that have permanently lost a majority of their replicas.
 ///
 /// Stop all nodes first.
 ///
