@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 README = "README.md"
+INDEX = "docs/README.md"
 PAGES_FOR_USERS = (README, "docs/start.md", "docs/build/", "docs/operate/", "docs/runbooks/")
 # The test cannot run these languages. Any other language needs a marker, so that no commands escape by a new label.
 LANGUAGES_NOT_RUN = ("text", "rust", "toml", "json", "yaml", "ini", "csv", "protobuf", "promql")
@@ -85,11 +86,11 @@ class BadBlock(Exception):
 
 
 def reading_order(root: Path) -> tuple[list[str], list[str]]:
-    """Returns the pages for users in the order of the README's table, and all pages that the table lacks."""
-    rows = "\n".join(line for line in (root / README).read_text("utf-8").splitlines() if line.startswith("|"))
-    listed = dict.fromkeys(re.findall(r"\]\((docs/[^)#]+\.md)[)#]", rows))
+    """Returns the pages for users in the order of the index's table, and all pages that the table lacks."""
+    rows = "\n".join(line for line in (root / INDEX).read_text("utf-8").splitlines() if line.startswith("|"))
+    listed = dict.fromkeys(f"docs/{name}" for name in re.findall(r"\]\(([^)#]+\.md)[)#]", rows))
     existing = sorted(path.relative_to(root).as_posix() for path in (root / "docs").rglob("*.md"))
-    missing = [name for name in existing if name not in listed]
+    missing = [name for name in existing if name not in listed and name != INDEX]
     ordered = [README, *(name for name in listed if name in existing), *missing]
     return [name for name in ordered if name.startswith(PAGES_FOR_USERS)], missing
 

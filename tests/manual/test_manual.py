@@ -65,13 +65,13 @@ class Parser(unittest.TestCase):
             with self.subTest(text):
                 self.assertEqual((len(parse(text).problems), parse(text).steps), (1, []))
 
-    def test_order_comes_from_the_table_of_the_readme(self):
+    def test_order_comes_from_the_table_of_the_index(self):
         with tempfile.TemporaryDirectory() as directory:
             root = Path(directory)
             for name in ["build/a", "build/b", "build/c", "reference/d"]:
                 (root / "docs" / name).parent.mkdir(parents=True, exist_ok=True)
                 (root / f"docs/{name}.md").touch()
-            (root / "README.md").write_text("[a](docs/build/a.md)\n| [c](docs/build/c.md) [b](docs/build/b.md#x) |\n")
+            (root / "docs/README.md").write_text("[a](build/a.md)\n| [c](build/c.md) [b](build/b.md#x) |\n")
             order = ["README.md", "docs/build/c.md", "docs/build/b.md", "docs/build/a.md"]
             self.assertEqual(reading_order(root), (order, ["docs/build/a.md", "docs/reference/d.md"]))
 

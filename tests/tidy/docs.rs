@@ -1,4 +1,4 @@
-//! Rules for the manual: its links lead somewhere, it names every error, and the tests that it names exist.
+//! Rules for the manual: the README is short, links lead somewhere, every error is named, and the named tests exist.
 
 use std::fs;
 use std::path::Path;
@@ -7,6 +7,16 @@ use crate::source::{files, report, root, rust_files};
 
 /// A name of at least this many words in the guarantees is the name of a test.
 const TEST_NAME_WORDS_MIN: usize = 5;
+
+/// A newcomer reads the whole README. Words are counted as by `wc -w`.
+const README_WORDS_MAX: usize = 800;
+
+#[test]
+fn the_readme_is_short() {
+    let readme = fs::read_to_string(root().join("README.md")).expect("README.md");
+    let words = readme.split_whitespace().count();
+    assert!(words <= README_WORDS_MAX, "README.md has {words} words, over {README_WORDS_MAX}: move details to docs/");
+}
 
 #[test]
 fn links_in_the_documentation_are_valid() {
