@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use trivet::client::{Client, Options};
+use trivet::client::Client;
 
-use crate::harness::{Cluster, Entry, eventually, http};
+use crate::harness::{Cluster, Entry, client_options, eventually, http};
 
 /// Stops all nodes at the same time.
 fn stop_all(cluster: &mut Cluster) {
@@ -47,6 +47,7 @@ async fn a_restarted_node_updates_its_address_in_the_catalog() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn nodes_with_new_addresses_find_each_other_through_one_node() {
     let mut cluster = with_a_value(3, "v").await;
     stop_all(&mut cluster);
@@ -73,6 +74,7 @@ async fn nodes_with_new_addresses_find_each_other_through_one_node() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_node_with_a_new_address_rejoins_although_the_others_know_only_the_old_one() {
     let mut cluster = with_a_value(3, "v").await;
     stop_all(&mut cluster);
@@ -91,10 +93,10 @@ async fn a_node_with_a_new_address_rejoins_although_the_others_know_only_the_old
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn clusters_that_swap_their_addresses_stay_separate() {
     let (mut red, mut blue) = (with_a_value(2, "red").await, with_a_value(2, "blue").await);
-    let options = Options { deadline: Duration::from_secs(2), ..Options::default() };
-    let client = Client::connect(&red.endpoints(), options).await.expect("connected");
+    let client = Client::connect(&red.endpoints(), client_options()).await.expect("connected");
     let table = client.table("t");
     let read = table.get("k").await.expect("read").body;
     assert_eq!(read.expect("there").value, "red");
@@ -115,7 +117,7 @@ async fn clusters_that_swap_their_addresses_stay_separate() {
     assert_value(&red, "red");
     assert_value(&blue, "blue");
     // The client still uses the old addresses, which belong to nodes of the other cluster now.
-    let misled = table.put("k", "from a client of red").await;
+    let misled = table.within(Duration::from_secs(2)).put("k", "from a client of red").await;
     assert!(misled.is_err(), "{misled:?}");
     assert_value(&blue, "blue");
 }

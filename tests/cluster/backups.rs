@@ -5,7 +5,7 @@ use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, Signal, kill_process};
@@ -13,7 +13,10 @@ use trivet::client::Client;
 use trivet::orders::{Amount, NewOrder, Orders, Submission};
 use trivet::types::{ReadLevel, ScanBounds, Timestamp};
 
-use crate::harness::{Cluster, binary, eventually, finish, free_port, python_with, rounds, wait};
+use crate::harness::{
+    Cluster, HEALTHY_WITHIN, binary, command_line, count_reaches, eventually, finish, free_port, python_environment,
+    rounds, wait,
+};
 use crate::load::{Load, connect};
 use crate::splits::{fill, split_one};
 
@@ -24,10 +27,15 @@ async fn rows(client: &Client, table: &str, level: ReadLevel) -> BTreeMap<Vec<u8
     rows.into_iter().map(|row| (row.key.to_vec(), row.value.unwrap_or_default().to_vec())).collect()
 }
 
-/// Submits orders until `stopping` is set, and returns their number.
-async fn submit_orders(orders: Orders, stopping: Arc<AtomicBool>) -> u64 {
-    let mut submitted = 0;
+/// The backups begin when this many orders exist.
+const ORDERS_MIN: u64 = 21;
+/// A backup may end before its kill. At most this many further rounds run until one was interrupted.
+const EXTRA_ROUNDS_MAX: u32 = 20;
+
+/// Submits orders until `stopping` is set, and counts them.
+async fn submit_orders(orders: Orders, stopping: Arc<AtomicBool>, count: Arc<AtomicU64>) {
     while !stopping.load(Ordering::Relaxed) {
+        let submitted = count.load(Ordering::Relaxed);
         let request_id = format!("cart-{submitted}");
         let submission = Submission {
             business_key: request_id.clone(),
@@ -38,9 +46,8 @@ async fn submit_orders(orders: Orders, stopping: Arc<AtomicBool>) -> u64 {
         };
         let order = NewOrder { request_id, submission };
         eventually("the order is submitted", || orders.create(&order)).await;
-        submitted += 1;
+        count.fetch_add(1, Ordering::Relaxed);
     }
-    submitted
 }
 
 /// Starts a backup, and kills its process as soon as it has begun to write.
@@ -55,10 +62,11 @@ fn interrupt_a_backup(cluster: &Cluster, place: &Path) {
         std::thread::yield_now();
     }
     process.kill().expect("killed");
-    wait(process, Duration::from_secs(10));
+    wait(process, HEALTHY_WITHIN);
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn backups_taken_under_load_and_faults_equal_the_state_at_their_version() {
     let mut cluster = Cluster::with_table(3).await;
     fill(&cluster, "t").await;
@@ -66,11 +74,18 @@ async fn backups_taken_under_load_and_faults_equal_the_state_at_their_version() 
     cluster.trivet(&["order", "setup", "--shards", "2"]).ok();
     let load = Load::start(&cluster, "t", 8).await;
     let stopping = Arc::new(AtomicBool::new(false));
-    let orders = tokio::spawn(submit_orders(Orders::new(client.clone()), stopping.clone()));
+    let submitted = Arc::new(AtomicU64::new(0));
+    let orders = tokio::spawn(submit_orders(Orders::new(client.clone()), stopping.clone(), submitted.clone()));
+    count_reaches(&submitted, ORDERS_MIN).await;
+
     let place = cluster.root().join("backups");
     let text = place.to_str().expect("text").to_owned();
     let mut continued = 0;
-    for round in 0..u64::from(rounds(4)) {
+    for round in 0..u64::from(rounds(4) + EXTRA_ROUNDS_MAX) {
+        if round >= u64::from(rounds(4)) && continued > 0 {
+            break;
+        }
+
         interrupt_a_backup(&cluster, &place);
         match round % 3 {
             0 => cluster.crash(1 + round / 3 % 3),
@@ -99,15 +114,15 @@ async fn backups_taken_under_load_and_faults_equal_the_state_at_their_version() 
         }
     }
     stopping.store(true, Ordering::Relaxed);
-    let submitted = orders.await.expect("no panic");
-    assert!(submitted > 20, "only {submitted} orders");
+    orders.await.expect("no panic");
     assert!(continued > 0, "no interrupted backup was continued");
-    load.finish().await.assert_flawless(100);
+    load.assert_flawless(100).await;
     let checked = cluster.trivet(&["backup", "verify", &text, "--restore", "-o", "json"]).json();
     assert!(checked["restored_rows"].as_u64().is_some_and(|rows| rows > 0), "{checked}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_backup_with_a_hold_keeps_the_history_that_the_next_one_needs() {
     let cluster = Cluster::of(1).await;
     let place = |name: &str| cluster.root().join(name).to_str().expect("text").to_owned();
@@ -144,12 +159,9 @@ async fn a_backup_with_a_hold_keeps_the_history_that_the_next_one_needs() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn backups_in_an_s3_bucket_can_be_listed_verified_and_restored() {
-    let packages = ["moto[s3]==5.2.7", "flask", "flask-cors"];
-    let Some(python) = python_with("moto", &packages, "import moto.server, flask_cors") else {
-        println!("skipped: backups to S3 (pip cannot install moto here)");
-        return;
-    };
+    let Some(python) = python_environment("moto") else { return };
     let port = free_port();
     let mut server = Command::new(python)
         .args(["-m", "moto.server", "-H", "127.0.0.1", "-p", &port.to_string()])
@@ -168,8 +180,8 @@ async fn backups_in_an_s3_bucket_can_be_listed_verified_and_restored() {
 
     let cluster = Cluster::with_table(1).await;
     let bare = |arguments: &[&str]| {
-        let mut command = binary();
-        command.args(arguments).env("TRIVET_ENDPOINTS", cluster.endpoints().join(","));
+        let mut command = command_line(arguments);
+        command.env("TRIVET_ENDPOINTS", cluster.endpoints().join(","));
         for (name, _) in std::env::vars().filter(|(name, _)| name.starts_with("AWS_")) {
             command.env_remove(name);
         }
@@ -197,7 +209,8 @@ async fn backups_in_an_s3_bucket_can_be_listed_verified_and_restored() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_development_cluster_runs_as_long_as_its_command() {
-    let script = "\"$0\" table create t --hash >/dev/null && \"$0\" put t k v >/dev/null && \"$0\" get t k; exit 7";
+    let script = r#"t() { "$0" --deadline 60s "$@"; }
+        t table create t --hash >/dev/null && t put t k v >/dev/null && t get t k; exit 7"#;
     let path = crate::harness::binary_path();
     let ran = finish(binary().args(["dev", "--", "sh", "-c", script]).arg(&path));
     assert_eq!((ran.code, ran.out.trim()), (7, "v"), "{ran:?}");
@@ -215,7 +228,7 @@ async fn a_development_cluster_runs_as_long_as_its_command() {
         std::io::BufRead::read_line(&mut std::io::BufReader::new(output), &mut line).expect("a line");
         let said: serde_json::Value = serde_json::from_str(&line).expect("JSON");
         let endpoint = said["endpoints"].as_str().expect("an address").to_owned();
-        let trivet = |arguments: &[&str]| finish(binary().args(arguments).env("TRIVET_ENDPOINTS", &endpoint));
+        let trivet = |arguments: &[&str]| finish(command_line(arguments).env("TRIVET_ENDPOINTS", &endpoint));
         if round == 0 {
             trivet(&["table", "create", "t", "--hash"]).ok();
             trivet(&["put", "t", "k", "v"]).ok();
@@ -258,6 +271,7 @@ async fn a_snapshot_shows_all_tables_at_one_version() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_backup_that_waits_for_a_majority_shows_progress_and_frees_its_place_at_sigterm() {
     let mut cluster = Cluster::with_table(3).await;
     let place = cluster.root().join("backups");

@@ -57,6 +57,7 @@ async fn call(cluster: &Cluster, path: &'static str, body: impl Into<Bytes>) -> 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn malformed_messages_and_unknown_methods_are_refused() {
     let cluster = Cluster::with_table(3).await;
 

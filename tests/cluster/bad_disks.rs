@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
 
-use crate::harness::{Cluster, Shim, batch, eventually, get, get_any, http, put, refused, set};
+use crate::harness::{Cluster, HEALTHY_WITHIN, Shim, batch, eventually, get, get_any, http, put, refused, set};
 use crate::load::Load;
 use crate::rejoining::{fill, fill_until_trimmed, write_large};
 
@@ -18,6 +18,7 @@ const SMALL_DISK: &str = "size=384m";
 const NEARLY_FULL_BYTES: u64 = 12 << 20;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn a_node_with_a_full_disk_transfers_its_leaderships_and_no_call_fails() {
     let Some((cluster, disks)) = on_small_disks(&[3]).await else { return };
     cluster.create_hash_table("t", 4).await;
@@ -26,8 +27,8 @@ async fn a_node_with_a_full_disk_transfers_its_leaderships_and_no_call_fails() {
     for key in &keys {
         cluster.transfer("t", key, 3).await;
     }
-    let load = Load::start(&cluster, "t", 8).await;
-    tokio::time::sleep(Duration::from_secs(1)).await;
+    let load = Load::through(cluster.default_client().await, "t", 8).await;
+    load.progress().await;
 
     eventually("the node reports its disk and leads no shard", || async {
         disks[0].fill_but(NEARLY_FULL_BYTES);
@@ -55,7 +56,7 @@ async fn a_node_with_a_full_disk_transfers_its_leaderships_and_no_call_fails() {
 
     disks[0].free();
     cluster.healthy().await;
-    load.finish().await.assert_flawless(200);
+    load.assert_flawless(200).await;
     cluster.checksums_equal("t").await;
     cluster.checksums_equal("large").await;
     cluster.transfer("t", "k", 3).await;
@@ -65,6 +66,7 @@ async fn a_node_with_a_full_disk_transfers_its_leaderships_and_no_call_fails() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn a_node_with_a_full_disk_serves_all_keys_although_it_misses_changes_of_their_shards() {
     let Some((cluster, disks)) = on_small_disks(&[3]).await else { return };
     cluster.create_hash_table("t", 4).await;
@@ -109,6 +111,7 @@ async fn a_node_with_a_full_disk_serves_all_keys_although_it_misses_changes_of_t
 const STANDSTILL: Duration = Duration::from_secs(4);
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn a_node_with_a_stalled_disk_transfers_its_leaderships_and_no_call_fails() {
     const SHARDS: u32 = 6;
     let mut cluster = Cluster::unstarted(3);
@@ -121,8 +124,8 @@ async fn a_node_with_a_stalled_disk_transfers_its_leaderships_and_no_call_fails(
     for number in 0..8 {
         cluster.transfer("t", &format!("counter-{number}"), 3).await;
     }
-    let load = Load::start(&cluster, "t", 8).await;
-    tokio::time::sleep(Duration::from_secs(1)).await;
+    let load = Load::through(cluster.default_client().await, "t", 8).await;
+    load.progress().await;
 
     shim.delay_syncs(STANDSTILL);
     eventually("the node reports its disk and the others lead all shards", || async {
@@ -139,7 +142,7 @@ async fn a_node_with_a_stalled_disk_transfers_its_leaderships_and_no_call_fails(
 
     shim.delay_syncs(Duration::ZERO);
     cluster.healthy().await;
-    load.finish().await.assert_flawless(200);
+    load.assert_flawless(200).await;
     cluster.checksums_equal("t").await;
     cluster.transfer("t", "k", 3).await;
     cluster.kv(3).put(put("t", "k", "v")).await.expect("the node leads and accepts writes again");
@@ -148,6 +151,7 @@ async fn a_node_with_a_stalled_disk_transfers_its_leaderships_and_no_call_fails(
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn full_disks_on_all_nodes_stop_writes_but_not_reads() {
     let Some((cluster, disks)) = on_small_disks(&[1, 2, 3]).await else { return };
     cluster.create_hash_table("t", 4).await;
@@ -169,7 +173,7 @@ async fn full_disks_on_all_nodes_stop_writes_but_not_reads() {
             cluster.kv(id).get(get("t", "row-000000")).await.expect("linearizable reads still work").into_inner();
         assert_eq!(answer.found.expect("it is there").value, vec![b'x'; 1_024]);
     }
-    let output = cluster.trivet(&["put", "t", "row-000000", "new"]);
+    let output = cluster.trivet(&["put", "t", "row-000000", "new", "--deadline", "5s"]);
     assert_eq!(output.code, 4, "{output:?}");
     assert!(
         output.said().contains("free some disk space") || output.said().contains("have enough free disk space"),
@@ -194,6 +198,7 @@ async fn full_disks_on_all_nodes_stop_writes_but_not_reads() {
 /// Dropping a table is the remedy that the manual names, and it must suffice: the test removes nothing else from the
 /// disks, restarts no node and writes nothing meanwhile.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn dropping_a_table_on_full_disks_makes_writes_possible_again() {
     let Some((mut cluster, disks)) = on_small_disks(&[1, 2, 3]).await else { return };
     cluster.create_hash_table("t", 4).await;
@@ -250,35 +255,46 @@ async fn write_random(cluster: &Cluster, table: &str, mib: u64) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn no_acknowledged_write_is_lost_when_a_disk_is_full() {
     let Some((mut cluster, disks)) = on_small_disks(&[3]).await else { return };
     let disk = &disks[0];
     cluster.create_hash_table("t", 8).await;
     cluster.create_hash_table("large", 1).await;
     let load = Load::start(&cluster, "t", 8).await;
-    tokio::time::sleep(Duration::from_secs(1)).await;
+    load.progress().await;
 
     disk.fill();
     // The other nodes accept more data than fits into the preallocated log files on the full disk.
     write_large(&cluster, "large").await;
+    eventually("the node notices the full disk", || async {
+        let log = cluster.node(3).log_tail(usize::MAX);
+        (log.contains("No space left") || log.contains("disk is full")).then_some(()).ok_or("no such line")
+    })
+    .await;
+
+    // The node either ends because of a failed write, or continues.
     disk.free();
-    if cluster.node_mut(3).ended(Duration::from_secs(1)).is_some() {
-        cluster.start(3);
+    eventually("the node ends or recovers", || async {
+        cluster.unhealthy().await.filter(|_| cluster.node(3).is_running()).map_or(Ok(()), Err)
+    })
+    .await;
+    load.progress().await;
+    if !cluster.node(3).is_running() {
+        cluster.crash(3);
     }
     let log = cluster.node(3).log_tail(400);
-    assert!(
-        log.contains("No space left") || log.contains("disk is full"),
-        "the node has not noticed the full disk: {log}"
-    );
     assert!(!log.contains("panicked"), "{log}");
+
     cluster.healthy().await;
-    load.finish().await.assert_flawless(200);
+    load.assert_flawless(200).await;
     cluster.checksums_equal("t").await;
     cluster.checksums_equal("large").await;
     cluster.kill(3);
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn damaged_data_files_are_detected_and_damaged_values_are_never_returned() {
     let mut cluster = Cluster::of(3).await;
     cluster.create_hash_table("t", 1).await;
@@ -320,6 +336,7 @@ async fn damaged_data_files_are_detected_and_damaged_values_are_never_returned()
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_node_with_a_damaged_log_refuses_to_start() {
     let mut cluster = Cluster::with_table(3).await;
     fill(&cluster, "t", 400).await;
@@ -327,7 +344,7 @@ async fn a_node_with_a_damaged_log_refuses_to_start() {
     let newest = newest_wal(&cluster);
     flip_bits(&newest, 0.3);
     cluster.start(3);
-    let code = cluster.node_mut(3).ended(Duration::from_secs(10)).expect("a node whose log shrank does not serve");
+    let code = cluster.node_mut(3).ended(HEALTHY_WITHIN).expect("a node whose log shrank does not serve");
     assert!(code > 0);
     says_corrupt(&cluster);
     // The other nodes still accept writes.
@@ -336,6 +353,7 @@ async fn a_node_with_a_damaged_log_refuses_to_start() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_node_refuses_to_start_with_an_old_copy_of_its_data_directory() {
     let mut cluster = Cluster::with_table(3).await;
     fill(&cluster, "t", 50).await;
@@ -351,7 +369,7 @@ async fn a_node_refuses_to_start_with_an_old_copy_of_its_data_directory() {
     std::fs::remove_dir_all(&directory).expect("removed");
     copy_directory(&copy, &directory);
     cluster.start(3);
-    let code = cluster.node_mut(3).ended(Duration::from_secs(10)).expect("a node with an old copy does not serve");
+    let code = cluster.node_mut(3).ended(HEALTHY_WITHIN).expect("a node with an old copy does not serve");
     assert!(code > 0);
     let said = cluster.node(3).log_tail(20);
     assert!(said.contains("old copy"), "{said}");

@@ -63,6 +63,7 @@ async fn wait_until_complete(cluster: &Cluster, client: &Client, name: &str, key
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_view_that_must_not_skip_bad_documents_stops_until_they_are_corrected() {
     let mut cluster = Cluster::of(3).await;
     cluster.create_hash_table("orders", 3).await;
@@ -99,9 +100,14 @@ async fn a_view_that_must_not_skip_bad_documents_stops_until_they_are_corrected(
     // data stays readable and correct, and a new leader reports the same stop.
     orders.put("d", "no JSON").await.expect("written");
     stops_at(&cluster, "strict", "d", "no JSON object").await;
-    let view = client.table("strict").within(Duration::from_secs(2));
-    let refused = view.scan(ScanBounds::All).collect().await.expect_err("the view lags").to_string();
-    assert!(refused.contains("VIEW_BEHIND") && refused.contains("trivet view describe strict"), "{refused}");
+    let view = client.table("strict");
+    eventually("the node's explanation arrives before the deadline", || async {
+        let scanned = view.within(Duration::from_secs(2)).scan(ScanBounds::All).collect().await;
+        let refused = scanned.expect_err("the view lags").to_string();
+        let is_explained = refused.contains("VIEW_BEHIND") && refused.contains("trivet view describe strict");
+        if is_explained { Ok(()) } else { Err(refused) }
+    })
+    .await;
     let rows = view.at(ReadLevel::Any).scan(ScanBounds::All).collect().await.expect("reads at any age work");
     assert_eq!(rows.len(), 3);
     let leads = cluster.shards("orders").await[0].leader.unwrap_or(1);
@@ -120,6 +126,7 @@ async fn a_view_that_must_not_skip_bad_documents_stops_until_they_are_corrected(
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_view_that_skips_bad_documents_counts_and_lists_them() {
     let cluster = Cluster::of(3).await;
     // The source is a range table here: views can be derived from hash and from range tables.

@@ -44,6 +44,7 @@ async fn messages_from_another_cluster_or_for_another_node_are_refused() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_second_node_with_the_same_id_is_refused() {
     let mut cluster = Cluster::with_table(3).await;
     let mut twin = Node::new(2, cluster.root().join("twin"));
@@ -57,6 +58,7 @@ async fn a_second_node_with_the_same_id_is_refused() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_node_refuses_to_start_with_the_data_directory_of_another_node_or_cluster() {
     let mut cluster = Cluster::of(3).await;
     let mut foreign = Cluster::of(1).await;

@@ -35,6 +35,7 @@ async fn start() -> (Secured, String, Client) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn batched_gets_count_like_other_gets() {
     let (cluster, token, client) = start().await;
     let (table, sent) = (client.table("t"), Cell::new(0));

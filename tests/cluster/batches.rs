@@ -59,6 +59,7 @@ async fn a_batch_with_keys_of_different_tags_is_refused() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_range_table_refuses_batches_whose_keys_differ_before_the_delimiter() {
     let cluster = Cluster::of(3).await;
     let request = CreateTableRequest {

@@ -1,6 +1,19 @@
 //! `trivet bench` against a real node.
 
-use crate::harness::Cluster;
+use std::path::Path;
+
+use serde_json::Value;
+
+use crate::harness::{Cluster, DEADLINE, binary, binary_path, finish, run};
+use crate::security::Secured;
+
+/// This binary has the profile of this test, so the test knows whether it is optimised.
+const BUILT_BY_CARGO: &str = env!("CARGO_BIN_EXE_trivet");
+const IS_UNOPTIMISED: bool = cfg!(debug_assertions);
+
+const ABOUT_THE_NODE: &str = "warning: node 1 runs an unoptimised build";
+const ABOUT_ITSELF: &str = "warning: this `trivet bench` is an unoptimised build";
+const SHORT_LOAD: &str = "--ops 5 --keys 5 --concurrency 1 --warm-up 0s";
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_benchmark_at_a_rate_that_it_cannot_reach_ends_and_reports_the_rest_as_failed() {
@@ -11,4 +24,81 @@ async fn a_benchmark_at_a_rate_that_it_cannot_reach_ends_and_reports_the_rest_as
     let report = cluster.trivet(&load.split(' ').collect::<Vec<_>>()).json_whatever();
     let not_started = report["errors"]["NOT_STARTED"].as_u64().unwrap_or_default();
     assert!((99_000_000..100_000_000).contains(&not_started), "{report}");
+}
+
+/// Starts a cluster whose nodes run the binary that cargo has built.
+async fn cluster_built_by_cargo(count: u64) -> Cluster {
+    let mut cluster = Cluster::of_nodes(count, |node| node.program = BUILT_BY_CARGO.into());
+    for id in cluster.ids() {
+        cluster.start(id);
+    }
+    cluster.healthy().await;
+    cluster
+}
+
+/// Runs `bench` of `program`, checks that its standard output is JSON, and returns its standard error.
+fn bench(program: impl AsRef<Path>, cluster: &Cluster, arguments: &str) -> String {
+    let mut command = run(program.as_ref());
+    command.current_dir(cluster.root()).env("TRIVET_ENDPOINTS", cluster.node(1).address());
+    command.args(["-o", "json", &format!("--deadline={}s", DEADLINE.as_secs()), "bench"]);
+
+    let ended = finish(command.args(arguments.split(' ')));
+    let documents: Result<Vec<Value>, _> = serde_json::Deserializer::from_str(&ended.out).into_iter().collect();
+    assert!(ended.code == 0 && documents.is_ok_and(|all| !all.is_empty()), "{arguments}: {ended:?}");
+    ended.err
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn every_kind_of_benchmark_warns_once_about_an_unoptimised_node_and_about_itself() {
+    let cluster = cluster_built_by_cargo(1).await;
+    cluster.trivet(&["order", "setup", "--shards", "1"]).ok();
+
+    let expected = usize::from(IS_UNOPTIMISED);
+    for kind in [
+        SHORT_LOAD,
+        &format!("{SHORT_LOAD} --unary"),
+        &format!("{SHORT_LOAD} --spread"),
+        &format!("{SHORT_LOAD} --table verified --verify journal"),
+        "--switches 1",
+        "orders --orders 1",
+        "queue jobs --put 1",
+        "stampede bench key --callers 1",
+        "sale --buyers 2 --items 1 --time 100ms",
+    ] {
+        let said = bench(BUILT_BY_CARGO, &cluster, kind);
+        assert_eq!(said.matches(ABOUT_THE_NODE).count(), expected, "{kind}: {said}");
+        assert_eq!(said.matches(ABOUT_ITSELF).count(), expected, "{kind}: {said}");
+        assert_eq!(said.matches("`cargo build --release`").count(), 2 * expected, "{kind}: {said}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_warning_also_names_nodes_that_are_not_among_the_endpoints() {
+    let cluster = cluster_built_by_cargo(3).await;
+    let said = bench(BUILT_BY_CARGO, &cluster, SHORT_LOAD);
+    assert_eq!(said.contains("warning: nodes 1, 2, 3 run an unoptimised build"), IS_UNOPTIMISED, "{said}");
+}
+
+/// With an optimised `TRIVET_BINARY`, the node and the benchmark differ in both directions.
+#[tokio::test(flavor = "multi_thread")]
+async fn the_build_of_the_node_decides_whichever_binary_runs_the_benchmark() {
+    let said = bench(binary_path(), &cluster_built_by_cargo(1).await, SHORT_LOAD);
+    // `TRIVET_BINARY` may be a release whose benchmark does not check the nodes.
+    let checks_nodes = finish(binary().args(["bench", "--help"])).ok().contains("unoptimised");
+    assert_eq!(said.contains(ABOUT_THE_NODE), IS_UNOPTIMISED && checks_nodes, "{said}");
+    let tested_binary_is_unoptimised = said.contains(ABOUT_ITSELF);
+
+    let said = bench(BUILT_BY_CARGO, &Cluster::of(1).await, SHORT_LOAD);
+    assert_eq!(said.contains(ABOUT_THE_NODE), tested_binary_is_unoptimised, "{said}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_warning_needs_only_the_right_to_read_the_table() {
+    let secured = Secured::prepare(Cluster::of_nodes(1, |node| node.program = BUILT_BY_CARGO.into())).start();
+    secured.admin("table create bench --hash");
+    secured.admin("role create reader --table bench --allow read");
+    secured.token("token", "reader");
+
+    let said = bench(BUILT_BY_CARGO, &secured.0, &format!("{SHORT_LOAD} --mix read --ca ca --token-file token"));
+    assert_eq!(said.contains(ABOUT_THE_NODE), IS_UNOPTIMISED, "{said}");
 }

@@ -29,6 +29,7 @@ async fn grows(cluster: &Cluster, node: u64, metric: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn canaries_reach_every_group_leave_no_trace_and_fail_without_a_quorum() {
     let mut cluster = start(&[50, 50, 0]).await;
     cluster.create_hash_table("t", 3).await;

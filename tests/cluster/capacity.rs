@@ -39,6 +39,7 @@ async fn one_node_warns(cluster: &Cluster, nodes: &[u64]) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn the_report_follows_zones_copies_and_dead_nodes() {
     let zone = |node: u64| if node == 3 { "zone=west" } else { "zone=east" };
     let mut cluster = Cluster::of_nodes(3, |node| node.settings.push(zone(node.id).to_owned()));

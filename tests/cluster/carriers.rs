@@ -27,6 +27,7 @@ async fn in_order(cluster: &Cluster) -> Vec<ShardInfo> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn shards_gather_under_load_by_default_and_their_writes_share_entries() {
     let mut cluster = Cluster::with_table(3).await;
     let load = Load::start(&cluster, "t", 16).await;
@@ -46,7 +47,7 @@ async fn shards_gather_under_load_by_default_and_their_writes_share_entries() {
         cluster.crash(id);
         cluster.healthy().await;
     }
-    load.finish().await.assert_flawless(300);
+    load.assert_flawless(300).await;
     cluster.ids().into_iter().for_each(|id| cluster.kill(id));
     cluster.ids().into_iter().for_each(|id| cluster.start(id));
     cluster.healthy().await;
@@ -56,10 +57,11 @@ async fn shards_gather_under_load_by_default_and_their_writes_share_entries() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn a_guest_leaves_to_be_split_merged_or_led_elsewhere_and_no_call_fails() {
     let cluster = eager(3).await;
     let keys = fill(&cluster, "t").await;
-    let load = Load::start(&cluster, "t", 8).await;
+    let load = Load::through(cluster.default_client().await, "t", 8).await;
     let carrier = cluster.gathered("t").await;
     let first = in_order(&cluster).await[0].id.to_string();
     cluster.trivet(&["shard", "split", &first, "--dry-run"]).ok();
@@ -77,12 +79,13 @@ async fn a_guest_leaves_to_be_split_merged_or_led_elsewhere_and_no_call_fails() 
     let described = cluster.trivet(&["shard", "describe", &first, "-o", "json"]).json();
     assert!(described["carrier"].is_null(), "{described}");
     assert_eq!(in_order(&cluster).await.iter().filter(|shard| shard.carrier == Some(carrier)).count(), 7);
-    load.finish().await.assert_flawless(300);
+    load.assert_flawless(300).await;
     assert_all_there(&cluster, "t", &keys).await;
     cluster.checksums_equal("t").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_wiped_node_receives_all_guests_and_a_dropped_table_leaves_the_others_alone() {
     let mut cluster = eager(3).await;
     cluster.create_hash_table("other", 3).await;
@@ -102,12 +105,13 @@ async fn a_wiped_node_receives_all_guests_and_a_dropped_table_leaves_the_others_
         })
         .await;
     }
-    load.finish().await.assert_flawless(100);
+    load.assert_flawless(100).await;
     assert_all_there(&cluster, "t", &keys).await;
     cluster.checksums_equal("t").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn guests_move_to_a_new_node_and_off_a_node_that_leaves() {
     let mut cluster = eager(3).await;
     let keys = fill(&cluster, "t").await;
@@ -121,12 +125,13 @@ async fn guests_move_to_a_new_node_and_off_a_node_that_leaves() {
     .await;
     cluster.trivet(&["node", "decommission", "3", "--wait", "120s"]).ok();
     assert_ne!(cluster.gathered("t").await, before);
-    load.finish().await.assert_flawless(100);
+    load.assert_flawless(100).await;
     assert_all_there(&cluster, "t", &keys).await;
     cluster.checksums_equal("t").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn guests_leave_a_hot_carrier_and_gather_under_other_leaders() {
     let settings = ["carriers.gather_after_ms=100", "split.requests_per_second=150"];
     let mut cluster = Cluster::of_nodes(3, |node| node.settings = settings.map(String::from).to_vec());
@@ -155,6 +160,7 @@ async fn guests_leave_a_hot_carrier_and_gather_under_other_leaders() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn all_guests_leave_when_gathering_is_turned_off() {
     let mut cluster = eager(3).await;
     let keys = fill(&cluster, "t").await;

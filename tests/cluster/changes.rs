@@ -16,6 +16,7 @@ fn lines(said: &str) -> Vec<Value> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn the_watch_command_resumes_at_its_checkpoint_and_shows_replaced_values() {
     let cluster = Cluster::with_table(3).await;
     let table = connect(&cluster).await.table("t");
@@ -61,6 +62,7 @@ async fn the_watch_command_resumes_at_its_checkpoint_and_shows_replaced_values()
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_change_stream_includes_writes_made_after_its_start_but_before_the_first_read() {
     let cluster = Cluster::with_table(3).await;
     let table = connect(&cluster).await.table("t");
@@ -84,6 +86,7 @@ async fn a_change_stream_includes_writes_made_after_its_start_but_before_the_fir
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_change_stream_fails_with_unknown_table_after_the_table_is_dropped() {
     let cluster = Cluster::with_table(3).await;
     let table = connect(&cluster).await.table("t");

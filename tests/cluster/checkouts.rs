@@ -96,6 +96,7 @@ async fn rows(client: &Client, table: &str) -> BTreeMap<String, String> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice scale"]
 async fn checkouts_end_with_exact_stock_money_orders_and_jobs_while_nodes_are_killed() {
     let count: u32 = std::env::var("TRIVET_CHECKOUTS").map_or(10_000, |text| text.parse().expect("a number"));
     let mut cluster = Cluster::of(3).await;

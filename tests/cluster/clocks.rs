@@ -16,6 +16,7 @@ fn ahead_ms(written: tonic::Response<WriteResponse>) -> u64 {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn a_node_with_a_wrong_clock_transfers_its_leaderships_and_no_call_fails() {
     const SHARDS: u32 = 6;
     let mut cluster = Cluster::unstarted(3);
@@ -26,7 +27,7 @@ async fn a_node_with_a_wrong_clock_transfers_its_leaderships_and_no_call_fails()
     cluster.healthy().await;
     cluster.create_hash_table("t", SHARDS).await;
     cluster.trivet(&["put", "t", "kept", "v", "--ttl", "1h"]).ok();
-    let load = Load::start(&cluster, "t", 8).await;
+    let load = Load::through(cluster.default_client().await, "t", 8).await;
     for hours in [HOURS, -HOURS] {
         for number in 0..8 {
             cluster.transfer("t", &format!("counter-{number}"), 3).await;
@@ -55,7 +56,7 @@ async fn a_node_with_a_wrong_clock_transfers_its_leaderships_and_no_call_fails()
         assert!(ahead_ms(written) < AHEAD_MAX_MS, "{key} has a version of the future");
     }
     assert!(cluster.trivet(&["get", "t", "kept"]).ok().contains('v'), "a value with a time to live is still there");
-    load.finish().await.assert_flawless(200);
+    load.assert_flawless(200).await;
     cluster.checksums_equal("t").await;
 }
 

@@ -2,12 +2,15 @@
 
 use std::process::{Command, Stdio};
 
-use crate::harness::{Cluster, Finished, HEALTHY_WITHIN, binary, binary_path, eventually, finish, run, wait};
+use crate::harness::{
+    Cluster, DEADLINE, Finished, HEALTHY_WITHIN, binary_path, command_line, eventually, finish, run, wait,
+};
 
 /// Runs a shell script in the cluster's directory. The script calls the binary as `$T`.
 fn shell(cluster: &Cluster, script: &str) -> Finished {
+    let script = script.replace("$T ", &format!("\"$T\" --deadline={}s ", DEADLINE.as_secs()));
     let mut command = run("sh".as_ref());
-    command.args(["-c", script]).current_dir(cluster.root()).env("T", binary_path());
+    command.args(["-c", &script]).current_dir(cluster.root()).env("T", binary_path());
     finish(command.env("TRIVET_ENDPOINTS", cluster.endpoints().join(",")))
 }
 
@@ -18,6 +21,7 @@ fn with_closed_outputs(command: &mut Command) -> i32 {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn commands_escape_text_bound_their_input_and_survive_closed_pipes() {
     let cluster = Cluster::with_table(1).await;
     let sh = |script: &str| shell(&cluster, script);
@@ -37,7 +41,7 @@ async fn commands_escape_text_bound_their_input_and_survive_closed_pipes() {
         "a\x1b\n",
         "a pipe gets the value"
     );
-    let at_terminal = sh(r#"script -qec '"$T" get t raw' /dev/null </dev/null"#).ok();
+    let at_terminal = sh(r#"script -qec '$T get t raw' /dev/null </dev/null"#).ok();
     assert!(!at_terminal.contains('\x1b') && at_terminal.contains("1b"), "{at_terminal:?}");
 
     assert_eq!(sh("$T put t -1 -5 >/dev/null && $T incr t -1 -2").ok(), "-7\n");
@@ -66,8 +70,8 @@ async fn commands_escape_text_bound_their_input_and_survive_closed_pipes() {
     for (line, code) in
         [("get t missing", 3), ("cas t k x --absent", 3), ("scan t", 0), ("queue work q --until-empty -- false", 0)]
     {
-        let mut command = binary();
-        command.args(line.split(' ')).env("TRIVET_ENDPOINTS", cluster.endpoints().join(","));
+        let mut command = command_line(&Vec::from_iter(line.split(' ')));
+        command.env("TRIVET_ENDPOINTS", cluster.endpoints().join(","));
         assert_eq!(with_closed_outputs(&mut command), code, "{line}");
     }
 

@@ -46,6 +46,7 @@ fn is_positive(text: &str) -> bool {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn the_console_explains_a_failover_a_lost_quorum_and_the_end_of_its_own_node() {
     let Some(browser) = Browser::start().await else { return };
     let mut cluster = Cluster::of(3).await;
@@ -105,6 +106,7 @@ async fn the_console_explains_a_failover_a_lost_quorum_and_the_end_of_its_own_no
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn hostile_names_are_shown_as_text() {
     let Some(browser) = Browser::start().await else { return };
     let zones =
@@ -146,6 +148,7 @@ async fn hostile_names_are_shown_as_text() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn a_lagging_view_and_a_slow_disk_are_shown_without_keys_or_values() {
     let Some(browser) = Browser::start().await else { return };
     let mut cluster = Cluster::unstarted(1);
@@ -185,6 +188,7 @@ async fn a_lagging_view_and_a_slow_disk_are_shown_without_keys_or_values() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn the_map_shows_a_thousand_shards() {
     let Some(browser) = Browser::start().await else { return };
     let cluster = Cluster::of(1).await;
@@ -200,6 +204,7 @@ async fn the_map_shows_a_thousand_shards() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_node_records_a_failure_while_no_browser_is_open() {
     let mut cluster = Cluster::with_table(3).await;
     let port = cluster.node(1).http;
@@ -222,6 +227,7 @@ async fn a_node_records_a_failure_while_no_browser_is_open() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn a_secured_console_needs_a_login_with_a_password_or_a_token() {
     let Some(browser) = Browser::start().await else { return };
     let secured = Secured::of(1);

@@ -10,7 +10,7 @@ use trivet::wire::proto::v1::{
     GetRequest, GetResponse, Header, ReadLevel, Role, ShardInfo, WriteResponse, read_level::Level,
 };
 
-use crate::harness::{Cluster, eventually, get, put, rounds};
+use crate::harness::{Cluster, client_options, eventually, get, put, rounds};
 
 /// A read that the replica on the contacted node should answer itself.
 fn here(key: &str, level: Option<Level>) -> GetRequest {
@@ -42,6 +42,7 @@ async fn with_a_read_replica() -> Cluster {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn every_replica_serves_every_read_level_and_states_the_age_of_its_data() {
     let cluster = with_a_read_replica().await;
     let shard = cluster.shards("t").await.remove(0);
@@ -108,6 +109,7 @@ async fn every_replica_serves_every_read_level_and_states_the_age_of_its_data() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn read_replicas_are_added_and_removed_while_a_table_serves() {
     let cluster = Cluster::of(4).await;
     cluster.trivet(&["table", "create", "t", "--hash", "--shards", "2"]).ok();
@@ -171,17 +173,23 @@ async fn an_isolated_replica_states_the_age_of_its_data_and_refuses_reads_of_new
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_session_token_makes_the_writes_of_another_client_visible_on_any_replica() {
+    const ROUNDS_MAX: u32 = 3_000;
     let cluster = with_a_read_replica().await;
     let client = async |read_from| {
-        let options = Options { read_from, ..Options::default() };
+        let options = Options { read_from, ..client_options() };
         Client::connect(&cluster.endpoints(), options).await.expect("connected")
     };
     let writer = client(ReadFrom::Leader).await.session();
     let readers = [client(ReadFrom::Nearest).await.session(), client(ReadFrom::LeastLoaded).await.session()];
     let mut copies = 0;
-    for round in 0..rounds(60) {
-        if round % 20 == 10 {
+    // A slow replica forwards its reads, so the rounds continue until replicas have answered enough of them.
+    for round in 0..rounds(ROUNDS_MAX) {
+        if round >= rounds(60) && copies >= rounds(60) / 4 {
+            break;
+        }
+        if round < rounds(60) && round % 20 == 10 {
             let shard = cluster.shards("t").await.iter().map(|shard| (shard.epoch, shard.id)).min().expect("a shard").1;
             cluster.trivet(&["shard", "split", &shard.to_string()]).ok();
         }

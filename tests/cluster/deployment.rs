@@ -9,7 +9,7 @@ use std::process::Command;
 
 use serde_json::Value;
 
-use crate::harness::{eventually, finish, python_with};
+use crate::harness::{eventually, finish, python_environment};
 use machine::{Container, Machine};
 
 fn file(name: &str) -> PathBuf {
@@ -19,11 +19,11 @@ fn file(name: &str) -> PathBuf {
 /// A Python that reads YAML and knows the schemas of Kubernetes; `None` if it or another tool is missing.
 fn tools() -> Option<PathBuf> {
     let present = ["curl", "openssl"].iter().all(|program| Command::new(program).arg("--help").output().is_ok());
-    let python = python_with("kubernetes", &["kubernetes-validate==1.37.*"], "import kubernetes_validate, yaml");
-    python.filter(|_| present).or_else(|| {
-        println!("skipped: the deployment files (they need curl, openssl, and Python with kubernetes-validate)");
-        None
-    })
+    if !present {
+        println!("skipped: the deployment files (they need curl and openssl)");
+        return None;
+    }
+    python_environment("kubernetes")
 }
 
 /// The documents of a YAML file.
@@ -87,6 +87,7 @@ fn service(service: &Value, number: u8) -> Container {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn the_compose_file_starts_a_secured_cluster_and_renews_its_certificate() {
     let Some(python) = tools() else { return };
     let services = &documents(&python, "container/compose.yaml")[0]["services"];
@@ -115,6 +116,7 @@ async fn the_compose_file_starts_a_secured_cluster_and_renews_its_certificate() 
 
 #[cfg(target_arch = "x86_64")]
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn a_node_names_the_instruction_that_its_processor_lacks() {
     if !trivet_storage::NEEDS_CHECKSUM_INSTRUCTIONS || Command::new("qemu-x86_64").arg("--version").output().is_err() {
         return println!("skipped: an old processor (it needs qemu-x86_64, and a build with cluster/rocksdb)");

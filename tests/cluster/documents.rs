@@ -46,6 +46,7 @@ async fn total(client: &Client, user: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn sums_in_a_view_stay_exact_when_source_documents_change() {
     let cluster = Cluster::of(3).await;
     let client = sales(
@@ -71,6 +72,7 @@ async fn sums_in_a_view_stay_exact_when_source_documents_change() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_view_can_be_scanned_by_a_tag_with_or_without_percent_encoding() {
     let cluster = Cluster::of(3).await;
     let documents = [("a", r#"{"user":"Müller/ä {1}","price":12}"#), ("b", r#"{"user":"50%","price":12}"#)];
@@ -99,6 +101,7 @@ async fn a_view_can_be_scanned_by_a_tag_with_or_without_percent_encoding() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn bad_documents_are_reported_when_a_view_is_created_described_and_listed() {
     let cluster = Cluster::of(3).await;
     let client = sales(

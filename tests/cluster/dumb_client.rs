@@ -2,16 +2,12 @@
 
 use std::process::Command;
 
-use crate::harness::{Cluster, finish, python_with};
+use crate::harness::{Cluster, finish, python_environment};
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn the_python_client_reads_and_writes_through_every_node() {
-    let requirements = crate::harness::root().join("docs/python/requirements.txt");
-    let requirements = ["-r", requirements.to_str().expect("text")];
-    let Some(python) = python_with("grpc", &requirements, "import grpc, grpc_reflection, google.rpc") else {
-        println!("skipped: the Python client (pip cannot install grpcio here)");
-        return;
-    };
+    let Some(python) = python_environment("grpc") else { return };
     let mut cluster = Cluster::with_table(3).await;
     let script = crate::harness::root().join("docs/python/reflect.py");
     let run = |node: u64, arguments: &[&str]| {
@@ -61,13 +57,9 @@ print(*{kv.call("Get", table="t", key=b"greeting-3").found.value.decode() for _ 
 "#;
 
 #[test]
+#[ignore = "slice tools"]
 fn the_python_client_reports_write_errors_without_a_trivet_reason_as_undetermined() {
-    let requirements = crate::harness::root().join("docs/python/requirements.txt");
-    let requirements = ["-r", requirements.to_str().expect("text")];
-    let Some(python) = python_with("grpc", &requirements, "import grpc, grpc_reflection, google.rpc") else {
-        println!("skipped: the Python client (pip cannot install grpcio here)");
-        return;
-    };
+    let Some(python) = python_environment("grpc") else { return };
     let output = finish(
         Command::new(&python)
             .args(["-B", "-c", TABLE_OF_CODES])
@@ -125,13 +117,10 @@ print(len(grpc.StatusCode), "codes")
 "#;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn the_python_client_uses_tls_and_a_token_through_every_node() {
     let file = |name| format!("{}/docs/python/{name}", crate::harness::root().display());
-    let Some(python) =
-        python_with("grpc", &["-r", &file("requirements.txt")], "import grpc, grpc_reflection, google.rpc")
-    else {
-        return println!("skipped: the Python client (pip cannot install grpcio here)");
-    };
+    let Some(python) = python_environment("grpc") else { return };
     let cluster = crate::security::Secured::of(3);
     cluster.admin("table create t --range");
     cluster.admin("role create europe --table t --prefix eu/ --allow write");

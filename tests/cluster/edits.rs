@@ -9,7 +9,7 @@ use trivet::client::{Client, Counter, Options, Refreshed, Table};
 use trivet::types::{FieldChange, FieldEdit, ReadLevel, ScanBounds, Timestamp};
 use trivet::wire::proto::v1::GetRequest;
 
-use crate::harness::{Cluster, Finished, get};
+use crate::harness::{Cluster, Finished, client_options, get};
 use crate::load::connect;
 
 const HOUR_MS: u64 = 3_600_000;
@@ -92,7 +92,7 @@ async fn patches_bounded_counters_and_conditional_reads_work_and_bad_input_chang
     let answer = cluster.kv(1).get(request).await.unwrap().into_inner();
     assert!(answer.unchanged && answer.found.is_some_and(|found| found.value.is_empty() && found.version == version.0));
     for pipelined in [true, false] {
-        let client = Client::connect(&cluster.endpoints(), Options { pipelined, ..Options::default() }).await.unwrap();
+        let client = Client::connect(&cluster.endpoints(), Options { pipelined, ..client_options() }).await.unwrap();
         let table = client.table("t");
         assert_eq!(table.get_unless("doc", version).await.unwrap().body, Refreshed::Unchanged);
         assert_eq!(table.get_unless("doc", Timestamp(1)).await.unwrap().body, Refreshed::Changed(patched.clone()));
@@ -154,6 +154,7 @@ async fn a_default_time_to_live_follows_its_table_and_spares_rows_that_had_none(
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_table_or_a_tag_returns_to_a_moment_without_overwriting_later_writes() {
     let cluster = Cluster::with_table(1).await;
     let client = connect(&cluster).await;

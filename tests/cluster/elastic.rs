@@ -24,6 +24,7 @@ fn replicas(share: &serde_json::Value) -> u64 {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_cluster_grows_from_three_to_five_nodes_and_shrinks_again_under_load() {
     let mut cluster = Cluster::with_table(3).await;
     let keys = fill(&cluster, "t").await;
@@ -59,7 +60,7 @@ async fn a_cluster_grows_from_three_to_five_nodes_and_shrinks_again_under_load()
     let shares = even(&cluster);
     assert_eq!(shares.iter().map(replicas).collect::<Vec<_>>(), [shards; 3]);
 
-    load.finish().await.assert_flawless(300);
+    load.assert_flawless(300).await;
     cluster.healthy().await;
     cluster.checksums_equal("t").await;
     assert_all_there(&cluster, "t", &keys).await;
@@ -77,6 +78,7 @@ async fn a_cluster_grows_from_three_to_five_nodes_and_shrinks_again_under_load()
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn the_replicas_of_a_killed_node_are_rebuilt_on_other_nodes_after_a_timeout() {
     let mut cluster = Cluster::unstarted(4);
     for id in cluster.ids() {
@@ -95,7 +97,7 @@ async fn the_replicas_of_a_killed_node_are_rebuilt_on_other_nodes_after_a_timeou
         said.map(|note| note.to_string()).ok_or_else(|| status.to_string())
     });
     println!("  {}", note.await);
-    load.finish().await.assert_flawless(300);
+    load.assert_flawless(300).await;
     cluster.checksums_equal("t").await;
     let said = cluster.trivet(&["node", "decommission", "3"]).ok();
     assert!(said.contains("has left"), "{said}");
@@ -114,6 +116,7 @@ async fn the_replicas_of_a_killed_node_are_rebuilt_on_other_nodes_after_a_timeou
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn requests_to_move_replicas_or_drain_nodes_succeed_and_invalid_ones_are_refused() {
     let mut cluster = Cluster::with_table(3).await;
     cluster.trivet(&["cluster", "pause"]).ok();
@@ -157,18 +160,19 @@ async fn requests_to_move_replicas_or_drain_nodes_succeed_and_invalid_ones_are_r
     cluster.trivet(&["node", "serve", "2"]).ok();
     let shares = even(&cluster);
     assert!(shares.iter().all(|share| replicas(share) >= 5), "{shares:?}");
-    load.finish().await.assert_flawless(300);
+    load.assert_flawless(300).await;
     cluster.healthy().await;
     cluster.checksums_equal("t").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn replicas_can_be_moved_while_nodes_are_killed() {
     let mut cluster = Cluster::with_table(3).await;
     cluster.trivet(&["cluster", "pause"]).ok();
     cluster.newcomer(4).start();
     cluster.healthy().await;
-    let load = Load::start(&cluster, "t", 8).await;
+    let load = Load::through(cluster.default_client().await, "t", 8).await;
     for turn in 0..rounds(6) {
         let shards = cluster.shards("t").await;
         let shard = &shards[turn as usize % shards.len()];
@@ -185,7 +189,7 @@ async fn replicas_can_be_moved_while_nodes_are_killed() {
         let victim = [from, to, stays][turn as usize % 3];
         tokio::time::sleep(Duration::from_millis(u64::from(turn) * 40)).await;
         cluster.kill(victim);
-        tokio::time::sleep(Duration::from_millis(500)).await;
+        load.progress().await;
         cluster.start(victim);
         let said = crate::harness::wait(moving, Duration::from_secs(120));
         println!("  turn {turn}: exit code {}: {}", said.code, said.said().trim());
@@ -198,12 +202,13 @@ async fn replicas_can_be_moved_while_nodes_are_killed() {
         assert!(moved.replicas.iter().any(|replica| replica.node == to), "{moved:?}");
         assert!(moved.replicas.iter().all(|replica| replica.node != from), "{moved:?}");
     }
-    load.finish().await.assert_flawless(300);
+    load.assert_flawless(300).await;
     cluster.healthy().await;
     cluster.checksums_equal("t").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn overloaded_and_large_shards_are_split_automatically() {
     let mut cluster = Cluster::unstarted(3);
     for id in cluster.ids() {
@@ -241,7 +246,7 @@ async fn overloaded_and_large_shards_are_split_automatically() {
         })
         .await;
     }
-    load.finish().await.assert_flawless(300);
+    load.assert_flawless(300).await;
     for number in 0..100 {
         assert!(large.get(format!("key-{number}")).await.expect("read").body.is_some(), "key-{number} is lost");
     }

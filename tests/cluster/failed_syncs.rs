@@ -33,10 +33,11 @@ async fn ends_and_recovers(cluster: &mut Cluster, shim: &Shim, file: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn a_failed_sync_of_any_file_of_the_store_ends_the_node_and_no_call_fails() {
     let Some((mut cluster, shims)) = with_shims().await else { return };
     cluster.create_hash_table("large", 1).await;
-    let load = Load::start(&cluster, "t", 4).await;
+    let load = Load::through(cluster.default_client().await, "t", 4).await;
     // Only a flush syncs the last two.
     for (file, needs_flush) in [("*.log", false), ("*/SYNCED", false), ("*/db/*.sst", true), ("*/MANIFEST-*", true)] {
         shims[2].fail_sync_of(file);
@@ -45,12 +46,13 @@ async fn a_failed_sync_of_any_file_of_the_store_ends_the_node_and_no_call_fails(
         }
         ends_and_recovers(&mut cluster, &shims[2], file).await;
     }
-    load.finish().await.assert_flawless(200);
+    load.assert_flawless(200).await;
     cluster.checksums_equal("t").await;
     cluster.checksums_equal("large").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn a_failed_sync_during_the_installation_of_a_snapshot_ends_the_node() {
     let Some((mut cluster, shims)) = with_shims().await else { return };
     fill_until_trimmed(&cluster, "t").await;
@@ -65,6 +67,7 @@ async fn a_failed_sync_during_the_installation_of_a_snapshot_ends_the_node() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_failed_sync_of_a_snapshot_in_transit_only_repeats_the_transfer() {
     let Some((mut cluster, shims)) = with_shims().await else { return };
     fill_until_trimmed(&cluster, "t").await;

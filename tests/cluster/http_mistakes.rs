@@ -6,6 +6,7 @@ use std::process::{Child, Command, Stdio};
 use serde_json::{Value, json};
 
 use crate::harness::Cluster;
+use crate::http::client as http;
 use crate::rules::{apply, client};
 
 /// Starts curl. The node gets more time than curl, so a request that lasts until its deadline gets no response.
@@ -29,6 +30,7 @@ fn ask(cluster: &Cluster, path: &str, body: Option<&str>) -> Value {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn a_follower_learns_at_once_that_its_table_was_truncated_or_dropped() {
     let cluster = Cluster::of(1).await;
     cluster.create_hash_table("z", 4).await;
@@ -51,6 +53,7 @@ async fn a_follower_learns_at_once_that_its_table_was_truncated_or_dropped() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn common_forms_are_accepted_and_errors_name_the_next_step() {
     let cluster = Cluster::of(1).await;
     cluster.trivet(&["table", "create", "r", "--range"]).ok();
@@ -89,7 +92,9 @@ async fn a_check_waits_for_the_new_table_of_counters() {
     apply(&client(&cluster).await, "[exports]\nmatch = { action = 'export' }\nlimit = '20/day per user'").await;
     for command in ["drop", "truncate"] {
         cluster.trivet(&["table", command, "trivet.quotas", "--yes"]).ok();
-        let checked = ask(&cluster, "/trivet.v1.Rule/Check", Some(r#"{"action": "export", "user": "u"}"#));
+        let check = br#"{"action": "export", "user": "u"}"#;
+        let headers = [http::JSON, "trivet-timeout: 60s"];
+        let checked = http::ask(cluster.node(1).http, "POST /trivet.v1.Rule/Check", &headers, check).await.json();
         assert_eq!((&checked["allowed"], &checked["remaining"]), (&json!(true), &json!(19)), "{command}: {checked}");
     }
 }

@@ -8,6 +8,7 @@ use std::time::Duration;
 use crate::harness::{Cluster, binary, binary_path, eventually, finish, get, wait};
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn an_import_resumed_after_an_error_includes_rows_corrected_in_the_file() {
     let cluster = Cluster::with_table(1).await;
     let path = cluster.root().join("prices.csv");
@@ -58,6 +59,7 @@ async fn an_import_resumed_after_an_error_includes_rows_corrected_in_the_file() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn an_import_from_a_pipe_reads_each_row_once() {
     let cluster = Cluster::with_table(1).await;
     let rows: String = (0..5_000).map(|n| format!("{{\"id\":{},\"n\":{n}}}\n", n % 1_000)).collect();
@@ -132,6 +134,7 @@ async fn importing_an_export_restores_values_and_expiry_times() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn an_import_fails_if_another_table_gets_the_name() {
     let cluster = Cluster::with_table(1).await;
     let mut command = binary();

@@ -7,7 +7,7 @@ use trivet::client::{Client, Options};
 use trivet::wire::proto::v1::kv_client::KvClient;
 use trivet::wire::proto::v1::{BatchGetRequest, HistoryRequest};
 
-use crate::harness::{Cluster, reason};
+use crate::harness::{Cluster, client_options, reason};
 
 /// Number of keys, and of versions of one key: more than fit into the 4 MiB that gRPC clients accept by default.
 const COUNT: usize = 6;
@@ -18,10 +18,11 @@ fn value(number: usize) -> Bytes {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn large_responses_are_sent_in_parts_if_the_client_allows_it_and_refused_otherwise() {
     let cluster = Cluster::with_table(3).await;
     let endpoints = cluster.endpoints();
-    let client = Client::connect(&endpoints, Options::default()).await.expect("connected");
+    let client = Client::connect(&endpoints, client_options()).await.expect("connected");
     let table = client.table("t");
     let keys: Vec<Bytes> = (0..COUNT).map(|number| format!("{{a}}{number}").into()).collect();
     for (number, key) in keys.iter().enumerate() {
@@ -71,8 +72,7 @@ async fn large_responses_are_sent_in_parts_if_the_client_allows_it_and_refused_o
     }
 
     // The Rust client fetches the remaining parts automatically, pipelined or not, and so does the command line.
-    let unary =
-        Client::connect(&endpoints, Options { pipelined: false, ..Options::default() }).await.expect("connected");
+    let unary = Client::connect(&endpoints, Options { pipelined: false, ..client_options() }).await.expect("connected");
     for table in [table, unary.table("t")] {
         let found = table.batch_get(&keys).await.expect("all values");
         assert!(found.into_iter().map(|answer| answer.body.expect("written").value).eq((0..COUNT).map(value)));

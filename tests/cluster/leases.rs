@@ -39,6 +39,7 @@ async fn a_lease_survives_its_leader_and_fences_its_former_holder() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn a_command_runs_only_while_it_holds_its_lease() {
     let mut cluster = Cluster::of(1).await;
     assert_eq!(cluster.trivet(&["lease", "show", "l"]).code, 3);
@@ -64,6 +65,7 @@ async fn a_command_runs_only_while_it_holds_its_lease() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn no_process_of_a_command_outlives_its_lease() {
     // A child, a child in a process group of its own, and a daemon.
     const FAMILY: &str = r#"sleep 600 & a=$!; timeout 600 sleep 600 & b=$!; setsid sleep 600 &

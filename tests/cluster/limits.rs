@@ -14,6 +14,7 @@ const KEY_MAX: usize = 4 << 10;
 const VALUE_MAX: usize = 1 << 20;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn keys_and_values_of_any_bytes_are_stored_unchanged() {
     let cluster = Cluster::with_table(3).await;
     let every_byte: Vec<u8> = (0..=255).collect();
@@ -79,6 +80,7 @@ async fn invalid_requests_are_refused_with_the_right_reason_and_change_nothing()
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn incrementing_a_value_that_is_not_an_integer_is_refused() {
     let cluster = Cluster::with_table(3).await;
     cluster.trivet(&["put", "t", "word", "seven"]).ok();
@@ -136,6 +138,7 @@ async fn concurrent_decrements_never_go_below_the_minimum() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn compare_and_swap_can_set_a_time_to_live() {
     let cluster = Cluster::with_table(3).await;
     cluster.trivet(&["cas", "t", "lock", "me", "--absent", "--ttl", "1h"]).ok();

@@ -96,6 +96,7 @@ async fn only_reporter_is(cluster: &Cluster, reporter: Option<u64>) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn nodes_keep_their_runners_alive_report_on_links_and_leave_no_process_behind() {
     let installed = tempfile::tempdir_in(binary_path().parent().expect("a directory")).expect("a directory");
     let program = installed.path().join("trivet");
@@ -139,6 +140,7 @@ async fn nodes_keep_their_runners_alive_report_on_links_and_leave_no_process_beh
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
 async fn the_runner_of_a_secured_node_has_only_its_own_token() {
     let mut secured = Secured::prepare(Cluster::unstarted(1));
     prepare(&mut secured.0, &[1]);

@@ -5,10 +5,13 @@
 //! swap must find the value that the worker last wrote. One call in 40 scans the whole table, which must show each key
 //! once. The report distinguishes failed calls, lost effects, doubled effects and stale reads. Meanwhile a follower
 //! reads the table's changes and must receive every version.
+//!
+//! A load runs until it has made enough calls, and its calls have a long deadline, so a slow machine does not change its
+//! verdict. Tests of the slice `timing` judge availability with `Load::through(cluster.default_client().await, …)`.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use tokio::task::JoinHandle;
@@ -16,10 +19,10 @@ use trivet::client::{Client, Table};
 use trivet::types::{Result, ScanBounds, Test};
 
 use crate::follower::Follower;
-use crate::harness::{Cluster, eventually};
+use crate::harness::{Cluster, client_options, count_reaches, eventually};
 
-/// Deadline of each call: the client's default.
-const DEADLINE: Duration = Duration::from_secs(5);
+/// A worker repeats this many kinds of calls: an increment, a put, a swap and a get.
+const CYCLE: u64 = 4;
 
 /// One call in this many scans the whole table.
 const SCAN_EVERY: u64 = 40;
@@ -28,6 +31,8 @@ const SCAN_EVERY: u64 = 40;
 pub struct Load {
     stopping: Arc<AtomicBool>,
     workers: Vec<JoinHandle<Worker>>,
+    /// Number of calls that each worker has completed.
+    completed: Vec<Arc<AtomicU64>>,
     follower: Follower,
     client: Client,
     table: String,
@@ -56,17 +61,6 @@ pub struct Report {
     pub longest_call: Duration,
 }
 
-impl Report {
-    /// Asserts that no call failed, no effect was lost or doubled, and enough calls were made to show anything.
-    #[track_caller]
-    pub fn assert_flawless(&self, calls_min: u64) {
-        println!("  {} calls, longest {:?}", self.calls, self.longest_call);
-        assert!(self.failures.is_empty(), "{} calls failed, first: {:?}", self.failures.len(), self.failures.first());
-        assert!(self.wrong.is_empty(), "{:?}", self.wrong);
-        assert!(self.calls >= calls_min, "only {} calls: too few to show anything", self.calls);
-    }
-}
-
 impl Load {
     /// Starts workers and a follower on a table.
     pub async fn start(cluster: &Cluster, table: &str, workers: usize) -> Load {
@@ -77,10 +71,44 @@ impl Load {
     pub async fn through(client: Client, table: &str, workers: usize) -> Load {
         let stopping = Arc::new(AtomicBool::new(false));
         let follower = Follower::start(&client.table(table)).await;
-        let workers = (0..workers)
-            .map(|number| tokio::spawn(work(client.clone(), table.to_owned(), number, Arc::clone(&stopping))))
-            .collect();
-        Load { stopping, workers, follower, client, table: table.to_owned() }
+        let completed: Vec<Arc<AtomicU64>> = (0..workers).map(|_| Arc::default()).collect();
+        let spawn = |number: usize| {
+            tokio::spawn(work(client.table(table), number, stopping.clone(), completed[number].clone()))
+        };
+        let workers = (0..workers).map(spawn).collect();
+        Load { stopping, workers, completed, follower, client, table: table.to_owned() }
+    }
+
+    /// Waits until every worker has begun and completed a further cycle of calls.
+    pub async fn progress(&self) {
+        for (completed, before) in self.completed.iter().zip(self.calls()) {
+            // One call may have begun already.
+            count_reaches(completed, before + 1 + CYCLE).await;
+        }
+    }
+
+    fn calls(&self) -> Vec<u64> {
+        self.completed.iter().map(|calls| calls.load(Ordering::Relaxed)).collect()
+    }
+
+    /// Runs until the workers have made `calls_min` calls in all, and some after the last fault. Then asserts that no call
+    /// failed and no effect was lost or doubled.
+    pub async fn assert_flawless(self, calls_min: u64) -> Report {
+        self.progress().await;
+        while self.calls().iter().sum::<u64>() < calls_min {
+            self.progress().await;
+        }
+
+        let report = self.finish().await;
+        println!("  {} calls, longest {:?}", report.calls, report.longest_call);
+        assert!(
+            report.failures.is_empty(),
+            "{} calls failed, first: {:?}",
+            report.failures.len(),
+            report.failures.first()
+        );
+        assert!(report.wrong.is_empty(), "{:?}", report.wrong);
+        report
     }
 
     /// Stops the workers and compares the stored values with what was acknowledged.
@@ -134,11 +162,9 @@ fn wrong_values(worker: &Worker, counted: u64, stored: u64) -> Vec<String> {
     broken
 }
 
-/// Connects a client as an application would.
+/// Connects a client whose calls have a long deadline.
 pub async fn connect(cluster: &Cluster) -> Client {
-    let endpoints = cluster.endpoints();
-    let options = trivet::client::Options { deadline: DEADLINE, ..trivet::client::Options::default() };
-    Client::connect(&endpoints, options).await.expect("the client finds the cluster")
+    Client::connect(&cluster.endpoints(), client_options()).await.expect("the client finds the cluster")
 }
 
 fn counter_key(number: usize) -> String {
@@ -157,8 +183,7 @@ fn number_in(value: &[u8]) -> u64 {
     std::str::from_utf8(value).ok().and_then(|text| text.parse().ok()).expect("a decimal number was written")
 }
 
-async fn work(client: Client, table: String, number: usize, stopping: Arc<AtomicBool>) -> Worker {
-    let table = client.table(table.as_str());
+async fn work(table: Table, number: usize, stopping: Arc<AtomicBool>, completed: Arc<AtomicU64>) -> Worker {
     let mut worker = Worker {
         number,
         calls: 0,
@@ -173,7 +198,7 @@ async fn work(client: Client, table: String, number: usize, stopping: Arc<Atomic
     while !stopping.load(Ordering::Relaxed) {
         let began = Instant::now();
         let call = worker.calls;
-        let result = match call % 4 {
+        let result = match call % CYCLE {
             _ if call % SCAN_EVERY == SCAN_EVERY - 1 => worker.scan(&table).await,
             0 => table.increment(counter_key(number), 1).await.map(|_| worker.increments += 1),
             1 => table.put(register_key(number), call.to_string()).await.map(|_| worker.last_value = call),
@@ -186,6 +211,7 @@ async fn work(client: Client, table: String, number: usize, stopping: Arc<Atomic
             }),
         };
         worker.calls += 1;
+        completed.store(worker.calls, Ordering::Relaxed);
         worker.longest_call = worker.longest_call.max(began.elapsed());
         if let Err(error) = result {
             worker.failures.push(format!("after {:?}: {error}", began.elapsed()));

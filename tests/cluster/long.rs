@@ -1,4 +1,4 @@
-//! Tests that take minutes and show no guarantee. `tests/run` runs them only with `--long`, or when a filter names them.
+//! Tests that take minutes and show no guarantee. `tests/run --long` runs them.
 
 use std::path::Path;
 use std::process::Command;
@@ -21,6 +21,7 @@ fn can_set_quotas() -> bool {
 /// Each script creates its own cluster on its own ports and removes it again. The test does not judge the measured
 /// times.
 #[test]
+#[ignore = "long"]
 fn each_benchmark_script_prints_its_result_table() {
     let binary = binary_path().display().to_string();
     let compare = "--only counts,ycsb,large,views,long --peers none --rounds 1 --seconds 1 --keys 100 \

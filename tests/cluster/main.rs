@@ -5,6 +5,10 @@
 //! port. The harness names them in the terms of the domain: `cluster.kill(2)`, `cluster.wipe(3)`,
 //! `cluster.healthy().await`. When a test fails, it prints the ends of the nodes' logs and keeps their directory.
 //!
+//! A test without `#[ignore]` belongs to the first tier: it is cheap with an unoptimised binary, and needs neither root
+//! nor a foreign program. Every other test names its slice. Tests wait for counts and conditions, and give calls a long
+//! deadline. A test that sets an upper bound on real time belongs to the slice `timing`, whose tests run alone.
+//!
 //! Some tests repeat their fault. `TRIVET_ROUNDS` multiplies the number of repetitions; `tests/faults/run` sets it for
 //! long runs.
 #![allow(clippy::disallowed_methods, reason = "the harness runs in real time, outside of the program that it tests")]
@@ -36,6 +40,7 @@ mod edits;
 mod elastic;
 mod failed_syncs;
 mod failures;
+mod first_steps;
 mod follower;
 mod harness;
 mod histories;

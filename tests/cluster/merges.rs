@@ -41,6 +41,7 @@ async fn move_last(cluster: &Cluster, table: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn shards_are_merged_under_load_and_no_call_fails() {
     let cluster = Cluster::with_table(3).await;
     let keys = fill(&cluster, "t").await;
@@ -52,7 +53,7 @@ async fn shards_are_merged_under_load_and_no_call_fails() {
         split_first(&cluster, "t").await;
         split_first(&cluster, "t").await;
     }
-    load.finish().await.assert_flawless(300);
+    load.assert_flawless(300).await;
     assert_eq!(in_order(&cluster, "t").await.len(), 3);
     cluster.healthy().await;
     cluster.checksums_equal("t").await;
@@ -60,10 +61,11 @@ async fn shards_are_merged_under_load_and_no_call_fails() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn no_call_fails_when_nodes_are_killed_during_shard_merges() {
     let mut cluster = Cluster::with_table(3).await;
     fill(&cluster, "t").await;
-    let load = Load::start(&cluster, "t", 8).await;
+    let load = Load::through(cluster.default_client().await, "t", 8).await;
     for turn in 0..rounds(6) {
         if in_order(&cluster, "t").await.len() < 2 {
             split_first(&cluster, "t").await;
@@ -80,7 +82,7 @@ async fn no_call_fails_when_nodes_are_killed_during_shard_merges() {
         cluster.healthy().await;
         println!("  turn {turn}: exit code {}: {}", said.code, said.said().trim());
     }
-    load.finish().await.assert_flawless(300);
+    load.assert_flawless(300).await;
     cluster.healthy().await;
     while in_order(&cluster, "t").await.len() > 1 {
         merge_first(&cluster, "t").await;
@@ -89,6 +91,7 @@ async fn no_call_fails_when_nodes_are_killed_during_shard_merges() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_scan_returns_each_key_once_while_shards_are_merged_and_replicas_moved() {
     let cluster = Cluster::with_table(4).await;
     // Without automatic balancing, replicas stay where the test moves them.
@@ -123,7 +126,10 @@ async fn a_shard_can_absorb_only_its_right_neighbour() {
     let ids: Vec<String> = shards.iter().map(|shard| shard.id.to_string()).collect();
     let said = cluster.trivet(&["shard", "merge", &ids[0], &ids[1], "--dry-run"]).ok();
     assert!(said.contains("would absorb"), "{said}");
-    assert_eq!(in_order(&cluster, "u").await, shards, "a dry run changes nothing");
+    // The shards may get a carrier or other leaders meanwhile.
+    let ranges =
+        |shards: Vec<ShardInfo>| Vec::from_iter(shards.into_iter().map(|shard| (shard.id, shard.start, shard.end)));
+    assert_eq!(ranges(in_order(&cluster, "u").await), ranges(shards), "a dry run changes nothing");
     for (arguments, code, words) in [
         (vec!["shard", "merge", &ids[0], &ids[2]], 1, "only adjacent shards"),
         (vec!["shard", "merge", &ids[1], &ids[0]], 1, "only adjacent shards"),
@@ -142,6 +148,7 @@ async fn a_shard_can_absorb_only_its_right_neighbour() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn automatically_split_shards_are_merged_when_the_load_ends() {
     let mut cluster = Cluster::unstarted(3);
     for id in cluster.ids() {

@@ -54,6 +54,7 @@ async fn snapshots_name_the_present_and_new_tables_refuse_earlier_moments_and_cu
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_node_with_an_outdated_catalog_neither_denies_a_table_nor_leaves_it_out_of_a_snapshot() {
     let mut cluster = Cluster::of(3).await;
     cluster.kill(3);
@@ -79,6 +80,7 @@ async fn a_node_with_an_outdated_catalog_neither_denies_a_table_nor_leaves_it_ou
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn a_write_gets_a_later_version_than_its_causes_although_a_clock_is_ahead() {
     let mut cluster = Cluster::of_nodes(3, |node| {
         node.settings.push("carriers.gather_after_ms=0".into());
@@ -116,6 +118,7 @@ async fn a_write_gets_a_later_version_than_its_causes_although_a_clock_is_ahead(
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn pages_of_changes_that_do_not_wait_still_get_through_a_large_table() {
     const ROWS: usize = 40;
     let cluster = Cluster::of(1).await;

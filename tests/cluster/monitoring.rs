@@ -6,13 +6,15 @@ mod prometheus;
 use std::time::Duration;
 
 use collector::{Collector, attribute};
+use rand::rngs::SmallRng;
+use rand::{RngExt, SeedableRng};
 use serde_json::Value;
 use tokio::net::{TcpListener, TcpSocket};
 use trivet::client::{Client, Options};
 use trivet::runtime::Clock;
 use trivet::types::{ProblemCode, TraceParent};
 
-use crate::harness::{Cluster, Shim, batch, delete, eventually, get, put, set};
+use crate::harness::{Cluster, Shim, batch, client_options, delete, eventually, get, put, set};
 use crate::load::connect;
 
 /// Waits until `cluster status` and the metrics of some node show a problem. Returns the page of these metrics.
@@ -72,6 +74,7 @@ fn traced<T>(message: T, parent: impl ToString) -> tonic::Request<T> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn a_slow_disk_shows_in_the_slow_log_a_trace_the_alert_and_the_status_with_one_code_and_remedy() {
     let (mut cluster, collector) = with_collector(1).await;
     let Some(shim) = Shim::of_node(&mut cluster, 1) else { return };
@@ -135,7 +138,7 @@ async fn spans_continue_the_trace_of_the_caller_across_nodes() {
     assert!(collector.spans().iter().all(|span| span.trace_id != parent(9).trace));
 
     for (pipelined, parent) in [(true, parent(2)), (false, parent(3))] {
-        let options = Options { pipelined, ..Options::default() };
+        let options = Options { pipelined, ..client_options() };
         let client = Client::connect_with(&cluster.endpoints(), options, Clock::system()).await.expect("connected");
         client.table("t").traced(parent).put("k", "v").await.expect("written");
         client.traced(parent).table("t").get("k").await.expect("read");
@@ -150,6 +153,7 @@ async fn spans_continue_the_trace_of_the_caller_across_nodes() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_dead_or_silent_collector_fails_no_call_and_gets_spans_when_it_returns() {
     // The port belongs to this test, and refuses connections until it listens.
     let socket = TcpSocket::new_v4().expect("a socket");
@@ -182,6 +186,7 @@ async fn a_dead_or_silent_collector_fails_no_call_and_gets_spans_when_it_returns
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn problems_and_slow_calls_are_visible_without_a_quorum() {
     let mut cluster = Cluster::with_table(3).await;
     // A frozen node accepts connections, so only a timeout reveals it.
@@ -224,6 +229,7 @@ async fn an_overdue_backup_and_missing_copies_are_warnings() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn tables_show_their_rows_and_count_each_call_once() {
     let cluster = Cluster::with_table(3).await;
     cluster.create_hash_table("empty", 1).await;
@@ -248,11 +254,13 @@ async fn tables_show_their_rows_and_count_each_call_once() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn the_rows_of_a_large_shard_are_estimated() {
     let mut cluster = Cluster::unstarted(1);
     start_with_table(&mut cluster).await;
+    let mut random = SmallRng::seed_from_u64(1);
     for tag in 0..500 {
-        let rows = (0..100).map(|row| set(format!("{{{tag}}}{row}"), rand::random::<[u8; 100]>())).collect();
+        let rows = (0..100).map(|row| set(format!("{{{tag}}}{row}"), random.random::<[u8; 100]>())).collect();
         cluster.kv(1).batch(batch("t", vec![], rows)).await.expect("written");
     }
     eventually("rows in memory have a size", || async {
@@ -272,6 +280,7 @@ async fn the_rows_of_a_large_shard_are_estimated() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn the_rows_of_a_view_are_those_that_a_scan_shows() {
     let cluster = Cluster::of(1).await;
     cluster.trivet(&["order", "setup", "--shards", "1"]).ok();

@@ -6,22 +6,22 @@ use tokio::time::sleep;
 use trivet::client::{Client, Options};
 use trivet::types::{Error, ReadLevel};
 
-use crate::harness::{Cluster, eventually};
+use crate::harness::{Cluster, DEADLINE, client_options, eventually};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_near_cache_answers_without_the_cluster_until_its_copies_are_too_old() {
     let mut cluster = Cluster::with_table(1).await;
     let endpoints = cluster.endpoints();
-    let options = Options { near_cache_bytes: 1 << 20, ..Options::default() };
+    let options = Options { near_cache_bytes: 1 << 20, ..client_options() };
     let client = eventually("the client connects", || Client::connect(&endpoints, options.clone())).await;
-    let other = eventually("the client connects", || Client::connect(&endpoints, Options::default())).await;
-    let read_within = async |key: &'static str, age_max: Duration| {
-        let answer = client.table("t").at(ReadLevel::MaxAge(age_max)).within(Duration::from_secs(2)).get(key).await?;
+    let other = eventually("the client connects", || Client::connect(&endpoints, client_options())).await;
+    let read_within = async |key: &'static str, age_max: Duration, deadline: Duration| {
+        let answer = client.table("t").at(ReadLevel::MaxAge(age_max)).within(deadline).get(key).await?;
         let age = answer.header.age.expect("a proven age");
         assert!(age <= age_max && !answer.header.degraded, "{answer:?}");
         Ok::<_, Error>(answer.body.map(|found| found.value))
     };
-    let read = |key| read_within(key, Duration::from_secs(60));
+    let read = |key| read_within(key, Duration::from_secs(600), DEADLINE);
 
     other.table("t").put("k", "v1").await.expect("written");
     assert_eq!(read("k").await.expect("an answer").as_deref(), Some(&b"v1"[..]));
@@ -42,7 +42,9 @@ async fn a_near_cache_answers_without_the_cluster_until_its_copies_are_too_old()
     assert!(["v3", "v4"].iter().any(|written| value == written.as_bytes()), "{value:?}");
     assert_eq!(read("absent").await.expect("the copy is young enough"), None);
     sleep(Duration::from_secs(1)).await;
-    read_within("k", Duration::from_secs(1)).await.expect_err("the copy is too old, and no node runs");
+    read_within("k", Duration::from_secs(1), Duration::from_secs(1))
+        .await
+        .expect_err("the copy is too old, and no node runs");
 
     let older = |age| client.table("t").within(Duration::from_millis(200)).or_older(age).or_value("default");
     for (age_s, expected) in [(600, &value[..]), (1, b"default")] {

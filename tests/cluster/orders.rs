@@ -159,6 +159,7 @@ async fn list(
 const USERS: [&str; 4] = ["42", "Jane Doe", "Zoë/{x}%", "a b"];
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn order_lists_and_totals_include_new_orders_at_once_for_any_user_name() {
     let cluster = with_orders().await;
     for (user, number) in USERS.into_iter().zip(0_u64..) {
@@ -225,6 +226,7 @@ async fn order_lists_and_totals_include_new_orders_at_once_for_any_user_name() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_product_can_be_read_without_a_quorum_and_the_response_states_the_age_of_the_data() {
     let mut cluster = with_orders().await;
     let product = "Tea & Co/7";
@@ -278,6 +280,7 @@ async fn a_product_can_be_read_without_a_quorum_and_the_response_states_the_age_
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn each_order_is_created_exactly_once_while_nodes_are_killed() {
     let mut cluster = with_orders().await;
     for round in 0..rounds(3) {
@@ -332,6 +335,7 @@ async fn each_order_is_created_exactly_once_while_nodes_are_killed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn order_commands_import_orders_finish_under_a_limit_and_notice_wrong_views() {
     let cluster = Cluster::of(1).await;
     let run = |line: &str| cluster.trivet(&line.split(' ').collect::<Vec<_>>());

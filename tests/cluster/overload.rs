@@ -23,6 +23,7 @@ fn is_refused_by_the_shard<T>(result: &Result<T, Status>) -> bool {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn a_slow_log_refuses_forwarded_bulk_writes_but_no_critical_writes_and_no_reads() {
     let mut cluster = Cluster::unstarted(3);
     let Some(shims) = (1..=3).map(|id| Shim::of_node(&mut cluster, id)).collect::<Option<Vec<_>>>() else { return };

@@ -6,13 +6,13 @@ use std::time::Duration;
 use futures::future::try_join_all;
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
-use trivet::client::{Client, Options};
+use trivet::client::Client;
 use trivet::queue::{Due, Job, LEASE_MIN, NewJob, Queue, Reschedule, State, TAKE_MAX, Take};
 use trivet::runtime::Clock;
 use trivet::types::{Action, Operation, Reason, ScanBounds, Transaction};
 use trivet::wire::proto::queue::v1::{self, queue_client::QueueClient, reschedule_request};
 
-use crate::harness::{Cluster, HEALTHY_WITHIN, eventually, now_ms, refused, rounds};
+use crate::harness::{Cluster, client_options, eventually, now_ms, refused, rounds};
 use crate::queues::{HOUR, start};
 
 const KEYS: u32 = 24;
@@ -102,6 +102,7 @@ impl Model {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn takes_return_the_highest_priorities_of_all_shards_although_a_node_is_killed() {
     let (mut cluster, client, queue) = start(3).await;
     cluster.create_hash_table("queue.q", 4).await;
@@ -176,8 +177,7 @@ async fn a_slow_take_leases_no_job_twice(cluster: &Cluster, client: &Client) {
         put(&queue, &number.to_string(), 1).await;
     }
     let begun_ms = now_ms() + 600_000;
-    let ((clock, time), options) =
-        (Clock::manual(begun_ms), Options { deadline: HEALTHY_WITHIN, ..Options::default() });
+    let ((clock, time), options) = (Clock::manual(begun_ms), client_options());
     let worker = Client::connect_with(&cluster.endpoints(), options, clock).await.expect("connected");
     let (worker, all) = (worker.queue("slow").expect("a valid name"), Take { limit: TAKE_MAX, ..Take::default() });
     let end_leases = async {

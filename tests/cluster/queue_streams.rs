@@ -12,7 +12,7 @@ use trivet::queue::{NewJob, Queue, Receipt};
 use trivet::wire::admin::RulesChange;
 use trivet::wire::proto::queue::v1::{self, ReceiveRequest, ReceiveResponse, queue_client::QueueClient};
 
-use crate::harness::{Cluster, HEALTHY_WITHIN, binary, eventually, reason, refused, wait};
+use crate::harness::{Cluster, HEALTHY_WITHIN, command_line, eventually, reason, refused, wait};
 use crate::queues::start;
 
 const HOUR_MS: u64 = 3_600_000;
@@ -72,6 +72,7 @@ async fn fill(queue: &Queue, count: u32) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_stream_holds_no_more_jobs_than_its_credit_and_loses_none_with_its_node() {
     let (mut cluster, _, queue) = start(3).await;
     refused(Worker::open(&cluster, 1, "a b", 1, 0).await, "INVALID_REQUEST");
@@ -110,6 +111,7 @@ async fn a_stream_holds_no_more_jobs_than_its_credit_and_loses_none_with_its_nod
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_rule_pauses_a_stream_and_a_stopping_node_ends_it() {
     let (mut cluster, client, queue) = start(1).await;
     the_command_line_prints_one_more_job_for_each_line(&cluster, &client.queue("cli").expect("a valid name")).await;
@@ -150,8 +152,7 @@ async fn a_rule_pauses_a_stream_and_a_stopping_node_ends_it() {
 
 async fn the_command_line_prints_one_more_job_for_each_line(cluster: &Cluster, queue: &Queue) {
     fill(queue, 5).await;
-    let mut command = binary();
-    command.args("queue take cli --follow --limit 2 --lease 1h -o jsonl".split(' '));
+    let mut command = command_line(&Vec::from_iter("queue take cli --follow --limit 2 --lease 1h -o jsonl".split(' ')));
     command.env("TRIVET_ENDPOINTS", cluster.endpoints().join(",")).stdin(Stdio::piped()).stdout(Stdio::piped());
     let mut child = command.spawn().expect("trivet starts");
     let mut lines = BufReader::new(child.stdout.take().expect("piped")).lines();

@@ -4,20 +4,19 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use futures::future::try_join_all;
-use trivet::client::{Client, Options};
+use trivet::client::Client;
 use trivet::queue::{BODY_BYTES_MAX, Job, LEASE_MIN, NewJob, Queue, Receipt, State, TAKE_MAX, Take, Work};
 use trivet::runtime::Clock;
 use trivet::types::{Reason, Result, ScanBounds};
 use trivet::wire::proto::queue::v1::{self, queue_client::QueueClient};
 
-use crate::harness::{Cluster, HEALTHY_WITHIN, eventually, finish, now_ms, refused, wait};
+use crate::harness::{Cluster, HEALTHY_WITHIN, client_options, eventually, finish, now_ms, refused, wait};
 
 pub const HOUR: Duration = Duration::from_secs(3_600);
 
 pub async fn start(nodes: u64) -> (Cluster, Client, Queue) {
     let cluster = Cluster::of(nodes).await;
-    let options = Options { deadline: HEALTHY_WITHIN, ..Options::default() };
-    let client = Client::connect(&cluster.endpoints(), options).await.expect("connected");
+    let client = Client::connect(&cluster.endpoints(), client_options()).await.expect("connected");
     let queue = client.queue("q").expect("a valid name");
     (cluster, client, queue)
 }
@@ -61,6 +60,7 @@ async fn a_job_is_delivered_until_the_holder_of_its_newest_token_acknowledges_it
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn jobs_wait_for_their_time_and_become_dead_letters() {
     let (cluster, _, queue) = start(1).await;
     let due_ms = now_ms() + 1_500;
@@ -108,7 +108,7 @@ async fn jobs_wait_for_their_time_and_become_dead_letters() {
 async fn the_head_of_a_queue_advances_and_wrong_clocks_lose_no_job() {
     let (cluster, client, queue) = start(1).await;
     let with_clock = async |wall_ms| {
-        let client = Client::connect_with(&cluster.endpoints(), Options::default(), Clock::manual(wall_ms).0).await;
+        let client = Client::connect_with(&cluster.endpoints(), client_options(), Clock::manual(wall_ms).0).await;
         client.expect("connected").queue("q").expect("a valid name")
     };
     let (begun_ms, fast) = (now_ms(), with_clock(now_ms() + 600_000).await);
@@ -132,7 +132,7 @@ async fn a_new_job_wakes_a_waiting_worker() {
     let (cluster, _, queue) = start(1).await;
     // The worker's clock stands still, so it never looks at a lane again unless the change stream names it.
     let clock = Clock::manual(now_ms() + 600_000).0;
-    let client = Client::connect_with(&cluster.endpoints(), Options::default(), clock).await.expect("connected");
+    let client = Client::connect_with(&cluster.endpoints(), client_options(), clock).await.expect("connected");
     let (worker, take) = (client.queue("q").expect("a valid name"), Take { wait: HOUR, ..Take::default() });
     for number in 0..5 {
         let key = format!("{{lane}}{number}");
@@ -142,6 +142,7 @@ async fn a_new_job_wakes_a_waiting_worker() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn a_worker_renews_its_lease_and_drops_a_cancelled_job() {
     let (_cluster, _, queue) = start(1).await;
     let work = Work { concurrency: 1, lease: Duration::from_millis(300), ..Work::default() };
@@ -166,6 +167,7 @@ async fn a_worker_renews_its_lease_and_drops_a_cancelled_job() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn any_grpc_client_uses_a_queue_through_any_node() {
     let mut cluster = Cluster::of(3).await;
     let channels = [1, 2, 3].map(|id| cluster.bare(id));
@@ -208,6 +210,7 @@ async fn any_grpc_client_uses_a_queue_through_any_node() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn the_command_line_runs_a_command_for_each_job() {
     let cluster = Cluster::of(1).await;
     let run = |line: &str| cluster.trivet(&line.split(' ').collect::<Vec<_>>());
@@ -258,6 +261,7 @@ async fn the_command_line_runs_a_command_for_each_job() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_worker_stops_if_its_command_signals_it_and_ends_at_once() {
     let cluster = Cluster::of(1).await;
     cluster.trivet(&["queue", "put", "q", "k"]).ok();
@@ -278,6 +282,7 @@ async fn a_worker_stops_if_its_command_signals_it_and_ends_at_once() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_queue_whose_jobs_add_jobs_is_never_empty() {
     let (_cluster, _, queue) = start(1).await;
     queue.put(NewJob::new("0", "")).await.expect("put");
@@ -295,6 +300,7 @@ async fn a_queue_whose_jobs_add_jobs_is_never_empty() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn results_and_waiting_callers_outlast_an_outage() {
     let (mut cluster, _, queue) = start(1).await;
     queue.put(NewJob::new("late", "").attempts(1)).await.expect("put");

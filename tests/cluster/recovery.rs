@@ -36,6 +36,7 @@ fn debug(arguments: &[&str]) -> Finished {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_cluster_without_quorum_recovers_from_the_surviving_replicas() {
     let mut cluster = Cluster::with_table(5).await;
     fill(&cluster, "t", ROWS).await;
@@ -120,6 +121,7 @@ async fn a_cluster_without_quorum_recovers_from_the_surviving_replicas() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_lone_survivor_names_the_next_step_before_and_after_its_recovery_and_creates_tables() {
     let mut cluster = Cluster::with_table(3).await;
     cluster.gathered("t").await;

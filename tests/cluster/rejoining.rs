@@ -14,6 +14,7 @@ const ROWS: u32 = 2_000;
 const TRIMMING_MIB: u32 = 72;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_node_with_a_wiped_disk_rejoins_and_gets_new_replicas_under_load() {
     let mut cluster = Cluster::with_table(3).await;
     fill(&cluster, "t", ROWS).await;
@@ -24,7 +25,7 @@ async fn a_node_with_a_wiped_disk_rejoins_and_gets_new_replicas_under_load() {
         let victim = u64::from(round % 3) + 1;
         let before = replicas_on(&cluster, victim).await;
         cluster.wipe(victim);
-        tokio::time::sleep(Duration::from_secs(1)).await;
+        load.progress().await;
         cluster.start(victim);
         cluster.healthy().await;
         let after = eventually("the node hosts a replica of every shard", || async {
@@ -38,7 +39,7 @@ async fn a_node_with_a_wiped_disk_rejoins_and_gets_new_replicas_under_load() {
         cluster.checksums_equal("t").await;
         cluster.checksums_equal("large").await;
     }
-    load.finish().await.assert_flawless(200);
+    load.assert_flawless(200).await;
     let sums = cluster.checksums_equal("t").await;
     let versions: u64 = sums.iter().map(|sum| sum.replicas[0].versions).sum();
     assert!(versions >= u64::from(ROWS), "the checksums cover {versions} versions only");
@@ -49,6 +50,7 @@ async fn a_node_with_a_wiped_disk_rejoins_and_gets_new_replicas_under_load() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_fourth_node_joins_the_cluster_and_answers_requests() {
     let mut cluster = Cluster::with_table(3).await;
     cluster.trivet(&["put", "t", "k", "v"]).ok();
@@ -139,6 +141,7 @@ pub async fn fill_until_trimmed(cluster: &Cluster, table: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn deleted_data_of_an_idle_table_is_removed_from_disk() {
     let cluster = Cluster::of(3).await;
     let request = CreateTableRequest {

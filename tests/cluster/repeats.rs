@@ -37,6 +37,7 @@ async fn a_repeated_request_returns_the_first_result_and_has_no_second_effect() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn writes_that_may_have_taken_effect_are_reported_as_undetermined() {
     let cluster = Cluster::with_table(3).await;
     let (leader, _) = cluster.leader("t", "counter").await;
@@ -74,6 +75,7 @@ async fn a_request_sent_to_all_nodes_at_once_takes_effect_only_once() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_request_id_that_expired_or_is_reused_with_another_payload_is_refused() {
     let cluster = Cluster::with_table(3).await;
     let id = fresh_id();

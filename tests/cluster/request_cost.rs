@@ -19,6 +19,7 @@ fn definition(name: &str, filter: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn views_refuse_invalid_patterns_and_skip_documents_that_cost_too_much() {
     let cluster = Cluster::with_table(1).await;
     let client = connect(&cluster).await;
@@ -99,6 +100,7 @@ async fn long_answers_and_long_names_are_refused_and_a_gateway_names_the_user_of
 
 /// The rows of each view have more than the 64 MiB of one pass. The re-keyed view has only one tag.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn views_that_do_not_fit_into_one_pass_are_compared_completely() {
     const DOCUMENTS: u64 = 68;
     let cluster = Cluster::with_table(1).await;

@@ -41,6 +41,7 @@ async fn a_replaced_table_brings_all_its_views_along() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn the_drill_accepts_rows_beyond_the_default_limits_and_ends_at_a_stopped_view() {
     let mut cluster = Cluster::unstarted(1);
     cluster.node_mut(1).settings.push("limits.value_bytes_max=2000000".to_owned());

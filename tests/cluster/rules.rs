@@ -4,19 +4,19 @@ use std::time::{Duration, Instant};
 
 use tonic::metadata::MetadataMap;
 use tonic::{Request, Status};
-use trivet::client::{Client, Options};
+use trivet::client::Client;
 use trivet::types::{ReadLevel, Reason};
 use trivet::wire::admin::RulesChange;
 use trivet::wire::proto::orders::v1::ListUserOrdersRequest;
 use trivet::wire::proto::orders::v1::orders_client::OrdersClient;
 use trivet::wire::proto::v1::{self, read_level};
 
-use crate::harness::{Cluster, HEALTHY_WITHIN, eventually, get, get_any, reason, refused};
+use crate::harness::{Cluster, HEALTHY_WITHIN, client_options, eventually, get, get_any, reason, refused};
 use crate::security::Secured;
 
 pub async fn client(cluster: &Cluster) -> Client {
     let endpoints = cluster.endpoints();
-    eventually("the client connects", || Client::connect(&endpoints, Options::default())).await
+    eventually("the client connects", || Client::connect(&endpoints, client_options())).await
 }
 
 pub async fn apply(client: &Client, rules: &str) {
@@ -32,6 +32,7 @@ pub fn of_user<T>(user: &str, message: T) -> Request<T> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn clients_learn_about_switches_and_keep_them_without_a_catalog_quorum() {
     let mut cluster = Cluster::of(3).await;
     let clients = [client(&cluster).await, client(&cluster).await];
@@ -66,6 +67,7 @@ async fn clients_learn_about_switches_and_keep_them_without_a_catalog_quorum() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn rules_refuse_and_limit_calls_on_every_node() {
     let cluster = Cluster::with_table(3).await;
     let client = client(&cluster).await;
@@ -131,6 +133,7 @@ async fn admitted(cluster: &Cluster, nodes: &[u64], user: &str, calls: usize) ->
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn limits_hold_at_idle_nodes_after_a_change_and_while_a_node_is_down() {
     let mut cluster = Cluster::with_table(3).await;
     let client = client(&cluster).await;
@@ -215,6 +218,7 @@ async fn a_scan_that_waits_for_a_limit_continues_when_the_limit_is_raised() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn grants_on_prefixes_open_the_switches_and_the_orders_of_one_user() {
     let cluster = Secured::of(1);
     for line in [
@@ -284,6 +288,7 @@ async fn imports_exports_and_backups_are_bulk_work() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn a_dry_run_counts_what_rules_would_refuse_and_changes_nothing() {
     let cluster = Cluster::with_table(3).await;
     let client = client(&cluster).await;
@@ -309,6 +314,7 @@ async fn a_dry_run_counts_what_rules_would_refuse_and_changes_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn reads_get_an_older_answer_or_a_default_value_during_an_outage() {
     let mut cluster = Cluster::with_table(3).await;
     let client = client(&cluster).await;

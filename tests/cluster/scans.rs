@@ -99,6 +99,7 @@ async fn a_range_table_is_scanned_in_order_in_both_directions() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn cursors_are_refused_if_altered_or_used_for_another_scan() {
     let cluster = Cluster::with_table(3).await;
     filled(&cluster, "t").await;

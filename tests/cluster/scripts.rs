@@ -1,30 +1,19 @@
 //! Runs cluster/up with the demo, which is the README's first command, twice, then cluster/sale and cluster/down.
 //! Also runs cluster/mysql, and the scripts that measure a cluster.
 
-use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
 
-use crate::harness::{Finished, binary_path, finish, free_port};
+use crate::harness::{Finished, binary_path, finish, free_port, free_ports};
 
 const ORDERS: &str = "69659";
 /// Sum of the quantities in the demo orders. Each order has one item, the product `cd`.
 const PIECES: &str = "167881";
 
-/// Base ports of three nodes, for gRPC and for HTTP, with free ports above them. They differ from the ports of a
-/// cluster that the user may run, from those of other tests, and from those that the kernel draws for outgoing
-/// connections.
+/// Base ports of three nodes, for gRPC and for HTTP. Node N uses the base plus N.
 fn free_bases() -> (u16, u16) {
-    const FIRST: u16 = 12_000;
-    const TENS: u64 = 600;
-    let free = |base: u16| (1..=3).all(|n| TcpListener::bind(("127.0.0.1", base + n)).is_ok());
-    loop {
-        let base = FIRST + 10 * u16::try_from(trivet::runtime::random_u64() % TENS).expect("below TENS");
-        if free(base) && free(base + 5) {
-            return (base, base + 5);
-        }
-    }
+    (free_ports(4), free_ports(4))
 }
 
 /// A local cluster that is managed by the project's own scripts.
@@ -108,6 +97,7 @@ fn cpu_ticks(pid: &str) -> u64 {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn the_startup_script_starts_a_cluster_and_loads_the_demo_data() {
     let directory = tempfile::tempdir().expect("a directory");
     let local = Local { data: directory.path().join("data"), bases: free_bases() };
@@ -154,6 +144,7 @@ async fn the_startup_script_starts_a_cluster_and_loads_the_demo_data() {
 }
 
 #[test]
+#[ignore = "slice databases"]
 fn the_mysql_demo_survives_its_kills_and_finds_no_difference() {
     let scripts = crate::harness::root().join("cluster");
     let found = Command::new(scripts.join("databases.py")).args(["find", "mariadb"]).output();
@@ -171,6 +162,7 @@ fn the_mysql_demo_survives_its_kills_and_finds_no_difference() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn the_debian_package_contains_a_node_that_runs_with_its_own_settings() {
     let programs = ["dpkg-deb", "dpkg-shlibdeps", "strip"];
     if programs.iter().any(|program| Command::new(program).arg("--version").output().is_err()) {
@@ -231,6 +223,7 @@ async fn the_debian_package_contains_a_node_that_runs_with_its_own_settings() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn a_secured_local_cluster_stays_secured_until_it_is_wiped() {
     let directory = tempfile::tempdir().expect("a directory");
     let local = Local { data: directory.path().join("data"), bases: free_bases() };

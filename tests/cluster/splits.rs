@@ -93,7 +93,7 @@ async fn shards_are_split_under_load_and_no_call_fails() {
     for _ in 0..more {
         split_one(&cluster, "t").await;
     }
-    load.finish().await.assert_flawless(300);
+    load.assert_flawless(300).await;
     let shards = cluster.shards("t").await;
     assert_eq!(shards.len(), before + more);
     cluster.healthy().await;
@@ -102,11 +102,12 @@ async fn shards_are_split_under_load_and_no_call_fails() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn no_call_fails_when_nodes_are_killed_during_shard_splits() {
     let mut cluster = Cluster::with_table(3).await;
     fill(&cluster, "t").await;
     let before = cluster.shards("t").await.len();
-    let load = Load::start(&cluster, "t", 8).await;
+    let load = Load::through(cluster.default_client().await, "t", 8).await;
     let turns = rounds(6);
     for turn in 0..turns {
         let victim = u64::from(turn % 3) + 1;
@@ -117,12 +118,12 @@ async fn no_call_fails_when_nodes_are_killed_during_shard_splits() {
         tokio::time::sleep(std::time::Duration::from_millis(u64::from(turn) * 7)).await;
         cluster.kill(victim);
         let said = crate::harness::wait(command, std::time::Duration::from_secs(60));
-        tokio::time::sleep(std::time::Duration::from_millis(500)).await;
+        load.progress().await;
         cluster.start(victim);
         cluster.healthy().await;
         println!("  turn {turn}: exit code {}: {}", said.code, said.said().trim());
     }
-    load.finish().await.assert_flawless(300);
+    load.assert_flawless(300).await;
     cluster.healthy().await;
     let after = cluster.shards("t").await.len();
     assert!(after > before && after <= before + turns as usize, "{before} shards became {after}");
@@ -130,6 +131,7 @@ async fn no_call_fails_when_nodes_are_killed_during_shard_splits() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_scan_returns_each_key_once_while_shards_are_split() {
     let cluster = Cluster::with_table(3).await;
     create_range_table(&cluster, "ordered").await;

@@ -86,6 +86,7 @@ async fn a_plan_turns_its_switches_in_one_change_and_a_long_poll_follows_them() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_switch_turns_itself_off_while_its_table_is_down_unless_an_operator_decides() {
     let mut cluster = Cluster::with_table(3).await;
     let client = client(&cluster).await;
@@ -140,6 +141,7 @@ async fn a_switch_turns_itself_off_while_its_table_is_down_unless_an_operator_de
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn calls_that_a_node_gives_up_before_it_routes_them_turn_a_switch_off() {
     let cluster = Cluster::with_table(1).await;
     apply(&client(&cluster).await, "[auto]\nauto_off = { table = 't', errors = '20%', min_calls = 3, after = '0s' }")

@@ -43,6 +43,7 @@ async fn a_table_name_is_unique_and_can_be_reused_after_the_table_is_dropped() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_dry_run_creates_no_table_and_invalid_table_definitions_are_refused() {
     let cluster = Cluster::of(3).await;
     let planned = cluster.tables(1).create(CreateTableRequest { dry_run: true, ..create("t") }).await.expect("a plan");
@@ -61,6 +62,7 @@ async fn a_dry_run_creates_no_table_and_invalid_table_definitions_are_refused() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_node_that_has_just_started_never_lists_an_empty_cluster() {
     let mut cluster = Cluster::with_table(3).await;
     for round in 0..6 {
@@ -73,6 +75,7 @@ async fn a_node_that_has_just_started_never_lists_an_empty_cluster() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn tables_are_renamed_altered_and_emptied_while_they_serve() {
     let cluster = Cluster::with_table(3).await;
     let load = crate::load::Load::start(&cluster, "t", 4).await;
@@ -86,7 +89,7 @@ async fn tables_are_renamed_altered_and_emptied_while_they_serve() {
         trivet("cluster balance --wait 120s").ok();
         assert_eq!(voters().await, [replication; 8]);
     }
-    load.finish().await.assert_flawless(100);
+    load.assert_flawless(100).await;
     cluster.checksums_equal("t").await;
 
     // A view follows its source under the new name.
@@ -117,6 +120,7 @@ async fn tables_are_renamed_altered_and_emptied_while_they_serve() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn the_list_of_tables_shows_which_one_is_written_most() {
     let cluster = Cluster::of(1).await;
     for table in ["busy", "idle"] {
@@ -153,11 +157,20 @@ async fn every_node_serves_every_key() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn shard_leaders_are_spread_over_the_nodes_and_leadership_can_be_transferred() {
-    let cluster = Cluster::with_table(3).await;
-    let leaders: std::collections::BTreeSet<u64> =
-        cluster.shards("t").await.iter().filter_map(|shard| shard.leader).collect();
-    assert!(leaders.len() >= 2, "eight shards led by {leaders:?} only");
+    // The guests of a carrier would have one leader.
+    let mut cluster = Cluster::of_nodes(3, |node| node.settings.push("carriers.gather_after_ms=0".into()));
+    cluster.ids().into_iter().for_each(|id| cluster.start(id));
+    cluster.healthy().await;
+    cluster.create_hash_table("t", 8).await;
+
+    eventually("several nodes lead the eight shards", || async {
+        let leaders: std::collections::BTreeSet<u64> =
+            cluster.shards("t").await.iter().filter_map(|shard| shard.leader).collect();
+        if leaders.len() >= 2 { Ok(()) } else { Err(leaders) }
+    })
+    .await;
     for to in cluster.ids() {
         cluster.transfer("t", "k", to).await;
         cluster.kv(to).put(put("t", "k", "v")).await.expect("the new leader serves");
@@ -165,6 +178,7 @@ async fn shard_leaders_are_spread_over_the_nodes_and_leadership_can_be_transferr
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn the_status_reports_no_missing_leader_while_leaderships_are_transferred() {
     let cluster = Cluster::with_table(3).await;
     let transferring = Cell::new(true);
@@ -184,6 +198,7 @@ async fn the_status_reports_no_missing_leader_while_leaderships_are_transferred(
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn list_commands_print_one_json_array_or_one_json_object_per_line() {
     let cluster = Cluster::with_table(3).await;
     let documents = |arguments: &[&str]| -> Vec<Value> {

@@ -10,6 +10,7 @@ const SHARDS: u32 = 48;
 const LINES_MAX: usize = 20;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn nodes_stopped_at_the_same_time_log_few_lines_and_work_again_after_a_restart() {
     let mut cluster = Cluster::of(3).await;
     cluster.create_hash_table("t", SHARDS).await;
@@ -46,6 +47,7 @@ async fn a_table_created_during_bootstrap_gets_all_its_replicas() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn nodes_that_wait_for_the_lowest_initial_member_name_a_remedy_that_works() {
     let mut cluster = Cluster::unstarted(3);
     let others = [2, 3];
@@ -96,17 +98,20 @@ async fn a_node_without_a_quorum_is_not_ready_and_names_the_missing_nodes() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn the_client_skips_unreachable_endpoints_and_reports_them_if_none_is_left() {
     let cluster = Cluster::with_table(1).await;
     let (dead, good) = (format!("127.0.0.1:{}", crate::harness::free_port()), cluster.node(1).address());
-    for endpoints in [format!("{dead},{good}"), format!("nowhere.invalid:7401,{good}")] {
+    // A label of more than 63 bytes fails in the resolver, without a query to a name server.
+    let nowhere = format!("{}.invalid:7401", "n".repeat(64));
+    for endpoints in [format!("{dead},{good}"), format!("{nowhere},{good}")] {
         cluster.trivet(&["put", "t", "k", "v", "--endpoints", &endpoints, "--deadline", "1s"]).ok();
     }
     let lost = cluster.trivet(&["get", "t", "k", "--endpoints", &dead, "--deadline", "1s"]);
     assert_eq!(lost.code, 4, "{lost:?}");
     assert!(lost.err.contains(&format!("{dead} refuses connections")), "{lost:?}");
-    let unknown = cluster.trivet(&["get", "t", "k", "--endpoints", "nowhere.invalid:7401", "--deadline", "1s"]);
-    assert!(unknown.err.contains("nowhere.invalid:7401 has a name that cannot be resolved"), "{unknown:?}");
+    let unknown = cluster.trivet(&["get", "t", "k", "--endpoints", &nowhere, "--deadline", "1s"]);
+    assert!(unknown.err.contains(&format!("{nowhere} has a name that cannot be resolved")), "{unknown:?}");
     let portless = cluster.trivet(&["get", "t", "k", "--endpoints", "localhost"]);
     assert!(portless.err.contains("host:port"), "{portless:?}");
 }

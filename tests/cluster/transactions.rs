@@ -19,7 +19,7 @@ use trivet::types::{
 use trivet::wire::proto::queue::v1::{self as queue, queue_client::QueueClient};
 use trivet::wire::proto::v1;
 
-use crate::harness::{Cluster, Finished, eventually, fresh_id, if_absent, now_ms, set};
+use crate::harness::{Cluster, Finished, HEALTHY_WITHIN, eventually, fresh_id, if_absent, now_ms, set};
 use crate::load::connect;
 
 const VIEW: &str = "name = 'by_user'\nkind = 'rekeyed'\n[[sources]]\ntable = 'docs'\npartition_by = 'user'\n";
@@ -159,7 +159,7 @@ async fn closures_and_followers_see_only_whole_transfers(client: &Client, other:
     versions.sort_unstable();
     assert_eq!(read(client, other, "to").await, CALLERS * TRANSFERS);
 
-    let (mut seen, deadline) = (Vec::new(), Instant::now() + Duration::from_secs(30));
+    let (mut seen, deadline) = (Vec::new(), Instant::now() + HEALTHY_WITHIN);
     while seen.len() < versions.len() {
         assert!(Instant::now() < deadline, "the follower has only {seen:?} of {versions:?}");
         for group in followed.next_page().await.expect("a page").groups {
@@ -183,8 +183,7 @@ async fn a_job_is_put_once_although_the_floor_has_moved(client: &Client, other: 
     let job = |key: &str| [(mails.clone(), NewJob::new(format!("{{lane}}{key}"), "body"))];
     let counting = Transaction::default().then(other, "mails", add(1));
     let take_one = || async {
-        let taken =
-            mails.take(&Take { limit: 9, lease: Duration::from_secs(600), wait: Duration::from_secs(20) }).await;
+        let taken = mails.take(&Take { limit: 9, lease: Duration::from_secs(600), wait: HEALTHY_WITHIN }).await;
         taken.expect("a take").into_iter().map(|job| job.key).collect::<Vec<_>>()
     };
     assert!(client.commit_with_jobs(counting.clone(), &job("1")).await.expect("an outcome").body.applied);
@@ -364,6 +363,7 @@ impl Counting {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn transactions_stay_whole_when_their_coordinator_is_killed_or_a_table_is_dropped() {
     const KILLS_MAX: usize = 5;
     let (mut cluster, client) = three_tables().await;

@@ -13,6 +13,7 @@ use crate::load::connect;
 const EVERY: &str = "50";
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn views_give_the_answers_of_sqlite_on_the_demo_orders() {
     let cluster = Cluster::of(1).await;
     let mut script = Command::new("python3");
@@ -22,6 +23,7 @@ async fn views_give_the_answers_of_sqlite_on_the_demo_orders() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_view_of_long_lists_is_previewed_built_in_small_pages_and_maintained() {
     let cluster = Cluster::of(1).await;
     cluster.create_hash_table("t", 1).await;

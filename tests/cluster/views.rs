@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
@@ -15,10 +15,10 @@ use tokio::task::JoinHandle;
 use trivet::client::{Client, Table};
 use trivet::keyspace::version;
 use trivet::storage::{Batch, Engine, Family, Options, Rocks, mvcc};
-use trivet::types::{ReadLevel, ScanBounds, Timestamp, Token};
+use trivet::types::{ReadLevel, Reason, ScanBounds, Timestamp, Token};
 use trivet::wire::proto::v1::DropTableRequest;
 
-use crate::harness::{Cluster, eventually, put, refused, rounds};
+use crate::harness::{Cluster, HEALTHY_WITHIN, count_reaches, eventually, put, refused, rounds};
 use crate::load::connect;
 
 const BY_USER: &str = r#"
@@ -56,7 +56,10 @@ const STATES: [&str; 4] = ["awaiting_payment", "paid", "shipped", "test"];
 /// Clients that write orders continuously.
 struct Orders {
     stopping: Arc<AtomicBool>,
-    workers: Vec<JoinHandle<(u64, Vec<String>)>>,
+    /// Number of calls that all workers have completed.
+    completed: Arc<AtomicU64>,
+    /// Each returns its failures.
+    workers: Vec<JoinHandle<Vec<String>>>,
 }
 
 fn order(user: u64, created: u64, amount: u64, status: &str) -> String {
@@ -70,7 +73,9 @@ fn order(user: u64, created: u64, amount: u64, status: &str) -> String {
 impl Orders {
     fn start(client: &Client, workers: u64) -> Orders {
         let stopping = Arc::new(AtomicBool::new(false));
+        let completed = Arc::new(AtomicU64::new(0));
         let workers = (0..workers).map(|number| {
+            let completed = completed.clone();
             let (table, stopping) = (client.table("orders"), stopping.clone());
             tokio::spawn(async move {
                 let (mut calls, mut failures) = (0, Vec::new());
@@ -88,25 +93,27 @@ impl Orders {
                         failures.push(error.to_string());
                     }
                     calls += 1;
+                    completed.fetch_add(1, Ordering::Relaxed);
                 }
-                (calls, failures)
+                failures
             })
         });
         let workers = workers.collect();
-        Orders { stopping, workers }
+        Orders { stopping, completed, workers }
     }
 
+    /// Waits until the workers have completed this many further calls.
+    async fn progress(&self, calls: u64) {
+        count_reaches(&self.completed, self.completed.load(Ordering::Relaxed) + calls).await;
+    }
+
+    /// Runs until the workers have made `calls_min` calls in all, and asserts that none failed.
     async fn finish(self, calls_min: u64) {
+        count_reaches(&self.completed, calls_min).await;
         self.stopping.store(true, Ordering::Relaxed);
-        let (mut calls, mut failures) = (0, Vec::new());
-        for worker in self.workers {
-            let (made, failed) = worker.await.expect("a worker does not panic");
-            calls += made;
-            failures.extend(failed);
-        }
-        println!("  {calls} changes of orders");
+
+        let failures = futures::future::try_join_all(self.workers).await.expect("a worker does not panic").concat();
         assert!(failures.is_empty(), "{} calls failed, first: {:?}", failures.len(), failures.first());
-        assert!(calls >= calls_min, "only {calls} calls: too few to show anything");
     }
 }
 
@@ -148,7 +155,7 @@ async fn all_of(table: &Table) -> BTreeMap<String, Value> {
 /// Compares both views with the orders. All reads are linearizable, and no client writes meanwhile.
 async fn assert_views_match(client: &Client) {
     let (by_user, stats) = expected(&all_of(&client.table("orders")).await);
-    let view = client.table("orders_by_user").within(Duration::from_secs(20));
+    let view = client.table("orders_by_user");
     let mut seen: BTreeMap<String, Vec<Value>> = BTreeMap::new();
     for user in 0..USERS {
         let rows = view.scan(ScanBounds::Tag(user.to_string().into())).collect().await.expect("the view can be read");
@@ -161,7 +168,7 @@ async fn assert_views_match(client: &Client) {
         }
     }
     assert_eq!(seen, by_user, "orders by user");
-    let view = client.table("user_stats").within(Duration::from_secs(20));
+    let view = client.table("user_stats");
     let mut seen = BTreeMap::new();
     for (key, mut row) in all_of(&view).await {
         row["spent"] = Value::from((row["spent"].as_f64().expect("a sum") * 100.0).round() as i64);
@@ -215,7 +222,7 @@ async fn views_created_before_and_during_writes_match_their_sources() {
     create(&cluster, BY_USER, true);
     let orders = Orders::start(&client, 6);
     create(&cluster, STATS, false);
-    tokio::time::sleep(Duration::from_secs(3)).await;
+    orders.progress(200).await;
     ready(&cluster, "user_stats").await;
 
     // A client that has written an order sees it in the view, whichever node answers.
@@ -236,9 +243,11 @@ async fn views_created_before_and_during_writes_match_their_sources() {
     assert_views_match(&client).await;
 
     // The answer states a proven age. A count leaves out the view's internal rows, as a scan does.
+    let began = Instant::now();
     let answer =
         client.table("user_stats").at(ReadLevel::MaxAge(Duration::from_secs(5))).get("{3}").await.expect("read");
-    assert!(answer.body.is_some() && answer.header.age.is_some_and(|age| age <= Duration::from_secs(6)), "{answer:?}");
+    let age_max = Duration::from_secs(5) + began.elapsed();
+    assert!(answer.body.is_some() && answer.header.age.is_some_and(|age| age <= age_max), "{answer:?}");
     let count = client.table("user_stats").count(ScanBounds::All).await.expect("counted");
     assert_eq!(count, all_of(&client.table("user_stats")).await.len() as u64);
     for name in ["orders_by_user", "user_stats"] {
@@ -255,11 +264,21 @@ async fn views_created_before_and_during_writes_match_their_sources() {
 
     // A paused view applies no changes, and refuses reads that need newer data. After it was resumed, it catches up.
     cluster.trivet(&["view", "pause", "user_stats"]).ok();
-    tokio::time::sleep(Duration::from_secs(1)).await;
-    fill(&client, 30).await;
-    table.put("late", order(3, 1, 1, "paid")).await.expect("written");
-    let late = client.table("user_stats").within(Duration::from_secs(1)).get("{3}").await.expect_err("the view lags");
-    assert!(late.to_string().contains("VIEW_BEHIND") && late.message.contains("view resume user_stats"), "{late}");
+    eventually("the nodes follow the pause, and the view lags", || async {
+        fill(&client, 30).await;
+        table.put("late", order(3, 1, 1, "paid")).await.expect("written");
+        match client.table("user_stats").within(Duration::from_secs(1)).get("{3}").await {
+            Err(late) if late.reason == Reason::ViewBehind && late.message.contains("view resume user_stats") => Ok(()),
+            Ok(answer) => {
+                let row = answer.body.expect("the user has orders");
+                let stats: Value = serde_json::from_slice(&row.value).expect("JSON");
+                assert_eq!(stats["first"], 1, "a read that succeeds must show the late order");
+                Err("the view still applies changes".to_owned())
+            }
+            Err(other) => Err(other.to_string()),
+        }
+    })
+    .await;
     cluster.trivet(&["view", "resume", "user_stats"]).ok();
     assert_views_match(&client).await;
     cluster.trivet(&["view", "drop", "user_stats"]).ok();
@@ -268,6 +287,7 @@ async fn views_created_before_and_during_writes_match_their_sources() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn views_match_their_sources_after_kills_splits_and_merges() {
     let mut cluster = Cluster::of(3).await;
     cluster.create_hash_table("orders", 2).await;
@@ -289,7 +309,7 @@ async fn views_match_their_sources_after_kills_splits_and_merges() {
         }
         let victim = 1 + round % 3;
         cluster.kill(victim);
-        tokio::time::sleep(Duration::from_secs(2)).await;
+        orders.progress(200).await;
         cluster.start(victim);
         cluster.healthy().await;
         for (table, key) in [("orders", "o1-1"), ("orders_by_user", "{3}"), ("user_stats", "{3}")] {
@@ -301,7 +321,7 @@ async fn views_match_their_sources_after_kills_splits_and_merges() {
             cluster.trivet(&["shard", "merge", &left, &right, "--wait", "60s"]).ok();
         }
         cluster.pause(victim);
-        tokio::time::sleep(Duration::from_secs(1)).await;
+        orders.progress(200).await;
         cluster.resume(victim);
         cluster.healthy().await;
     }
@@ -372,6 +392,7 @@ async fn damage_rows(cluster: &mut Cluster, client: &Client, settings: &[&str]) 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn altered_missing_and_extra_rows_of_a_view_are_found_and_repaired() {
     let mut cluster = Cluster::of(3).await;
     cluster.create_hash_table("orders", 2).await;
@@ -395,8 +416,7 @@ async fn altered_missing_and_extra_rows_of_a_view_are_found_and_repaired() {
     assert_views_match(&client).await;
     // View maintenance continues correctly on the repaired rows.
     let orders = Orders::start(&client, 4);
-    tokio::time::sleep(Duration::from_secs(1)).await;
-    orders.finish(50).await;
+    orders.finish(300).await;
     assert_views_match(&client).await;
 
     // The rows are damaged again, but now only the automatic comparisons can find the damage.
@@ -432,7 +452,9 @@ async fn altered_missing_and_extra_rows_of_a_view_are_found_and_repaired() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_new_definition_of_a_view_replaces_the_old_one_atomically() {
+    const NEW_READS_MIN: u64 = 30;
     let cluster = Cluster::of(3).await;
     cluster.create_hash_table("orders", 2).await;
     let client = connect(&cluster).await;
@@ -444,11 +466,13 @@ async fn a_new_definition_of_a_view_replaces_the_old_one_atomically() {
     // A reader runs all the time. Each scan must succeed and show rows of one form only, and no scan may show the old
     // form after another scan has shown the new form.
     let done = Arc::new(AtomicBool::new(false));
+    let reads = Arc::new(AtomicU64::new(0));
     let reader = {
-        let (table, done) = (client.table("orders_by_user").within(Duration::from_secs(20)), done.clone());
+        let reads = reads.clone();
+        let (table, done) = (client.table("orders_by_user"), done.clone());
         tokio::spawn(async move {
-            let (mut reads, mut new_reads) = (0, 0);
-            while !done.load(Ordering::Relaxed) {
+            let mut new_reads = 0;
+            while !done.load(Ordering::Relaxed) || new_reads < NEW_READS_MIN {
                 let rows = table.scan(ScanBounds::Tag("5".into())).collect().await.expect("the view can be read");
                 let of_next = |value: &Value| value.get("created_ms").is_none();
                 let forms: Vec<bool> = rows
@@ -458,11 +482,12 @@ async fn a_new_definition_of_a_view_replaces_the_old_one_atomically() {
                 assert!(!forms.is_empty() && forms.iter().all(|form| *form == forms[0]), "{forms:?}");
                 assert!(forms[0] || new_reads == 0, "an old row after a new one");
                 new_reads += u64::from(forms[0]);
-                reads += 1;
+                reads.fetch_add(1, Ordering::Relaxed);
             }
-            (reads, new_reads)
+            new_reads
         })
     };
+    count_reaches(&reads, 1).await;
     let next = format!("{BY_USER}include = [\"amount\", \"status\"]\n").replace("shards = 3", "shards = 2");
     let file = cluster.root().join("next.toml");
     std::fs::write(&file, &next).expect("a file is written");
@@ -475,9 +500,10 @@ async fn a_new_definition_of_a_view_replaces_the_old_one_atomically() {
         if view.table.table.id == former { Err("it is still the old view".to_owned()) } else { Ok(()) }
     })
     .await;
-    tokio::time::sleep(Duration::from_secs(1)).await;
     done.store(true, Ordering::Relaxed);
-    let (reads, new_reads) = reader.await.expect("the reader does not panic");
+    let ended = tokio::time::timeout(HEALTHY_WITHIN, reader).await.expect("the reader sees the new form");
+    let new_reads = ended.expect("the reader does not panic");
+    let reads = reads.load(Ordering::Relaxed);
     println!("  {reads} reads, {new_reads} of them of the new form");
     assert!(new_reads > 0 && reads > new_reads, "{reads} reads, {new_reads} of the new form");
     orders.finish(200).await;
@@ -537,6 +563,7 @@ async fn a_new_definition_of_a_view_replaces_the_old_one_atomically() {
 const TRIMMED_WITHIN: Duration = Duration::from_secs(120);
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_view_is_rebuilt_if_changes_that_it_still_needs_are_no_longer_stored() {
     let mut cluster = Cluster::of(3).await;
     let request = trivet::wire::proto::v1::CreateTableRequest {

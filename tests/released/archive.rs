@@ -5,6 +5,8 @@ use std::path::Path;
 use std::process::Command;
 use std::time::{Duration, Instant};
 
+use tokio::net::TcpSocket;
+
 use crate::dialogue::ask;
 use crate::harness::{Cluster, finish};
 use crate::record::records;
@@ -12,7 +14,8 @@ use crate::record::records;
 /// The stored nodes know each other by these ports of 127.44.7.1 to 127.44.7.3.
 const GRPC: u16 = 7611;
 const HTTP: u16 = 7711;
-/// A test listens here while it uses the addresses of the stored nodes. So tests take turns, also between processes.
+/// A test listens here while it uses the addresses of the stored nodes. So tests take turns, also between processes
+/// and users.
 const TURN: (&str, u16) = ("127.44.7.1", 7610);
 /// Time limit for the tests whose turn comes first.
 const TURN_WITHIN: Duration = Duration::from_secs(10 * 60);
@@ -30,10 +33,10 @@ impl Stored {
         let turn = turn().await;
         let cluster = Cluster::of_nodes(count, |node| {
             (node.host, node.grpc, node.http) = (format!("127.44.7.{}", node.id), GRPC, HTTP);
+            // No load balancer has to notice a stop.
+            node.settings.push("timers.stop_delay_ms=0".to_owned());
             for port in [GRPC, HTTP] {
-                if let Err(error) = TcpListener::bind((node.host.as_str(), port)) {
-                    panic!("{}:{port} is in use ({error}): stop what listens there", node.host);
-                }
+                assert_free(&format!("{}:{port}", node.host));
             }
         });
         Stored { cluster, _turn: turn }
@@ -72,6 +75,16 @@ impl Stored {
         for id in self.cluster.ids() {
             assert_eq!(self.cluster.stop(id), 0, "node {id} must stop cleanly");
         }
+    }
+}
+
+/// The probe does not listen: a child that another thread is starting holds a copy of it for a moment, and a listening
+/// copy would block the port.
+fn assert_free(address: &str) {
+    let probe = TcpSocket::new_v4().expect("a socket");
+    probe.set_reuseaddr(true).expect("a socket takes this option");
+    if let Err(error) = probe.bind(address.parse().expect("an address")) {
+        panic!("{address} is in use ({error}): stop what listens there");
     }
 }
 

@@ -1,4 +1,4 @@
-//! The binary of the newest release, compiled from the git history.
+//! The binaries of releases, compiled from the git history.
 
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
@@ -13,15 +13,23 @@ const BUILT_WITHIN: Duration = Duration::from_secs(90 * 60);
 /// Exit code of `tests/released/build` if git is missing, or its history lacks the release.
 const NO_HISTORY: i32 = 3;
 
-/// Builds the binary of the newest release unless it is cached. `None` while a release is being recorded, and if the
-/// git history lacks the release. With `CI=true`, a lack of history fails the test.
+/// The [`released_binary`] of the newest release.
 pub fn newest_binary() -> Option<PathBuf> {
+    released_binary(&name(&newest()))
+}
+
+/// Builds the binary of a release unless it is cached. `None` while a release is being recorded, and if the
+/// git history lacks the release. With `CI=true`, a lack of history fails the test.
+pub fn released_binary(commit: &str) -> Option<PathBuf> {
     if recording().is_some() {
         return None;
     }
-    let commit = name(&newest());
     let mut build = Command::new(records().join("build"));
-    build.arg(&commit).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    build.arg(commit).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    // The variable names the binary of the newest release.
+    if commit != name(&newest()) {
+        build.env_remove("TRIVET_RELEASED");
+    }
     let built = wait(build.spawn().expect("the script starts"), BUILT_WITHIN);
     if built.code == NO_HISTORY && !std::env::var("CI").is_ok_and(|value| value == "true") {
         println!("  skipped: tests with the binary of release {commit}: the git history lacks its commit");

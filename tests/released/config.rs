@@ -20,6 +20,10 @@ async fn configuration_keys_of_earlier_releases_still_take_effect() {
     for arguments in ["cert ca --out ca", "cert node --ca ca --out certificates --host node.example"] {
         finish(binary().args(arguments.split(' ')).current_dir(&directory)).ok();
     }
+    // It also reads the files in `links`.
+    for (file, text) in [("connections.toml", ""), ("runner.token", "a-token")] {
+        std::fs::write(directory.path().join(file), text).expect("written");
+    }
     let printed = |command: &mut Command| leaves(&finish(command.arg("--check-config").current_dir(&directory)).ok());
     for release in releases().iter().filter(|_| recording().is_none()) {
         let file = release.join(FILE);

@@ -8,7 +8,7 @@ use std::path::Path;
 use serde_json::{Deserializer, Value};
 
 use crate::harness::{Cluster, binary_path, finish, run};
-use crate::record::{read, recording, records};
+use crate::record::{name, read, recording, records};
 
 /// How much of a recorded response must match.
 #[derive(Clone, Copy, PartialEq)]
@@ -21,6 +21,9 @@ pub enum Same {
 
 /// Fields whose values differ from one response to the next.
 const MOVING: [&str; 3] = ["header", "shards", "lags"];
+
+/// Objects whose fields differ from one response to the next: a slow call lists only the waits that it had.
+const SPARSE: [&str; 1] = ["waits_us"];
 
 /// One command and its answer.
 struct Exchange {
@@ -66,6 +69,12 @@ pub fn converse(cluster: &Cluster, release: &Path, file: &str, same: Same) -> Ve
     differences
 }
 
+/// Fails with the differences that [`converse`] has found.
+#[track_caller]
+pub fn assert_same(release: &Path, differences: &[String]) {
+    assert!(differences.is_empty(), "release {} responds differently:\n{}", name(release), differences.join("\n"));
+}
+
 /// Output of a command run with the binary under test. An exit code other than 0 is added as the last line.
 pub fn ask(cluster: &Cluster, command: &str) -> String {
     let path = cluster.root().join("bin");
@@ -74,10 +83,11 @@ pub fn ask(cluster: &Cluster, command: &str) -> String {
         std::os::unix::fs::symlink(binary_path(), path.join("trivet")).expect("a link to the binary under test");
     }
     let search = format!("{}:{}", path.display(), std::env::var("PATH").unwrap_or_default());
-    let words = records().join("words");
+    let functions = records().join("dialogue.sh");
     let mut shell = run(Path::new("bash"));
     shell.args(["-c", command]).current_dir(cluster.root());
-    shell.env("PATH", search).env("BASH_ENV", words).env("TRIVET_ENDPOINTS", cluster.endpoints().join(","));
+    shell.env("PATH", search).env("BASH_ENV", functions).env("TRIVET_ENDPOINTS", cluster.endpoints().join(","));
+    shell.env("LC_ALL", "C");
     // Logins are stored there.
     shell.env("XDG_CONFIG_HOME", cluster.root());
     let finished = finish(&mut shell);
@@ -111,6 +121,9 @@ fn between(recorded: &Value, now: &Value, same: Same, at: String) -> Option<Stri
         (Value::Object(recorded), Value::Object(now)) => recorded.iter().find_map(|(name, value)| {
             let at = format!("{at}.{name}");
             let Some(found) = now.get(name) else { return Some(format!("{at} is missing")) };
+            if SPARSE.contains(&name.as_str()) && found.is_object() {
+                return None;
+            }
             let same = if MOVING.contains(&name.as_str()) { Same::Fields } else { same };
             between(value, found, same, at)
         }),
@@ -157,5 +170,7 @@ fn the_comparison_with_recorded_responses_reports_missing_and_changed_fields() {
     assert_eq!(lists("[{\"a\":1},{\"b\":1}]", "[{\"b\":2},{\"a\":2},{\"a\":3}]"), None);
     assert_eq!(lists("[{\"a\":1}]", "[]"), None);
     assert_eq!(lists("[{\"a\":1}]", "[{\"b\":1}]"), Some("[][].a is missing".to_owned()));
+    assert_eq!(lists(r#"{"waits_us":{"disk":1}}"#, r#"{"waits_us":{"queue":1}}"#), None);
+    assert!(lists(r#"{"waits_us":{"disk":1}}"#, r#"{"waits_us":1}"#).is_some());
     assert!(difference("a,b\n", "a,c\n", Same::Fields).is_some(), "text other than JSON must match exactly");
 }

@@ -1,5 +1,7 @@
 //! Raises the feature level of a released cluster, and checks that builds refuse data of a level that they do not know.
 
+use std::path::PathBuf;
+
 use trivet::types::Level;
 
 use crate::archive::Stored;
@@ -129,7 +131,7 @@ async fn shards_of_the_first_release_gather_under_load_after_the_feature_level_i
         cluster.start(id);
         cluster.healthy().await;
     }
-    load.finish().await.assert_flawless(100);
+    load.assert_flawless(100).await;
     assert_eq!(rows(cluster), before);
     cluster.checksums_equal("plain").await;
     for view in ["by_note", "orders_by_user", "user_stats"] {
@@ -138,18 +140,29 @@ async fn shards_of_the_first_release_gather_under_load_after_the_feature_level_i
     assert_only_a_rebuild_adds_expiring_rows(cluster).await;
 }
 
-/// The mark alone protects the data from an older build. The test writes the mark that the next level will have.
 #[tokio::test(flavor = "multi_thread")]
 async fn builds_refuse_data_of_a_later_feature_level() {
+    assert_refuses_a_later_level(binary_path()).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice released"]
+async fn the_newest_release_refuses_data_of_a_later_feature_level() {
+    if let Some(released) = newest_binary() {
+        assert_refuses_a_later_level(released).await;
+    }
+}
+
+/// The mark alone protects the data from an older build. The test writes the mark that the next level will have.
+async fn assert_refuses_a_later_level(program: PathBuf) {
     let mut cluster = Cluster::of(1).await;
     assert_eq!(cluster.stop(1), 0);
     assert_marked(&cluster, Level::NEWEST);
     let later = Level(Level::NEWEST.0 + 1);
     std::fs::write(cluster.node(1).directory.join(MARK), mark(later)).expect("written");
-    for program in std::iter::once(binary_path()).chain(newest_binary()) {
-        cluster.node_mut(1).program = program;
-        let refused = cluster.node(1).start_refused();
-        assert!(refused.code != 0 && refused.err.contains("use the build that wrote it"), "{refused:?}");
-        assert_marked(&cluster, later);
-    }
+
+    cluster.node_mut(1).program = program;
+    let refused = cluster.node(1).start_refused();
+    assert!(refused.code != 0 && refused.err.contains("use the build that wrote it"), "{refused:?}");
+    assert_marked(&cluster, later);
 }

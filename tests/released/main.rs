@@ -1,10 +1,10 @@
 //! Checks two promises to users of a release: their programs and their data work with every later build.
 //!
 //! Each directory beside this file records one release and is named after its commit. It holds what the build offered
-//! (flags, configuration, metrics, messages, responses to every command, the Rust library), the data and backups of a
-//! small cluster, and a secured node. The tests compare the binary under test with each record. Additions pass;
-//! anything missing or different is reported. `rolling` changes the nodes of a running cluster from the binary of the
-//! newest release to the one under test and back.
+//! (flags, configuration, metrics, messages, routes, responses to every command, the libraries), the data, backups and
+//! link files of a small cluster, a secured node and a mirror. The tests compare the binary under test with each record.
+//! Additions pass; anything missing or different is reported. `rolling` changes the nodes of a running cluster from the
+//! binary of a release to the one under test and back.
 //!
 //! `tests/released/make NAME` records another release.
 #![allow(clippy::disallowed_methods, reason = "the harness runs in real time, outside of the program that it tests")]
@@ -16,12 +16,27 @@ use macros::any;
 #[path = "1b8ff36/client.rs"]
 #[rustfmt::skip]
 mod client_1b8ff36;
+#[path = "1b8ff36/mocks.rs"]
+#[rustfmt::skip]
+mod mocks_1b8ff36;
 #[path = "7d08f7a/client.rs"]
 #[rustfmt::skip]
 mod client_7d08f7a;
 #[path = "7d08f7a/library.rs"]
 #[rustfmt::skip]
 mod library_7d08f7a;
+#[path = "7d08f7a/mocks.rs"]
+#[rustfmt::skip]
+mod mocks_7d08f7a;
+#[path = "5c46e29/client.rs"]
+#[rustfmt::skip]
+mod client_5c46e29;
+#[path = "5c46e29/library.rs"]
+#[rustfmt::skip]
+mod library_5c46e29;
+#[path = "5c46e29/mocks.rs"]
+#[rustfmt::skip]
+mod mocks_5c46e29;
 
 mod archive;
 mod binary;
@@ -30,10 +45,15 @@ mod dialogue;
 mod flags;
 mod levels;
 mod messages;
+mod mirror;
 mod record;
 mod rolling;
+mod routes;
+mod runner;
 mod secured;
+mod services;
 mod stored;
+mod workloads;
 
 // The test clusters and the self-checking load come from the cluster tests.
 #[path = "../cluster/follower.rs"]

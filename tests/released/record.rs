@@ -22,9 +22,20 @@ pub fn recording() -> Option<PathBuf> {
 pub fn releases() -> Vec<PathBuf> {
     let entries = std::fs::read_dir(records()).expect("tests/released can be read");
     let mut found: Vec<PathBuf> =
-        entries.map(|entry| entry.expect("an entry").path()).filter(|path| path.is_dir()).collect();
+        entries.map(|entry| entry.expect("an entry").path()).filter(|path| path.join("version.txt").exists()).collect();
     found.sort_by_cached_key(|release| numbers(&version(release)));
     assert!(!found.is_empty(), "no release is recorded");
+    found
+}
+
+/// The first release whose record has this file, and all later ones, which must have it too. While a release is being
+/// recorded, only that one.
+pub fn releases_with(file: &str) -> Vec<PathBuf> {
+    if let Some(release) = recording() {
+        return vec![release];
+    }
+    let found: Vec<PathBuf> = releases().into_iter().skip_while(|release| !release.join(file).exists()).collect();
+    assert!(!found.is_empty(), "no release has {file}");
     found
 }
 
@@ -62,14 +73,14 @@ pub fn still_offered(file: &str, offered: &BTreeSet<String>) {
         let text: String = offered.iter().map(|line| format!("{line}\n")).collect();
         return std::fs::write(release.join(file), text).expect("a record can be written");
     }
-    for release in releases() {
+    for release in releases_with(file) {
         let gone = missing(&read(&release, file), offered);
         assert!(gone.is_empty(), "this build lacks what release {} offers:\n  {}", name(&release), gone.join("\n  "));
     }
 }
 
 /// Recorded lines that this build does not offer.
-fn missing(recorded: &str, offered: &BTreeSet<String>) -> Vec<String> {
+pub fn missing(recorded: &str, offered: &BTreeSet<String>) -> Vec<String> {
     assert!(recorded.lines().next().is_some(), "an empty record");
     // A required argument `<KEY>` may become an optional one, `[KEY]`.
     let is_offered = |line: &str| offered.contains(line) || offered.contains(&line.replace('<', "[").replace('>', "]"));

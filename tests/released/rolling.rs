@@ -1,27 +1,37 @@
-//! Changes nodes one by one from the binary of the newest release to the one under test and back, while clients write.
+//! Changes nodes one by one from the binary of a release to the one under test and back, while clients write.
 //! Then changes them once more and finishes the upgrade. If that raises the feature level, the release is refused.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use serde_json::Value;
-use tokio::task::JoinHandle;
-use trivet::orders::{Amount, Move, NewOrder, Orders, Status, Submission, TransitionParams};
-use trivet::types::{Level, ReadLevel, Result};
+use trivet::types::Level;
 use trivet::wire::proto::v1::{ShardInfo, TransferLeaderRequest};
 
-use crate::binary::newest_binary;
-use crate::harness::{Cluster, binary_path, eventually, finish, run};
+use crate::binary::{newest_binary, released_binary};
+use crate::harness::{Cluster, DEADLINE, Finished, binary_path, eventually, finish, run};
 use crate::levels::raise;
 use crate::load::{Load, connect};
+use crate::workloads::Workload;
 
 /// Enough rows for every shard to have a middle at which it can be split.
 const ROWS: u32 = 200;
+/// Release 0.3.0, whose feature level is lower than that of this build.
+const BEFORE_TRANSACTIONS: &str = "7d08f7a";
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice released"]
 async fn no_write_is_lost_during_a_rolling_upgrade_and_downgrade() {
     if let Some(released) = newest_binary() {
+        roll(&released).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice released"]
+async fn no_write_is_lost_during_a_rolling_upgrade_that_raises_the_feature_level() {
+    if let Some(released) = released_binary(BEFORE_TRANSACTIONS) {
         roll(&released).await;
     }
 }
@@ -46,6 +56,8 @@ async fn roll(released: &Path) {
     }
     // Pause the balancer. From here on, only the test moves replicas and leaders.
     by_release(&cluster, &["cluster", "pause"]);
+    // This shard joins no carrier, so each transaction spans several logs.
+    cluster.create_hash_table("ledger", 1).await;
 
     let table = connect(&cluster).await.table("t");
     for row in 0..ROWS {
@@ -53,22 +65,43 @@ async fn roll(released: &Path) {
     }
 
     let load = Load::start(&cluster, "t", 6).await;
-    let clerk = Clerk::start(&cluster).await;
+    let mut workloads = vec![Workload::orders(&cluster).await];
+    if level >= Level::TRANSACTIONS {
+        workloads.push(Workload::transactions(&cluster).await);
+    }
+    progress(&load, &mut workloads).await;
+
     for (program, other) in [(current.as_path(), released), (released, current.as_path())] {
         for id in cluster.ids() {
             restart(&mut cluster, id, program).await;
             lead(&cluster, id).await;
             // Runs commands of both builds against nodes of both builds.
             rearrange(&cluster, other, program).await;
+            progress(&load, &mut workloads).await;
             equal(&cluster, program).await;
         }
     }
+
     finish_upgrade(&mut cluster, released, &current, level).await;
+    if level < Level::TRANSACTIONS {
+        workloads.push(Workload::transactions(&cluster).await);
+    }
     gather(&mut cluster, &current).await;
-    clerk.finish().await;
-    load.finish().await.assert_flawless(300);
+
+    for workload in workloads {
+        workload.finish().await;
+    }
+    load.assert_flawless(300).await;
     equal(&cluster, &current).await;
     pay_and_cancel_checkouts(&cluster, released).await;
+}
+
+/// Waits until all clients have made further calls, so that each mix of builds serves some, however slow the machine is.
+async fn progress(load: &Load, workloads: &mut [Workload]) {
+    load.progress().await;
+    for workload in workloads {
+        workload.progress().await;
+    }
 }
 
 /// The released client pays one checkout and cancels another. Their timeouts return only the stock of the second.
@@ -143,14 +176,20 @@ async fn restart(cluster: &mut Cluster, id: u64, program: &Path) {
 
 /// Released clients keep working while the nodes change to TLS, and are told why they are refused afterwards.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice released"]
 async fn released_clients_work_until_authentication_is_enforced() {
-    let Some(released) = newest_binary() else { return };
+    for released in released_binary(BEFORE_TRANSACTIONS).into_iter().chain(newest_binary()) {
+        secure_beside_client(released).await;
+    }
+}
+
+async fn secure_beside_client(released: PathBuf) {
     let mut cluster = Cluster::with_table(3).await;
     let [ca, tls] = ["ca", "tls"].map(|name| cluster.root().join(name).display().to_string());
     cluster.trivet(&["cert", "ca", "--out", &ca]).ok();
     cluster.trivet(&["cert", "node", "--ca", &ca, "--out", &tls]).ok();
-    let (endpoints, stopping) = (cluster.endpoints().join(","), Arc::new(AtomicBool::new(false)));
-    let increment = move || finish(run(&released).args(["incr", "t", "counter", "--endpoints", &endpoints]));
+    let (endpoints, stopping) = (cluster.endpoints(), Arc::new(AtomicBool::new(false)));
+    let increment = move || attempt(&endpoints, &released, &["incr", "t", "counter"]);
     let counting = std::thread::spawn({
         let (increment, stopping) = (increment.clone(), stopping.clone());
         move || {
@@ -174,7 +213,13 @@ async fn released_clients_work_until_authentication_is_enforced() {
 /// Output of a command, run with the binary of either build. The command must succeed.
 #[track_caller]
 fn say(cluster: &Cluster, program: &Path, arguments: &[&str]) -> String {
-    finish(run(program).args(arguments).env("TRIVET_ENDPOINTS", cluster.endpoints().join(","))).ok()
+    attempt(&cluster.endpoints(), program, arguments).ok()
+}
+
+/// Runs a command with the binary of either build, and with a long deadline.
+fn attempt(endpoints: &[String], program: &Path, arguments: &[&str]) -> Finished {
+    let deadline = format!("--deadline={}s", DEADLINE.as_secs());
+    finish(run(program).arg(deadline).args(arguments).env("TRIVET_ENDPOINTS", endpoints.join(",")))
 }
 
 /// Makes a node the leader of the catalog, so that its build makes the cluster's decisions. Also makes it the leader of
@@ -204,8 +249,7 @@ async fn lead(cluster: &Cluster, id: u64) {
 /// must also store the same outcome of a refused write.
 async fn rearrange(cluster: &Cluster, one: &Path, other: &Path) {
     for refused in [&["incr", "t", "row-0"][..], &["rollback", "t", "row-0", "--to", "18446744073709551614"]] {
-        let endpoints = cluster.endpoints().join(",");
-        let said = finish(run(one).args(refused).env("TRIVET_ENDPOINTS", endpoints));
+        let said = attempt(&cluster.endpoints(), one, refused);
         assert_eq!(said.code, 1, "{refused:?}: {said:?}");
     }
     let of_t = shards(cluster, "t").await;
@@ -230,63 +274,11 @@ async fn shards(cluster: &Cluster, table: &str) -> Vec<ShardInfo> {
 /// Checks that all replicas of each shard are equal, and that views match their sources.
 async fn equal(cluster: &Cluster, program: &Path) {
     eventually("all replicas are equal", || async {
-        let endpoints = cluster.endpoints().join(",");
-        let checked = finish(run(program).args(["shard", "checksum", "--all"]).env("TRIVET_ENDPOINTS", endpoints));
+        let checked = attempt(&cluster.endpoints(), program, &["shard", "checksum", "--all"]);
         if checked.code == 0 { Ok(()) } else { Err(checked.said()) }
     })
     .await;
     for view in ["orders_by_user", "user_stats"] {
         say(cluster, program, &["view", "verify", view]);
     }
-}
-
-/// Client that submits orders, pays them, and checks that a view counts each of them.
-struct Clerk {
-    stopping: Arc<AtomicBool>,
-    task: JoinHandle<Result<u64>>,
-}
-
-/// The user of all orders that [`Clerk`] submits.
-const BUYER: &str = "buyer";
-
-impl Clerk {
-    async fn start(cluster: &Cluster) -> Clerk {
-        let orders = Orders::new(connect(cluster).await);
-        let stopping = Arc::new(AtomicBool::new(false));
-        let task = tokio::spawn(submit(orders, Arc::clone(&stopping)));
-        Clerk { stopping, task }
-    }
-
-    async fn finish(self) {
-        self.stopping.store(true, Ordering::Relaxed);
-        let submitted = self.task.await.expect("every order was seen").expect("no call failed");
-        println!("  {submitted} orders");
-        assert!(submitted > 20, "only {submitted} orders: too few to show anything");
-    }
-}
-
-/// Submits orders until `stopping` is set, and returns their number.
-async fn submit(orders: Orders, stopping: Arc<AtomicBool>) -> Result<u64> {
-    let mut submitted = 0;
-    while !stopping.load(Ordering::Relaxed) {
-        let name = format!("cart-{submitted}");
-        let submission = Submission {
-            business_key: name.clone(),
-            user_id: BUYER.to_owned(),
-            amount: Amount::parse("1.50")?,
-            items: Vec::new(),
-            created_ms: None,
-        };
-        let created = orders.create(&NewOrder { request_id: name.clone(), submission }).await?.body.found;
-        let paid = TransitionParams {
-            order_id: created.order.order_id,
-            step: Move { to: Status::Paid, who: "clerk".to_owned(), note: String::new(), request_id: name + "-paid" },
-            if_version: Some(created.version),
-        };
-        orders.transition(&paid).await?;
-        submitted += 1;
-        let seen = orders.user_stats(BUYER, ReadLevel::Linearizable).await?.body.orders;
-        assert_eq!(seen, submitted, "the view must count every submitted order once");
-    }
-    Ok(submitted)
 }

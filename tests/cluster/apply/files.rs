@@ -69,6 +69,7 @@ async fn a_file_is_applied_once_and_its_export_builds_an_equal_cluster() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_mistake_names_its_line_and_changes_nothing() {
     let cluster = Cluster::of(1).await;
     apply(&cluster, "[tables.t]", "").ok();
@@ -112,6 +113,7 @@ async fn a_mistake_names_its_line_and_changes_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn pauses_and_switches_of_operators_survive_a_changed_file() {
     let cluster = Cluster::of(1).await;
     let admin = client(&cluster).await.admin();
@@ -142,6 +144,7 @@ async fn pauses_and_switches_of_operators_survive_a_changed_file() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_file_corrects_the_rule_that_refuses_its_rows() {
     let cluster = Cluster::of(1).await;
     let file = |verb: &str, value: u32| {

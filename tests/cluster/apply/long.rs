@@ -8,6 +8,7 @@ use crate::harness::rounds;
 use crate::security::Secured;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice scale"]
 async fn three_nodes_follow_random_files_with_more_seeds() {
     for seed in 1..=rounds(2) {
         run_seed(seed.into(), 3, 12).await;
@@ -15,6 +16,7 @@ async fn three_nodes_follow_random_files_with_more_seeds() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice scale"]
 async fn a_plan_has_a_thousand_objects() {
     let cluster = Secured::of(1);
     let section = |number: usize| match number {

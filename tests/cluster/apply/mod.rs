@@ -7,9 +7,9 @@ mod model;
 mod secured;
 mod steps;
 
-use trivet::client::{Client, Options};
+use trivet::client::Client;
 
-use crate::harness::{Cluster, Finished};
+use crate::harness::{Cluster, Finished, client_options};
 
 /// Writes the file, and returns its path.
 fn write(cluster: &Cluster, text: &str) -> String {
@@ -20,7 +20,7 @@ fn write(cluster: &Cluster, text: &str) -> String {
 
 /// Runs a command whose arguments are separated by spaces.
 fn run(cluster: &Cluster, line: &str) -> Finished {
-    cluster.trivet(&line.split_whitespace().chain(["--deadline", "30s"]).collect::<Vec<_>>())
+    cluster.trivet(&line.split_whitespace().collect::<Vec<_>>())
 }
 
 fn apply(cluster: &Cluster, text: &str, flags: &str) -> Finished {
@@ -33,8 +33,7 @@ fn assert_ends(ended: &Finished, code: i32, words: &str) {
 }
 
 async fn client(cluster: &Cluster) -> Client {
-    let options = Options { deadline: std::time::Duration::from_secs(30), ..Options::default() };
-    Client::connect(&cluster.endpoints(), options).await.expect("connected")
+    Client::connect(&cluster.endpoints(), client_options()).await.expect("connected")
 }
 
 /// The section of a view with one source.

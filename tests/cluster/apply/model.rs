@@ -152,6 +152,7 @@ pub async fn run_seed(seed: u64, nodes: u64, rounds: u32) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn the_cluster_follows_random_files_despite_drift_restarts_and_killed_runs() {
     run_seed(0, 1, 6).await;
 }

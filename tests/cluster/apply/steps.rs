@@ -17,6 +17,7 @@ fn creation(name: &str, definition: &str) -> Step {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_stale_step_is_refused_and_a_repeated_one_succeeds() {
     let cluster = Cluster::of(3).await;
     let admin = client(&cluster).await.admin();

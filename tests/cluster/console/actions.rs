@@ -73,6 +73,7 @@ fn line_of(cluster: &Secured, command: &str, first: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn actions_have_a_preview_need_rights_and_are_audited() {
     let Some(browser) = Browser::start().await else { return };
     let mut cluster = Secured::of(3);

@@ -36,6 +36,7 @@ async fn time_with_reads(cluster: &Cluster) -> Value {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn the_charts_keep_the_past_of_a_failed_node_and_show_a_gap_for_its_absence() {
     let mut cluster = Cluster::with_table(3).await;
     // Node 3 forwards its reads, and they must count once.

@@ -34,6 +34,7 @@ fn run(cluster: &Cluster, line: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn the_console_shows_orders_rows_views_and_any_bytes() {
     let Some(browser) = Browser::start().await else { return };
     let cluster = Cluster::of(1).await;
@@ -248,6 +249,7 @@ async fn any_bytes_are_shown_as_text(browser: &Browser, cluster: &Cluster) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn the_console_names_the_setting_if_data_is_off() {
     let Some(browser) = Browser::start().await else { return };
     let mut cluster = Cluster::of_nodes(1, |node| node.settings.push("http_data=off".to_owned()));

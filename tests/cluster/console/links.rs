@@ -7,6 +7,7 @@ use crate::link_nodes::{assert_delivers, create_link, prepare, run};
 use crate::links::commands::{create_source, troubled};
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn the_console_shows_a_link_and_its_error() {
     let Some(browser) = Browser::start().await else { return };
     let mut cluster = Cluster::unstarted(1);

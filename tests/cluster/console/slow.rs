@@ -44,6 +44,7 @@ async fn recorded(secured: &Secured, options: &str, call: impl AsyncFn()) -> Val
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn slow_calls_show_keys_and_senders_only_to_readers_of_the_table() {
     let Some((cluster, shim)) = with_slow_writes("http_data=auto") else { return };
     let secured = Secured::prepare(cluster).start();

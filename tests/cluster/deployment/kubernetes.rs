@@ -104,6 +104,7 @@ async fn probed(machine: &Machine, template: &Value, pod: &Container) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn the_manifests_match_the_schemas_and_select_only_the_nodes() {
     let Some(python) = tools() else { return };
     let objects = Objects::read(&python);
@@ -135,6 +136,7 @@ async fn the_manifests_match_the_schemas_and_select_only_the_nodes() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn the_pods_form_a_secured_cluster_that_restarts_grows_and_is_backed_up() {
     let Some(python) = tools() else { return };
     let objects = Objects::read(&python);

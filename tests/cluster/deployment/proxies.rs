@@ -118,6 +118,7 @@ async fn restart_each_node_under_load(cluster: &mut Secured, clients: &[(&str, K
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn behind_the_shipped_proxies_restarts_fail_no_call_and_old_reads_survive_the_quorum() {
     if ["haproxy", "nginx", "curl"].iter().any(|program| Command::new(program).arg("-V").output().is_err()) {
         return println!("skipped: the proxies (they need haproxy, nginx and curl)");

@@ -1,6 +1,7 @@
 //! A test cluster of real processes, and the faults that tests cause in it.
 
 mod node;
+mod ports;
 mod python;
 mod requests;
 mod shim;
@@ -9,12 +10,14 @@ use std::collections::BTreeMap;
 use std::future::Future;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use tempfile::TempDir;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tonic::transport::{Channel, Endpoint};
+use trivet::client::{Client, Options};
 use trivet::wire::proto::v1::cluster_client::ClusterClient;
 use trivet::wire::proto::v1::kv_client::KvClient;
 use trivet::wire::proto::v1::table_client::TableClient;
@@ -23,13 +26,17 @@ use trivet::wire::proto::v1::{
     StatusRequest, TransferLeaderRequest,
 };
 
-pub use node::{Entry, Node, free_port};
-pub use python::python_with;
+pub use node::{Entry, Node};
+pub use ports::{free_port, free_ports};
+pub use python::python_environment;
 pub use requests::*;
 pub use shim::Shim;
 
 /// Time limit for a cluster to become healthy after any fault, on a slow and busy machine.
 pub const HEALTHY_WITHIN: Duration = Duration::from_secs(60);
+/// Deadline of a call that must succeed: the longest that a node grants. A test that expects a call to time out sets a
+/// short deadline itself.
+pub const DEADLINE: Duration = Duration::from_secs(60);
 /// Time limit for one run of the command line.
 const COMMAND_WITHIN: Duration = Duration::from_secs(300);
 /// Maximum message size of the gRPC clients: enough for the largest response, a page of a scan.
@@ -40,6 +47,11 @@ const MESSAGE_BYTES_MAX: usize = 16 << 20;
 pub fn rounds(short: u32) -> u32 {
     let factor = std::env::var("TRIVET_ROUNDS").map_or(1, |text| text.parse().expect("TRIVET_ROUNDS is a number"));
     short * factor
+}
+
+/// The client's default options, but with the long [`DEADLINE`].
+pub fn client_options() -> Options {
+    Options { deadline: DEADLINE, admin_deadline: DEADLINE, ..Options::default() }
 }
 
 /// Output of a finished command.
@@ -229,11 +241,16 @@ impl Cluster {
         None
     }
 
+    /// A client with the default deadline of 5 s. It judges real time, so it is for tests of the slice `timing`.
+    pub async fn default_client(&self) -> Client {
+        Client::connect(&self.endpoints(), Options::default()).await.expect("the client finds the cluster")
+    }
+
     fn channel(&self, id: u64) -> Channel {
         Endpoint::from_shared(format!("http://{}", self.node(id).address()))
             .expect("an address")
-            .connect_timeout(Duration::from_secs(2))
-            .timeout(Duration::from_secs(15))
+            .connect_timeout(DEADLINE)
+            .timeout(DEADLINE)
             .connect_lazy()
     }
 
@@ -348,15 +365,15 @@ impl Cluster {
 
     /// Runs the command line against this cluster.
     pub fn trivet(&self, arguments: &[&str]) -> Finished {
-        let mut command = binary();
-        command.args(arguments).env("TRIVET_ENDPOINTS", self.addresses());
+        let mut command = command_line(arguments);
+        command.env("TRIVET_ENDPOINTS", self.addresses());
         finish(&mut command)
     }
 
     /// Starts the command line against this cluster without waiting for it.
     pub fn spawn(&self, arguments: &[&str]) -> std::process::Child {
-        let mut command = binary();
-        command.args(arguments).env("TRIVET_ENDPOINTS", self.addresses());
+        let mut command = command_line(arguments);
+        command.env("TRIVET_ENDPOINTS", self.addresses());
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("trivet starts")
     }
 }
@@ -382,17 +399,27 @@ pub fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-/// Path of the binary under test: `TRIVET_BINARY` if set, else the one in the target directory of this test.
+/// Path of the binary under test: `TRIVET_BINARY` if set, else the one that cargo has built with this test.
 pub fn binary_path() -> PathBuf {
     let built = || PathBuf::from(env!("CARGO_BIN_EXE_trivet"));
     let path = std::env::var_os("TRIVET_BINARY").map_or_else(built, PathBuf::from);
-    assert!(path.is_file(), "{} is missing: `tests/run cluster` builds it, or set TRIVET_BINARY", path.display());
+    assert!(path.is_file(), "{} is missing: correct or unset TRIVET_BINARY", path.display());
     path
 }
 
 /// Command that runs the binary under test, without the caller's `TRIVET_` variables.
 pub fn binary() -> Command {
     run(&binary_path())
+}
+
+/// Like [`binary`], with these arguments, and with the long [`DEADLINE`] unless they set one.
+pub fn command_line(arguments: &[&str]) -> Command {
+    let mut command = binary();
+    if !arguments.iter().any(|argument| argument.starts_with("--deadline")) {
+        command.arg(format!("--deadline={}s", DEADLINE.as_secs()));
+    }
+    command.args(arguments);
+    command
 }
 
 /// Command that runs a program without the caller's `TRIVET_` variables.
@@ -452,6 +479,18 @@ where
             Err(error) if Instant::now() > deadline => panic!("not within {HEALTHY_WITHIN:?}: {what}: {error:?}"),
             Err(_) => tokio::time::sleep(Duration::from_millis(100)).await,
         }
+    }
+}
+
+/// Waits until a counter has reached `least`. Panics only if the counter stands still for [`HEALTHY_WITHIN`].
+pub async fn count_reaches(counter: &AtomicU64, least: u64) {
+    let mut seen = counter.load(Ordering::Relaxed);
+    while seen < least {
+        seen = eventually("the count grows", || async move {
+            let now = counter.load(Ordering::Relaxed);
+            if now > seen { Ok(now) } else { Err(now) }
+        })
+        .await;
     }
 }
 

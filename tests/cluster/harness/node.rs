@@ -1,13 +1,12 @@
 //! One node of a test cluster: its process, ports and directory.
 
-use std::collections::HashSet;
-use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, Signal, WaitId, WaitIdOptions, kill_process, waitid};
+
+use super::{HEALTHY_WITHIN, free_port};
 
 /// How a node becomes a member of its cluster.
 #[derive(Clone, Debug)]
@@ -135,7 +134,7 @@ impl Node {
     /// Sends SIGTERM and waits for the process to end. Returns the exit code, or -1 if a signal ended it.
     pub fn stop(&mut self) -> i32 {
         self.signal(Signal::TERM);
-        self.ended(Duration::from_secs(30)).expect("a node ends within 30 s of SIGTERM")
+        self.ended(HEALTHY_WITHIN).expect("a node ends after SIGTERM")
     }
 
     /// Exit code of a process that ends by itself within this time, -1 if a signal ended it. `None` if it still runs.
@@ -190,22 +189,5 @@ fn collect(directory: &Path, extension: &str, found: &mut Vec<PathBuf>) {
 impl Drop for Node {
     fn drop(&mut self) {
         self.kill();
-    }
-}
-
-/// A free loopback port. It lies below the range from which the kernel draws outgoing ports, so a restarted node finds
-/// it free again.
-pub fn free_port() -> u16 {
-    static GIVEN: Mutex<Option<HashSet<u16>>> = Mutex::new(None);
-    const FIRST: u16 = 20_000;
-    const COUNT: u16 = 12_000;
-    let mut given = GIVEN.lock().expect("no test panics while it holds this");
-    let given = given.get_or_insert_default();
-    loop {
-        let random = trivet::runtime::random_u64();
-        let port = FIRST + u16::try_from(random % u64::from(COUNT)).expect("below COUNT");
-        if TcpListener::bind(("127.0.0.1", port)).is_ok() && given.insert(port) {
-            return port;
-        }
     }
 }

@@ -1,33 +1,19 @@
-//! Python programs that tests use as clients and servers.
+//! The Python environments that `tests/cluster/environments` installs. Tests download nothing themselves.
 
-use std::path::{Path, PathBuf};
-use std::process::Command;
-use std::sync::Mutex;
+use std::env;
+use std::path::PathBuf;
 
-use super::finish;
+/// The interpreter of an environment. If the environment is missing, prints that the test is skipped and returns `None`.
+pub fn python_environment(name: &str) -> Option<PathBuf> {
+    let chosen_cache = env::var_os("XDG_CACHE_HOME").filter(|path| !path.is_empty());
+    let cache = chosen_cache.map_or_else(|| env::home_dir().unwrap_or_default().join(".cache"), PathBuf::from);
+    let environment = cache.join("trivet/environments").join(name);
+    let python = environment.join("bin/python");
 
-/// Held while a test creates an environment, because another test may need the same one.
-static CREATING: Mutex<()> = Mutex::new(());
-
-/// A Python with these packages, created once per target directory; `None` if that fails. `check` imports what the test
-/// needs.
-pub fn python_with(name: &str, packages: &[&str], check: &str) -> Option<PathBuf> {
-    let _alone = CREATING.lock().expect("no test panics while it holds this");
-    let venv = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("python-{name}"));
-    let python = venv.join("bin/python");
-    let works = || finish(Command::new(&python).args(["-c", check])).code == 0;
-    if python.exists() && works() {
-        return Some(python);
-    }
-    let made = Command::new("python3").args(["-m", "venv", "--clear"]).arg(&venv).status();
-    if !made.is_ok_and(|status| status.success()) {
+    // The script writes the list of packages last.
+    if !environment.join("packages").exists() || !python.exists() {
+        println!("skipped: the tests that need the Python environment {name} (tests/cluster/environments installs it)");
         return None;
     }
-    let pip = ["-m", "pip", "install", "--quiet", "--disable-pip-version-check"];
-    let installed = finish(Command::new(&python).args(pip).args(packages));
-    if installed.code != 0 {
-        eprintln!("{}", installed.err);
-        return None;
-    }
-    works().then_some(python)
+    Some(python)
 }

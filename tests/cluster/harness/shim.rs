@@ -26,10 +26,10 @@ impl Shim {
     pub fn of_node(cluster: &mut Cluster, id: u64) -> Option<Shim> {
         let source = crate::harness::root().join("jepsen/src/disk/shim.c");
         let (library, control) = (cluster.root().join("shim.so"), cluster.root().join(format!("shim{id}")));
-        let mut compiler = Command::new("gcc");
+        let mut compiler = Command::new("cc");
         compiler.args(["-shared", "-fPIC", "-O2", "-o"]).arg(&library).arg(&source).arg("-ldl");
         if !library.exists() && !compiler.status().is_ok_and(|status| status.success()) {
-            println!("skipped: bad disks and wrong clocks (their library needs gcc to compile)");
+            println!("skipped: bad disks and wrong clocks (their library needs a C compiler)");
             return None;
         }
         std::fs::write(&control, [0; Shim::LENGTH]).expect("a control file");

@@ -44,6 +44,7 @@ impl Drop for Nginx {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn behind_nginx_no_answer_is_too_old_and_no_degraded_answer_is_cached() {
     if Command::new("nginx").arg("-v").output().is_err() {
         return println!("skipped: the HTTP cache (it needs nginx)");

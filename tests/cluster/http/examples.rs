@@ -17,11 +17,13 @@ fn run_example(version: &str, command: &[&str]) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn the_example_in_go_runs() {
     run_example("version", &["go", "run", "docs/go/cart.go"]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn the_example_in_java_runs() {
     run_example("-version", &["java", "docs/java/Cart.java"]);
 }

@@ -14,6 +14,7 @@ const INCREMENTS: u64 = 1_000;
 const WORKERS: u64 = 20;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn events_resume_after_a_split_and_repeated_increments_count_once_when_the_leader_dies() {
     let mut cluster = super::open_cluster(3).await;
     cluster.create_hash_table("t", 1).await;

@@ -26,6 +26,7 @@ async fn open_cluster(count: u64) -> Cluster {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn probes_answer_beside_4096_busy_connections() {
     let descriptors = getrlimit(Resource::Nofile).maximum;
     setrlimit(Resource::Nofile, Rlimit { current: descriptors, maximum: descriptors }).expect("the soft limit rises");

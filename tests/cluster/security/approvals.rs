@@ -79,6 +79,7 @@ fn step(method: &str, request: &impl Message) -> v1::ProposedStep {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn each_kind_of_change_runs_only_after_its_approval() {
     let team = Team::of(1).await;
     team.0.write("v.toml", &view("v"));
@@ -140,6 +141,7 @@ async fn each_kind_of_change_runs_only_after_its_approval() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn one_user_cannot_approve_alter_or_reuse_a_plan_or_turn_approvals_off() {
     let team = Team::of(1).await;
     log_in(&team.0, "ana", "ana-again").await;
@@ -225,6 +227,7 @@ async fn an_approved_file_is_applied_and_its_steps_can_be_sent_again() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn an_approved_plan_completes_after_its_node_fails_during_a_step() {
     let mut team = Team::of(3).await;
     let ana = team.admin("ana").await;
@@ -277,6 +280,7 @@ async fn an_approved_plan_completes_after_its_node_fails_during_a_step() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn the_approval_of_a_view_or_link_covers_only_its_present_or_planned_table() {
     let team = Team::of(1).await;
     let ana = team.admin("ana").await;
@@ -305,6 +309,7 @@ async fn the_approval_of_a_view_or_link_covers_only_its_present_or_planned_table
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn users_see_the_values_data_and_rules_that_a_change_removes() {
     let team = Team::of(1).await;
     team.0.admin("table alter h --history 2h");

@@ -6,6 +6,7 @@ use trivet::wire::proto::queue::v1::{PutRequest, queue_client::QueueClient};
 use super::{PASSWORD, Secured};
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn changes_are_recorded_without_secrets_or_refused() {
     let cluster = Secured::of(1);
     let (token, ops) = (cluster.token("ops", "admin"), "--ca ca --token-file ops");

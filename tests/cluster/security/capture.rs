@@ -98,6 +98,7 @@ fn is_tls(mut bytes: &[u8]) -> bool {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn recorded_traffic_shows_keys_and_values_only_without_tls() {
     for tls in [false, true] {
         let (streams, secrets) = record(tls).await;

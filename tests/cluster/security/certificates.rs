@@ -10,7 +10,7 @@ use trivet::client::{Client, Options, Tls};
 use trivet::wire::pem::{Pem, provider};
 
 use super::Secured;
-use crate::harness::{Cluster, eventually, finish};
+use crate::harness::{Cluster, client_options, eventually, finish};
 use crate::load::Load;
 
 /// Waits until each node has loaded new certificates this many times.
@@ -30,6 +30,7 @@ async fn refused_soon(cluster: &Secured, line: &str, words: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn certificates_and_their_authority_are_replaced_under_load_without_a_restart() {
     let cluster = Secured::prepare(Cluster::unstarted(3));
     cluster.refuses("cert node --ca ca --out tls", 1, "--force");
@@ -42,7 +43,7 @@ async fn certificates_and_their_authority_are_replaced_under_load_without_a_rest
         cluster.run(&format!("cert {line}")).ok();
     }
     let connect = async |name| {
-        let options = Options { tls: Tls::with_certificate(cluster.path(name)).ok(), ..Options::default() };
+        let options = Options { tls: Tls::with_certificate(cluster.path(name)).ok(), ..client_options() };
         Client::connect(&cluster.0.endpoints(), options).await.expect("connected")
     };
     let (load, old) = (Load::through(connect("app").await, "t", 2).await, connect("old").await.table("t"));
@@ -70,10 +71,11 @@ async fn certificates_and_their_authority_are_replaced_under_load_without_a_rest
         if words.iter().all(|words| status.contains(words)) { Ok(()) } else { Err(status) }
     })
     .await;
-    load.finish().await.assert_flawless(50);
+    load.assert_flawless(50).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn expired_foreign_and_mismatched_certificates_are_refused_with_their_flaw() {
     let cluster = Secured::of(1);
     for line in [
@@ -133,6 +135,7 @@ async fn expired_foreign_and_mismatched_certificates_are_refused_with_their_flaw
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn rsa_certificates_from_openssl_work_with_an_intermediate_authority() {
     if Command::new("openssl").arg("version").output().is_err() {
         return println!("skipped: certificates from openssl, which is not installed");
@@ -176,6 +179,7 @@ const AUTHORITY: &str = "-addext basicConstraints=critical,CA:TRUE";
 const LEAF: &str = "-subj /CN=node -days 90 -CA ca.crt -CAkey ca.key -addext subjectAltName=DNS:node.trivet";
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn new_keys_use_p256_and_work_with_an_authority_that_uses_p384() {
     if Command::new("openssl").arg("version").output().is_err() {
         return println!("skipped: certificates from openssl, which is not installed");
@@ -192,6 +196,7 @@ async fn new_keys_use_p256_and_work_with_an_authority_that_uses_p384() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn unsupported_certificates_and_authorities_are_explained() {
     if Command::new("openssl").arg("version").output().is_err() {
         return println!("skipped: certificates from openssl, which is not installed");
@@ -213,6 +218,7 @@ async fn unsupported_certificates_and_authorities_are_explained() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice tools"]
 async fn a_node_warns_of_the_authority_in_use_and_its_console_can_have_a_certificate_of_its_own() {
     if ["openssl", "curl"].iter().any(|program| Command::new(program).arg("--help").output().is_err()) {
         return println!("skipped: certificates from openssl (they need openssl and curl)");

@@ -14,6 +14,7 @@ use super::{PASSWORD, Secured};
 use crate::harness::{Cluster, Node, eventually};
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_login_lasts_until_the_logout_or_a_new_password() {
     let cluster = Secured::of(1);
     cluster.write("short", "secret");
@@ -55,6 +56,7 @@ async fn a_login_lasts_until_the_logout_or_a_new_password() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_caller_sees_only_its_tables_and_loses_open_streams_with_its_token() {
     let mut cluster = Secured::of(3);
     cluster.admin("table create orders --range");
@@ -111,6 +113,7 @@ async fn a_caller_sees_only_its_tables_and_loses_open_streams_with_its_token() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn only_a_caller_that_may_read_sees_a_hot_key() {
     let busy = |node: &mut Node| node.settings.push("split.requests_per_second=10".into());
     let cluster = Secured::prepare(Cluster::of_nodes(1, busy)).start();
@@ -129,6 +132,7 @@ async fn only_a_caller_that_may_read_sees_a_hot_key() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_waiting_call_returns_nothing_that_was_written_after_its_token_was_revoked() {
     let cluster = Secured::of(1);
     cluster.admin("table create t --hash --shards 1");
@@ -172,6 +176,7 @@ async fn a_waiting_call_returns_nothing_that_was_written_after_its_token_was_rev
 }
 
 #[test]
+#[ignore = "slice cluster"]
 fn a_node_that_cannot_read_the_newest_catalog_does_not_call_a_view_unknown() {
     let mut cluster = Secured::of(2);
     cluster.refuses("--cert tls view verify new", 3, "there is no");

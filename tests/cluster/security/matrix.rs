@@ -206,6 +206,7 @@ fn the_model_has_a_decision_for_every_method() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn every_method_and_route_agrees_with_the_model_for_every_caller() {
     let cluster = Secured::of(1);
     cluster.admin("table create t --range --group-delimiter /");

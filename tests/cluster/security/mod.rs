@@ -23,7 +23,7 @@ use trivet::client::{AccessToken, Client, Options, Tls};
 use trivet::wire::pem::{Pem, provider};
 use trivet::wire::{Channel, Credentials};
 
-use crate::harness::{Cluster, Finished, binary, finish};
+use crate::harness::{Cluster, Finished, client_options, command_line, finish};
 
 /// The password in the file `password`.
 pub const PASSWORD: &str = "correct horse battery";
@@ -77,9 +77,9 @@ impl Secured {
 
     /// Runs a command without TLS or an identity, unless `line` has options for them.
     pub fn run(&self, line: &str) -> Finished {
-        let mut command = binary();
+        let mut command = command_line(&Vec::from_iter(line.split(' ')));
         command.current_dir(self.0.root()).env("XDG_CONFIG_HOME", self.path("config"));
-        finish(command.env("TRIVET_ENDPOINTS", self.0.endpoints().join(",")).args(line.split(' ')))
+        finish(command.env("TRIVET_ENDPOINTS", self.0.endpoints().join(",")))
     }
 
     /// Runs a command with the node certificate, and returns its output.
@@ -109,7 +109,7 @@ impl Secured {
 
     pub async fn client(&self, token: &str) -> Client {
         let token = Some(AccessToken::new(token).expect("a token"));
-        let options = Options { tls: Some(self.tls()), token, ..Options::default() };
+        let options = Options { tls: Some(self.tls()), token, ..client_options() };
         Client::connect(&self.0.endpoints(), options).await.expect("connected")
     }
 

@@ -64,6 +64,7 @@ fn lies_between(before: &Value, middle: &Value, after: &Value) -> bool {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn every_unary_method_answers_alike_over_http_and_identities_stay_apart() {
     let cluster = Secured::of(1);
     cluster.admin("table create t --range --group-delimiter /");

@@ -8,6 +8,7 @@ use crate::harness::{Cluster, eventually, now_ms, put, rounds};
 use crate::load::Load;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice scale"]
 async fn a_node_whose_catalog_differs_gets_a_new_store_and_no_call_fails() {
     let mut cluster = Cluster::of(3).await;
     cluster.create_hash_table("t", 2).await;
@@ -18,12 +19,13 @@ async fn a_node_whose_catalog_differs_gets_a_new_store_and_no_call_fails() {
     let load = Load::start(&cluster, "t", 2).await;
     check_often(&cluster);
     gets_a_new_store(&cluster).await;
-    load.finish().await.assert_flawless(1);
+    load.assert_flawless(1).await;
     run(&cluster, "shard checksum 0");
     cluster.checksums_equal("t").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice scale"]
 async fn a_node_that_a_compaction_has_ended_replaces_its_store_at_the_next_start() {
     let mut cluster = Cluster::of(3).await;
     cluster.node_mut(3).settings = vec!["write_buffer_mb=4".to_owned()];
@@ -39,6 +41,7 @@ async fn a_node_that_a_compaction_has_ended_replaces_its_store_at_the_next_start
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice scale"]
 async fn expiry_transactions_splits_merges_and_crashes_cause_no_difference() {
     let mut cluster = Cluster::of(3).await;
     run(&cluster, "table create t --hash --shards 1 --history 1s");

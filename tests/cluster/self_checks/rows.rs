@@ -34,6 +34,7 @@ async fn own_value(cluster: &Cluster, id: u64, table: &str, key: &str) -> String
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_flipped_bit_in_a_table_and_its_view_is_repaired_without_a_command() {
     let mut cluster = Cluster::of(3).await;
     cluster.create_hash_table("sales", 1).await;
@@ -58,7 +59,7 @@ async fn a_flipped_bit_in_a_table_and_its_view_is_repaired_without_a_command() {
         cluster.checksums_equal(table).await;
     }
     cluster.healthy().await;
-    load.finish().await.assert_flawless(1);
+    load.assert_flawless(1).await;
     for id in cluster.ids() {
         assert_eq!(own_value(&cluster, id, "t", "k").await, "fragile");
         assert_eq!(own_value(&cluster, id, "sales", "k").await, SALE);
@@ -69,6 +70,7 @@ async fn a_flipped_bit_in_a_table_and_its_view_is_repaired_without_a_command() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_damaged_replica_is_isolated_but_kept_while_the_other_two_differ() {
     let mut cluster = Cluster::of(3).await;
     run(&cluster, "table create t --range");

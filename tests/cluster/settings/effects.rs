@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
+use rand::rngs::SmallRng;
+use rand::{RngExt, SeedableRng};
 use tokio::net::TcpListener;
 use tokio::task::JoinSet;
-use trivet::runtime::random_u64;
 use trivet::wire::proto::v1::rule_client::RuleClient;
 use trivet::wire::proto::v1::settings_client::SettingsClient;
 use trivet::wire::proto::v1::{ChangeSettingsRequest, SwitchesRequest};
@@ -19,8 +20,9 @@ const VIEW: &str = "name = 'v'\nkind = 'aggregate'\nshards = 1\n[[sources]]\ntab
 
 /// Writes this many MiB that cannot be compressed.
 pub async fn fill(cluster: &Cluster, table: &str, mib: u32) {
+    let mut random = SmallRng::seed_from_u64(1);
     for key in 0..mib * 32 {
-        let value: Vec<u8> = (0..4_096).flat_map(|_| random_u64().to_le_bytes()).collect();
+        let value: Vec<u8> = (0..4_096).flat_map(|_| random.random::<u64>().to_le_bytes()).collect();
         let request = put(table, key.to_string(), value);
         eventually("the row is written", || async { cluster.kv(1).put(request.clone()).await }).await;
     }
@@ -36,6 +38,7 @@ pub async fn reaches(cluster: &Cluster, metric: &str, least: f64) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn the_log_the_slow_log_traces_and_the_stop_delay_follow_their_settings() {
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
     let address = listener.local_addr().expect("bound");
@@ -75,6 +78,7 @@ async fn the_log_the_slow_log_traces_and_the_stop_delay_follow_their_settings() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn splits_carriers_and_background_checks_follow_their_settings() {
     let off = "carriers.gather_after_ms=0 views.scrub_percent=0 checks.replicas_percent=0 checks.canary_every_ms=0";
     // Only files count for the size of a shard, so the rows must exceed the write buffer by more than `split.mb`.
@@ -103,6 +107,7 @@ async fn splits_carriers_and_background_checks_follow_their_settings() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_node_at_its_limit_of_calls_still_accepts_the_reset() {
     let cluster = configured(1, "").await;
     cluster.create_hash_table("t", 1).await;
@@ -131,6 +136,7 @@ async fn a_node_at_its_limit_of_calls_still_accepts_the_reset() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn moves_and_the_wait_for_a_lost_node_follow_their_settings() {
     let mut cluster = configured(3, "carriers.gather_after_ms=0").await;
     let admin = connect(&cluster).await.admin();

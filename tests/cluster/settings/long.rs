@@ -10,6 +10,7 @@ use crate::harness::{Cluster, Shim, eventually, put};
 use crate::load::connect;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice scale"]
 async fn settings_agree_with_the_model_for_more_seeds() {
     for seed in 2..6 {
         model::run(seed, 4).await;
@@ -17,6 +18,7 @@ async fn settings_agree_with_the_model_for_more_seeds() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice scale"]
 async fn a_busy_shard_splits_and_merges_again_by_the_settings() {
     let cluster = configured(1, "").await;
     cluster.create_hash_table("t", 1).await;
@@ -33,6 +35,7 @@ async fn a_busy_shard_splits_and_merges_again_by_the_settings() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
 async fn a_snapshot_keeps_to_its_rate() {
     const SENT: &str = "trivet_peer_snapshot_bytes_sent_total";
     const MIB: f64 = (1 << 20) as f64;
@@ -52,6 +55,7 @@ async fn a_snapshot_keeps_to_its_rate() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice scale"]
 async fn a_stopping_node_aborts_calls_after_the_drain_time_of_the_cluster() {
     let mut cluster = Cluster::unstarted(1);
     let Some(shim) = Shim::of_node(&mut cluster, 1) else { return };

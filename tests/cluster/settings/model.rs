@@ -137,6 +137,7 @@ pub async fn run(seed: u64, kills: u32) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn settings_agree_with_a_model_through_restarts_and_reach_a_new_node() {
     run(1, 1).await;
 }

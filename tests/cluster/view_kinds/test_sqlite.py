@@ -55,7 +55,7 @@ CREATE VIEW discs AS
 
 
 def trivet(*arguments, text=None):
-    command = [os.environ["TRIVET_BIN"], *arguments]
+    command = [os.environ["TRIVET_BIN"], "--deadline=60s", *arguments]
     return subprocess.run(command, input=text, stdout=subprocess.PIPE, text=True, check=True).stdout
 
 

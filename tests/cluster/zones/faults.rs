@@ -11,6 +11,7 @@ async fn early_campaigns(cluster: &Cluster) -> f64 {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn the_last_zone_cannot_leave_and_evacuated_nodes_lead_when_it_dies() {
     let mut cluster = started(unstarted(0)).await;
     cluster.create_hash_table("t", 3).await;

@@ -34,17 +34,18 @@ async fn evacuate(tables: u32, gather_after_ms: u32) {
         assert_eq!(report.nodes[0].leaders, 0, "a leadership has moved back");
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    let report = load.finish().await;
+    let report = load.assert_flawless(100).await;
     println!("{} calls; the longest took {:.2?}", report.calls, report.longest_call);
-    report.assert_flawless(100);
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice scale"]
 async fn a_thousand_guests_change_leaders_without_a_failed_call_and_none_moves_back() {
     evacuate(20, 100).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice scale"]
 async fn a_thousand_groups_change_leaders_without_a_failed_call_and_none_moves_back() {
     evacuate(20, 0).await;
 }

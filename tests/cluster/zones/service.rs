@@ -59,11 +59,12 @@ async fn a_carrier_leaves_an_evacuated_zone_and_goes_to_the_preferred_one_while_
     readers_are(&client, 1..=3).await;
     says(&cluster, &format!("zone prefer z{node}"), 0, "serving, preferred").await;
     leaders(&client, "the zone leads everything", |led| led[at] == 5).await;
-    load.finish().await.assert_flawless(5);
+    load.assert_flawless(5).await;
     assert_eq!(cluster.gathered("t").await, carrier, "no guest has left");
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn balancing_returns_leaders_only_after_the_evacuation_has_expired_and_a_draining_node_is_not_ready() {
     let cluster = started(unstarted(0)).await;
     let client = connect(&cluster).await;
@@ -89,6 +90,7 @@ async fn balancing_returns_leaders_only_after_the_evacuation_has_expired_and_a_d
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_link_leaves_an_evacuated_node_only_while_another_runner_can_take_it() {
     let mut cluster = unstarted(0);
     prepare(&mut cluster, &[1, 2]);

@@ -1,0 +1,34 @@
+//! The next steps that `trivet dev` prints.
+
+use std::fs::File;
+use std::path::Path;
+use std::process::Stdio;
+
+use crate::harness::{DEADLINE, binary_path, eventually, finish, run};
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn the_next_steps_of_dev_work_in_another_directory_without_trivet_on_the_path() {
+    // `cargo run` starts the binary by a relative path. The name of the checkout needs quotes in a shell.
+    let checkout = tempfile::TempDir::with_prefix("ana's checkout ").expect("a directory");
+    let binary = binary_path().canonicalize().expect("the binary");
+    std::os::unix::fs::symlink(binary, checkout.path().join("trivet")).expect("a link");
+    let log = checkout.path().join("log");
+
+    let mut dev = tokio::process::Command::from(run(Path::new("./trivet")));
+    dev.args(["dev", "--data", "data"]).current_dir(checkout.path()).kill_on_drop(true);
+    let mut node = dev.stdout(Stdio::null()).stderr(File::create(&log).expect("a file")).spawn().expect("it starts");
+
+    let printed = eventually("the next steps", || async {
+        let text = std::fs::read_to_string(&log).expect("the log");
+        if text.contains(" get carts 42\n") { Ok(text) } else { Err(text) }
+    });
+    let printed = printed.await;
+    let steps: Vec<&str> = printed.lines().filter(|line| line.starts_with("  ")).collect();
+    let script = steps.join("\n").replace(" carts ", &format!(" --deadline={}s carts ", DEADLINE.as_secs()));
+
+    let mut shell = run(Path::new("/bin/sh"));
+    let output = finish(shell.env("PATH", "/nonexistent").current_dir("/").args(["-ec", &script])).ok();
+    assert_eq!(output.lines().last(), Some(r#"{"items": 3}"#), "{printed}");
+    node.kill().await.expect("the node ends");
+}

@@ -1,0 +1,117 @@
+//! Clients that submit orders or run transactions during an upgrade, and check each result.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use tokio::sync::watch;
+use tokio::task::JoinHandle;
+use trivet::client::Client;
+use trivet::orders::{Amount, Move, NewOrder, Orders, Status, Submission, TransitionParams};
+use trivet::types::{ReadLevel, Result};
+
+use crate::harness::Cluster;
+use crate::load::connect;
+
+/// Steps that a workload completes in each state of the cluster. The first may have begun in the previous state.
+const STEPS_PER_STATE: u64 = 4;
+/// The user of all orders.
+const BUYER: &str = "buyer";
+/// The tables and keys of the counters that each transaction raises together.
+const COUNTERS: [(&str, &str); 4] = [("t", "paid-a"), ("t", "paid-b"), ("t", "paid-c"), ("ledger", "paid")];
+
+/// A client that repeats a step. No step may fail.
+pub struct Workload {
+    name: &'static str,
+    stopping: Arc<AtomicBool>,
+    completed: watch::Receiver<u64>,
+    task: JoinHandle<()>,
+}
+
+impl Workload {
+    /// Submits orders, pays them, and checks that a view counts each of them.
+    pub async fn orders(cluster: &Cluster) -> Workload {
+        let orders = Arc::new(Orders::new(connect(cluster).await));
+        Workload::repeat("orders", move |completed| submit_and_pay(Arc::clone(&orders), completed))
+    }
+
+    /// Runs transactions over the tables `t` and `ledger`, and checks that each has changed all its keys once.
+    pub async fn transactions(cluster: &Cluster) -> Workload {
+        let client = connect(cluster).await;
+        Workload::repeat("transactions", move |completed| raise_counters(client.clone(), completed))
+    }
+
+    /// `step` gets the number of completed steps.
+    fn repeat<F>(name: &'static str, step: impl Fn(u64) -> F + Send + 'static) -> Workload
+    where
+        F: Future<Output = Result<()>> + Send,
+    {
+        let stopping = Arc::new(AtomicBool::new(false));
+        let is_stopping = Arc::clone(&stopping);
+        let (report, completed) = watch::channel(0);
+        let task = tokio::spawn(async move {
+            let mut steps = 0;
+            while !is_stopping.load(Ordering::Relaxed) {
+                let running = step(steps);
+                running.await.unwrap_or_else(|error| panic!("a call failed after {steps} {name}: {error}"));
+                steps += 1;
+                report.send_replace(steps);
+            }
+        });
+        Workload { name, stopping, completed, task }
+    }
+
+    /// Waits for [`STEPS_PER_STATE`] further steps. The deadlines of their calls bound the wait.
+    pub async fn progress(&mut self) {
+        let wanted = *self.completed.borrow() + STEPS_PER_STATE;
+        let reached = self.completed.wait_for(|completed| *completed >= wanted).await;
+        assert!(reached.is_ok(), "the {} have failed", self.name);
+    }
+
+    /// Stops the client after some further steps.
+    pub async fn finish(mut self) {
+        self.progress().await;
+        self.stopping.store(true, Ordering::Relaxed);
+        self.task.await.expect("no step fails");
+        println!("  {} {}", *self.completed.borrow(), self.name);
+    }
+}
+
+async fn submit_and_pay(orders: Arc<Orders>, submitted: u64) -> Result<()> {
+    let name = format!("cart-{submitted}");
+    let submission = Submission {
+        business_key: name.clone(),
+        user_id: BUYER.to_owned(),
+        amount: Amount::parse("1.50")?,
+        items: Vec::new(),
+        created_ms: None,
+    };
+    let created = orders.create(&NewOrder { request_id: name.clone(), submission }).await?.body.found;
+
+    let paid = TransitionParams {
+        order_id: created.order.order_id,
+        step: Move { to: Status::Paid, who: "clerk".to_owned(), note: String::new(), request_id: name + "-paid" },
+        if_version: Some(created.version),
+    };
+    orders.transition(&paid).await?;
+
+    let seen = orders.user_stats(BUYER, ReadLevel::Linearizable).await?.body.orders;
+    assert_eq!(seen, submitted + 1, "the view must count every submitted order once");
+    Ok(())
+}
+
+async fn raise_counters(client: Client, committed: u64) -> Result<()> {
+    let transaction = client.transact(|tx| async move {
+        for (table, key) in COUNTERS {
+            tx.increment(table, key, 1);
+        }
+        Ok(())
+    });
+    transaction.await?;
+
+    let expected = (committed + 1).to_string();
+    for (table, key) in COUNTERS {
+        let found = client.table(table).get(key).await?.body.expect("the transaction has written the counter");
+        assert_eq!(found.value, expected, "{key} of {table} must count every transaction once");
+    }
+    Ok(())
+}
