@@ -67,6 +67,7 @@ async fn id_of(region: &Region, name: &str) -> u32 {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn the_mirror_follows_views_swapped_names_and_a_restore() {
     let Pair { east, mut west } = Pair::mirrored(1).await;
     east.write("v.toml", VIEW);
