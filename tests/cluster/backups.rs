@@ -242,7 +242,7 @@ async fn a_development_cluster_runs_as_long_as_its_command() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_snapshot_shows_all_tables_at_one_version() {
-    let cluster = Cluster::with_table(3).await;
+    let cluster = Cluster::relaxed_with_table(3).await;
     cluster.create_hash_table("other", 3).await;
     cluster.trivet(&["put", "t", "k", "1"]).ok();
     cluster.trivet(&["put", "other", "k", "1"]).ok();

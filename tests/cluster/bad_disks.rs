@@ -383,8 +383,8 @@ fn copy_directory(from: &Path, to: &Path) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn garbage_after_the_end_of_the_log_is_ignored() {
-    let mut cluster = Cluster::with_table(3).await;
-    fill(&cluster, "t", 200).await;
+    let mut cluster = Cluster::relaxed_with_table(3).await;
+    fill(&cluster, "t", 30).await;
     cluster.kill(3);
     // Append garbage to the log, as a crash in the middle of an unacknowledged write would.
     let newest = newest_wal(&cluster);

@@ -24,7 +24,7 @@ fn refused_start(finished: &Finished, words: &[&str]) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn messages_from_another_cluster_or_for_another_node_are_refused() {
-    let cluster = Cluster::of(3).await;
+    let cluster = Cluster::relaxed(3).await;
     let ours = cluster.cluster(1).topology(TopologyRequest {}).await.expect("a topology").into_inner().cluster;
     let mut peer = PeerClient::new(cluster.bare(1));
 

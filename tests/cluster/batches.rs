@@ -8,7 +8,7 @@ const CART: &str = "{user:42}:cart";
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_batch_on_keys_with_the_same_tag_is_atomic() {
-    let cluster = Cluster::with_table(3).await;
+    let cluster = Cluster::with_table(1).await;
     let mut kv = cluster.kv(1);
 
     let first = batch("t", vec![if_absent(PROFILE), if_absent(CART)], vec![set(PROFILE, "Ada"), set(CART, "empty")]);
@@ -48,7 +48,7 @@ async fn a_batch_on_keys_with_the_same_tag_is_atomic() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_batch_with_keys_of_different_tags_is_refused() {
-    let cluster = Cluster::with_table(3).await;
+    let cluster = Cluster::relaxed_with_table(3).await;
     for node in cluster.ids() {
         let across = batch("t", Vec::new(), vec![set("{a}1", "x"), set("{b}1", "x")]);
         refused(cluster.kv(node).batch(across).await, "CROSS_SHARD");

@@ -7,7 +7,7 @@ use trivet::wire::proto::v1::ShardInfo;
 
 use crate::harness::{Cluster, binary, eventually, finish};
 use crate::load::{Load, connect};
-use crate::splits::{assert_all_there, fill};
+use crate::splits::{assert_all_there, fill, fill_with};
 
 /// A cluster whose shards join a carrier at once, and again a second after they have left it.
 async fn eager(nodes: u64) -> Cluster {
@@ -182,8 +182,8 @@ async fn all_guests_leave_when_gathering_is_turned_off() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn all_guests_are_recovered_from_one_replica_of_their_carrier() {
-    let mut cluster = eager(3).await;
-    let keys = fill(&cluster, "t").await;
+    let mut cluster = Cluster::relaxed_with_table(3).await;
+    let keys = fill_with(&cluster, "t", 20).await;
     cluster.gathered("t").await;
     cluster.checksums_equal("t").await;
     cluster.ids().into_iter().for_each(|id| cluster.kill(id));
@@ -194,8 +194,10 @@ async fn all_guests_are_recovered_from_one_replica_of_their_carrier() {
     assert!(report.contains("2 shards lost their majority"), "the catalog and the carrier: {report}");
     recover(&["apply", &plan, "--data", &data, "--yes-i-accept-that-data-may-be-lost"]);
     cluster.start(1);
-    cluster.newcomer(4).start();
-    cluster.newcomer(5).start();
+    for id in [4, 5] {
+        cluster.newcomer(id).relax_timers();
+        cluster.start(id);
+    }
     cluster.healthy().await;
     assert_all_there(&cluster, "t", &keys).await;
     cluster.checksums_equal("t").await;

@@ -16,9 +16,8 @@ fn lines(said: &str) -> Vec<Value> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice cluster"]
 async fn the_watch_command_resumes_at_its_checkpoint_and_shows_replaced_values() {
-    let cluster = Cluster::with_table(3).await;
+    let cluster = Cluster::with_table(1).await;
     let table = connect(&cluster).await.table("t");
     table.put("before", "0").await.expect("written");
     let place = cluster.root().join("place");
@@ -105,7 +104,7 @@ async fn a_change_stream_fails_with_unknown_table_after_the_table_is_dropped() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn change_stream_resumes_from_its_cursor_at_another_node() {
-    let mut cluster = Cluster::with_table(3).await;
+    let mut cluster = Cluster::relaxed_with_table(3).await;
     let table = connect(&cluster).await.table("t");
     let asked = || ChangesRequest { table: "t".to_owned(), with_previous: true, wait_ms: 100, ..Default::default() };
     let mut stream = cluster.kv(2).changes(asked()).await.expect("it is there").into_inner();

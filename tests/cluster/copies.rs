@@ -130,7 +130,7 @@ async fn read_replicas_are_added_and_removed_while_a_table_serves() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_isolated_replica_states_the_age_of_its_data_and_refuses_reads_of_newer_data() {
-    let cluster = Cluster::of(3).await;
+    let cluster = Cluster::relaxed(3).await;
     cluster.trivet(&["table", "create", "t", "--hash", "--shards", "1"]).ok();
     write(&cluster, "k", "v").await;
     let (leader, _) = cluster.leader("t", "k").await;

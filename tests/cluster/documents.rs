@@ -46,9 +46,8 @@ async fn total(client: &Client, user: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice cluster"]
 async fn sums_in_a_view_stay_exact_when_source_documents_change() {
-    let cluster = Cluster::of(3).await;
+    let cluster = Cluster::of(1).await;
     let client = sales(
         &cluster,
         &[

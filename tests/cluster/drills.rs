@@ -7,7 +7,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 use trivet::wire::admin::NewView;
 
-use crate::harness::{Cluster, Finished, HEALTHY_WITHIN, eventually, get, http, put, wait};
+use crate::harness::{Cluster, Finished, HEALTHY_WITHIN, Node, eventually, get, http, put, wait};
 use crate::load::{Load, connect};
 
 /// Options with which a slow machine does not stop a drill.
@@ -15,7 +15,13 @@ const TOLERANT: &str = "--observe 200ms --max-latency 1m --deadline 60s --yes -o
 
 /// Three nodes with a table `t`. Nodes 1 and 2 are in zone a, and node 3 is in zone b.
 async fn start() -> Cluster {
+    start_with(|_| {}).await
+}
+
+/// Like [`start`]; `set` changes each node.
+async fn start_with(set: impl Fn(&mut Node)) -> Cluster {
     let mut cluster = Cluster::of_nodes(3, |node| {
+        set(node);
         node.settings.push(format!("zone={}", if node.id == 3 { "b" } else { "a" }));
     });
     cluster.ids().into_iter().for_each(|id| cluster.start(id));
@@ -62,7 +68,7 @@ fn stops(drill: Child, code: i32, reason: &str) -> Value {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_drill_needs_a_confirmation_and_a_safe_target() {
-    let cluster = start().await;
+    let cluster = start_with(Node::relax_timers).await;
     for (line, code, text) in [
         ("node 3 --dry-run --yes", 0, "nothing changed"),
         ("node 3", 2, "add --yes"),

@@ -9,7 +9,7 @@ use crate::harness::{Cluster, eventually, fresh_id, get, now_ms, put, reason, re
 
 #[tokio::test(flavor = "multi_thread")]
 async fn old_versions_can_be_read_and_restored() {
-    let mut cluster = Cluster::with_table(3).await;
+    let mut cluster = Cluster::relaxed_with_table(3).await;
     let mut versions = Vec::new();
     for value in ["one", "two", "three"] {
         let written = cluster.kv(1).put(put("t", "k", value)).await.expect("written").into_inner();
@@ -79,7 +79,7 @@ async fn reads_of_versions_older_than_the_history_window_are_refused() {
 #[tokio::test(flavor = "multi_thread")]
 async fn no_node_returns_an_expired_value() {
     const TTL_MS: u64 = 300;
-    let mut cluster = Cluster::with_table(3).await;
+    let mut cluster = Cluster::relaxed_with_table(3).await;
     let mut request = put("t", "k", "v");
     request.ttl_ms = Some(3_600_000);
     cluster.kv(1).put(request).await.expect("written");

@@ -10,7 +10,7 @@ use crate::harness::{Cluster, HEALTHY_WITHIN, binary_path, eventually, refused, 
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_lease_survives_its_leader_and_fences_its_former_holder() {
-    let mut cluster = Cluster::of(3).await;
+    let mut cluster = Cluster::relaxed(3).await;
     let channels = [1, 2, 3].map(|id| cluster.bare(id));
     let node = |id: u64| LeasesClient::new(channels[id as usize - 1].clone());
     let acquire = async |id: u64, wait_ms| {

@@ -53,7 +53,7 @@ async fn keys_and_values_of_any_bytes_are_stored_unchanged() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn invalid_requests_are_refused_with_the_right_reason_and_change_nothing() {
-    let cluster = Cluster::with_table(3).await;
+    let cluster = Cluster::relaxed_with_table(3).await;
     for node in cluster.ids() {
         let mut kv = cluster.kv(node);
         refused(kv.put(put("t", "", "v")).await, "EMPTY_KEY");
@@ -96,7 +96,7 @@ async fn incrementing_a_value_that_is_not_an_integer_is_refused() {
 #[tokio::test(flavor = "multi_thread")]
 async fn concurrent_decrements_never_go_below_the_minimum() {
     const STOCK: usize = 10;
-    let cluster = Cluster::with_table(3).await;
+    let cluster = Cluster::relaxed_with_table(3).await;
     cluster.trivet(&["put", "t", "stock", &STOCK.to_string()]).ok();
     let table = connect(&cluster).await.table("t");
     let take_one = || IncrementAtLeastRequest {

@@ -35,7 +35,7 @@ async fn totals_become(totals: &Table, sales: u64, last: u64) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn views_are_read_by_value_and_lose_their_rows_when_these_expire() {
-    let cluster = Cluster::of(3).await;
+    let cluster = Cluster::relaxed(3).await;
     cluster.create_hash_table("sales", 1).await;
     let client = connect(&cluster).await;
     let (sales, view, totals) = (client.table("sales"), client.table("by_user"), client.table("totals"));

@@ -120,7 +120,7 @@ async fn a_scan_returns_each_key_once_while_shards_are_merged_and_replicas_moved
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_shard_can_absorb_only_its_right_neighbour() {
-    let cluster = Cluster::of(3).await;
+    let cluster = Cluster::relaxed(3).await;
     cluster.create_hash_table("u", 3).await;
     let shards = in_order(&cluster, "u").await;
     let ids: Vec<String> = shards.iter().map(|shard| shard.id.to_string()).collect();

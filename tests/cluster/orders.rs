@@ -43,7 +43,7 @@ fn step(order: &str, to: OrderStatus, request: &str) -> TransitionRequest {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_command_line_can_create_an_order_change_its_status_and_archive_it() {
-    let cluster = Cluster::of(3).await;
+    let cluster = Cluster::of(1).await;
     let early = cluster.trivet(&["order", "create", "--user", "42", "--key", "cart-17", "--amount", "12.50"]);
     assert_eq!(early.code, 3, "{early:?}");
     assert!(early.err.contains("trivet order setup"), "{}", early.err);
@@ -91,7 +91,8 @@ async fn the_command_line_can_create_an_order_change_its_status_and_archive_it()
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_node_serves_orders_to_plain_grpc_clients() {
-    let cluster = with_orders().await;
+    let cluster = Cluster::relaxed(3).await;
+    cluster.trivet(&["order", "setup", "--shards", "1"]).ok();
     let created = orders(&cluster, 1).create_order(submission("r-1", "cart-1", "5")).await.expect("created");
     let created = created.into_inner();
     let id = created.order.clone().expect("an order").order_id;

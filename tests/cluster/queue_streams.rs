@@ -72,7 +72,7 @@ async fn fill(queue: &Queue, count: u32) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice cluster"]
+#[ignore = "slice timing"]
 async fn a_stream_holds_no_more_jobs_than_its_credit_and_loses_none_with_its_node() {
     let (mut cluster, _, queue) = start(3).await;
     refused(Worker::open(&cluster, 1, "a b", 1, 0).await, "INVALID_REQUEST");

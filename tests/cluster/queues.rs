@@ -15,7 +15,7 @@ use crate::harness::{Cluster, HEALTHY_WITHIN, client_options, eventually, finish
 pub const HOUR: Duration = Duration::from_secs(3_600);
 
 pub async fn start(nodes: u64) -> (Cluster, Client, Queue) {
-    let cluster = Cluster::of(nodes).await;
+    let cluster = if nodes == 1 { Cluster::of(1).await } else { Cluster::relaxed(nodes).await };
     let client = Client::connect(&cluster.endpoints(), client_options()).await.expect("connected");
     let queue = client.queue("q").expect("a valid name");
     (cluster, client, queue)

@@ -6,7 +6,7 @@ use crate::harness::{Cluster, eventually, fresh_id, get, increment, now_ms, refu
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_repeated_request_returns_the_first_result_and_has_no_second_effect() {
-    let mut cluster = Cluster::with_table(3).await;
+    let mut cluster = Cluster::relaxed_with_table(3).await;
     let id = fresh_id();
     let first = send(&cluster, 1, id).await;
     assert_eq!(first.integers[0].value, Some(7));
@@ -63,7 +63,7 @@ async fn writes_that_may_have_taken_effect_are_reported_as_undetermined() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_request_sent_to_all_nodes_at_once_takes_effect_only_once() {
-    let cluster = Cluster::with_table(3).await;
+    let cluster = Cluster::relaxed_with_table(3).await;
     for _ in 0..20 {
         let id = fresh_id();
         let (a, b, c) = tokio::join!(send(&cluster, 1, id), send(&cluster, 2, id), send(&cluster, 3, id));

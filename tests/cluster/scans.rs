@@ -40,7 +40,7 @@ async fn pages(cluster: &Cluster, mut request: ScanRequest) -> Vec<String> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn hash_table_scans_return_each_key_once() {
-    let cluster = Cluster::with_table(3).await;
+    let cluster = Cluster::relaxed_with_table(3).await;
     let keys = filled(&cluster, "t").await;
 
     let mut stream = cluster.kv(1).scan(scan("t")).await.expect("a stream").into_inner();
@@ -78,7 +78,7 @@ async fn hash_table_scans_return_each_key_once() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_range_table_is_scanned_in_order_in_both_directions() {
-    let cluster = Cluster::of(3).await;
+    let cluster = Cluster::relaxed(3).await;
     let request = CreateTableRequest {
         name: "r".into(),
         partitioning: Partitioning::Range as i32,

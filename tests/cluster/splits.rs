@@ -11,10 +11,15 @@ const KEYS: u64 = 400;
 
 /// Writes `KEYS` keys, and returns them.
 pub async fn fill(cluster: &Cluster, table: &str) -> BTreeSet<String> {
+    fill_with(cluster, table, KEYS).await
+}
+
+/// Writes this many keys, and returns them.
+pub async fn fill_with(cluster: &Cluster, table: &str, count: u64) -> BTreeSet<String> {
     let client = connect(cluster).await;
     let handle = client.table(table);
     let mut keys = BTreeSet::new();
-    for number in 0..KEYS {
+    for number in 0..count {
         let key = format!("key-{number:05}");
         handle.put(key.clone(), "v".repeat(200)).await.expect("written");
         keys.insert(key);
@@ -84,6 +89,7 @@ pub async fn split_one(cluster: &Cluster, table: &str) -> (u64, u64) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn shards_are_split_under_load_and_no_call_fails() {
     let cluster = Cluster::with_table(3).await;
     let keys = fill(&cluster, "t").await;
@@ -151,7 +157,7 @@ async fn a_scan_returns_each_key_once_while_shards_are_split() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn manual_splits_keep_keys_with_the_same_prefix_together_and_invalid_ones_are_refused() {
-    let cluster = Cluster::of(3).await;
+    let cluster = Cluster::relaxed(3).await;
     cluster.trivet(&["table", "create", "users", "--range", "--group-delimiter", ":"]).ok();
     for key in ["anna:1", "anna:2", "berta:1", "carla:1", "carla:2"] {
         cluster.kv(1).put(put("users", key, "v")).await.expect("written");

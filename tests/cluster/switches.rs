@@ -34,7 +34,7 @@ fn run(cluster: &Cluster, line: &str) -> crate::harness::Finished {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_plan_turns_its_switches_in_one_change_and_a_long_poll_follows_them() {
-    let mut cluster = Cluster::of(3).await;
+    let mut cluster = Cluster::relaxed(3).await;
     let client = client(&cluster).await;
     let rules = "[ads]\n[new-cart]\nshare = '10%'\n[queue]\non = false\n[peak]\nplan = { off = ['ads', 'new-cart'], on = 'queue' }";
     apply(&client, rules).await;

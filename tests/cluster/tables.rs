@@ -13,7 +13,7 @@ fn create(name: &str) -> CreateTableRequest {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_table_name_is_unique_and_can_be_reused_after_the_table_is_dropped() {
-    let cluster = Cluster::of(3).await;
+    let cluster = Cluster::relaxed(3).await;
     let made = cluster.tables(2).create(create("t")).await.expect("made").into_inner();
     assert_eq!((made.shards.len(), made.replication), (6, 3));
     for shard in &made.shards {
@@ -141,7 +141,7 @@ async fn the_list_of_tables_shows_which_one_is_written_most() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_node_serves_every_key() {
-    let cluster = Cluster::with_table(3).await;
+    let cluster = Cluster::relaxed_with_table(3).await;
     let mut served_elsewhere = 0;
     for number in 0..30_u64 {
         let key = format!("key-{number}");

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::harness::{Cluster, Entry, eventually, http};
+use crate::harness::{Cluster, Entry, Node, eventually, http};
 
 /// Number of shards. Nodes that stop together must not transfer the leaderships of these shards.
 const SHARDS: u32 = 48;
@@ -39,7 +39,7 @@ async fn nodes_stopped_at_the_same_time_log_few_lines_and_work_again_after_a_res
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_table_created_during_bootstrap_gets_all_its_replicas() {
-    let mut cluster = Cluster::unstarted(3);
+    let mut cluster = Cluster::of_nodes(3, Node::relax_timers);
     cluster.ids().into_iter().for_each(|id| cluster.start(id));
     let made = cluster.trivet(&["table", "create", "t", "--hash", "--deadline", "30s"]);
     assert_eq!(made.code, 0, "{made:?}");
@@ -78,7 +78,7 @@ async fn nodes_that_wait_for_the_lowest_initial_member_name_a_remedy_that_works(
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_without_a_quorum_is_not_ready_and_names_the_missing_nodes() {
-    let mut cluster = Cluster::with_table(3).await;
+    let mut cluster = Cluster::relaxed_with_table(3).await;
     let port = cluster.node(1).http;
     let ready = async |ready: u16, words: &str| {
         eventually("/readyz gives the expected response", || async {

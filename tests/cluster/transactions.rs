@@ -25,8 +25,7 @@ use crate::load::connect;
 const VIEW: &str = "name = 'by_user'\nkind = 'rekeyed'\n[[sources]]\ntable = 'docs'\npartition_by = 'user'\n";
 const RULE: &str = "[frozen]\nmatch = { table = 'solo', verb = 'write' }\nrefuse = true\n";
 
-async fn three_tables() -> (Cluster, Client) {
-    let cluster = Cluster::of(3).await;
+async fn three_tables(cluster: Cluster) -> (Cluster, Client) {
     cluster.create_hash_table("a", 2).await;
     cluster.create_hash_table("b", 1).await;
     cluster.trivet(&["table", "create", "solo", "--hash", "--replication", "1"]).ok();
@@ -63,7 +62,7 @@ fn with_file(cluster: &Cluster, arguments: &[&str], content: &str) -> Finished {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn transactions_are_whole_and_take_effect_once_with_one_carrier_and_with_two_phases() {
-    let (cluster, client) = three_tables().await;
+    let (cluster, client) = three_tables(Cluster::relaxed(3).await).await;
     assert_eq!(cluster.gathered("a").await, cluster.gathered("b").await);
     for other in ["b", "solo"] {
         a_transaction_takes_effect_once_or_not_at_all(&cluster, &client, other).await;
@@ -366,7 +365,7 @@ impl Counting {
 #[ignore = "slice cluster"]
 async fn transactions_stay_whole_when_their_coordinator_is_killed_or_a_table_is_dropped() {
     const KILLS_MAX: usize = 5;
-    let (mut cluster, client) = three_tables().await;
+    let (mut cluster, client) = three_tables(Cluster::of(3).await).await;
     let (coordinator, shard) = cluster.leader("solo", "k").await;
     let counting = Counting::start(&client, &["solo", "a", "b"], "killed");
     let repeated = Transaction { request: own_id(1), ..Transaction::default() };

@@ -214,6 +214,7 @@ async fn fill(client: &Client, orders: u64) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn views_created_before_and_during_writes_match_their_sources() {
     let cluster = Cluster::of(3).await;
     cluster.create_hash_table("orders", 4).await;

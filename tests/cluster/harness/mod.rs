@@ -113,6 +113,22 @@ impl Cluster {
         cluster
     }
 
+    /// Like [`Cluster::of`], with [`Node::relax_timers`]. For tests of the first tier that need several nodes.
+    pub async fn relaxed(count: u64) -> Cluster {
+        let mut cluster = Cluster::of_nodes(count, Node::relax_timers);
+        cluster.ids().into_iter().for_each(|id| cluster.start(id));
+        cluster.healthy().await;
+        cluster
+    }
+
+    /// Like [`Cluster::relaxed`], with a hash table `t` of only two shards, because even an idle shard keeps unoptimised
+    /// nodes busy.
+    pub async fn relaxed_with_table(count: u64) -> Cluster {
+        let cluster = Cluster::relaxed(count).await;
+        cluster.create_hash_table("t", 2).await;
+        cluster
+    }
+
     /// Initial members of a cluster, not started yet.
     pub fn unstarted(count: u64) -> Cluster {
         Cluster::of_nodes(count, |_| {})

@@ -56,6 +56,12 @@ impl Node {
         format!("{}:{}", self.host, self.grpc)
     }
 
+    /// Slows heartbeats and elections down, so that unoptimised nodes on a busy machine keep their leaders.
+    pub fn relax_timers(&mut self) {
+        let timers = ["timers.heartbeat_ms=1000", "timers.election_min_ms=1500", "timers.election_max_ms=2500"];
+        self.settings.extend(timers.map(String::from));
+    }
+
     /// Assigns new ports, which the node uses from its next start on.
     pub fn take_new_ports(&mut self) {
         (self.grpc, self.http) = (free_port(), free_port());

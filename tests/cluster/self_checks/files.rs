@@ -47,7 +47,7 @@ pub async fn flip_in_file(cluster: &mut Cluster) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_store_with_a_flipped_bit_is_replaced_once_every_shard_can_do_without_it() {
-    let mut cluster = Cluster::of(3).await;
+    let mut cluster = Cluster::relaxed(3).await;
     flip_in_file(&mut cluster).await;
     assert_eq!(cluster.stop(2), 0);
 

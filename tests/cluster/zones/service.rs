@@ -27,7 +27,9 @@ async fn readers_are(client: &Client, expected: impl Iterator<Item = u64>) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_carrier_leaves_an_evacuated_zone_and_goes_to_the_preferred_one_while_balancing_is_paused() {
-    let cluster = started(unstarted(100)).await;
+    let mut cluster = unstarted(100);
+    cluster.ids().into_iter().for_each(|id| cluster.node_mut(id).relax_timers());
+    let cluster = started(cluster).await;
     cluster.create_hash_table("t", 4).await;
     let carrier = cluster.gathered("t").await;
     says(&cluster, "cluster pause", 0, "").await;
