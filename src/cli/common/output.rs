@@ -83,9 +83,9 @@ pub fn stream_stored(text: &str) -> io::Result<()> {
 
 /// Prints on the standard error. A failure is ignored, because there is no other place to report it.
 pub fn print_error(text: &str) {
-    // The test harness captures only the printing macros, which panic if they cannot write.
+    // The test harness captures only the printing macros of `std`, which panic if they cannot write.
     if cfg!(test) {
-        return eprint!("{}", escaped(text));
+        return std::eprint!("{}", escaped(text));
     }
 
     let _ = io::stderr().write_all(escaped(text).as_bytes());
@@ -107,7 +107,7 @@ impl Write for ErrorWriter {
 
 fn write(bytes: &[u8]) -> io::Result<()> {
     if cfg!(test) {
-        print!("{}", String::from_utf8_lossy(bytes));
+        std::print!("{}", String::from_utf8_lossy(bytes));
         return Ok(());
     }
 
