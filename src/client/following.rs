@@ -346,7 +346,7 @@ mod tests {
         }
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_change_consumer_continues_after_a_response_with_an_invalid_cursor() {
         let (start, end) = Layout::system().table_range();
         let part = Part { start, end, position: Some(Position::after(Timestamp(1))) };

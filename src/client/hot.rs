@@ -221,7 +221,7 @@ mod tests {
         node.seen().len() - before
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn callers_share_a_read_only_if_they_ask_for_the_same() {
         let (node, client) = start(|seen| ok(1, seen)).await;
         let (table, key) = (client.table("t"), || "k".to_owned());
@@ -237,7 +237,7 @@ mod tests {
         assert_eq!(reads_sent(&node, |_| (alone.table("t"), key())).await, CALLERS);
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn the_node_sees_every_call_that_a_rule_may_refuse() {
         let (node, client) = start(|seen| ok(1, seen)).await;
         let cases = [
@@ -252,7 +252,7 @@ mod tests {
         }
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn only_the_first_caller_gets_the_error_of_a_shared_read() {
         let calls = AtomicU64::new(0);
         let is_shared = move || calls.fetch_add(1, Ordering::Relaxed) == u64::from(ALONE_MAX);
@@ -262,7 +262,7 @@ mod tests {
         assert_eq!(results.iter().filter(|result| result.is_err()).count(), 1);
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_caller_keeps_its_own_deadline_in_a_shared_read() {
         let (_node, client) = start(|_| Act::Hang).await;
         let patient = client.table("t").within(Duration::from_secs(60));

@@ -265,7 +265,7 @@ mod tests {
     const END_OF_9: Timestamp = Timestamp(9 << 16 | 0xFFFF);
     const AT_9: ReadLevel = ReadLevel::AsOf(END_OF_9);
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_snapshot_of_quiet_shards_is_the_present() {
         let present = Timestamp::from_millis(4).previous();
         let passed = || (ReadLevel::AsOf(present), Ok((1, 3)));
@@ -273,14 +273,14 @@ mod tests {
         assert_eq!(script.choose(&[]).await, Ok(present));
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_snapshot_is_the_newest_version_of_all_shards_and_every_shard_passes_it() {
         let script = Script::new([(NEWEST, Ok((1, 5))), (NEWEST, Ok((1, 9))), (AT_9, Ok((1, 9))), (AT_9, Ok((1, 9)))]);
         assert_eq!(script.choose(&[]).await, Ok(END_OF_9));
         assert!(script.answers.lock().is_empty());
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_snapshot_is_chosen_again_if_a_shard_has_changed_its_range() {
         let script = Script::new([
             (NEWEST, Ok((1, 5))),
@@ -294,7 +294,7 @@ mod tests {
         assert_eq!(*script.renewals.lock(), 1);
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_snapshot_waits_for_a_leader_whose_clock_is_behind() {
         let future = || Err(Error::invalid("version 9 is in the future"));
         let script = Script::new([
@@ -307,7 +307,7 @@ mod tests {
         assert_eq!(script.choose(&["t"]).await, Ok(END_OF_9));
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_snapshot_of_a_view_or_of_an_unknown_table_is_refused() {
         let script = Script::new([]);
         assert_eq!(script.choose(&["t", "v"]).await.expect_err("a view").reason, Reason::InvalidRequest);

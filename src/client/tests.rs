@@ -1,4 +1,4 @@
-//! Tests of the client with fake nodes over real sockets.
+//! Tests of the client with fake nodes, in simulated time.
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -122,7 +122,7 @@ fn since(begun: Instant) -> Duration {
     Clock::system().now() - begun
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn calls_go_to_the_leader_of_the_keys_shard() {
     let nodes = [willing(1), willing(2), willing(3)];
     let all = [&nodes[0], &nodes[1], &nodes[2]];
@@ -154,7 +154,7 @@ async fn calls_go_to_the_leader_of_the_keys_shard() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_client_follows_a_redirect_at_once_and_remembers_the_leader() {
     let first =
         FakeNode::start(|_| Act::Answer(Err(Error::new(Reason::NotLeader, "not me").with_leader(Some(NodeId(2))))));
@@ -173,7 +173,7 @@ async fn the_client_follows_a_redirect_at_once_and_remembers_the_leader() {
     assert_eq!(ids(&second).iter().map(|id| id.sequence).collect::<HashSet<_>>().len(), 10);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_undetermined_write_is_retried_with_the_same_request_id() {
     let count = AtomicUsize::new(0);
     let first = FakeNode::start(move |seen| match count.fetch_add(1, Ordering::Relaxed) {
@@ -190,7 +190,7 @@ async fn an_undetermined_write_is_retried_with_the_same_request_id() {
     assert!(ids.iter().all(|id| *id == ids[0] && id.issued_ms > 0), "{ids:?}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_undetermined_write_stays_undetermined_when_no_node_is_left() {
     let node = FakeNode::start(|_| fail(Reason::ResultUndetermined));
     set_topology(&[&node], &one_shard(&[&node]));
@@ -202,7 +202,7 @@ async fn an_undetermined_write_stays_undetermined_when_no_node_is_left() {
     assert!(error.message.contains("names no node"), "{error}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_client_waits_until_its_node_belongs_to_a_cluster() {
     let newcomer = willing(1);
     let nobody = Topology { cluster: ClusterId::default(), ..one_shard(&[&newcomer]) };
@@ -219,7 +219,7 @@ async fn a_client_waits_until_its_node_belongs_to_a_cluster() {
     client.table("t").put("k", "v").await.expect("written");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_hung_leader_delays_one_call_by_a_second_and_later_calls_not_at_all() {
     let (first, second) = (willing(1), willing(2));
     let all = [&first, &second];
@@ -227,7 +227,7 @@ async fn a_hung_leader_delays_one_call_by_a_second_and_later_calls_not_at_all() 
     let client = connect(&all).await;
     let orders = client.table("t");
     orders.put("k", "v").await.expect("written");
-    let thaw = first.freeze();
+    first.freeze();
     let begun = client.core.clock.now();
     orders.put("k", "v").await.expect("written by the other");
     let took = since(begun);
@@ -237,10 +237,9 @@ async fn a_hung_leader_delays_one_call_by_a_second_and_later_calls_not_at_all() 
         orders.put("k", "v").await.expect("written by the other");
     }
     assert!(since(begun) < Duration::from_millis(500), "{:?}", since(begun));
-    drop(thaw);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_call_that_times_out_is_sent_to_the_same_leader_again_if_others_get_answers() {
     let count = AtomicUsize::new(0);
     let is_slow = |seen: &Seen| matches!(&seen.request, Request::Write(write) if write.operations[0].key == "slow");
@@ -264,7 +263,7 @@ async fn a_call_that_times_out_is_sent_to_the_same_leader_again_if_others_get_an
     assert_eq!(first.topologies() + second.topologies(), topologies);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn calls_move_to_another_node_quickly_when_the_leader_dies() {
     let (mut first, second) = (willing(1), willing(2));
     set_topology(&[&first, &second], &one_shard(&[&first, &second]));
@@ -279,7 +278,7 @@ async fn calls_move_to_another_node_quickly_when_the_leader_dies() {
     assert!(since(begun) < Duration::from_millis(500), "{:?}", since(begun));
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn concurrent_writes_succeed_despite_an_election() {
     // Node 1 leads and dies. Node 2 knows no leader for a while, then becomes the leader.
     let elected = Arc::new(AtomicBool::new(false));
@@ -302,6 +301,8 @@ async fn concurrent_writes_succeed_despite_an_election() {
                 orders.put("k", "v").await.expect("written in the end");
                 written.fetch_add(1, Ordering::Relaxed);
                 longest.fetch_max(since(begun).as_millis() as u64, Ordering::Relaxed);
+                // Simulated time passes only while all tasks wait.
+                sleep(Duration::from_millis(20)).await;
             }
         })
     });
@@ -328,7 +329,7 @@ async fn concurrent_writes_succeed_despite_an_election() {
     assert!(retries < 2_500, "{retries} retries in two seconds");
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn the_retry_budget_of_a_client_limits_the_retries_of_many_callers() {
     let node = FakeNode::start(|_| fail(Reason::NoQuorum));
     set_topology(&[&node], &one_shard(&[&node]));
@@ -339,7 +340,7 @@ async fn the_retry_budget_of_a_client_limits_the_retries_of_many_callers() {
     });
     for caller in callers.collect::<Vec<_>>() {
         let error = caller.await.expect("no panic");
-        // On a slow machine, the last attempt may get no response. Then the result is undetermined.
+        // The deadline may interrupt the last attempt. Then the result is undetermined.
         assert!(matches!(error.reason, Reason::NoQuorum | Reason::ResultUndetermined), "{error}");
     }
     // In these two seconds, the budget allows 300 retries at once and 300 more per second. The 300 first attempts and
@@ -348,7 +349,7 @@ async fn the_retry_budget_of_a_client_limits_the_retries_of_many_callers() {
     assert!((600..3_600).contains(&asked), "{asked} attempts");
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn calls_refused_because_of_overload_are_rarely_retried() {
     let node = FakeNode::start(|_| fail(Reason::Overloaded));
     set_topology(&[&node], &one_shard(&[&node]));
@@ -390,14 +391,14 @@ async fn overloaded(table: Table, key: &'static str, calls: usize) -> usize {
     results.into_iter().filter(|result| result.as_ref().is_err_and(|error| error.reason == Reason::Overloaded)).count()
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_retry_that_gets_a_verdict_returns_to_the_budget() {
     let node = refusing_once();
     let table = connect(&[&node]).await.table("t").within(Duration::from_secs(20));
     assert_eq!(overloaded(table, "k", 700).await, 0, "more calls than the budget holds");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn refused_bulk_work_leaves_the_retries_of_critical_calls() {
     let node = refusing_once();
     let table = connect(&[&node]).await.table("t");
@@ -415,7 +416,7 @@ async fn refused_bulk_work_leaves_the_retries_of_critical_calls() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn calls_send_their_importance_to_the_node() {
     let node = willing(1);
     set_topology(&[&node], &one_shard(&[&node]));
@@ -433,7 +434,7 @@ async fn calls_send_their_importance_to_the_node() {
     assert_eq!(sent[2..], [metadata.clone(), metadata]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn calls_end_by_their_deadline_with_the_correct_error() {
     let cases = [
         (None, false, Reason::DeadlineExceeded),
@@ -459,7 +460,7 @@ async fn calls_end_by_their_deadline_with_the_correct_error() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_invalid_request_is_not_retried() {
     let node = FakeNode::start(|_| fail(Reason::NotAnInteger));
     set_topology(&[&node], &one_shard(&[&node]));
@@ -474,7 +475,7 @@ async fn an_invalid_request_is_not_retried() {
     assert_eq!(node.seen().len(), 1);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn concurrent_callers_share_topology_fetches() {
     let first = FakeNode::start(|_| fail(Reason::WrongEpoch));
     let second = willing(2);
@@ -495,7 +496,7 @@ async fn concurrent_callers_share_topology_fetches() {
     assert_eq!(second.seen().len(), 50);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn topologies_that_are_older_or_of_another_cluster_are_ignored() {
     let node = willing(1);
     set_topology(&[&node], &topology(5, &[&node], vec![table(2, "t", Partitioning::Hash, &[(1, &[1])])]));
@@ -510,7 +511,7 @@ async fn topologies_that_are_older_or_of_another_cluster_are_ignored() {
     assert_eq!(client.cluster(), ClusterId(1));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn tables_are_created_and_dropped() {
     let node = FakeNode::start(|seen| Act::Answer(Ok(plain_answer(header(1, 500), &seen.request))));
     set_topology(&[&node], &topology(1, &[&node], vec![]));
@@ -531,7 +532,7 @@ async fn tables_are_created_and_dropped() {
     assert!(client.admin().status().await.expect("answered").healthy);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn views_are_created_paused_verified_and_dropped() {
     let node = FakeNode::start(|seen| Act::Answer(Ok(plain_answer(header(1, 600), &seen.request))));
     set_topology(&[&node], &topology(1, &[&node], vec![]));
@@ -557,7 +558,7 @@ async fn views_are_created_paused_verified_and_dropped() {
     assert_eq!(client.table("v").get("k").await.expect_err("there is none").reason, Reason::UnknownTable);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn admin_calls_avoid_a_dead_node() {
     let (first, mut second) = (willing(1), willing(2));
     set_topology(&[&first, &second], &one_shard(&[&first, &second]));
@@ -568,7 +569,7 @@ async fn admin_calls_avoid_a_dead_node() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn calls_to_an_unreachable_cluster_fail_by_the_deadline_with_a_definite_error() {
     let mut node = willing(1);
     set_topology(&[&node], &one_shard(&[&node]));
@@ -588,7 +589,7 @@ async fn calls_to_an_unreachable_cluster_fail_by_the_deadline_with_a_definite_er
     client.table("t").put("k", "v").await.expect("the client finds it again");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_batch_read_keeps_the_order_of_its_keys() {
     let echo = |node| {
         FakeNode::start(move |seen| {
@@ -619,7 +620,7 @@ async fn a_batch_read_keeps_the_order_of_its_keys() {
     assert_eq!(client.table("t").batch_get(&[]).await, Ok(vec![]));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn reads_that_any_replica_may_answer_are_spread_over_all_replicas() {
     let nodes = [willing(1), willing(2), willing(3)];
     let all = [&nodes[0], &nodes[1], &nodes[2]];
@@ -631,7 +632,7 @@ async fn reads_that_any_replica_may_answer_are_spread_over_all_replicas() {
     assert!(all.iter().all(|node| node.seen().len() == 10));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_read_moves_to_the_leader_if_the_replica_is_too_stale() {
     let stale = || FakeNode::start(|_| fail(Reason::TooStale));
     let nodes = [willing(1), stale(), stale()];
@@ -655,7 +656,7 @@ async fn in_the_east(read_from: ReadFrom, nodes: &[&FakeNode]) -> Client {
     Client::connect(&endpoints(nodes), options).await.expect("connected")
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_client_refuses_a_source_age_that_is_too_great_or_missing() {
     let max = Duration::from_secs(1);
     for (source_age, is_within) in [(Some(max), true), (Some(max + Duration::from_micros(1)), false), (None, false)] {
@@ -682,7 +683,7 @@ fn copy(node: u64) -> FakeNode {
     FakeNode::start(move |seen| Act::Answer(Ok(plain_answer(header(), &seen.request))))
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_nearest_replica_is_the_fastest_one_in_the_clients_zone() {
     let nodes = [willing(1), copy(2), copy(3)];
     let all = [&nodes[0], &nodes[1], &nodes[2]];
@@ -702,7 +703,7 @@ async fn the_nearest_replica_is_the_fastest_one_in_the_clients_zone() {
     assert_eq!(nodes[0].seen().len(), 2);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_least_loaded_replica_has_the_fewest_calls_in_flight() {
     let nodes = [FakeNode::start(|_| Act::Hang), willing(2), willing(3)];
     let all = [&nodes[0], &nodes[1], &nodes[2]];
@@ -721,7 +722,7 @@ async fn the_least_loaded_replica_has_the_fewest_calls_in_flight() {
     hangs.abort();
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn unary_calls_are_routed_and_retried_like_pipelined_ones() {
     let first =
         FakeNode::start(|_| Act::Answer(Err(Error::new(Reason::NotLeader, "not me").with_leader(Some(NodeId(2))))));
@@ -738,7 +739,7 @@ async fn unary_calls_are_routed_and_retried_like_pipelined_ones() {
     assert!(all.iter().all(|node| node.messages().is_empty()), "no pipelined message");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn reads_in_a_session_are_by_default_never_older_than_what_it_has_seen() {
     let stamp = AtomicU64::new(10);
     let node = FakeNode::start(move |seen| {
@@ -844,7 +845,7 @@ fn numbers(rows: &[Row]) -> Vec<u32> {
     rows.iter().map(|row| std::str::from_utf8(&row.key).unwrap().parse().unwrap()).collect()
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_scan_reads_all_shards_in_order_from_their_leaders() {
     let digits = Digits::start();
     let table = digits.client().await.table("digits");
@@ -865,7 +866,7 @@ async fn a_scan_reads_all_shards_in_order_from_their_leaders() {
     assert_eq!(*digits.wrong.lock(), Vec::<String>::new());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_scan_stops_at_its_limit_and_resumes_from_a_cursor() {
     let digits = Digits::start();
     let table = digits.client().await.table("digits");

@@ -154,7 +154,7 @@ fn reason(got: Got) -> Option<Reason> {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_value_is_loaded_once_and_again_after_its_time_to_live() {
     let (setup, table) = Setup::new().await;
     assert_got(get(&table, Ok(Some("a"))).await, Some("a"), Source::Loader);
@@ -166,7 +166,7 @@ async fn a_value_is_loaded_once_and_again_after_its_time_to_live() {
     assert_got(get(&table, Ok(Some("b"))).await, Some("b"), Source::Loader);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_absent_key_is_remembered_for_its_own_time() {
     let (setup, table) = Setup::new().await;
     assert_got(get(&table, Ok(None)).await, None, Source::Loader);
@@ -177,7 +177,7 @@ async fn an_absent_key_is_remembered_for_its_own_time() {
     assert_eq!(setup.text(), None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_callers_of_several_clients_share_one_load() {
     let (setup, table) = Setup::new().await;
     let tables = [table, setup.another_client().await, setup.another_client().await];
@@ -196,7 +196,7 @@ async fn the_callers_of_several_clients_share_one_load() {
     assert_eq!(loads.load(Ordering::SeqCst), 1);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_failed_loader_leaves_the_old_value_until_that_is_too_old() {
     let (setup, table) = Setup::new().await;
     assert_eq!(get(&table, Err("down")).await.expect_err("no old value").to_string(), "the loader has failed: down");
@@ -210,7 +210,7 @@ async fn a_failed_loader_leaves_the_old_value_until_that_is_too_old() {
     assert_eq!(reason(get(&table, Err("down")).await), None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_loader_that_hangs_or_panics_has_failed() {
     let (setup, table) = Setup::new().await;
     let hasty = Caching { load_timeout: Duration::from_millis(5), ..exact() };
@@ -221,7 +221,7 @@ async fn a_loader_that_hangs_or_panics_has_failed() {
     assert_eq!(setup.text(), None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_load_that_began_before_a_delete_reaches_neither_the_table_nor_later_callers() {
     let (setup, table) = Setup::new().await;
     let (first, finish) = slow_call(&table).await;
@@ -233,7 +233,7 @@ async fn a_load_that_began_before_a_delete_reaches_neither_the_table_nor_later_c
     assert_got(get(&table, Err("unused")).await, Some("new"), Source::Cache);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_deleted_value_does_not_replace_a_failed_load() {
     let (setup, table) = Setup::new().await;
     assert_got(get(&table, Ok(Some("a"))).await, Some("a"), Source::Loader);
@@ -245,7 +245,7 @@ async fn a_deleted_value_does_not_replace_a_failed_load() {
     assert_eq!(setup.text(), None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn another_client_takes_over_an_expired_claim_and_keeps_its_value() {
     let (setup, table) = Setup::new().await;
     let (slow, finish) = slow_call(&table).await;
@@ -257,7 +257,7 @@ async fn another_client_takes_over_an_expired_claim_and_keeps_its_value() {
     assert_got(get(&table, Err("unused")).await, Some("new"), Source::Cache);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_claim_by_a_clock_that_is_ahead_delays_a_load_only_by_its_timeout() {
     let (_setup, table) = Setup::new().await;
     table.put("k", "trivet-cache/1 empty 0 9999999999999999999\n").await.expect("stored");
@@ -265,7 +265,7 @@ async fn a_claim_by_a_clock_that_is_ahead_delays_a_load_only_by_its_timeout() {
     assert_got(table.get_or_load("k", hasty, async { Ok::<_, &str>(None) }).await, None, Source::Loader);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_load_continues_after_its_first_caller_is_cancelled() {
     let (setup, table) = Setup::new().await;
     let (first, finish) = slow_call(&table).await;
@@ -276,7 +276,7 @@ async fn a_load_continues_after_its_first_caller_is_cancelled() {
     assert_eq!(second.await.expect("no panic").expect("a value").value, Some(Bytes::from("a")));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_loader_answers_alone_during_an_outage() {
     let (setup, table) = Setup::new().await;
     let table = table.within(Duration::from_millis(100)).or_value("default");
@@ -287,7 +287,7 @@ async fn the_loader_answers_alone_during_an_outage() {
     assert_eq!(setup.text(), None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn mistakes_are_errors_and_run_no_loader() {
     let (setup, table) = Setup::new().await;
     let bad_options = [

@@ -1,21 +1,18 @@
-//! A fake node for tests: a real gRPC server on its own port. A closure determines its answers.
+//! A fake node for tests: a real gRPC server on a network in memory. A closure determines its answers.
 //!
-//! The server has its own runtime. So a test can kill it like a process (all sockets close at once), or freeze it (the
-//! kernel still accepts connections, but nothing responds).
+//! The server is a simulated process, so its tests need `start_paused`. A test can kill it (all connections close at
+//! once), or freeze it (connections are still accepted, but nothing responds).
 
-use std::net::SocketAddr;
 use std::sync::Arc;
-use std::sync::mpsc as blocking;
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use tokio::net::TcpListener;
-use tokio::runtime::Runtime;
 use tokio::sync::mpsc;
 use tokio_stream::StreamExt;
-use tokio_stream::wrappers::{TcpListenerStream, UnboundedReceiverStream};
+use tokio_stream::wrappers::UnboundedReceiverStream;
 use tonic::transport::Server;
 use tonic::{Code, Request as Message, Response as Reply, Status, Streaming};
+use trivet_base::runtime::simulation::Scope;
 use trivet_base::types::{
     Answer, ClusterId, Epoch, Header, Limits, NodeId, Outcome, Rank, Request, Response, Result, Role, ShardId,
     Timestamp,
@@ -29,6 +26,8 @@ use trivet_wire::proto::v1::kv_server::{Kv, KvServer};
 use trivet_wire::proto::v1::table_server::{Table, TableServer};
 use trivet_wire::proto::v1::view_server::{View, ViewServer};
 use trivet_wire::{self as wire, CLASS_HEADER, Question, USER_HEADER, to_status};
+
+use super::fake_network::{free_address, listen, start_process};
 
 /// A fake node's reaction to a call.
 pub(crate) enum Act {
@@ -84,7 +83,7 @@ struct SharedState {
 pub(crate) struct FakeNode {
     pub(crate) address: String,
     state: SharedState,
-    runtime: Option<Runtime>,
+    process: Scope,
 }
 
 impl FakeNode {
@@ -96,55 +95,40 @@ impl FakeNode {
             messages: Arc::default(),
             topologies: Arc::default(),
         };
-        let mut node = FakeNode { address: "127.0.0.1:0".to_owned(), state, runtime: None };
-        node.restart();
+        let node = FakeNode { address: free_address(), state, process: start_process() };
+        node.serve();
         node
     }
 
-    /// Starts the node on its previous port. The first time, it gets a free port.
+    fn serve(&self) {
+        let server = Server::builder()
+            .add_service(KvServer::new(self.state.clone()))
+            .add_service(ClusterServer::new(self.state.clone()))
+            .add_service(TableServer::new(self.state.clone()))
+            .add_service(ViewServer::new(self.state.clone()));
+        self.process.spawn(server.serve_with_incoming(listen(&self.address, self.process)));
+    }
+
+    /// Starts the node again at its address.
     pub(crate) fn restart(&mut self) {
         self.kill();
-        let runtime =
-            tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build().expect("a runtime");
-        let wanted: SocketAddr = self.address.parse().expect("an address");
-        let (bound, state) = (blocking::channel(), self.state.clone());
-        let sender = bound.0;
-        trivet_base::runtime::Task::is_finished(&runtime.spawn(async move {
-            let listener = TcpListener::bind(wanted).await.expect("the port is free");
-            sender.send(listener.local_addr().expect("bound")).expect("the test waits");
-            Server::builder()
-                .add_service(KvServer::new(state.clone()))
-                .add_service(ClusterServer::new(state.clone()))
-                .add_service(TableServer::new(state.clone()))
-                .add_service(ViewServer::new(state))
-                .serve_with_incoming(TcpListenerStream::new(listener))
-                .await
-                .expect("serves");
-        }));
-        self.address = bound.1.recv().expect("started").to_string();
-        self.runtime = Some(runtime);
+        self.process = start_process();
+        self.serve();
     }
 
     /// Stops the node like `kill -9`.
     pub(crate) fn kill(&mut self) {
-        if let Some(runtime) = self.runtime.take() {
-            runtime.shutdown_background();
-        }
+        self.process.end();
     }
 
-    /// Pauses the node like SIGSTOP, until the returned guard is dropped.
-    pub(crate) fn freeze(&self) -> blocking::Sender<()> {
-        let (thaw, frozen) = blocking::channel();
-        if let Some(runtime) = &self.runtime {
-            let (sender, stopped) = blocking::channel();
-            runtime.spawn(async move {
-                let _ = sender.send(());
-                // Blocks the node's only worker.
-                let _ = frozen.recv();
-            });
-            stopped.recv().expect("frozen");
-        }
-        thaw
+    /// Pauses the node like SIGSTOP.
+    pub(crate) fn freeze(&self) {
+        self.process.pause();
+    }
+
+    /// Resumes the node like SIGCONT.
+    pub(crate) fn thaw(&self) {
+        self.process.resume();
     }
 
     pub(crate) fn set_topology(&self, topology: Topology) {

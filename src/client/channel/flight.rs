@@ -553,8 +553,8 @@ mod tests {
         }
     }
 
-    #[test]
-    fn queued_calls_share_a_message_and_get_their_own_answers() {
+    #[tokio::test(start_paused = true)]
+    async fn queued_calls_share_a_message_and_get_their_own_answers() {
         let (flight, clock) = flight();
         let mut calls = flight.open();
         let one = submit(&flight, &clock, true, 1_000);
@@ -567,8 +567,8 @@ mod tests {
         assert!(now(one).is_none());
     }
 
-    #[test]
-    fn a_call_does_not_receive_the_late_response_to_a_previous_call() {
+    #[tokio::test(start_paused = true)]
+    async fn a_call_does_not_receive_the_late_response_to_a_previous_call() {
         let (flight, clock) = flight();
         let mut calls = flight.open();
         let first = submit(&flight, &clock, true, 1_000);
@@ -581,8 +581,8 @@ mod tests {
         assert!(now(second).is_none());
     }
 
-    #[test]
-    fn an_abandoned_queued_call_is_never_sent() {
+    #[tokio::test(start_paused = true)]
+    async fn an_abandoned_queued_call_is_never_sent() {
         let (flight, clock) = flight();
         let mut calls = flight.open();
         drop(submit(&flight, &clock, true, 1_000));
@@ -590,8 +590,8 @@ mod tests {
         assert_eq!(take(&mut calls), Some(vec![kept.id]));
     }
 
-    #[test]
-    fn a_broken_stream_makes_only_sent_writes_undetermined() {
+    #[tokio::test(start_paused = true)]
+    async fn a_broken_stream_makes_only_sent_writes_undetermined() {
         let (flight, clock) = flight();
         let mut calls = flight.open();
         let write = submit(&flight, &clock, true, 1_000);
@@ -607,8 +607,8 @@ mod tests {
         assert_eq!(take(&mut next), Some(vec![id]), "the next stream sends the queued call");
     }
 
-    #[test]
-    fn calls_to_an_unreachable_node_fail_at_once_with_a_definite_error() {
+    #[tokio::test(start_paused = true)]
+    async fn calls_to_an_unreachable_node_fail_at_once_with_a_definite_error() {
         let (flight, clock) = flight();
         let queued = submit(&flight, &clock, true, 1_000);
         flight.refuse(flight.unavailable("cannot be reached"));
@@ -621,8 +621,8 @@ mod tests {
         assert!(flight.submit(v1::Call::default(), 1, true, deadline, Rank::TOP).is_ok());
     }
 
-    #[test]
-    fn only_sent_writes_become_undetermined_at_the_deadline() {
+    #[tokio::test(start_paused = true)]
+    async fn only_sent_writes_become_undetermined_at_the_deadline() {
         let (flight, clock) = flight();
         let mut calls = flight.open();
         let sent = submit(&flight, &clock, true, 1_000);
@@ -640,8 +640,8 @@ mod tests {
         assert!(!flight.sweep(clock.now() + Duration::from_secs(2)), "no call is in flight");
     }
 
-    #[test]
-    fn a_node_stays_healthy_if_one_call_times_out_but_others_are_answered() {
+    #[tokio::test(start_paused = true)]
+    async fn a_node_stays_healthy_if_one_call_times_out_but_others_are_answered() {
         let (flight, clock) = flight();
         let mut calls = flight.open();
         let slow = submit(&flight, &clock, true, 0);
@@ -653,8 +653,8 @@ mod tests {
         assert!(flight.is_healthy(&clock));
     }
 
-    #[test]
-    fn the_number_of_calls_in_flight_is_bounded() {
+    #[tokio::test(start_paused = true)]
+    async fn the_number_of_calls_in_flight_is_bounded() {
         let (flight, clock) = flight();
         let mut held: Vec<_> = (0..IN_FLIGHT_MAX).map(|_| submit(&flight, &clock, false, 1_000)).collect();
         let deadline = clock.now() + Duration::from_secs(1);
@@ -668,8 +668,8 @@ mod tests {
         assert_eq!(take(&mut calls), Some(vec![one.id]));
     }
 
-    #[test]
-    fn a_message_has_a_limited_size_and_a_large_call_is_sent_alone() {
+    #[tokio::test(start_paused = true)]
+    async fn a_message_has_a_limited_size_and_a_large_call_is_sent_alone() {
         let (flight, clock) = flight();
         let deadline = clock.now() + Duration::from_secs(1);
         let held = [FLUSH_BYTES_MAX / 2, FLUSH_BYTES_MAX / 2, 1, 3 * FLUSH_BYTES_MAX, 1]
@@ -681,8 +681,8 @@ mod tests {
         drop(held);
     }
 
-    #[test]
-    fn calls_beyond_the_window_wait_for_an_answer_even_if_the_sent_ones_are_abandoned() {
+    #[tokio::test(start_paused = true)]
+    async fn calls_beyond_the_window_wait_for_an_answer_even_if_the_sent_ones_are_abandoned() {
         let (flight, clock) = flight();
         let mut calls = flight.open();
         flight.deliver(v1::PipelineResponse { window: 2, ..Default::default() });
@@ -703,8 +703,8 @@ mod tests {
         assert_eq!(take(&mut flight.open()), Some(vec![kept[1].id]), "the node works on nothing of the old stream");
     }
 
-    #[test]
-    fn calls_that_wait_for_changes_do_not_use_up_the_window() {
+    #[tokio::test(start_paused = true)]
+    async fn calls_that_wait_for_changes_do_not_use_up_the_window() {
         let (flight, clock) = flight();
         let deadline = clock.now() + Duration::from_secs(60);
         let poll = || v1::Call { call: Some(v1::call::Call::Changes(Default::default())), ..v1::Call::default() };
@@ -729,8 +729,8 @@ mod tests {
         drop(waiting);
     }
 
-    #[test]
-    fn a_message_contains_a_limited_number_of_calls() {
+    #[tokio::test(start_paused = true)]
+    async fn a_message_contains_a_limited_number_of_calls() {
         let (flight, clock) = flight();
         let held: Vec<_> = (0..FLUSH_CALLS_MAX + 1).map(|_| submit(&flight, &clock, false, 1_000)).collect();
         let mut calls = flight.open();

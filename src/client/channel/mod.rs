@@ -24,6 +24,8 @@ mod auth;
 mod backup;
 #[cfg(test)]
 pub(crate) mod fake;
+#[cfg(test)]
+mod fake_network;
 mod flight;
 mod link;
 mod link_service;

@@ -1,4 +1,4 @@
-//! Tests of connections to a fake node over real sockets.
+//! Tests of connections to a fake node, in simulated time.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -46,7 +46,7 @@ async fn runtime_sleep(millis: u64) {
     trivet_base::runtime::sleep(Duration::from_millis(millis)).await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn every_kind_of_call_works_both_pipelined_and_unary() {
     let node = willing();
     let (connection, clock) = connect(&node);
@@ -69,7 +69,7 @@ async fn every_kind_of_call_works_both_pipelined_and_unary() {
     assert!(Duration::from_secs(3) < sent && sent <= Duration::from_secs(5), "{sent:?}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn concurrent_calls_share_messages() {
     let node = willing();
     let (connection, clock) = connect(&node);
@@ -90,7 +90,7 @@ async fn concurrent_calls_share_messages() {
     assert!(messages.len() < 400, "{} messages for 2000 calls of 200 callers", messages.len());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn errors_arrive_with_their_reason_and_leader_hint() {
     let node = FakeNode::start(|_| {
         let error = Error::new(Reason::NotLeader, "ask another").with_leader(Some(trivet_base::types::NodeId(3)));
@@ -109,7 +109,7 @@ async fn errors_arrive_with_their_reason_and_leader_hint() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_unanswered_call_fails_by_its_deadline_and_the_node_becomes_unhealthy() {
     let node = FakeNode::start(|_| Act::Hang);
     let (connection, clock) = connect(&node);
@@ -130,7 +130,7 @@ async fn an_unanswered_call_fails_by_its_deadline_and_the_node_becomes_unhealthy
     assert_eq!(unary.kind(), Kind::Undetermined);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_write_that_fails_with_only_a_grpc_status_code_is_undetermined() {
     for number in 1..=16 {
         let code = Code::from_i32(number);
@@ -143,7 +143,7 @@ async fn a_write_that_fails_with_only_a_grpc_status_code_is_undetermined() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_broken_stream_makes_writes_undetermined_and_is_reopened() {
     let count = Arc::new(AtomicUsize::new(0));
     let counted = count.clone();
@@ -164,7 +164,7 @@ async fn a_broken_stream_makes_writes_undetermined_and_is_reopened() {
     connection.call("t", &put("k"), within(&clock, 5_000), false).await.expect("answered");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn calls_to_a_dead_node_fail_at_once_until_it_restarts() {
     let mut node = willing();
     let (connection, clock) = connect(&node);
@@ -182,12 +182,12 @@ async fn calls_to_a_dead_node_fail_at_once_until_it_restarts() {
     connection.call("t", &put("k"), within(&clock, 5_000), false).await.expect("answered");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_frozen_node_is_disconnected_and_reconnected_when_it_resumes() {
     let node = willing();
     let (connection, clock) = connect(&node);
     connection.call("t", &put("k"), within(&clock, 5_000), false).await.expect("answered");
-    let thaw = node.freeze();
+    node.freeze();
     let error = connection.call("t", &put("k"), within(&clock, 300), false).await.expect_err("frozen");
     assert_eq!(error.kind(), Kind::Undetermined);
     assert!(!connection.is_healthy());
@@ -203,12 +203,12 @@ async fn a_frozen_node_is_disconnected_and_reconnected_when_it_resumes() {
         }
     }
     assert!(definite, "the frozen node was never given up");
-    drop(thaw);
+    node.thaw();
     eventually("the connection is up", || connection.is_healthy()).await;
     connection.call("t", &put("k"), within(&clock, 5_000), false).await.expect("answered");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_invalid_address_is_an_error_not_a_panic() {
     let clock = Clock::system();
     let connection = Connection::new("not an address", clock.clone());
@@ -216,7 +216,7 @@ async fn an_invalid_address_is_an_error_not_a_panic() {
     assert_eq!(error.kind(), Kind::Unavailable);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_quick_answer_overtakes_a_slow_one() {
     let node = FakeNode::start(|seen| {
         let answer = Ok(plain_answer(header(1, 1), &seen.request));
@@ -235,7 +235,7 @@ async fn a_quick_answer_overtakes_a_slow_one() {
     assert!(quick < Duration::from_millis(250) && slow >= Duration::from_millis(300), "{quick:?} {slow:?}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_call_too_large_for_any_server_is_never_sent() {
     let node = willing();
     let (connection, clock) = connect(&node);

@@ -17,7 +17,7 @@ async fn archive(store: &Store, params: &ArchiveParams) -> Archived {
     store.orders.archive(params).await.expect("archived").body
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn old_closed_orders_are_archived_and_stay_readable() {
     let store = Store::start().await;
     let old = store.order_moved_through("old", &[Status::Cancelled]).await;
@@ -40,7 +40,7 @@ async fn old_closed_orders_are_archived_and_stay_readable() {
     assert_eq!(archive(&store, &older_than_a_day()).await.order_ids, Vec::<String>::new());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_archived_order_cannot_change_or_be_created_again() {
     let store = Store::start().await;
     let id = store.order_moved_through("cart-1", &[Status::Paid, Status::Shipped, Status::Completed]).await;
@@ -61,7 +61,7 @@ async fn an_archived_order_cannot_change_or_be_created_again() {
     assert_eq!(store.direct(|tables| tables.keys("orders")), Vec::<String>::new(), "the fence has expired, too");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_order_is_archived_even_if_its_damaged_archive_copy_is_deleted_concurrently() {
     let store = Store::start().await;
     let id = store.order_moved_through("cart-1", &[Status::Cancelled]).await;
@@ -74,7 +74,7 @@ async fn an_order_is_archived_even_if_its_damaged_archive_copy_is_deleted_concur
 }
 
 /// Lets each of the two writes fail in turn, because its request or its response is lost.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn archiving_interrupted_at_any_write_is_finished_by_the_next_run() {
     for at in 0..2 {
         for fault in [Fault::Lost, Fault::Unanswered] {
@@ -96,7 +96,7 @@ async fn archiving_interrupted_at_any_write_is_finished_by_the_next_run() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn archiving_an_order_replaces_its_outdated_archive_copy() {
     let store = Store::start().await;
     let id = store.order_moved_through("cart-1", &[Status::Paid, Status::Shipped, Status::Completed]).await;
@@ -115,7 +115,7 @@ async fn archiving_an_order_replaces_its_outdated_archive_copy() {
     assert_eq!((found.order.status, found.order.trace.len()), (Status::Refunded, 6));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_order_that_changes_during_archiving_is_not_archived() {
     for at in 0..2 {
         let store = Store::start().await;
@@ -135,7 +135,7 @@ async fn an_order_that_changes_during_archiving_is_not_archived() {
 }
 
 /// A run is delayed after it has read an order. Meanwhile the order changes, and another run archives it.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_delayed_archive_run_does_not_overwrite_a_newer_archive_copy() {
     let store = Store::start().await;
     let id = store.order_moved_through("cart-1", &[Status::Cancelled]).await;
@@ -153,7 +153,7 @@ async fn a_delayed_archive_run_does_not_overwrite_a_newer_archive_copy() {
     assert_eq!(store.orders.get(&id, ReadLevel::Any).await.expect("found").body.version.0, u64::MAX);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn overlapping_archive_runs_move_each_order_once() {
     let store = Store::start().await;
     let mut ids = Vec::new();
@@ -170,7 +170,7 @@ async fn overlapping_archive_runs_move_each_order_once() {
     assert_eq!(store.direct(|tables| tables.keys("orders_archive")), ids);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_archive_run_continues_at_the_page_token_of_the_previous_one() {
     let store = Store::start().await;
     for number in 0..7 {

@@ -19,7 +19,7 @@ fn job(queue: &str) -> CheckoutJob {
     CheckoutJob { queue: queue.to_owned(), ..CheckoutJob::default() }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_submission_is_one_call_and_finishes_what_a_client_without_transactions_has_begun() {
     let store = Store::with_transactions().await;
     let old = store.without_transactions().await;
@@ -43,7 +43,7 @@ async fn a_submission_is_one_call_and_finishes_what_a_client_without_transaction
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn own_fields_are_content_and_survive_steps_lists_and_the_archive() {
     let fields = OwnFields::parse(r#"{"rate": 1.10, "address": {"city": "Graz"}}"#).expect("an object");
     for store in [Store::start().await, Store::with_transactions().await] {
@@ -67,7 +67,7 @@ async fn own_fields_are_content_and_survive_steps_lists_and_the_archive() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_checkout_takes_everything_in_one_call_or_names_what_is_short() {
     let store = Store::shop([3, 1, 2_000]).await;
     let short = store.checkout(&checkout("r", "cart", &[("b", 1), ("a", 1), ("b", 1)])).await;
@@ -92,7 +92,7 @@ async fn a_checkout_takes_everything_in_one_call_or_names_what_is_short() {
     assert_eq!(store.counts(), [1, 0, 750]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_invalid_checkout_writes_nothing() {
     let store = Store::shop([3, 1, 2_000]).await;
     let good = checkout("r", "cart", &[("a", 1)]);
@@ -115,7 +115,7 @@ async fn an_invalid_checkout_writes_nothing() {
     const { assert!(6 + 1 + 1 + ITEMS_MAX + 4 * (CHECKOUT_JOBS_MAX + 1) <= TRANSACTION_OPERATIONS_MAX) };
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_payment_that_overtakes_the_timeout_keeps_the_stock() {
     let store = Store::shop([3, 1, 2_000]).await;
     let id = ordered(store.checkout(&checkout("r", "cart", &[("a", 2)])).await).found.order.order_id;
@@ -128,7 +128,7 @@ async fn a_payment_that_overtakes_the_timeout_keeps_the_stock() {
     assert_eq!((store.counts(), store.direct(|tables| tables.keys("orders"))), ([1, 1, 750], vec![id]));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn totals_with_archived_orders_count_an_order_once_and_prefer_its_live_state() {
     let store = Store::with_transactions().await;
     let order = |id: u32, status: &str| {

@@ -6,7 +6,7 @@ use super::*;
 use crate::fake::Importance;
 use crate::orders::keys;
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_order_submitted_repeatedly_is_created_once() {
     let store = Store::start().await;
     let first = store.create(&new_order("r-1", "cart-1")).await.expect("created");
@@ -26,7 +26,7 @@ async fn an_order_submitted_repeatedly_is_created_once() {
     assert_ne!(other.found.order.order_id, order.order_id);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn responses_about_orders_have_a_header_with_timestamp_and_age() {
     let store = Store::start().await;
     let answer = store.orders.create(&new_order("r-1", "cart-1")).await.expect("created");
@@ -36,7 +36,7 @@ async fn responses_about_orders_have_a_header_with_timestamp_and_age() {
     assert_eq!(read.body.version, answer.body.found.version);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn reusing_a_request_id_or_business_key_for_a_different_order_is_rejected() {
     let store = Store::start().await;
     let id = store.create(&new_order("r-1", "cart-1")).await.expect("created").found.order.order_id;
@@ -48,7 +48,7 @@ async fn reusing_a_request_id_or_business_key_for_a_different_order_is_rejected(
     assert_eq!(store.direct(|tables| tables.get("order_keys", &keys::reservation("cart-2"))), None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn invalid_order_submissions_write_nothing() {
     let store = Store::start().await;
     let mut new = new_order("r-1", "cart-1");
@@ -61,7 +61,7 @@ async fn invalid_order_submissions_write_nothing() {
 
 /// Lets each of the three writes fail in turn, because its request or its response is lost. Then the same request or a
 /// different one submits the order again.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_order_submission_interrupted_at_any_write_is_completed_by_the_next_one() {
     for again in ["r-1", "r-2"] {
         for at in 0..3 {
@@ -87,7 +87,7 @@ async fn an_order_submission_interrupted_at_any_write_is_completed_by_the_next_o
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_interrupted_order_submission_keeps_its_request_id_and_business_key_reserved() {
     let store = Store::start().await;
     store.fail(2, Fault::Lost);
@@ -97,7 +97,7 @@ async fn an_interrupted_order_submission_keeps_its_request_id_and_business_key_r
     assert_eq!(store.direct(|tables| tables.keys("orders")).len(), 0);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn concurrent_submissions_with_the_same_business_key_create_one_order() {
     let store = Store::start().await;
     let submissions: Vec<NewOrder> = (0..20).map(|number| new_order(&format!("r-{number}"), "cart-1")).collect();
@@ -107,7 +107,7 @@ async fn concurrent_submissions_with_the_same_business_key_create_one_order() {
     assert_eq!(made.iter().filter(|created| !created.duplicate).count(), 1);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_repeated_order_submission_returns_the_current_state_of_the_order() {
     let store = Store::start().await;
     store.fail(2, Fault::Unanswered);
@@ -120,7 +120,7 @@ async fn a_repeated_order_submission_returns_the_current_state_of_the_order() {
 
 /// A request is delayed between its lookup and its write. Meanwhile another request creates the order, which is then
 /// closed and archived.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_delayed_submission_does_not_recreate_an_archived_order() {
     let store = Store::start().await;
     store.fail(2, Fault::Lost);
@@ -147,7 +147,7 @@ async fn a_delayed_submission_does_not_recreate_an_archived_order() {
 }
 
 /// The request is suspended for two hours, but the fence of an archived order lasts only for one hour.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_order_submission_delayed_for_hours_does_not_create_the_order() {
     let store = Store::start().await;
     let clock = store.clock.clone();
@@ -161,7 +161,7 @@ async fn an_order_submission_delayed_for_hours_does_not_create_the_order() {
     store.create(&new_order("r-1", "cart-1")).await.expect("the next call finishes it");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn request_ids_expire_after_a_week_and_business_keys_never() {
     let store = Store::start().await;
     let id = store.create(&new_order("r-1", "cart-1")).await.expect("created").found.order.order_id;
@@ -171,21 +171,21 @@ async fn request_ids_expire_after_a_week_and_business_keys_never() {
     assert_eq!((duplicate.found.order.order_id, duplicate.duplicate), (id, true));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_error_for_missing_order_tables_names_the_setup_command() {
     let store = Store::with(&["t"]).await;
     let message = refused(store.create(&new_order("r-1", "cart-1")).await, Reason::UnknownTable);
     assert!(message.ends_with("`trivet order setup` creates the tables and views of orders"), "{message}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_order_submission_that_fails_after_reserving_its_key_has_an_undetermined_result() {
     let store = Store::with(&["order_keys"]).await;
     let message = refused(store.create(&new_order("r-1", "cart-1")).await, Reason::ResultUndetermined);
     assert!(message.contains("`trivet order setup`"), "{message}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn all_steps_of_an_order_submission_have_the_same_critical_rank() {
     let store = Store::start().await;
     store.create(&new_order("r-1", "b-1")).await.expect("created");

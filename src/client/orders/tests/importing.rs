@@ -34,7 +34,7 @@ impl Store {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_imported_order_owns_its_business_key() {
     let store = Store::start().await;
     store.direct(|tables| tables.put("orders", "x-2", document("x-2", "cart-2")));
@@ -50,7 +50,7 @@ async fn an_imported_order_owns_its_business_key() {
     assert_eq!(store.direct(|tables| tables.keys("orders")), ["x-1", "x-2"]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn transitions_archiving_and_repeated_imports_keep_every_field_of_an_order() {
     let store = Store::start().await;
     store.import("x-1", "cart-1").await.expect("imported");
@@ -75,7 +75,7 @@ async fn transitions_archiving_and_repeated_imports_keep_every_field_of_an_order
     assert!(store.direct(|tables| tables.keys("orders")).is_empty(), "an archived order stays archived");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_order_that_is_archived_during_its_import_is_not_written_again() {
     let store = Store::start().await;
     store.before_write(1, |tables| {
@@ -87,7 +87,7 @@ async fn an_order_that_is_archived_during_its_import_is_not_written_again() {
     assert_eq!(store.text("orders", "x-1"), "");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_import_rejects_invalid_and_conflicting_orders_and_writes_the_others() {
     let store = Store::start().await;
     let submitted = store.order_moved_through("cart-0", &[]).await;
@@ -111,7 +111,7 @@ async fn an_import_rejects_invalid_and_conflicting_orders_and_writes_the_others(
     assert!(!store.create(&new_order("r-3", "cart-3")).await.expect("the key is still free").duplicate);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_interrupted_import_is_finished_by_a_repeat_and_not_by_a_submission() {
     for (write, fault) in [(0, Fault::Unanswered), (1, Fault::Lost)] {
         let store = Store::start().await;

@@ -7,7 +7,7 @@ use trivet_base::types::{ReadLevel, Reason, Timestamp};
 use super::*;
 use crate::orders::{EDGES, Order, REFUNDS_MAX, Way};
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_trace_of_an_order_records_every_status_change() {
     let store = Store::start().await;
     let id = store.order_moved_through("cart-1", &[]).await;
@@ -26,7 +26,7 @@ async fn the_trace_of_an_order_records_every_status_change() {
     assert_eq!((last.who.as_str(), last.note.as_str(), last.request_id.as_str()), ("shop", "a test", "r-5"));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn forbidden_order_transitions_leave_the_order_unchanged() {
     let store = Store::start().await;
     let id = store.order_moved_through("cart-1", &[Status::Paid, Status::Shipped, Status::Refunding]).await;
@@ -38,7 +38,7 @@ async fn forbidden_order_transitions_leave_the_order_unchanged() {
     assert_eq!(store.direct(|tables| tables.order(&id)), before);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_repeated_order_transition_is_applied_only_once() {
     let store = Store::start().await;
     let id = store.order_moved_through("cart-1", &[]).await;
@@ -59,7 +59,7 @@ async fn a_repeated_order_transition_is_applied_only_once() {
     refused(store.transition(&step(&id, Status::Completed, "create cart-1")).await, Reason::RequestMismatch);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_order_transition_can_be_retried_after_a_lost_request_or_response() {
     for fault in [Fault::Lost, Fault::Unanswered] {
         let store = Store::start().await;
@@ -72,7 +72,7 @@ async fn an_order_transition_can_be_retried_after_a_lost_request_or_response() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_order_transition_can_require_a_version_of_the_order() {
     let store = Store::start().await;
     let created = store.create(&new_order("r-1", "cart-1")).await.expect("created");
@@ -84,7 +84,7 @@ async fn an_order_transition_can_require_a_version_of_the_order() {
     store.transition(&params(created.found.version)).await.expect("a repeat, though the version has changed");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn concurrent_order_transitions_do_not_overwrite_each_other() {
     let store = Store::start().await;
     let id = store.order_moved_through("cart-1", &[]).await;
@@ -105,7 +105,7 @@ async fn concurrent_order_transitions_do_not_overwrite_each_other() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn invalid_order_transition_requests_are_rejected() {
     let store = Store::start().await;
     refused(store.transition(&step("o-none", Status::Paid, "r")).await, Reason::UnknownDocument);
@@ -165,8 +165,8 @@ proptest! {
     fn random_transitions_and_failures_keep_the_trace_of_an_order_consistent(
         calls in proptest::collection::vec((0_usize..7, 0_u32..30, 0_u32..6, 0_u64..5_000), 1..60)
     ) {
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
-        runtime.block_on(async {
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build();
+        runtime.expect("a runtime").block_on(async {
             let store = Store::start().await;
             let id = store.order_moved_through("cart-1", &[]).await;
             for (to, request, fault, pass_ms) in calls {

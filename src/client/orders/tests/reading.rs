@@ -48,7 +48,7 @@ async fn all(store: &Store, mut params: ListParams) -> (Vec<String>, usize) {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_page_of_large_orders_stays_within_the_message_size_limit() {
     const ORDERS: usize = 12;
     let store = Store::start().await;
@@ -65,7 +65,7 @@ async fn a_page_of_large_orders_stays_within_the_message_size_limit() {
     assert_eq!((found.len(), pages), (ORDERS, 4), "three orders reach a mebibyte");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_users_orders_are_listed_newest_first_page_by_page() {
     let store = Store::start().await;
     fill_view(&store, "4{2}/ü", &[Status::Paid; 7]);
@@ -77,7 +77,7 @@ async fn a_users_orders_are_listed_newest_first_page_by_page() {
     assert_eq!(all(&store, params("nobody", 2)).await, (vec![], 1));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_status_filter_returns_all_matching_orders() {
     let store = Store::start().await;
     let statuses: Vec<Status> =
@@ -90,7 +90,7 @@ async fn a_status_filter_returns_all_matching_orders() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_page_of_filtered_orders_can_be_empty_before_the_end_of_the_list() {
     let store = Store::start().await;
     fill_view(&store, "42", &[Status::Paid; 100]);
@@ -100,7 +100,7 @@ async fn a_page_of_filtered_orders_can_be_empty_before_the_end_of_the_list() {
     assert_eq!(all(&store, filtered).await, (vec![], 100_usize.div_ceil(32)));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_page_token_of_another_request_is_rejected() {
     let store = Store::start().await;
     fill_view(&store, "42", &[Status::Paid; 5]);
@@ -119,7 +119,7 @@ async fn a_page_token_of_another_request_is_rejected() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn listing_orders_skips_and_counts_invalid_rows() {
     let store = Store::start().await;
     fill_view(&store, "42", &[Status::Paid; 2]);
@@ -129,7 +129,7 @@ async fn listing_orders_skips_and_counts_invalid_rows() {
     refused(store.orders.list(&params("", 1)).await, Reason::InvalidRequest);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn order_lists_and_user_totals_are_read_at_the_requested_read_level() {
     let store = Store::start().await;
     let levels = [
@@ -153,7 +153,7 @@ async fn order_lists_and_user_totals_are_read_at_the_requested_read_level() {
     assert_eq!(seen.collect::<Vec<_>>(), expected.collect::<Vec<_>>());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn order_totals_of_a_user_are_exact_and_zero_for_an_unknown_user() {
     let store = Store::start().await;
     let row = r#"{"user_id":"a/b","orders":3,"spent":9007199254740993.50,"first":17,"last":19}"#;
@@ -167,7 +167,7 @@ async fn order_totals_of_a_user_are_exact_and_zero_for_an_unknown_user() {
     refused(store.orders.user_stats("c", ReadLevel::Any).await, Reason::PreconditionFailed);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_product_is_returned_even_if_some_of_its_parts_are_missing() {
     let store = Store::start().await;
     let row = r#"{"base":{"name":"Tea"},"price":{"amount":4.10}}"#;
@@ -179,7 +179,7 @@ async fn a_product_is_returned_even_if_some_of_its_parts_are_missing() {
     refused(store.orders.product("", ReadLevel::Any).await, Reason::InvalidRequest);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn reading_a_nonexistent_order_returns_an_error() {
     let store = Store::start().await;
     refused(store.orders.get("o-1", ReadLevel::Linearizable).await, Reason::UnknownDocument);
