@@ -4,12 +4,13 @@ use std::collections::BTreeSet;
 
 use trivet_base::runtime;
 
-use super::{Cluster, On, TIMEOUT, until};
+use super::{Cluster, On, TIMEOUT, simulate, until};
 use crate::confirm::ROUNDS_WITH_SAME_VOTERS_MAX;
 use crate::{LogBounds, ReadError};
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn a_leader_asks_only_as_many_voters_as_a_majority_needs() {
+    let _simulation = simulate();
     for (voters, needed) in [(1, 0), (2, 1), (3, 1), (4, 2), (5, 2)] {
         let cluster = Cluster::new(On::Memory, voters, 0, LogBounds::default()).await;
         cluster.agree_all(cluster.write("first").await).await;
@@ -25,8 +26,9 @@ async fn a_leader_asks_only_as_many_voters_as_a_majority_needs() {
     }
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn a_leader_is_confirmed_while_any_one_voter_is_silent() {
+    let _simulation = simulate();
     let cluster = Cluster::three().await;
     let leader = cluster.leader().await;
     for silent in cluster.others(leader).repeat(2) {
@@ -39,8 +41,9 @@ async fn a_leader_is_confirmed_while_any_one_voter_is_silent() {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn voters_do_not_confirm_a_leader_after_they_have_elected_another() {
+    let _simulation = simulate();
     let cluster = Cluster::three().await;
     cluster.write("first").await;
     let old = cluster.leader().await;
@@ -53,8 +56,9 @@ async fn voters_do_not_confirm_a_leader_after_they_have_elected_another() {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn former_voters_do_not_confirm_a_leader() {
+    let _simulation = simulate();
     let cluster = Cluster::new(On::Memory, 3, 2, LogBounds::default()).await;
     cluster.write("first").await;
     let (leader, new) = (&cluster.hosts[cluster.leader().await], &cluster.hosts[3..]);
@@ -69,8 +73,9 @@ async fn former_voters_do_not_confirm_a_leader() {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn the_read_index_includes_an_entry_that_only_followers_have_applied() {
+    let _simulation = simulate();
     let cluster = Cluster::three().await;
     let first = cluster.write("first").await;
     let at = cluster.leader().await;

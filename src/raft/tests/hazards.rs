@@ -13,13 +13,17 @@ use trivet_storage::{Batch, Engine, Family, log_keys};
 use trivet_wire::proto::internal as proto;
 
 use super::super::codec;
-use super::{Base, Cluster, On, SHARD, TIMEOUT, index, stored_mark, until};
+use super::{Base, Cluster, On, SHARD, TIMEOUT, index, simulate, stored_mark, until};
 use crate::{GroupRole, Kind, LogBounds, ProposeError, ReadError};
 
 async fn three_replicas_apply_the_same(on: On) {
     let cluster = Cluster::new(on, 3, 0, LogBounds::default()).await;
     let leader = cluster.leader().await;
     let group = &cluster.hosts[leader].group;
+    // A new leader probes where the logs of its followers end, which may cause conflicts.
+    cluster.agree_all(cluster.write("first").await).await;
+    cluster.net.conflicts.store(0, Ordering::Relaxed);
+
     // All proposals are in flight at the same time. The log must contain them in call order.
     let proposals = (0..200u32).map(|number| group.propose(Bytes::from(number.to_be_bytes().to_vec())));
     let indexes: Vec<u64> =
@@ -39,18 +43,21 @@ async fn three_replicas_apply_the_same(on: On) {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn three_replicas_apply_the_same_entries_on_memory_storage() {
+    let _simulation = simulate();
     three_replicas_apply_the_same(On::Memory).await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn three_replicas_apply_the_same_entries_on_rocksdb() {
+    let _simulation = simulate();
     three_replicas_apply_the_same(On::Rocks).await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn followers_refuse_proposals_and_name_the_leader() {
+    let _simulation = simulate();
     let cluster = Cluster::three().await;
     let leader = cluster.leader().await;
     let expected = Some((cluster.hosts[leader].replica, cluster.hosts[leader].node));
@@ -66,8 +73,9 @@ async fn followers_refuse_proposals_and_name_the_leader() {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn a_leader_that_lost_unflushed_log_entries_in_a_crash_does_not_resume_leadership() {
+    let _simulation = simulate();
     let mut cluster = Cluster::three().await;
     cluster.write("before").await;
     let old = cluster.leader().await;
@@ -90,8 +98,9 @@ async fn a_leader_that_lost_unflushed_log_entries_in_a_crash_does_not_resume_lea
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn a_replica_applies_no_entry_before_writing_it_to_its_own_log() {
+    let _simulation = simulate();
     let mut cluster = Cluster::three().await;
     let first = cluster.write("before").await;
     cluster.agree_all(first).await;
@@ -118,8 +127,9 @@ async fn a_replica_applies_no_entry_before_writing_it_to_its_own_log() {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn after_a_crash_the_state_is_never_ahead_of_the_log() {
+    let _simulation = simulate();
     let mut cluster = Cluster::three().await;
     for round in 0..6u64 {
         let leader = cluster.leader().await;
@@ -152,8 +162,9 @@ async fn after_a_crash_the_state_is_never_ahead_of_the_log() {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn a_proposal_discarded_by_a_leader_change_is_reported_as_undetermined() {
+    let _simulation = simulate();
     let cluster = Cluster::three().await;
     let old = cluster.leader().await;
     let group = cluster.hosts[old].group.clone();
@@ -180,8 +191,9 @@ async fn a_proposal_discarded_by_a_leader_change_is_reported_as_undetermined() {
 
 /// A leader that resumes after a pause finds responses from before the pause. They must not confirm a read that was
 /// requested after the pause.
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn a_leader_does_not_confirm_a_read_with_responses_to_earlier_requests() {
+    let _simulation = simulate();
     let cluster = Cluster::three().await;
     let first = cluster.write("before").await;
     cluster.agree_all(first).await;
@@ -225,8 +237,9 @@ async fn a_leader_does_not_confirm_a_read_with_responses_to_earlier_requests() {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn a_stopped_replica_fails_all_pending_and_later_calls() {
+    let _simulation = simulate();
     let cluster = Cluster::three().await;
     let leader = cluster.leader().await;
     let group = cluster.hosts[leader].group.clone();
@@ -256,8 +269,9 @@ async fn a_stopped_replica_fails_all_pending_and_later_calls() {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn misdirected_and_malformed_messages_are_refused() {
+    let _simulation = simulate();
     let cluster = Cluster::three().await;
     let group = &cluster.hosts[0].group;
     let term = group.status().term;
@@ -277,8 +291,9 @@ async fn misdirected_and_malformed_messages_are_refused() {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn an_isolated_replica_does_not_raise_its_term() {
+    let _simulation = simulate();
     let cluster = Cluster::three().await;
     let leader = cluster.leader().await;
     let term = cluster.hosts[leader].status().term;
@@ -295,8 +310,9 @@ async fn an_isolated_replica_does_not_raise_its_term() {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn replication_resumes_after_a_link_has_lost_messages_silently() {
+    let _simulation = simulate();
     let cluster = Cluster::three().await;
     let leader = cluster.leader().await;
     let deaf = cluster.others(leader)[0];
@@ -314,8 +330,9 @@ async fn replication_resumes_after_a_link_has_lost_messages_silently() {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn a_replica_does_not_start_on_the_log_of_another_or_after_its_removal() {
+    let _simulation = simulate();
     let cluster = Cluster::three().await;
     let host = &cluster.hosts[0];
     let engine = host.base.engine();

@@ -9,7 +9,7 @@ use trivet_base::runtime;
 use trivet_base::types::{NodeId, ReplicaId, Timestamp};
 use trivet_storage::{Batch, Family, log_keys};
 
-use super::{Base, Cluster, Host, On, SHARD, TestMachine, prefix, until};
+use super::{Base, Cluster, Host, On, SHARD, TestMachine, prefix, simulate, until};
 use crate::types::Vote;
 use crate::{InitialState, LogBounds, codec, write_first_entry};
 
@@ -66,18 +66,21 @@ async fn starts_with_initial_state(on: On) {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn a_group_with_initial_state_can_elect_a_leader_and_add_members() {
+    let _simulation = simulate();
     starts_with_initial_state(On::Memory).await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn a_group_with_initial_state_can_elect_a_leader_and_add_members_on_rocksdb() {
+    let _simulation = simulate();
     starts_with_initial_state(On::Rocks).await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn a_member_without_the_initial_state_gets_a_snapshot() {
+    let _simulation = simulate();
     let initial = initial(3);
     let mut cluster = Cluster { net: Default::default(), bounds: LogBounds::default(), hosts: Vec::new() };
     add(&mut cluster, On::Memory, 1, Some(&initial)).await;
@@ -97,8 +100,9 @@ async fn a_member_without_the_initial_state_gets_a_snapshot() {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn an_empty_replica_refuses_log_entries_until_it_has_received_a_snapshot() {
+    let _simulation = simulate();
     let mut cluster = Cluster::three().await;
     for number in 0..20 {
         cluster.write(format!("{number}")).await;
@@ -121,8 +125,9 @@ async fn an_empty_replica_refuses_log_entries_until_it_has_received_a_snapshot()
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn invalid_initial_members_are_refused() {
+    let _simulation = simulate();
     let members: BTreeMap<ReplicaId, NodeId> = BTreeMap::from([(ReplicaId(1), NodeId(1))]);
     assert!(InitialState::new(SHARD, &BTreeSet::new(), &members).is_err(), "no voters");
     assert!(
@@ -138,8 +143,9 @@ async fn invalid_initial_members_are_refused() {
     assert_eq!(TestMachine::open(SHARD, base.engine()).mark, Some(initial(1).mark()));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn replicas_that_voted_for_a_lost_first_candidate_elect_another_leader() {
+    let _simulation = simulate();
     let mut cluster = Cluster { net: Default::default(), bounds: LogBounds::default(), hosts: Vec::new() };
     let members: BTreeMap<ReplicaId, NodeId> = (1..=3).map(|node| (ReplicaId(10 * node), NodeId(node))).collect();
     for (at, node) in [(0, 2), (1, 3)] {

@@ -8,8 +8,11 @@ use std::time::Duration;
 use bytes::Bytes;
 use trivet_base::runtime;
 
-use super::{Cluster, On, index, timers};
+use super::{Cluster, On, index, simulate, timers};
 use crate::{Group, LogBounds, ProposeError};
+
+/// Pause of a client between two proposals. It limits the work for each simulated second.
+const PROPOSAL_PAUSE: Duration = Duration::from_millis(5);
 
 #[derive(Default)]
 struct Seen {
@@ -28,6 +31,7 @@ async fn client(number: usize, groups: Vec<Group>, end: Arc<AtomicBool>) -> Seen
         match groups[at % groups.len()].propose(payload.clone()).await {
             Ok(outcomes) => {
                 seen.acknowledged.insert(payload, index(&outcomes));
+                runtime::sleep(PROPOSAL_PAUSE).await;
             }
             Err(ProposeError::NotLeader { .. }) => {
                 seen.refused.insert(payload);
@@ -104,12 +108,14 @@ async fn leader_changes_under_load_lose_and_duplicate_nothing(on: On, disturbanc
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn leader_changes_under_load_neither_lose_nor_duplicate_entries_on_memory_storage() {
+    let _simulation = simulate();
     leader_changes_under_load_lose_and_duplicate_nothing(On::Memory, 6).await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn leader_changes_under_load_neither_lose_nor_duplicate_entries_on_rocksdb() {
+    let _simulation = simulate();
     leader_changes_under_load_lose_and_duplicate_nothing(On::Rocks, 4).await;
 }

@@ -13,7 +13,7 @@ use trivet_storage::{Engine, LogWriter};
 
 use super::super::log::LogStore;
 use super::super::types::{Command, LeaderId, LogEntry, LogId, Payload, TypeConfig, Vote};
-use super::{Base, On, SHARD, Stall, writer};
+use super::{Base, On, SHARD, Stall, simulate};
 use crate::LogBounds;
 
 fn id(term: u64, index: u64) -> LogId {
@@ -37,7 +37,7 @@ impl Store {
         let base = Base::new(on);
         let stall = Stall::new(base.engine());
         let engine: Arc<dyn Engine> = stall.clone();
-        let writer = writer(engine.clone());
+        let writer = stall.start_writer();
         let log = LogStore::open(SHARD, engine, writer.clone(), LogBounds::default()).expect("an empty log");
         Store { _base: base, stall, writer, log }
     }
@@ -65,8 +65,9 @@ fn ids(entries: &[LogEntry]) -> Vec<LogId> {
     entries.iter().map(|entry| entry.id).collect()
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn log_appends_return_immediately_and_complete_in_order_once_durable() {
+    let _simulation = simulate();
     let mut store = Store::new(On::Memory);
     store.stall.set(|disk| disk.syncs_stall = true);
     let mut done = Vec::new();
@@ -85,8 +86,9 @@ async fn log_appends_return_immediately_and_complete_in_order_once_durable() {
     }
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn saving_a_raft_vote_completes_only_after_the_vote_is_durable() {
+    let _simulation = simulate();
     let mut store = Store::new(On::Memory);
     let mut log = store.log.clone();
     store.stall.set(|disk| disk.syncs_stall = true);
@@ -100,8 +102,9 @@ async fn saving_a_raft_vote_completes_only_after_the_vote_is_durable() {
     assert_eq!(store.reopen().read_vote().await.expect("readable"), Some(vote));
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn a_log_entry_that_replaces_a_truncated_one_is_not_reported_as_written_too_early() {
+    let _simulation = simulate();
     let mut store = Store::new(On::Memory);
     let first = store.append((1..=9).map(|index| entry(1, index, 10)).collect()).await;
     first.await.expect("called").expect("durable");
@@ -175,18 +178,21 @@ async fn large_logs_are_read_in_parts(on: On) {
     }
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn large_logs_are_read_in_parts_from_memory() {
+    let _simulation = simulate();
     large_logs_are_read_in_parts(On::Memory).await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn large_logs_are_read_in_parts_from_rocksdb() {
+    let _simulation = simulate();
     large_logs_are_read_in_parts(On::Rocks).await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn a_log_that_ends_before_a_snapshot_continues_after_the_snapshot() {
+    let _simulation = simulate();
     let mut store = Store::new(On::Memory);
     store.log.blocking_append((0..10).map(|index| entry(1, index, 10))).await.expect("durable");
     store.log.purge(id(2, 100)).await.expect("queued");
@@ -202,8 +208,9 @@ async fn a_log_that_ends_before_a_snapshot_continues_after_the_snapshot() {
     assert_eq!(ids(&store.reopen().try_get_log_entries(..).await.expect("readable")), [id(3, 101)]);
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn all_raft_log_writes_fail_on_a_failed_disk() {
+    let _simulation = simulate();
     let mut store = Store::new(On::Memory);
     store.stall.set(|disk| disk.dead = true);
     let done = store.append(vec![entry(1, 1, 10)]).await;

@@ -6,15 +6,16 @@ use openraft::entry::RaftPayload;
 use trivet_base::types::{NodeId, ReplicaId};
 
 use super::super::types::{Membership, Payload};
-use super::{Cluster, On, index, until};
+use super::{Cluster, On, index, simulate, until};
 use crate::{ChangeError, GroupRole, LogBounds, TransferError};
 
 fn replicas(ids: &[u64]) -> BTreeSet<ReplicaId> {
     ids.iter().copied().map(ReplicaId).collect()
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn a_learner_can_catch_up_and_replace_a_voter() {
+    let _simulation = simulate();
     let cluster = Cluster::new(On::Memory, 3, 1, LogBounds::default()).await;
     for number in 0..50 {
         cluster.write(format!("{number}")).await;
@@ -60,8 +61,9 @@ async fn a_learner_can_catch_up_and_replace_a_voter() {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn only_one_of_two_concurrent_member_changes_succeeds() {
+    let _simulation = simulate();
     let cluster = Cluster::new(On::Memory, 3, 2, LogBounds::default()).await;
     let leader = cluster.leader().await;
     let group = &cluster.hosts[leader].group;
@@ -80,8 +82,9 @@ async fn only_one_of_two_concurrent_member_changes_succeeds() {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn a_new_leader_can_complete_an_interrupted_member_change() {
+    let _simulation = simulate();
     let cluster = Cluster::new(On::Memory, 3, 1, LogBounds::default()).await;
     let leader = cluster.leader().await;
     let group = &cluster.hosts[leader].group;
@@ -109,8 +112,9 @@ async fn a_new_leader_can_complete_an_interrupted_member_change() {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn leadership_is_transferred_only_to_a_voter_that_keeps_up() {
+    let _simulation = simulate();
     let cluster = Cluster::new(On::Memory, 3, 1, LogBounds::default()).await;
     let leader = cluster.leader().await;
     let group = &cluster.hosts[leader].group;
@@ -150,8 +154,9 @@ async fn leadership_is_transferred_only_to_a_voter_that_keeps_up() {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn a_voter_can_campaign_before_the_election_timeout_even_if_its_leader_is_alive() {
+    let _simulation = simulate();
     let cluster = Cluster::three().await;
     let leader = cluster.leader().await;
     cluster.agree_all(cluster.write("before").await).await;
@@ -186,8 +191,9 @@ async fn a_voter_can_campaign_before_the_election_timeout_even_if_its_leader_is_
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn a_voter_with_a_shorter_log_learns_that_it_cannot_lead() {
+    let _simulation = simulate();
     let cluster = Cluster::three().await;
     let leader = cluster.leader().await;
     cluster.agree_all(cluster.write("before").await).await;
@@ -213,8 +219,9 @@ async fn a_voter_with_a_shorter_log_learns_that_it_cannot_lead() {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn a_voter_can_campaign_after_the_candidate_it_voted_for_becomes_unreachable() {
+    let _simulation = simulate();
     let cluster = Cluster::three().await;
     let leader = cluster.leader().await;
     cluster.agree_all(cluster.write("before").await).await;

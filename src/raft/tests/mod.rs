@@ -1,5 +1,5 @@
 //! Setup for tests of groups in one process: a state machine that stores what it applies, an engine whose disk can
-//! stall or die, and a network whose links can fail.
+//! stall or die, and a network whose links can fail. All tests run in simulated time.
 
 mod confirm;
 mod hazards;
@@ -19,14 +19,15 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use parking_lot::{Condvar, Mutex};
+use parking_lot::Mutex;
 use tokio::sync::oneshot;
 use trivet_base::keyspace::{side, version};
+use trivet_base::runtime::simulation::{self, DiskPace, Entered, Scope, Settings};
 use trivet_base::runtime::{self, Clock, random_u64};
 use trivet_base::types::{NodeId, Outcome, Outcomes, ReplicaId, ShardId, Timestamp};
 use trivet_storage::{
-    self as storage, Batch, Cursor, Engine, Family, Horizons, LogWriter, Lookup, Memory, Mutation, Ranges, Reader,
-    Rocks, TableWriter, Tier,
+    self as storage, Batch, Cursor, Engine, Family, Horizons, LogWriter, Lookup, Memory, Ranges, Reader, Rocks,
+    TableWriter, Tier,
 };
 use trivet_wire::proto::internal::{SnapshotHeader, Vote};
 
@@ -36,8 +37,20 @@ use super::{
 };
 
 const SHARD: ShardId = ShardId(5);
-/// Timeout of a wait. It is long enough for a computer that runs many tests at the same time.
+/// Timeout of a wait, in simulated time.
 const TIMEOUT: Duration = Duration::from_secs(30);
+/// Time from a request to its response.
+const ROUND_TRIP: Duration = Duration::from_millis(1);
+/// Latencies of the log writer. They let a crash fall between a write and its sync.
+const DISK_PACE: DiskPace =
+    DiskPace { write: Duration::from_millis(1), sync: Duration::from_millis(2), work: Duration::ZERO };
+/// Latencies while syncs stall. A sync must not draw a latency of zero, because it would not wait.
+const STALLING_PACE: DiskPace = DiskPace { sync: Duration::from_millis(200), ..DISK_PACE };
+
+/// Starts the simulation of a test, whose runtime must have `start_paused`.
+fn simulate() -> Entered {
+    simulation::enter(Settings { seed: 1, wall_ms: 1_800_000_000_000, put_off_per_mille: 50 })
+}
 
 fn timers() -> Timers {
     Timers {
@@ -212,37 +225,46 @@ impl Cut for TestCut {
 
 #[derive(Default)]
 struct Disk {
-    /// Whether writes to family `Log` block.
+    /// Whether the writes of the log writer block.
     log_writes_stall: bool,
-    /// Whether syncs block.
+    /// Whether the syncs of the log writer block.
     syncs_stall: bool,
     /// Whether every write and every sync fails.
     dead: bool,
 }
 
-/// An engine whose disk can be made to stall or die.
+/// An engine whose disk can be made to stall or die. A stall pauses the log writer.
 struct Stall {
     base: Arc<dyn Engine>,
     disk: Mutex<Disk>,
-    changed: Condvar,
+    writer_scope: Scope,
 }
 
 impl Stall {
     fn new(base: Arc<dyn Engine>) -> Arc<Stall> {
-        Arc::new(Stall { base, disk: Mutex::default(), changed: Condvar::new() })
+        let writer_scope = Scope::start();
+        writer_scope.set_pace(DISK_PACE);
+        Arc::new(Stall { base, disk: Mutex::default(), writer_scope })
+    }
+
+    fn start_writer(self: &Arc<Self>) -> LogWriter {
+        self.writer_scope.within(|| writer(self.clone()))
     }
 
     fn set(&self, change: impl FnOnce(&mut Disk)) {
-        change(&mut self.disk.lock());
-        self.changed.notify_all();
+        let mut disk = self.disk.lock();
+        change(&mut disk);
+
+        self.writer_scope.set_pace(if disk.syncs_stall { STALLING_PACE } else { DISK_PACE });
+        if disk.log_writes_stall && !disk.dead {
+            self.writer_scope.pause();
+        } else {
+            self.writer_scope.resume();
+        }
     }
 
-    fn pass(&self, stalled: impl Fn(&Disk) -> bool) -> storage::Result<()> {
-        let mut disk = self.disk.lock();
-        while stalled(&disk) && !disk.dead {
-            self.changed.wait(&mut disk);
-        }
-        if disk.dead { Err(storage::Error::Stopped) } else { Ok(()) }
+    fn ensure_alive(&self) -> storage::Result<()> {
+        if self.disk.lock().dead { Err(storage::Error::Stopped) } else { Ok(()) }
     }
 }
 
@@ -262,17 +284,16 @@ impl Reader for Stall {
 
 impl Engine for Stall {
     fn write(&self, batch: Batch) -> storage::Result<()> {
-        let log = batch.changes.iter().any(|change| match change {
-            Mutation::Put(family, ..) | Mutation::Delete(family, ..) | Mutation::DeleteRange(family, ..) => {
-                *family == Family::Log
-            }
-        });
-        self.pass(|disk| disk.log_writes_stall && log)?;
+        self.ensure_alive()?;
+        if self.disk.lock().syncs_stall && Scope::current() == self.writer_scope {
+            // The log writer stops at its next wait, which is between this write and its sync.
+            self.writer_scope.pause();
+        }
         self.base.write(batch)
     }
 
     fn sync(&self) -> storage::Result<()> {
-        self.pass(|disk| disk.syncs_stall)?;
+        self.ensure_alive()?;
         self.base.sync()
     }
 
@@ -315,7 +336,7 @@ impl Engine for Stall {
 
 /// A log writer whose failed writes do not end the process.
 fn writer(engine: Arc<dyn Engine>) -> LogWriter {
-    LogWriter::start_with(engine, Arc::new(|_| {})).expect("a thread can be started")
+    LogWriter::start_with(engine, Arc::new(|_| {})).expect("a task can be started")
 }
 
 #[derive(Default)]
@@ -413,6 +434,7 @@ impl Transport for Link {
         group.receive(frame.from, frame.to, frame.kind, frame.payload, answer);
         runtime::spawn(async move {
             let Ok(answer) = answered.await else { return };
+            runtime::sleep(ROUND_TRIP).await;
             if kind == Kind::Append && answer.as_ref().is_ok_and(is_conflict) {
                 net.conflicts.fetch_add(1, Ordering::Relaxed);
             }
@@ -570,7 +592,7 @@ impl Cluster {
     ) -> (Arc<Stall>, LogWriter, Group) {
         let stall = Stall::new(base.engine());
         let engine: Arc<dyn Engine> = stall.clone();
-        let writer = writer(engine.clone());
+        let writer = stall.start_writer();
         let machine = Box::new(TestMachine::open(SHARD, engine.clone()));
         let options = Options {
             timers: timers(),

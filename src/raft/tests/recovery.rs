@@ -8,7 +8,7 @@ use trivet_base::runtime;
 use trivet_base::types::{NodeId, ReplicaId};
 use trivet_storage::Batch;
 
-use super::{Cluster, On, SHARD, content, stored_mark, until};
+use super::{Cluster, On, SHARD, content, simulate, stored_mark, until};
 use crate::{LogBounds, StoppedReplica};
 
 fn remains(cluster: &Cluster, at: usize) -> StoppedReplica {
@@ -92,12 +92,14 @@ async fn recovered(on: On) {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_group_without_quorum_can_be_recovered_from_one_replica_on_memory_storage() {
+    let _simulation = simulate();
     recovered(On::Memory).await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_group_without_quorum_can_be_recovered_from_one_replica_on_rocksdb() {
+    let _simulation = simulate();
     recovered(On::Rocks).await;
 }

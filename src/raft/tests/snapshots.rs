@@ -16,7 +16,7 @@ use trivet_wire::proto::internal as proto;
 use super::super::apply::{Applier, SnapshotFiles};
 use super::super::codec;
 use super::super::types::{Command, LeaderId, LogEntry, LogId, Payload, StoredMembership};
-use super::{Base, Cluster, On, SHARD, TestMachine, content, until};
+use super::{Base, Cluster, On, SHARD, TestMachine, content, simulate, until};
 use crate::{LogBounds, SnapshotError, Staged};
 
 const SMALL: LogBounds =
@@ -65,18 +65,21 @@ async fn the_position_of_a_snapshot_matches_its_content(on: On) {
     assert_eq!(content(&*to.engine(), SHARD).len(), 150);
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn the_log_position_of_a_snapshot_matches_its_content_on_memory_storage() {
+    let _simulation = simulate();
     the_position_of_a_snapshot_matches_its_content(On::Memory).await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn the_log_position_of_a_snapshot_matches_its_content_on_rocksdb() {
+    let _simulation = simulate();
     the_position_of_a_snapshot_matches_its_content(On::Rocks).await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn installing_a_snapshot_with_a_wrong_log_position_fails() {
+    let _simulation = simulate();
     let (from, to) = (Base::new(On::Memory), Base::new(On::Memory));
     let (mut source, mut target) = (applier(&from), applier(&to));
     apply(&mut source, 0..10).await;
@@ -130,18 +133,21 @@ async fn a_follower_that_lacks_purged_entries_catches_up_by_snapshot(on: On) {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn a_follower_that_missed_purged_entries_catches_up_by_snapshot_on_memory_storage() {
+    let _simulation = simulate();
     a_follower_that_lacks_purged_entries_catches_up_by_snapshot(On::Memory).await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn a_follower_that_missed_purged_entries_catches_up_by_snapshot_on_rocksdb() {
+    let _simulation = simulate();
     a_follower_that_lacks_purged_entries_catches_up_by_snapshot(On::Rocks).await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn trimming_the_log_keeps_the_newest_entries() {
+    let _simulation = simulate();
     let cluster = Cluster::new(On::Memory, 1, 0, LogBounds { bytes_max: u64::MAX, ..SMALL }).await;
     let group = &cluster.hosts[0].group;
     let mut last = 0;
@@ -159,8 +165,9 @@ async fn trimming_the_log_keeps_the_newest_entries() {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn log_entries_are_trimmed_early_only_if_all_members_have_them() {
+    let _simulation = simulate();
     let bounds = LogBounds { bytes_max: 200_000, keep_bytes: 100_000, held_bytes_max: 10_000, held_keep_bytes: 2_000 };
     let mut cluster = Cluster::new(On::Memory, 3, 0, bounds).await;
     let first = cluster.write("first").await;
@@ -200,8 +207,9 @@ async fn log_entries_are_trimmed_early_only_if_all_members_have_them() {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn invalid_snapshots_are_refused() {
+    let _simulation = simulate();
     let cluster = Cluster::three().await;
     let index = cluster.write("committed").await;
     cluster.agree_all(index).await;
@@ -291,12 +299,14 @@ async fn a_snapshot_aborted_by_its_sender_during_installation_does_no_harm(on: O
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn a_follower_catches_up_even_if_the_leader_aborts_a_snapshot_on_memory_storage() {
+    let _simulation = simulate();
     a_snapshot_aborted_by_its_sender_during_installation_does_no_harm(On::Memory).await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn a_follower_catches_up_even_if_the_leader_aborts_a_snapshot_on_rocksdb() {
+    let _simulation = simulate();
     a_snapshot_aborted_by_its_sender_during_installation_does_no_harm(On::Rocks).await;
 }

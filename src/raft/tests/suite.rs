@@ -9,7 +9,7 @@ use trivet_storage::{Engine, LogWriter};
 use super::super::apply::Applier;
 use super::super::log::LogStore;
 use super::super::types::TypeConfig;
-use super::{Base, On, SHARD, TestMachine, writer};
+use super::{Base, On, SHARD, TestMachine, simulate, writer};
 use crate::LogBounds;
 
 struct Builder(On);
@@ -39,12 +39,14 @@ impl StoreBuilder<TypeConfig, LogStore, Applier, Guard> for Builder {
     }
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn memory_storage_passes_the_openraft_test_suite() {
+    let _simulation = simulate();
     Suite::test_all(Builder(On::Memory)).await.expect("the suite passes");
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn rocksdb_storage_passes_the_openraft_test_suite() {
+    let _simulation = simulate();
     Suite::test_all(Builder(On::Rocks)).await.expect("the suite passes");
 }
