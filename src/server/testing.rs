@@ -130,14 +130,14 @@ mod tests {
         let cluster = Cluster::start_with_data(kept.path()).await.expect("it starts");
         let client = cluster.client().await.expect("connected");
         client.admin().create_table(NewTable::hash("t", 1)).await.expect("created");
-        client.table("t").put("k", "v").await.expect("written");
+        client.table("t").within(READY_MAX).put("k", "v").await.expect("written");
         drop(client);
         cluster.stop().await;
 
         // The node has other ports now.
         let cluster = Cluster::start_with_data(kept.path()).await.expect("it starts again");
         let client = cluster.client().await.expect("connected");
-        assert_eq!(client.table("t").get("k").await.expect("read").body.expect("a value").value, "v");
+        assert_eq!(client.table("t").within(READY_MAX).get("k").await.expect("read").body.expect("a value").value, "v");
         drop(client);
         cluster.stop().await;
 

@@ -4,6 +4,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use tempfile::TempDir;
+use tonic::Request;
 use tonic::transport::Channel;
 use trivet_base::runtime::{Clock, sleep};
 use trivet_base::types::NodeId;
@@ -11,7 +12,9 @@ use trivet_wire::proto::v1::{self, kv_client::KvClient, table_client::TableClien
 
 use super::{Config, Error, Listeners, Running, start, start_on};
 
-const READY_TIMEOUT: Duration = Duration::from_secs(20);
+const READY_TIMEOUT: Duration = Duration::from_secs(120);
+/// The longest timeout that a node grants.
+const CALL_TIMEOUT: Duration = Duration::from_secs(60);
 
 fn config(id: u64, data: &Path) -> Config {
     let any = || "127.0.0.1:0".to_owned();
@@ -33,6 +36,8 @@ async fn founders(directories: &[TempDir]) -> Vec<Running> {
     let mut running = Vec::new();
     for (mut config, listeners) in bound {
         config.found.clone_from(&found);
+        // A busy machine must not cause an election.
+        config.timers.election_max_ms = 10_000;
         running.push(start_on(config, listeners).await.expect("it starts"));
     }
     for node in &running {
@@ -59,6 +64,12 @@ async fn channel(running: &Running) -> Channel {
     Channel::from_shared(address).expect("an address").connect().await.expect("it accepts")
 }
 
+fn patient<T>(message: T) -> Request<T> {
+    let mut request = Request::new(message);
+    request.set_timeout(CALL_TIMEOUT);
+    request
+}
+
 async fn create(running: &Running, name: &str) {
     let table = v1::CreateTableRequest {
         name: name.into(),
@@ -66,7 +77,7 @@ async fn create(running: &Running, name: &str) {
         shards: 2,
         ..Default::default()
     };
-    TableClient::new(channel(running).await).create(table).await.expect("created");
+    TableClient::new(channel(running).await).create(patient(table)).await.expect("created");
 }
 
 fn put(key: &str, value: &str) -> v1::PutRequest {
@@ -79,7 +90,7 @@ fn get(key: &str) -> v1::GetRequest {
 }
 
 async fn value(running: &Running, key: &str) -> Option<String> {
-    let answer = KvClient::new(channel(running).await).get(get(key)).await.expect("an answer").into_inner();
+    let answer = KvClient::new(channel(running).await).get(patient(get(key))).await.expect("an answer").into_inner();
     answer.found.map(|found| String::from_utf8_lossy(&found.value).into_owned())
 }
 
@@ -100,7 +111,7 @@ async fn a_stopped_node_starts_again_with_its_data() {
     let running = founders(&directories).await.remove(0);
     create(&running, "t").await;
     let mut kv = KvClient::new(channel(&running).await);
-    assert!(kv.put(put("k", "v")).await.expect("an answer").into_inner().applied);
+    assert!(kv.put(patient(put("k", "v"))).await.expect("an answer").into_inner().applied);
     running.stop().await;
 
     // The directory already belongs to a cluster, so neither `found` nor `join` is needed. `stop` has closed the
@@ -167,7 +178,7 @@ async fn the_remaining_nodes_serve_all_keys_after_a_node_has_stopped() {
     for (at, node) in nodes.iter().enumerate() {
         let mut kv = KvClient::new(channel(node).await);
         let key = format!("k{at}");
-        assert!(kv.put(put(&key, &key)).await.expect("any node accepts any key").into_inner().applied);
+        assert!(kv.put(patient(put(&key, &key))).await.expect("any node accepts any key").into_inner().applied);
     }
     let leader = nodes[0].node().member().system_leader().expect("ready nodes know a leader");
     let at = nodes.iter().position(|node| node.node().id() == leader).expect("one of them");

@@ -46,7 +46,7 @@ impl Awaited {
 mod tests {
     use super::*;
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn the_view_worker_notices_a_reader_that_waits_for_newer_changes() {
         let clock = Clock::system();
         let awaited = Awaited::new(clock.clone());

@@ -36,11 +36,18 @@ struct Setup {
 impl Setup {
     async fn new() -> Setup {
         let cluster = Cluster::start().await.expect("a cluster");
-        let client = cluster.client().await.expect("connected");
+        let client = patient_client(&cluster).await;
         let directory = TempDir::new().expect("a directory");
         let place = Place::open(directory.path().to_str().expect("text"), Credentials::Env).expect("a directory");
         Setup { cluster, client, directory, place }
     }
+}
+
+/// Connects a client whose deadlines are long enough for a busy machine.
+pub(super) async fn patient_client(cluster: &Cluster) -> Client {
+    let deadline = std::time::Duration::from_secs(60);
+    let options = trivet_client::Options { deadline, admin_deadline: deadline, ..Default::default() };
+    Client::connect(&[cluster.endpoint()], options).await.expect("connected")
 }
 
 fn reader(place: &Place) -> Reader {
@@ -159,7 +166,7 @@ async fn settings_and_views_are_restored_into_another_cluster() {
     cluster.stop().await;
 
     let cluster = Cluster::start().await.expect("another cluster");
-    let client = cluster.client().await.expect("connected");
+    let client = patient_client(&cluster).await;
     restore(&client, &place, Request::default()).await;
     let details = client.admin().table("orders").await.expect("described");
     assert_eq!((details.shards.len(), details.table.history_ms), (3, 7_200_000));

@@ -24,10 +24,17 @@ fn progress(status: LinkStatus) -> Progress {
     Progress::new(status, Position::default(), Letters::default(), Clock::system().now())
 }
 
+/// Connects a client whose deadlines are long enough for a busy machine.
+async fn patient_client(cluster: &Cluster) -> trivet_client::Client {
+    let deadline = std::time::Duration::from_secs(60);
+    let options = trivet_client::Options { deadline, admin_deadline: deadline, ..Default::default() };
+    trivet_client::Client::connect(&[cluster.endpoint()], options).await.expect("connected")
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_replaced_runner_can_neither_save_nor_claim() {
     let cluster = Cluster::start().await.unwrap();
-    let client = cluster.client().await.unwrap();
+    let client = patient_client(&cluster).await;
     for table in [LINKS_TABLE, "rows"] {
         client.admin().create_table(NewTable::hash(table, 1)).await.unwrap();
     }
@@ -53,7 +60,7 @@ async fn a_replaced_runner_can_neither_save_nor_claim() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_new_reader_at_every_position_returns_each_row_and_each_later_change_once() {
     let cluster = Cluster::start_with_limits(Limits { page_rows_max: 3, ..Limits::default() }).await.unwrap();
-    let client = cluster.client().await.unwrap();
+    let client = patient_client(&cluster).await;
     client.admin().create_table(NewTable::hash("rows", 3)).await.unwrap();
     let (table, mut expected) = (client.table("rows"), BTreeMap::<_, Vec<_>>::new());
     let mut write = async |number: u32| {

@@ -505,7 +505,7 @@ fn take_answers(
 mod tests {
     use super::*;
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn an_outdated_probe_does_not_mark_a_live_node_as_gone() {
         let clock = Clock::system();
         let (signs, _seen) = mpsc::channel(1);

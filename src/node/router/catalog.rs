@@ -60,7 +60,7 @@ mod tests {
 
     const STEP: Duration = Duration::from_millis(2);
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn calls_share_the_next_request_but_not_one_that_has_begun_before_them() {
         let (confirmations, clock, requests) = (Confirmations::default(), Clock::system(), Cell::new(0));
         let call = |age| {
@@ -79,7 +79,7 @@ mod tests {
         assert_eq!(requests.get(), 3);
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_failed_request_confirms_nothing_for_the_calls_that_wait() {
         let (confirmations, clock) = (Confirmations::default(), Clock::system());
         let call = || {

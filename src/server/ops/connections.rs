@@ -208,7 +208,7 @@ mod tests {
         { socket }.write_all(b"x").is_ok()
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn idle_connections_and_stalled_streams_are_closed_but_calls_are_not() {
         let (all, listener) = (Connections::new(9, Clock::system()), TcpListener::bind("127.0.0.1:0").expect("a port"));
         let [idle, calling, stalled] = [(); 3].map(|()| connect(&all, &listener));
@@ -221,7 +221,7 @@ mod tests {
         assert_eq!([&idle, &calling, &stalled].map(is_open), [false, true, false]);
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_new_connection_replaces_an_idle_one_and_data_leave_a_reserve() {
         let (all, listener) = (Connections::new(3, Clock::system()), TcpListener::bind("127.0.0.1:0").expect("a port"));
         let [first, second, idle] = [(); 3].map(|()| connect(&all, &listener));

@@ -257,7 +257,7 @@ mod tests {
     use super::*;
     use crate::service::testing::{self, read};
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn draining_refuses_new_calls_and_waits_for_those_in_flight() {
         let (entry_point, gate) = testing::gated_node();
         let clock = Clock::system();
@@ -282,7 +282,7 @@ mod tests {
         assert!(old.await.expect("no panic").is_ok());
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn calls_beyond_the_concurrency_limit_are_refused_until_running_calls_end() {
         let edge = Edge::new(testing::echo_node(), Limits::default(), Clock::system());
         let places: Vec<_> = (0..CALLS_MAX).map(|_| edge.admit().expect("a place")).collect();

@@ -54,7 +54,7 @@ mod tests {
     use super::*;
     use crate::service::testing;
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn the_class_and_the_user_of_a_unary_call_determine_its_rank() {
         let edge = Edge::new(testing::echo_node(), Limits::default(), Clock::system());
         let of = |headers: &[(&'static str, &'static str)]| {

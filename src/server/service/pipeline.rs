@@ -443,7 +443,7 @@ mod tests {
         assert!(size <= 4_096, "{size} bytes: box the branches that few calls take");
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn answers_that_are_ready_are_sent_in_one_message() {
         let edge = Edge::new(testing::echo_node(), Limits::default(), Clock::system());
         let (sender, receiver) = mpsc::unbounded();
@@ -457,7 +457,7 @@ mod tests {
         assert!(stream.next().await.is_none(), "the client closed and everything is answered");
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_slow_call_delays_no_other_call_and_is_answered_after_the_client_stops_sending() {
         let (entry_point, gate) = testing::gated_node();
         let edge = Edge::new(entry_point, Limits::default(), Clock::system());
@@ -471,7 +471,7 @@ mod tests {
         assert!(stream.next().await.is_none());
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn an_invalid_call_does_not_affect_others() {
         let edge = Edge::new(testing::echo_node(), Limits::default(), Clock::system());
         let mut nothing = get(2, "k");
@@ -484,7 +484,7 @@ mod tests {
         assert!(matches!(of(2), answer::Answer::Failure(failure) if failure.reason == "INVALID_REQUEST"));
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_stream_queues_calls_beyond_its_concurrency_limit() {
         let (entry_point, gate) = testing::gated_node();
         let edge = Edge::new(entry_point, Limits::default(), Clock::system());
@@ -539,7 +539,7 @@ mod tests {
         assert!((received.window as usize) < Window::FIRST / 4, "{received:?}");
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn the_first_of_many_gets_leave_before_the_others_are_executed() {
         let edge = Edge::new(testing::echo_node(), Limits::default(), Clock::system());
         let calls = (0..FLUSH_GETS as u64 + 5).map(|id| get(id, "k")).collect();
@@ -549,7 +549,7 @@ mod tests {
         assert_eq!(ids(stream.next().await).len(), 5);
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn many_large_answers_are_spread_over_several_messages() {
         let value = bytes::Bytes::from(vec![0; FLUSH_BYTES / 2]);
         let edge = Edge::new(testing::constant_node(value), Limits::default(), Clock::system());
@@ -562,7 +562,7 @@ mod tests {
         assert_eq!(sizes, [2, 2, 1]);
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn an_unreadable_message_ends_the_stream_after_all_pending_answers() {
         let edge = Edge::new(testing::echo_node(), Limits::default(), Clock::system());
         let broken = Err(Status::internal("failed to decode"));

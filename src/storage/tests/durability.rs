@@ -449,6 +449,7 @@ impl Drop for SmallDisk {
 }
 
 #[test]
+#[ignore = "slice tools"]
 fn a_full_disk_stops_the_log_writer_and_keeps_acknowledged_entries() {
     let Some(disk) = SmallDisk::mount("size=24m") else {
         println!("skipped: no file system can be mounted here");

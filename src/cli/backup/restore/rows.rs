@@ -195,7 +195,7 @@ mod tests {
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
     async fn a_row_keeps_its_expiry_time_although_the_clock_of_the_command_is_wrong() {
         let cluster = Cluster::start().await.expect("a cluster");
-        let client = cluster.client().await.expect("connected");
+        let client = crate::backup::tests::patient_client(&cluster).await;
         client.admin().create_table(NewTable::hash("t", 1)).await.expect("created");
         let (table, now) = (client.table("t").within(CALL_TIMEOUT), Clock::system().wall_ms());
         const HOUR: i64 = 3_600_000;

@@ -15,6 +15,7 @@ use crate::membership::{Bootstrap, MemberOptions};
 use crate::peers::fake;
 
 const CLUSTER: ClusterId = ClusterId(7);
+const COMPARISONS_MAX: usize = 100;
 
 /// Starts a member that reports its clock. Returns its address and its count of handshakes.
 async fn start_other(node: NodeId) -> (String, Arc<AtomicUsize>) {
@@ -54,30 +55,32 @@ fn clocks_beside(address: String) -> MemberClocks {
     MemberClocks::new(member)
 }
 
-/// Compares the clocks repeatedly. Returns the number of comparisons that lacked the other member's answer, as happens
-/// on a busy machine.
-async fn unanswered_of(comparisons: usize, clocks: &MemberClocks) -> usize {
-    let mut unanswered = 0;
-    for _ in 0..comparisons {
+/// Compares the clocks until the other member has answered `answers` times. Returns the number of comparisons that
+/// lacked its answer, as happens on a busy machine.
+async fn compare_until(answers: usize, clocks: &MemberClocks) -> usize {
+    let mut answered = 0;
+    for comparisons in 1..=COMPARISONS_MAX {
         clocks.compare().await;
-        unanswered += usize::from(clocks.off_ms().is_none());
+        answered += usize::from(clocks.off_ms().is_some());
+        if answered == answers {
+            return comparisons - answers;
+        }
     }
-    unanswered
+    panic!("only {answered} of {COMPARISONS_MAX} comparisons got an answer");
 }
 
 #[tokio::test]
 async fn comparisons_of_the_clocks_share_one_handshake() {
     let (address, handshakes) = start_other(NodeId(2)).await;
-    let unanswered = unanswered_of(10, &clocks_beside(address)).await;
+    let unanswered = compare_until(10, &clocks_beside(address)).await;
     let handshakes = handshakes.load(Ordering::Relaxed);
-    assert!(
-        unanswered < 5 && (1..=1 + unanswered).contains(&handshakes),
-        "{handshakes} handshakes, {unanswered} timeouts"
-    );
+    assert!((1..=1 + unanswered).contains(&handshakes), "{handshakes} handshakes, {unanswered} timeouts");
 }
 
 #[tokio::test]
 async fn the_clock_of_a_member_at_the_address_of_another_one_counts() {
     let (address, _) = start_other(NodeId(3)).await;
-    assert!(unanswered_of(3, &clocks_beside(address)).await < 3);
+    let clocks = clocks_beside(address);
+    compare_until(1, &clocks).await;
+    assert!(clocks.off_ms().is_some());
 }

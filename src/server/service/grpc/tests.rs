@@ -34,7 +34,7 @@ fn get(key: &str) -> v1::GetRequest {
 }
 
 fn soon() -> Instant {
-    Clock::system().now() + Duration::from_secs(5)
+    Clock::system().now() + Duration::from_secs(60)
 }
 
 #[tokio::test]
@@ -294,8 +294,12 @@ async fn closing_the_server_aborts_connections_that_are_still_open_at_the_deadli
     let call = v1::Call { id: 1, call: Some(v1::call::Call::Get(get("slow"))), ..Default::default() };
     sender.unbounded_send(v1::PipelineRequest { calls: vec![call] }).expect("open");
     gate.entered().await;
+
+    tokio::time::pause();
     let began = Clock::system().now();
     grpc.close(began + Duration::from_millis(50)).await;
     assert!(Clock::system().now() - began < Duration::from_secs(2));
+    tokio::time::resume();
+
     assert!(answers.next().await.is_none_or(|answer| answer.is_err()));
 }
