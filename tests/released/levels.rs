@@ -106,6 +106,7 @@ pub fn raise(cluster: &Cluster, from: Level) {
 
 /// Starts from the stored cluster of release 0.1.0, which has no carriers, and whose balancing is paused.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice released"]
 async fn shards_of_the_first_release_gather_under_load_after_the_feature_level_is_raised() {
     if recording().is_some() {
         return;
