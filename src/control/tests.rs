@@ -1,9 +1,8 @@
 //! Lets a node crash after each of its first writes while it bootstraps or joins a cluster, and while replicas are
 //! created or replaced. After a restart, the remaining steps must always lead to the same state.
 //!
-//! A [`House`] is a cluster of three nodes in this process, with storage in memory and real sockets. Each start gives a
-//! node a new runtime, so that the node can end as suddenly as a process. Its [`Disk`] can stop accepting writes.
-#![allow(clippy::disallowed_methods, reason = "each node gets a runtime that can be torn down under it")]
+//! A [`House`] is a cluster of three nodes in a simulated [`world`], with storage in memory. Each start gives a node a
+//! new [`Process`], which can end suddenly. Its [`Disk`] can stop accepting writes.
 
 mod busy;
 mod carriers;
@@ -19,20 +18,19 @@ mod recovery;
 mod status;
 mod turns;
 mod views;
+mod world;
 mod zones;
 
 use std::collections::BTreeMap;
-use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use bytes::Bytes;
 use parking_lot::RwLock;
-use tokio::runtime::{Builder, Runtime};
 use trivet_base::catalog::{Directory, NodeState, change};
-use trivet_base::runtime::{Clock, spawn};
+use trivet_base::runtime::Clock;
 use trivet_base::types::{
     Action, Level, Limits, NodeId, Operation, Partitioning, Rank, Read, ReadLevel, Reason, ReplicaId, Request,
     RequestId, Response, Result, ShardDescriptor, ShardId, Slot, TableId, Write,
@@ -41,7 +39,7 @@ use trivet_node::membership::Bootstrap;
 use trivet_node::peers::ask::{self, Answers, JoinAnswer, JoinAsk, Question};
 use trivet_node::router::Context;
 use trivet_node::views::ScrubOptions;
-use trivet_node::{Node, NodeOptions, Processors, testing};
+use trivet_node::{Node, NodeOptions, Processors};
 use trivet_raft::{LogBounds, Timers};
 use trivet_storage::{
     self as storage, Batch, Cursor, Engine, Family, Horizons, LogWriter, Lookup, Memory, Ranges, Reader, TableWriter,
@@ -49,12 +47,13 @@ use trivet_storage::{
 };
 use trivet_wire::admin::{NewTable, SplitPoint, SplitReport};
 
+use self::world::{Process, now, pass};
 use super::Control;
 use crate::placement::sizing::Sizes;
 
-/// Timeout of all waits. Long enough for a busy machine.
+/// Timeout of all waits, in simulated time.
 const TIMEOUT: Duration = Duration::from_secs(60);
-const LOOK_EVERY: Duration = Duration::from_millis(10);
+const LOOK_EVERY: Duration = Duration::from_millis(50);
 /// Time after which a silent node counts as lost. A crash and a restart take less.
 const REPLACE_LOST_AFTER: Duration = Duration::from_secs(15);
 /// The limit of a disk that accepts all writes.
@@ -149,7 +148,7 @@ impl Engine for Disk {
 
 /// One run of a node, from its start to its end.
 struct Life {
-    runtime: Runtime,
+    process: Process,
     disk: Arc<Disk>,
     /// `None` if the node failed to start.
     started: Option<(Arc<Node>, Arc<Control>)>,
@@ -157,25 +156,14 @@ struct Life {
 
 /// A node: its address, its data, and its running process.
 struct Machine {
-    address: SocketAddr,
+    address: String,
     memory: Arc<Memory>,
     life: Option<Life>,
 }
 
 impl Machine {
     fn new() -> Machine {
-        // Use a port below the range of ephemeral ports, so that no other program gets it between two starts of the
-        // node. The loopback address is random too, because other tests choose ports at the same time.
-        let free = || {
-            let [one, two, three, rest @ ..] = trivet_base::runtime::random_u64().to_be_bytes();
-            let port = 10_000 + u16::from_be_bytes([rest[0], rest[1]]) % 9_000;
-            std::net::TcpListener::bind((std::net::Ipv4Addr::new(127, one, two, three.max(1)), port))
-                .ok()?
-                .local_addr()
-                .ok()
-        };
-        let address = std::iter::repeat_with(free).flatten().next().expect("some port is free");
-        Machine { address, memory: Memory::new().expect("a directory"), life: None }
+        Machine { address: world::free_address(), memory: Memory::new().expect("a directory"), life: None }
     }
 }
 
@@ -197,6 +185,7 @@ const FOUNDERS: std::ops::RangeInclusive<u64> = 1..=3;
 
 impl House {
     fn new() -> House {
+        world::enter();
         House {
             machines: FOUNDERS.map(|id| (NodeId(id), Machine::new())).collect(),
             outdated: None,
@@ -230,7 +219,7 @@ impl House {
     /// Starts a node whose disk accepts this many writes.
     fn start(&mut self, id: u64, writes: u64) {
         let founders = self.machines.iter().filter(|(id, _)| FOUNDERS.contains(&id.0));
-        let peers: BTreeMap<_, _> = founders.map(|(&id, machine)| (id, machine.address.to_string())).collect();
+        let peers: BTreeMap<_, _> = founders.map(|(&id, machine)| (id, machine.address.clone())).collect();
         let bootstrap = if FOUNDERS.contains(&id) {
             Bootstrap::Found { peers }
         } else {
@@ -239,7 +228,7 @@ impl House {
         let machine = self.machines.get_mut(&NodeId(id)).expect("a node");
         let memory = machine.memory.clone();
         let disk = Arc::new(Disk { memory, left: RwLock::new(writes.into()) });
-        let runtime = Builder::new_multi_thread().worker_threads(1).enable_all().build().expect("a runtime");
+        let process = Process::start(machine.address.clone());
         let processors = self.processors.get(&id).copied();
         // With reports of processor time, only these make a shard hot, however fast a test reads.
         let by_processors = Sizes { split_observations: 1, split_load: u64::MAX, ..Sizes::default() };
@@ -247,14 +236,14 @@ impl House {
         let join_as = if self.spare == Some(id) { NodeState::Spare } else { NodeState::Serving };
         let options = NodeOptions {
             id: NodeId(id),
-            address: machine.address.to_string(),
+            address: machine.address.clone(),
             http_address: String::new(),
             zone: String::new(),
             bootstrap,
             timers: Timers {
-                heartbeat: Duration::from_millis(50),
-                election_min: Duration::from_millis(250),
-                election_max: Duration::from_millis(500),
+                heartbeat: Duration::from_millis(200),
+                election_min: Duration::from_millis(300),
+                election_max: Duration::from_millis(600),
             },
             log: LogBounds::default(),
             limits: Limits::default(),
@@ -266,17 +255,14 @@ impl House {
             version: if self.outdated == Some(id) { "0.1.0" } else { "test" }.to_owned(),
             clock: Clock::system(),
         };
-        let writer = LogWriter::start_with(disk.clone(), Arc::new(|_| {})).expect("a thread");
-        let engine = disk.clone();
-        let address = machine.address;
-        let started = runtime.block_on(async {
-            let listener = tokio::net::TcpListener::bind(address).await.expect("the port is free again");
-            let node = Node::start_as(join_as, options, engine, writer).await.ok()?;
+        let started = process.block_on(async {
+            let writer = LogWriter::start_with(disk.clone(), Arc::new(|_| {})).expect("a task");
+            let node = Node::start_as(join_as, options, disk.clone(), writer).await.ok()?;
             let control = Control::start(node.clone());
-            spawn(testing::serve(listener, node.clone()));
+            process.serve(node.clone());
             Some((node, control))
         });
-        machine.life = Some(Life { runtime, disk, started });
+        machine.life = Some(Life { process, disk, started });
     }
 
     /// Lets the node's disk accept this many more writes.
@@ -291,9 +277,9 @@ impl House {
 
     /// Drops a table, and repeats the request until it succeeds.
     fn drop_table(&self, name: &str) {
-        let deadline = Instant::now() + TIMEOUT;
+        let deadline = now() + TIMEOUT;
         while self.ask(3, async |control| control.drop_table(name, false).await).is_err() {
-            assert!(Instant::now() < deadline, "the table stays");
+            assert!(now() < deadline, "the table stays");
         }
     }
 
@@ -303,7 +289,7 @@ impl House {
         let Some(life) = machine.life.take() else { return };
         life.disk.cut_off();
         drop(life.started);
-        life.runtime.shutdown_timeout(TIMEOUT);
+        life.process.kill();
         machine.memory.crash();
     }
 
@@ -332,16 +318,16 @@ impl House {
         &started.expect("the node runs").0
     }
 
-    /// Calls `question` with the control of a node, on that node's runtime.
+    /// Calls `question` with the control of a node, in that node's process.
     fn ask<T>(&self, id: u64, question: impl AsyncFnOnce(&Control) -> T) -> T {
         let life = self.life(id).expect("the node runs");
         let (_, control) = life.started.as_ref().expect("it got that far");
-        life.runtime.block_on(question(control))
+        life.process.block_on(question(control))
     }
 
     /// Waits until node 3 reports a healthy cluster of all nodes, and restarts the `victim` whenever its disk fails.
     fn settle(&mut self, victim: u64) {
-        let deadline = Instant::now() + TIMEOUT;
+        let deadline = now() + TIMEOUT;
         loop {
             self.restart_if_failed(victim);
             let revision = self.node(3).directory().revision();
@@ -354,20 +340,20 @@ impl House {
                     return;
                 }
             }
-            assert!(Instant::now() < deadline, "not healthy: {:?}", status.problems);
-            std::thread::sleep(LOOK_EVERY);
+            assert!(now() < deadline, "not healthy: {:?}", status.problems);
+            pass(LOOK_EVERY);
         }
     }
 
     /// Creates a hash table through node 3, and restarts the victim whenever its disk fails.
     fn create(&mut self, victim: u64, name: &str, shards: u32) {
-        let deadline = Instant::now() + TIMEOUT;
+        let deadline = now() + TIMEOUT;
         loop {
             let request = NewTable::hash(name, shards);
             match self.ask(3, async |control| control.create_table(request).await.map(|_| ())) {
                 Ok(()) => return,
                 Err(error) if error.reason == Reason::TableExists => return,
-                Err(error) => assert!(Instant::now() < deadline, "no table: {error}"),
+                Err(error) => assert!(now() < deadline, "no table: {error}"),
             }
             self.restart_if_failed(victim);
         }
@@ -383,7 +369,7 @@ impl House {
         let node = self.node(id);
         let deadline = node.clock().now() + Duration::from_secs(3);
         let context = Context { forwarded: true, table, ..Context::new(deadline, Rank::TOP) };
-        life.runtime.block_on(node.router().execute("t", request, context))
+        life.process.block_on(node.router().execute("t", request, context))
     }
 
     /// Writes a key and reads it back on the leader of its shard. (Nodes cannot forward here, since no data port is
@@ -430,18 +416,18 @@ impl House {
     fn ask_leader(&self, key: &'static str, request: &Request) -> Result<Response> {
         // The errors after which a client tries again: a node may not know the current leader or the current shards.
         let again = [Reason::NotLeader, Reason::NoQuorum, Reason::WrongEpoch, Reason::ShardNotHere];
-        let deadline = Instant::now() + TIMEOUT;
+        let deadline = now() + TIMEOUT;
         loop {
             // A split or merge may have given the key to another shard.
             let leader = self.leader_now(self.shard_of(key).id);
             let Some(leader) = leader else {
-                assert!(Instant::now() < deadline, "nobody leads the shard of {key}");
-                std::thread::sleep(LOOK_EVERY);
+                assert!(now() < deadline, "nobody leads the shard of {key}");
+                pass(LOOK_EVERY);
                 continue;
             };
             match self.execute(leader, request.clone()) {
-                Err(error) if again.contains(&error.reason) && Instant::now() < deadline => {
-                    std::thread::sleep(LOOK_EVERY);
+                Err(error) if again.contains(&error.reason) && now() < deadline => {
+                    pass(LOOK_EVERY);
                 }
                 answer => return answer,
             }
@@ -468,27 +454,27 @@ impl House {
     }
 
     fn leader_of(&self, shard: ShardId) -> u64 {
-        let deadline = Instant::now() + TIMEOUT;
+        let deadline = now() + TIMEOUT;
         loop {
             if let Some(id) = self.leader_now(shard) {
                 return id;
             }
-            assert!(Instant::now() < deadline, "{shard} has no leader");
-            std::thread::sleep(LOOK_EVERY);
+            assert!(now() < deadline, "{shard} has no leader");
+            pass(LOOK_EVERY);
         }
     }
 
     /// Waits until all replicas of every shard have the same content.
     fn assert_equal(&self) {
         for shard in self.shards() {
-            let deadline = Instant::now() + TIMEOUT;
+            let deadline = now() + TIMEOUT;
             loop {
                 let report = self.ask(3, async |control| control.checksum(shard.id).await);
                 if report.as_ref().is_ok_and(|report| report.equal && report.replicas.len() == 3) {
                     break;
                 }
-                assert!(Instant::now() < deadline, "{report:?}");
-                std::thread::sleep(LOOK_EVERY);
+                assert!(now() < deadline, "{report:?}");
+                pass(LOOK_EVERY);
             }
         }
     }
@@ -545,11 +531,11 @@ fn the_repair_of_a_wiped_node_completes_after_a_crash_at_any_step() {
         house.wipe(2);
         house.start(2, writes);
         house.settle(2);
-        let deadline = Instant::now() + TIMEOUT;
+        let deadline = now() + TIMEOUT;
         while replicas_on(&house, 2).iter().any(|replica| before.contains(replica)) {
-            assert!(Instant::now() < deadline, "the replicas of the lost disk are still wanted");
+            assert!(now() < deadline, "the replicas of the lost disk are still wanted");
             house.restart_if_failed(2);
-            std::thread::sleep(LOOK_EVERY);
+            pass(LOOK_EVERY);
         }
         house.settle(2);
         house.assert_equal();
@@ -572,7 +558,7 @@ fn a_split_completes_after_a_crash_at_any_step() {
         let victim = if round % 2 == 0 { leader } else { leader % 3 + 1 };
         let asked = victim % 3 + 1;
         house.limit(victim, writes);
-        let deadline = Instant::now() + TIMEOUT;
+        let deadline = now() + TIMEOUT;
         loop {
             let half = SplitPoint::Slot(Slot(0x8000));
             match house.ask(asked, async |control| control.split_shard(parent, half, false).await) {
@@ -580,7 +566,7 @@ fn a_split_completes_after_a_crash_at_any_step() {
                     assert_eq!((left.id, &left.end, left.epoch), (parent, &right.start, right.epoch));
                     break;
                 }
-                Err(error) => assert!(Instant::now() < deadline, "not split: {error}"),
+                Err(error) => assert!(now() < deadline, "not split: {error}"),
             }
             house.restart_if_failed(victim);
         }
@@ -705,10 +691,10 @@ fn a_new_shard_starts_even_if_the_replica_that_should_bootstrap_it_is_lost() {
         let placed = |shards: &[ShardId]| Ok(shards.iter().map(|_| nodes.clone()).collect());
         change::create_table(directory, &new, placed).map(|creation| Some(((), creation.write)))
     };
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = now() + TIMEOUT;
     while ![1, 3].iter().any(|&id| house.ask(id, async |control| control.writer.change(build).await).is_ok()) {
-        assert!(Instant::now() < deadline, "the table is not created");
-        std::thread::sleep(LOOK_EVERY);
+        assert!(now() < deadline, "the table is not created");
+        pass(LOOK_EVERY);
     }
     house.wipe(2);
     house.start(2, NO_END);
@@ -725,10 +711,10 @@ fn a_new_shard_starts_even_if_the_replica_that_should_bootstrap_it_is_lost() {
 fn a_returning_node_gets_its_replicas_of_tables_created_while_it_was_down() {
     let mut house = House::founded();
     house.crash(2);
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = now() + TIMEOUT;
     while [1, 3].iter().any(|&id| house.node(id).member().is_alive(NodeId(2))) {
-        assert!(Instant::now() < deadline, "it is not missed");
-        std::thread::sleep(LOOK_EVERY);
+        assert!(now() < deadline, "it is not missed");
+        pass(LOOK_EVERY);
     }
     house.create(2, "t", 4);
     for shard in house.shards() {
@@ -749,10 +735,10 @@ fn a_node_low_on_disk_space_leads_no_shard_and_writes_fail_when_all_nodes_are_lo
     house.settle(1);
     let set_free = |house: &House, id: u64, mib: u64| house.machines[&NodeId(id)].memory.set_free_bytes(mib << 20);
     let until = |house: &House, what: &str, so: &dyn Fn(&House) -> bool| {
-        let deadline = Instant::now() + TIMEOUT;
+        let deadline = now() + TIMEOUT;
         while !so(house) {
-            assert!(Instant::now() < deadline, "{what}");
-            std::thread::sleep(LOOK_EVERY);
+            assert!(now() < deadline, "{what}");
+            pass(LOOK_EVERY);
         }
     };
     let leads =

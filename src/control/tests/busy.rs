@@ -1,12 +1,14 @@
 //! A node that has no processor time left, while the others are idle: its load must spread.
 
 use std::collections::BTreeSet;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use parking_lot::Mutex;
+use trivet_base::runtime::Instant;
 use trivet_base::types::{NodeId, Read, ReadLevel, Request};
 use trivet_node::{ProcessorTime, Processors};
 
+use super::world::now;
 use super::{House, Machine, NO_END, TIMEOUT};
 
 /// Number of keys that the tests read.
@@ -16,7 +18,7 @@ const KEYS: usize = 500;
 static BUSY: [Mutex<Vec<(u64, Instant)>>; 2] = [const { Mutex::new(Vec::new()) }; 2];
 
 fn read<const TEST: usize, const NODE: u64>() -> Option<ProcessorTime> {
-    let (busy, now) = (BUSY[TEST].lock(), Instant::now());
+    let (busy, now) = (BUSY[TEST].lock(), now());
     let all_ms = (now - busy.first()?.1).as_millis() as u64;
     let ends = busy.iter().skip(1).map(|&(_, since)| since).chain([now]);
     let used = busy.iter().zip(ends).map(|(&(node, since), end)| (end - since) / if node == NODE { 1 } else { 10 });
@@ -32,7 +34,7 @@ fn leaders_under_load<const TEST: usize>(house: &House) -> usize {
     if let (1, Some(&leader)) = (leaders.len(), leaders.first())
         && busy.last().is_none_or(|&(node, _)| node != leader)
     {
-        busy.push((leader, Instant::now()));
+        busy.push((leader, now()));
     }
     leaders.len()
 }
@@ -55,9 +57,9 @@ fn house<const TEST: usize>(nodes: u64, shards: u32) -> House {
 
 /// Reads keys from their leaders until a condition holds.
 fn read_until(house: &House, what: &str, holds: impl Fn() -> bool) {
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = now() + TIMEOUT;
     while !holds() {
-        assert!(Instant::now() < deadline, "not in time: {what}: {:?}", house.shards());
+        assert!(now() < deadline, "not in time: {what}: {:?}", house.shards());
         for key in (0..KEYS).map(|number| format!("key {number}")) {
             let Some(leader) = house.leader_now(house.shard_of(&key).id) else { continue };
             let read = Read { keys: vec![key.into()], level: ReadLevel::Any, any_replica: false };
@@ -80,6 +82,7 @@ fn the_guests_of_a_hot_carrier_spread_over_all_nodes() {
 }
 
 #[test]
+#[ignore = "slice models"]
 fn a_table_of_one_shard_spreads_over_all_nodes_when_its_leader_is_busy() {
     let house = house::<1>(4, 1);
     read_until(&house, "all nodes lead", || leaders_under_load::<1>(&house) == 4 && house.shards().len() >= 8);

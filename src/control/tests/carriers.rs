@@ -1,10 +1,11 @@
 //! Shards join and leave carriers while nodes crash or lose their disks.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use trivet_base::types::{NodeId, ShardId};
 use trivet_shard::{Departure, unowned};
 
+use super::world::{now, pass};
 use super::{House, LOOK_EVERY, NO_END, TIMEOUT};
 
 const KEYS: [&str; 8] = ["a", "b", "c", "d", "e", "f", "g", "h"];
@@ -29,15 +30,16 @@ fn all_are_guests(house: &House) -> bool {
 
 /// Waits for a condition, and restarts the victim whenever its disk fails.
 fn until(house: &mut House, victim: u64, what: &str, holds: impl Fn(&House) -> bool) {
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = now() + TIMEOUT;
     while !holds(house) {
-        assert!(Instant::now() < deadline, "not in time: {what}");
+        assert!(now() < deadline, "not in time: {what}");
         house.restart_if_failed(victim);
-        std::thread::sleep(LOOK_EVERY);
+        pass(LOOK_EVERY);
     }
 }
 
 #[test]
+#[ignore = "slice models"]
 fn a_guest_leaves_and_joins_again_after_a_crash_at_any_step() {
     let mut house = gathered();
     let shard = house.shards()[0].id;

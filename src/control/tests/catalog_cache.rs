@@ -1,7 +1,7 @@
 //! The catalog cache of a node decodes only the rows that change, and always equals the stored rows.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use bytes::Bytes;
 use trivet_base::catalog::{BalancingRow, Directory, RowKey, change, encode_row};
@@ -9,6 +9,7 @@ use trivet_base::keyspace::Layout;
 use trivet_base::types::{Action, Operation, Write};
 use trivet_storage::mvcc;
 
+use super::world::{now, pass};
 use super::{FOUNDERS, House, LOOK_EVERY, TIMEOUT};
 use crate::writer::CatalogWriter;
 
@@ -28,7 +29,7 @@ fn checked_cache(house: &House, id: u64) -> Arc<Directory> {
 
 /// Writes to the catalog on its leader. Returns whether the conditions held.
 fn write(house: &House, write: &Write) -> bool {
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = now() + TIMEOUT;
     loop {
         for id in FOUNDERS {
             let writer = CatalogWriter::new(house.node(id).clone());
@@ -37,8 +38,8 @@ fn write(house: &House, write: &Write) -> bool {
                 return outcome.applied;
             }
         }
-        assert!(Instant::now() < deadline, "the catalog has no leader");
-        std::thread::sleep(LOOK_EVERY);
+        assert!(now() < deadline, "the catalog has no leader");
+        pass(LOOK_EVERY);
     }
 }
 
@@ -68,11 +69,11 @@ fn the_catalog_cache_equals_the_rows_while_shards_join_a_carrier_and_are_dropped
     house.settle(1);
     house.create(1, "brief", 2);
     let wait_for_guests = |guests: usize| {
-        let deadline = Instant::now() + TIMEOUT;
+        let deadline = now() + TIMEOUT;
         let count = |id| checked_cache(&house, id).shards().filter(|shard| shard.carrier.is_some()).count();
         while FOUNDERS.map(count).any(|found| found != guests) {
-            assert!(Instant::now() < deadline, "the catalog does not list {guests} guests");
-            std::thread::sleep(LOOK_EVERY);
+            assert!(now() < deadline, "the catalog does not list {guests} guests");
+            pass(LOOK_EVERY);
         }
     };
     wait_for_guests(2);

@@ -1,6 +1,6 @@
 //! A consumer of a shard's changes receives every version once, from any replica, even if the consumer lags far behind.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use bytes::Bytes;
 use trivet_base::types::{Action, Operation, Reason, Request, Response, Result, Timestamp, Write};
@@ -9,6 +9,7 @@ use trivet_shard::FollowRequest;
 use trivet_storage::changes::{ChangedVersion, PageLimits};
 use trivet_storage::mvcc;
 
+use super::world::{now, pass};
 use super::{House, LOOK_EVERY, TIMEOUT};
 
 const PAGE: PageLimits = PageLimits { changes_max: 7, bytes_max: 1 << 20 };
@@ -41,7 +42,7 @@ impl Follower {
         };
         let deadline = node.clock().now() + Duration::from_millis(20);
         let life = house.life(id).expect("the node runs");
-        let page = life.runtime.block_on(shard.changes(state.epoch, request, deadline))?.body;
+        let page = life.process.block_on(shard.changes(state.epoch, request, deadline))?.body;
         assert!(page.position.after >= self.position.after, "a position never falls back");
         let has_changes = !page.changes.is_empty();
         self.position = page.position;
@@ -147,7 +148,7 @@ fn a_change_consumer_can_be_notified_of_commands_that_changed_nothing() {
     };
     let deadline = node.clock().now() + TIMEOUT;
     let life = house.life(leader).expect("it runs");
-    let page = life.runtime.block_on(shard.changes(state.epoch, request, deadline)).expect("answered").body;
+    let page = life.process.block_on(shard.changes(state.epoch, request, deadline)).expect("answered").body;
     assert!(node.clock().now() < deadline, "the answer must not wait for a change");
     assert_eq!((page.changes, page.position), (Vec::new(), Position::after(state.last_timestamp)));
 }
@@ -182,15 +183,15 @@ fn a_change_cursor_older_than_the_history_is_refused() {
         let node = house.node(leader);
         let deadline = node.clock().now() + Duration::from_millis(20);
         let life = house.life(leader).expect("it runs");
-        life.runtime.block_on(shard.changes(state.epoch, request(position), deadline))
+        life.process.block_on(shard.changes(state.epoch, request(position), deadline))
     };
     assert_eq!(ask(&beyond).expect("it is all there").body.changes.len(), 1);
     // Wait until the shard's regular maintenance has set the beginning of the history. It does so even if it has
     // trimmed nothing yet.
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = now() + TIMEOUT;
     while shard.state().horizon == Timestamp::ZERO {
-        assert!(Instant::now() < deadline, "the history has no beginning");
-        std::thread::sleep(LOOK_EVERY);
+        assert!(now() < deadline, "the history has no beginning");
+        pass(LOOK_EVERY);
     }
     // A position before the beginning of the history is valid if there were no changes between the two.
     let horizon = shard.state().horizon;
@@ -202,10 +203,10 @@ fn a_change_cursor_older_than_the_history_is_refused() {
     let life = house.life(leader).expect("it runs");
     // One try may not suffice: the reconciler restores the table's window, and the clock must pass the last write.
     while shard.state().horizon < second {
-        assert!(Instant::now() < deadline, "the history is not trimmed");
-        std::thread::sleep(LOOK_EVERY);
+        assert!(now() < deadline, "the history is not trimmed");
+        pass(LOOK_EVERY);
         shard.set_history_ms(0);
-        life.runtime.block_on(shard.maintain(None, house.node(leader).clock().now() + TIMEOUT));
+        life.process.block_on(shard.maintain(None, house.node(leader).clock().now() + TIMEOUT));
     }
     assert_eq!(
         ask(&position(first)).expect_err("changes after this position may have been trimmed").reason,
@@ -217,6 +218,6 @@ fn a_change_cursor_older_than_the_history_is_refused() {
     assert_eq!(ask(&within).expect_err("it began before").reason, Reason::CursorTrimmed);
     let elsewhere = FollowRequest { end: Bytes::from_static(&[0xff; 8]), ..request(&beyond) };
     let node = house.node(leader);
-    let asked = life.runtime.block_on(shard.changes(state.epoch, elsewhere, node.clock().now()));
+    let asked = life.process.block_on(shard.changes(state.epoch, elsewhere, node.clock().now()));
     assert_eq!(asked.expect_err("the range reaches into another shard").reason, Reason::WrongEpoch);
 }

@@ -1,29 +1,29 @@
 //! Replicas that move, and nodes that drain, leave, are lost and return.
 
 use std::sync::Arc;
-use std::time::Instant;
 
 use trivet_base::catalog::NodeState;
 use trivet_base::types::{NodeId, Reason, ShardDescriptor, ShardId};
 use trivet_wire::admin::{NewTable, SplitPoint};
 
+use super::world::{now, pass};
 use super::{House, LOOK_EVERY, Machine, NO_END, TIMEOUT};
 use crate::Control;
 
 /// Requests a move through the node `asked` until it is accepted, and restarts the victim whenever its disk fails.
 fn want_move(house: &mut House, victim: u64, asked: u64, shard: ShardId, from: u64, to: u64) {
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = now() + TIMEOUT;
     while let Err(error) =
         house.ask(asked, async |control| control.move_shard(shard, NodeId(from), NodeId(to), false).await)
     {
-        assert!(Instant::now() < deadline, "not wanted: {error}");
+        assert!(now() < deadline, "not wanted: {error}");
         house.restart_if_failed(victim);
     }
 }
 
 /// Waits until exactly these nodes store a replica of the shard.
 fn until_on(house: &mut House, victim: u64, shard: ShardId, nodes: &[u64]) {
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = now() + TIMEOUT;
     loop {
         house.restart_if_failed(victim);
         let on = |id: &NodeId| {
@@ -35,8 +35,8 @@ fn until_on(house: &mut House, victim: u64, shard: ShardId, nodes: &[u64]) {
         if there == nodes {
             return;
         }
-        assert!(Instant::now() < deadline, "on {there:?}, not {nodes:?}");
-        std::thread::sleep(LOOK_EVERY);
+        assert!(now() < deadline, "on {there:?}, not {nodes:?}");
+        pass(LOOK_EVERY);
     }
 }
 
@@ -153,10 +153,10 @@ fn an_invalid_replica_move_is_refused_and_changes_nothing() {
 
 /// Waits until `so` returns true for the `Control` of node 3.
 pub fn until(house: &House, what: &str, so: impl AsyncFn(&Control) -> bool) {
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = now() + TIMEOUT;
     while !house.ask(3, async |control| so(control).await) {
-        assert!(Instant::now() < deadline, "{what}");
-        std::thread::sleep(LOOK_EVERY);
+        assert!(now() < deadline, "{what}");
+        pass(LOOK_EVERY);
     }
 }
 
@@ -193,10 +193,10 @@ fn a_drained_node_leaves_and_its_data_directory_cannot_rejoin() {
     until(&house, "another node leads the catalog", async |control| {
         control.node.member().system_leader().is_some_and(|leader| leader != drained)
     });
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = now() + TIMEOUT;
     while house.node(1).replicas().all().len() > 1 {
-        assert!(Instant::now() < deadline, "it removes what has moved");
-        std::thread::sleep(LOOK_EVERY);
+        assert!(now() < deadline, "it removes what has moved");
+        pass(LOOK_EVERY);
     }
     house.settle(1);
     house.serves(&["a", "b", "c", "d", "e", "f", "g", "h"]);
@@ -208,10 +208,10 @@ fn a_drained_node_leaves_and_its_data_directory_cannot_rejoin() {
 
     house.ask(3, async |control| control.decommission(drained, false).await).expect("it may go");
     let fatal = house.node(1).fatal();
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = now() + TIMEOUT;
     while fatal.borrow().is_none() {
-        assert!(Instant::now() < deadline, "it ends by itself");
-        std::thread::sleep(LOOK_EVERY);
+        assert!(now() < deadline, "it ends by itself");
+        pass(LOOK_EVERY);
     }
     house.crash(1);
     let directory = house.node(3).directory();
@@ -219,10 +219,10 @@ fn a_drained_node_leaves_and_its_data_directory_cannot_rejoin() {
     // The drained node's data directory cannot join again …
     house.start(1, NO_END);
     let fatal = house.node(1).fatal();
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = now() + TIMEOUT;
     while fatal.borrow().is_none() {
-        assert!(Instant::now() < deadline, "it is refused");
-        std::thread::sleep(LOOK_EVERY);
+        assert!(now() < deadline, "it is refused");
+        pass(LOOK_EVERY);
     }
     assert_eq!(fatal.borrow().as_ref().map(|error| error.reason), Some(Reason::NodeIdTaken));
     // … but an empty one can.

@@ -121,7 +121,7 @@ fn measure_reports(picture: &Inventory) {
 }
 
 #[test]
-#[ignore = "a measurement that takes about a minute"]
+#[ignore = "a measurement"]
 fn large_clusters() {
     for nodes in [10, 100] {
         let mut cluster = cluster(nodes);

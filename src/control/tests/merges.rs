@@ -1,23 +1,22 @@
 //! Merges of adjacent shards while nodes crash, move replicas or lose their disks.
 
-use std::time::Instant;
-
 use trivet_base::types::{NodeId, Reason, ShardId, Slot};
 use trivet_wire::admin::{SplitPoint, SplitReport};
 
+use super::world::{now, pass};
 use super::{House, LOOK_EVERY, NO_END, TIMEOUT};
 
 const KEYS: [&str; 8] = ["a", "b", "c", "d", "e", "f", "g", "h"];
 
 /// Requests a merge through the node `asked` until it is accepted, and restarts the victim whenever its disk fails.
 fn want_merge(house: &mut House, victim: u64, asked: u64, left: ShardId, right: ShardId) {
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = now() + TIMEOUT;
     while let Err(error) = house.ask(asked, async |control| control.merge_shards(left, right, false).await) {
         // The first attempt may have completed the merge already.
         if error.reason == Reason::UnknownShard {
             return;
         }
-        assert!(Instant::now() < deadline, "not wanted: {error}");
+        assert!(now() < deadline, "not wanted: {error}");
         house.restart_if_failed(victim);
     }
 }
@@ -25,7 +24,7 @@ fn want_merge(house: &mut House, victim: u64, asked: u64, left: ShardId, right: 
 /// Waits until the catalog lists this many shards of the table and no replica of `right` is stored anywhere. If the
 /// merge was aborted because a member crashed while the right shard was sealed, it is requested again.
 fn until_merged(house: &mut House, victim: u64, left: ShardId, right: ShardId, shards: usize) {
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = now() + TIMEOUT;
     loop {
         house.restart_if_failed(victim);
         let lives = |id: &NodeId| {
@@ -47,10 +46,10 @@ fn until_merged(house: &mut House, victim: u64, left: ShardId, right: ShardId, s
         if directory.shard(left).is_some_and(|left| left.merge.is_none()) && directory.shard(right).is_some() {
             want_merge(house, victim, victim % 3 + 1, left, right);
         }
-        if Instant::now() >= deadline {
+        if now() >= deadline {
             panic!("{known} shards, and {right} is still on {still:?}:{}", replica_states(house, &[left, right]));
         }
-        std::thread::sleep(LOOK_EVERY);
+        pass(LOOK_EVERY);
     }
 }
 
@@ -74,17 +73,18 @@ fn replica_states(house: &House, shards: &[ShardId]) -> String {
 
 fn split(house: &mut House, victim: u64, asked: u64, shard: ShardId) -> SplitReport {
     let half = SplitPoint::Slot(Slot(0x8000));
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = now() + TIMEOUT;
     loop {
         match house.ask(asked, async |control| control.split_shard(shard, half.clone(), false).await) {
             Ok(report) => return report,
-            Err(error) => assert!(Instant::now() < deadline, "not split: {error}"),
+            Err(error) => assert!(now() < deadline, "not split: {error}"),
         }
         house.restart_if_failed(victim);
     }
 }
 
 #[test]
+#[ignore = "slice models"]
 fn a_merge_completes_after_a_crash_at_any_step() {
     let mut house = House::founded();
     house.create(1, "t", 1);

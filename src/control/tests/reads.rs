@@ -1,6 +1,6 @@
 //! Reads from every replica at every level. A node either answers a forwarded read itself or refuses it.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use trivet_base::types::{
     Action, Answer, Epoch, Operation, Outcome, Read, ReadLevel, Reason, Request, RequestId, Response, Result, Role,
@@ -9,6 +9,7 @@ use trivet_base::types::{
 use trivet_shard::Seal;
 use trivet_wire::admin::SplitPoint;
 
+use super::world::{now, pass};
 use super::{House, LOOK_EVERY, TIMEOUT};
 
 const ROUNDS: u64 = 10;
@@ -98,7 +99,7 @@ fn a_follower_reports_a_value_as_expired_only_after_its_log_confirms_the_time() 
     let (house, leader, followers) = House::with_one_shard();
     let put_ms = house.put("k", "v".to_owned(), Some(1)).body.timestamp.millis();
     while house.node(leader).clock().wall_ms() <= put_ms + 1 {
-        std::thread::sleep(Duration::from_millis(1));
+        pass(Duration::from_millis(1));
     }
     let refused = house.read(followers[0], "k", ReadLevel::Linearizable).expect_err("the log does not say so yet");
     assert_eq!((refused.reason, refused.leader.map(|node| node.0)), (Reason::NotLeader, Some(leader)));
@@ -120,7 +121,7 @@ fn after_a_split_a_replica_must_prove_again_how_recent_its_data_is() {
     let half = SplitPoint::Slot(Slot(0x8000));
     house.ask(3, async |control| control.split_shard(parent, half, false).await).expect("split");
     // The loop must not read the key, because a read would make the replica request a proof of how recent its data is.
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = now() + TIMEOUT;
     let part = loop {
         let node = house.node(follower);
         let directory = node.directory();
@@ -130,15 +131,15 @@ fn after_a_split_a_replica_must_prove_again_how_recent_its_data_is() {
         if part.epoch.0 == 2 && hosted.is_some_and(|hosted| hosted.state().epoch == part.epoch) {
             break part.id;
         }
-        assert!(Instant::now() < deadline, "the split does not arrive");
-        std::thread::sleep(LOOK_EVERY);
+        assert!(now() < deadline, "the split does not arrive");
+        pass(LOOK_EVERY);
     };
     let any = || house.read(follower, "k", ReadLevel::Any).expect("answered").header;
     let first = any();
     assert!((first.shard, first.epoch.0, first.age) == (part, 2, None), "{first:?}");
     while house.read(follower, "k", ReadLevel::Linearizable).is_err() {
-        assert!(Instant::now() < deadline, "the part has no leader");
-        std::thread::sleep(LOOK_EVERY);
+        assert!(now() < deadline, "the part has no leader");
+        pass(LOOK_EVERY);
     }
     assert!(any().age.is_some());
 }
@@ -151,7 +152,7 @@ fn a_stopped_replica_refuses_reads() {
     let asked = followers[0];
     house.read(asked, "k", ReadLevel::AtLeast(Token { timestamp: version })).expect("it has it");
     let shard = house.node(asked).replicas().get(house.shard_of("k").id).expect("a replica");
-    house.life(asked).expect("it runs").runtime.block_on(shard.stop());
+    house.life(asked).expect("it runs").process.block_on(shard.stop());
     for level in [ReadLevel::Any, ReadLevel::AtLeast(Token { timestamp: version })] {
         assert_eq!(house.read(asked, "k", level).expect_err("it has gone").reason, Reason::ShardNotHere);
     }
@@ -167,10 +168,10 @@ fn a_sealed_replica_answers_only_reads_that_accept_any_age() {
     let seal = Seal { epoch: shard.epoch, sealed: Epoch(shard.epoch.0 + 1), into: ShardId(99), members_at };
     let until = house.node(leader).clock().now() + TIMEOUT;
     house.ask(leader, async |_| replica(leader).seal(seal, until).await).expect("sealed");
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = now() + TIMEOUT;
     while !replica(followers[0]).is_sealed() {
-        assert!(Instant::now() < deadline, "the follower applies the seal");
-        std::thread::sleep(LOOK_EVERY);
+        assert!(now() < deadline, "the follower applies the seal");
+        pass(LOOK_EVERY);
     }
     for id in [leader, followers[0]] {
         let answer = house.read(id, "k", ReadLevel::Any).expect("answered");

@@ -1,7 +1,5 @@
 //! One node continues alone after the other two were lost in the middle of a merge.
 
-use std::time::Instant;
-
 use trivet_base::catalog::{LostNode, NextIds, NodeRow, RecoveredReplica, RecoveredShard, RecoveryRow};
 use trivet_base::keyspace::side;
 use trivet_base::types::{Epoch, Level, NodeId, ReplicaId, ShardId, Timestamp};
@@ -10,6 +8,7 @@ use trivet_node::peers::ask::JoinAsk;
 use trivet_shard::{Record, Survivor};
 use trivet_storage::{Batch, Engine, Family};
 
+use super::world::{now, pass};
 use super::{House, LOOK_EVERY, Machine, NO_END, TIMEOUT};
 
 const KEYS: [&str; 8] = ["a", "b", "c", "d", "e", "f", "g", "h"];
@@ -39,10 +38,10 @@ fn merging() -> (House, ShardId, ShardId) {
     let (left, right) = (house.shards()[0].id, house.shards()[1].id);
     // With a member down, the merge is requested but does not begin.
     house.crash(1);
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = now() + TIMEOUT;
     while let Err(error) = house.ask(LEFT_OVER, async |control| control.merge_shards(left, right, false).await) {
-        assert!(Instant::now() < deadline, "not wanted: {error}");
-        std::thread::sleep(LOOK_EVERY);
+        assert!(now() < deadline, "not wanted: {error}");
+        pass(LOOK_EVERY);
     }
     house.crash(2);
     house.crash(LEFT_OVER);
@@ -80,7 +79,7 @@ fn recover(house: &House, left: ShardId, right: ShardId, found: Found) {
     for id in [1, 2] {
         let machine = &house.machines[&NodeId(id)];
         let lost = Identity::load(&*machine.memory).expect("reads").expect("it was a member");
-        let address = machine.address.to_string();
+        let address = machine.address.clone();
         row.lost.push(LostNode { node: NodeId(id), incarnation: lost.incarnation, address });
     }
     for (id, survivor) in (1_000..).zip(&all) {
@@ -104,14 +103,14 @@ fn recover(house: &House, left: ShardId, right: ShardId, found: Found) {
 }
 
 fn until(what: &str, house: &House, holds: impl Fn(&House) -> bool) {
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = now() + TIMEOUT;
     while !holds(house) {
-        if Instant::now() >= deadline {
+        if now() >= deadline {
             let node = house.node(LEFT_OVER);
             let shards: Vec<_> = node.directory().shards().cloned().collect();
             panic!("{what}: {shards:?}\n{:?}\n{:?}", node.directory().recovery(), node.report());
         }
-        std::thread::sleep(LOOK_EVERY);
+        pass(LOOK_EVERY);
     }
 }
 

@@ -1,11 +1,10 @@
 //! The status and the errors of a cluster whose nodes are down or join.
 
-use std::time::Instant;
-
 use trivet_base::catalog::{Directory, change};
 use trivet_base::types::{NodeId, Read, ReadLevel, Request, Severity, ShardId};
 
 use super::elastic::until;
+use super::world::{now, pass};
 use super::{House, LOOK_EVERY, Machine, NO_END, TIMEOUT};
 
 #[test]
@@ -30,15 +29,15 @@ fn the_status_and_the_errors_name_the_nodes_that_are_down_and_only_remedies_that
     assert_eq!(status.notes, [""; 0]);
 
     let read = Read { keys: vec!["k".into()], level: ReadLevel::Linearizable, any_replica: false };
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = now() + TIMEOUT;
     loop {
         let answer = house.execute(3, Request::Read(read.clone()));
         let outage = "table t has no majority: it has 3 copies, and nodes 1 and 2 are down";
         if answer.as_ref().is_err_and(|error| error.message.starts_with(outage)) {
             break;
         }
-        assert!(Instant::now() < deadline, "{answer:?}");
-        std::thread::sleep(LOOK_EVERY);
+        assert!(now() < deadline, "{answer:?}");
+        pass(LOOK_EVERY);
     }
 }
 
@@ -58,11 +57,11 @@ fn replicas_that_move_to_a_node_are_one_warning() {
             let replica = directory.shard(shard.id).expect("the shard").replica_on(NodeId(1));
             replica.map(|old| Ok(change::move_replica(directory, shard.id, old.id, NodeId(4))?.1)).transpose()
         };
-        let deadline = Instant::now() + TIMEOUT;
+        let deadline = now() + TIMEOUT;
         while let Err(error) =
             house.ask(house.leader_of(ShardId::SYSTEM), async |control| control.writer.write_if_due(moved).await)
         {
-            assert!(Instant::now() < deadline, "{error}");
+            assert!(now() < deadline, "{error}");
         }
     }
     until(&house, "the moves are a warning", async |control| {

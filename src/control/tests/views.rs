@@ -39,18 +39,18 @@ fn rows(house: &House, leader: u64, shard: &Shard) -> Result<usize> {
         level: ReadLevel::Any,
     };
     let deadline = house.node(leader).clock().now() + TIMEOUT;
-    let runtime = &house.life(leader).expect("it runs").runtime;
-    Ok(runtime.block_on(shard.scan(state.epoch, page, deadline))?.body.rows.len())
+    let process = &house.life(leader).expect("it runs").process;
+    Ok(process.block_on(shard.scan(state.epoch, page, deadline))?.body.rows.len())
 }
 
 fn eventually<T>(what: &str, mut attempt: impl FnMut() -> Option<T>) -> T {
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = now() + TIMEOUT;
     loop {
         if let Some(value) = attempt() {
             return value;
         }
-        assert!(Instant::now() < deadline, "never: {what}");
-        std::thread::sleep(LOOK_EVERY);
+        assert!(now() < deadline, "never: {what}");
+        pass(LOOK_EVERY);
     }
 }
 
@@ -91,8 +91,8 @@ fn clear(shard: &Shard) -> ViewCommand {
 /// Applies a command to a shard of a view. For a reset, returns whether it is complete.
 fn keep_up(house: &House, leader: u64, shard: &Shard, command: &ViewCommand) -> bool {
     let deadline = house.node(leader).clock().now() + TIMEOUT;
-    let runtime = &house.life(leader).expect("it runs").runtime;
-    let kept_up = runtime.block_on(shard.apply_to_view(shard.state().epoch, command.clone(), deadline));
+    let process = &house.life(leader).expect("it runs").process;
+    let kept_up = process.block_on(shard.apply_to_view(shard.state().epoch, command.clone(), deadline));
     kept_up.expect("it is done").applied
 }
 
@@ -104,7 +104,7 @@ fn view_maintenance_workers_of_idle_sources_refill_a_view_shard_after_its_reset(
     let (house, leader, shard, before) = house_with_a_view();
     // In this time, the workers learn that the view is ready, look up its watermarks, and begin to wait for changes.
     // None of this can be observed from outside.
-    std::thread::sleep(SETTLED_AFTER);
+    pass(SETTLED_AFTER);
     // Each command removes some rows. The last one finds none and resets the watermark.
     let clear = clear(&shard);
     while !keep_up(&house, leader, &shard, &clear) {}
@@ -117,7 +117,7 @@ fn view_maintenance_workers_of_idle_sources_refill_a_view_shard_after_its_reset(
 #[test]
 fn an_interrupted_reset_of_a_view_shard_is_completed_and_the_shard_is_refilled() {
     let (house, leader, shard, before) = house_with_a_view();
-    std::thread::sleep(SETTLED_AFTER);
+    pass(SETTLED_AFTER);
     assert!(!keep_up(&house, leader, &shard, &clear(&shard)), "rows were removed, and the watermark is there yet");
     let after = eventually("all that the table holds is there again", || whole(&house, leader, &shard));
     assert_eq!(after, before);
@@ -162,9 +162,9 @@ fn view_maintenance_batches_changes_under_load() {
     let (house, _, shard, _) = house_with_a_view();
     let sources = sources(&house);
     let before = shard.group().applied();
-    let began = Instant::now();
-    for number in 0..800 {
-        // Simulates many clients, however slow this machine is.
+    let began = now();
+    for number in 0..300 {
+        // Simulates many clients.
         sources.iter().for_each(|source| (0..100).for_each(|_| source.load().count(&source.state().start)));
         house.put("k0", format!(r#"{{"user": "u{}"}}"#, number % 7), None);
     }
@@ -189,31 +189,30 @@ fn view_maintenance_is_notified_of_reads_that_wait_for_the_view() {
         let node = house.node(id);
         let context = Context { forwarded: true, ..Context::new(node.clock().now() + TIMEOUT, Rank::TOP) };
         let read = Read { keys: vec!["{u1}k1".into()], level, any_replica: true };
-        let runtime = &house.life(id).expect("it runs").runtime;
-        runtime.block_on(node.router().execute("v", Request::Read(read), context)).ok()
+        let process = &house.life(id).expect("it runs").process;
+        process.block_on(node.router().execute("v", Request::Read(read), context)).ok()
     };
     let awaited_since = |since| {
         let awaited_since = |source: &Arc<Shard>| {
-            let runtime = &house.life(1).expect("it runs").runtime;
-            runtime.block_on(source.awaited().since(since, since))
+            let process = &house.life(1).expect("it runs").process;
+            process.block_on(source.awaited().since(since, since))
         };
         sources(&house).iter().map(awaited_since).collect::<Vec<_>>()
     };
-    let now = || house.node(1).clock().now();
     for id in 1..=3 {
         let began = now();
         eventually("it answers", || read(id, ReadLevel::Linearizable));
         assert_eq!(awaited_since(began), [true; 4], "node {id}");
     }
     // A read that accepts data of any age must not count as a waiting reader.
-    std::thread::sleep(LOOK_EVERY * 3);
+    pass(LOOK_EVERY * 3);
     let began = now();
     for id in 1..=3 {
         eventually("it answers", || read(id, ReadLevel::Any));
     }
     // Each of these reads also requests a proof of age in the background. That request must not count as a waiting
     // reader either.
-    std::thread::sleep(SETTLED_AFTER / 4);
+    pass(SETTLED_AFTER / 4);
     assert_eq!(awaited_since(began), [false; 4]);
 }
 

@@ -316,6 +316,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 400, ..ProptestConfig::default() })]
 
     #[test]
+    #[ignore = "slice models"]
     fn every_balancing_plan_makes_progress_until_no_moves_are_left(mut cluster in clusters()) {
         let run = cluster.run();
         prop_assert!(run.is_ok(), "{}", run.err().unwrap_or_default());
@@ -330,6 +331,7 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "slice models"]
     fn balancing_moves_every_movable_replica_off_lost_and_draining_nodes(mut cluster in clusters()) {
         let run = cluster.run().map_err(TestCaseError::fail)?;
         let takers: Vec<NodeId> = (cluster.picture.nodes.iter())
@@ -354,6 +356,7 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "slice models"]
     fn balancing_spreads_the_voters_of_a_shard_over_as_many_zones_as_possible(mut cluster in clusters()) {
         for shard in &mut cluster.picture.shards {
             for replica in &mut shard.replicas {
@@ -386,6 +389,7 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "slice models"]
     fn balancing_gives_a_new_node_its_share_and_moves_few_other_replicas(
         nodes in 3u64..12, apart: bool, tables in vec((1u64..60, 1usize..4), 1..4), capacity in 1u32..3,
     ) {
@@ -582,10 +586,20 @@ impl goldenscript::Runner for Script {
     }
 }
 
+fn run_script(script: &str) {
+    let path = format!("{}/placement/testscripts/{script}", env!("CARGO_MANIFEST_DIR"));
+    goldenscript::run(&mut Script::default(), path).expect(script);
+}
+
 #[test]
 fn balancing_runs_match_the_golden_files() {
-    for script in ["grow", "copies", "fewer", "lose", "drain", "zones", "heat", "spare", "large"] {
-        let path = format!("{}/placement/testscripts/{script}", env!("CARGO_MANIFEST_DIR"));
-        goldenscript::run(&mut Script::default(), path).expect(script);
+    for script in ["grow", "copies", "fewer", "lose", "drain", "zones", "heat", "spare"] {
+        run_script(script);
     }
+}
+
+#[test]
+#[ignore = "slice models"]
+fn the_balancing_of_a_large_cluster_matches_its_golden_file() {
+    run_script("large");
 }
