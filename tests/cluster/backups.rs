@@ -241,6 +241,7 @@ async fn a_development_cluster_runs_as_long_as_its_command() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_snapshot_shows_all_tables_at_one_version() {
     let cluster = Cluster::relaxed_with_table(3).await;
     cluster.create_hash_table("other", 3).await;

@@ -217,8 +217,11 @@ async fn grpc_and_the_command_line_check_out_cancel_and_count_archived_orders() 
         ..Default::default()
     };
     refused(service.checkout(request("a", 2, "[]")).await, "INVALID_REQUEST");
-    let order = service.checkout(request("a", 2, r#"{"rate": 1.10}"#)).await.expect("answered").into_inner().order;
-    let order = order.expect("an order");
+    // The first checkout also creates its queue, which may exceed the node's default deadline.
+    let first = eventually("the checkout is answered", || async {
+        service.clone().checkout(request("a", 2, r#"{"rate": 1.10}"#)).await
+    });
+    let order = first.await.into_inner().order.expect("an order");
     assert_eq!(order.fields, r#"{"rate":1.10}"#);
     let short = service.checkout(request("b", 2, "")).await.expect("answered").into_inner();
     assert_eq!(short.shortage, Some(grpc::Shortage { product_id: "tea".into(), wanted: 2, available: 1 }));

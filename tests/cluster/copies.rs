@@ -27,8 +27,9 @@ fn value(answer: &GetResponse) -> Option<&[u8]> {
 
 /// Writes through any node, and returns the version.
 async fn write(cluster: &Cluster, key: &str, value: &str) -> u64 {
-    let answer: WriteResponse =
-        cluster.kv(cluster.some_node()).put(put("t", key, value)).await.expect("written").into_inner();
+    let request = put("t", key, value);
+    let write = || async { cluster.kv(cluster.some_node()).put(request.clone()).await };
+    let answer: WriteResponse = eventually("the value is written", write).await.into_inner();
     answer.version
 }
 

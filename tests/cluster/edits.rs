@@ -76,9 +76,6 @@ async fn patches_bounded_counters_and_conditional_reads_work_and_bad_input_chang
     ] {
         ends(&cluster, line, code, text);
     }
-    let huge = FieldEdit::Set(format!("\"{}\"", "x".repeat((1 << 20) - 10)).into());
-    let refusal = table.patch("doc", vec![FieldChange { path: "x".into(), edit: huge }], Vec::new()).await.unwrap_err();
-    assert_eq!(refusal.reason.as_str(), "VALUE_TOO_LARGE");
     assert_eq!(content(&table).await, before);
 
     let seats = Counter { max: Some(10), ..Counter::default() };
@@ -225,4 +222,18 @@ async fn a_table_or_a_tag_returns_to_a_moment_without_overwriting_later_writes()
         ends(&cluster, &format!("rollback t {arguments} --to {to}"), 0, text);
     }
     assert_eq!(table.get("{e}").await.unwrap().body, None);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn a_patch_that_makes_a_value_too_large_changes_nothing() {
+    let cluster = Cluster::with_table(1).await;
+    let table = connect(&cluster).await.table("t");
+    table.put("doc", r#"{"price": 20.00,"n":1e2}"#).await.unwrap();
+    let before = content(&table).await;
+
+    let huge = FieldEdit::Set(format!("\"{}\"", "x".repeat((1 << 20) - 10)).into());
+    let refusal = table.patch("doc", vec![FieldChange { path: "x".into(), edit: huge }], Vec::new()).await.unwrap_err();
+    assert_eq!(refusal.reason.as_str(), "VALUE_TOO_LARGE");
+    assert_eq!(content(&table).await, before);
 }

@@ -49,6 +49,7 @@ async fn reads_of_versions_older_than_the_history_window_are_refused() {
         name: "t".into(),
         partitioning: Partitioning::Hash as i32,
         shards: 1,
+        history_ms: Some(1_000),
         ..CreateTableRequest::default()
     };
     cluster.tables(1).create(request).await.expect("the table is created");
@@ -57,12 +58,16 @@ async fn reads_of_versions_older_than_the_history_window_are_refused() {
     kv.put(put("t", "k", "new")).await.expect("written");
     let as_of = |version| ReadLevel { level: Some(read_level::Level::AsOf(version)), ..Default::default() };
     let past = GetRequest { level: Some(as_of(first)), ..get("t", "k") };
-    let found = kv.get(past.clone()).await.expect("within the window").into_inner().found.expect("it was there");
-    assert_eq!(found.value, "old");
+    match kv.get(past.clone()).await {
+        Ok(answer) => assert_eq!(answer.into_inner().found.expect("it was there").value, "old"),
+        Err(status) => {
+            assert_eq!(reason(&status), "HISTORY_TRIMMED", "{status:?}");
+            assert!(now_ms() >= Timestamp(first).millis() + 1_000, "refused within the window: {status:?}");
+        }
+    }
 
     // Once the history window has moved past the first version, a read as of that version is refused, even if the
     // version is still stored by chance.
-    cluster.trivet(&["table", "alter", "t", "--history", "1s"]).ok();
     let refusal = eventually("the history window has moved on", || async {
         match cluster.kv(2).get(past.clone()).await {
             Ok(answer) => Err(format!("{answer:?}")),

@@ -90,6 +90,7 @@ async fn the_command_line_can_create_an_order_change_its_status_and_archive_it()
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn every_node_serves_orders_to_plain_grpc_clients() {
     let cluster = Cluster::relaxed(3).await;
     cluster.trivet(&["order", "setup", "--shards", "1"]).ok();

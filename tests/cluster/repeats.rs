@@ -62,6 +62,7 @@ async fn writes_that_may_have_taken_effect_are_reported_as_undetermined() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_request_sent_to_all_nodes_at_once_takes_effect_only_once() {
     let cluster = Cluster::relaxed_with_table(3).await;
     for _ in 0..20 {

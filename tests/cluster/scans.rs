@@ -77,6 +77,7 @@ async fn hash_table_scans_return_each_key_once() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn a_range_table_is_scanned_in_order_in_both_directions() {
     let cluster = Cluster::relaxed(3).await;
     let request = CreateTableRequest {

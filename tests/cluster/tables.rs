@@ -140,6 +140,7 @@ async fn the_list_of_tables_shows_which_one_is_written_most() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
 async fn every_node_serves_every_key() {
     let cluster = Cluster::relaxed_with_table(3).await;
     let mut served_elsewhere = 0;

@@ -317,7 +317,24 @@ impl Cluster {
             shards,
             ..CreateTableRequest::default()
         };
-        self.tables(self.some_node()).create(request).await.expect("the table is created");
+
+        // A bare call is not repeated during an election, and a failed one may have created the table.
+        let mut attempts = 0;
+        eventually("the table is created", || {
+            attempts += 1;
+            let is_repeat = attempts > 1;
+            let request = request.clone();
+            async move {
+                match self.tables(self.some_node()).create(request).await {
+                    Err(status) if status.code() == tonic::Code::AlreadyExists => {
+                        assert!(is_repeat, "{status:?}");
+                        Ok(())
+                    }
+                    created => created.map(drop),
+                }
+            }
+        })
+        .await;
     }
 
     pub async fn shards(&self, table: &str) -> Vec<ShardInfo> {
