@@ -29,7 +29,7 @@ use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError
 use openraft::network::{
     Backoff, NetBackoff, NetSnapshot, NetStreamAppend, NetTransferLeader, NetVote, RPCOption, RaftNetworkFactory,
 };
-use openraft::raft::{AppendResult, SnapshotResponse, TransferLeaderError, TransferLeaderResponse};
+use openraft::raft::{AppendError, AppendResult, SnapshotResponse, TransferLeaderError, TransferLeaderResponse};
 use openraft::{OptionalSend, RPCTypes};
 use tokio::sync::oneshot;
 use trivet_base::runtime::planted::{self, Bug};
@@ -293,6 +293,7 @@ impl NetStreamAppend<TypeConfig> for Peer {
             deadline: None,
             timer: None,
             ended: false,
+            has_matched: false,
             commit_delay: CommitDelay::default(),
             commit_notice: None,
         });
@@ -321,6 +322,8 @@ struct Appends<S> {
     /// Wakes the task at or before `deadline`. It is set again only when it expires, not for every response.
     timer: Option<Timer>,
     ended: bool,
+    /// Whether the follower has accepted a request of this stream.
+    has_matched: bool,
     commit_delay: CommitDelay,
     /// A request that only announces a commit index, with a timer. It is sent when the timer expires, unless a request
     /// with entries comes first.
@@ -436,6 +439,14 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Stream for Appends<S> {
         if !matches!(&appended, Ok(Ok(matched)) if *matched == last) {
             this.end();
         }
+
+        // The follower has accepted the entry before this request, so it has processed the two out of order. A node does
+        // that with requests that wait for the start of their replica. openraft would conclude that an entry is lost.
+        if this.has_matched && matches!(appended, Ok(Err(AppendError::Conflict { .. }))) {
+            let cause = NetworkError::from_string("the follower received the requests out of order");
+            return Poll::Ready(Some(Err(RPCError::Network(cause))));
+        }
+        this.has_matched |= matches!(appended, Ok(Ok(_)));
         Poll::Ready(Some(appended))
     }
 }

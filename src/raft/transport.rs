@@ -69,9 +69,9 @@ pub enum TransportError {
 
 /// Carries frames and snapshots between nodes.
 pub trait Transport: Send + Sync + 'static {
-    /// Queues a frame and never blocks. Frames from this node to one replica arrive in the order sent. The returned
-    /// channel delivers the response or an error. A sender that is dropped without a result counts as
-    /// [`TransportError::Closed`].
+    /// Queues a frame and never blocks. Frames from this node to one replica arrive in the order sent, except
+    /// while that replica starts. The returned channel delivers the response or an error. A sender that is dropped
+    /// without a result counts as [`TransportError::Closed`].
     fn send(&self, to: NodeId, frame: Outgoing) -> oneshot::Receiver<Result<Bytes, TransportError>>;
 
     /// Sends a snapshot on a separate connection: first the header (the transport fills in its `cluster`), then each

@@ -360,3 +360,33 @@ async fn a_replica_does_not_start_on_the_log_of_another_or_after_its_removal() {
     start(10).await.expect("the log belongs to replica 10").stop().await;
     cluster.stop().await;
 }
+
+#[tokio::test(start_paused = true)]
+async fn requests_that_overtake_each_other_do_not_count_as_a_lost_entry() {
+    let _simulation = simulate();
+    let cluster = Cluster::new(On::Memory, 3, 0, LogBounds::default()).await;
+    cluster.agree_all(cluster.write("first").await).await;
+    let at = cluster.leader().await;
+    let leader = &cluster.hosts[at];
+    let follower = &cluster.hosts[(at + 1) % 3];
+
+    cluster.net.faults.lock().swallow.insert((leader.node, follower.node));
+    cluster.write("second").await;
+    let last = cluster.write("third").await;
+    cluster.net.faults.lock().swallow.clear();
+
+    let requests = std::mem::take(&mut cluster.net.faults.lock().swallowed);
+    let mut conflicts = 0;
+    for (request, sender) in requests.into_iter().rev() {
+        let (answer, answered) = oneshot::channel();
+        follower.group.receive(request.from, request.to, request.kind, request.payload, answer);
+        let response = answered.await.expect("the follower runs").expect("it accepts the message");
+        conflicts += u32::from(super::is_conflict(&response));
+        let _ = sender.send(Ok(response));
+    }
+
+    assert!(conflicts > 0, "a request has overtaken the entry before it");
+    cluster.agree_all(last).await;
+    assert_eq!(leader.group.status().failure, None);
+    cluster.stop().await;
+}

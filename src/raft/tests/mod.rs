@@ -345,7 +345,7 @@ struct Faults {
     cut: HashSet<(NodeId, NodeId)>,
     /// Links that lose messages without an error.
     swallow: HashSet<(NodeId, NodeId)>,
-    swallowed: Vec<oneshot::Sender<Result<Bytes, TransportError>>>,
+    swallowed: Vec<(Outgoing, oneshot::Sender<Result<Bytes, TransportError>>)>,
     /// Nodes whose responses to append requests are held back when they arrive.
     hold: HashSet<NodeId>,
     held: Vec<Held>,
@@ -414,7 +414,7 @@ impl Transport for Link {
         {
             let mut faults = net.faults.lock();
             if faults.swallow.contains(&(me, to)) {
-                faults.swallowed.push(sender);
+                faults.swallowed.push((frame, sender));
                 return receiver;
             }
             let confirms = frame.kind == Kind::Append && codec::decode_confirmation(frame.payload.clone()).is_some();
