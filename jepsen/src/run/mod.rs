@@ -42,9 +42,6 @@ use crate::workload::{self, Workload};
 pub use mirror::measure::Measurement;
 use parameters::Run;
 
-/// Added to the seed of a repeated run, so that it makes other random choices.
-const AGAIN: u64 = 1_000;
-
 /// The options of a run.
 #[derive(Args, Clone, Debug)]
 pub struct Arguments {
@@ -69,6 +66,9 @@ pub struct Arguments {
     /// With --all: every family of nemeses alone, then pairs, five minutes each
     #[arg(long, requires = "all")]
     long: bool,
+    /// With --all: only the first or the second half of the runs
+    #[arg(long, requires = "all", value_parser = clap::value_parser!(u8).range(1..=2))]
+    half: Option<u8>,
     /// Seed of the random choices; the seed of an earlier run repeats its choices, but not its timing
     #[arg(long)]
     seed: Option<u64>,
@@ -208,7 +208,14 @@ fn planned(arguments: &Arguments) -> Result<Vec<plan::Planned>> {
     }
     if arguments.all {
         let is_requested = |run: &plan::Planned| arguments.workload.is_empty() || run.mirror == mirror;
-        return Ok(plan::runs(arguments.long).into_iter().filter(is_requested).collect());
+        let runs = plan::runs(arguments.long);
+        let (first, second) = runs.split_at(runs.len() / 2);
+        let runs = match arguments.half {
+            None => &runs,
+            Some(1) => first,
+            Some(_) => second,
+        };
+        return Ok(runs.iter().filter(|run| is_requested(run)).cloned().collect());
     }
     let nemeses = match arguments.nemesis.as_slice() {
         [] if mirror => plan::MIRROR_NEMESES.map(str::to_owned).to_vec(),
@@ -285,7 +292,7 @@ async fn all_runs(arguments: &Arguments, planned: Vec<plan::Planned>, ground: &A
             eprintln!("skipped: the workloads that need a newer feature level than the first");
             workloads.retain(|workload| workload.level() == Level::FIRST);
         }
-        let mut run = Run {
+        let run = Run {
             name,
             workloads,
             nemeses,
@@ -298,7 +305,7 @@ async fn all_runs(arguments: &Arguments, planned: Vec<plan::Planned>, ground: &A
             keep: arguments.history.is_some(),
         };
         eprintln!("run {} of {count}: {} for {} s, seed {}", number + 1, run.title(), run.seconds, run.seed);
-        let mut row = match make(run.clone(), ground).await {
+        let row = match make(run.clone(), ground).await {
             Ok(row) => row,
             // If the run with one seed cannot be completed, the runs with the other seeds still take place.
             Err(error) if arguments.seeds > 1 => {
@@ -309,14 +316,6 @@ async fn all_runs(arguments: &Arguments, planned: Vec<plan::Planned>, ground: &A
             Err(error) => return Err(error),
         };
         table::append(&arguments.results, &row)?;
-        // A planned run whose only problem is that it tested too little is repeated once, with another seed.
-        if arguments.all && row.only_showed_too_little() {
-            run.seed = run.seed.wrapping_add(AGAIN);
-            run.directory.set_extension("again");
-            eprintln!("repeating the run, because it tested too little: {}, seed {}", run.name, run.seed);
-            row = make(run, ground).await?;
-            table::append(&arguments.results, &row)?;
-        }
         bad.extend(row.problems.iter().map(|problem| format!("  {}, seed {}: {problem}", row.name, row.seed)));
         rows.push(row);
     }
@@ -349,6 +348,13 @@ mod tests {
         let command = Arguments::augment_args(clap::Command::new("run").no_binary_name(true));
         let arguments = Arguments::from_arg_matches(&command.get_matches_from(line.split(' ')))?;
         Ok(planned(&arguments)?.iter().map(|run| run.mirror).collect())
+    }
+
+    #[test]
+    fn the_two_halves_are_the_whole_plan() {
+        let halves = ["--all --half 1", "--all --half 2"].map(|line| mirrors(line).unwrap());
+        assert!(halves.iter().all(|half| !half.is_empty()));
+        assert_eq!(halves.concat(), mirrors("--all").unwrap());
     }
 
     #[test]

@@ -25,29 +25,25 @@ const READ_EVERY: Duration = Duration::from_secs(2);
 pub(super) struct Paths([u64; 2]);
 
 impl Paths {
-    /// Reads the metrics of all nodes until the stop signal, and returns the sums.
-    pub(super) async fn count(scraper: Scraper, stop: watch::Receiver<bool>) -> Paths {
+    /// Reads the metrics of all nodes until the stop signal, and keeps their sums in `sum`.
+    pub(super) async fn count(scraper: Scraper, stop: watch::Receiver<bool>, sum: watch::Sender<Paths>) {
         let mut counts = Vec::new();
         for node in scraper.nodes() {
-            counts.push(Paths::of_node(&scraper, node, stop.clone()));
+            counts.push(Paths::of_node(&scraper, node, stop.clone(), &sum));
         }
-        let mut sum = Paths::default();
-        for count in join_all(counts).await {
-            sum.add_increase(Paths::default(), count);
-        }
-        sum
+        join_all(counts).await;
     }
 
-    async fn of_node(scraper: &Scraper, node: u64, mut stop: watch::Receiver<bool>) -> Paths {
-        let (mut sum, mut last, mut stopped) = (Paths::default(), Paths::default(), false);
+    async fn of_node(scraper: &Scraper, node: u64, mut stop: watch::Receiver<bool>, sum: &watch::Sender<Paths>) {
+        let mut last = Paths::default();
+        let mut stopped = false;
         while !stopped {
             stopped = tokio::time::timeout(READ_EVERY, stop.wait_for(|stop| *stop)).await.is_ok();
             if let Some(now) = scraper.read(node).await.as_deref().and_then(Paths::parse) {
-                sum.add_increase(last, now);
+                sum.send_modify(|sum| sum.add_increase(last, now));
                 last = now;
             }
         }
-        sum
     }
 
     fn parse(metrics: &str) -> Option<Paths> {

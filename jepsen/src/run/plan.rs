@@ -13,8 +13,7 @@ pub(super) struct Planned {
     pub mirror: bool,
 }
 
-/// Duration of the faults in a short run, in seconds. CI has eleven minutes for the eight runs of one cluster,
-/// and each of them also takes time before and after the faults.
+/// Duration of the faults in a short run, in seconds. Half of the short plan must fit into a slice of `tests/run`.
 const SHORT_SECONDS: u64 = 50;
 /// Duration of the faults in a long run, in seconds. This is enough for twenty strikes of each nemesis.
 const LONG_SECONDS: u64 = 300;

@@ -36,6 +36,8 @@ const QUIET_END: Duration = Duration::from_secs(3);
 const END_WITHIN: Duration = Duration::from_secs(60);
 /// Runs of at most this many seconds count as short: their histories need fewer operations (see [`Workload::floors`]).
 const SHORT_SECONDS: u64 = 120;
+/// How often the faults of a run continue because it has tested too little. After that, the run fails as vacuous.
+const EXTENSIONS_MAX: u64 = 6;
 
 /// Makes one run and returns its row for the table.
 pub(super) async fn make(run: Run, ground: &Arc<Machine>) -> Result<Row> {
@@ -49,13 +51,22 @@ pub(super) async fn make(run: Run, ground: &Arc<Machine>) -> Result<Row> {
     let pulse = Pulse::start(&cluster.access, clock).await?;
     let transacts = run.workloads.iter().any(|workload| workload.level() >= Level::TRANSACTIONS);
     let scraper = if transacts { Some(Scraper::of(cluster.clone()).await?) } else { None };
-    let paths = scraper.map(|scraper| tokio::spawn(Paths::count(scraper, stopped.clone())));
+    let (sum, paths) = watch::channel(Paths::default());
+    let counting = scraper.map(|scraper| tokio::spawn(Paths::count(scraper, stopped.clone(), sum)));
     let working = begin(&run.workloads, &contexts);
     say(clock, &format!("{} nodes, {} workloads", run.nodes, run.workloads.len()));
 
     tokio::time::sleep(QUIET_START).await;
     let mut problems = Vec::from_iter(wait_for_guests(&run, &cluster).await);
-    let struck = strike(&run, &cluster, clock).await;
+    let mut struck = strike(&run, 0, &cluster, clock).await;
+    for extension in 1..=EXTENSIONS_MAX {
+        let lack = first_shortfall(&run, &contexts, &struck.made, transacts.then(|| *paths.borrow()));
+        let Some(lack) = lack.filter(|_| struck.problems.is_empty()) else { break };
+        say(clock, &format!("the faults continue: {lack}"));
+        let more = strike(&run, extension, &cluster, clock).await;
+        struck.made.extend(more.made);
+        struck.problems = more.problems;
+    }
     problems.extend(struck.problems);
 
     cluster.heal().await?;
@@ -65,8 +76,9 @@ pub(super) async fn make(run: Run, ground: &Arc<Machine>) -> Result<Row> {
     stop.send_replace(true);
     problems.extend(end(working).await);
     let shown = pulse.end(healed_ns).await;
-    if let Some(paths) = paths {
-        let paths = paths.await?;
+    if let Some(counting) = counting {
+        counting.await?;
+        let paths = *paths.borrow();
         say(clock, &paths.to_string());
         problems.extend(paths.shortfalls(run.nodes));
     }
@@ -80,6 +92,21 @@ pub(super) async fn make(run: Run, ground: &Arc<Machine>) -> Result<Row> {
     say(clock, &format!("the guests of carriers have changed {changes} times"));
     problems.extend(bounds(&shown));
     conclude(&run, &directory, &contexts, Observed { strikes: struck.made, shown, healthy, problems }, clock).await
+}
+
+/// A count that the run has not reached yet: of operations, of strikes, or of transactions on a path.
+fn first_shortfall(run: &Run, contexts: &[Context], made: &[Strike], paths: Option<Paths>) -> Option<String> {
+    let histories: Vec<History> = contexts.iter().map(|context| context.history.history()).collect();
+    let mut shortfalls = too_few(run, &counted(&run.nemeses, made, &histories));
+    shortfalls.extend(paths.iter().flat_map(|paths| paths.shortfalls(run.nodes)));
+
+    for (workload, history) in run.workloads.iter().zip(&histories) {
+        let mut floors = workload.floors(run.seconds <= SHORT_SECONDS);
+        // The final reads have not begun, and further faults would not bring them about.
+        floors.ok.retain(|(name, _)| history.operations.iter().any(|operation| operation.f == *name));
+        shortfalls.extend(floors.shortfalls(history).iter().map(|what| format!("{}: {what}", workload.name())));
+    }
+    shortfalls.into_iter().next()
 }
 
 /// Waits until the cluster has recovered from its faults. Returns after how many milliseconds it was healthy.

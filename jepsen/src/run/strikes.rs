@@ -17,6 +17,8 @@ use crate::nemesis::{Misbehaved, Nemesis, Prevented, Stage, Struck};
 /// Seconds from the start of one fault to the start of the next one of the same nemesis. If a fault lasts longer, the
 /// next one comes later.
 const BETWEEN: std::ops::Range<f64> = 5.0..10.0;
+/// How long the faults of a run continue each time that it has tested too little.
+const EXTENSION: Duration = Duration::from_secs(15);
 /// Shortest pause between two faults of the same nemesis.
 const REST: Duration = Duration::from_secs(1);
 /// Bounds of the maximum duration of a fault, in seconds. Within these bounds, the maximum is a twelfth of the run, or
@@ -56,15 +58,16 @@ impl Strikes {
     }
 }
 
-/// Lets all nemeses strike until the time is over.
-pub(super) async fn strike(run: &Run, cluster: &Arc<Cluster>, clock: Stopwatch) -> Strikes {
-    let until = Instant::now() + Duration::from_secs(run.seconds);
+/// Lets all nemeses strike for the time of the run. Each `extension` after the 0th adds a shorter time, with other choices.
+pub(super) async fn strike(run: &Run, extension: u64, cluster: &Arc<Cluster>, clock: Stopwatch) -> Strikes {
+    let until = Instant::now() + if extension == 0 { Duration::from_secs(run.seconds) } else { EXTENSION };
     let longest = (run.seconds / 12).clamp(LONGEST.start, LONGEST.end) / crowding_factor(run);
     let longest = Duration::from_secs(longest.max(LONGEST.start));
     let mut tasks = Vec::new();
     for (number, nemesis) in run.nemeses.iter().enumerate() {
         let stage = Stage { cluster: cluster.clone(), clock, longest, crowded: crowding_factor(run) > 1 };
-        let random = SmallRng::seed_from_u64(run.seed.wrapping_mul(7_919).wrapping_add(number as u64));
+        let random =
+            SmallRng::seed_from_u64(run.seed.wrapping_mul(7_919).wrapping_add(extension << 32 | number as u64));
         tasks.push((nemesis.name(), tokio::spawn(strikes_of(nemesis.clone(), stage, random, until))));
     }
     if tasks.is_empty() {

@@ -44,12 +44,6 @@ const HEAD: &str = "\
 ";
 
 impl Row {
-    /// Whether the run failed only because it tested too little, or because a nemesis could not cause a fault or prove
-    /// its effect.
-    pub fn only_showed_too_little(&self) -> bool {
-        !self.problems.is_empty() && self.problems.iter().all(|one| one.starts_with("vacuous") || one.starts_with("I9"))
-    }
-
     /// Number of successful operations, and of all operations.
     pub fn counts(&self) -> (usize, usize) {
         let all = self.operations.values().flat_map(|verbs| verbs.values());
