@@ -19,7 +19,7 @@ install_packages() {
     { apt-get update -q >/dev/null && apt-get install -y -q --no-install-recommends "$@" >/dev/null; }
 }
 
-# Gives the builds of this script, and of those that it starts, the cargo feature `kafka`. Packages and tests have it.
+# Gives the builds of this script, and of those that it starts, the cargo feature `kafka`. Packages and slices have it.
 with_kafka() { export CLUSTER_FEATURES=kafka; }
 
 # Prints the licences of librdkafka and of the code that it bundles.
@@ -115,17 +115,13 @@ install_mysql() {
     micromamba create -q -y -p "${XDG_CACHE_HOME:-$HOME/.cache}/trivet/mysql" --override-channels -c conda-forge mysql-server=8.4 mysql-client=8.4
 } >/dev/null 2>&1
 
-# All builds, tests and checks share one target directory, one profile and one RocksDB.
+# The scripts of all checkouts share one target directory, so a new checkout compiles only Trivet's own crates.
 build_environment() {
   export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/trivet/target}
-  export MAKEFILES=$ROOT/cluster/libraries.mk
-  if [ -z "${ROCKSDB_LIB_DIR:-}" ]; then
-    if ROCKSDB_LIB_DIR=$("$ROOT/cluster/rocksdb"); then
-      export ROCKSDB_LIB_DIR ROCKSDB_STATIC=1
-    else
-      unset ROCKSDB_LIB_DIR
-      say "note: cluster/rocksdb failed, so cargo compiles RocksDB itself, which takes longer"
-    fi
+  # Cargo compares only the times of files, so it would take the newer build of another checkout for this one's.
+  if [ "$(cat "$CARGO_TARGET_DIR/checkout" 2>/dev/null)" != "$ROOT" ]; then
+    rm -rf "$CARGO_TARGET_DIR"/*/.fingerprint/{trivet,jepsen}-*
+    mkdir -p "$CARGO_TARGET_DIR" && echo "$ROOT" >"$CARGO_TARGET_DIR/checkout"
   fi
 }
 

@@ -5,7 +5,7 @@
 //! port. The harness names them in the terms of the domain: `cluster.kill(2)`, `cluster.wipe(3)`,
 //! `cluster.healthy().await`. When a test fails, it prints the ends of the nodes' logs and keeps their directory.
 //!
-//! A test without `#[ignore]` belongs to the first tier: it is cheap with an unoptimised binary, and needs neither root
+//! A test that is not ignored belongs to the first tier: it is cheap with an unoptimised binary, and needs neither root
 //! nor a foreign program. Every other test names its slice. Tests wait for counts and conditions, and give calls a long
 //! deadline. A test that sets an upper bound on real time belongs to the slice `timing`, whose tests run alone.
 //!

@@ -16,7 +16,7 @@ use super::scenario::Scenario;
 
 /// Limit of the processor time of one seed, far more than any needs. A run that exceeds it loops without advancing the
 /// simulated time.
-const SEED_PROCESSOR_TIME_MAX: Duration = Duration::from_secs(60);
+const SEED_PROCESSOR_TIME_MAX: Duration = Duration::from_secs(if cfg!(debug_assertions) { 300 } else { 60 });
 /// Limit of the real time of one seed. It is generous, because the machine itself may stall for a while.
 const SEED_REAL_TIME_MAX: Duration = Duration::from_secs(600);
 /// Unit in which the kernel reports processor time.
@@ -176,7 +176,7 @@ fn taken_by(process: u32) -> Duration {
 fn child(seed: u64, scenario: Option<Scenario>, bug: Option<Bug>, trace: bool) -> (String, bool) {
     let binary = std::env::current_exe().expect("the path of this test binary is known");
     let mut command = Command::new(binary);
-    command.args(["seeds", "--exact", "--nocapture", "--test-threads", "1"]);
+    command.args(["seeds", "--exact", "--ignored", "--nocapture", "--test-threads", "1"]);
     command.env("TRIVET_SEED", seed.to_string()).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
     command.env_remove("TRIVET_TRACE").env_remove("TRIVET_PLANTED").env_remove("TRIVET_SCENARIO");
     if trace {

@@ -44,6 +44,8 @@ use scenario::Scenario;
 
 /// Seeds that run by default.
 const SEEDS: std::ops::Range<u64> = 0..200;
+/// Seeds of the first tier, whose build is not optimised.
+const FIRST_TIER_SEEDS: std::ops::Range<u64> = 0..4;
 
 /// Runs many seeds, each in its own process. All must pass, and together they must contain enough faults and calls to
 /// be a meaningful test.
@@ -52,6 +54,7 @@ const SEEDS: std::ops::Range<u64> = 0..200;
 /// `TRIVET_LOG=trivet=info` prints the nodes' logs, `TRIVET_SCENARIO` forces a [`Scenario`], and `TRIVET_PLANTED`
 /// plants a fault.
 #[test]
+#[ignore = "slice simulation"]
 fn seeds() {
     if let Some(seed) = driver::seed() {
         return driver::one_seed(seed);
@@ -62,8 +65,19 @@ fn seeds() {
     batch.floors(driver::FLOORS);
 }
 
+/// Too few seeds for `FLOORS`, but with the debug assertions of Trivet and openraft.
+#[test]
+fn the_first_runs_keep_all_promises() {
+    let batch = Batch::of(FIRST_TIER_SEEDS).run();
+    assert!(batch.failures.is_empty(), "{}", batch.report());
+    for event in ["crashes", "leader elections", "writes applied", "reads", "rows of views compared"] {
+        assert!(batch.count(event) > 0, "no {event}:\n{}", batch.report());
+    }
+}
+
 /// The first candidate of a new shard loses its disk after the other replicas have voted.
 #[test]
+#[ignore = "slice simulation"]
 fn a_new_shard_survives_the_loss_of_its_first_candidate() {
     let batch = Batch::of(0..4).scenario(Scenario::LostFirstCandidate).run();
     assert!(batch.failures.is_empty(), "{}", batch.report());
@@ -72,6 +86,7 @@ fn a_new_shard_survives_the_loss_of_its_first_candidate() {
 
 /// Two runs of a seed produce the same trace, byte for byte.
 #[test]
+#[ignore = "slice simulation"]
 fn two_simulations_with_the_same_seed_produce_the_same_trace() {
     let mut lines = 0;
     for (seed, scenario) in (0..8).map(|seed| (seed, None)).chain([(1, Some(Scenario::Link))]) {

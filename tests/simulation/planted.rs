@@ -28,20 +28,28 @@ fn is_found(bug: Bug) {
 }
 
 macro_rules! found {
-    ($($name:ident: $bug:ident;)*) => {
+    (first_tier { $($first_name:ident: $first_bug:ident;)* } $($name:ident: $bug:ident;)*) => {
         $(#[test]
+        fn $first_name() {
+            is_found(Bug::$first_bug);
+        })*
+
+        $(#[test]
+        #[ignore = "slice planted"]
         fn $name() {
             is_found(Bug::$bug);
         })*
 
         // Does not compile if a fault has no test. Only jepsen finds `SilentTrim`, because it needs a real disk.
-        const _: fn(Bug) = |($(Bug::$bug)|* | Bug::SilentTrim)| ();
+        const _: fn(Bug) = |($(Bug::$first_bug)|* | $(Bug::$bug)|* | Bug::SilentTrim)| ();
     };
 }
 
 found! {
+    first_tier {
+        a_linearizable_read_from_a_follower_is_found: FollowerRead;
+    }
     a_read_without_a_quorum_is_found: UnconfirmedRead;
-    a_linearizable_read_from_a_follower_is_found: FollowerRead;
     a_voter_that_confirms_a_replaced_leader_is_found: VoteIgnored;
     a_read_index_behind_the_followers_is_found: IndexFromApplied;
     a_batch_of_gets_with_an_earlier_confirmation_is_found: EarlierConfirmation;

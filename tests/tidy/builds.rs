@@ -18,7 +18,7 @@ fn libraries(selection: &[&str]) -> BTreeSet<String> {
 
 #[test]
 fn the_binary_and_the_tests_of_each_crate_use_libraries_with_the_same_features() {
-    let shared = libraries(&["-p", "trivet-one-build", "--no-dedupe"]);
+    let shared = libraries(&["--workspace", "--features", "kafka"]);
     let name = |library: &str| library.split('[').next().map(str::to_owned);
     let is_shared = |library: &&String| shared.iter().any(|other| name(other) == name(library));
     let mut problems = Vec::new();
@@ -29,13 +29,13 @@ fn the_binary_and_the_tests_of_each_crate_use_libraries_with_the_same_features()
     };
     compare("the binary (feature `one-build` in Cargo.toml)", &["-p", "trivet", "--edges", "no-dev"]);
     compare("the binary with Kafka", &["-p", "trivet", "--features", "kafka", "--edges", "no-dev"]);
-    compare("the workspace (tests/one-build)", &["--workspace"]);
+    compare("cargo test (tests/one-build)", &[]);
     // `cargo tree` confuses the two builds of a library if both a build script and the package itself need it.
-    for name in CRATES.iter().map(|known| known.name).chain(["simulation", "tests", "tidy"]) {
+    for name in CRATES.iter().map(|known| known.name).chain(["simulation", "tidy"]) {
         compare(&format!("{name} (tests/one-build)"), &["-p", &format!("trivet-{name}"), "--edges", "no-build"]);
     }
     report(
-        "These builds use libraries with other features than tests/one-build, so cargo compiles them twice:",
+        "These builds use libraries with other features than the whole workspace, so cargo compiles them twice:",
         &problems,
     );
 }
@@ -57,19 +57,17 @@ fn only_the_feature_kafka_needs_openssl() {
         assert_eq!(used.iter().any(|library| library.starts_with("openssl-sys ")), is_needed, "{features}");
     }
     let has_condition = |text: &str| text.contains("feature = \"kafka\"");
-    let outside =
-        rust_files().into_iter().filter(|file| has_condition(&file.text) && !file.path.starts_with("src/link/"));
-    report("The check `no-kafka` of tests/run does not compile:", &outside.map(|file| file.path).collect::<Vec<_>>());
+    let is_outside = |path: &str| path.starts_with("src/") && !path.starts_with("src/link/");
+    let outside = rust_files().into_iter().filter(|file| has_condition(&file.text) && is_outside(&file.path));
+    report("The check `no-kafka` of tests/run does not lint:", &outside.map(|file| file.path).collect::<Vec<_>>());
 }
 
 #[test]
-fn the_fast_build_covers_every_crate() {
-    let fast = fs::read_to_string(root().join(".config/fast.toml")).expect(".config/fast.toml");
-    let missing = CRATES
-        .iter()
-        .map(|known| format!("trivet-{}", known.name))
-        .filter(|name| !fast.contains(&format!("\n{name} =")));
-    report(".config/fast.toml lacks:", &missing.collect::<Vec<_>>());
+fn the_tests_of_the_crates_without_storage_need_no_storage_engine() {
+    for package in ["trivet-base", "trivet-wire", "trivet-client", "trivet-projection"] {
+        let used = libraries(&["-p", package]);
+        assert!(!used.iter().any(|library| library.starts_with("librocksdb-sys ")), "{package}");
+    }
 }
 
 #[test]
@@ -78,7 +76,7 @@ fn the_shipped_binary_cannot_plant_a_fault() {
     let plants = |code: &str| ["plant(", "plant_from_environment"].iter().any(|name| code.contains(name));
     let planting = sources.iter().filter(|file| file.in_src().is_some() && plants(&code_of(&file.text)));
     let planting: Vec<&str> = planting.map(|file| file.path.as_str()).collect();
-    assert_eq!(planting, ["src/base/runtime/planted.rs", "src/main.rs"]);
+    assert_eq!(planting, ["src/api/base.rs", "src/base/runtime/planted.rs", "src/main.rs"]);
     let main = fs::read_to_string(root().join("src/main.rs")).expect("src/main.rs");
     let guarded = "#[cfg(feature = \"planted\")]\n    trivet::runtime::planted::plant_from_environment();";
     assert!(

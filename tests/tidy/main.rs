@@ -10,4 +10,5 @@ mod files;
 mod layers;
 mod licences;
 mod source;
+mod tiers;
 mod words;

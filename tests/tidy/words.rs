@@ -136,7 +136,8 @@ fn is_recorded(path: &str) -> bool {
 #[test]
 fn identifiers_contain_no_retired_words() {
     let mut files = rust_files();
-    files.retain(|file| !is_recorded(&file.path) && !file.path.ends_with("/former_names.rs"));
+    let has_released_names = |path: &str| path.starts_with("src/api/") || path.ends_with("/former_names.rs");
+    files.retain(|file| !is_recorded(&file.path) && !has_released_names(&file.path));
     let problems: Vec<String> = files.iter().flat_map(retired_words_in).collect();
     report("Names must use the standard terms:", &problems);
 }

@@ -1,5 +1,5 @@
 //! Compares the rates of the row routes with those of unary gRPC. It measures, so it runs only on request:
-//! `tests/run cluster --ignored http::speed`. `TRIVET_ROUNDS` multiplies its time.
+//! `cargo test --release --test cluster -- --ignored --nocapture http::speed`. `TRIVET_ROUNDS` multiplies its time.
 
 use std::time::{Duration, Instant};
 

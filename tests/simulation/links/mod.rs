@@ -114,6 +114,7 @@ impl LinkPlan {
 }
 
 #[test]
+#[ignore = "slice simulation"]
 fn a_link_keeps_its_promises_under_faults() {
     let batch = Batch::of(driver::range("TRIVET_LINK_SEEDS").unwrap_or(SEEDS)).scenario(Scenario::Link).run();
     assert!(batch.failures.is_empty(), "{}", batch.report());
