@@ -85,7 +85,7 @@ async fn malformed_messages_and_unknown_methods_are_refused() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_connection_that_sends_garbage_is_closed_and_the_others_keep_working() {
-    let cluster = Cluster::with_table(1).await;
+    let cluster = Cluster::with_table(Cluster::affordable_size()).await;
     let mut kv = cluster.kv(1);
     kv.put(put("t", "k", "v")).await.expect("the node serves");
 
@@ -114,7 +114,7 @@ async fn a_connection_that_sends_garbage_is_closed_and_the_others_keep_working()
 
 #[tokio::test(flavor = "multi_thread")]
 async fn http_port_serves_health_and_metrics() {
-    let cluster = Cluster::with_table(1).await;
+    let cluster = Cluster::with_table(Cluster::affordable_size()).await;
     for (path, expected) in
         [("/livez", "ok"), ("/readyz", "ok"), ("/readyz?verbose", "{"), ("/metrics", "# HELP trivet_")]
     {

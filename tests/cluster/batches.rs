@@ -8,7 +8,7 @@ const CART: &str = "{user:42}:cart";
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_batch_on_keys_with_the_same_tag_is_atomic() {
-    let cluster = Cluster::with_table(1).await;
+    let cluster = Cluster::with_table(Cluster::affordable_size()).await;
     let mut kv = cluster.kv(1);
 
     let first = batch("t", vec![if_absent(PROFILE), if_absent(CART)], vec![set(PROFILE, "Ada"), set(CART, "empty")]);

@@ -17,7 +17,7 @@ fn lines(said: &str) -> Vec<Value> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_watch_command_resumes_at_its_checkpoint_and_shows_replaced_values() {
-    let cluster = Cluster::with_table(1).await;
+    let cluster = Cluster::with_table(Cluster::affordable_size()).await;
     let table = connect(&cluster).await.table("t");
     table.put("before", "0").await.expect("written");
     let place = cluster.root().join("place");

@@ -47,7 +47,7 @@ async fn total(client: &Client, user: &str) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn sums_in_a_view_stay_exact_when_source_documents_change() {
-    let cluster = Cluster::of(1).await;
+    let cluster = Cluster::of(Cluster::affordable_size()).await;
     let client = sales(
         &cluster,
         &[

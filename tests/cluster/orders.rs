@@ -43,7 +43,7 @@ fn step(order: &str, to: OrderStatus, request: &str) -> TransitionRequest {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_command_line_can_create_an_order_change_its_status_and_archive_it() {
-    let cluster = Cluster::of(1).await;
+    let cluster = Cluster::of(Cluster::affordable_size()).await;
     let early = cluster.trivet(&["order", "create", "--user", "42", "--key", "cart-17", "--amount", "12.50"]);
     assert_eq!(early.code, 3, "{early:?}");
     assert!(early.err.contains("trivet order setup"), "{}", early.err);

@@ -37,8 +37,9 @@ marked_tests() {
   cargo test "$@" --no-fail-fast -- --ignored --exact --show-output --test-threads "$threads" "${marked[@]}"
 }
 
-# process_tests ARGUMENT…: runs the tests of the first tier in these targets of cargo.
-process_tests() { cargo test "$@" --no-fail-fast -- --show-output --test-threads "$CLUSTERS"; }
+# process_tests ARGUMENT…: runs the tests of the first tier in these targets of cargo. Unoptimised nodes wait less, so
+# fewer run at once.
+process_tests() { cargo test "$@" --no-fail-fast -- --show-output --test-threads $((CLUSTERS * 3 / 4)); }
 
 # Runs tests of the simulation with the optimised libraries. Each test uses all cores.
 optimised_simulation() {

@@ -113,6 +113,11 @@ impl Cluster {
         cluster
     }
 
+    /// The size for a test that works with any: one node of cargo's unoptimised binary, or three of `TRIVET_BINARY`.
+    pub fn affordable_size() -> u64 {
+        if std::env::var_os("TRIVET_BINARY").is_some() { 3 } else { 1 }
+    }
+
     /// Like [`Cluster::of`], with [`Node::relax_timers`]. For tests of the first tier that need several nodes.
     pub async fn relaxed(count: u64) -> Cluster {
         let mut cluster = Cluster::of_nodes(count, Node::relax_timers);
