@@ -21,13 +21,7 @@ pub async fn destroy(host: &Arc<Host>, shard: &Arc<Shard>) -> Result<()> {
     // Do nothing while a snapshot is being installed, because the snapshot may cover this range. The reconciler tries
     // again.
     let Ok(_alone) = host.ranges.try_write() else { return Ok(()) };
-    if host.is_awaited(shard)? {
-        return Ok(());
-    }
-    // Read the record only after the check above: a merge may have just absorbed the replica. In that case the record
-    // is a tombstone, and the data belongs to the left shard of the merge.
-    let record = Record::load(&**host.member.engine(), shard.id())?.filter(|record| !record.tombstone);
-    let Some(record) = record else { return Ok(()) };
+    let Some(record) = removable_record(host, shard)? else { return Ok(()) };
     host.replicas().remove(shard.id());
     shard.stop().await;
     erase(host, shard, &record).await
@@ -40,15 +34,7 @@ pub async fn dissolve(host: &Arc<Host>, shard: &Arc<Shard>, members_at: u64) -> 
     // A snapshot that is being installed relies on an earlier check of which replicas exist here. So wait until the
     // installation is done.
     let _alone = host.ranges.write().await;
-    if host.is_awaited(shard)? {
-        return Ok(());
-    }
-    // Read the record only after the check above, as in `destroy`.
-    let Some(record) = Record::load(&**host.member.engine(), shard.id())? else { return Ok(()) };
-    let hosted = host.replicas().get(shard.id()).is_some_and(|hosted| Arc::ptr_eq(&hosted, shard));
-    if !hosted || record.tombstone || record.replica != shard.replica() {
-        return Ok(());
-    }
+    let Some(record) = removable_record(host, shard)? else { return Ok(()) };
     host.replicas().remove(shard.id());
     // From here on the replica acknowledges nothing, so its log does not change any more.
     shard.stop().await;
@@ -59,6 +45,21 @@ pub async fn dissolve(host: &Arc<Host>, shard: &Arc<Shard>, members_at: u64) -> 
     erase(host, shard, &record).await
 }
 
+/// The record of a replica that may be removed now. `None` if a merge may still need the replica, or if it has ended.
+fn removable_record(host: &Host, shard: &Arc<Shard>) -> Result<Option<Record>> {
+    if host.is_awaited(shard)? {
+        return Ok(None);
+    }
+
+    // Read the record only after the check above: a merge may have just absorbed the replica. In that case the record
+    // is a tombstone, and the data belongs to the left shard of the merge.
+    let record = Record::load(&**host.member.engine(), shard.id())?;
+
+    // While the caller waited, the shard may have joined and left a carrier. Record and data then belong to its next replica.
+    let is_hosted = host.replicas().get(shard.id()).is_some_and(|hosted| Arc::ptr_eq(&hosted, shard));
+    Ok(record.filter(|record| is_hosted && !record.tombstone && record.replica == shard.replica()))
+}
+
 /// Whether the replica's own log contains a configuration that includes the replica and is later than log index
 /// `members_at`.
 fn was_taken_in_again(status: &Status, members_at: u64) -> bool {
@@ -67,6 +68,7 @@ fn was_taken_in_again(status: &Status, members_at: u64) -> bool {
 
 /// Removes the data of a stopped replica, leaving a tombstone.
 async fn erase(host: &Arc<Host>, shard: &Arc<Shard>, record: &Record) -> Result<()> {
+    assert_eq!(record.replica, shard.replica(), "the record of {} belongs to another replica", shard.id());
     tracing::info!(shard = %shard.id(), replica = %shard.replica(), "removing a replica and its data");
     // The current range of the replica. The range in `record` may be larger, because splits may have given parts of it
     // to other shards.
