@@ -29,7 +29,7 @@ async fn no_write_is_lost_during_a_rolling_upgrade_and_downgrade() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice released"]
+#[ignore = "slice older"]
 async fn no_write_is_lost_during_a_rolling_upgrade_that_raises_the_feature_level() {
     if let Some(released) = released_binary(BEFORE_TRANSACTIONS) {
         roll(&released).await;
@@ -176,7 +176,7 @@ async fn restart(cluster: &mut Cluster, id: u64, program: &Path) {
 
 /// Released clients keep working while the nodes change to TLS, and are told why they are refused afterwards.
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice released"]
+#[ignore = "slice older"]
 async fn released_clients_work_until_authentication_is_enforced() {
     for released in released_binary(BEFORE_TRANSACTIONS).into_iter().chain(newest_binary()) {
         secure_beside_client(released).await;

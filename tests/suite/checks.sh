@@ -102,6 +102,7 @@ check_cluster_long() {
 }
 
 check_released_upgrades() { needs_binary && marked_tests "slice released" 1; }
+check_released_older() { needs_binary && marked_tests "slice older" 1; }
 check_released_libraries() { needs_binary && test_prerequisites && tests/released/libraries; }
 check_planted() { optimised_simulation planted; }
 check_units_models() { marked_tests "slice models" "$(nproc)" && cargo test -p jepsen --lib; }
