@@ -3,8 +3,9 @@
 use std::path::Path;
 
 use serde_json::Value;
+use trivet::wire::proto::v1::TopologyRequest;
 
-use crate::harness::{Cluster, DEADLINE, binary, binary_path, finish, run};
+use crate::harness::{Cluster, DEADLINE, binary, binary_path, eventually, finish, run};
 use crate::security::Secured;
 
 /// This binary has the profile of this test, so the test knows whether it is optimised.
@@ -75,6 +76,15 @@ async fn every_kind_of_benchmark_warns_once_about_an_unoptimised_node_and_about_
 #[tokio::test(flavor = "multi_thread")]
 async fn the_warning_also_names_nodes_that_are_not_among_the_endpoints() {
     let cluster = cluster_built_by_cargo(3).await;
+    // The benchmark asks the nodes that the topology shows as alive. A node answers from its cache, which may lag.
+    for id in cluster.ids() {
+        eventually("the topology shows all nodes as alive", || async {
+            let nodes = cluster.cluster(id).topology(TopologyRequest {}).await.expect("a topology").into_inner().nodes;
+            if nodes.iter().filter(|node| node.alive).count() == 3 { Ok(()) } else { Err(nodes) }
+        })
+        .await;
+    }
+
     let said = bench(BUILT_BY_CARGO, &cluster, SHORT_LOAD);
     assert_eq!(said.contains("warning: nodes 1, 2, 3 run an unoptimised build"), IS_UNOPTIMISED, "{said}");
 }
