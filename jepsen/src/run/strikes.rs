@@ -58,7 +58,7 @@ impl Strikes {
     }
 }
 
-/// Lets all nemeses strike for the time of the run. Each `extension` after the 0th adds a shorter time, with other choices.
+/// Lets all nemeses strike: for the time of the run if `extension` is 0, and otherwise for [`EXTENSION`], with new choices.
 pub(super) async fn strike(run: &Run, extension: u64, cluster: &Arc<Cluster>, clock: Stopwatch) -> Strikes {
     let until = Instant::now() + if extension == 0 { Duration::from_secs(run.seconds) } else { EXTENSION };
     let longest = (run.seconds / 12).clamp(LONGEST.start, LONGEST.end) / crowding_factor(run);
