@@ -113,6 +113,13 @@ async fn a_connection_that_sends_garbage_is_closed_and_the_others_keep_working()
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_new_node_is_ready_as_soon_as_its_cluster_is_healthy() {
+    let cluster = Cluster::of(1).await;
+    let (status, body) = http(cluster.node(1).http, "/readyz").await;
+    assert_eq!(status, 200, "{body}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn http_port_serves_health_and_metrics() {
     let cluster = Cluster::with_table(Cluster::affordable_size()).await;
     for (path, expected) in

@@ -95,6 +95,7 @@ impl Reach {
     /// Fails if the catalog has no leader that a majority follows and that this node can reach. An election is
     /// tolerated. The error names the missing nodes.
     pub fn check_catalog(&self) -> Result<()> {
+        self.look_while_starting();
         if !self.groups.lock().lacks_catalog(self.member.clock().now()) {
             return Ok(());
         }
@@ -108,6 +109,7 @@ impl Reach {
     /// Fails if most of the shards hosted here have no leader that a majority follows and that this node can reach.
     /// Elections are tolerated.
     pub fn check_shards(&self) -> Result<()> {
+        self.look_while_starting();
         let (lacking, hosted) = {
             let groups = self.groups.lock();
             (groups.lacking(self.member.clock().now()), groups.hosted)
@@ -126,6 +128,25 @@ impl Reach {
                 named.join(", ")
             ),
         ))
+    }
+
+    /// A node that has just started tolerates no election. So an earlier check could refuse a node that already serves.
+    fn look_while_starting(&self) {
+        if !self.groups.lock().were_led {
+            self.look();
+        }
+    }
+
+    /// Checks which groups have a leader.
+    fn look(&self) -> NodeState {
+        let replicas = self.member.replicas().of_tables();
+        let groups: Vec<(ShardId, bool)> = replicas.iter().map(|shard| (shard.id(), shard.group().is_led())).collect();
+        self.groups.lock().note(&groups, self.member.clock().now());
+
+        NodeState {
+            leads: replicas.iter().filter(|shard| shard.is_leader()).count(),
+            unled: groups.iter().filter(|(_, led)| !led).count(),
+        }
     }
 
     /// Since when the catalog has had no leader; `None` while it has one.
@@ -147,18 +168,12 @@ pub async fn run(reach: Arc<Reach>) {
     let watch = async {
         let (mut logged, mut led) = (NodeState::default(), NodeState::default());
         loop {
-            let replicas = member.replicas().of_tables();
-            let groups: Vec<(ShardId, bool)> =
-                replicas.iter().map(|shard| (shard.id(), shard.group().is_led())).collect();
-            reach.groups.lock().note(&groups, member.clock().now());
-            let now = NodeState {
-                leads: replicas.iter().filter(|shard| shard.is_leader()).count(),
-                unled: groups.iter().filter(|(_, led)| !led).count(),
-            };
+            let now = reach.look();
             // Log only when two checks in a row give the same counts. Otherwise a restart would produce many lines.
             if now == led && now != logged {
                 logged = now;
-                tracing::info!(leads = now.leads, without_leader = now.unled, of = groups.len(), "leaderships changed");
+                let hosted = member.replicas().of_tables().len();
+                tracing::info!(leads = now.leads, without_leader = now.unled, of = hosted, "leaderships changed");
             }
             led = now;
             sleep(LOOK_EVERY).await;
