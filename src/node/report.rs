@@ -149,6 +149,9 @@ impl Node {
     /// This node's current report.
     pub fn report(&self) -> NodeReport {
         let directory = self.directory();
+        // A change of the rules returns when all nodes report its revision, and the next call must meet the new rules.
+        self.rules().catch_up();
+
         let replicas = self.replicas().all();
         let wall_ms = self.clock().wall_ms();
         let shards = replicas.iter().map(|shard| {

@@ -29,6 +29,7 @@ mod text;
 mod trial;
 
 use std::hash::{DefaultHasher, Hash, Hasher};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
@@ -80,6 +81,8 @@ fn hash_of<T: Hash>(value: &T) -> u64 {
 pub struct Rules {
     member: Arc<Member>,
     active: ArcSwap<ActiveRules>,
+    /// The revision of the catalog from which `active` was built.
+    activated_at: AtomicU64,
     /// The revision of the rules that clients should know. Announces each change.
     announced: watch::Sender<u64>,
     counters: Counters,
@@ -92,6 +95,7 @@ impl Rules {
     pub fn start(member: Arc<Member>) -> Arc<Rules> {
         let rules = Arc::new(Rules {
             active: ArcSwap::default(),
+            activated_at: AtomicU64::new(0),
             announced: watch::Sender::new(0),
             counters: Counters {
                 quotas: Quotas::default(),
@@ -190,6 +194,13 @@ impl Rules {
         self.announced.subscribe()
     }
 
+    /// Activates the rules of the catalog cache now, if the task that follows the cache has not done so yet.
+    pub(crate) fn catch_up(&self) {
+        if self.activated_at.load(Ordering::Acquire) < self.member.directory().revision().0 {
+            self.refresh();
+        }
+    }
+
     async fn follow(self: Arc<Self>) {
         let mut changes = self.member.directory_changes();
         loop {
@@ -222,6 +233,7 @@ impl Rules {
         let in_force = all.rules.iter().filter(|(_, rule)| rule.is_on(now_ms) && rule.has_effect());
         let in_force = in_force.map(|(name, rule)| Arc::new(Active::new(name, rule)));
         self.active.store(Arc::new(ActiveRules::new(all.clone(), observed.chain(in_force))));
+        self.activated_at.store(directory.revision().0, Ordering::Release);
         drop(trials);
         if all.revision != known.revision {
             self.announced.send_replace(all.revision);
