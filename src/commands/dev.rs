@@ -1,5 +1,6 @@
 //! `trivet dev`: a cluster of one node for development and tests, alone or around a command.
 
+use std::ffi::OsString;
 use std::path::PathBuf;
 
 use futures::FutureExt;
@@ -39,7 +40,7 @@ pub struct Args {
 pub async fn run(args: Args, global: &Global) -> Ended {
     trivet::ops::logs::install(&args.log, trivet::ops::logs::Format::Text)
         .map_err(|error| Stop::usage(format!("--log: {error}")))?;
-    let mut signals = Signals::catch()?;
+    let mut signals = Signals::catch_also(&[Signal::HUP])?;
     let started = match &args.data {
         Some(directory) => Cluster::start_with_data(directory).await,
         None => Cluster::start().await,
@@ -65,6 +66,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
             let mut command = Command::new(program);
             command.args(rest).env("TRIVET_ENDPOINTS", cluster.endpoint()).kill_on_drop(true);
             command.env("TRIVET_URL", format!("http://{}", cluster.http_address()));
+            command.envs(path_with_own_directory().map(|path| ("PATH", path)));
             // These belong to another cluster: this one is open.
             for variable in Identity::VARIABLES {
                 command.env_remove(variable);
@@ -75,7 +77,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
                     tokio::select! {
                         status = child.wait() => break status.map(Some).map_err(Stop::from),
                         // A terminal sends Ctrl-C to the command too, so only wait until it has ended.
-                        signal = signals.next() => if signal == Signal::TERM {
+                        signal = signals.next() => if signal != Signal::INT {
                             let pid = child.id().and_then(|pid| Pid::from_raw(pid.cast_signed()));
                             // An error means that the command has just ended.
                             let _ = pid.map(|pid| kill_process(pid, signal));
@@ -90,6 +92,13 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         Some(status) if !status.success() => std::process::exit(code(status)),
         _ => Ok(Exit::Ok),
     }
+}
+
+/// The PATH, followed by the directory of this program. So a command finds `trivet` even if it is not installed.
+fn path_with_own_directory() -> Option<OsString> {
+    let path = std::env::var_os("PATH")?;
+    let directory = std::env::current_exe().ok()?.parent()?.to_owned();
+    std::env::join_paths(std::env::split_paths(&path).chain([directory])).ok()
 }
 
 /// Commands that use the new node from another shell.

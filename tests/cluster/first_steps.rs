@@ -1,4 +1,4 @@
-//! The next steps that `trivet dev` prints.
+//! The first steps with `trivet dev`.
 
 use std::fs::File;
 use std::path::Path;
@@ -31,4 +31,17 @@ async fn the_next_steps_of_dev_work_in_another_directory_without_trivet_on_the_p
     let output = finish(shell.env("PATH", "/nonexistent").current_dir("/").args(["-ec", &script])).ok();
     assert_eq!(output.lines().last(), Some(r#"{"items": 3}"#), "{printed}");
     node.kill().await.expect("the node ends");
+}
+
+#[test]
+fn a_command_of_dev_finds_trivet_and_a_closed_terminal_leaves_no_data() {
+    let temporary = tempfile::tempdir().expect("a directory");
+    let name = binary_path().canonicalize().expect("the binary").file_name().expect("a name").to_owned();
+    let script = r#""$0" version; trap '' HUP; kill -HUP $PPID; exit 7"#;
+
+    let mut dev = run(&binary_path());
+    dev.env("PATH", "/nonexistent").env("TMPDIR", temporary.path()).args(["dev", "--", "/bin/sh", "-c", script]);
+    let ended = finish(dev.arg(name));
+    assert!(ended.code == 7 && ended.out.starts_with("trivet "), "{ended:?}");
+    assert_eq!(std::fs::read_dir(temporary.path()).expect("readable").count(), 0);
 }
