@@ -6,13 +6,13 @@ use rustix::process::{Pid, Signal, kill_process};
 use trivet::wire::proto::queue::v1::leases_client::LeasesClient;
 use trivet::wire::proto::queue::v1::{AcquireRequest, ReleaseRequest, RenewLeaseRequest};
 
-use crate::harness::{Cluster, HEALTHY_WITHIN, binary_path, eventually, refused, run, wait};
+use crate::harness::{Cluster, HEALTHY_WITHIN, binary_path, eventually, refused, run, wait, with_long_deadline};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_lease_survives_its_leader_and_fences_its_former_holder() {
     let mut cluster = Cluster::relaxed(3).await;
     let channels = [1, 2, 3].map(|id| cluster.bare(id));
-    let node = |id: u64| LeasesClient::new(channels[id as usize - 1].clone());
+    let node = |id: u64| LeasesClient::with_interceptor(channels[id as usize - 1].clone(), with_long_deadline);
     let acquire = async |id: u64, wait_ms| {
         let request = AcquireRequest { name: "l".into(), holder: format!("h{id}"), lease_ms: 3_600_000, wait_ms };
         let answer = node(id).acquire(request).await.expect("an answer").into_inner();

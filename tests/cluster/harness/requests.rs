@@ -85,3 +85,9 @@ pub fn refused<T: std::fmt::Debug>(answer: Result<T, Status>, expected: &str) {
     assert_eq!(reason(&status), expected, "{status:?}");
     assert!(status.message().len() > 10, "the message explains nothing: {status:?}");
 }
+
+/// An interceptor for calls that must outlast an election on a busy machine. Without it, a node allows a call 10 s.
+pub fn with_long_deadline(mut request: tonic::Request<()>) -> Result<tonic::Request<()>, tonic::Status> {
+    request.set_timeout(super::DEADLINE);
+    Ok(request)
+}

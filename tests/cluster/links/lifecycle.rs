@@ -1,6 +1,6 @@
 //! Creating, pausing, sweeping and dropping links, and their effect on their table.
 
-use trivet::types::Row;
+use trivet::types::{Row, Timestamp};
 
 use super::receiver::{BAD_VALUE, SECRET};
 use super::records::Record;
@@ -85,11 +85,14 @@ async fn a_paused_link_sends_nothing_and_a_sweep_repairs_the_receiver() {
     site.wait("hook").ok();
     for (paused, other) in [("hook", "files"), ("files", "hook")] {
         site.run(&format!("link pause {paused}")).ok();
-        let before = site.records(paused).len();
+        let paused_at = Timestamp(site.run("snapshot t").ok().trim().parse().expect("a version"));
         site.fails(&format!("link wait {paused} --timeout 60s"), 1, "paused");
         writers.advance(50).await;
         site.wait(other).ok();
-        assert_eq!(site.records(paused).len(), before, "{paused}");
+        // A request from before the pause may still arrive.
+        let is_later = |record: &Record| matches!(record, Record::Row(row) if row.timestamp > paused_at);
+        assert!(site.records(other).iter().any(is_later), "{other}");
+        assert!(!site.records(paused).iter().any(is_later), "{paused}");
         site.run(&format!("link resume {paused}")).ok();
     }
     let last = writers.finish().await.pop().expect("a write");

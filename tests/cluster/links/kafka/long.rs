@@ -65,7 +65,7 @@ async fn speed_of_a_round_trip() {
 #[ignore = "long"]
 async fn a_real_broker_hides_aborted_records_refuses_large_ones_and_adds_partitions() {
     let Some(path) = std::env::var_os("KAFKA_CONNECTION") else {
-        println!("note: no real Kafka was tested, because KAFKA_CONNECTION is not set");
+        println!("skipped: no real Kafka was tested, because KAFKA_CONNECTION is not set");
         return;
     };
     let fields = std::fs::read_to_string(path).expect("the file of KAFKA_CONNECTION");
