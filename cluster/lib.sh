@@ -118,6 +118,8 @@ install_mysql() {
 # The scripts of all checkouts share one target directory, so a new checkout compiles only Trivet's own crates.
 build_environment() {
   export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/trivet/target}
+  # make would split the path of cluster/libraries.mk, which only saves time, at each space.
+  [[ $ROOT != *[[:space:]]* ]] || export MAKEFILES=${MAKEFILES:-}
   # Cargo compares only the times of files, so it would take the newer build of another checkout for this one's.
   if [ "$(cat "$CARGO_TARGET_DIR/checkout" 2>/dev/null)" != "$ROOT" ]; then
     rm -rf "$CARGO_TARGET_DIR"/*/.fingerprint/{trivet,jepsen}-*

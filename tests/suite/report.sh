@@ -29,6 +29,14 @@ show_progress() {
 
 skipped_tests() { grep -ahoE '(^ *|\.\.\. )skipped: .*' "$1" | sed 's/^[. ]*/  /' | sort -u; }
 
+# These two take the log of a check whose commands have succeeded.
+refuse_skipped_tests() {
+  [ -z "${CI:-}" ] || [ -z "$(skipped_tests "$1")" ] || { echo "  CI must run every test, but some were skipped"; false; }
+}
+refuse_no_tests() {
+  ! grep -aq '^test result: ' "$1" || grep -aq '^test result: ok\. [1-9]' "$1" || { echo "  the check has run no test"; false; }
+}
+
 show_failure() {
   # The logs of the nodes follow a failed assertion, and would push it out of the last lines.
   {
@@ -55,10 +63,7 @@ run_check() {
   wait "$progress" 2>/dev/null
   [ ! -t 1 ] || printf '\r\e[K'
 
-  if [ -n "${CI:-}" ] && [ -n "$(skipped_tests "$log")" ]; then
-    echo "CI must run every test of a check, but some were skipped" >>"$log"
-    code=1
-  fi
+  [ "$code" != 0 ] || { refuse_skipped_tests "$log" && refuse_no_tests "$log"; } || code=1
   if [ "$code" = 0 ]; then
     printf '  ok (%d s%s)\n' $((SECONDS - began)) "$(tally "$log")"
     PASSED+=("$name")

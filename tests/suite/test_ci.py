@@ -57,3 +57,6 @@ class Rotation(unittest.TestCase):
             ran = run_ci(failing=part)
             self.assertEqual(ran.returncode, 1)
             self.assertIn(f"failed: {part}\n", ran.stdout)
+
+    def test_a_run_without_slices_fails(self):
+        self.assertEqual(run_ci(slices=0).returncode, 1)
