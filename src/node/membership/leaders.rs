@@ -92,6 +92,8 @@ impl Member {
     ) -> Result<A> {
         let mut last = self.no_leader(shard);
         let mut left: Vec<NodeId> = shard.replicas.iter().map(|replica| replica.node).collect();
+        // The last node is asked first, and a silent one would take the whole timeout.
+        left.sort_by_key(|&node| self.is_alive(node));
         let mut asked = BTreeSet::new();
         let mut hint = self.current_replica(shard).and_then(|replica| replica.leader()).map(|(_, leader)| leader);
         // The loop ends, because each node is asked at most once.
