@@ -170,6 +170,10 @@ pub struct Drop {
     /// Confirm that the table and its data are to be deleted
     #[arg(long)]
     yes: bool,
+    /// Drop the table or view even if a shard has no majority. Nodes that are cut off may still acknowledge writes to it,
+    /// and other tables may lose its last transactions
+    #[arg(long)]
+    accept_loss: bool,
     /// Show what would be dropped; drop nothing
     #[arg(long)]
     dry_run: bool,
@@ -270,7 +274,11 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
                     format!("this permanently deletes table {} with its {shards}; add --yes to confirm", args.name);
                 return Err(Stop::usage(text));
             }
-            client.admin().drop_table(&args.name, args.dry_run).await?;
+            if args.accept_loss && !args.dry_run {
+                client.admin().drop_table_accepting_loss(&args.name).await?;
+            } else {
+                client.admin().drop_table(&args.name, args.dry_run).await?;
+            }
             if global.json() {
                 say!(
                     "{}",

@@ -156,10 +156,22 @@ impl Admin {
     }
 
     /// Drops a table and all its data.
+    ///
+    /// Errors: `UNKNOWN_TABLE`, `TABLE_IN_USE`, and `NOT_ENOUGH_NODES` if a shard has no majority.
     pub async fn drop_table(&self, name: &str, dry_run: bool) -> Result<()> {
-        self.ask(None, |node, until| async move { node.drop_table(name, dry_run, until).await }).await?;
-        if !dry_run {
-            self.settle(name, Presence::Absent).await;
+        self.send_drop(&v1::DropTableRequest { name: name.to_owned(), dry_run, accept_loss: false }).await
+    }
+
+    /// Like [`Admin::drop_table`], even if a shard has no majority. Nodes that are cut off may then still acknowledge
+    /// writes to the table, and its last transactions may be lost in other tables.
+    pub async fn drop_table_accepting_loss(&self, name: &str) -> Result<()> {
+        self.send_drop(&v1::DropTableRequest { name: name.to_owned(), dry_run: false, accept_loss: true }).await
+    }
+
+    async fn send_drop(&self, request: &v1::DropTableRequest) -> Result<()> {
+        self.ask(None, |node, until| async move { node.send_drop_table(request.clone(), until).await }).await?;
+        if !request.dry_run {
+            self.settle(&request.name, Presence::Absent).await;
         }
         Ok(())
     }

@@ -49,7 +49,7 @@ impl MirroredSchema {
 
     /// Like [`Admin::drop_table`].
     pub async fn drop_table(&self, name: &str) -> Result<()> {
-        self.run(Request::DropTable(v1::DropTableRequest { name: name.to_owned(), dry_run: false })).await?;
+        self.run(Request::DropTable(v1::DropTableRequest { name: name.to_owned(), ..Default::default() })).await?;
         self.admin.settle(name, Presence::Absent).await;
         Ok(())
     }

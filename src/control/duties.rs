@@ -17,6 +17,9 @@ use crate::{copies, links, recovery, zones};
 
 /// Interval between checks of the catalog.
 const LOOK_WAIT: Duration = Duration::from_millis(100);
+/// How long the catalog keeps the request ids of a former table. An id may be dated one retention time ahead, and is valid
+/// for another. The third is a margin for the clocks of the nodes.
+const FORMER_REQUESTS_KEPT_MS: u64 = 3 * trivet_shard::REQUEST_RETENTION_MS;
 
 /// Interval between checks of new views.
 const VIEWS_WAIT: Duration = Duration::from_millis(200);
@@ -48,6 +51,23 @@ pub async fn run(writer: Arc<CatalogWriter>) {
     for task in for_links.into_iter().chain(for_mirror) {
         let _ = task.await;
     }
+}
+
+/// Lifts abandoned fences until the node begins to stop. Tables wait for this task, so it waits for no other work.
+pub async fn lift_fences(writer: Arc<CatalogWriter>) {
+    let member = writer.node().member();
+    let mut changes = member.directory_changes();
+    let lifting = async {
+        while changes.wait_for(|_| member.directory().fenced_tables().next().is_some()).await.is_ok() {
+            sleep(LOOK_WAIT).await;
+            if member.leads_system()
+                && let Err(error) = writer.lift_abandoned_fences().await
+            {
+                tracing::debug!(%error, "a fence could not be lifted; retrying");
+            }
+        }
+    };
+    member.life().run_until_stopping(lifting).await;
 }
 
 /// Checks new views until the node begins to stop. This is a separate task because comparing a view with its sources
@@ -104,6 +124,10 @@ async fn look(writer: &CatalogWriter) -> Result<()> {
     }
     copies::note_desired(writer).await?;
     zones::remove_ended(writer).await?;
+    let forgotten_ms = writer.node().clock().wall_ms().saturating_sub(FORMER_REQUESTS_KEPT_MS);
+    if directory.former_requests_before(forgotten_ms).next().is_some() {
+        writer.write_if_due(|directory| change::forget_requests(directory, forgotten_ms)).await?;
+    }
     let dropping: Option<TableId> = directory.dropping().map(|table| table.id).next();
     if let Some(table) = dropping {
         finish_drop(writer, table).await?;

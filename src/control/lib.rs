@@ -10,6 +10,7 @@
 //!
 //! - `printable`: escapes the text of callers; `objects`: describes what `trivet apply` manages; `conditions`: makes a
 //!   change depend on such objects, and on the role that `mirrored` checks.
+//! - `fences`: fences the shards of a table that gives up its name.
 //! - `writer`: changes the catalog as its leader; `requests`: asks other nodes; `revisions`: waits for catalog caches.
 //! - `guests`: has a guest leave its carrier; `copies`: counts present and desired voters; `arrivals`: waits for nodes
 //!   that are still starting; `shards`: leaders, checksums and descriptions of shards; `age`: ages as text.
@@ -49,6 +50,7 @@ mod copies;
 mod documents;
 mod duties;
 mod editions;
+mod fences;
 mod former_names;
 mod guests;
 mod holds;
@@ -105,7 +107,7 @@ use trivet_wire::admin::{
     ShardDetails, SlowCalls, SlowEntry, SplitPoint, SplitReport, TableChange, TableDetails, TableLoads, Topology,
     ViewDetails, ViewVerification,
 };
-use trivet_wire::proto::v1::{CatalogObject, ExpectedObject};
+use trivet_wire::proto::v1::{CatalogObject, DropTableRequest, ExpectedObject};
 
 pub use access::LOGIN_LASTS;
 pub use approvals::change_plans;
@@ -154,6 +156,7 @@ impl Control {
         *control.duties.lock() = vec![
             spawn(duties::run(control.writer.clone())),
             spawn(duties::look_after_views(control.writer.clone())),
+            spawn(duties::lift_fences(control.writer.clone())),
             spawn(editions::run(control.node.clone())),
             spawn(switches::run(control.writer.clone())),
             spawn(control.balancer.clone().run()),
@@ -197,7 +200,12 @@ impl Control {
 
     /// Drops a table and all its data. Returns the table's id, which is never used again.
     pub fn drop_table<'a>(&'a self, name: &'a str, dry_run: bool) -> BoxFuture<'a, Result<TableId>> {
-        Box::pin(tables::drop_table(&self.node, name, dry_run))
+        self.drop_requested(DropTableRequest { name: name.to_owned(), dry_run, accept_loss: false })
+    }
+
+    /// Like [`Control::drop_table`], with all options of the request.
+    pub fn drop_requested(&self, request: DropTableRequest) -> BoxFuture<'_, Result<TableId>> {
+        Box::pin(tables::drop_table(&self.node, request))
     }
 
     /// The table that currently has the name, with its shards and the leaders that this node knows. The catalog cache

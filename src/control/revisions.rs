@@ -40,7 +40,7 @@ pub async fn wait_for_revision(node: &Node, revision: Timestamp) -> Result<()> {
 }
 
 /// Waits until this node has received this revision of the catalog and, up to a timeout, until every node that responds
-/// has. These nodes then route no more requests to a dropped table.
+/// has. A silent node may still lack it: only `fences` keep such a node away from a former table.
 pub async fn wait_until_known(node: &Node, revision: Timestamp) {
     node.member().wait_for_revision(revision).await;
     let deadline: Instant = node.clock().now() + KNOWN_TIMEOUT;

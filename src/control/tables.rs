@@ -15,11 +15,13 @@ use trivet_base::types::{
 use trivet_node::Node;
 use trivet_node::peers::ask::Question;
 use trivet_wire::admin::{HISTORY_MS_DEFAULT, NewTable, ShardDetails, TableDetails};
+use trivet_wire::proto::v1::DropTableRequest;
 
 use crate::arrivals::arrivals;
 use crate::conditions::{Conditions, rehearse};
 use crate::copies;
 use crate::copies::ADD_A_NODE;
+use crate::fences::Unfenced;
 use crate::placement::{self, Candidate};
 use crate::recovery::is_given_up;
 use crate::requests::{VERB_TIMEOUT, ask_leader, report_within};
@@ -167,6 +169,8 @@ pub struct Created {
 pub struct DropAsk {
     name: String,
     dry_run: bool,
+    #[serde(default)]
+    accept_loss: bool,
 }
 
 impl Question for DropAsk {
@@ -295,8 +299,9 @@ async fn wait_until_served(node: &Node, shards: &[ShardDescriptor], revision: Ti
 }
 
 /// Drops a table and all its data.
-pub async fn drop_table(node: &Node, name: &str, dry_run: bool) -> Result<TableId> {
-    let question = DropAsk { name: name.to_owned(), dry_run };
+pub async fn drop_table(node: &Node, request: DropTableRequest) -> Result<TableId> {
+    let DropTableRequest { name, dry_run, accept_loss } = request;
+    let question = DropAsk { name, dry_run, accept_loss };
     let (id, revision) = ask_leader(node, &question).await?;
     if !dry_run {
         wait_until_known(node, revision).await;
@@ -313,7 +318,16 @@ pub async fn drop_here(writer: &CatalogWriter, request: DropAsk) -> Result<(Tabl
         rehearse(&directory, Some(write))?;
         return Ok((id, Timestamp::ZERO));
     }
-    let dropped = writer.change(|directory| change::drop_table(directory, &request.name).map(Some)).await?;
+
+    let unfenced = if request.accept_loss { Unfenced::Accept } else { Unfenced::Refuse };
+    let mut dropped = None;
+    let written = writer.write_fenced(unfenced, |directory| {
+        let (id, write) = change::drop_table(directory, &request.name)?;
+        dropped = Some(id);
+        Ok(Some(write))
+    });
+    written.await?;
+
     let id = dropped.ok_or_else(|| Error::internal("dropping a table is always a change"))?;
     tracing::info!(table = %id, "dropping a table");
     Ok((id, writer.revision()))

@@ -5,13 +5,15 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use trivet_base::catalog::Directory;
+use trivet_base::catalog::change::{self, Fenced, ReleasedName};
 use trivet_base::keyspace::Layout;
 use trivet_base::runtime::{Instant, timeout_at};
-use trivet_base::types::{Error, NodeId, Outcome, Reason, Result, ShardId, Timestamp, Write};
+use trivet_base::types::{Error, NodeId, Outcome, Reason, Result, ShardId, TableId, Timestamp, Write};
 use trivet_node::Node;
 use trivet_node::replicas::TransferAsk;
 
 use crate::conditions;
+use crate::fences::{self, Fencing, Unfenced};
 use crate::turns::Turns;
 
 /// Maximum number of attempts to write a change that loses the race to other writers.
@@ -29,12 +31,18 @@ pub struct CatalogWriter {
     /// and safe.
     changing: tokio::sync::Mutex<()>,
     turns: Turns,
+    fencing: Fencing,
 }
 
 impl CatalogWriter {
     /// The writer of a node.
     pub fn new(node: Arc<Node>) -> CatalogWriter {
-        CatalogWriter { node, changing: tokio::sync::Mutex::new(()), turns: Turns::default() }
+        CatalogWriter {
+            node,
+            changing: tokio::sync::Mutex::new(()),
+            turns: Turns::default(),
+            fencing: Fencing::default(),
+        }
     }
 
     /// The node on which the writer runs.
@@ -99,7 +107,25 @@ impl CatalogWriter {
         &'a self,
         build: impl FnMut(&Directory) -> Result<Option<Write>> + Send + 'a,
     ) -> BoxFuture<'a, Result<bool>> {
-        Box::pin(self.write_until_applied(Box::new(build)))
+        self.write_fenced(Unfenced::Refuse, build)
+    }
+
+    /// Like [`write_if_due`](Self::write_if_due), and says what happens if a table that loses its name cannot be fenced.
+    pub fn write_fenced<'a>(
+        &'a self,
+        unfenced: Unfenced,
+        build: impl FnMut(&Directory) -> Result<Option<Write>> + Send + 'a,
+    ) -> BoxFuture<'a, Result<bool>> {
+        Box::pin(self.fence_and_write(Box::new(build), unfenced))
+    }
+
+    /// Ends the announcements that a failed change or a former leader has left behind.
+    pub async fn lift_abandoned_fences(&self) -> Result<()> {
+        let is_abandoned = |table: &TableId| !self.fencing.contains(*table);
+        if self.node.directory().fenced_tables().any(|table| is_abandoned(&table)) {
+            self.write_if_due(|directory| change::lift_fences(directory, is_abandoned)).await?;
+        }
+        Ok(())
     }
 
     /// Like [`write_if_due`](Self::write_if_due), and returns the value that was built with the applied write.
@@ -117,12 +143,45 @@ impl CatalogWriter {
         Ok(last)
     }
 
+    async fn fence_and_write(&self, mut build: Build<'_>, unfenced: Unfenced) -> Result<bool> {
+        // Most changes take no name away, and end here.
+        let mut names = Vec::new();
+        let unless_names_change = |directory: &Directory| {
+            let write = conditions::build(directory, &mut build)?;
+            names = write.iter().flat_map(|write| change::released_names(directory, write)).collect();
+            Ok(write.filter(|_| names.is_empty()))
+        };
+        let is_written = self.write_until_applied(Box::new(unless_names_change)).await?;
+        if names.is_empty() {
+            return Ok(is_written);
+        }
+
+        // Other changes continue meanwhile, because a shard that splits or merges needs them before it can answer.
+        if unfenced == Unfenced::Refuse {
+            fences::probe(&self.node, &names).await?;
+        }
+        let _reservation = self.fencing.reserve(&names).await?;
+        let mut fenced = self.announce(names).await?;
+        fences::raise(&self.node, &mut fenced, unfenced).await?;
+
+        let behind_fence = |directory: &Directory| {
+            let write = conditions::build(directory, &mut build)?;
+            write.map(|write| change::finish_fence(directory, write, &fenced)).transpose()
+        };
+        self.write_until_applied(Box::new(behind_fence)).await
+    }
+
+    async fn announce(&self, names: Vec<ReleasedName>) -> Result<Fenced> {
+        self.write_until_applied(Box::new(|directory| change::begin_fence(directory, &names).map(Some))).await?;
+        Fenced::begun(&self.node.directory(), names)
+    }
+
     async fn write_until_applied(&self, mut build: Build<'_>) -> Result<bool> {
         let _one_at_a_time = self.changing.lock().await;
         for _ in 0..CHANGE_TRIES {
             let deadline = self.node.clock().now() + STEP_TIMEOUT;
             let directory = self.fresh_directory(deadline).await?;
-            let Some(write) = conditions::build(&directory, &mut build)? else { return Ok(false) };
+            let Some(write) = build(&directory)? else { return Ok(false) };
             if self.write(write, deadline).await?.applied {
                 // The caller may read this node's catalog cache next, so the cache must contain the change.
                 self.fresh_directory(deadline).await?;

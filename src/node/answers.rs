@@ -13,7 +13,7 @@ use crate::canaries::{CanaryAsk, ProbeAsk};
 use crate::checks::{AgreedAsk, DiffersAsk, PieceAsk};
 use crate::membership::feed_times::FeedTimesAsk;
 use crate::membership::lineage::{self, StartAsk};
-use crate::membership::{DamageAsk, LevelAsk, RevisionAsk, level};
+use crate::membership::{DamageAsk, FenceAsk, LevelAsk, RevisionAsk, level};
 use crate::monitor::{HealthAsk, LoadAsk, SamplesAsk, SlowEntriesAsk};
 use crate::peers::Sign;
 use crate::peers::ask::{
@@ -26,7 +26,7 @@ use crate::replicas::{
 use crate::router::{NewestAsk, NewestOfOneAsk, answer_one, answer_several};
 use crate::rules::{CountAsk, DemandAsk, TrialAsk};
 use crate::security::CallersAsk;
-use crate::transactions::HostsKeyAsk;
+use crate::transactions::{CommitRecordAsk, HostsKeyAsk};
 use crate::views::{CensusAsk, StopsAsk, VIEW_COMMAND, VerifyAsk, WatermarksAsk};
 
 /// Tells the leader of a shard to mark a log position, so that every replica can compute its checksum at this position.
@@ -149,6 +149,7 @@ impl Answers for Node {
                     let sample = member.hosted(question.shard)?.load().take_sample();
                     reply::<KeysAsk>(Ok(sample.into_iter().map(|(key, count)| (key.to_vec(), count)).collect()))
                 }
+                FenceAsk::KIND => reply::<FenceAsk>(member.fence(decode(&body)?, deadline).await),
                 SealAsk::KIND => reply::<SealAsk>(host.seal(decode(&body)?, deadline).await),
                 ReleaseAsk::KIND => reply::<ReleaseAsk>(host.release(decode(&body)?, deadline).await),
                 SealedAsk::KIND => reply::<SealedAsk>(host.sealed(decode(&body)?, deadline).await),
@@ -177,6 +178,9 @@ impl Answers for Node {
                 NewestOfOneAsk::KIND => reply::<NewestOfOneAsk>(answer_one(member, decode(&body)?, deadline).await),
                 FeedTimesAsk::KIND => reply::<FeedTimesAsk>(Ok(member.feed_ages(decode(&body)?))),
                 HostsKeyAsk::KIND => reply::<HostsKeyAsk>(self.router().transactions().hosts_key(decode(&body)?)),
+                CommitRecordAsk::KIND => {
+                    reply::<CommitRecordAsk>(Ok(self.router().transactions().commit_record(decode(&body)?)))
+                }
                 RemovableAsk::KIND => reply::<RemovableAsk>(host.removable(decode(&body)?)),
                 JoinAsk::KIND if member.identity().is_none() => {
                     reply::<JoinAsk>(Ok(JoinAnswer::Empty { node: self.id() }))

@@ -39,6 +39,8 @@ pub struct Command {
     pub view: Option<ViewCommand>,
     /// A command of a link. If it is set, `write` is empty.
     pub feed: Option<Box<FeedCommand>>,
+    /// The new [fence](crate::State::fence) of the shard. Unless it is zero, `write` is empty.
+    pub fence: Timestamp,
 }
 
 /// Settings on which the effect of a write depends. They travel in the log, so all replicas use the same. They are no
@@ -49,8 +51,8 @@ pub struct WriteSettings {
     pub value_bytes_max: usize,
     /// The tables that have a default time to live, each with its milliseconds.
     pub default_ttls: Vec<(TableId, u64)>,
-    /// A revision of the catalog at which no link fed the tables of the write. `None` for a node's own writes, such as
-    /// the deletion of expired rows, which no claim stops.
+    /// A revision of the catalog at which the tables of the write had their names, and no link fed them. `None` for a
+    /// node's own writes, such as the deletion of expired rows, which no claim or fence stops.
     pub unfed_at: Option<Timestamp>,
 }
 
@@ -101,6 +103,7 @@ impl Command {
             value_bytes_max: self.settings.value_bytes_max as u64,
             default_ttls: self.settings.default_ttls.iter().map(default_ttl).collect(),
             unfed_at: self.settings.unfed_at.map(|revision| revision.0),
+            fence: self.fence.0,
             feed: self.feed.as_ref().map(|command| Box::new(command.to_log())),
         }
     }
@@ -125,6 +128,7 @@ impl Command {
                 unfed_at: command.unfed_at.map(Timestamp),
             },
             step: command.step.map(|step| TransactionStep::from_log(*step).map(Box::new)).transpose()?,
+            fence: Timestamp(command.fence),
             feed: command.feed.map(|command| FeedCommand::from_log(*command).map(Box::new)).transpose()?,
             view: command.upkeep.map(|command| ViewCommand::from_log(*command)).transpose()?,
         })

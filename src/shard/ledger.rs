@@ -20,7 +20,7 @@ use super::proposal::Proposal;
 use super::scratch::Scratch;
 use super::shared::{ChecksumMark, Shared};
 use super::splitting::{self, Home, ReplicaEvent};
-use super::state::{REQUEST_RETENTION_MS, State, of_the_future, requests_from};
+use super::state::{REQUEST_RETENTION_MS, State, of_the_future, request_expired, requests_from};
 use super::tail::Applied;
 use super::transactions::{Neighbours, TransactionStep};
 use super::{merging, metrics, views};
@@ -198,6 +198,9 @@ impl Ledger {
         if let Some(feed) = &command.feed {
             return self.apply_link(feed, stamped, work);
         }
+        if command.fence != Timestamp::ZERO {
+            return Ok(self.apply_fence(command.fence, work));
+        }
         match (command.step.as_deref(), neighbours) {
             (Some(TransactionStep::Joint { others, now }), Some(neighbours)) => {
                 return self.apply_joint(command, (others, *now), stamped, neighbours, work);
@@ -213,7 +216,7 @@ impl Ledger {
         if let Some(first) = self.recall(anchor, write.request, fingerprint, work)? {
             return Ok(first);
         }
-        if let Err(refusal) = self.state.feeds.admit_write(&command.settings) {
+        if let Err(refusal) = self.state.admit_write(&command.settings) {
             return Ok(Err(refusal));
         }
         if let Err(refusal) = self.state.pending.check_unlocked(write)
@@ -267,14 +270,7 @@ impl Ledger {
         }
         if let Some(request) = &write.request {
             if request.issued_ms < self.state.requests_from_ms {
-                return Err(Error::new(
-                    Reason::RequestExpired,
-                    format!(
-                        "the request was issued more than {} minutes ago, or its client's clock is that far behind; \
-                         the shard no longer knows whether it took effect: read the key to find out",
-                        REQUEST_RETENTION_MS / 60_000
-                    ),
-                ));
+                return Err(request_expired());
             }
             if request.issued_ms > stamped.millis().saturating_add(REQUEST_RETENTION_MS) {
                 return Err(of_the_future());

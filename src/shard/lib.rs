@@ -29,6 +29,7 @@
 //! - `views` applies the commands of view maintenance. View maintenance collects changes for a short time, unless a
 //!   reader waits for them (`awaited`).
 //! - `feeds` applies the claims and feeds of links, and keeps their positions.
+//! - `fence` stops the requests of nodes that have missed a change of the table's name.
 //! - `redating` keeps a shard writable after a wrong clock has left timestamps from the future in it.
 //! - `load` counts the requests and samples their keys.
 //! - `registry` finds the replica of a shard on this node.
@@ -58,6 +59,7 @@ mod evaluate;
 mod expired;
 mod faults;
 mod feeds;
+mod fence;
 mod former_names;
 #[doc(hidden)]
 pub mod fuzz;
@@ -100,6 +102,7 @@ pub use changes_page::{FollowRequest, ShardChanges};
 pub use checksum::{Checksum, PieceBounds, PieceSum};
 pub use command::{Command, WriteSettings};
 pub use feeds::{FeedCommand, Feeds};
+pub use fence::name_changes;
 #[doc(hidden)]
 pub use former_names::*;
 pub use handle::{Served, Shard, SourceProof};
@@ -114,7 +117,7 @@ pub use sample::{KeySample, SAMPLE_MAX};
 pub use snapshot::Summary;
 pub use splitting::{CreatedReplica, EVENTS_MAX, Home, ReplicaEvent};
 pub use start::ShardOptions;
-pub use state::{State, requests_from};
+pub use state::{REQUEST_RETENTION_MS, State, request_expired, requests_from};
 pub use survivor::Survivor;
 #[doc(hidden)]
 pub use survivor::testing;

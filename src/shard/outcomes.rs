@@ -23,18 +23,21 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use prost::Message;
+use trivet_base::catalog::SeenRequests;
 use trivet_base::keyspace::side;
 use trivet_base::types::{Action, Error, Observed, Outcome, Reason, RequestId, Result, Timestamp, Versioned, Write};
 use trivet_storage::mvcc::{self, Origin};
 use trivet_storage::{self as storage, Family, Lookup, Reader, Tier};
 use trivet_wire::proto::internal as log;
 
-use super::state::REQUEST_RETENTION_MS;
+use super::state::{REQUEST_RETENTION_MS, State};
 
 /// Maximum number of outcomes in memory per replica: several seconds of a busy shard's writes, about 2 MB.
 pub const RECENT_OUTCOMES_MAX: usize = 8_192;
 /// Maximum size of the values that these outcomes report for unmet conditions, in bytes.
 const OBSERVED_BYTES_MAX: usize = 4 << 20;
+/// Maximum number of stored records that a fence reads. The calls to the table wait meanwhile.
+const SUMMARIZED_RECORDS_MAX: usize = 200_000;
 
 /// Minimum history window of a table whose versions carry outcomes. Such a version must not be trimmed before its
 /// request has expired. With a window this long, the request has normally expired by then. If it has not, the state
@@ -172,6 +175,25 @@ pub fn stored(reader: &dyn Reader, place: &OutcomeKey, carried_until: Timestamp)
     }
 }
 
+/// Like [`RecentOutcomes::seen_by`], from the stored records. `None` if there are too many. Reads the disk.
+pub fn seen_on_disk(reader: &dyn Reader, state: &State) -> storage::Result<Option<SeenRequests>> {
+    // The outcome of an earlier request may be in a version, or trimmed.
+    let carried_ms = state.carried_until.millis().saturating_add(CARRIED_EARLY_MS + 1);
+    let mut seen = SeenRequests::all_before(carried_ms.max(state.requests_from_ms));
+
+    let (start, end) = side::outcome_range(&state.start, &state.end);
+    let mut cursor = reader.cursor(Family::Data, &start, &end);
+    cursor.seek_first();
+    for _ in 0..SUMMARIZED_RECORDS_MAX {
+        let Some((key, _)) = cursor.entry() else { return cursor.status().map(|()| Some(seen)) };
+        let undecodable = || storage::Error::corruption("the key of an outcome record cannot be decoded");
+        let (_, request) = side::outcome_split(key).ok_or_else(undecodable)?;
+        seen.insert(&request);
+        cursor.next();
+    }
+    Ok(None)
+}
+
 /// Finds the version that carries the outcome of a request, and makes a record from it. Reads the disk.
 pub fn carried(
     reader: &dyn Reader,
@@ -247,6 +269,18 @@ impl RecentOutcomes {
             None if request.issued_ms >= self.covered_from_ms => Recent::Unseen,
             None => Recent::Unknown,
         }
+    }
+
+    /// A summary of all requests that the shard with this state has seen, also of those that the cache lacks.
+    pub fn seen_by(&self, state: &State) -> SeenRequests {
+        if state.issued_max_ms == 0 {
+            return SeenRequests::default();
+        }
+        let mut seen = SeenRequests::all_before(self.covered_from_ms.min(state.issued_max_ms.saturating_add(1)));
+        for (_, request, _) in self.records.keys().filter(|(_, _, anchor)| state.owns(anchor)) {
+            seen.insert(request);
+        }
+        seen
     }
 
     /// Adds a record, which may not be stored yet. The cache holds the record at least until the next

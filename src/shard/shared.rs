@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use arc_swap::ArcSwap;
 use parking_lot::Mutex;
 use tokio::sync::watch;
+use trivet_base::catalog::SeenRequests;
 use trivet_base::runtime::Instant;
 use trivet_base::types::Timestamp;
 use trivet_storage::Reader;
@@ -43,6 +44,8 @@ pub struct Shared {
     pub tail: Mutex<Tail>,
     /// Finds the versions that the changes in the tail have replaced.
     pub replaced: Replaced,
+    /// The request ids that the shard had seen when this replica last applied a fence.
+    pub before_fence: Mutex<SeenRequests>,
     /// Whether the replica was stopped, or the guest has left its carrier. Set before the data may change or disappear.
     ended: AtomicBool,
     /// Whether the replica is known to differ from the majority.
@@ -59,6 +62,7 @@ impl Shared {
             marked: watch::Sender::new(0),
             tail: Mutex::default(),
             replaced: Replaced::default(),
+            before_fence: Mutex::default(),
             ended: AtomicBool::new(false),
             damaged: AtomicBool::new(false),
         }

@@ -26,6 +26,16 @@ pub fn requests_from(now: Timestamp) -> u64 {
     now.millis().saturating_sub(REQUEST_RETENTION_MS)
 }
 
+/// The error for a request id that is older than the stored outcomes.
+pub fn request_expired() -> Error {
+    let text = format!(
+        "the request was issued more than {} minutes ago, or its client's clock is that far behind; the shard no longer \
+         knows whether it took effect: read the key to find out",
+        REQUEST_RETENTION_MS / 60_000
+    );
+    Error::new(Reason::RequestExpired, text)
+}
+
 /// The error for a request id whose time of issue is too far in the future.
 pub fn of_the_future() -> Error {
     Error::invalid("the date in the request id is far in the future; correct the client's clock")
@@ -73,6 +83,8 @@ pub struct State {
     pub watermarks: Watermarks,
     /// For a table that a link feeds: the claim and the positions of the link.
     pub feeds: Feeds,
+    /// The shard refuses the requests of nodes whose catalog cache is older than this revision (`fence`). It only grows.
+    pub fence: Timestamp,
     /// The transactions that have not ended.
     pub pending: Pending,
     /// For a carrier: index of the last entry that has applied a transaction over its guests.
@@ -214,6 +226,7 @@ impl State {
             trimmed: Trimmed::default(),
             watermarks: Watermarks::default(),
             feeds: Feeds::default(),
+            fence: Timestamp::ZERO,
             pending: Pending::default(),
             joint_at: 0,
             mark: None,
@@ -273,7 +286,7 @@ impl State {
     }
 
     /// Adds the history of the right shard, which this shard absorbs: trimmed changes, times of writing, watermarks,
-    /// feeds and transactions.
+    /// feeds, the fence and transactions.
     pub fn take_past(&mut self, mut right: State) {
         if self.keeps_expired_after.or(right.keeps_expired_after).is_some() {
             // Each half may have lost the values that expired before its own limit.
@@ -293,6 +306,7 @@ impl State {
         self.written = self.written.and(&right.written);
         self.watermarks.append(right.watermarks);
         self.feeds.append(right.feeds, [&self.start, &right.start, &right.end]);
+        self.fence = self.fence.max(right.fence);
         self.pending.append(right.pending);
     }
 
@@ -326,6 +340,7 @@ impl State {
                 .collect(),
             watermarks: self.watermarks.encode(),
             feeds: self.feeds.to_log(),
+            fence: self.fence.0,
             voided: self.pending.voided.0,
             has_pending: !self.pending.is_empty(),
             joint_at: self.joint_at,
@@ -362,6 +377,7 @@ impl State {
             watermarks: Watermarks::decode(record.watermarks)
                 .ok_or_else(|| Error::new(Reason::Corruption, "the watermarks of a view's shard cannot be decoded"))?,
             feeds: record.feeds.map(Feeds::from_log).unwrap_or_default(),
+            fence: Timestamp(record.fence),
             pending: Pending::stored(Timestamp(record.voided), record.has_pending),
             joint_at: record.joint_at,
             mark: (!record.mark.is_empty()).then_some(record.mark),
@@ -385,6 +401,7 @@ mod tests {
         state.issued_max_ms = 6;
         state.carried_until = Timestamp(5);
         state.divided_at = 4;
+        state.fence = Timestamp(3);
         assert_eq!(State::decode(state.encode()).unwrap(), state);
         assert!(state.owns(b"a") && state.owns(b"az") && !state.owns(b"b"));
         assert!(state.owns_all(b"a", b"b") && !state.owns_all(b"a", b"ba"));

@@ -59,6 +59,7 @@ mod merges;
 mod mirror;
 mod moments;
 mod monitoring;
+mod names;
 mod near_cache;
 mod orders;
 mod overload;

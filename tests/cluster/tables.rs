@@ -26,7 +26,7 @@ async fn a_table_name_is_unique_and_can_be_reused_after_the_table_is_dropped() {
     for node in cluster.ids() {
         cluster.kv(node).put(put("t", format!("from-{node}"), "v")).await.expect("written");
     }
-    cluster.tables(3).drop(DropTableRequest { name: "t".into(), dry_run: false }).await.expect("dropped");
+    cluster.tables(3).drop(DropTableRequest { name: "t".into(), ..Default::default() }).await.expect("dropped");
     for node in cluster.ids() {
         eventually("every node knows that the table was dropped", || async {
             match cluster.kv(node).get(get("t", "k")).await {
@@ -56,7 +56,10 @@ async fn a_dry_run_creates_no_table_and_invalid_table_definitions_are_refused() 
     refused(cluster.tables(1).create(create("")).await, "INVALID_REQUEST");
     let unspecified = CreateTableRequest { partitioning: 0, ..create("t") };
     refused(cluster.tables(1).create(unspecified).await, "INVALID_REQUEST");
-    refused(cluster.tables(1).drop(DropTableRequest { name: "nothing".into(), dry_run: false }).await, "UNKNOWN_TABLE");
+    refused(
+        cluster.tables(1).drop(DropTableRequest { name: "nothing".into(), ..Default::default() }).await,
+        "UNKNOWN_TABLE",
+    );
     let usage = cluster.trivet(&["table", "create", "t", "--hash", "--range"]);
     assert_eq!(usage.code, 2, "{usage:?}");
 }

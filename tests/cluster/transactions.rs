@@ -384,6 +384,13 @@ async fn transactions_stay_whole_when_their_coordinator_is_killed_or_a_table_is_
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
         assert_eq!(client.commit(repeated.clone()).await.expect("a repeat needs only its first table").body, first);
+        if let Some(problem) = &stuck {
+            // The transaction could still commit under the old name. After the refusal, the table serves again.
+            let locked = if format!("{problem:?}").contains("keys of a ") { "a" } else { "b" };
+            let refusal = cluster.trivet(&["table", "rename", locked, "other"]);
+            assert!(refusal.code != 0 && refusal.err.contains("waits for another shard"), "{refusal:?}");
+            cluster.trivet(&["put", locked, "after-the-refusal", "1"]).ok();
+        }
         cluster.start(coordinator);
         if stuck.is_some() {
             break;

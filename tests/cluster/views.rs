@@ -258,7 +258,7 @@ async fn views_created_before_and_during_writes_match_their_sources() {
 
     // Views refuse writes, and a table cannot be dropped while views are derived from it.
     refused(cluster.kv(1).put(put("user_stats", "{3}", "x")).await, "READ_ONLY_TABLE");
-    let drop = DropTableRequest { name: "orders".into(), dry_run: false };
+    let drop = DropTableRequest { name: "orders".into(), ..Default::default() };
     refused(cluster.tables(1).drop(drop).await, "TABLE_IN_USE");
     let said = cluster.trivet(&["view", "drop", "orders"]);
     assert_ne!(said.code, 0, "a table must not be dropped as a view: {}", said.said());

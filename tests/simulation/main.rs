@@ -24,6 +24,7 @@ mod flood;
 mod follow;
 mod invariants;
 mod links;
+mod names;
 mod nemesis;
 mod network;
 mod oracle;
@@ -72,6 +73,26 @@ fn the_first_runs_keep_all_promises() {
     assert!(batch.failures.is_empty(), "{}", batch.report());
     for event in ["crashes", "leader elections", "writes applied", "reads", "rows of views compared"] {
         assert!(batch.count(event) > 0, "no {event}:\n{}", batch.report());
+    }
+}
+
+/// Names change hands under the faults of each seed. `TRIVET_SEEDS` selects other seeds.
+#[test]
+#[ignore = "slice simulation"]
+fn no_call_reaches_the_former_table_of_a_name() {
+    let batch = Batch::of(driver::range("TRIVET_SEEDS").unwrap_or(0..40)).scenario(Scenario::Names).run();
+    assert!(batch.failures.is_empty(), "{}", batch.report());
+    println!("{}", batch.report());
+
+    let floors = [
+        ("names given to other tables", 60),
+        ("names given to other views", 5),
+        ("reads beside changes of names", 1_000),
+        ("writes beside changes of names", 1_000),
+        ("repeats refused after a change of a name", 50),
+    ];
+    for (event, least) in floors {
+        assert!(batch.count(event) >= least, "too few {event}");
     }
 }
 

@@ -19,7 +19,7 @@ use super::network::LinkOptions;
 use super::plan::{Fault, Plan};
 use super::run::Report;
 use super::workload::TABLE;
-use super::{links, transactions, views};
+use super::{links, names, transactions, views};
 
 /// Interval between two checks of the invariants.
 const LOOK_EVERY: Duration = Duration::from_millis(25);
@@ -191,6 +191,10 @@ impl Nemesis {
             }
             Fault::Wipe => self.wipe(cluster, at),
             Fault::WipeFirstCandidate => self.wipe_first_candidate(cluster, watch, at).await,
+            Fault::TruncateBehindPartition => {
+                let links = names::truncate_behind_partition(cluster, &self.report).await;
+                self.later(Remedy::Heal(links));
+            }
             Fault::Restart => {
                 if !cluster.members[at].paused {
                     cluster.stop(at).await;
@@ -358,6 +362,7 @@ impl Nemesis {
     fn table(&mut self, directory: &Directory) -> Option<Arc<TableEntry>> {
         let name = match (&self.plan.transactions, &self.plan.views) {
             _ if self.plan.link.is_some() => *self.random.pick(&links::TABLES),
+            _ if self.plan.names.is_some() => names::CARTS,
             (Some(plan), _) if self.random.per_mille(plan.share_per_mille) => *self.random.pick(&transactions::TABLES),
             (_, Some(plan)) if self.random.per_mille(500) => *self.random.pick(&plan.tables()),
             _ => TABLE,

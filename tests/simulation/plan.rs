@@ -8,6 +8,7 @@ use trivet::runtime::simulation::DiskPace;
 use super::entropy::Random;
 use super::flood::FloodPlan;
 use super::links::LinkPlan;
+use super::names::NameCalls;
 use super::network::LinkOptions;
 use super::rules::RulePlan;
 use super::transactions::TransactionPlan;
@@ -62,6 +63,8 @@ pub enum Fault {
     Void,
     /// A node stamps versions some seconds ahead of the others.
     Hurry,
+    /// A minority of the nodes, with the leader of a table, is cut off right after a commit. The others empty the table.
+    TruncateBehindPartition,
 }
 
 /// The unsynced batches that a crash loses.
@@ -76,7 +79,7 @@ pub enum Loss {
 }
 
 /// The faults of all runs. Runs with carriers also have [`Fault::Regroup`], and runs with transactions
-/// [`Fault::Void`]. Only scenarios have [`Fault::WipeFirstCandidate`] and [`Fault::Hurry`].
+/// [`Fault::Void`]. Only scenarios have the others.
 pub const FAULTS: [Fault; 19] = [
     Fault::Crash,
     Fault::CrashAll,
@@ -158,6 +161,8 @@ pub struct Plan {
     pub transactions: Option<TransactionPlan>,
     /// The plan for a link; `None` if the run has none.
     pub link: Option<LinkPlan>,
+    /// The calls beside changes of names; `None` if no name changes hands.
+    pub names: Option<NameCalls>,
 }
 
 impl Plan {
@@ -221,6 +226,7 @@ impl Plan {
             gather_after: of_clients.per_mille(500).then(|| ms(*of_clients.pick(&[1, 20, 200]))),
             transactions: TransactionPlan::draw(&mut of_transactions),
             link: None,
+            names: None,
         };
         if let Some(transactions) = &plan.transactions {
             plan.faults.push(Fault::Void);

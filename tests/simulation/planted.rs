@@ -10,9 +10,19 @@ use super::scenario::Scenario;
 /// 10^10; if one of ten does, with a chance of 3 in 100,000.
 const SEEDS: std::ops::Range<u64> = 0..100;
 
-/// Searches until a seed finds the fault. With `TRIVET_SEEDS`, runs all of these seeds, to show how many find it.
 fn is_found(bug: Bug) {
-    let (name, scenario) = (bug.name(), Scenario::Exposing(bug));
+    is_found_in(Scenario::Exposing(bug), bug);
+}
+
+#[test]
+#[ignore = "slice planted"]
+fn a_name_that_takes_a_transaction_with_it_is_found() {
+    is_found_in(Scenario::CutOffCoordinator, Bug::UnfencedName);
+}
+
+/// Searches until a seed finds the fault. With `TRIVET_SEEDS`, runs all of these seeds, to show how many find it.
+fn is_found_in(scenario: Scenario, bug: Bug) {
+    let name = bug.name();
     let batch = match driver::range("TRIVET_SEEDS") {
         Some(seeds) => Batch::of(seeds).failures_max(usize::MAX),
         None => Batch::of(SEEDS).failures_max(1),
@@ -101,4 +111,6 @@ found! {
     a_feed_with_an_old_token_is_found: OldFeedToken;
     a_sweep_that_reads_before_a_fed_commit_is_visible_is_found: SweepBeforeVisible;
     a_mark_that_is_fed_before_the_end_of_the_log_is_found: MarkBeforeEnd;
+    a_name_that_changes_hands_without_a_fence_is_found: UnfencedName;
+    a_name_that_forgets_the_requests_of_its_former_table_is_found: FormerRequestsForgotten;
 }

@@ -21,6 +21,7 @@ use super::flood;
 use super::follow::Follower;
 use super::invariants::{self, Watch};
 use super::links::{LinkPlan, stage::Linking};
+use super::names::{self, Renaming};
 use super::nemesis::Nemesis;
 use super::network::Network;
 use super::oracle::{self, Clocks, Found, Versions};
@@ -227,6 +228,8 @@ async fn phases(seed: u64, plan: Plan, report: &Report) -> Result<(), String> {
         plan.views.as_ref().map(|views| Clerks::begin(seed, (views, plan.think), &clients, connections, &stop, report));
     let mut transacting =
         plan.transactions.as_ref().map(|plan| Transacting::begin(seed, plan, &clients, connections, &stop, report));
+    let renaming =
+        plan.names.map(|calls| Renaming::begin(seed, (calls, plan.storm), &clients, connections, &stop, report));
 
     let flood = plan.flood.clone();
     let flood = flood.map(|flood| flood::begin(flood, &cluster.network, cluster.addresses(), report.clone()));
@@ -276,6 +279,9 @@ async fn phases(seed: u64, plan: Plan, report: &Report) -> Result<(), String> {
     };
     if let Some(ruling) = ruling {
         ruling.finish(&clients).await?;
+    }
+    if let Some(renaming) = renaming {
+        renaming.finish(&clients[0].1).await?;
     }
     if let Some(queueing) = queueing {
         queueing.finish(&clients[0].1, report).await?;
@@ -368,6 +374,7 @@ async fn form(
     }
     let (nodes, shards, read_replicas) = (plan.nodes, plan.shards, plan.read_replicas);
     let (views, transactions, skew_ms) = (plan.views.clone(), plan.transactions.clone(), plan.skew_ms);
+    let changes_names = plan.names.is_some();
     let reporting = report.clone();
     let formed = forming.spawn(async move {
         for (scope, task) in tasks {
@@ -405,6 +412,9 @@ async fn form(
         }
         if let Some(plan) = &transactions {
             transactions::stage::create(&client, plan, skew_ms).await?;
+        }
+        if changes_names {
+            names::create(&client).await?;
         }
         Ok(clients)
     });

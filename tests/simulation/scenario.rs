@@ -17,6 +17,7 @@ use trivet::types::LinkAction;
 
 use super::flood::FloodPlan;
 use super::links::{LinkFault, LinkPlan};
+use super::names::NameCalls;
 use super::plan::{Fault, Loss, Plan};
 use super::rules::RulePlan;
 use super::transactions::TransactionPlan;
@@ -31,6 +32,10 @@ pub enum Scenario {
     LostFirstCandidate,
     /// A link runs under the faults that the seed has drawn, and its shards split and merge.
     Link,
+    /// Names change hands under the faults that the seed has drawn, and under pauses and partitions.
+    Names,
+    /// The leader of a coordinator is cut off after a commit, and its table loses its name before the next election.
+    CutOffCoordinator,
 }
 
 impl Scenario {
@@ -40,12 +45,19 @@ impl Scenario {
             Scenario::Exposing(bug) => bug.name(),
             Scenario::LostFirstCandidate => "lost-first-candidate",
             Scenario::Link => "link",
+            Scenario::Names => "names",
+            Scenario::CutOffCoordinator => "cut-off-coordinator",
         }
     }
 
     /// The scenario of this name.
     pub fn named(name: &str) -> Option<Scenario> {
-        let mut all = Bug::all().map(Scenario::Exposing).chain([Scenario::LostFirstCandidate, Scenario::Link]);
+        let mut all = Bug::all().map(Scenario::Exposing).chain([
+            Scenario::LostFirstCandidate,
+            Scenario::Link,
+            Scenario::Names,
+            Scenario::CutOffCoordinator,
+        ]);
         all.find(|scenario| scenario.name() == name)
     }
 
@@ -59,6 +71,17 @@ impl Scenario {
                 faults.extend([Fault::Split, Fault::Split, Fault::Merge, Fault::Merge]);
                 let plan = Plan { nodes, shards, timers, lasting, gather_after, faults, storm: ms(18_000), ..plan };
                 plan.link(link).every_ms(300, 3_000)
+            }
+            Scenario::Names => {
+                let Plan { nodes, timers, lasting, gather_after, mut faults, .. } = drawn;
+                // Request ids rely on clocks that are right within minutes.
+                faults.retain(|&fault| fault != Fault::Hours);
+                faults.extend([Fault::Pause, Fault::Partition, Fault::TruncateBehindPartition]);
+                Plan { nodes, timers, lasting, gather_after, faults, ..plan }.names(NameCalls::All).every_ms(300, 2_500)
+            }
+            Scenario::CutOffCoordinator => {
+                let plan = Plan { storm: ms(20_000), ..plan.names(NameCalls::NewWrites) }.latency_ms(5, 15);
+                plan.faults(&[Fault::TruncateBehindPartition]).every_ms(5_000, 6_000).lasting_ms(3_000, 4_000)
             }
             // With equal latencies, both other replicas vote before the candidate can win.
             Scenario::LostFirstCandidate => plan.faults(&[Fault::WipeFirstCandidate]).latency_ms(10, 10).sync_ms(0),
@@ -176,6 +199,15 @@ fn exposing(bug: Bug, plan: Plan, link: LinkPlan) -> Plan {
         Bug::LocksLostInSplit => plan.transactions().sync_ms(20).faults(&[Split]).lasting_ms(50, 200),
         Bug::LocksLostInSnapshot => plan.transactions().short_logs().faults(&[Partition, Snapshot, Pause]),
         Bug::TornJoint => plan.transactions().carriers(),
+        // A node must miss the change, and still get reads.
+        Bug::UnfencedName => {
+            let plan = Plan { nodes: 5, ..plan }.names(NameCalls::Reads).fast();
+            Plan { storm: ms(25_000), ..plan }
+                .faults(&[TruncateBehindPartition])
+                .every_ms(10_000, 11_000)
+                .lasting_ms(8_000, 9_000)
+        }
+        Bug::FormerRequestsForgotten => plan.names(NameCalls::All),
         // The position must stay the same until the feed arrives.
         Bug::OldFeedToken => plan.fast().link(LinkPlan { think: ms(500), ..link }),
         // A sweep must read a row whose change is applied, but not yet visible.
@@ -276,6 +308,11 @@ impl Plan {
             far_jumps: false,
         };
         Plan { transactions: Some(transactions), think: ms(1_000), skew_ms: 0, ..self }
+    }
+
+    /// Changes of names. The clients of the main table make few calls.
+    fn names(self, calls: NameCalls) -> Plan {
+        Plan { names: Some(calls), clients: 3, think: ms(1_000), storm: ms(12_000), jump_ms: 2_000, ..self }
     }
 
     /// A link. The clients of the main table make few calls. Clocks differ little, because leases and the snapshots of

@@ -9,6 +9,7 @@ use super::rows::{
     BalancingRow, ClusterRow, Counter, HistoryRow, HoldRow, LeftRow, LevelRow, NodeRow, RecoveryRow, RowKey, corrupt,
     decode_row,
 };
+use super::seen_requests::SeenRequests;
 use super::zones::ZonesRow;
 use crate::access::{Approvals, Policy};
 use crate::keyspace::{Layout, ShardMap};
@@ -41,6 +42,8 @@ pub struct Directory {
     descriptors: BTreeMap<TableId, Stored<TableDescriptor>>,
     names: BTreeMap<String, Stored<TableId>>,
     histories: BTreeMap<TableId, Stored<HistoryRow>>,
+    fences: BTreeMap<TableId, Timestamp>,
+    former_requests: BTreeMap<String, Stored<Arc<SeenRequests>>>,
     shards: BTreeMap<ShardId, Stored<Arc<ShardDescriptor>>>,
     counters: BTreeMap<Counter, Stored<u64>>,
     /// Derived from the rows above: the tables that serve requests.
@@ -261,6 +264,22 @@ impl Directory {
         self.histories.get(&table).filter(|stored| stored.row.replaces).map(|stored| stored.version)
     }
 
+    /// The tables that are about to give up their names.
+    pub fn fenced_tables(&self) -> impl Iterator<Item = TableId> {
+        self.fences.keys().copied()
+    }
+
+    /// The request ids that the former tables of a name have seen, while a client may still repeat them.
+    pub fn former_requests(&self, name: &str) -> Option<&SeenRequests> {
+        self.former_requests.get(name).map(|stored| &*stored.row)
+    }
+
+    /// The names whose summary of former requests was written before this time.
+    pub fn former_requests_before(&self, time_ms: u64) -> impl Iterator<Item = &str> {
+        let older = self.former_requests.iter().filter(move |(_, stored)| stored.version.millis() < time_ms);
+        older.map(|(name, _)| name.as_str())
+    }
+
     /// Looks up a table that serves requests by its id.
     pub fn table(&self, id: TableId) -> Option<&Arc<TableEntry>> {
         self.tables.get(&id)
@@ -412,6 +431,8 @@ impl Directory {
             RowKey::Access(path) => self.access.get(path).copied(),
             RowKey::Table(id) => self.descriptors.get(id).map(|stored| stored.version),
             RowKey::TableName(name) => self.names.get(name).map(|stored| stored.version),
+            RowKey::Fence(id) => self.fences.get(id).copied(),
+            RowKey::FormerRequests(name) => self.former_requests.get(name).map(|stored| stored.version),
             RowKey::History(id) => self.histories.get(id).map(|stored| stored.version),
             RowKey::Shard(_, id) => self.shards.get(id).map(|stored| stored.version),
             RowKey::Counter(counter) => self.counters.get(counter).map(|stored| stored.version),
@@ -468,6 +489,11 @@ impl Directory {
                 let row = read(key, version, value)?;
                 touched.extend(row.as_ref().map(|stored: &Stored<TableId>| stored.row));
                 replace(&mut self.names, name.clone(), row);
+            }
+            RowKey::Fence(id) => replace(&mut self.fences, *id, value.map(|_| version)),
+            RowKey::FormerRequests(name) => {
+                let row = read(key, version, value)?.map(|stored| Stored { version, row: Arc::new(stored.row) });
+                replace(&mut self.former_requests, name.clone(), row);
             }
             RowKey::History(id) => replace(&mut self.histories, *id, read(key, version, value)?),
             RowKey::Shard(table, id) => {

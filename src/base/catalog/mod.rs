@@ -11,6 +11,8 @@
 //! left/{id:020}                      LeftRow          a decommissioned node, whose data directory must not come back
 //! table/{id:010}                     TableDescriptor  one table
 //! table_name/{name}                  table id         names of tables that serve requests
+//! fence/{id:010}                     name             a table that is about to give up its name
+//! former_requests/{name}             SeenRequests     the request ids that the former tables of a name have seen
 //! shard/{table:010}/{id:020}         ShardDescriptor  one shard or carrier: range, epoch, desired replicas
 //! counter/{table|shard|replica}      number           the next free id of its kind; never decreases
 //! balancing                          BalancingRow     whether automatic balancing is paused
@@ -46,6 +48,7 @@ mod directory;
 mod mirror;
 mod plans;
 mod rows;
+mod seen_requests;
 mod zones;
 
 pub use access::hide_secrets;
@@ -55,4 +58,5 @@ pub use rows::{
     BalancingRow, ClusterRow, Counter, HistoryRow, HoldRow, LeftRow, LevelRow, LostNode, NextIds, NodeRow, NodeState,
     RecoveredReplica, RecoveredShard, RecoveryRow, RowKey, decode_row, encode_row,
 };
+pub use seen_requests::SeenRequests;
 pub use zones::ZonesRow;

@@ -49,6 +49,10 @@ pub enum RowKey {
     Mirror,
     /// The bounds from the last takeover: [`WriteFloor`](crate::types::WriteFloor).
     WriteFloor,
+    /// A table is about to give up its name. The row contains that name, and its version is the fence of the shards.
+    Fence(TableId),
+    /// The request ids that the former tables of a name have seen: [`SeenRequests`](super::SeenRequests).
+    FormerRequests(String),
 }
 
 /// Kinds of ids that the catalog allocates. No id is allocated twice.
@@ -96,6 +100,8 @@ impl RowKey {
             RowKey::Access(path) => format!("access/{path}"),
             RowKey::Table(id) => format!("table/{:010}", id.0),
             RowKey::TableName(name) => format!("table_name/{name}"),
+            RowKey::Fence(id) => format!("fence/{:010}", id.0),
+            RowKey::FormerRequests(name) => format!("former_requests/{name}"),
             RowKey::History(id) => format!("history/{:010}", id.0),
             RowKey::Shard(table, id) => format!("shard/{:010}/{:020}", table.0, id.0),
             RowKey::Counter(counter) => format!("counter/{}", counter.name()),
@@ -134,6 +140,8 @@ impl RowKey {
             "access" => Some(RowKey::Access(rest.to_owned())),
             "table" => rest.parse().ok().map(|id| RowKey::Table(TableId(id))),
             "table_name" => Some(RowKey::TableName(rest.to_owned())),
+            "fence" => rest.parse().ok().map(|id| RowKey::Fence(TableId(id))),
+            "former_requests" => Some(RowKey::FormerRequests(rest.to_owned())),
             "history" => rest.parse().ok().map(|id| RowKey::History(TableId(id))),
             "shard" => rest.split_once('/').and_then(|(table, shard)| {
                 Some(RowKey::Shard(TableId(table.parse().ok()?), ShardId(shard.parse().ok()?)))
@@ -420,6 +428,8 @@ mod tests {
             (RowKey::Zones, "zones"),
             (RowKey::Mirror, "mirror"),
             (RowKey::WriteFloor, "write_floor"),
+            (RowKey::Fence(TableId(7)), "fence/0000000007"),
+            (RowKey::FormerRequests("a".into()), "former_requests/a"),
             (RowKey::Recovery, "recovery"),
             (RowKey::Level, "level"),
             (RowKey::Hold("s3://a/b".into()), "hold/s3://a/b"),

@@ -127,6 +127,10 @@ pub enum Bug {
     SweepBeforeVisible,
     /// A link sends a mark before it has applied the logs of its sources up to their ends.
     MarkBeforeEnd,
+    /// A table gives up its name in the catalog alone, without a fence in its shards.
+    UnfencedName,
+    /// The catalog forgets the request ids that the former table of a name has seen.
+    FormerRequestsForgotten,
 }
 
 impl Bug {
@@ -169,7 +173,7 @@ impl Bug {
     ];
 
     /// The other planted faults.
-    const OTHERS: [Bug; 20] = [
+    const OTHERS: [Bug; 22] = [
         Bug::CommitWithoutVote,
         Bug::CommitBeforePrepare,
         Bug::TransactionTwice,
@@ -190,6 +194,8 @@ impl Bug {
         Bug::OldFeedToken,
         Bug::SweepBeforeVisible,
         Bug::MarkBeforeEnd,
+        Bug::UnfencedName,
+        Bug::FormerRequestsForgotten,
     ];
 
     /// All planted faults.
@@ -254,6 +260,8 @@ impl Bug {
             Bug::OldFeedToken => "old-feed-token",
             Bug::SweepBeforeVisible => "sweep-before-visible",
             Bug::MarkBeforeEnd => "mark-before-end",
+            Bug::UnfencedName => "unfenced-name",
+            Bug::FormerRequestsForgotten => "former-requests-forgotten",
         }
     }
 }

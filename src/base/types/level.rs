@@ -39,8 +39,10 @@ impl Level {
     pub const CHECKS: Level = Level(3);
     /// From this level on, all nodes follow the role of their cluster in a pair of a primary and its mirror.
     pub const MIRROR: Level = Level(3);
+    /// From this level on, the shards of a table are fenced before the table gives up its name.
+    pub const FENCES: Level = Level(4);
     /// The newest level that this build knows. New clusters begin with it.
-    pub const NEWEST: Level = Level::TRANSACTIONS;
+    pub const NEWEST: Level = Level::FENCES;
 
     /// Checks that a cluster at this level has a feature, such as "transactions", which `needed` has brought.
     pub fn require(self, needed: Level, feature: &str) -> Result<()> {
@@ -68,6 +70,7 @@ impl Level {
             Level::TRANSACTIONS => {
                 Some("transactions over shards, patches of documents, new kinds of views, and links")
             }
+            Level::FENCES => Some("drops, truncations and renames lose no write while a node is paused or cut off"),
             _ => None,
         }
     }
@@ -79,6 +82,7 @@ impl Level {
             Level::HISTORY_HOLDS => Some("0.2.0"),
             Level::CARRIERS => Some("0.3.0"),
             Level::TRANSACTIONS => Some("0.4.0"),
+            Level::FENCES => Some("0.5.0"),
             _ => None,
         }
     }

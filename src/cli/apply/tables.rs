@@ -121,7 +121,7 @@ pub fn prune_views(plan: &mut Plan<'_>) {
     for name in plan.pruned(ObjectKind::View, &plan.file.views) {
         abort_replacement(plan, &name);
         let expected = vec![plan.change(ObjectKind::View, &name, None)];
-        plan.add(expected, Request::DropTable(v1::DropTableRequest { name, dry_run: false }))
+        plan.add(expected, Request::DropTable(v1::DropTableRequest { name, ..Default::default() }))
             .loses("reads of the view fail");
     }
 }
@@ -209,6 +209,6 @@ fn create_view(plan: &mut Plan<'_>, place: &Name, view: &View, desired: &Value, 
 fn abort_replacement(plan: &mut Plan<'_>, name: &str) {
     let Some(view) = plan.object(ObjectKind::View, name).filter(|view| !view.replaced.is_empty()) else { return };
     let expected = vec![ExpectedObject { after: view.replaced.clone(), ..plan.keep(ObjectKind::View, name) }];
-    let request = v1::DropTableRequest { name: name_of_next(name), dry_run: false };
+    let request = v1::DropTableRequest { name: name_of_next(name), ..Default::default() };
     plan.add(expected, Request::DropTable(request)).causes(format!("drops the unfinished {}", name_of_next(name)));
 }

@@ -336,9 +336,13 @@ impl Connection {
 
     /// Drops a table.
     pub async fn drop_table(&self, name: &str, dry_run: bool, deadline: Instant) -> Result<()> {
+        self.send_drop_table(v1::DropTableRequest { name: name.to_owned(), dry_run, accept_loss: false }, deadline)
+            .await
+    }
+
+    pub(crate) async fn send_drop_table(&self, question: v1::DropTableRequest, deadline: Instant) -> Result<()> {
         let (channel, timeout) = self.channel(deadline).await?;
         let mut tables = tables(channel);
-        let question = v1::DropTableRequest { name: name.to_owned(), dry_run };
         plain(tables.drop(timed(question, timeout)).await, CallKind::Write).map(|_| ())
     }
 

@@ -10,6 +10,7 @@ use trivet_node::Node;
 use trivet_node::peers::ask::Question;
 
 use super::reports::report;
+use crate::fences::Unfenced;
 use crate::links::wait_for_cluster_connection;
 use crate::requests::ask_leader;
 use crate::revisions::{wait_for_newest, wait_for_revision, wait_until_known};
@@ -56,7 +57,8 @@ pub async fn change_here(writer: &CatalogWriter, question: MirrorAsk) -> Result<
     let MirrorAsk { seen, change, has_cut } = question;
     loop {
         let mut row = None;
-        let written = writer.write_if_due(|directory| {
+        // Only a discard takes names away. It gives up all tables of a cluster that accepts no writes.
+        let written = writer.write_fenced(Unfenced::Accept, |directory| {
             let write;
             (row, write) = change_mirror(directory, seen, &change, facts(writer.node(), has_cut))?;
             Ok(write)

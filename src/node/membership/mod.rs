@@ -11,6 +11,7 @@
 //! - `damage`: the damage that is known in this node's data.
 //! - `outage`: errors that name the table and the nodes that are down.
 //! - `leaders`: finds the leader of a shard and sends it a request.
+//! - `fences`: fences a shard whose table gives up its name.
 //! - `reach`: whether this node reaches the majorities that it needs to serve.
 //! - `clocks`: compares the wall clocks of the members.
 //! - `feed_times`: when the feeds of links were proposed, which proves the source age of answers.
@@ -24,6 +25,7 @@ mod catalog_cache;
 mod clocks;
 mod damage;
 pub(crate) mod feed_times;
+mod fences;
 mod former_names;
 mod identity;
 mod leaders;
@@ -40,6 +42,7 @@ pub mod recovery;
 
 pub use clocks::MemberClocks;
 pub use damage::{Damage, DamageAsk, DamageReport};
+pub use fences::{FenceAsk, FenceStep, FencedRange};
 pub use identity::Identity;
 pub use leaders::RevisionAsk;
 pub use level::{LevelAnswer, LevelAsk};

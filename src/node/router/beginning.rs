@@ -6,7 +6,7 @@
 //! A moment in the first millisecond of 1970, such as version 0, means "the beginning" and passes this check.
 
 use trivet_base::catalog::{RowKey, TableEntry};
-use trivet_base::types::{Error, ReadLevel, Reason, RequestId, Result, TableId, Timestamp};
+use trivet_base::types::{Error, Level, ReadLevel, Reason, RequestId, Result, TableId, Timestamp};
 use trivet_shard::Shard;
 
 use super::entry_point::Router;
@@ -46,11 +46,15 @@ impl Router {
     }
 
     /// Checks the id of a transaction whose first key lies in this table. The outcome of an earlier request may have gone
-    /// with the former table, while its effects on other tables remain.
+    /// with the former table, while its effects on other tables remain. This check relies on the client's clock, and covers
+    /// only changes without a fence; `names` covers the others.
     ///
     /// Errors: `REQUEST_EXPIRED`.
     pub(super) fn check_request(&self, entry: &TableEntry, request: RequestId) -> Result<()> {
-        let replaced = self.member.directory().replaced_at(entry.descriptor.id);
+        let directory = self.member.directory();
+        let fences_since = directory.version(&RowKey::Level).filter(|_| directory.level().level >= Level::FENCES);
+        let replaced =
+            directory.replaced_at(entry.descriptor.id).filter(|&at| fences_since.is_none_or(|since| at < since));
         if replaced.is_none_or(|at| at.millis() <= request.issued_ms || !self.member.clock().is_near(at)) {
             return Ok(());
         }

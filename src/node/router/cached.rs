@@ -10,10 +10,11 @@ use bytes::Bytes;
 use trivet_base::catalog::change::SYSTEM_TABLE;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, Stopwatch};
-use trivet_base::types::{Answer, ShardDescriptor, TableId, Versioned};
+use trivet_base::types::{Answer, ShardDescriptor, TableId, Timestamp, Versioned};
 use trivet_shard::{Served, Shard};
 
 use super::entry_point::Router;
+use super::names::named_at;
 
 /// The largest value of a cached get. It bounds the memory of gets that are answered together.
 const VALUE_BYTES_MAX: usize = 16 << 10;
@@ -25,6 +26,8 @@ pub struct CachedGet {
     shard: Arc<Shard>,
     descriptor: Arc<ShardDescriptor>,
     key: Bytes,
+    /// A revision of the catalog at which the table had the name in the request.
+    named_at: Timestamp,
 }
 
 impl CachedGet {
@@ -40,7 +43,8 @@ impl CachedGet {
 
     fn read(&self) -> Option<Served<Option<Versioned>>> {
         let served = self.shard.read_cached(self.descriptor.epoch, &self.key)?;
-        served.body.as_ref().is_none_or(|found| found.value.len() <= VALUE_BYTES_MAX).then_some(served)
+        let is_small = served.body.as_ref().is_none_or(|found| found.value.len() <= VALUE_BYTES_MAX);
+        (is_small && self.shard.fence() <= self.named_at).then_some(served)
     }
 }
 
@@ -58,7 +62,7 @@ impl Router {
         let key = entry.layout.encode(key);
         let descriptor = entry.shards.locate(&key).clone();
         let shard = self.member.replicas().get(descriptor.id).filter(|shard| shard.is_leader())?;
-        let get = CachedGet { shard, descriptor, key };
+        let get = CachedGet { shard, descriptor, key, named_at: named_at(&directory, entry).ok()? };
         (get.read()?.age? <= PROOF_AGE_MAX).then_some(get)
     }
 

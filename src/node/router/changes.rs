@@ -38,6 +38,7 @@ use trivet_shard::{FollowRequest, Served, Shard};
 use trivet_storage as storage;
 
 use super::entry_point::{Router, mismatched};
+use super::names::AtFence;
 use super::routing::{Context, RoutePolicy, Routed};
 
 /// A page is answered this long before the caller's deadline, so that the response arrives in time.
@@ -292,7 +293,7 @@ impl Page<'_> {
             Request::Changes(ChangesRequest { cursor, after: None, wait, ..request.clone() })
         };
         let any_replica = context.forwarded || request.until.is_none() && router.copy_keeps_up(entry, &part.start);
-        let policy = RoutePolicy { any_replica, repeatable: true, only_anchor: false };
+        let policy = RoutePolicy { any_replica, repeatable: true, only_anchor: false, at_fence: AtFence::DropAge };
         let routed = router.routing.route_with(entry, &part.start, policy, context, local, remote).await?;
         match routed {
             Routed::Here(served, descriptor) => {

@@ -71,7 +71,7 @@ impl Router {
     async fn read_cut(&self, row: &MirrorRow, level: ReadLevel, deadline: Instant) -> Result<Option<Arc<MirrorCut>>> {
         let read = Read { keys: vec![row.cut_key()], level, any_replica: true };
         let values = match self.table(LINKS_TABLE, deadline).await {
-            Ok(entry) => self.read(&entry, read, Context::new(deadline, Rank::TOP)).await,
+            Ok(entry) => self.read(&entry, &read, Context::new(deadline, Rank::TOP)).await,
             Err(error) if error.reason == Reason::UnknownTable => Ok(Vec::new()),
             Err(error) => Err(error),
         };

@@ -43,6 +43,7 @@ use super::cuts::Cuts;
 use super::freshness::{Freshness, Reached};
 use super::lookup::KeyFormats;
 use super::metrics::Requests;
+use super::names::AtFence;
 use super::routing::{Context, RoutePolicy, Routed, Routing, copies_may_answer};
 use super::source_age::is_fed;
 use crate::membership::Member;
@@ -112,37 +113,57 @@ impl Router {
     /// Errors: `UNKNOWN_TABLE`, `CROSS_SHARD`, `INVALID_CURSOR` and the refusals of the shard. `NOT_LEADER` and
     /// `WRONG_EPOCH` are returned only for forwarded requests; for other requests, the node retries until the deadline.
     pub async fn execute(&self, table: &str, request: Request, context: Context) -> Result<Response> {
-        let entry = self.table(table, context.deadline).await?;
-        if context.table.is_some_and(|meant| meant != entry.descriptor.id) {
-            let text = format!("the name {table} now belongs to another table: look the table up again");
-            return Err(Error::new(Reason::ShardNotHere, text));
+        loop {
+            let revision = self.member.directory().revision();
+            let entry = self.table(table, context.deadline).await?;
+            if context.table.is_some_and(|meant| meant != entry.descriptor.id) {
+                let text = format!("the name {table} now belongs to another table: look the table up again");
+                return Err(Error::new(Reason::ShardNotHere, text));
+            }
+
+            match self.dispatch(&entry, &request, context).await {
+                Err(error) if self.may_have_other_tables(&request, &error, revision, context) => {}
+                response => return response.inspect(|response| self.member.clock().observe(response.as_of())),
+            }
         }
-        let response = self.dispatch(&entry, request, context).await;
-        response.inspect(|response| self.member.clock().observe(response.as_of()))
     }
 
-    /// Selects the work for a request. This is not an `async fn`, whose future would keep a further copy of the request.
+    /// Whether a request should look its tables up again, because a name may have changed hands since `revision`.
+    fn may_have_other_tables(&self, request: &Request, error: &Error, revision: Timestamp, context: Context) -> bool {
+        // A follower of changes must learn that its table has ended.
+        !matches!(request, Request::Changes(_))
+            && matches!(error.reason, Reason::UnknownTable | Reason::ShardNotHere)
+            && self.member.directory().revision() > revision
+            && self.member.clock().now() < context.deadline
+    }
+
+    /// Selects the work for a request. Writes, and gets of a table, need neither a copy of it nor a boxed future.
     fn dispatch<'a>(
         &'a self,
         entry: &'a Arc<TableEntry>,
-        request: Request,
+        request: &'a Request,
         context: Context,
     ) -> impl Future<Output = Result<Response>> + 'a {
         // Convert the keys to the form in which the view stores them. Do this before the request is forwarded, because
         // a node of an older release does not do it.
-        let request = if entry.descriptor.view.is_some() { of_view(request) } else { request };
-        self.requests.of(&request).increment(1);
+        let is_view = entry.descriptor.view.is_some();
+        let stored = || if is_view { of_view(request.clone()) } else { request.clone() };
+
+        self.requests.of(request).increment(1);
         let boxed = match request {
-            _ if self.depends_on_role(entry, &request, &context) => self.read_by_role(entry, request, context).boxed(),
+            _ if self.depends_on_role(entry, request, &context) => self.read_by_role(entry, stored(), context).boxed(),
             Request::Write(write) => return Left(Left(self.write(entry, write, context).map_ok(Response::Written))),
-            Request::Read(read) => return Left(Right(self.read(entry, read, context).map_ok(Response::Values))),
+            Request::Read(read) if !is_view => {
+                return Left(Right(self.read(entry, read, context).map_ok(Response::Values)));
+            }
             Request::Transact(transaction) => {
                 self.transact(entry, transaction, context).map_ok(Response::Written).boxed()
             }
-            Request::Claim(claim) => self.claim(entry, claim, context).boxed(),
-            Request::Feed(feed) => async move { self.feed(entry, &feed, context).await }.boxed(),
-            Request::Scan(scan) => self.page(entry, scan, context).map_ok(Response::Page).boxed(),
-            Request::History { .. } | Request::Changes(_) => self.read_stored(entry, request, context).boxed(),
+            Request::Claim(claim) => self.claim(entry, claim.clone(), context).boxed(),
+            Request::Feed(feed) => self.feed(entry, feed, context).boxed(),
+            Request::Read(_) | Request::Scan(_) | Request::History { .. } | Request::Changes(_) => {
+                self.read_stored(entry, stored(), context).boxed()
+            }
         };
         Right(boxed)
     }
@@ -191,12 +212,12 @@ impl Router {
     pub(super) async fn read(
         &self,
         entry: &Arc<TableEntry>,
-        read: Read,
+        read: &Read,
         context: Context,
     ) -> Result<Vec<Answer<Option<Versioned>>>> {
         let mut entry = entry.clone();
         loop {
-            match self.read_by(&entry, &read, context).await {
+            match self.read_by(&entry, read, context).await {
                 Err(error) if error.reason == Reason::WrongEpoch && !context.forwarded => {
                     entry = self.newer(entry, error, context)?;
                 }
@@ -306,7 +327,8 @@ impl Router {
             let keys = positions.iter().map(|&position| read.keys[position].clone()).collect();
             Request::Read(Read { keys, level, any_replica: read.any_replica })
         };
-        let policy = RoutePolicy { any_replica, repeatable: true, only_anchor: keys.len() == 1 };
+        let policy =
+            RoutePolicy { any_replica, repeatable: true, only_anchor: keys.len() == 1, at_fence: AtFence::of(level) };
         match self.routing.route_with(entry, &keys[0], policy, context, local, remote).await? {
             Routed::Here(served, descriptor) => {
                 // The caller matches values to keys by position.
@@ -346,7 +368,7 @@ impl Router {
             }
         };
         let remote = || Request::History { key: key.clone(), before, rows_max };
-        let policy = RoutePolicy { any_replica: false, repeatable: true, only_anchor: true };
+        let policy = RoutePolicy { any_replica: false, repeatable: true, only_anchor: true, at_fence: AtFence::Retry };
         match self.routing.route_with(entry, &encoded, policy, context, local, remote).await? {
             Routed::Here(served, descriptor) => {
                 let header = self.header(&served, &descriptor);

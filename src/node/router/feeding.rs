@@ -19,6 +19,7 @@ use trivet_base::types::{
 use trivet_shard::Shard;
 
 use super::entry_point::{Router, mismatched};
+use super::names::{AtFence, check_repeat, named_at};
 use super::roles::not_primary;
 use super::routing::{Context, RoutePolicy, Routed};
 
@@ -41,7 +42,7 @@ impl Router {
             shard.claim(descriptor.epoch, claim, revision, context.deadline).await
         };
         let remote = || Request::Claim(claim.clone());
-        let policy = RoutePolicy { any_replica: false, repeatable: true, only_anchor: true };
+        let policy = RoutePolicy { any_replica: false, repeatable: true, only_anchor: true, at_fence: AtFence::Pass };
         let (key_bytes_max, value_bytes_max) = (self.limits.key_bytes_max, self.limits.value_bytes_max);
         match self.routing.route_with(entry, &claim.start, policy, context, local, remote).await? {
             Routed::Here(served, descriptor) => {
@@ -86,7 +87,12 @@ impl Router {
             Ok(served)
         };
         let remote = || Request::Feed(Box::new(feed.clone()));
-        let policy = RoutePolicy { any_replica: false, repeatable: feed.is_repeatable(), only_anchor: false };
+        let policy = RoutePolicy {
+            any_replica: false,
+            repeatable: feed.is_repeatable(),
+            only_anchor: false,
+            at_fence: AtFence::Pass,
+        };
         match self.routing.route_with(entry, &feed.start, policy, context, local, remote).await? {
             Routed::Here(served, descriptor) => {
                 Ok(Response::Fed(Answer { header: self.header(&served, &descriptor), body: served.body }))
@@ -119,9 +125,11 @@ impl Router {
         })
     }
 
-    /// Returns a revision of the catalog at which no link feeds these tables.
+    /// Returns a revision of the catalog at which these tables have their names, and no link feeds them. The first table
+    /// stores the outcome of the request.
     ///
-    /// Errors: `READ_ONLY_TABLE`; `REQUEST_EXPIRED` if the former primary may have applied the request.
+    /// Errors: `READ_ONLY_TABLE`; `REQUEST_EXPIRED` if the former primary or a former table may have applied the request;
+    /// those of [`named_at`].
     pub(super) async fn require_unfed(
         &self,
         tables: &[Arc<TableEntry>],
@@ -144,6 +152,7 @@ impl Router {
     fn unfed_at(&self, tables: &[Arc<TableEntry>], request: Option<&RequestId>) -> Result<Timestamp> {
         let directory = self.member.directory();
         for entry in tables {
+            named_at(&directory, entry)?;
             if let Some(row) = directory.feeding_mirror(entry.descriptor.id) {
                 return Err(not_primary(row, &entry.descriptor.name));
             }
@@ -161,6 +170,9 @@ impl Router {
             let text = "the request was issued before this cluster became the primary, and the former primary may have \
                         applied it: read the key to find out, and use a new request id if it has not";
             return Err(Error::new(Reason::RequestExpired, text));
+        }
+        if let (Some(first), Some(request)) = (tables.first(), request) {
+            check_repeat(&directory, &first.descriptor.name, request, self.member.clock().wall_ms())?;
         }
         self.member.clock().observe(floor.versions_after);
         Ok(directory.revision())

@@ -23,7 +23,7 @@ use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, sleep, spawn, timeout_at};
 use trivet_base::types::{Error, ReadLevel, Reason, Result, TableId, Timestamp, ViewDescriptor};
 use trivet_projection::stops_at_bad_documents;
-use trivet_shard::Shard;
+use trivet_shard::{Shard, name_changes};
 
 use super::newest::{NewestAnswer, newest_of_shards};
 use super::source_age::{SourceAge, is_fed};
@@ -206,6 +206,10 @@ impl Freshness {
         // A proof that another read has requested since this time is new enough.
         let since = now.checked_sub(age_max).unwrap_or(now);
         let behind = |proof: Option<&Proof>| {
+            if shard.has_ended() {
+                let text = format!("this replica of {} has ended: repeat the request", entry.descriptor.name);
+                return Error::new(Reason::ShardNotHere, text);
+            }
             if leads {
                 return self.behind(entry, shard, proof);
             }
@@ -299,6 +303,9 @@ impl Freshness {
                 && answers.iter().any(|answer| answer.claimed_at > Some(directory.revision()))
             {
                 return Err(Error::new(Reason::Conflict, "the role of the cluster may have changed: try again"));
+            }
+            if answers.iter().any(|answer| answer.fence > Some(directory.revision())) {
+                return Err(name_changes());
             }
             if is_fed(&directory, source) {
                 source_age = answers.iter().map(|answer| answer.source_age).max().max(source_age);
@@ -472,7 +479,7 @@ impl Proof {
             if self.is_reached_by(&sections(shard), upto) {
                 return true;
             }
-            if !matches!(timeout_at(deadline, applied.changed()).await, Some(Ok(()))) {
+            if shard.has_ended() || !matches!(timeout_at(deadline, applied.changed()).await, Some(Ok(()))) {
                 return false;
             }
         }

@@ -7,6 +7,7 @@
 //! - `routing`: makes the attempts for one request, and chooses the error if all of them fail.
 //! - `writing`: batches and transactions; `feeding`: the claims and feeds of links; `catalog`: confirms that the
 //!   catalog cache is current.
+//! - `names`: keeps requests away from a table that has lost their name.
 //! - `cached`: gets that a local leader answers together, from memory.
 //! - `budget`: limits the memory of reads of many keys.
 //! - `paging`: scans, page by page; `changes`: the changes of a table, page by page.
@@ -32,6 +33,7 @@ mod feeding;
 mod freshness;
 mod lookup;
 pub mod metrics;
+mod names;
 mod newest;
 mod paging;
 mod roles;
@@ -44,6 +46,7 @@ pub use cached::CachedGet;
 pub(crate) use confirming::CUT_RENEWAL_INTERVAL;
 pub use entry_point::{Router, mismatched};
 pub use freshness::{Freshness, SourceLag};
+pub(crate) use names::AtFence;
 pub use newest::{NewestAsk, NewestOfOneAsk, answer_one, answer_several, newest_of_shards};
 pub(crate) use routing::RoutePolicy;
 pub use routing::{Context, Routed, Routing};

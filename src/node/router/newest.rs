@@ -55,6 +55,9 @@ pub struct NewestAnswer {
     /// The revision of the catalog that the claim of the shard names, if it has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub claimed_at: Option<Timestamp>,
+    /// The fence of the shard, if it has one. A view of the shard's table may have lost its name since that revision.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fence: Option<Timestamp>,
 }
 
 impl NewestAnswer {
@@ -74,6 +77,7 @@ impl NewestAnswer {
             at: state.last_timestamp,
             source_age,
             claimed_at,
+            fence: Some(state.fence).filter(|&fence| fence != Timestamp::ZERO),
         })
     }
 }

@@ -20,6 +20,7 @@ use trivet_projection as projection;
 use trivet_shard::{PageRequest, Shard};
 
 use super::entry_point::{Router, mismatched, serves_sealed};
+use super::names::AtFence;
 use super::routing::{Context, RoutePolicy, Routed, copies_may_answer};
 
 /// Maximum number of pages read for one response if the filter removes all their rows.
@@ -108,7 +109,8 @@ impl Router {
             let (first, last) = if scan.reverse { (&end, &start) } else { (&start, &end) };
             let remote = || Request::Scan(ScanRequest { cursor: Some(cursor_at(first.clone())), ..scan.clone() });
             let any_replica = copies_may_answer(scan.level, scan.any_replica);
-            let policy = RoutePolicy { any_replica, repeatable: true, only_anchor: false };
+            let policy =
+                RoutePolicy { any_replica, repeatable: true, only_anchor: false, at_fence: AtFence::of(scan.level) };
             let routed = match self.routing.route_with(&entry, &start, policy, context, local, remote).await {
                 // The range of the shard has changed during the request, so select the shard again.
                 Err(error) if error.reason == Reason::WrongEpoch && !context.forwarded => {

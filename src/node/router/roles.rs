@@ -107,7 +107,7 @@ impl Router {
         context: Context,
     ) -> Result<Response> {
         match request {
-            Request::Read(read) => self.read(entry, read, context).await.map(Response::Values),
+            Request::Read(read) => self.read(entry, &read, context).await.map(Response::Values),
             Request::Scan(scan) => Box::pin(self.page(entry, scan, context)).await.map(Response::Page),
             Request::History { key, before, rows_max } => {
                 Box::pin(self.history(entry, key, before, rows_max, context)).await.map(Response::Page)

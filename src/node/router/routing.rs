@@ -26,6 +26,7 @@ use trivet_raft::Status;
 use trivet_shard::{Served, Shard};
 
 use super::metrics;
+use super::names::{AtFence, has_lost_name, lost_name};
 use crate::membership::Member;
 
 /// Wait between attempts. It ends early when the shard gets a new leader ([`another_leads`]) or a new range. So no time
@@ -68,6 +69,8 @@ pub(crate) struct RoutePolicy {
     pub repeatable: bool,
     /// The request concerns only the anchor, so it stays valid if the shard's range changes.
     pub only_anchor: bool,
+    /// What happens to a local answer if the table may have lost its name.
+    pub at_fence: AtFence,
 }
 
 /// Where the next attempt can be made.
@@ -183,7 +186,7 @@ impl Routing {
         F: Future<Output = Result<Served<T>>>,
         R: Fn() -> Request,
     {
-        let policy = RoutePolicy { any_replica: copies, repeatable, only_anchor };
+        let policy = RoutePolicy { any_replica: copies, repeatable, only_anchor, at_fence: AtFence::Pass };
         self.route_with(entry, anchor, policy, context, local, remote).await
     }
 
@@ -217,13 +220,20 @@ impl Routing {
             Stopwatch::note_place(entry.descriptor.id, descriptor.id);
             let believed = self.member.replicas().get(descriptor.id).and_then(|shard| shard.leader());
             let error = match self.place(&descriptor, copies, hint.take(), failed.take(), &context) {
-                Target::Here(shard) => match local(shard, descriptor.clone()).await {
-                    Ok(served) => return Ok(Routed::Here(served, descriptor)),
-                    Err(error) => {
-                        copies &= error.kind() != Kind::Redirect;
-                        error
+                Target::Here(shard) => 'local: {
+                    let revision = match policy.at_fence.before_read(&self.member, &entry) {
+                        Ok(revision) => revision,
+                        Err(error) => break 'local error,
+                    };
+                    let result = local(shard.clone(), descriptor.clone()).await;
+                    match policy.at_fence.after_read(&self.member, (&entry, &shard), revision, result) {
+                        Ok(served) => return Ok(Routed::Here(served, descriptor)),
+                        Err(error) => {
+                            copies &= error.kind() != Kind::Redirect;
+                            error
+                        }
                     }
-                },
+                }
                 Target::There(node) => {
                     // Either case could send a request in circles.
                     assert!(!context.forwarded, "a forwarded request for {} is forwarded to {node}", descriptor.id);
@@ -307,16 +317,17 @@ impl Routing {
                         .await
                 }
             }
-            // The range may have changed meanwhile.
+            // The name or the range may have changed meanwhile.
             let directory = self.member.directory();
+            if has_lost_name(&directory, entry.descriptor.id, table.name) {
+                return Err(std::mem::take(failures).last_word(dropped(&directory, table.name)));
+            }
             if let Some(newer) = directory.table(entry.descriptor.id) {
                 entry = newer.clone();
                 if !policy.only_anchor && entry.shards.locate(anchor).epoch != descriptor.epoch {
                     return Err(std::mem::take(failures)
                         .last_word(Error::new(Reason::WrongEpoch, "the range of the shard has changed")));
                 }
-            } else if directory.is_dropped(entry.descriptor.id) {
-                return Err(std::mem::take(failures).last_word(dropped(&directory, table.name)));
             }
         }
     }
@@ -431,12 +442,12 @@ impl Routing {
     }
 }
 
-/// The error for a call whose table was dropped while it ran. After a truncation, a repeat reaches the new table.
+/// The error for a call whose table lost its name while it ran. After a truncation, a repeat reaches the new table.
 fn dropped(directory: &Directory, name: &str) -> Error {
     if directory.table_by_name(name).is_some() {
         Error::new(Reason::ShardNotHere, format!("the name {name} now belongs to another table: repeat the request"))
     } else {
-        Error::new(Reason::UnknownTable, format!("table '{name}' was dropped; `trivet table list` shows the others"))
+        lost_name(name)
     }
 }
 

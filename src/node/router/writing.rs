@@ -13,6 +13,7 @@ use trivet_base::types::{
 use trivet_shard::{Command, Served, Shard, SourceProof, WriteSettings};
 
 use super::entry_point::{Router, mismatched};
+use super::names::{AtFence, outcome_is_gone};
 use super::newest::newest_of_shards;
 use super::routing::{Context, RoutePolicy, Routed};
 
@@ -23,7 +24,7 @@ impl Router {
     pub(super) async fn write(
         &self,
         entry: &Arc<TableEntry>,
-        write: Write,
+        write: &Write,
         context: Context,
     ) -> Result<Answer<Outcome>> {
         entry.descriptor.check_writable()?;
@@ -42,7 +43,6 @@ impl Router {
             ));
         }
         let anchor = layout.encode(first);
-        let write = &write;
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| async move {
             let unfed_at =
                 self.require_unfed(std::slice::from_ref(entry), write.request.as_ref(), context.deadline).await?;
@@ -60,7 +60,12 @@ impl Router {
             shard.commit(&mut command, context.deadline).await
         };
         let remote = || Request::Write(write.clone());
-        let policy = RoutePolicy { any_replica: false, repeatable: write.request.is_some(), only_anchor: true };
+        let policy = RoutePolicy {
+            any_replica: false,
+            repeatable: write.request.is_some(),
+            only_anchor: true,
+            at_fence: AtFence::Pass,
+        };
         self.written(self.routing.route_with(entry, &anchor, policy, context, local, remote).await?)
     }
 
@@ -68,7 +73,7 @@ impl Router {
     pub(super) async fn transact(
         &self,
         entry: &Arc<TableEntry>,
-        transaction: Transaction,
+        transaction: &Transaction,
         context: Context,
     ) -> Result<Answer<Outcome>> {
         self.member.directory().level().level.require(Level::TRANSACTIONS, "transactions")?;
@@ -107,7 +112,8 @@ impl Router {
             let unfed_at = self.require_unfed(tables, command.write.request.as_ref(), context.deadline).await?;
             let mut command = command.clone();
             command.settings.unfed_at = Some(unfed_at);
-            let body = self.transactions.run(&shard, &command, context.rank, context.deadline).await?;
+            let body = self.transactions.run(&shard, &command, context.rank, context.deadline).await;
+            let body = body.map_err(|error| self.explain_mismatch(error, &tables[1..]))?;
             let as_of = shard.state().last_timestamp.max(body.timestamp);
             Ok(Served {
                 body,
@@ -120,8 +126,24 @@ impl Router {
         };
         let remote = || Request::Transact(transaction.clone());
         let anchor = command.write.keys().next().ok_or_else(empty)?;
-        let policy = RoutePolicy { any_replica: false, repeatable: transaction.request.is_some(), only_anchor: true };
+        let policy = RoutePolicy {
+            any_replica: false,
+            repeatable: transaction.request.is_some(),
+            only_anchor: true,
+            at_fence: AtFence::Pass,
+        };
         self.written(self.routing.route_with(entry, anchor, policy, context, local, remote).await?)
+    }
+
+    /// The fingerprint of a transaction covers the ids of its tables. So a true repeat has another one if one of the `others`
+    /// was replaced. `REQUEST_MISMATCH` would then wrongly tell the client that its first attempt had no effect.
+    fn explain_mismatch(&self, error: Error, others: &[Arc<TableEntry>]) -> Error {
+        if error.reason != Reason::RequestMismatch {
+            return error;
+        }
+        let directory = self.member.directory();
+        let mut names = others.iter().map(|entry| entry.descriptor.name.as_str());
+        names.find(|name| directory.former_requests(name).is_some()).map_or(error, outcome_is_gone)
     }
 
     /// Checks an operation on a table, and adds what its shard must know to `settings`. `newest` is as for

@@ -18,6 +18,7 @@ mod sweeper;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
+pub(crate) use sweeper::CommitRecordAsk;
 pub use sweeper::HostsKeyAsk;
 
 use crate::membership::Member;

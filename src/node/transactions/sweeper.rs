@@ -2,18 +2,20 @@
 //!
 //! The leader of a shard resolves the locks, and delivers the commit records, that it has seen for a while.
 //!
-//! A dropped table can no longer answer for its attempts. So each of its replicas delivers its commit records itself,
-//! and is removed only afterwards. Once no node stores the coordinator's key, every remaining lock may be released.
+//! A dropped table can no longer answer for its attempts. Its shards have delivered their commit records behind their fence.
+//! After a drop without a fence, each replica delivers them itself, and is removed only afterwards. So a remaining lock is
+//! released if no node that responds has a commit record for it. Below feature level 4, where no drop has a fence, the lock
+//! stays until no node stores the coordinator's key.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use futures::future::{BoxFuture, FutureExt, try_join_all};
+use futures::future::{BoxFuture, FutureExt, join_all, try_join_all};
 use futures::stream::{FuturesUnordered, StreamExt};
 use trivet_base::runtime::{Instant, sleep};
-use trivet_base::types::{Error, Reason, Result, ShardId};
+use trivet_base::types::{Error, Reason, Result, ShardId, Timestamp};
 use trivet_shard::transactions::{Attempt, TransactionStep};
 use trivet_shard::{Command, Shard, other_owner};
 
@@ -26,6 +28,8 @@ const SWEEP_EVERY: Duration = Duration::from_millis(250);
 const LEFT_AFTER: Duration = Duration::from_millis(500);
 /// A transaction that holds its locks for this long is reported.
 const STUCK_AFTER: Duration = Duration::from_secs(5);
+/// How long a lock waits for a silent node that may have a commit record of a dropped table.
+const COMMIT_RECORD_TIMEOUT: Duration = Duration::from_secs(1);
 /// Maximum number of attempts that the sweeper works on at a time.
 const CHORES_MAX: usize = 1_024;
 
@@ -38,6 +42,18 @@ pub struct HostsKeyAsk {
 impl Question for HostsKeyAsk {
     const KIND: &'static str = "hosts_key";
     type Answer = bool;
+}
+
+/// Asks a node for the version of an attempt, if one of its replicas still has the commit record.
+#[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
+pub(crate) struct CommitRecordAsk {
+    anchor: Vec<u8>,
+    nonce: u64,
+}
+
+impl Question for CommitRecordAsk {
+    const KIND: &'static str = "commit_record";
+    type Answer = Option<Timestamp>;
 }
 
 /// An attempt in a shard, by its nonce. Without a nonce: the shard's delivered commit records.
@@ -143,6 +159,21 @@ impl Transactions {
             name(shard.state().table),
             held.as_secs()
         )
+    }
+
+    /// The version of an attempt of a dropped table, if a node that responds has its commit record.
+    pub(super) async fn find_commit(&self, attempt: &Attempt) -> Option<Timestamp> {
+        let nodes: Vec<_> = self.member.directory().nodes().map(|row| row.id).collect();
+        let question = CommitRecordAsk { anchor: attempt.anchor.to_vec(), nonce: attempt.nonce };
+        let asked = nodes.into_iter().map(|node| self.member.peers().ask_for(node, &question, COMMIT_RECORD_TIMEOUT));
+        join_all(asked).await.into_iter().find_map(|answer| answer.ok()?)
+    }
+
+    /// Answers a [`CommitRecordAsk`].
+    pub(crate) fn commit_record(&self, question: CommitRecordAsk) -> Option<Timestamp> {
+        let attempt = Attempt { anchor: question.anchor.into(), nonce: question.nonce, ..Attempt::default() };
+        let replicas = self.member.replicas().of_tables();
+        replicas.iter().find_map(|shard| Some(shard.state().pending.decision(&attempt)?.version))
     }
 
     /// Checks that no node stores this encoded key of a dropped table any more.

@@ -29,7 +29,7 @@ use super::page::{document, expiring_in_scan};
 use super::projector::Compiled;
 use super::time_share::TimeShare;
 use super::verify::{Comparison, Moment, PAGE_TIMEOUT, Pass, SAMPLES_MAX, page_request};
-use crate::router::{Context, RoutePolicy, Routed, mismatched};
+use crate::router::{AtFence, Context, RoutePolicy, Routed, mismatched};
 
 /// A range of a view's shard.
 #[derive(Clone)]
@@ -214,7 +214,7 @@ impl Comparison {
             })
         };
         let after = |next: Bytes| (next < *end).then_some(next);
-        let policy = RoutePolicy { any_replica: true, repeatable: true, only_anchor: false };
+        let policy = RoutePolicy { any_replica: true, repeatable: true, only_anchor: false, at_fence: AtFence::Pass };
         match self.routing.route_with(source, start, policy, context, local, remote).await? {
             Routed::Here(served, _) => {
                 let mut rows = Vec::with_capacity(served.body.rows.len());

@@ -162,7 +162,7 @@ impl table_server::Table for Table {
         let (metadata, _, message) = request.into_parts();
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
-                let id = control.drop_table(&message.name, message.dry_run).await?;
+                let id = control.drop_requested(message).await?;
                 Ok(v1::DropTableResponse { id: id.0 })
             })
             .await

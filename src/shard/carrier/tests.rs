@@ -278,4 +278,9 @@ fn a_claimed_guest_refuses_joint_transactions_until_its_link_is_dropped() {
     assert_eq!(sums(&node.apply(&joint(6))), [Ok(2)]);
     node.carrier = open(&node.engine, CARRIER, TableId::CARRIERS, side::carrier_range(CARRIER));
     assert_eq!(sums(&node.apply(&claim)), [Err(Reason::PreconditionFailed)]);
+
+    // So does a fenced guest, until the node knows the revision of the fence.
+    assert!(leader.apply(&piece(2, Command { epoch: JOINED, fence: Timestamp(8), ..Command::default() }))[0].is_ok());
+    assert_eq!(sums(&leader.apply(&joint(7))), [Err(Reason::WrongEpoch)]);
+    assert_eq!(sums(&leader.apply(&joint(8))), [Ok(2)]);
 }

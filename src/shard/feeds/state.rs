@@ -122,11 +122,6 @@ impl Feeds {
         }
     }
 
-    /// Checks a write, and ends the claim of a dropped link.
-    pub(crate) fn admit_write(&mut self, settings: &WriteSettings) -> Result<()> {
-        self.check_write(settings).map(|()| self.release(settings))
-    }
-
     /// Removes and returns the right part, for the child of a split.
     pub(crate) fn split_off(&mut self, at: &Bytes) -> Feeds {
         Feeds { parts: split_off(&mut self.parts, at), ..*self }

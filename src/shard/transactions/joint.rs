@@ -89,7 +89,7 @@ impl Ledger {
         if let Err(refusal) = unlocked.and_then(|()| check_clocks(newest, oldest, now)) {
             return Ok(Err(refusal));
         }
-        if let Err(refusal) = all.iter().try_for_each(|ledger| ledger.state.feeds.check_write(&command.settings)) {
+        if let Err(refusal) = all.iter().try_for_each(|ledger| ledger.state.check_write(&command.settings)) {
             return Ok(Err(refusal));
         }
 

@@ -58,7 +58,7 @@ impl Ledger {
         if let Err(refusal) = pending.check_unlocked(&command.write).and_then(|()| pending.check_space()) {
             return Ok(Err(refusal));
         }
-        if let Err(refusal) = self.state.feeds.admit_write(&command.settings) {
+        if let Err(refusal) = self.state.admit_write(&command.settings) {
             return Ok(Err(refusal));
         }
         let prepared = self.advance(stamped);
@@ -110,7 +110,7 @@ impl Ledger {
         if let Err(refusal) = pending.check_unlocked(&command.write).and_then(|()| pending.check_space()) {
             return Ok(Err(refusal));
         }
-        if let Err(refusal) = self.state.feeds.admit_write(&command.settings) {
+        if let Err(refusal) = self.state.admit_write(&command.settings) {
             return Ok(Err(refusal));
         }
         let floor = ballot.verdict.as_ref().ok().filter(|outcome| outcome.applied).map(|outcome| outcome.timestamp);

@@ -140,13 +140,15 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
 
     add("trivet.v1.Apply", "ListObjects", vec![], "identity");
     for (kind, needs) in [(ObjectKind::Table, "see x"), (ObjectKind::Role, "users"), (ObjectKind::Link, "cluster")] {
-        let request = Some(step::Request::DropTable(DropTableRequest { name: "t2".into(), dry_run: true }));
+        let request =
+            Some(step::Request::DropTable(DropTableRequest { name: "t2".into(), dry_run: true, ..Default::default() }));
         let expected = vec![ExpectedObject { kind: kind.into(), name: "x".into(), ..Default::default() }];
         let message = with!(RunStepRequest { step: Step { expected, request } });
         add("trivet.v1.Apply", "RunStep", message, &format!("schema t2, {needs}"));
     }
 
-    let request = Some(step::Request::DropTable(DropTableRequest { name: "t2".into(), dry_run: true }));
+    let request =
+        Some(step::Request::DropTable(DropTableRequest { name: "t2".into(), dry_run: true, ..Default::default() }));
     let mirrored = with!(RunStepRequest { step: Step { expected: vec![], request }, mirror: 1_u64 });
     add("trivet.v1.Apply", "RunStep", mirrored, "schema t2, runner");
     add("trivet.v1.Mirror", "GetMirror GetMirrorSchema", vec![], "identity");

@@ -15,6 +15,7 @@ mod access;
 mod alter;
 mod carriers;
 mod copies;
+mod fences;
 mod former_names;
 mod holds;
 mod levels;
@@ -42,6 +43,7 @@ pub use access::{change_access, enforce_from_the_start};
 pub use alter::{Alteration, Renaming, alter_table, rename_tables};
 pub use carriers::{JOINING_MAX, begin_joining, begin_leaving, create_carrier, finish_exchange, remove_carrier};
 pub use copies::{REPLICATION_DEFAULT, add_replica, note_desired, remove_replica};
+pub use fences::{Fenced, ReleasedName, begin_fence, finish_fence, forget_requests, lift_fences, released_names};
 #[doc(hidden)]
 pub use former_names::*;
 pub use holds::hold_history;

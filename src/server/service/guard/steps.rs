@@ -47,7 +47,7 @@ macro_rules! read {
 /// The methods with requests that need approval.
 const GUARDED: &[(&str, Reader)] = &[
     ("/trivet.v1.Table/Create", read!(v1::CreateTableRequest, |asked, _| Ok(create_table(asked)))),
-    ("/trivet.v1.Table/Drop", read!(v1::DropTableRequest, |asked, _| Ok(remove("drop", &asked.name, asked.dry_run)))),
+    ("/trivet.v1.Table/Drop", read!(v1::DropTableRequest, |asked, _| Ok(drop_table(asked)))),
     (
         "/trivet.v1.Table/Truncate",
         read!(v1::TruncateTableRequest, |asked, _| Ok(remove("truncate", &asked.name, asked.dry_run))),
@@ -171,6 +171,11 @@ fn create_table(asked: &v1::CreateTableRequest) -> Option<Summary> {
 
 fn remove(verb: &str, name: &str, dry_run: bool) -> Option<Summary> {
     (!dry_run).then(|| Summary::of_tables(format!("{verb} {name}, which deletes all its rows"), &[name], true))
+}
+
+fn drop_table(asked: &v1::DropTableRequest) -> Option<Summary> {
+    let verb = if asked.accept_loss { "accept the loss of transactions in other tables, and drop" } else { "drop" };
+    remove(verb, &asked.name, asked.dry_run)
 }
 
 fn alter_table(asked: &v1::AlterTableRequest) -> Option<Summary> {

@@ -71,6 +71,27 @@ fn a_claim_waits_for_prepared_transactions_and_stops_later_ones() {
 }
 
 #[test]
+fn a_fence_stops_older_revisions_after_a_merge_and_a_split() {
+    let fence = |revision| Command { fence: Timestamp(revision), ..Command::default() };
+    let mut shards = Shards::new(2);
+    shards.split(1);
+    shards.run(1, fence(5)).unwrap();
+    shards.run(0, put(0, Some(4))).unwrap();
+    shards.merge(1);
+    shards.run(0, fence(3)).unwrap();
+    shards.split(1);
+
+    for at in 0..2 {
+        let attempt = Attempt { anchor: key(at), begun: Timestamp(1), nonce: 1 };
+        let prepare = Some(Box::new(TransactionStep::Prepare { attempt, since: Timestamp(1) }));
+        assert_eq!(shards.run(at, Command { step: prepare, ..put(at, Some(4)) }), Err(Reason::WrongEpoch));
+        assert_eq!(shards.run(at, put(at, Some(4))), Err(Reason::WrongEpoch));
+        assert!(shards.run(at, put(at, Some(5))).unwrap().applied);
+        assert!(shards.run(at, put(at, None)).unwrap().applied);
+    }
+}
+
+#[test]
 fn the_writes_of_a_node_itself_pass_a_claim_and_keep_it() {
     let mut shards = claimed(1);
     assert!(shards.run(0, put(0, None)).unwrap().applied);

@@ -1,0 +1,110 @@
+//! A name changes hands only behind a fence in the shards of its table.
+
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+
+use futures::future::join_all;
+use trivet::wire::proto::v1::kv_client::KvClient;
+use trivet::wire::proto::v1::{RequestId, TruncateTableRequest};
+
+use crate::harness::{
+    Cluster, Finished, count_reaches, eventually, fresh_id, get, increment, now_ms, put, refused, with_long_deadline,
+};
+
+fn run(cluster: &Cluster, line: &str) -> Finished {
+    cluster.trivet(&line.split(' ').collect::<Vec<_>>())
+}
+
+async fn restart(cluster: &mut Cluster) {
+    assert_eq!(cluster.stop(1), 0);
+    cluster.start(1);
+    cluster.healthy().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_repeat_takes_no_effect_in_the_next_table_of_its_name() {
+    let mut cluster = Cluster::of(1).await;
+    cluster.create_hash_table("t", 1).await;
+
+    let mut applied = Vec::new();
+    for change in ["truncate t --yes", "rename t former", "drop t --yes"] {
+        // The second client's clock is ahead.
+        for id in [fresh_id(), RequestId { issued_ms: now_ms() + 600_000, ..fresh_id() }] {
+            cluster.kv(1).increment(increment("t", "k", 1, id)).await.expect("a new request");
+            applied.push(id);
+        }
+        let unsent = fresh_id();
+        // After a restart, the shard knows the ids only from its disk.
+        if change.starts_with("drop") {
+            restart(&mut cluster).await;
+        }
+
+        run(&cluster, &format!("table {change}")).ok();
+        if !change.starts_with("truncate") {
+            cluster.create_hash_table("t", 1).await;
+        }
+        cluster.kv(1).increment(increment("t", "k", 1, unsent)).await.expect("an older id that is no repeat");
+    }
+
+    restart(&mut cluster).await;
+    for id in applied {
+        refused(cluster.kv(1).increment(increment("t", "k", 1, id)).await, "REQUEST_EXPIRED");
+    }
+    assert_eq!(run(&cluster, "get t k").ok().trim(), "1");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn no_call_fails_while_its_table_is_emptied() {
+    let cluster = Cluster::with_table(3).await;
+    let calls = AtomicU64::new(0);
+    let is_done = AtomicBool::new(false);
+
+    let call = async |caller: u64| {
+        let mut kv = KvClient::with_interceptor(cluster.bare(caller % 3 + 1), with_long_deadline);
+        while !is_done.load(Ordering::Relaxed) {
+            kv.put(put("t", caller.to_string(), "v")).await.expect("written");
+            kv.get(get("t", caller.to_string())).await.expect("read");
+            calls.fetch_add(1, Ordering::Relaxed);
+        }
+    };
+    let truncate = async {
+        for _ in 0..8 {
+            count_reaches(&calls, calls.load(Ordering::Relaxed) + 30).await;
+            let request = TruncateTableRequest { name: "t".into(), ..Default::default() };
+            cluster.tables(1).truncate(request).await.expect("emptied");
+        }
+        is_done.store(true, Ordering::Relaxed);
+    };
+    tokio::join!(join_all((0..6).map(call)), truncate);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn a_table_without_a_majority_keeps_its_name_unless_the_loss_is_accepted() {
+    let mut cluster = Cluster::of(3).await;
+    run(&cluster, "cluster pause").ok();
+    run(&cluster, "table create copied --hash").ok();
+    for table in ["kept", "lost"] {
+        run(&cluster, &format!("table create {table} --hash --replication 1 --shards 3")).ok();
+    }
+    run(&cluster, "put kept k v").ok();
+    let (node, _) = cluster.leader("kept", "k").await;
+    cluster.kill(node);
+
+    // The election of the catalog's leader can leave the outcome of a change open.
+    eventually("a minority blocks nothing", || async {
+        let emptied = run(&cluster, "table truncate copied --yes");
+        if emptied.code == 0 { Ok(()) } else { Err(emptied) }
+    })
+    .await;
+    for change in ["truncate kept --yes", "rename kept other", "drop kept --yes"] {
+        let refusal = run(&cluster, &format!("table {change}"));
+        assert!(refusal.code != 0 && refusal.err.contains("--accept-loss"), "{refusal:?}");
+    }
+    run(&cluster, "table drop lost --yes --accept-loss").ok();
+
+    cluster.start(node);
+    cluster.healthy().await;
+    assert_eq!(run(&cluster, "get kept k").ok().trim(), "v");
+    assert_eq!(run(&cluster, "table describe lost").code, 3);
+}
