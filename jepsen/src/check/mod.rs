@@ -13,6 +13,7 @@ pub mod catalog;
 pub mod changes;
 pub mod counter;
 pub mod mirror;
+pub mod names;
 pub mod past;
 pub mod queue;
 pub mod refusals;

@@ -42,7 +42,7 @@ use crate::check::Verdict;
 use crate::cluster::Access;
 use crate::history::{History, Kind, Recorder, Stopwatch};
 
-/// The share of the rate for `bank`, `append` and their forms over several shards.
+/// The share of the rate for `bank`, `append` and the workloads of transactions.
 const HALF_SHARE: f64 = 0.5;
 
 /// The cluster and settings available to a workload.
@@ -157,6 +157,7 @@ pub fn all() -> Vec<Box<dyn Workload>> {
         Box::new(transactions::append::AppendsOverShards),
         Box::new(bank::Bank),
         Box::new(transactions::bank::BankOverTables),
+        Box::new(transactions::names::ChangingNames),
         Box::new(scan::Scans),
         Box::new(ttl::Lives),
         Box::new(past::Past),

@@ -1,12 +1,13 @@
-//! Workloads of transactions over shards and tables: a [`bank`] and lists to [`append`] to.
+//! Workloads of transactions over shards and tables: a [`bank`], lists to [`append`] to, and changing [`names`].
 //!
 //! A transaction commits in one log entry if its shards are guests of one carrier, and otherwise in two phases. In a
-//! calm cluster of three nodes, all shards would be guests. So each workload makes one of its shards leave its carrier
+//! calm cluster of three nodes, all shards would be guests. So the first two each make one of their shards leave its carrier
 //! every few seconds ([`unsettle`]). The shard joins again by itself.
 
 pub(super) mod append;
 mod backups;
 pub(super) mod bank;
+pub(super) mod names;
 
 use std::time::Duration;
 
