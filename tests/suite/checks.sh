@@ -119,6 +119,7 @@ check_simulation_seeds() {
 # Tests each library as its users get it: packaged, and installed in an empty directory.
 check_clients() {
   needs_binary && test_prerequisites && build_shipped -p trivet-driver --bin client-driver || return 1
+  export TRIVET_RUST_DRIVER=$CARGO_TARGET_DIR/release/client-driver
   INSTALLED=$(mktemp -d)
   trap 'rm -rf "$INSTALLED"' EXIT
 
