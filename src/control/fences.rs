@@ -49,7 +49,7 @@ pub enum Unfenced {
 #[derive(Default)]
 pub struct Fencing(Mutex<BTreeSet<TableId>>);
 
-/// Reserves tables for one change, until it is dropped.
+/// A guard that keeps other changes on this node from fencing these tables.
 pub struct Reservation<'a> {
     fencing: &'a Fencing,
     tables: BTreeSet<TableId>,

@@ -39,7 +39,7 @@ pub struct Command {
     pub view: Option<ViewCommand>,
     /// A command of a link. If it is set, `write` is empty.
     pub feed: Option<Box<FeedCommand>>,
-    /// The new [fence](crate::State::fence) of the shard. Unless it is zero, `write` is empty.
+    /// If not zero, the command only raises the shard's [fence](crate::State::fence) to this revision.
     pub fence: Timestamp,
 }
 

@@ -74,7 +74,7 @@ impl Shard {
     /// After [`Shard::raise_fence`], waits until the shard has no locks and has delivered its decisions. Returns the
     /// request ids that it has seen.
     ///
-    /// Errors: `CONFLICT` at the deadline; `WRONG_EPOCH`.
+    /// Errors: `CONFLICT` if a transaction is still open at the deadline; `WRONG_EPOCH` if the shard's range has changed.
     pub async fn settle_behind_fence(&self, epoch: Epoch, deadline: Instant) -> Result<SeenRequests> {
         // Read this first: an equal epoch afterwards shows that the summary covers the whole range.
         let seen = self.shared.before_fence.lock().clone();

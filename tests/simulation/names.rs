@@ -1,7 +1,7 @@
 //! An operator gives the names of a table and of a view to new ones, while callers use these names through single nodes.
 //!
-//! A new table has greater shard ids than all earlier ones, and each answer names its shard. So the model needs only the
-//! first shard of the newest table that the operator has seen under a name: no later call may reach a smaller one.
+//! A new table has greater shard ids than all earlier ones, and each answer names its shard. The model stores the
+//! first shard id of the newest table under each name. If a later call gets a smaller id, a former table has answered.
 //!
 //! Each transaction also adds 1 to a key of its own in [`SALES`], which keeps its name. Callers repeat earlier requests.
 //! At the end, that key shows whether the transaction took effect, and how often.

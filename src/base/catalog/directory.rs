@@ -264,12 +264,12 @@ impl Directory {
         self.histories.get(&table).filter(|stored| stored.row.replaces).map(|stored| stored.version)
     }
 
-    /// The tables that are about to give up their names.
+    /// The tables whose drop, truncation, rename or replacement is in progress.
     pub fn fenced_tables(&self) -> impl Iterator<Item = TableId> {
         self.fences.keys().copied()
     }
 
-    /// The request ids that the former tables of a name have seen, while a client may still repeat them.
+    /// The request ids that earlier tables with this name may have applied. The catalog keeps them until they have expired.
     pub fn former_requests(&self, name: &str) -> Option<&SeenRequests> {
         self.former_requests.get(name).map(|stored| &*stored.row)
     }

@@ -95,7 +95,8 @@ pub fn finish_fence(directory: &Directory, mut write: Write, fenced: &Fenced) ->
     Ok(write)
 }
 
-/// Ends announcements whose change has failed. The tables keep their names, and serve again. `None` if there is none.
+/// Deletes the rows `fence/` that failed changes have left behind, so their tables serve again. Returns `None` if no row
+/// is abandoned.
 pub fn lift_fences(directory: &Directory, is_abandoned: impl Fn(&TableId) -> bool) -> Result<Option<Write>> {
     delete_rows(directory, directory.fenced_tables().filter(is_abandoned).map(RowKey::Fence))
 }
