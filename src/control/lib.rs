@@ -9,8 +9,8 @@
 //! here lowest first, and none uses a part of a later item.
 //!
 //! - `printable`: escapes the text of callers; `objects`: describes what `trivet apply` manages; `conditions`: makes a
-//!   change depend on such objects, and on the role that `mirrored` checks.
-//! - `fences`: fences the shards of a table that gives up its name.
+//!   change depend on such objects, on the role that `mirrored` checks, and on the revision at which it was `issued`.
+//! - `fences`: fences the shards of a table that gives up its name; `hot_keys`: the note that quotes a key.
 //! - `writer`: changes the catalog as its leader; `requests`: asks other nodes; `revisions`: waits for catalog caches.
 //! - `guests`: has a guest leave its carrier; `copies`: counts present and desired voters; `arrivals`: waits for nodes
 //!   that are still starting; `shards`: leaders, checksums and descriptions of shards; `age`: ages as text.
@@ -54,6 +54,7 @@ mod fences;
 mod former_names;
 mod guests;
 mod holds;
+mod hot_keys;
 mod levels;
 mod links;
 mod members;
@@ -115,7 +116,7 @@ use balance::Balancer;
 use capacity::UsageAsk;
 pub use capacity::{Capacity, DiskReading, ProcessorReading};
 pub use conditions::{Conditions, is_done as step_is_done};
-pub use sizes::without_key;
+pub use hot_keys::without_key;
 use writer::CatalogWriter;
 
 /// Changes the desired state of the cluster. Every node has one `Control`.

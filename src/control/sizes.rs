@@ -17,6 +17,7 @@ use trivet_base::runtime::Instant;
 use trivet_base::types::{NodeId, Result, ShardDescriptor, ShardId};
 use trivet_node::{KeysAsk, MiddleAsk};
 
+use crate::hot_keys::HotKey;
 use crate::merges::{MergeAsk, merge_here};
 use crate::placement::balance::{self, Inventory, ShardEntry, Work};
 use crate::placement::sizing::{self, HotFor, Neighbours, Observed, Split};
@@ -265,13 +266,8 @@ async fn plan_split(
             at
         }
         Split::OneHotKey { key, percent } => {
-            let key = table.layout.decode(&key).map(|key| key.escape_ascii().to_string()).unwrap_or_default();
-            let note = format!(
-                "shard {} serves {} requests a second, {percent} % of them for '{key}' and the keys with the same tag \
-                 or group, which a split cannot separate: read these keys from replicas, or spread their data over \
-                 several keys, tags or groups",
-                shard.shard.0, shard.load
-            );
+            let key = table.layout.decode(&key).unwrap_or_default();
+            let note = HotKey { shard: shard.shard, load: shard.load, percent, key: &key }.note();
             history.lock().hot_keys.insert(shard.shard, note);
             return Ok(false);
         }
@@ -283,10 +279,4 @@ async fn plan_split(
         history.note_halves([shard.shard, intent.child], halvings - 1, node.clock().now() + SPREADING_LASTS);
     }
     Ok(begun.is_some())
-}
-
-/// Removes the quoted part of a note: the note about a hot key quotes that key.
-pub fn without_key(note: &str) -> String {
-    let around = note.split_once(" '").and_then(|(before, rest)| Some((before, rest.rsplit_once('\'')?.1)));
-    around.map_or_else(|| note.to_owned(), |(before, after)| format!("{before} one key{after}"))
 }

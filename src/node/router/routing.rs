@@ -340,7 +340,7 @@ impl Routing {
             error.message = self.member.no_leader(shard).message;
         }
         let is_about_shard = matches!(error.reason, Reason::NotLeader | Reason::WrongEpoch | Reason::ShardNotHere);
-        if is_about_shard && error.message.contains(&shard.id.to_string()) {
+        if is_about_shard {
             // The caller may have no right to see the tables of other shards.
             let name =
                 |id: ShardId| if id == shard.id { self.member.name_shard(id) } else { format!("shard {}", id.0) };

@@ -50,7 +50,7 @@ pub fn check_functions(expression: &str, usage: Usage, edition: Edition) -> Resu
         }
         if edition.is_first() && TIMES.contains(&name) {
             let text = format!(
-                "`where` calls {name}, which nodes of version 0.1.0 do not know: upgrade all nodes of the cluster first"
+                "calls {name}, which nodes of version 0.1.0 do not know: upgrade all nodes of the cluster first"
             );
             return Err(Error::invalid(text));
         }
@@ -59,7 +59,7 @@ pub fn check_functions(expression: &str, usage: Usage, edition: Edition) -> Resu
         if !of_a_time && !known.contains(&name) {
             let name = shortened(name);
             let text = format!(
-                "`where` calls {name}, which does not exist. There are has(FIELD), {}; on a value .exists(NAME, \
+                "calls {name}, which does not exist. There are has(FIELD), {}; on a value .exists(NAME, \
                  CONDITION), .exists_one and .all in the same way, .{}; and on a timestamp .{}",
                 FUNCTIONS.join(", "),
                 METHODS.join(", ."),
@@ -75,12 +75,12 @@ pub fn check_functions(expression: &str, usage: Usage, edition: Edition) -> Resu
         };
         if !arguments.contains(&call.args.len()) {
             let (given, taken) = (call.args.len(), arguments.end());
-            return Err(Error::invalid(format!("`where` calls {name} with {given} arguments, but it takes {taken}")));
+            return Err(Error::invalid(format!("calls {name} with {given} arguments, but it takes {taken}")));
         }
         let is_fixed = |zone: &IdedExpr| literal_text(zone).is_some_and(|zone| zone == "UTC" || zone.contains(':'));
         if of_a_time && !call.args.iter().all(is_fixed) {
             let text = format!(
-                "`where` calls {name} with a time zone by name, whose rules change: give its offset from UTC, as in \
+                "calls {name} with a time zone by name, whose rules change: give its offset from UTC, as in \
                  {name}('+02:00')"
             );
             return Err(Error::invalid(text));
@@ -110,7 +110,7 @@ pub fn check_literals(expression: &str, edition: Edition) -> Result<()> {
             _ => None,
         };
         let Some(cause) = cause else { return Ok(()) };
-        Err(Error::invalid(format!("`where` calls {name} with '{}', which is invalid: {cause}", shortened(text))))
+        Err(Error::invalid(format!("calls {name} with '{}', which is invalid: {cause}", shortened(text))))
     })
 }
 

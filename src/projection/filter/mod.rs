@@ -76,9 +76,9 @@ impl Usage {
         if self.is_partition { "`partition_by`" } else { "`where`" }
     }
 
-    /// Makes an error of the parser or of the checks, which speak of `where`, name the place of this expression.
+    /// Completes an error of the parser or of the checks. Their sentences lack the subject: the place of the expression.
     pub fn locate(self, error: Error) -> Error {
-        Error::new(error.reason, error.message.replacen("`where`", self.place(), 1))
+        Error::new(error.reason, format!("{} {}", self.place(), error.message))
     }
 
     fn parse(self, expression: &str) -> Result<(IdedExpr, Uses)> {
@@ -139,7 +139,7 @@ impl Filter {
             has_state |= matches!(part, Expr::Ident(name) if name == EVALUATION);
             let Expr::Call(call) = part else { return Ok(()) };
             if usage.is_partition {
-                tags::replace(call)?;
+                tags::replace(call).map_err(|error| usage.locate(error))?;
                 tags::require_exact(call);
             }
             patterns.replace(call);
@@ -164,7 +164,7 @@ impl Filter {
     pub fn check_syntax(expression: &str, usage: Usage) -> Result<()> {
         let (mut expression, _) = usage.parse(expression)?;
         parts(&mut expression, &mut |part| match part {
-            Expr::Call(call) if usage.is_partition => tags::replace(call),
+            Expr::Call(call) if usage.is_partition => tags::replace(call).map_err(|error| usage.locate(error)),
             _ => Ok(()),
         })
     }

@@ -48,16 +48,16 @@ pub struct Uses {
 /// Like [`parse`], and also returns which variables the expression uses.
 pub fn parse_with_uses(expression: &str) -> Result<(IdedExpr, Uses)> {
     if expression.len() > EXPRESSION_BYTES_MAX {
-        let text = format!("`where` has {} bytes; at most {EXPRESSION_BYTES_MAX} are allowed", expression.len());
+        let text = format!("has {} bytes; at most {EXPRESSION_BYTES_MAX} are allowed", expression.len());
         return Err(Error::invalid(text));
     }
     let (nesting, links) = shape(expression);
     if nesting > NESTING_MAX {
-        let text = format!("`where` has brackets nested more than {NESTING_MAX} deep");
+        let text = format!("has brackets nested more than {NESTING_MAX} deep");
         return Err(Error::invalid(text));
     }
     if links > LINKS_MAX {
-        let text = format!("`where` has more than {LINKS_MAX} operators, fields and indexes in a chain");
+        let text = format!("has more than {LINKS_MAX} operators, fields and indexes in a chain");
         return Err(Error::invalid(text));
     }
     let expression = Parser::default().parse(expression).map_err(|errors| syntax_error(expression, &errors))?;
@@ -69,7 +69,7 @@ pub fn parse_with_uses(expression: &str) -> Result<(IdedExpr, Uses)> {
 
 /// Describes the first syntax error: its place, and the correction if the mistake is a common one.
 fn syntax_error(expression: &str, errors: &ParseErrors) -> Error {
-    const INVALID: &str = "`where` is not a valid CEL expression";
+    const INVALID: &str = "is not a valid CEL expression";
     let Some(error) = errors.errors.iter().min_by_key(|error| error.pos) else { return Error::invalid(INVALID) };
     let (line, column) = (error.pos.0.max(1).unsigned_abs(), error.pos.1.max(1).unsigned_abs());
     let rest: String = expression.lines().nth(line - 1).unwrap_or_default().chars().skip(column - 1).collect();
@@ -176,7 +176,7 @@ impl<'a> Looking<'a> {
     fn at(&mut self, part: &'a IdedExpr) -> Result<()> {
         self.depth += 1;
         if self.depth > DEPTH_MAX {
-            let text = format!("`where` is more than {DEPTH_MAX} operators, fields or indexes deep");
+            let text = format!("is more than {DEPTH_MAX} operators, fields or indexes deep");
             return Err(Error::invalid(text));
         }
         match &part.expr {
@@ -192,12 +192,12 @@ impl<'a> Looking<'a> {
             Expr::Struct(made) => made.entries.iter().try_for_each(|entry| self.entry(&entry.expr))?,
             Expr::Comprehension(walk) => {
                 if self.walks {
-                    let text = "`where` iterates over a list within another iteration, which takes the square of the \
+                    let text = "iterates over a list within another iteration, which takes the square of the \
                                 document's size: do not nest exists, exists_one and all";
                     return Err(Error::invalid(text));
                 }
                 if matches!(walk.accu_init.expr, Expr::List(_)) {
-                    let text = "`where` makes a list with map or filter: use exists, exists_one or all instead";
+                    let text = "makes a list with map or filter: use exists, exists_one or all instead";
                     return Err(Error::invalid(text));
                 }
                 self.at(&walk.iter_range)?;
@@ -232,9 +232,8 @@ impl<'a> Looking<'a> {
             return Ok(());
         }
         let name = shortened(name);
-        let text = format!(
-            "`where` uses the unknown name '{name}': use `doc`, the document, `key`, its key, or with for_each `item`"
-        );
+        let text =
+            format!("uses the unknown name '{name}': use `doc`, the document, `key`, its key, or with for_each `item`");
         Err(Error::invalid(text))
     }
 }

@@ -45,7 +45,7 @@ pub fn replace(call: &mut CallExpr) -> Result<()> {
         ("substring", true, 2) => SUBSTRING,
         (name, ..) if NAMES.contains(&name) => {
             return Err(Error::invalid(format!(
-                "`partition_by` calls {name} with other arguments than it takes: write date(TIME), \
+                "calls {name} with other arguments than it takes: write date(TIME), \
                  date(TIME, '+02:00'), TEXT.split(SEPARATOR) or TEXT.substring(START, END); date needs an offset \
                  instead of the name of a time zone"
             )));
