@@ -27,7 +27,7 @@ use crate::settings::{self, SettingsAsk, ValuesAsk};
 use crate::splits::{self, SplitAsk};
 use crate::tables::{self, CreateAsk, DropAsk};
 use crate::turns::InTurnAsk;
-use crate::writer::CatalogWriter;
+use crate::writer::{CatalogWriter, STEP_TIMEOUT};
 use crate::zones::{self, PriorityAsk, ZonesAsk};
 use crate::{carriers, members, repairs, views};
 
@@ -44,6 +44,11 @@ pub async fn answer(
     }
     writer.must_lead()?;
     let InTurnAsk { turn, kind, body } = decode(body)?;
+    if turn.is_none() {
+        // The sender gets the newest revision. Without a majority, it learns here that nothing has changed.
+        writer.fresh_directory(writer.node().clock().now() + STEP_TIMEOUT).await?;
+    }
+
     let answer = Box::pin(async {
         if kind != ConditionalAsk::KIND {
             return answer_at_once(writer, balancer, started, &kind, body.as_bytes()).await;

@@ -55,6 +55,7 @@ mod former_names;
 mod guests;
 mod holds;
 mod hot_keys;
+mod issued;
 mod levels;
 mod links;
 mod members;
@@ -117,6 +118,7 @@ use capacity::UsageAsk;
 pub use capacity::{Capacity, DiskReading, ProcessorReading};
 pub use conditions::{Conditions, is_done as step_is_done};
 pub use hot_keys::without_key;
+pub use issued::issued_at;
 use writer::CatalogWriter;
 
 /// Changes the desired state of the cluster. Every node has one `Control`.

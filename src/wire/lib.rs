@@ -44,6 +44,9 @@ pub use former_names::*;
 pub const CLASS_HEADER: &str = "trivet-class";
 /// Metadata of a unary call: the end user on whose behalf it is made.
 pub const USER_HEADER: &str = "trivet-user";
+/// The metadata with the revision of the catalog at which a change was issued. The change takes no name from a table that
+/// has got it later.
+pub const REVISION_HEADER: &str = "trivet-revision";
 /// Metadata of the answer to `Cluster.Topology`: present if the node that answers is an unoptimised build.
 pub const UNOPTIMISED_HEADER: &str = "trivet-unoptimised";
 

@@ -4,7 +4,8 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use futures::future::join_all;
 use trivet::wire::proto::v1::kv_client::KvClient;
-use trivet::wire::proto::v1::{RequestId, TruncateTableRequest};
+use trivet::wire::proto::v1::table_client::TableClient;
+use trivet::wire::proto::v1::{DropTableRequest, RequestId, TopologyRequest, TruncateTableRequest};
 
 use crate::harness::{
     Cluster, Finished, count_reaches, eventually, fresh_id, get, increment, now_ms, put, refused, with_long_deadline,
@@ -107,4 +108,24 @@ async fn a_table_without_a_majority_keeps_its_name_unless_the_loss_is_accepted()
     cluster.healthy().await;
     assert_eq!(run(&cluster, "get kept k").ok().trim(), "v");
     assert_eq!(run(&cluster, "table describe lost").code, 3);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_late_drop_spares_the_next_table_of_its_name() {
+    let cluster = Cluster::of(1).await;
+    cluster.create_hash_table("t", 1).await;
+    let issued = cluster.cluster(1).topology(TopologyRequest {}).await.expect("answered").into_inner().revision;
+    let drop_at = async |revision: &str| {
+        let mut request = tonic::Request::new(DropTableRequest { name: "t".into(), ..Default::default() });
+        request.metadata_mut().insert("trivet-revision", revision.parse().expect("ASCII"));
+        TableClient::drop(&mut cluster.tables(1), request).await
+    };
+
+    refused(drop_at("soon").await, "INVALID_REQUEST");
+    drop_at(&issued.to_string()).await.expect("the table that the caller saw");
+    cluster.create_hash_table("t", 1).await;
+    run(&cluster, "put t k v").ok();
+
+    refused(drop_at(&issued.to_string()).await, "CONFLICT");
+    assert_eq!(run(&cluster, "get t k").ok().trim(), "v");
 }

@@ -22,9 +22,9 @@ impl Connection {
 
     /// Renames tables and views.
     pub(crate) async fn rename_tables(&self, tables: &[Renaming], deadline: Instant) -> Result<()> {
-        let (channel, timeout) = self.channel(deadline).await?;
         let request = v1::RenameTablesRequest { tables: tables.iter().cloned().map(Into::into).collect() };
-        plain(BackupClient::new(channel).rename(timed(request, timeout)).await, CallKind::Write).map(drop)
+        let (channel, message) = self.change_of_name(request, deadline).await?;
+        plain(BackupClient::new(channel).rename(message).await, CallKind::Write).map(drop)
     }
 
     /// Returns roles, users and tokens with their hashes.

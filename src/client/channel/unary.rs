@@ -18,7 +18,9 @@ use trivet_wire::proto::v1::{
     self, call::Call, cluster_client::ClusterClient, kv_client::KvClient, rule_client::RuleClient,
     table_client::TableClient, view_client::ViewClient,
 };
-use trivet_wire::{CLASS_HEADER, Channel, RESPONSE_BYTES_MAX, USER_HEADER, encode_call, error_of_status};
+use trivet_wire::{
+    CLASS_HEADER, Channel, RESPONSE_BYTES_MAX, REVISION_HEADER, USER_HEADER, encode_call, error_of_status,
+};
 
 use super::link::sized;
 use super::{Connection, late, weigh};
@@ -341,9 +343,8 @@ impl Connection {
     }
 
     pub(crate) async fn send_drop_table(&self, question: v1::DropTableRequest, deadline: Instant) -> Result<()> {
-        let (channel, timeout) = self.channel(deadline).await?;
-        let mut tables = tables(channel);
-        plain(tables.drop(timed(question, timeout)).await, CallKind::Write).map(|_| ())
+        let (channel, message) = self.change_of_name(question, deadline).await?;
+        plain(tables(channel).drop(message).await, CallKind::Write).map(|_| ())
     }
 
     /// Changes a table.
@@ -356,17 +357,33 @@ impl Connection {
         request: v1::AlterTableRequest,
         deadline: Instant,
     ) -> Result<TableDetails> {
-        let (channel, timeout) = self.channel(deadline).await?;
-        let mut tables = tables(channel);
-        plain(tables.alter(timed(request, timeout)).await, CallKind::Write)?.try_into()
+        let (channel, message) = self.change_of_name(request, deadline).await?;
+        plain(tables(channel).alter(message).await, CallKind::Write)?.try_into()
     }
 
     /// Empties a table.
     pub async fn truncate_table(&self, name: &str, dry_run: bool, deadline: Instant) -> Result<TableDetails> {
-        let (channel, timeout) = self.channel(deadline).await?;
-        let mut tables = tables(channel);
         let question = v1::TruncateTableRequest { name: name.to_owned(), dry_run };
-        plain(tables.truncate(timed(question, timeout)).await, CallKind::Write)?.try_into()
+        let (channel, message) = self.change_of_name(question, deadline).await?;
+        plain(tables(channel).truncate(message).await, CallKind::Write)?.try_into()
+    }
+
+    /// Prepares a request that may take a name from a table. It states the node's revision of the catalog, so however late
+    /// it arrives, it spares the next table of that name.
+    pub(super) async fn change_of_name<Q>(&self, request: Q, deadline: Instant) -> Result<(Channel, Message<Q>)> {
+        let revision = match self.topology(deadline).await {
+            Ok(topology) => Some(topology.revision),
+            Err(error) if error.is_outage() => return Err(error),
+            // For example, a mock has no topology.
+            Err(_) => None,
+        };
+
+        let (channel, timeout) = self.channel(deadline).await?;
+        let mut message = timed(request, timeout);
+        if let Some(revision) = revision {
+            message.metadata_mut().insert(REVISION_HEADER, revision.into());
+        }
+        Ok((channel, message))
     }
 
     /// Returns a table with its shards.

@@ -1,9 +1,11 @@
-//! A delayed copy of a request does not change the catalog.
+//! A delayed or repeated copy of a request does not change the catalog.
 
 use futures::future::join_all;
+use trivet_base::types::Reason;
 use trivet_wire::admin::NewTable;
 
 use super::House;
+use crate::issued_at;
 use crate::turns::{InTurn, InTurnAsk};
 
 #[test]
@@ -29,4 +31,20 @@ fn a_delayed_copy_of_a_drop_spares_the_next_table_of_that_name() {
         join_all((0..8).map(|number| control.create_table(NewTable::hash(format!("t{number}"), 1)))).await
     });
     assert!(created.iter().all(Result::is_ok), "{created:?}");
+}
+
+#[test]
+fn a_request_spares_a_table_that_got_its_name_after_the_request_was_issued() {
+    let mut house = House::founded();
+    house.create(1, "t", 1);
+    let issued = Some(house.node(3).directory().revision());
+    let truncate = || house.ask(3, async |control| issued_at(issued, control.truncate_table("t", false)).await);
+    let emptied = truncate().expect("the first copy");
+
+    assert_eq!(truncate().expect_err("a second copy").reason, Reason::Conflict);
+    let dropped = house.ask(3, async |control| issued_at(issued, control.drop_table("t", false)).await);
+    assert_eq!(dropped.expect_err("a delayed drop").reason, Reason::Conflict);
+
+    let table = house.ask(3, async |control| control.describe_table("t").await).expect("it stays");
+    assert_eq!(table.table.id, emptied.table.id);
 }

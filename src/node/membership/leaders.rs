@@ -120,6 +120,16 @@ impl Member {
 
     /// Like [`Member::ask_system_leader`], with a timeout for each attempt.
     pub async fn ask_system_leader_for<Q: Question>(&self, question: &Q, timeout: Duration) -> Result<Q::Answer> {
+        self.ask_system_leader_noting(question, timeout, |_| ()).await
+    }
+
+    /// Like [`Member::ask_system_leader_for`], and passes the error of each attempt to `note_failure`.
+    pub async fn ask_system_leader_noting<Q: Question>(
+        &self,
+        question: &Q,
+        timeout: Duration,
+        mut note_failure: impl FnMut(&Error) + Send,
+    ) -> Result<Q::Answer> {
         let deadline = self.clock().now() + timeout.max(2 * ASK_TIMEOUT);
         let mut last = Error::new(Reason::NoQuorum, "the catalog has no leader right now; try again in a moment");
         let mut hint = None;
@@ -129,7 +139,7 @@ impl Member {
             // leader. In that case any other node can name the leader.
             let known = hint.take().or_else(|| self.system_leader());
             if let Some(leader) = known.or_else(|| others.next()) {
-                match self.peers().ask_for(leader, question, timeout).await {
+                match self.peers().ask_for(leader, question, timeout).await.inspect_err(&mut note_failure) {
                     Ok(answer) => return Ok(answer),
                     Err(error) if known.is_none() || matches!(error.reason, Reason::NotLeader | Reason::NotReady) => {
                         hint = error.leader.filter(|&node| node != leader);

@@ -13,9 +13,10 @@ use tonic::metadata::{MetadataMap, MetadataValue};
 use tonic::{Request, Response, Status};
 use trivet_base::catalog::NodeState;
 use trivet_base::runtime::timeout_at;
-use trivet_base::types::{Error, LINKS_TABLE, Limits, NodeId, Reason, Result, ShardId};
+use trivet_base::types::{Error, LINKS_TABLE, Limits, NodeId, Reason, Result, ShardId, Timestamp};
 use trivet_client::queue::{LEASES_TABLE, table_of_queue};
-use trivet_control::Control;
+use trivet_control::{Control, issued_at};
+use trivet_wire::REVISION_HEADER;
 use trivet_wire::admin::{NewTable, NewView, SlowFilter, SlowReport, SplitPoint};
 use trivet_wire::proto::v1::{self, cluster_server, table_server, view_server};
 use trivet_wire::to_status;
@@ -90,6 +91,15 @@ fn plainly<A>(result: Result<A>) -> Result<A> {
     result.map_err(|error| error.with_ids_in_words(|shard| format!("shard {}", shard.0)))
 }
 
+/// The revision of the catalog at which the caller has issued a change, if it states one.
+fn stated_revision(metadata: &MetadataMap) -> Result<Option<Timestamp>> {
+    let Some(value) = metadata.get(REVISION_HEADER) else { return Ok(None) };
+    match value.to_str().map(str::parse) {
+        Ok(Ok(revision)) => Ok(Some(Timestamp(revision))),
+        _ => Err(Error::invalid(format!("{REVISION_HEADER} is no number: send the `revision` of a topology"))),
+    }
+}
+
 impl Edge {
     /// Executes one administrative call. Refuses it if too many calls are in progress, limits its time and counts it.
     pub(super) async fn administer<T, A>(
@@ -102,7 +112,8 @@ impl Edge {
         T: From<A>,
     {
         let asked = deadline::asked(metadata).unwrap_or(DEADLINE_DEFAULT);
-        self.administer_for(deadline::granted(Some(asked)), effect, work).await
+        let revision = stated_revision(metadata).map_err(|error| to_status(&error))?;
+        issued_at(revision, self.administer_for(deadline::granted(Some(asked)), effect, work)).await
     }
 
     /// Like [`Edge::administer`], but with this timeout instead of the one that the caller requested.
