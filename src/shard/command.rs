@@ -163,7 +163,7 @@ impl Command {
                 Action::Delete => part(9, &[]),
                 Action::Increment { delta } => part(10, &delta.to_be_bytes()),
                 Action::Rollback { to } => part(11, &to.0.to_be_bytes()),
-                Action::Add { .. } | Action::Patch { .. } | Action::Expire { .. } => {
+                Action::Add { .. } | Action::Patch { .. } | Action::Expire { .. } | Action::Replace { .. } => {
                     part(13, &operation_to_log(operation).encode_to_vec());
                 }
             }
@@ -240,6 +240,7 @@ fn operation_to_log(operation: &Operation) -> log::Operation {
             (Form::Patch(log::Patch { changes: changes.iter().map(change_to_log).collect() }), None)
         }
         Action::Expire { ttl_ms } => (Form::Expire(true), ttl_ms),
+        Action::Replace { ref value } => (Form::Replace(value.clone()), None),
     };
     log::Operation { key: operation.key.clone(), action: Some(action), ttl_ms }
 }
@@ -254,6 +255,7 @@ fn operation_from_log(log::Operation { key, action, ttl_ms }: log::Operation) ->
         Form::Add(log::Add { delta, min, max }) => Action::Add { delta, min, max, ttl_ms },
         Form::Patch(patch) => Action::Patch { changes: patch.changes.into_iter().map(change_from_log).collect() },
         Form::Expire(_) => Action::Expire { ttl_ms },
+        Form::Replace(value) => Action::Replace { value },
     };
     Ok(Operation { key, action })
 }

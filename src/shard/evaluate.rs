@@ -173,6 +173,10 @@ impl Evaluation<'_, '_> {
                 let value = document::patched(&before.value, changes, self.settings.value_bytes_max)?;
                 self.stage(key, Version { timestamp, value: Some(value), expires_ms: before.expires_ms });
             }
+            Action::Replace { value } => {
+                let before = self.current(key)?.ok_or(Stop::Unmet(None))?;
+                self.stage(key, Version { timestamp, value: Some(value.clone()), expires_ms: before.expires_ms });
+            }
             Action::Expire { ttl_ms } => {
                 let before = self.current(key)?.ok_or(Stop::Unmet(None))?;
                 self.rework(&before.value)?;
@@ -355,6 +359,8 @@ mod tests {
             (Some("1"), vec![put(None)], Some(130), true),
             (Some("1"), vec![put(Some(5)), Action::Expire { ttl_ms: None }], None, false),
             (Some("1"), vec![Action::Expire { ttl_ms: Some(7) }], Some(107), true),
+            (Some("1"), vec![put(Some(5)), Action::Replace { value: "2".into() }], Some(105), true),
+            (Some("1"), vec![Action::Expire { ttl_ms: None }, Action::Replace { value: "2".into() }], None, false),
         ] {
             let evaluated = after(before, &settings, actions.clone());
             let found = (evaluated.versions[0].1.expires_ms, !evaluated.new_ttls.is_empty());

@@ -86,6 +86,7 @@ fn operation(operation: v1::Operation) -> Result<Operation> {
             Action::Patch { changes: patch.changes.into_iter().map(field_change).collect::<Result<_>>()? }
         }
         Some(operation::Action::Expire(v1::Expire { ttl_ms })) => Action::Expire { ttl_ms },
+        Some(operation::Action::Replace(value)) => Action::Replace { value },
         None => return Err(Error::invalid(format!("an operation has no action, {NOT_KNOWN}"))),
     };
     Ok(Operation { key: operation.key, action })
@@ -168,6 +169,7 @@ fn encode_operation(operation: &Operation) -> v1::Operation {
             operation::Action::Patch(v1::Patch { changes: changes.iter().map(encode_field_change).collect() })
         }
         &Action::Expire { ttl_ms } => operation::Action::Expire(v1::Expire { ttl_ms }),
+        Action::Replace { value } => operation::Action::Replace(value.clone()),
     };
     v1::Operation { key: operation.key.clone(), action: Some(action) }
 }
@@ -201,6 +203,7 @@ pub fn explain_old_node(error: Error, request: &Request) -> Error {
     let lacking = match request {
         Request::Transact(_) => "transactions",
         Request::Claim(_) | Request::Feed(_) => "links",
+        Request::Write(write) if write.level() >= Level::REPLACING => "replacements of values",
         Request::Write(write) if write.level() >= Level::TRANSACTIONS => {
             "patches, conditions on fields, increments with bounds and changes of a time to live"
         }

@@ -41,6 +41,8 @@ impl Level {
     pub const MIRROR: Level = Level(3);
     /// From this level on, the shards of a table are fenced before the table gives up its name.
     pub const FENCES: Level = Level(4);
+    /// From this level on, shards can replace a value and keep its expiry.
+    pub const REPLACING: Level = Level(4);
     /// The newest level that this build knows. New clusters begin with it.
     pub const NEWEST: Level = Level::FENCES;
 

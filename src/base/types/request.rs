@@ -49,7 +49,9 @@ impl Write {
         let is_new =
             |action: &Action| matches!(action, Action::Add { .. } | Action::Patch { .. } | Action::Expire { .. });
         let compares_field = self.conditions.iter().any(|condition| matches!(condition.test, Test::Field(_)));
-        if compares_field || self.operations.iter().any(|operation| is_new(&operation.action)) {
+        if self.operations.iter().any(|operation| matches!(operation.action, Action::Replace { .. })) {
+            Level::REPLACING
+        } else if compares_field || self.operations.iter().any(|operation| is_new(&operation.action)) {
             Level::TRANSACTIONS
         } else {
             Level::FIRST
@@ -113,13 +115,18 @@ pub enum Action {
         /// Time to live in milliseconds. `None`: the value no longer expires.
         ttl_ms: Option<u64>,
     },
+    /// Set the value and keep the expiry. If the key is absent, the batch is not applied, as if a condition had failed.
+    Replace {
+        /// The new value.
+        value: Bytes,
+    },
 }
 
 impl Action {
     /// The number of bytes of values that the action contains.
     pub fn bytes(&self) -> usize {
         match self {
-            Action::Put { value, .. } => value.len(),
+            Action::Put { value, .. } | Action::Replace { value } => value.len(),
             Action::Patch { changes } => changes.iter().map(FieldChange::bytes).sum(),
             _ => 0,
         }

@@ -89,7 +89,7 @@ fn value_after(table: &str, operation: &Operation, before: Option<Bytes>) -> Res
             document::patched(before, changes, TRANSACTION_BYTES_MAX)?
         }
         Action::Expire { .. } => before.clone().ok_or_else(|| impossible(table, operation))?,
-        Action::Rollback { .. } => unreachable!("a closure cannot roll a key back"),
+        Action::Rollback { .. } | Action::Replace { .. } => unreachable!("a closure cannot make this action"),
     }))
 }
 

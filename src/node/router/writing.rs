@@ -30,7 +30,7 @@ impl Router {
         entry.descriptor.check_writable()?;
         if write.level() > Level::FIRST {
             let feature = "patches, conditions on fields, bounds and changes of a time to live";
-            self.member.directory().level().level.require(write.level(), feature)?;
+            self.member.directory().level().level.require(Level::TRANSACTIONS, feature)?;
         }
         let layout = &entry.layout;
         let first = write.keys().next().ok_or_else(empty)?;
@@ -162,6 +162,9 @@ impl Router {
         match action {
             Action::Rollback { to } => self.check_moment(entry, newest(), *to)?,
             Action::Patch { .. } => settings.value_bytes_max = self.limits.value_bytes_max,
+            Action::Replace { .. } => {
+                self.member.directory().level().level.require(Level::REPLACING, "replacements of values")?
+            }
             _ => {}
         }
         Ok(())

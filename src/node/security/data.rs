@@ -1,7 +1,7 @@
 //! The rights that a request for rows needs.
 //!
 //! A write also needs the right to read each key whose value its outcome can reveal: those of conditions,
-//! increments, patches and changes of a time to live. A transaction needs these rights in each of its tables.
+//! increments, patches, replacements and changes of a time to live. A transaction needs these rights in each of its tables.
 //! A scan beyond the granted keys is refused, not filtered.
 
 use trivet_base::access::{Keys, Need, Principal, Right};
@@ -43,9 +43,11 @@ fn require_operation(caller: &Principal<'_>, table: &str, operation: &Operation)
     need(Right::Write)?;
     match operation.action {
         Action::Put { .. } | Action::Delete | Action::Rollback { .. } => Ok(()),
-        Action::Increment { .. } | Action::Add { .. } | Action::Patch { .. } | Action::Expire { .. } => {
-            need(Right::Read)
-        }
+        Action::Increment { .. }
+        | Action::Add { .. }
+        | Action::Patch { .. }
+        | Action::Expire { .. }
+        | Action::Replace { .. } => need(Right::Read),
     }
 }
 

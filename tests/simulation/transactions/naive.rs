@@ -123,6 +123,10 @@ pub(super) fn evaluate(
                 Some(current) => (Some(current.value), after(ttl_ms)),
                 None => return not_applied(position, None),
             },
+            Action::Replace { value } => match current {
+                Some(current) => (Some(value.clone()), current.expires_ms),
+                None => return not_applied(position, None),
+            },
             Action::Rollback { to } => live(newest(versions, &key, *to), now_ms)
                 .map_or((None, None), |then| (Some(then.value), then.expires_ms)),
         };
