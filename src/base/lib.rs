@@ -11,4 +11,5 @@ pub mod document;
 pub mod keyspace;
 pub mod limits;
 pub mod runtime;
+pub mod text;
 pub mod types;

@@ -20,6 +20,7 @@ pub mod bucket;
 mod connections;
 mod context;
 mod feed;
+pub mod file_store;
 #[cfg(feature = "kafka")]
 mod kafka;
 mod letters;

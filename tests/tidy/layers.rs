@@ -52,7 +52,7 @@ pub const CRATES: &[Crate] = &[
         needs: "base wire client",
         layers: &[
             "bucket context position record",
-            "connections source",
+            "connections file_store source",
             "sink",
             "letters reader",
             "progress",
@@ -63,9 +63,10 @@ pub const CRATES: &[Crate] = &[
             "link",
         ],
     },
+    Crate { name: "backup", needs: "base wire client link", layers: &["backup"] },
     Crate {
         name: "cli",
-        needs: "base wire client projection link",
+        needs: "base wire client projection link backup",
         layers: &["common", "cli", "backup bench", "verb"],
     },
 ];
@@ -100,7 +101,7 @@ const CONFINED: &[(&str, &str)] = &[
         "wire/ client/channel node/peers/ node/monitor/otlp node/peer_service node/testing server/service/ server/tests \
          cli/bench/",
     ),
-    ("prost::", "wire/ client/channel raft/ shard/ node/peers/ server/service/ server/rest/ cli/backup/ cli/bench/"),
+    ("prost::", "wire/ client/channel raft/ shard/ node/peers/ server/service/ server/rest/ backup/ cli/bench/"),
     ("openraft::", "raft/"),
     ("rocksdb::", "storage/"),
 ];

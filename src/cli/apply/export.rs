@@ -1,12 +1,12 @@
 //! Writes definitions as a file has them, for `--export` and for the lines of a plan.
 
 use serde_json::{Map, Value, json};
+use trivet_backup::is_leftover;
 use trivet_base::types::QUEUE_TABLE_PREFIX;
 use trivet_wire::admin::SHARDS_MAX;
 use trivet_wire::proto::v1::{CatalogObject, ObjectKind};
 
 use super::file::is_internal;
-use crate::common::leftovers::is_leftover;
 use crate::common::time::{parse_time_ms, show_duration_ms, show_time_ms};
 
 /// A file with these objects, except the tables that the cluster, queues and restores create by themselves.

@@ -9,13 +9,13 @@ use std::fmt::Display;
 use bytes::Bytes;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
+use trivet_backup::is_leftover;
 use trivet_base::types::{Level, Versioned};
 use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{self, CatalogObject, ExpectedObject, ObjectKind};
 
 use super::file::{Declared, Name, Row, is_internal};
 use crate::common::exit::{Ended, Stop};
-use crate::common::leftovers::is_leftover;
 
 /// What a step sends to the cluster.
 pub enum Action {

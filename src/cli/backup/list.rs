@@ -1,11 +1,9 @@
 //! `trivet backup list`: the backups in a place, in the order in which they were taken.
 
-use std::collections::BTreeSet;
-
 use indicatif::HumanBytes;
+use trivet_backup::{Backup, Backups};
 
 use super::At;
-use super::manifest::{Backup, Backups};
 use crate::common::exit::{Ended, Exit};
 use crate::common::global::Global;
 use crate::render;
@@ -21,7 +19,7 @@ pub struct Args {
 /// Runs `backup list`.
 pub async fn run(args: &Args, global: &Global) -> Ended {
     let backups = Backups::load(&args.at.open()?).await?;
-    for note in notes(&backups) {
+    for note in backups.notes() {
         eprintln!("note: {note}");
     }
     if global.json() {
@@ -37,20 +35,4 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
     }
     say_text!("{}", table.render());
     Ok(Exit::Ok)
-}
-
-/// What the list does not show: damaged and unfinished backups, and gaps in chains.
-pub fn notes(backups: &Backups) -> Vec<String> {
-    let mut notes: Vec<String> = backups.damaged().iter().map(|damaged| damaged.message.clone()).collect();
-    notes.extend(
-        backups.unfinished().iter().map(|name| {
-            format!("{name} has no manifest: its backup is running, was interrupted, or has lost this file")
-        }),
-    );
-    let gaps: BTreeSet<&str> =
-        backups.iter().flat_map(Backup::continued).filter(|name| backups.named(name).is_none()).collect();
-    notes.extend(gaps.into_iter().map(|name| {
-        format!("the backups that continue {name} cannot be restored without it: restore its folder from another copy")
-    }));
-    notes
 }

@@ -1,65 +1,12 @@
-//! `trivet backup` and `trivet restore`: consistent backups of tables, in a directory or an S3 bucket.
+//! `trivet backup` and `trivet restore`: their arguments, their output and their exit codes.
 //!
-//! Promises:
-//! - A backup contains the state of all its tables at one version, with every write that was acknowledged before the
-//!   backup started (`Client::snapshot`).
-//! - Later backups in the same place store only what has changed. Each version of a row since the first backup is there,
-//!   so tables can be restored as of any moment within a chain. A restore refuses other moments.
-//! - A backup exists completely or not at all: its manifest is written last. An interrupted run is continued by the next
-//!   one, at the same version.
-//! - A backup that succeeds can be restored: it checks the backups that it continues, and otherwise takes all rows.
-//! - Every file has a checksum. A damaged backup affects only those that continue it.
-//! - A restore checks everything before it changes anything. It never writes to an existing table.
-//!
-//! These commands are clients: they read and write the data themselves. So nodes need no access to the backups, and
-//! clusters of any release can be backed up.
-//!
-//! | file | job |
-//! |---|---|
-//! | `place` | reads and writes files in a directory or a bucket |
-//! | `seal` | JSON files with a checksum |
-//! | `manifest` | the contents of a backup, and which earlier backups it continues |
-//! | `order` | the order in which backups were taken |
-//! | `rows` | files of rows |
-//! | `cipher` | encrypts them |
-//! | `meter` | shows progress |
-//! | `claim` | lets one process at a time write to a place |
-//! | `hold` | asks the cluster to keep the history that a backup needs |
-//! | `check` | checks the files on which a new backup relies |
-//! | `take` | decides what a backup contains |
-//! | `copy` | copies the rows and changes |
-//! | `extras` | rules and users in a backup |
-//! | `progress` | what an unfinished backup contains |
-//! | `keep` | removes old backups |
-//! | `outage` | names the cause when the cluster cannot serve a backup |
-//! | `damage` | which backups survive damage, and which folders can go |
-//! | `list` | lists backups |
-//! | `restore` | creates tables, views, rules and users from backups |
-//! | `verify` | checks the files of all backups, and restores the newest one into a temporary cluster |
-//!
-//! Not included: settings of the cluster and of its nodes. Rows get new versions when they are restored.
+//! The crate `trivet-backup` does the work. Each command here opens the place, connects to the cluster, and calls that
+//! crate. A spinner shows the progress, and the cause of an error decides the exit code.
 
-mod check;
-mod cipher;
-mod claim;
-mod copy;
-mod damage;
-mod extras;
-mod hold;
-mod keep;
 mod list;
-mod manifest;
-mod meter;
-mod order;
-mod outage;
-mod place;
-mod progress;
 mod restore;
-mod rows;
-mod seal;
+mod spinner;
 mod take;
-#[cfg(test)]
-mod tests;
 mod verify;
 
 pub use restore::Args as Restore;
@@ -67,11 +14,11 @@ pub use verify::{StartCluster, TemporaryCluster};
 
 use std::path::PathBuf;
 
-use clap::Subcommand;
+use clap::{Subcommand, ValueEnum};
+use trivet_backup::{BackupError, Cause, Credentials, Place, PrivateKeys};
+use trivet_base::types::Error;
 
-use self::cipher::PrivateKeys;
-use self::place::{Credentials, Place};
-use crate::common::exit::{Ended, Stop};
+use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 
 /// Backs up tables, views and rules to a directory or an S3 bucket.
@@ -107,8 +54,17 @@ struct At {
     place: Option<String>,
     /// Where credentials for S3 come from: env (AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY), or instance (the role of
     /// this cloud machine)
-    #[arg(long, value_enum, default_value_t = Credentials::Env, hide_possible_values = true)]
-    credentials: Credentials,
+    #[arg(long, value_enum, default_value_t = CredentialsOption::Env, hide_possible_values = true)]
+    credentials: CredentialsOption,
+}
+
+/// The values of `--credentials`.
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum CredentialsOption {
+    /// The environment variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
+    Env,
+    /// The role of this cloud machine
+    Instance,
 }
 
 /// The keys for encrypted backups.
@@ -121,7 +77,7 @@ struct Keys {
 
 impl Keys {
     fn read(&self) -> Ended<PrivateKeys> {
-        PrivateKeys::read(&self.files)
+        Ok(PrivateKeys::read(&self.files)?)
     }
 }
 
@@ -131,7 +87,37 @@ impl At {
     }
 
     fn open(&self) -> Ended<Place> {
-        Place::open(self.name()?, self.credentials)
+        Ok(Place::open(self.name()?, self.credentials())?)
+    }
+
+    fn credentials(&self) -> Credentials {
+        match self.credentials {
+            CredentialsOption::Env => Credentials::Env,
+            CredentialsOption::Instance => Credentials::Instance,
+        }
+    }
+}
+
+impl From<BackupError> for Stop {
+    fn from(error: BackupError) -> Stop {
+        let exit = match &error.cause {
+            Cause::Cluster(answer) => {
+                let stop = Stop::from(Error::clone(answer));
+                return Stop { message: error.reworded(&stop.message), ..stop };
+            }
+            Cause::InvalidOptions => Exit::Usage,
+            Cause::NotFound => Exit::NotFound,
+            Cause::Stalled => Exit::Unavailable,
+            Cause::Damaged => Exit::Mismatch,
+            Cause::Refused
+            | Cause::Conflict
+            | Cause::Busy
+            | Cause::Interrupted
+            | Cause::Store
+            | Cause::NewerFormat
+            | Cause::Internal => Exit::Error,
+        };
+        Stop { exit, message: error.to_string() }
     }
 }
 

@@ -15,7 +15,6 @@ pub mod global;
 #[doc(hidden)]
 pub mod golden;
 pub mod identity;
-pub mod leftovers;
 pub mod limits;
 pub mod pair;
 pub mod signals;

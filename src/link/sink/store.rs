@@ -3,19 +3,18 @@
 use std::error::Error as StdError;
 use std::fs::File;
 use std::path::{Path as FilePath, PathBuf};
-use std::sync::Arc;
 
 use futures::{FutureExt, TryStreamExt};
 use object_store::aws::AmazonS3ConfigKey as Key;
-use object_store::local::LocalFileSystem;
 use object_store::path::Path;
-use object_store::{Error, ObjectStore, ObjectStoreExt, PutMode, PutPayload};
+use object_store::{Error, PutMode, PutPayload};
 use trivet_base::runtime::spawn_blocking;
 
 use super::manifest::{MANIFEST_BYTES_MAX, MANIFESTS, Manifest};
 use super::{cause, transport};
 use crate::bucket::Bucket;
 use crate::connections::{Reloaded, S3, Secrets};
+use crate::file_store::{FileStore, join};
 
 /// The library hashes an upload without yielding. From this size on, that must not delay the renewal of leases.
 const OWN_THREAD_BYTES: usize = 1 << 20;
@@ -78,12 +77,13 @@ impl Folder {
         Ok(Folder { path: existing.await?, ..self })
     }
 
-    /// The client for one request.
-    async fn client(&self) -> Result<Arc<dyn ObjectStore>, String> {
+    /// Opens the files for one request.
+    async fn open(&self) -> Result<FileStore, String> {
         let directory = match &self.medium {
-            Medium::Bucket(bucket) => return Ok(bucket.get().await?.store()),
+            Medium::Bucket(bucket) => return Ok(FileStore::in_bucket(bucket.get().await?, self.path.clone())),
             Medium::Directory(directory) => directory.clone(),
         };
+        let root = self.path.clone();
         let expected = self.is_expected.then(|| self.path.to_string());
         // The library creates missing folders. After an unmount, it would write to the disk below the mount point.
         let local = blocking(move || {
@@ -93,9 +93,9 @@ impl Folder {
             if let Some(path) = expected.filter(|path| !directory.join(path).is_dir()) {
                 return Err(format!("the link's folder {path} has vanished: mount it, or run `trivet link sweep`"));
             }
-            LocalFileSystem::new_with_prefix(directory).map_err(|error| cause::of_directory(&error))
+            FileStore::in_directory(&directory, root).map_err(|error| cause::of_directory(&error))
         });
-        Ok(Arc::new(local.await?.with_fsync(true)))
+        local.await
     }
 
     fn error(&self, verb: &str, error: &(dyn StdError + 'static)) -> String {
@@ -113,15 +113,13 @@ impl Store for Folder {
     }
 
     async fn put(&self, name: &str, content: PutPayload, mode: PutMode) -> Result<bool, String> {
-        let (path, only_if_absent) = (join(&self.path, name), mode == PutMode::Create);
-        let written = match &self.medium {
-            Medium::Directory(_) => self.client().await?.put_opts(&path, content, mode.into()).await.map(drop),
-            Medium::Bucket(bucket) => {
-                let (bucket, is_large) = (bucket.get().await?, content.content_length() >= OWN_THREAD_BYTES);
-                let upload = async move { bucket.put(&path, content, mode).await };
-                if is_large { on_own_thread(upload).await? } else { upload.await }
-            }
-        };
+        let files = self.open().await?;
+        let only_if_absent = mode == PutMode::Create;
+        let is_large_upload = files.is_bucket() && content.content_length() >= OWN_THREAD_BYTES;
+
+        let name = name.to_owned();
+        let write = async move { files.put(&name, content, mode).await };
+        let written = if is_large_upload { on_own_thread(write).await? } else { write.await };
         match written {
             Ok(()) => Ok(true),
             Err(Error::AlreadyExists { .. }) if only_if_absent => Ok(false),
@@ -131,19 +129,20 @@ impl Store for Folder {
 
     async fn manifest(&self, first: u64) -> Result<Option<Vec<u8>>, String> {
         let failed = |error: Error| self.error("read", &error);
-        let mut chunks = match self.client().await?.get(&join(&self.path, &Manifest::name(first))).await {
-            Err(Error::NotFound { .. }) => return Ok(None),
-            found => found.map_err(failed)?.into_stream(),
-        };
+        let files = self.open().await?;
+        let Some(file) = files.get(&Manifest::name(first)).await.map_err(failed)? else { return Ok(None) };
+
+        let mut chunks = file.into_stream();
         let mut content = Vec::new();
         while content.len() <= MANIFEST_BYTES_MAX
             && let Some(chunk) = chunks.try_next().await.map_err(failed)?
         {
             content.extend_from_slice(&chunk);
         }
-        if let Medium::Directory(directory) = &self.medium {
+
+        if let Some(directory) = files.directory() {
             // The writer may have ended before it synced the folder.
-            let folder = directory.join(self.path.as_ref()).join(MANIFESTS);
+            let folder = directory.join(MANIFESTS);
             let synced = blocking(move || Ok(File::open(folder).and_then(|folder| folder.sync_all()))).await?;
             synced.map_err(|error| self.error("sync", &error))?;
         }
@@ -151,14 +150,14 @@ impl Store for Folder {
     }
 
     async fn newest(&self, from: u64, mut limit: usize) -> Result<Option<u64>, String> {
-        let offset = join(&self.path, Manifest::name(from).trim_end_matches(".json"));
-        let mut files = self.client().await?.list_with_offset(Some(&join(&self.path, MANIFESTS)), &offset);
-        let (start, mut newest) = (format!("{}/", self.path), None);
+        let first = Manifest::name(from);
+        let mut files = self.open().await?.list(MANIFESTS, Some(first.trim_end_matches(".json")));
+        let mut newest = None;
         while limit > 0
-            && let Some(file) = files.try_next().await.map_err(|error| self.error("list", &error))?
+            && let Some((name, _)) = files.try_next().await.map_err(|error| self.error("list", &error))?
         {
             // Some providers ignore the offset.
-            let number = file.location.as_ref().strip_prefix(&start).and_then(Manifest::number);
+            let number = Manifest::number(&format!("{MANIFESTS}/{name}"));
             if number >= Some(from) {
                 (newest, limit) = (newest.max(number), limit - 1);
             }
@@ -167,15 +166,8 @@ impl Store for Folder {
     }
 
     async fn remove(&self, name: &str) -> Result<(), String> {
-        match self.client().await?.delete(&join(&self.path, name)).await {
-            Ok(()) | Err(Error::NotFound { .. }) => Ok(()),
-            Err(error) => Err(self.error("remove", &error)),
-        }
+        self.open().await?.remove(name).await.map_err(|error| self.error("remove", &error))
     }
-}
-
-fn join(folder: &Path, name: &str) -> Path {
-    name.split('/').fold(folder.clone(), |path, part| path.join(part))
 }
 
 async fn blocking<T: Send + 'static>(work: impl FnOnce() -> Result<T, String> + Send + 'static) -> Result<T, String> {

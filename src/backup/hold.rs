@@ -1,0 +1,98 @@
+//! Asks the cluster to keep the history that a backup needs: while the backup runs, and with `--hold` until the next one.
+//!
+//! Without a hold, the history of a table ends after its window (`--history`). A backup that takes longer fails, and a
+//! backup that starts later contains all rows. Clusters below feature level 1 have no holds.
+
+use std::time::Duration;
+
+use trivet_base::types::{Error, Timestamp};
+use trivet_client::Client;
+use trivet_wire::admin::HistoryHold;
+
+use crate::meter::Meter;
+use crate::place::Place;
+use crate::seal::checksum;
+
+/// How long the hold of a running backup lasts after its last renewal.
+const RUNNING: Duration = Duration::from_secs(15 * 60);
+/// How often it is renewed.
+pub const RENEW_EVERY: Duration = Duration::from_secs(60);
+/// Maximum length of the name of a hold, in bytes. The catalog accepts no longer one.
+const NAME_BYTES_MAX: usize = 512;
+
+/// The hold of the backups in one place.
+pub struct Hold<'a> {
+    client: &'a Client,
+    place: &'a Place,
+    tables: Vec<String>,
+    /// How long to keep the history for the next backup.
+    next: Option<Duration>,
+}
+
+impl<'a> Hold<'a> {
+    /// A hold of the history of these tables.
+    pub fn new(client: &'a Client, place: &'a Place, tables: Vec<String>, next: Option<Duration>) -> Hold<'a> {
+        Hold { client, place, tables, next }
+    }
+
+    async fn set(&self, place: &str, from: Timestamp, lasts: Duration) -> Result<(), Error> {
+        let (place, tables) = (name_of(place), self.tables.clone());
+        // If the user wants a next backup and this one fails, the status of the cluster says that a backup is overdue.
+        let awaits_next = self.next.is_some();
+        self.client.admin().hold_history(HistoryHold { place, tables, from, lasts, awaits_next }).await
+    }
+
+    /// How long the hold of the running backup lasts. If the backup fails, the next one can still continue the last.
+    fn lasts(&self) -> Duration {
+        self.next.unwrap_or_default().max(RUNNING)
+    }
+
+    /// Keeps the history from this version on while the backup runs. If the cluster cannot do that, the backup works
+    /// without a hold.
+    pub async fn begin(&self, from: Timestamp, meter: &Meter) {
+        if let Err(error) = self.set(self.place.canonical(), from, self.lasts()).await
+            && self.next.is_some()
+        {
+            meter.note(&format!(
+                "the history is not kept for the next backup, which may therefore contain all rows: {}",
+                error.message
+            ));
+        }
+    }
+
+    /// Renews the hold. Failures do no harm unless they last longer than the hold.
+    pub async fn renew(&self, from: Timestamp) {
+        let _ = self.set(self.place.canonical(), from, self.lasts()).await;
+    }
+
+    /// The backup is complete: keeps the history since its version for the next one, or ends the hold.
+    pub async fn finish(&self, version: Timestamp) {
+        // Without a hold, the next backup works too, but may contain all rows.
+        let _ = self.set(self.place.canonical(), version, self.next.unwrap_or_default()).await;
+        // 0.3.0 names a hold as the user wrote the place. That hold would become overdue.
+        if self.place.shown() != self.place.canonical() {
+            let _ = self.set(self.place.shown(), version, Duration::ZERO).await;
+        }
+    }
+}
+
+/// The name of the hold for a place. A long name is cut, and stays unique by its checksum.
+fn name_of(place: &str) -> String {
+    if place.len() <= NAME_BYTES_MAX {
+        return place.to_owned();
+    }
+    // A character has at most four bytes.
+    let start: String = place.chars().take(NAME_BYTES_MAX / 8).collect();
+    format!("{start}…{}", checksum(place.as_bytes()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn long_places_get_different_names_that_the_catalog_accepts() {
+        let [one, other] = ["a", "b"].map(|end| name_of(&("🗄".repeat(600) + end)));
+        assert!(one != other && one.len() <= NAME_BYTES_MAX);
+    }
+}

@@ -1,0 +1,500 @@
+//! The contents of a backup, and which earlier backups it continues.
+//!
+//! Each backup is a folder, named after its time. Its file `manifest.json` lists the tables and views with their
+//! settings, and the files of rows. A table either has all its rows in the backup, or the changes since an earlier
+//! backup, which it names (`continues`). A chain of backups ends with one that has all rows.
+//!
+//! A damaged manifest affects only its own backup and those that continue it.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+
+use futures::{StreamExt, stream};
+use serde::de::IgnoredAny;
+use serde::{Deserialize, Serialize};
+use trivet_base::keyspace::Layout;
+use trivet_base::text;
+use trivet_base::types::{Partitioning, Timestamp};
+use trivet_wire::admin::TableDetails;
+
+use crate::error::{BackupError, Cause, Result};
+use crate::order;
+use crate::place::Place;
+use crate::seal::{self, Seal};
+use crate::time;
+
+/// The format of backups that this build writes. It reads this one and all earlier ones. A field that an earlier build
+/// may ignore needs no new format.
+pub const FORMAT: u32 = 1;
+/// The name of the manifest in the folder of a backup.
+pub const MANIFEST: &str = "manifest.json";
+/// Maximum length of a manifest. It is enough for 300,000 files, or about 9 TiB of rows.
+pub const MANIFEST_BYTES_MAX: u64 = 64 << 20;
+/// Maximum number of manifests that are read at the same time.
+const READS_MAX: usize = 8;
+/// The form of the time in the name of a backup's folder.
+const FOLDER_TIME: &str = "%Y%m%dT%H%M%S%.3fZ";
+/// A folder whose time is this far in the future, in milliseconds, comes from a wrong clock.
+const FUTURE_MS_MAX: u64 = 24 * 3_600_000;
+
+/// The manifest of a backup.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Manifest {
+    /// The format of the backup.
+    pub format: u32,
+    /// The release that wrote the backup.
+    pub trivet: String,
+    /// The id of the cluster.
+    pub cluster: String,
+    /// The version whose state the backup contains. It is text, because it does not fit into a JSON number.
+    pub version: String,
+    /// The time of the backup: that of the version, unless the place already had a backup of that time or a later one.
+    pub time: String,
+    /// The number of the backup, which is greater than those of all earlier backups in the place. 0: it has none.
+    #[serde(default)]
+    pub sequence: u64,
+    /// The backups without a readable number that the place contained, oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub follows: Vec<String>,
+    /// The fingerprints of the public keys with which the files are encrypted.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub keys: BTreeSet<String>,
+    /// The tables.
+    pub tables: Vec<Table>,
+    /// The views. A backup contains their definitions, and no rows.
+    pub views: Vec<View>,
+    /// The files that contain no rows, by the kind of their content.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub extras: BTreeMap<String, File>,
+}
+
+/// A table in a backup.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Table {
+    /// The table's name.
+    pub name: String,
+    /// The table's id. A table that was dropped and created again has another one.
+    pub id: u32,
+    /// The settings of the table.
+    pub settings: Settings,
+    /// The backup whose state of this table the files change. `None`: the files contain all rows.
+    pub continues: Option<String>,
+    /// The files with the rows.
+    pub files: Vec<File>,
+}
+
+/// The settings with which a table is created again.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Settings {
+    /// How keys are assigned to shards.
+    pub partitioning: Partitioning,
+    /// The number of shards.
+    pub shards: u32,
+    /// For a range table: the first key of each shard except the first one, in hex.
+    pub split_points: Vec<String>,
+    /// Voters per shard.
+    pub replication: u32,
+    /// Read replicas per shard.
+    pub read_replicas: u32,
+    /// The zone of the read replicas.
+    pub read_replica_zone: Option<String>,
+    /// How long replaced versions stay readable, in milliseconds.
+    pub history_ms: u64,
+    /// The default time to live, in milliseconds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub default_ttl_ms: Option<u64>,
+}
+
+/// A file of a backup.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct File {
+    /// The name in the folder of the backup.
+    pub name: String,
+    /// The length of the file.
+    pub bytes: u64,
+    /// The number of rows in the file. Deletions count too.
+    pub rows: u64,
+    /// The SHA-256 checksum of the file, in hex.
+    pub sha256: String,
+    /// Whether the file is encrypted.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub encrypted: bool,
+}
+
+/// A view in a backup.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct View {
+    /// The view's name.
+    pub name: String,
+    /// The view's definition.
+    pub definition: serde_json::Value,
+    /// Voters per shard.
+    pub replication: u32,
+    /// How long replaced versions stay readable, in milliseconds.
+    pub history_ms: u64,
+}
+
+impl Settings {
+    /// The settings of an existing table.
+    pub fn of(details: &TableDetails) -> Settings {
+        let layout = Layout::of(&details.table);
+        let starts = details.shards.iter().skip(1).filter_map(|shard| layout.decode(&shard.start).ok());
+        let split_points = match details.table.partitioning {
+            Partitioning::Hash => Vec::new(),
+            Partitioning::Range { .. } => starts.map(|key| text::hex(&key)).collect(),
+        };
+        Settings {
+            partitioning: details.table.partitioning.clone(),
+            shards: u32::try_from(details.shards.len()).unwrap_or(u32::MAX),
+            split_points,
+            replication: details.table.desired_replication.unwrap_or(details.table.replication),
+            read_replicas: details.table.read_replicas,
+            read_replica_zone: details.table.read_replica_zone.clone(),
+            history_ms: details.table.history_ms,
+            default_ttl_ms: details.table.default_ttl_ms,
+        }
+    }
+}
+
+impl Manifest {
+    /// All files of the backup.
+    pub fn files(&self) -> impl Iterator<Item = &File> {
+        self.tables.iter().flat_map(|table| &table.files).chain(self.extras.values())
+    }
+}
+
+/// The name of the folder of a backup with this time.
+pub fn folder_name(time_ms: u64) -> String {
+    time::show_time_ms(time_ms).replace(['-', ':'], "")
+}
+
+/// The time in the name of a folder. `None` if no backup command has chosen this name.
+pub fn folder_time_ms(name: &str) -> Option<u64> {
+    // 0.3.0 numbers the folders of one time.
+    let (time, number) = name.split_once('-').unwrap_or((name, "0"));
+    number.parse::<u32>().ok()?;
+    let parsed = chrono::NaiveDateTime::parse_from_str(time, FOLDER_TIME).ok()?;
+    u64::try_from(parsed.and_utc().timestamp_millis())
+        .ok()
+        .filter(|ms| !time.starts_with('+') && folder_name(*ms) == time)
+}
+
+/// A complete backup.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Backup {
+    /// The name of its folder.
+    pub name: String,
+    /// The version whose state it contains.
+    pub version: Timestamp,
+    /// Its manifest.
+    pub manifest: Manifest,
+}
+
+impl Backup {
+    /// The time that `backup list` shows, in milliseconds since 1970.
+    pub fn time_ms(&self) -> u64 {
+        time::parse_time_ms(&self.manifest.time).unwrap_or(self.version.millis())
+    }
+
+    /// Whether the backup has a number. Those of 0.3.0 have none.
+    pub fn is_numbered(&self) -> bool {
+        self.manifest.sequence > 0
+    }
+
+    /// The names of the backups that this one continues directly, once for each table.
+    pub fn continued(&self) -> impl Iterator<Item = &str> {
+        self.manifest.tables.iter().filter_map(|table| table.continues.as_deref())
+    }
+
+    /// Number of rows in the files.
+    pub fn rows(&self) -> u64 {
+        let files = self.manifest.tables.iter().flat_map(|table| &table.files);
+        files.fold(0, |rows, file| rows.saturating_add(file.rows))
+    }
+
+    /// Length of the files.
+    pub fn bytes(&self) -> u64 {
+        self.files().fold(0, |bytes, file| bytes.saturating_add(file.bytes))
+    }
+
+    /// All files of the backup.
+    pub fn files(&self) -> impl Iterator<Item = &File> {
+        self.manifest.files()
+    }
+
+    /// The table with this name.
+    pub fn table(&self, name: &str) -> Option<&Table> {
+        self.manifest.tables.iter().find(|table| table.name == name)
+    }
+
+    /// The backup as JSON, without its files.
+    pub fn summary(&self) -> serde_json::Value {
+        let tables: Vec<&str> = self.manifest.tables.iter().map(|table| table.name.as_str()).collect();
+        let views: Vec<&str> = self.manifest.views.iter().map(|view| view.name.as_str()).collect();
+        serde_json::json!({
+            "name": self.name, "version": self.manifest.version, "time": self.manifest.time, "rows": self.rows(),
+            "bytes": self.bytes(), "tables": tables, "views": views,
+        })
+    }
+}
+
+/// A backup whose manifest cannot be used.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Damaged {
+    /// The name of its folder.
+    pub name: String,
+    /// The time in the name of its folder, in milliseconds since 1970.
+    pub time_ms: u64,
+    /// The fault, and its remedy.
+    pub message: String,
+    /// Whether the manifest has a format that only a newer release can read.
+    pub is_newer: bool,
+}
+
+impl Damaged {
+    /// The error of a command that needs this backup.
+    pub fn error(&self) -> BackupError {
+        BackupError::new(if self.is_newer { Cause::NewerFormat } else { Cause::Damaged }, &self.message)
+    }
+}
+
+/// Why a manifest cannot be used.
+#[derive(Debug)]
+pub enum Fault {
+    /// It is damaged in this way.
+    Damaged(String),
+    /// It has this format, which only a newer release can read.
+    Newer(u32),
+}
+
+/// The backups of a place.
+#[derive(Debug, Default)]
+pub struct Backups {
+    /// The readable backups, oldest first.
+    all: Vec<Backup>,
+    /// The position of each in `all`.
+    index: HashMap<String, usize>,
+    /// When the manifest of each was written.
+    written_ms: HashMap<String, u64>,
+    damaged: Vec<Damaged>,
+    unfinished: Vec<String>,
+}
+
+impl Backups {
+    /// Reads the manifests. Fails only if the place does not respond.
+    pub async fn load(place: &Place) -> Result<Backups> {
+        let read = |name: String| async move {
+            let stored = place.read(&format!("{name}/{MANIFEST}"), MANIFEST_BYTES_MAX).await;
+            (name, stored)
+        };
+        let mut folders = stream::iter(place.top().await?.folders).map(read).buffered(READS_MAX);
+        let (mut readable, mut damaged, mut unfinished) = (Vec::new(), Vec::new(), Vec::new());
+        while let Some((name, stored)) = folders.next().await {
+            // A folder with another name counts only if it contains a backup, which its user may have renamed.
+            let time_ms = folder_time_ms(&name);
+            let file = format!("{name}/{MANIFEST} in {}", place.shown());
+            let remedy = "restore this file from another copy, or remove its folder and take a new backup";
+            let (message, is_newer) = match stored {
+                Ok(None) => {
+                    unfinished.extend(time_ms.map(|_| name));
+                    continue;
+                }
+                Ok(Some(stored)) => match decode(&name, &stored.content) {
+                    Ok(backup) => {
+                        readable.push((backup, stored.written_ms));
+                        continue;
+                    }
+                    Err(Fault::Damaged(why)) => (format!("{file} is damaged ({why}): {remedy}"), false),
+                    Err(Fault::Newer(format)) => {
+                        (format!("a newer release has written {file} (format {format}): use that release"), true)
+                    }
+                },
+                Err(error) if error.cause == Cause::Damaged => (format!("{error}; {remedy}"), false),
+                Err(error) => return Err(error),
+            };
+            damaged.extend(time_ms.map(|time_ms| Damaged { name, time_ms, message, is_newer }));
+        }
+        Ok(Backups::new(readable, damaged, unfinished))
+    }
+
+    /// Puts backups in order. Each readable one comes with the time at which its manifest was written.
+    pub fn new(readable: Vec<(Backup, u64)>, damaged: Vec<Damaged>, unfinished: Vec<String>) -> Backups {
+        let written_ms = readable.iter().map(|(backup, ms)| (backup.name.clone(), *ms)).collect();
+        let all = order::sorted(readable.into_iter().map(|(backup, _)| backup).collect(), &written_ms);
+        let index = all.iter().enumerate().map(|(at, backup)| (backup.name.clone(), at)).collect();
+        Backups { all, index, written_ms, damaged, unfinished }
+    }
+
+    /// The readable backups, in the order in which they were taken. Their versions need not ascend.
+    pub fn iter(&self) -> std::slice::Iter<'_, Backup> {
+        self.all.iter()
+    }
+
+    /// The readable backup that was taken last. See also [`Backups::damaged_after`].
+    pub fn newest(&self) -> Option<&Backup> {
+        self.all.last()
+    }
+
+    /// The readable backup in this folder.
+    pub fn named(&self, name: &str) -> Option<&Backup> {
+        self.index.get(name).map(|at| &self.all[*at])
+    }
+
+    /// The backups whose manifests cannot be used, by name.
+    pub fn damaged(&self) -> &[Damaged] {
+        &self.damaged
+    }
+
+    /// The damaged backups that may have been taken after this one.
+    pub fn damaged_after<'a>(&'a self, backup: &'a Backup) -> impl Iterator<Item = &'a Damaged> {
+        self.damaged.iter().filter(move |damaged| {
+            let is_known =
+                backup.manifest.follows.contains(&damaged.name) || backup.continued().any(|name| name == damaged.name);
+            // 0.3.0 dates a backup of empty tables 1970.
+            !is_known && (damaged.time_ms >= backup.time_ms() || damaged.time_ms == 0)
+        })
+    }
+
+    /// The folders without a manifest, by name: their backups are unfinished, or have lost their manifests.
+    pub fn unfinished(&self) -> &[String] {
+        &self.unfinished
+    }
+
+    /// A sentence for each damaged or unfinished backup, and for each gap in a chain.
+    pub fn notes(&self) -> Vec<String> {
+        let mut notes: Vec<String> = self.damaged().iter().map(|damaged| damaged.message.clone()).collect();
+        notes.extend(self.unfinished().iter().map(|name| {
+            format!("{name} has no manifest: its backup is running, was interrupted, or has lost this file")
+        }));
+        let gaps: BTreeSet<&str> =
+            self.iter().flat_map(Backup::continued).filter(|name| self.named(name).is_none()).collect();
+        notes.extend(gaps.into_iter().map(|name| {
+            format!(
+                "the backups that continue {name} cannot be restored without it: restore its folder from another copy"
+            )
+        }));
+        notes
+    }
+
+    /// When a backup was taken, in milliseconds since 1970. A backup of 0.3.0 can be much younger than its time.
+    pub fn taken_ms(&self, backup: &Backup) -> u64 {
+        let written_ms = self.written_ms.get(&backup.name).filter(|_| !backup.is_numbered());
+        backup.time_ms().max(written_ms.copied().unwrap_or(0))
+    }
+
+    /// The number of the next backup. It skips those that damaged backups may have.
+    pub fn next_sequence(&self) -> u64 {
+        let last = self.all.iter().map(|backup| backup.manifest.sequence).max().unwrap_or(0);
+        last.saturating_add(1 + self.damaged.len() as u64)
+    }
+
+    /// Whether all readable backups were taken before the unfinished one with this manifest began.
+    pub fn are_before(&self, unfinished: &Manifest) -> bool {
+        self.all.iter().all(|backup| match backup.manifest.sequence {
+            0 => unfinished.follows.contains(&backup.name),
+            sequence => sequence < unfinished.sequence,
+        })
+    }
+
+    /// The backups that the next one lists in [`Manifest::follows`].
+    pub fn unnumbered(&self) -> Vec<String> {
+        let readable = self.all.iter().filter(|backup| !backup.is_numbered()).map(|backup| &backup.name);
+        self.damaged.iter().map(|damaged| &damaged.name).chain(readable).cloned().collect()
+    }
+
+    /// The time of the next backup, whose version is given. It is later than the time of every other folder.
+    pub fn next_time_ms(&self, version: Timestamp, now_ms: u64) -> u64 {
+        let names = self.index.keys().chain(self.damaged.iter().map(|damaged| &damaged.name)).chain(&self.unfinished);
+        let times: BTreeSet<u64> = names.filter_map(|name| folder_time_ms(name)).collect();
+        let last_ms = times.range(..now_ms.max(version.millis()) + FUTURE_MS_MAX).next_back().copied().unwrap_or(0);
+        let mut time_ms = if version.millis() > last_ms { version.millis() } else { now_ms.max(last_ms + 1) };
+        while times.contains(&time_ms) {
+            time_ms += 1;
+        }
+        time_ms
+    }
+
+    /// The backups that together contain a table of `last`, oldest first, and their entries of the table. The first one
+    /// contains all rows.
+    pub fn chain<'a>(&'a self, last: &'a Backup, name: &str) -> Result<Vec<(&'a Backup, &'a Table)>> {
+        let absent = || BackupError::new(Cause::Refused, format!("the backup {} has no table '{name}'", last.name));
+        let mut link = (last, last.table(name).ok_or_else(absent)?);
+        let mut chain = vec![link];
+        while let Some(before) = &link.1.continues {
+            let (later, table) = link;
+            // A backup continues only older ones, so the loop ends.
+            let is_older = self.index.get(before) < self.index.get(&later.name);
+            let backup =
+                self.named(before).filter(|backup| is_older && backup.manifest.cluster == later.manifest.cluster);
+            let found = backup.and_then(|backup| Some((backup, backup.table(name).filter(|it| it.id == table.id)?)));
+            link = found.ok_or_else(|| self.missing(name, before))?;
+            chain.push(link);
+        }
+        chain.reverse();
+        Ok(chain)
+    }
+
+    fn missing(&self, table: &str, backup: &str) -> BackupError {
+        if let Some(damaged) = self.damaged.iter().find(|damaged| damaged.name == backup) {
+            return damaged.error().about(format!("later backups of {table} continue {backup}"));
+        }
+        let message = format!(
+            "the backup {backup} of {table} is missing, but later backups continue it: restore its folder from another \
+             copy, or take a new backup"
+        );
+        BackupError::new(Cause::Damaged, message)
+    }
+}
+
+/// The error for a place without backups.
+pub fn none_in(place: &Place) -> BackupError {
+    BackupError::new(
+        Cause::NotFound,
+        format!(
+            "there are no backups in {}: name the place that `trivet backup` wrote to, not a folder in it",
+            place.shown()
+        ),
+    )
+}
+
+/// Checks and decodes the manifest in a folder.
+pub fn decode(name: &str, content: &[u8]) -> Result<Backup, Fault> {
+    #[derive(Deserialize)]
+    struct Head {
+        format: u32,
+        sequence: Option<IgnoredAny>,
+        checksum: Option<IgnoredAny>,
+    }
+    let damaged = |why: &str| Fault::Damaged(why.to_owned());
+    // The text of the error can quote a string of any length.
+    let invalid = |error: serde_json::Error| Fault::Damaged(format!("invalid JSON in line {}", error.line()));
+    let seal = seal::check(content);
+    if seal == Seal::Wrong {
+        return Err(damaged("its SHA-256 differs"));
+    }
+    let Head { format, sequence, checksum } = serde_json::from_slice(content).map_err(invalid)?;
+    if format > FORMAT {
+        return Err(Fault::Newer(format));
+    }
+    // Only the manifests of 0.3.0 have no checksum, and they have no number either.
+    if seal == Seal::Absent && (sequence.is_some() || checksum.is_some()) {
+        return Err(damaged("it does not end with its checksum"));
+    }
+    let manifest: Manifest = serde_json::from_slice(content).map_err(invalid)?;
+    let version = time::parse_version(&manifest.version).map_err(|_| damaged("its version is not a number"))?;
+    if seal == Seal::Absent && manifest.time != time::show_time_ms(version.millis()) {
+        return Err(damaged("its version differs from its time"));
+    }
+    Ok(Backup { name: name.to_owned(), version, manifest })
+}
+
+/// Writes the manifest, which completes a backup.
+pub async fn complete(place: &Place, name: &str, manifest: &Manifest) -> Result<()> {
+    let content = seal::encode(manifest)?;
+    if content.len() as u64 > MANIFEST_BYTES_MAX {
+        return Err(BackupError::new(
+            Cause::Refused,
+            "the backup has too many files: back up the tables to separate places, with --table",
+        ));
+    }
+    place.write(&format!("{name}/{MANIFEST}"), content).await
+}

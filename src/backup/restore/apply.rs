@@ -1,0 +1,192 @@
+//! Executes a checked plan: fills the staging tables, creates the views, and gives all of them their names.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use trivet_base::runtime::{Clock, sleep};
+use trivet_base::text;
+use trivet_base::types::{Reason, TableId};
+use trivet_wire::admin::{NewTable, NewView, Renaming, TableChange, ViewState};
+
+use super::Restore;
+use super::check::{KEY_SHOWN_MAX, fewer_replicas};
+use super::plan::{Names, RestorePlan};
+use crate::error::{BackupError, Cause, Result};
+
+/// How long a restored view may take until it is ready.
+const VIEW_TIMEOUT: Duration = Duration::from_secs(24 * 60 * 60);
+/// How long the state of a view may be unknown: long enough for several elections.
+const VIEW_SILENCE_MAX: Duration = Duration::from_secs(60);
+/// Interval at which the state of a view is read.
+const VIEW_STEP: Duration = Duration::from_millis(200);
+
+/// The ids of the restored tables and views, by their staging names.
+type Ids<'a> = BTreeMap<&'a str, TableId>;
+
+/// The result of a restore.
+#[derive(Debug, Default)]
+pub struct Restored {
+    /// Number of restored rows.
+    pub rows: u64,
+    /// Number of rows that were left out because their time to live has ended.
+    pub expired: u64,
+    /// A sentence for each view that was not created, or cannot become ready by itself.
+    pub failed_views: Vec<String>,
+    /// The notes of the plan.
+    pub notes: Vec<String>,
+}
+
+impl Restore<'_> {
+    /// Executes a plan.
+    pub fn apply<'a>(&'a self, plan: &'a RestorePlan<'_>) -> BoxFuture<'a, Result<Restored>> {
+        Box::pin(self.fill_and_publish(plan))
+    }
+
+    async fn fill_and_publish(&self, plan: &RestorePlan<'_>) -> Result<Restored> {
+        let mut restored =
+            Restored { failed_views: plan.failed_views.clone(), notes: plan.notes.clone(), ..Restored::default() };
+        // Programs may be reading the former views, so those serve until the new ones are built. Without former views,
+        // the tables need not wait.
+        let replaces = plan.names().any(|names| names.former.is_some());
+        let staged = async {
+            let ids = self.fill(plan, &mut restored).await?;
+            if replaces {
+                restored.failed_views.extend(self.wait_for_views(plan, |names| &names.staging).await?);
+            }
+            if let Some(view) = plan.views_to_move(self).await?.first() {
+                return Err(BackupError::new(
+                    Cause::Conflict,
+                    format!("the view {} was created meanwhile", view.table.table.name),
+                ));
+            }
+            self.meter.set("restoring rules and users".to_owned());
+            plan.extras.apply(self.client).await?;
+            self.publish(plan, &ids).await
+        };
+        staged.await.map_err(|error| {
+            let advice = if plan.names().all(|names| names.staging != names.name) {
+                "run the same command again: the restore continues where it stopped"
+            } else {
+                "the restored tables are incomplete: drop them, then restore again"
+            };
+            error.advise(format!("\n{advice}"))
+        })?;
+        if !replaces {
+            let waited = self.wait_for_views(plan, |names| &names.name).await;
+            restored
+                .failed_views
+                .extend(waited.map_err(|error| error.about("the tables are restored, and the views exist"))?);
+        }
+        Ok(restored)
+    }
+
+    /// Creates the tables with their rows, then the views, all under their staging names.
+    pub(super) async fn fill<'p>(&self, plan: &'p RestorePlan<'_>, restored: &mut Restored) -> Result<Ids<'p>> {
+        let admin = self.client.admin();
+        let mut ids: Ids<'p> = plan.names().filter_map(|names| Some((names.staging.as_str(), names.begun?))).collect();
+        if !ids.is_empty() {
+            self.meter.milestone("continuing an interrupted restore");
+        }
+        for table in &plan.tables {
+            let Names { name, staging, begun, .. } = &table.names;
+            if begun.is_none() {
+                self.meter.set(format!("creating {name}"));
+                let created = admin.create_table(NewTable { name: staging.clone(), ..table.settings.clone() }).await;
+                ids.insert(staging, created.map_err(|error| BackupError::from(error).about(name))?.table.id);
+            }
+            self.write(table, restored, plan.rows()).await.map_err(|error| error.about(name))?;
+            // Set after the rows are written, so that those without a time to live get none.
+            if table.default_ttl.is_some() {
+                let change = TableChange { table: staging.clone(), ..TableChange::default() };
+                let altered = admin.alter_table_with_ttl(change, table.default_ttl).await;
+                altered.map_err(|error| BackupError::from(error).about(name))?;
+            }
+        }
+        for view in plan.views.iter().filter(|view| view.names.begun.is_none()) {
+            let (Names { name, staging, .. }, request) = (&view.names, plan.new_view(view));
+            self.meter.set(format!("creating {name}"));
+            let created = match admin.create_view(request.clone()).await {
+                Err(error) if error.reason == Reason::NotEnoughNodes && request.replication.is_some() => {
+                    self.meter.note(&fewer_replicas(name));
+                    admin.create_view(NewView { replication: None, ..request }).await
+                }
+                created => created,
+            };
+            ids.insert(staging, created.map_err(|error| BackupError::from(error).about(name))?.table.table.id);
+        }
+        Ok(ids)
+    }
+
+    /// Gives the staging tables and views their names, and the former ones other names.
+    async fn publish(&self, plan: &RestorePlan<'_>, ids: &Ids<'_>) -> Result<()> {
+        assert!(plan.names().all(|names| ids.contains_key(names.staging.as_str())), "all tables and views exist");
+
+        let mut renamings = Vec::new();
+        for names in plan.names().filter(|names| names.staging != names.name) {
+            let (name, new_name) = (names.staging.clone(), names.name.clone());
+            renamings.extend(names.aside());
+            renamings.push(Renaming { id: ids[name.as_str()], name, new_name, restart_history: true });
+        }
+        if renamings.is_empty() {
+            return Ok(());
+        }
+        self.meter.set("renaming the restored tables".to_owned());
+        let admin = self.client.admin();
+        match admin.rename_tables(&renamings).await {
+            // The nodes have an older release, or one change of the catalog cannot hold so many tables.
+            Err(error) if error.reason == Reason::InvalidRequest => {
+                self.meter.note(&format!("the tables get their names one at a time: {}", error.message));
+            }
+            renamed => return Ok(renamed?),
+        }
+        // Views come first. So after an interruption, no view in use follows a table that has lost its name.
+        for Renaming { name: table, new_name, .. } in renamings {
+            admin.alter_table(TableChange { table, new_name: Some(new_name), ..TableChange::default() }).await?;
+        }
+        Ok(())
+    }
+
+    /// Waits until each view is ready or has stopped. Returns a sentence for each one that has stopped.
+    async fn wait_for_views(&self, plan: &RestorePlan<'_>, current: impl Fn(&Names) -> &String) -> Result<Vec<String>> {
+        let mut stopped = Vec::new();
+        for (at, view) in plan.views.iter().enumerate() {
+            self.meter.set(format!("building {}: view {} of {}", view.names.name, at + 1, plan.views.len()));
+            stopped.extend(self.wait_for_view(plan, &view.names.name, current(&view.names)).await?);
+        }
+        Ok(stopped)
+    }
+
+    async fn wait_for_view(&self, plan: &RestorePlan<'_>, name: &str, current: &str) -> Result<Option<String>> {
+        let clock = Clock::system();
+        let (started, mut answered) = (clock.now(), clock.now());
+        while clock.now() < started + VIEW_TIMEOUT {
+            match self.client.admin().view(current).await.map_err(BackupError::from) {
+                Ok(view) => {
+                    answered = clock.now();
+                    if let Some(bad) = view.lags.iter().flatten().flat_map(|lag| &lag.stopped_at).next() {
+                        let staged = plan.names().find(|names| names.staging == bad.table);
+                        let table = staged.map_or(&bad.table, |names| &names.name);
+                        let (key, why) = (text::show_within(&bad.key, Some(KEY_SHOWN_MAX)), &bad.why);
+                        return Ok(Some(format!(
+                            "the view {name} has stopped at the document {key} of {table} ({why}): correct or delete \
+                             the document, and the view continues"
+                        )));
+                    }
+                    match view.state {
+                        ViewState::Ready => return Ok(None),
+                        ViewState::Paused => {
+                            return Ok(Some(format!("the view {name} was paused: run `trivet view resume {name}`")));
+                        }
+                        ViewState::Building | ViewState::Rebuilding => {}
+                    }
+                }
+                Err(error) if error.is_outage() && clock.now() < answered + VIEW_SILENCE_MAX => {}
+                Err(error) => return Err(error.about(name)),
+            }
+            sleep(VIEW_STEP).await;
+        }
+        let message = format!("the view {name} is still being built: `trivet view describe {current}` says why");
+        Err(BackupError::new(Cause::Stalled, message))
+    }
+}

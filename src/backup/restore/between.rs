@@ -1,0 +1,127 @@
+//! Checks a restore of a moment between two backups.
+//!
+//! It fails if the backups lack rows of the moment. Settings, views and rules come from the earlier backup, because the
+//! time of their change is not known. Each one that differs in the later backup gets a note.
+
+use std::collections::BTreeSet;
+
+use trivet_base::types::Timestamp;
+
+use super::state::{Known, Source, State, time_of};
+use super::{Restore, RestoreRequest};
+use crate::error::{BackupError, Cause, Result};
+use crate::extras::{self, RULES, Rules};
+use crate::manifest::{Backup, Settings};
+use crate::time;
+
+/// Fails if the rows of a table at the moment are not known. Returns notes about its name and settings.
+pub fn check_table(state: &State<'_>, source: &Source<'_>) -> Result<Vec<String>> {
+    let name = &source.name;
+    let (next, why) = match source.known {
+        Known::Exactly => {
+            let renamed = source.later_name.iter().map(|later| format!("{name} is called {later} in the next backup"));
+            let altered = differing(source.settings, &source.entry.settings)
+                .map(|settings| changed(&format!("the settings of {name} ({settings})")));
+            return Ok(renamed.chain(altered).collect());
+        }
+        Known::Unknown(next) => (next, "the next backup starts a new chain with all its rows".to_owned()),
+        Known::Gone(next) => (next, fate(source, next)),
+    };
+    let later = match (&source.later_name, next.table(name)) {
+        (None, None) => String::new(),
+        _ => format!(" or --as-of {}", time_of(next)),
+    };
+    Err(BackupError::new(
+        Cause::Refused,
+        format!(
+            "no backup has the changes of {name} up to {}, because {why}: use --as-of {}{later}, or leave {name} out{}",
+            time::show_time_ms(state.time_ms),
+            time_of(source.backup),
+            export_advice(source)
+        ),
+    ))
+}
+
+/// Why the next backup does not contain a table under its name.
+fn fate(source: &Source<'_>, next: &Backup) -> String {
+    match (&source.later_name, next.table(&source.name)) {
+        _ if next.manifest.cluster != source.backup.manifest.cluster => {
+            "the next backup comes from another cluster".to_owned()
+        }
+        (Some(later), _) => format!("it is called {later} in the next backup"),
+        (None, Some(_)) => "it was truncated or replaced before the next backup".to_owned(),
+        (None, None) => "the next backup does not contain it".to_owned(),
+    }
+}
+
+/// How to get the rows from the cluster, if the table has survived there.
+fn export_advice(source: &Source<'_>) -> String {
+    let name = match (&source.known, &source.later_name) {
+        (Known::Unknown(_), _) => &source.name,
+        (_, Some(later)) => later,
+        _ => return String::new(),
+    };
+    format!(". While the cluster still has the history, `trivet export {name} --as-of TIME` returns these rows")
+}
+
+/// The settings that an operator has changed. Shards split and merge by themselves, so they do not count.
+fn differing(one: &Settings, other: &Settings) -> Option<String> {
+    let settings = [
+        ("history", one.history_ms != other.history_ms),
+        ("default time to live", one.default_ttl_ms != other.default_ttl_ms),
+        ("replication", one.replication != other.replication),
+        ("read replicas", one.read_replicas != other.read_replicas),
+        ("zone of the read replicas", one.read_replica_zone != other.read_replica_zone),
+    ];
+    let names: Vec<&str> = settings.into_iter().filter(|(_, differs)| *differs).map(|(name, _)| name).collect();
+    (!names.is_empty()).then(|| names.join(", "))
+}
+
+fn changed(what: &str) -> String {
+    format!("{what} changed between two backups, at an unknown time: the restore follows the earlier backup")
+}
+
+/// The note for a view that differs between the two backups.
+pub fn view_note(state: &State<'_>, name: &str) -> Option<String> {
+    let [earlier, later] = [&state.views, &state.later_views].map(|views| views.iter().find(|view| view.name == name));
+    (state.next.is_some() && earlier != later).then(|| changed(&format!("the view {name}")))
+}
+
+/// The note for the rules that differ in the next backup.
+pub async fn rules_note(job: &Restore<'_>, state: &State<'_>) -> Option<String> {
+    let read = |backup| extras::read::<Rules>(job.reader, backup, RULES);
+    let Ok(later) = read(state.next?).await else {
+        return Some("the rules are those of the earlier backup; those of the next one cannot be read".to_owned());
+    };
+    let (earlier, later) = (read(state.base).await.ok()??, later?);
+    let all = earlier.keys().chain(later.keys());
+    let names: BTreeSet<&str> = all.filter(|name| earlier.get(*name) != later.get(*name)).map(String::as_str).collect();
+    (!names.is_empty()).then(|| changed(&format!("the rules ({})", Vec::from_iter(names).join(", "))))
+}
+
+/// Fails if a table had rows at the moment, but only the next backup contains it. The restore would miss these rows.
+pub async fn check_new_tables(job: &Restore<'_>, state: &State<'_>, request: &RestoreRequest) -> Result<()> {
+    let (Some(next), Some(moment)) = (state.next, request.as_of) else { return Ok(()) };
+    let is_missed =
+        |name: &String| request.tables.is_empty() && state.is_absent(name) && !request.without.contains(name);
+    for table in next.manifest.tables.iter().filter(|table| is_missed(&table.name)) {
+        let name = &table.name;
+        job.meter.set(format!("finding out when {name} was created"));
+        for file in &table.files {
+            let oldest: Option<Timestamp> = job.reader.rows(next, file).await?.iter().map(|row| row.timestamp).min();
+            if oldest.is_some_and(|oldest| oldest <= moment) {
+                return Err(BackupError::new(
+                    Cause::Refused,
+                    format!(
+                        "{name} had rows at {}, but its first backup is later: use --as-of {} or --as-of {}, or add \
+                     --without {name}",
+                        time::show_time_ms(state.time_ms),
+                        time_of(state.base),
+                        time_of(next)
+                    ),
+                ));
+            }
+        }
+    }
+    Ok(())
+}

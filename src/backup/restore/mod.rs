@@ -1,0 +1,169 @@
+//! Creates tables, views, rules and users from backups.
+//!
+//! A restore first plans and checks, and changes nothing. Then it fills tables under staging names. At the end, one
+//! change of the catalog gives all tables and views their names. So no program sees an incomplete table, and the same
+//! command finds the staging tables after an interruption and continues.
+//!
+//! | file | job |
+//! |---|---|
+//! | `state` | which tables and views existed at a moment, and which backups contain them |
+//! | `between` | refuses a moment whose rows are not known, and notes what else has changed between two backups |
+//! | `plan` | selects from them, and chooses names |
+//! | `check` | checks a plan against the files and the cluster |
+//! | `rows` | reads the rows of a table from a chain of backups, writes them, and compares them |
+//! | `extras` | restores rules and users |
+//! | `rules` | decides in which state rules are restored |
+//! | `apply` | executes a plan |
+
+mod apply;
+mod between;
+mod check;
+mod extras;
+mod plan;
+mod rows;
+mod rules;
+mod state;
+#[cfg(test)]
+mod tests;
+
+use futures::future::BoxFuture;
+use trivet_base::runtime::Clock;
+use trivet_base::types::{Class, Timestamp};
+use trivet_client::Client;
+
+pub use self::apply::Restored;
+use self::extras::Extras;
+pub use self::plan::{Names, RestorePlan};
+use super::damage::Survey;
+use super::extras::{RULES, USERS};
+use super::manifest::{Backup, Backups};
+use super::meter::Meter;
+use super::rows::BackupReader;
+use crate::error::{BackupError, Cause, Result};
+
+/// What to restore. The default is all tables, views and rules of the newest backup.
+#[derive(Clone, Debug, Default)]
+pub struct RestoreRequest {
+    /// The tables and views, each with its name in the backup and its new name; none for all.
+    pub tables: Vec<(String, String)>,
+    /// The tables and views to leave out.
+    pub without: Vec<String>,
+    /// The moment to restore.
+    pub as_of: Option<Timestamp>,
+    /// The number of shards to start with. Range tables get at most as many as they had.
+    pub shards: Option<u32>,
+    /// Whether to replace existing tables, views and rules.
+    pub replace: bool,
+    /// Whether to restore the rules although `tables` selects.
+    pub rules: bool,
+    /// Whether to leave out the rules.
+    pub no_rules: bool,
+    /// Whether to restore roles, users and tokens.
+    pub users: bool,
+    /// The class of the client's calls, if it is not `bulk`. Rules can depend on it.
+    pub call_class: Option<Class>,
+    /// The end user of the client's calls. Rules can depend on it.
+    pub end_user: Option<String>,
+}
+
+impl RestoreRequest {
+    /// Whether the rules are restored.
+    fn has_rules(&self) -> bool {
+        self.rules || (self.tables.is_empty() && !self.no_rules)
+    }
+}
+
+/// A restore from one place into one cluster.
+pub struct Restore<'a> {
+    /// The cluster.
+    pub client: &'a Client,
+    /// The backups.
+    pub reader: &'a BackupReader,
+    /// Shows the progress.
+    pub meter: &'a Meter,
+}
+
+impl Restore<'_> {
+    /// Plans a restore and makes all checks. Changes nothing.
+    pub fn prepare<'a, 'b: 'a>(
+        &'a self,
+        backups: &'b Backups,
+        request: &'a RestoreRequest,
+    ) -> BoxFuture<'a, Result<RestorePlan<'b>>> {
+        Box::pin(self.plan_or_advise(backups, request))
+    }
+
+    /// Plans a restore. If the backup cannot be read, the error names the last one that can.
+    async fn plan_or_advise<'b>(&self, backups: &'b Backups, request: &RestoreRequest) -> Result<RestorePlan<'b>> {
+        match self.plan_and_check(backups, request).await {
+            Err(error) if matches!(error.cause, Cause::Damaged | Cause::NewerFormat) => {
+                let advice = match self.last_undamaged(backups, request).await {
+                    Ok(Some(backup)) => {
+                        format!("to restore the last undamaged backup, add --as-of {}", state::time_of(backup))
+                    }
+                    Ok(None) => "no earlier backup has all of this undamaged".to_owned(),
+                    Err(_) => return Err(error),
+                };
+                Err(error.advise(format!("\n{advice}")))
+            }
+            prepared => prepared,
+        }
+    }
+
+    /// The last backup up to the requested moment in which all that the request selects is undamaged.
+    async fn last_undamaged<'b>(&self, backups: &'b Backups, request: &RestoreRequest) -> Result<Option<&'b Backup>> {
+        let has_table = |name: &str| {
+            let is_named = request.tables.is_empty() || request.tables.iter().any(|(named, _)| named == name);
+            is_named && request.without.iter().all(|left_out| left_out != name)
+        };
+        let has_extra = |kind: &str| (kind == RULES && request.has_rules()) || (kind == USERS && request.users);
+        let mut survey = Survey::new(self.reader, backups, self.meter);
+        for backup in backups.iter().rev() {
+            let has =
+                |name: &str| backup.table(name).is_some() || backup.manifest.views.iter().any(|it| it.name == name);
+            let is_candidate = request.as_of.is_none_or(|moment| backup.version <= moment)
+                && request.tables.iter().all(|(name, _)| has(name));
+            if is_candidate && survey.is_restorable(backup, has_table, has_extra).await? {
+                return Ok(Some(backup));
+            }
+        }
+        Ok(None)
+    }
+
+    async fn plan_and_check<'b>(&self, backups: &'b Backups, request: &RestoreRequest) -> Result<RestorePlan<'b>> {
+        self.meter.set("planning the restore".to_owned());
+        let mut state = state::State::at(backups, &self.reader.place, request.as_of)?;
+        request.tables.iter().for_each(|(name, _)| state.include_later_view(name));
+        let mut plan = RestorePlan::new(self, backups, &state, request).await?;
+        plan.extras = Extras::plan(self, state.base, request, &mut plan.notes).await?;
+        if request.has_rules() {
+            plan.notes.extend(between::rules_note(self, &state).await);
+        }
+        self.check(&mut plan, request).await?;
+        Ok(plan)
+    }
+
+    /// Reads the backups, plans the restore, and executes the plan.
+    pub async fn run(&self, request: &RestoreRequest) -> Result<Restored> {
+        let backups = Backups::load(&self.reader.place).await?;
+        let plan = self.prepare(&backups, request).await?;
+        self.apply(&plan).await
+    }
+
+    /// Restores the newest backup into an empty cluster, and compares all rows and rules with the backup.
+    pub async fn drill(&self, backups: &Backups) -> Result<Restored> {
+        let mut plan = self.prepare(backups, &RestoreRequest::default()).await?;
+        // A rule could refuse the reads of the comparison, so the rules come last.
+        let extras = std::mem::take(&mut plan.extras);
+        let restored = self.apply(&plan).await?;
+        for table in &plan.tables {
+            self.compare(table).await?;
+        }
+        extras.apply(self.client).await?;
+        let (found, now_ms) = (super::extras::rules_of(self.client).await?, Clock::system().wall_ms());
+        if rules::as_decided(found, now_ms)? != rules::as_decided(extras.rules, now_ms)? {
+            return Err(BackupError::new(Cause::Damaged, "the rules differ after the restore"));
+        }
+        Ok(restored)
+    }
+}

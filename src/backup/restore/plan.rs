@@ -1,0 +1,427 @@
+//! Selects the tables and views of a restore, and chooses their names and settings.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use sha2::{Digest, Sha256};
+use trivet_base::text;
+use trivet_base::types::{Partitioning, SHARDS_MAX, TABLE_NAME_BYTES_MAX, TableDescriptor, TableId, Timestamp};
+use trivet_client::queue::{LEASES_TABLE, table_of_queue};
+use trivet_wire::admin::{NewTable, NewView, Renaming, ViewDetails};
+
+use super::extras::Extras;
+use super::state::{State, is_replacement, sources_of, time_of, with_sources};
+use super::{Restore, RestoreRequest, between};
+use crate::error::{BackupError, Cause, Result};
+use crate::leftovers::{REPLACED, STAGING, is_leftover, is_staging};
+use crate::manifest::{Backup, Backups, Settings, Table, View};
+use crate::time;
+
+/// The tables that a restore of all tables leaves alone if the cluster has them, each with the reason.
+const KEPT: [(&str, &str); 4] = [
+    (LEASES_TABLE, "running programs hold the cluster's leases"),
+    (trivet_base::types::LINKS_TABLE, "it has the positions of the cluster's own links"),
+    (trivet_base::types::QUOTAS_TABLE, "it has the cluster's own counts of today"),
+    ("trivet.idempotency", "callers may still repeat the cluster's own idempotency keys"),
+];
+
+/// Maximum number of names in the note about tables and queues that the backup lacks.
+const KEPT_SHOWN_MAX: usize = 10;
+/// Bytes of the digest in a staging name.
+const DIGEST_BYTES: usize = 5;
+/// Voters per shard if a request does not set a number.
+const VOTERS_DEFAULT: u32 = 3;
+
+/// The tables and views of the cluster, by name.
+type Existing = BTreeMap<String, TableDescriptor>;
+
+/// What a restore creates.
+#[derive(Default)]
+pub struct RestorePlan<'a> {
+    /// The time of the restored state, in milliseconds since 1970.
+    pub time_ms: u64,
+    /// The tables.
+    pub tables: Vec<PlannedTable<'a>>,
+    /// The views.
+    pub views: Vec<PlannedView>,
+    /// The rules and users.
+    pub extras: Extras,
+    /// What the restore leaves out, and where it differs from the request.
+    pub notes: Vec<String>,
+    /// A sentence for each view of the backup that cannot be created.
+    pub failed_views: Vec<String>,
+}
+
+/// The names of a restored table or view.
+pub struct Names {
+    /// Its name in the backup.
+    pub original: String,
+    /// Its name after the restore.
+    pub name: String,
+    /// Its name during the restore. It contains a digest of the content, so a run continues only a run with the same.
+    pub staging: String,
+    /// Its id, if an interrupted run has created it.
+    pub begun: Option<TableId>,
+    /// The table or view that has the name now.
+    pub former: Option<TableId>,
+    /// The free name that `former` gets.
+    aside: String,
+}
+
+/// A table of a plan.
+pub struct PlannedTable<'a> {
+    /// The names.
+    pub names: Names,
+    /// The request that creates the table, without its name.
+    pub settings: NewTable,
+    /// The default time to live.
+    pub default_ttl: Option<Duration>,
+    /// The backups that contain the table, oldest first.
+    pub chain: Vec<(&'a Backup, &'a Table)>,
+    /// The version up to which rows are restored.
+    pub upto: Timestamp,
+    /// Number of rows, as the check has counted them.
+    pub rows: u64,
+}
+
+/// A view of a plan.
+pub struct PlannedView {
+    /// The names.
+    pub names: Names,
+    /// The view. Its definition uses the names that the sources have after the restore.
+    view: View,
+}
+
+impl Names {
+    fn new(original: &str, name: &str, content: &str, existing: &Existing) -> Names {
+        let digest = Sha256::digest(format!("{name} {content}"));
+        let staging = suffixed(name, &format!("{STAGING}{}", text::hex(&digest[..DIGEST_BYTES])));
+        let id = |name: &str| existing.get(name).map(|table| table.id);
+        let (begun, former) = (id(&staging), id(name));
+        // A table that was restored from another cluster can have the name with this id already.
+        let mut asides = (u64::from(former.map_or(0, |id| id.0))..).map(|n| suffixed(name, &format!("{REPLACED}{n}")));
+        let aside = asides.find(|aside| !existing.contains_key(aside)).expect("few names are taken");
+        Names { original: original.to_owned(), name: name.to_owned(), begun, former, aside, staging }
+    }
+
+    /// How the former table or view gives up its name.
+    pub fn aside(&self) -> Option<Renaming> {
+        Some(Renaming {
+            name: self.name.clone(),
+            id: self.former?,
+            new_name: self.aside.clone(),
+            restart_history: false,
+        })
+    }
+}
+
+/// A name with a suffix. A long name is cut.
+fn suffixed(name: &str, suffix: &str) -> String {
+    name.chars().take(TABLE_NAME_BYTES_MAX - suffix.len()).chain(suffix.chars()).collect()
+}
+
+impl<'a> RestorePlan<'a> {
+    /// Plans the tables and views of a restore.
+    pub async fn new(
+        job: &Restore<'_>,
+        backups: &'a Backups,
+        state: &State<'a>,
+        request: &RestoreRequest,
+    ) -> Result<RestorePlan<'a>> {
+        check_names(backups, state, request)?;
+        let listed = job.client.admin().tables().await?;
+        let existing: Existing = listed.into_iter().map(|known| (known.table.name.clone(), known.table)).collect();
+        let mut plan = RestorePlan { time_ms: state.time_ms, ..RestorePlan::default() };
+        for name in backups.unfinished().iter().filter(|name| request.as_of.is_none() && **name > state.base.name) {
+            plan.notes.push(format!("the newer folder {name} is not used: it is unfinished, or its manifest was lost"));
+        }
+        for source in &state.tables {
+            let is_meant = |name: &str| state.table(name).is_some_and(|meant| meant.name == source.name);
+            let Some(name) = new_name(request, &source.name, is_meant) else { continue };
+            let kept = KEPT.iter().find(|(kept, _)| name == *kept);
+            if let Some((_, why)) = kept.filter(|_| request.tables.is_empty() && existing.contains_key(name)) {
+                plan.notes.push(format!("{name} is left out, because {why}"));
+                continue;
+            }
+            plan.notes.extend(between::check_table(state, source)?);
+            let chain = backups.chain(source.backup, &source.entry.name)?;
+            let files = chain.iter().flat_map(|(_, entry)| &entry.files).map(|file| file.sha256.as_str());
+            let (files, settings) = (files.collect::<String>(), new_table(source.settings, request.shards)?);
+            let content = format!("{files} {} {settings:?}", source.upto);
+            let names = Names::new(&source.name, name, &content, &existing);
+            let default_ttl = source.settings.default_ttl_ms.map(Duration::from_millis);
+            plan.tables.push(PlannedTable { names, settings, default_ttl, chain, upto: source.upto, rows: 0 });
+        }
+        between::check_new_tables(job, state, request).await?;
+        plan.add_views(state, request, &existing)?;
+        plan.check_free(request, &existing)?;
+        for view in plan.views_to_move(job).await? {
+            let table = view.table.table;
+            let definition = serde_json::from_str(&view.definition).map_err(BackupError::internal)?;
+            let (replication, history_ms) = (table.desired_replication.unwrap_or(table.replication), table.history_ms);
+            plan.add_view(
+                View { name: table.name.clone(), definition, replication, history_ms },
+                &table.name,
+                &existing,
+            );
+        }
+        plan.note_left_out(state, request, &existing);
+        Ok(plan)
+    }
+
+    /// The names of all views and tables, views first.
+    pub fn names(&self) -> impl Iterator<Item = &Names> {
+        self.views.iter().map(|view| &view.names).chain(self.tables.iter().map(|table| &table.names))
+    }
+
+    /// Number of rows of all tables.
+    pub fn rows(&self) -> u64 {
+        self.tables.iter().map(|table| table.rows).sum()
+    }
+
+    /// The request that creates a view under its staging name, over the staging tables.
+    pub fn new_view(&self, planned: &PlannedView) -> NewView {
+        let mut definition = self.over_staging_tables(&planned.view);
+        if let Some(fields) = definition.as_object_mut() {
+            fields.insert("name".to_owned(), planned.names.staging.as_str().into());
+        }
+        let (replication, history_ms) = (asked_voters(planned.view.replication), Some(planned.view.history_ms));
+        NewView { replication, history_ms, ..NewView::of(&definition.to_string()) }
+    }
+
+    /// The views of the cluster that are derived from a replaced table, but are not part of the plan.
+    pub async fn views_to_move(&self, job: &Restore<'_>) -> Result<Vec<ViewDetails>> {
+        let tables = self.tables.iter().map(|table| &table.names);
+        let replaced: BTreeSet<&String> =
+            tables.filter(|names| names.former.is_some()).map(|names| &names.name).collect();
+        if replaced.is_empty() {
+            return Ok(Vec::new());
+        }
+        let mut views = job.client.admin().views().await?;
+        views.retain(|view| {
+            let name = &view.table.table.name;
+            let is_in_use = !is_leftover(name);
+            let is_planned = self.views.iter().any(|planned| planned.names.name == *name);
+            is_in_use && !is_planned && view.sources.iter().any(|source| replaced.contains(source))
+        });
+        Ok(views)
+    }
+
+    fn over_staging_tables(&self, view: &View) -> serde_json::Value {
+        let names = self.tables.iter().map(|table| (table.names.name.as_str(), table.names.staging.as_str()));
+        with_sources(&view.definition, &names.collect())
+    }
+
+    fn add_view(&mut self, view: View, name: &str, existing: &Existing) {
+        let names = Names::new(&view.name, name, &self.over_staging_tables(&view).to_string(), existing);
+        self.views.push(PlannedView { names, view });
+    }
+
+    /// Adds the selected views of the backup.
+    fn add_views(&mut self, state: &State<'_>, request: &RestoreRequest, existing: &Existing) -> Result<()> {
+        let is_named = !request.tables.is_empty();
+        for view in &state.views {
+            let Some(name) = new_name(request, &view.name, |name| name == view.name) else { continue };
+            if is_replacement(view) && name == view.name {
+                let advice = "it was an unfinished replacement; repeat `view create --replace` or `view rebuild`";
+                self.notes.push(format!("the view {name} is left out: {advice}"));
+                continue;
+            }
+            let restored: BTreeMap<&str, &str> =
+                self.tables.iter().map(|table| (table.names.original.as_str(), table.names.name.as_str())).collect();
+            let is_restored = |source: &str| restored.contains_key(source);
+            // A view does not follow a table that the restore leaves out, unless it has restored sources too.
+            let may_use_existing = is_named || sources_of(&view.definition).any(is_restored);
+            let is_left_out = |source: &str| state.table(source).is_some() || state.is_absent(source);
+            let is_usable = |source: &str| {
+                let exists = existing.get(source).is_some_and(|table| table.view.is_none());
+                is_restored(source) || (exists && (may_use_existing || !is_left_out(source)))
+            };
+            let unusable = sources_of(&view.definition).find(|source| !is_usable(source));
+            match unusable {
+                Some(source) if is_named => {
+                    let advice = "restore or create that table too, or leave the view out";
+                    let message = format!("the view {} needs the table {source}: {advice}", view.name);
+                    return Err(BackupError::new(Cause::NotFound, message));
+                }
+                Some(source) if !is_left_out(source) => {
+                    let why = format!("neither the backup nor the cluster has its source {source}");
+                    self.failed_views.push(format!("the view {name} is left out: {why}"));
+                }
+                Some(source) => self.notes.push(format!("the view {name} is left out with its source {source}")),
+                None => {
+                    let definition = with_sources(&view.definition, &restored);
+                    self.notes.extend(between::view_note(state, &view.name));
+                    self.add_view(View { definition, ..view.clone() }, name, existing);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Checks that the restore takes no name that is in use, except to replace a table by a table or a view by a view.
+    fn check_free(&self, request: &RestoreRequest, existing: &Existing) -> Result<()> {
+        let taken: Vec<&Names> = self.names().filter(|names| names.former.is_some()).collect();
+        if let Some(Names { original, .. }) = taken.last().filter(|_| !request.replace) {
+            let names: Vec<&str> = taken.iter().map(|names| names.name.as_str()).collect();
+            let without = if request.tables.is_empty() {
+                format!(", leave it out with --without {original}")
+            } else {
+                String::new()
+            };
+            return Err(BackupError::new(
+                Cause::Refused,
+                format!(
+                    "{} already {}: choose another name with --table {original}=NEW_NAME{without}, or use --replace",
+                    names.join(", "),
+                    if names.len() == 1 { "exists" } else { "exist" }
+                ),
+            ));
+        }
+        for Names { name, .. } in taken {
+            let is_view = self.views.iter().any(|view| view.names.name == *name);
+            if existing.get(name).is_some_and(|table| table.view.is_some() != is_view) {
+                let (there, here) = if is_view { ("table", "view") } else { ("view", "table") };
+                return Err(BackupError::new(
+                    Cause::Refused,
+                    format!("{name} is a {there} in the cluster, but a {here} in the backup: rename or drop it first"),
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    fn note_left_out(&mut self, state: &State<'_>, request: &RestoreRequest, existing: &Existing) {
+        if request.tables.is_empty() {
+            let unexpected = state.absent.iter().filter(|(name, _)| !request.without.contains(name));
+            self.notes.extend(unexpected.map(|(_, why)| why.clone()));
+            if request.replace {
+                let is_stored = |table: &&TableDescriptor| table.view.is_none() && table.id != TableId::SYSTEM;
+                let names = existing.values().filter(is_stored).map(|table| table.name.as_str());
+                self.notes.extend(kept_note(names.filter(|name| state.tables.iter().all(|it| it.name != *name))));
+            }
+        } else {
+            let is_restored = |name: &str| self.names().any(|names| names.original == name);
+            let is_left_out = |view: &&View| {
+                !is_replacement(view) && !is_restored(&view.name) && sources_of(&view.definition).any(is_restored)
+            };
+            let views: Vec<&str> = state.views.iter().filter(is_left_out).map(|view| view.name.as_str()).collect();
+            if !views.is_empty() {
+                self.notes.push(format!("views that are left out, because --table lacks them: {}", views.join(", ")));
+            }
+        }
+        let is_other = |name: &&String| is_staging(name) && self.names().all(|names| names.staging != **name);
+        let others: Vec<&str> = existing.keys().filter(is_other).map(String::as_str).collect();
+        if !others.is_empty() {
+            let advice = "drop these unless it is to continue";
+            self.notes.push(format!("another restore has not finished {}: {advice}", others.join(", ")));
+        }
+    }
+}
+
+/// The note about these tables of the cluster, which the backup lacks. It omits [`KEPT`] and the tables of restores.
+fn kept_note<'n>(tables: impl Iterator<Item = &'n str>) -> Option<String> {
+    let queue_prefix = table_of_queue("");
+    let mut kept: Vec<String> = tables
+        .filter(|name| KEPT.iter().all(|(kept, _)| name != kept) && !is_leftover(name))
+        .map(|name| match name.strip_prefix(queue_prefix.as_str()) {
+            Some(queue) => format!("queue {queue}"),
+            None => format!("table {name}"),
+        })
+        .collect();
+    if kept.len() > KEPT_SHOWN_MAX {
+        let more = kept.len() - KEPT_SHOWN_MAX;
+        kept.truncate(KEPT_SHOWN_MAX);
+        kept.push(format!("and {more} more"));
+    }
+    (!kept.is_empty()).then(|| format!("the backup lacks these, so they stay as they are: {}", kept.join(", ")))
+}
+
+/// The name that a table or view gets, or `None` if it is not selected. `is_meant` recognizes its names.
+fn new_name<'r>(request: &'r RestoreRequest, own: &'r str, is_meant: impl Fn(&str) -> bool) -> Option<&'r str> {
+    if request.tables.is_empty() {
+        return (!request.without.iter().any(|name| is_meant(name))).then_some(own);
+    }
+    request.tables.iter().find(|(name, _)| is_meant(name)).map(|(_, new)| new.as_str())
+}
+
+/// Checks that the options name tables and views of the backup, and give each one name of its own.
+fn check_names(backups: &Backups, state: &State<'_>, request: &RestoreRequest) -> Result<()> {
+    let own_name = |name: &String| {
+        let view = || state.views.iter().find(|view| view.name == *name).map(|view| view.name.clone());
+        state.table(name).map(|table| table.name.clone()).or_else(view).ok_or_else(|| {
+            let has_it = |backup: &&Backup| {
+                backup.table(name).is_some() || backup.manifest.views.iter().any(|view| view.name == *name)
+            };
+            let advice = match backups.iter().rfind(has_it) {
+                Some(backup) => format!("--as-of {} restores it from its last backup", time_of(backup)),
+                None => "`trivet backup list` shows the tables".to_owned(),
+            };
+            let time = time::show_time_ms(state.time_ms);
+            let message = format!("the backup as of {time} has no table or view '{name}'; {advice}");
+            BackupError::new(Cause::NotFound, message)
+        })
+    };
+    for name in request.without.iter().filter(|name| !state.is_absent(name)) {
+        own_name(name)?;
+    }
+    let (mut new_by_own, mut own_by_new) = (BTreeMap::new(), BTreeMap::new());
+    for (name, new) in &request.tables {
+        let own = own_name(name)?;
+        if let Some(other) = new_by_own.insert(own.clone(), new).filter(|other| *other != new) {
+            return Err(BackupError::new(
+                Cause::InvalidOptions,
+                format!("--table restores {name} as {other} and as {new}: run two restores"),
+            ));
+        }
+        if let Some(other) = own_by_new.insert(new, own.clone()).filter(|other| *other != own) {
+            return Err(BackupError::new(
+                Cause::InvalidOptions,
+                format!("--table gives {other} and {name} the same name {new}: change one"),
+            ));
+        }
+    }
+    Ok(())
+}
+
+/// The request for a table with these settings. A table that was split very often begins with fewer shards.
+pub fn new_table(settings: &Settings, shards: Option<u32>) -> Result<NewTable> {
+    let base = match settings.partitioning {
+        Partitioning::Hash => NewTable::hash("", shards.unwrap_or(settings.shards).min(SHARDS_MAX)),
+        Partitioning::Range { .. } => {
+            let had = settings.split_points.len() + 1;
+            let gets = had.min(shards.unwrap_or(SHARDS_MAX) as usize);
+            let points = (1..gets).map(|shard| text::unhex(&settings.split_points[shard * had / gets - 1]));
+            NewTable::range("", points.collect::<Result<_, _>>().map_err(BackupError::internal)?)
+        }
+    };
+    Ok(NewTable {
+        partitioning: settings.partitioning.clone(),
+        replication: asked_voters(settings.replication),
+        read_replicas: settings.read_replicas,
+        // A table keeps its zone when it loses its read replicas, but a new table cannot have only a zone.
+        read_replica_zone: settings.read_replica_zone.clone().filter(|_| settings.read_replicas > 0),
+        history_ms: settings.history_ms,
+        ..base
+    })
+}
+
+/// The number of voters to request for a table or view. Without a number, it gets the default, which also works in a
+/// cluster that is still too small for it.
+fn asked_voters(voters: u32) -> Option<u32> {
+    Some(voters).filter(|&voters| voters != VOTERS_DEFAULT)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_note_about_kept_tables_is_bounded_and_omits_those_of_restores() {
+        assert_eq!(kept_note(["t.replaced-13", "t.restoring-0a", LEASES_TABLE].into_iter()), None);
+        let note = kept_note(["queue.late", "t"].into_iter()).expect("a note");
+        assert!(note.ends_with(": queue late, table t"), "{note}");
+        let note = kept_note(["t"; KEPT_SHOWN_MAX + 2].into_iter()).expect("a note");
+        assert!(note.matches("table t").count() == KEPT_SHOWN_MAX && note.ends_with("and 2 more"), "{note}");
+    }
+}

@@ -1,0 +1,216 @@
+//! Which tables and views existed at a moment, and which backups contain their rows.
+//!
+//! Between two backups, the rows of a table are known only if the later backup contains its changes. The times at which
+//! tables and views were created, altered, dropped or renamed are never known. So names, settings and views come from
+//! the earlier backup. `between` refuses unknown rows, and turns each other doubt into a note.
+
+use std::collections::BTreeMap;
+
+use trivet_base::catalog::change::name_of_next;
+use trivet_base::types::Timestamp;
+
+use crate::error::{BackupError, Cause, Result};
+use crate::manifest::{Backup, Backups, Settings, Table, View, none_in};
+use crate::place::Place;
+use crate::time;
+
+/// The tables and views at a moment.
+pub struct State<'a> {
+    /// The time of the moment, in milliseconds since 1970.
+    pub time_ms: u64,
+    /// The last backup up to the moment. Rules and users come from it.
+    pub base: &'a Backup,
+    /// The first backup after the moment. `None` if the moment is that of `base`.
+    pub next: Option<&'a Backup>,
+    /// The tables.
+    pub tables: Vec<Source<'a>>,
+    /// The views. Their definitions use the names of `tables`.
+    pub views: Vec<View>,
+    /// The views of `next`, with the same names for their sources.
+    pub later_views: Vec<View>,
+    /// Tables and views that only a neighbouring backup contains, each with a sentence that says so.
+    pub absent: Vec<(String, String)>,
+}
+
+/// A table at a moment.
+pub struct Source<'a> {
+    /// The table's name.
+    pub name: String,
+    /// The table's name in the next backup, if it was renamed.
+    pub later_name: Option<String>,
+    /// The last backup that the restore of the table needs.
+    pub backup: &'a Backup,
+    /// The table's entry in that backup.
+    pub entry: &'a Table,
+    /// The settings in the table's last backup up to the moment.
+    pub settings: &'a Settings,
+    /// The version up to which rows are restored.
+    pub upto: Timestamp,
+    /// How well the rows are known.
+    pub known: Known<'a>,
+}
+
+/// How well the rows of a table at a moment are known.
+pub enum Known<'a> {
+    /// The backups contain exactly these rows.
+    Exactly,
+    /// The table has lost its name before this next backup, which therefore lacks its changes.
+    Gone(&'a Backup),
+    /// This next backup has all rows of the table instead of its changes.
+    Unknown(&'a Backup),
+}
+
+/// The time of a backup, as `backup list` shows it.
+pub fn time_of(backup: &Backup) -> String {
+    time::show_time_ms(backup.time_ms())
+}
+
+/// Whether a view was being built to replace another one when the backup was taken.
+pub fn is_replacement(view: &View) -> bool {
+    view.definition["name"].as_str().is_some_and(|name| name_of_next(name) == view.name)
+}
+
+/// The names of the sources in the definition of a view.
+pub fn sources_of(definition: &serde_json::Value) -> impl Iterator<Item = &str> {
+    definition["sources"].as_array().into_iter().flatten().filter_map(|source| source["table"].as_str())
+}
+
+/// The definition of a view over sources that may have other names.
+pub fn with_sources(definition: &serde_json::Value, names: &BTreeMap<&str, &str>) -> serde_json::Value {
+    let mut definition = definition.clone();
+    let sources = definition.get_mut("sources").and_then(serde_json::Value::as_array_mut);
+    for source in sources.into_iter().flatten() {
+        if let Some(&new) = source["table"].as_str().and_then(|table| names.get(table)) {
+            source["table"] = new.into();
+        }
+    }
+    definition
+}
+
+impl<'a> State<'a> {
+    /// The state at a moment, or that of the newest backup.
+    pub fn at(backups: &'a Backups, place: &Place, moment: Option<Timestamp>) -> Result<State<'a>> {
+        let all: Vec<&Backup> = backups.iter().collect();
+        let Some(&newest) = all.last() else {
+            return Err(backups.damaged().last().map_or_else(|| none_in(place), |damaged| damaged.error()));
+        };
+        let refuse_damaged = || backups.damaged_after(newest).last().map_or(Ok(()), |damaged| Err(damaged.error()));
+        let Some(moment) = moment else {
+            return refuse_damaged().map(|()| State::of(newest, &all[..all.len() - 1]));
+        };
+        // A time means the last version of its millisecond. If it is the time of a backup, it means this backup.
+        let is_time = moment.counter() == u16::MAX;
+        if let Some(at) = all.iter().rposition(|backup| is_time && backup.time_ms() == moment.millis()) {
+            return Ok(State::of(all[at], &all[..at]));
+        }
+        let Some(at) = all.iter().position(|backup| backup.version >= moment) else {
+            refuse_damaged()?;
+            let message = format!(
+                "the newest backup is as of {}: restore that time or an earlier one, or take a backup now, \
+                 without --full and --keep",
+                time_of(newest)
+            );
+            return Err(BackupError::new(Cause::NotFound, message));
+        };
+        match all[..at].last() {
+            _ if all[at].version == moment => Ok(State::of(all[at], &all[..at])),
+            Some(_) => Ok(State::between(&all[..at], &all[at..], moment)),
+            None => Err(BackupError::new(
+                Cause::Refused,
+                format!("the first backup is as of {}: restore that time or a later one", time_of(all[at])),
+            )),
+        }
+    }
+
+    /// The state in one backup.
+    fn of(backup: &'a Backup, earlier: &[&'a Backup]) -> State<'a> {
+        let source = |entry: &'a Table| Source::exactly(&entry.name, backup, entry, backup.version);
+        let mut absent = Vec::new();
+        if let Some(previous) = earlier.last() {
+            let is_gone =
+                |table: &&Table| backup.table(&table.name).is_none() && same(previous, table, backup).is_none();
+            for Table { name, .. } in previous.manifest.tables.iter().filter(is_gone) {
+                let why = format!("{name} is not in this backup; --as-of {} restores it", time_of(previous));
+                absent.push((name.clone(), why));
+            }
+        }
+        let tables = backup.manifest.tables.iter().map(source).collect();
+        let views = backup.manifest.views.clone();
+        State { time_ms: backup.time_ms(), base: backup, next: None, tables, views, later_views: Vec::new(), absent }
+    }
+
+    /// The state at a moment between the last of `earlier` and the first of `later`.
+    fn between(earlier: &[&'a Backup], later: &[&'a Backup], moment: Timestamp) -> State<'a> {
+        let (before, next) = (earlier[earlier.len() - 1], later[0]);
+        let mut tables: Vec<Source<'a>> = Vec::new();
+        for table in &before.manifest.tables {
+            let found = later.iter().find_map(|&backup| Some((backup, same(before, table, backup)?)));
+            let unknown = |known| Source { known, ..Source::exactly(&table.name, before, table, before.version) };
+            let source = match found {
+                Some((backup, entry)) if entry.continues.is_some() => {
+                    Source::exactly(&table.name, backup, entry, moment)
+                }
+                Some((backup, entry)) if entry.name == table.name => unknown(Known::Unknown(backup)),
+                Some((backup, _)) => unknown(Known::Gone(backup)),
+                None => unknown(Known::Gone(next)),
+            };
+            let later_name = found.map(|(_, entry)| entry.name.clone()).filter(|name| *name != table.name);
+            tables.push(Source { later_name, settings: &table.settings, ..source });
+        }
+        let (mut absent, time) = (Vec::new(), time_of(next));
+        let is_new = |table: &&Table| before.table(&table.name).is_none() && same(next, table, before).is_none();
+        for table in next.manifest.tables.iter().filter(is_new) {
+            let name = &table.name;
+            if table.continues.is_some() {
+                let last = earlier.iter().rev().find_map(|&backup| same(next, table, backup)).unwrap_or(table);
+                tables.push(Source { settings: &last.settings, ..Source::exactly(name, next, table, moment) });
+            } else {
+                let why = format!("{name} is left out: its first backup is later; --as-of {time} restores it");
+                absent.push((name.clone(), why));
+            }
+        }
+        let renamed: BTreeMap<&str, &str> =
+            tables.iter().filter_map(|table| Some((table.later_name.as_deref()?, table.name.as_str()))).collect();
+        let views = before.manifest.views.clone();
+        let with_earlier_names =
+            |view: &View| View { definition: with_sources(&view.definition, &renamed), ..view.clone() };
+        let later_views: Vec<View> = next.manifest.views.iter().map(with_earlier_names).collect();
+        for View { name, .. } in later_views.iter().filter(|view| views.iter().all(|known| known.name != view.name)) {
+            let why = format!("the view {name} is left out: its first backup is later; --table {name} restores it");
+            absent.push((name.clone(), why));
+        }
+        State { time_ms: moment.millis(), base: before, next: Some(next), tables, views, later_views, absent }
+    }
+
+    /// Adds the view with this name if only the next backup contains it.
+    pub fn include_later_view(&mut self, name: &str) {
+        if self.is_absent(name) {
+            self.views.extend(self.later_views.iter().find(|view| view.name == name).cloned());
+            self.absent.retain(|(absent, _)| self.views.iter().all(|view| view.name != *absent));
+        }
+    }
+
+    /// Whether only a neighbouring backup contains this table or view.
+    pub fn is_absent(&self, name: &str) -> bool {
+        self.absent.iter().any(|(absent, _)| absent == name)
+    }
+
+    /// The table with this name at the moment, or else the one that has it in the next backup.
+    pub fn table(&self, name: &str) -> Option<&Source<'a>> {
+        let renamed = || self.tables.iter().find(|table| table.later_name.as_deref() == Some(name));
+        self.tables.iter().find(|table| table.name == name).or_else(renamed)
+    }
+}
+
+impl<'a> Source<'a> {
+    fn exactly(name: &str, backup: &'a Backup, entry: &'a Table, upto: Timestamp) -> Source<'a> {
+        let settings = &entry.settings;
+        Source { name: name.to_owned(), later_name: None, backup, entry, settings, upto, known: Known::Exactly }
+    }
+}
+
+/// The entry in `other` of a table of `backup`, under whatever name.
+fn same<'a>(backup: &Backup, table: &Table, other: &'a Backup) -> Option<&'a Table> {
+    let is_same_cluster = backup.manifest.cluster == other.manifest.cluster;
+    other.manifest.tables.iter().find(|entry| is_same_cluster && entry.id == table.id)
+}

@@ -1,0 +1,440 @@
+//! Takes a backup: decides what it contains, and which earlier backup it continues or which unfinished one it completes.
+
+use std::collections::BTreeSet;
+use std::sync::atomic::AtomicU64;
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use parking_lot::Mutex;
+use trivet_base::catalog::change::name_of_next;
+use trivet_base::runtime::Clock;
+use trivet_base::text;
+use trivet_base::types::{LINKS_TABLE, Level, MirrorCut, TableId, Timestamp};
+use trivet_client::Client;
+use trivet_wire::admin::TableDetails;
+
+use crate::check::Checker;
+use crate::cipher::{self, PublicKey};
+use crate::claim::{self, Claim};
+use crate::copy::{Failure, Run, beside};
+use crate::error::{BackupError, Cause, Result};
+use crate::hold::Hold;
+use crate::leftovers::is_staging;
+use crate::manifest::{self, Backup, Backups, FORMAT, Manifest, Settings, Table, View};
+use crate::meter::Meter;
+use crate::place::Place;
+use crate::progress::{Found, Part, Progress, Scope};
+use crate::time;
+use crate::{extras, keep, outage};
+
+/// How often one command begins or continues a backup, if tables are replaced while it runs.
+const ATTEMPTS_MAX: u32 = 4;
+/// If a continued backup began longer ago than this, in milliseconds, a backup of the present follows it. So a nightly
+/// run never ends with only the state of the night before.
+const CONTINUED_AGE_MS_MAX: u64 = 15 * 60_000;
+/// How long a backup waits for the role of the cluster.
+const ROLE_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The options of a backup. By default, it contains all tables and views, and is not encrypted.
+#[derive(Clone, Debug, Default)]
+pub struct BackupOptions {
+    /// The names of the tables and views; none for all.
+    pub tables: Vec<String>,
+    /// Whether to take all rows, even of tables that are in an earlier backup.
+    pub full: bool,
+    /// The keys with which the files are encrypted.
+    pub keys: Vec<PublicKey>,
+    /// How long the history is kept for the next backup.
+    pub hold: Option<Duration>,
+    /// How long backups are kept.
+    pub keep: Option<Duration>,
+    /// Whether to include roles, users and tokens.
+    pub users: bool,
+}
+
+/// Takes a backup, or completes the unfinished one in the place.
+pub async fn take(client: &Client, place: &Place, options: &BackupOptions, meter: &Meter) -> Result<Backup> {
+    take_until(client, place, options, meter, Clock::system(), Box::pin(std::future::pending())).await
+}
+
+/// Like [`take`], but releases the place and fails if `stopped` ends first.
+pub fn take_until<'a>(
+    client: &'a Client,
+    place: &'a Place,
+    options: &'a BackupOptions,
+    meter: &'a Meter,
+    clock: Clock,
+    stopped: BoxFuture<'static, BackupError>,
+) -> BoxFuture<'a, Result<Backup>> {
+    Box::pin(async move {
+        match claim_and_take(client, place, options, meter, clock, stopped).await {
+            Ok(backup) => Ok(backup),
+            Err(error) => Err(outage::explain(client, error).await),
+        }
+    })
+}
+
+async fn claim_and_take(
+    client: &Client,
+    place: &Place,
+    options: &BackupOptions,
+    meter: &Meter,
+    clock: Clock,
+    mut stopped: BoxFuture<'static, BackupError>,
+) -> Result<Backup> {
+    meter.set(format!("reading the backups in {}", place.shown()));
+    let claim = tokio::select! {
+        claim = Claim::acquire(place, clock.clone()) => claim?,
+        error = &mut stopped => return Err(error),
+    };
+    let taker = Taker { client, place, options, clock, claim: &claim, meter };
+    let work = async {
+        tokio::select! {
+            backup = Box::pin(taker.take()) => backup,
+            error = stopped => Err(error),
+        }
+    };
+    let backup = beside(work, claim::RENEW_EVERY, || claim.renew()).await;
+    claim.release().await;
+    backup
+}
+
+/// A command that has claimed its place.
+struct Taker<'a> {
+    client: &'a Client,
+    place: &'a Place,
+    options: &'a BackupOptions,
+    clock: Clock,
+    claim: &'a Claim<'a>,
+    meter: &'a Meter,
+}
+
+/// What a backup contains.
+struct Selection {
+    tables: Vec<TableDetails>,
+    views: Vec<View>,
+    /// The views that are left out, because they are being built to replace others.
+    replacements: Vec<String>,
+    /// The names of all tables of the cluster.
+    existing: Vec<String>,
+}
+
+impl Selection {
+    /// Whether these are the tables of a manifest.
+    fn matches(&self, manifest: &Manifest) -> bool {
+        let own = self.tables.iter().map(|details| (details.table.id.0, &details.table.name));
+        own.eq(manifest.tables.iter().map(|table| (table.id, &table.name)))
+    }
+}
+
+impl Taker<'_> {
+    async fn take(&self) -> Result<Backup> {
+        let mut selection = self.select().await?;
+        for name in &selection.replacements {
+            self.meter.note(&format!("{name} is left out, because it has not replaced its view yet"));
+        }
+        for name in selection.existing.iter().filter(|name| self.options.tables.is_empty() && is_staging(name)) {
+            self.meter.note(&format!("{name} is left out, because its restore has not finished"));
+        }
+        let mut backups = Backups::load(self.place).await?;
+        for damaged in backups.damaged() {
+            self.meter.note(&damaged.message);
+        }
+        // The last run may have ended between its manifest and this step.
+        if let Some(newest) = backups.newest() {
+            Progress::remove(self.place, &newest.name).await;
+        }
+        let mut unfinished = self.unfinished(&backups, &selection).await?;
+        let mut full = self.options.full;
+        for _ in 0..ATTEMPTS_MAX {
+            let is_continued = unfinished.is_some();
+            let (name, progress) = match unfinished.take() {
+                Some(unfinished) => unfinished,
+                None => self.begin(&backups, &selection, full).await?,
+            };
+            let (began, started_ms) = (progress.manifest.clone(), self.clock.wall_ms());
+            match self.copy(name.clone(), progress, &selection).await {
+                Ok(backup) if is_continued && backup.time_ms() + CONTINUED_AGE_MS_MAX < started_ms => {
+                    self.meter.note("the continued backup is complete; a backup of the changes since then follows");
+                    (selection, full) = (self.select().await?, false);
+                }
+                Ok(backup) => {
+                    self.remove_obsolete(&backup, &selection).await;
+                    return Ok(backup);
+                }
+                Err(Failure::Outdated(error)) => {
+                    self.abandon(&name).await;
+                    selection = self.select().await?;
+                    if !is_continued && selection.matches(&began) {
+                        return Err(error);
+                    }
+                    self.meter.note("the backup starts again, because its tables can no longer be read at its version");
+                }
+                Err(Failure::Other(error)) => return Err(error),
+            }
+            backups = Backups::load(self.place).await?;
+        }
+        Err(BackupError::new(
+            Cause::Conflict,
+            "tables were dropped, renamed or truncated during each attempt: run the backup again later",
+        ))
+    }
+
+    /// The tables and views that the options name, or all.
+    async fn select(&self) -> Result<Selection> {
+        let (admin, names) = (self.client.admin(), &self.options.tables);
+        let wanted = |name: &String| (names.is_empty() && !is_staging(name)) || names.contains(name);
+        let mut all = admin.tables().await?;
+        // The positions of links are useless without the links, and their short history would limit `restore --as-of`.
+        all.retain(|details| details.table.name != LINKS_TABLE || !names.is_empty());
+        // A mirror is read at its cut, at which its own tables and those that it is still copying may not exist.
+        let mut after_cut: Vec<TableDetails> = Vec::new();
+        if let Some(cut) = self.cut().await.filter(|_| names.is_empty()) {
+            let has = |table: &TableId| cut.tables.contains_key(table);
+            (all, after_cut) = all.into_iter().partition(|TableDetails { table, .. }| {
+                table.view.as_ref().map_or(has(&table.id), |view| view.sources.iter().all(has))
+            });
+        }
+        let wanted = |name: &String| wanted(name) && after_cut.iter().all(|details| details.table.name != *name);
+        let existing: Vec<String> = all.iter().map(|details| details.table.name.clone()).collect();
+        if let Some(name) = names.iter().find(|name| !existing.contains(name)) {
+            return Err(BackupError::new(Cause::NotFound, format!("there is no table or view '{name}'")));
+        }
+        if all.is_empty() {
+            return Err(BackupError::new(Cause::NotFound, "the cluster has no tables to back up"));
+        }
+        let has_views = all.iter().any(|details| details.table.view.is_some());
+        let found = if has_views { admin.views().await? } else { Vec::new() };
+        let next: BTreeSet<String> = found.iter().map(|view| name_of_next(&view.table.table.name)).collect();
+        let (mut views, mut replacements) = (Vec::new(), Vec::new());
+        for view in found.into_iter().filter(|view| wanted(&view.table.table.name)) {
+            let table = view.table.table;
+            let definition: serde_json::Value =
+                serde_json::from_str(&view.definition).map_err(BackupError::internal)?;
+            // The definition of a replacement has the name of the view that it replaces.
+            if next.contains(&table.name) && definition["name"] != table.name.as_str() {
+                replacements.push(table.name);
+                continue;
+            }
+            let replication = table.desired_replication.unwrap_or(table.replication);
+            views.push(View { name: table.name, definition, replication, history_ms: table.history_ms });
+        }
+        if let Some(name) = replacements.iter().find(|name| names.contains(name)) {
+            return Err(BackupError::new(
+                Cause::Refused,
+                format!("{name} has not replaced its view yet: back up that view instead"),
+            ));
+        }
+        let is_stored = |details: &TableDetails| details.table.view.is_none() && details.table.id != TableId::SYSTEM;
+        let tables = all.into_iter().filter(|details| is_stored(details) && wanted(&details.table.name)).collect();
+        Ok(Selection { tables, views, replacements, existing })
+    }
+
+    /// The cut at which the cluster answers reads, if it is a mirror.
+    async fn cut(&self) -> Option<MirrorCut> {
+        if self.client.level() < Level::MIRROR {
+            return None;
+        }
+        self.client.admin().within(ROLE_TIMEOUT).mirror().await.ok()??.cut
+    }
+
+    fn scope(&self, full: bool) -> Scope {
+        Scope { tables: self.options.tables.iter().cloned().collect(), full }
+    }
+
+    /// Finds the unfinished backup that this run continues, and removes the others.
+    async fn unfinished(&self, backups: &Backups, selection: &Selection) -> Result<Option<(String, Progress)>> {
+        let mut continued = None;
+        for name in backups.unfinished().iter().rev() {
+            let progress = match Progress::read(self.place, name, self.clock.wall_ms()).await? {
+                Found::Absent => continue,
+                Found::Unusable => None,
+                Found::Usable(progress) => Some(*progress),
+            };
+            // A folder that a backup continues was complete, and has lost its manifest.
+            if backups.iter().flat_map(Backup::continued).any(|needed| needed == name) {
+                continue;
+            }
+            let is_last = backups.unfinished().last() == Some(name);
+            let Some(progress) = progress.filter(|progress| is_last && backups.are_before(&progress.manifest)) else {
+                // In a place that forbids deleting, this fails in every run, and is worth no note.
+                let _ = self.place.remove_folder(name).await;
+                continue;
+            };
+            if let Some(why) = self.obstacle(name, &progress, backups, selection).await? {
+                self.meter.note(&format!("the interrupted backup starts again, because {why}"));
+                self.abandon(name).await;
+            } else {
+                self.meter.milestone(&format!("continuing the backup as of {}", progress.manifest.time));
+                continued = Some((name.clone(), progress));
+            }
+        }
+        Ok(continued)
+    }
+
+    /// Why an unfinished backup cannot be continued.
+    async fn obstacle(
+        &self,
+        name: &str,
+        progress: &Progress,
+        backups: &Backups,
+        selection: &Selection,
+    ) -> Result<Option<String>> {
+        let manifest = &progress.manifest;
+        if progress.scope != self.scope(self.options.full) || manifest.keys != cipher::fingerprints(&self.options.keys)
+        {
+            return Ok(Some("it had other options".to_owned()));
+        }
+        if manifest.cluster != self.client.cluster().to_string() || !selection.matches(manifest) {
+            return Ok(Some("it had other tables".to_owned()));
+        }
+        let mut checker = Checker::new(self.place, self.meter);
+        for table in &manifest.tables {
+            let Some(base) = &table.continues else { continue };
+            let fault = match backups.named(base) {
+                Some(base) => checker.chain(backups, base, &table.name).await?,
+                None => Some(format!("the backup {base} is missing or damaged")),
+            };
+            if fault.is_some() {
+                return Ok(fault);
+            }
+        }
+        checker.files(name, manifest.files().collect()).await
+    }
+
+    /// Removes an unfinished backup, if the place allows it.
+    async fn abandon(&self, name: &str) {
+        if let Err(error) = self.place.remove_folder(name).await {
+            self.meter.note(&format!("the unfinished backup {name} stays, and can be removed by hand: {error}"));
+        }
+    }
+
+    /// For each table, the backup that the new one can continue.
+    async fn bases<'b>(&self, backups: &'b Backups, tables: &[TableDetails]) -> Result<Vec<Option<&'b Backup>>> {
+        let cluster = self.client.cluster().to_string();
+        let newest = |details: &TableDetails| {
+            let is_same = |table: &Table| table.id == details.table.id.0;
+            let mut own = backups.iter().filter(|backup| backup.manifest.cluster == cluster);
+            own.rfind(|backup| backup.table(&details.table.name).is_some_and(is_same))
+        };
+        let mut bases: Vec<Option<&Backup>> = tables.iter().map(newest).collect();
+        let is_too_old =
+            |keep| keep::is_chain_too_old(backups, bases.iter().flatten().copied(), keep, self.clock.wall_ms());
+        if self.options.keep.is_some_and(is_too_old) {
+            self.meter.note(
+                "this backup contains all rows, so that --keep can remove the earlier ones later; moments between the \
+                 last backup and this one cannot be restored",
+            );
+            return Ok(vec![None; tables.len()]);
+        }
+        let mut checker = Checker::new(self.place, self.meter);
+        let mut faults = Vec::new();
+        for (details, base) in tables.iter().zip(&mut bases) {
+            let (name, Some(last)) = (&details.table.name, *base) else { continue };
+            let fault = if self.has_other_keys(backups, last, name) {
+                Some("the earlier backups were taken with another --encrypt-to".to_owned())
+            } else {
+                checker.chain(backups, last, name).await?
+            };
+            if let Some(fault) = fault {
+                faults.push((name, fault));
+                *base = None;
+            }
+        }
+        // One lost folder breaks the chains of all tables, so only the first fault is shown.
+        if let Some(((name, fault), rest)) = faults.split_first() {
+            let others = if rest.is_empty() {
+                String::new()
+            } else {
+                format!(" and {}", text::count(rest.len(), "other table"))
+            };
+            self.meter.note(&format!("this backup contains all rows of {name}{others}, because {fault}"));
+        }
+        Ok(bases)
+    }
+
+    /// Whether a key of this backup, or the lack of one, would not be enough to restore a table from this chain.
+    fn has_other_keys(&self, backups: &Backups, last: &Backup, table: &str) -> bool {
+        let keys = cipher::fingerprints(&self.options.keys);
+        backups.chain(last, table).unwrap_or_default().iter().any(|(backup, entry)| {
+            // Backups of 0.3.0 do not name their keys.
+            let lacks_key = backup.is_numbered() && !keys.is_subset(&backup.manifest.keys);
+            entry.files.iter().any(|file| file.encrypted == keys.is_empty() || lacks_key)
+        })
+    }
+
+    /// Chooses the version of a new backup, and plans the work.
+    async fn begin(&self, backups: &Backups, selection: &Selection, full: bool) -> Result<(String, Progress)> {
+        let tables = &selection.tables;
+        let bases = if full { vec![None; tables.len()] } else { self.bases(backups, tables).await? };
+        self.meter.set("choosing the version of the backup".to_owned());
+        let names: Vec<&str> = tables.iter().map(|details| details.table.name.as_str()).collect();
+        let version = if names.is_empty() {
+            Timestamp::from_millis(self.clock.wall_ms())
+        } else {
+            self.client.snapshot(&names).await?
+        };
+        let (mut entries, mut parts) = (Vec::new(), Vec::new());
+        for (at, (details, base)) in tables.iter().zip(bases).enumerate() {
+            let base = base.filter(|base| base.version <= version);
+            match base {
+                Some(base) => parts.push(Part::changes(at, &base.manifest.version)),
+                None => parts.extend(Part::rows(at, details)),
+            }
+            let (name, id) = (details.table.name.clone(), details.table.id.0);
+            let continues = base.map(|base| base.name.clone());
+            entries.push(Table { name, id, settings: Settings::of(details), continues, files: Vec::new() });
+        }
+        let time_ms = backups.next_time_ms(version, self.clock.wall_ms());
+        let manifest = Manifest {
+            format: FORMAT,
+            trivet: env!("CARGO_PKG_VERSION").to_owned(),
+            cluster: self.client.cluster().to_string(),
+            version: version.to_string(),
+            time: time::show_time_ms(time_ms),
+            sequence: backups.next_sequence(),
+            follows: backups.unnumbered(),
+            keys: cipher::fingerprints(&self.options.keys),
+            tables: entries,
+            views: selection.views.clone(),
+            ..Manifest::default()
+        };
+        Ok((manifest::folder_name(time_ms), Progress::new(self.scope(full), manifest, parts)))
+    }
+
+    /// Does the remaining work of a backup.
+    async fn copy(&self, name: String, progress: Progress, selection: &Selection) -> Result<Backup, Failure> {
+        let Taker { client, place, claim, meter, options, .. } = *self;
+        let version = time::parse_version(&progress.manifest.version).map_err(BackupError::internal)?;
+        let names = selection.tables.iter().map(|details| details.table.name.clone()).collect();
+        let run = Run {
+            client,
+            place,
+            claim,
+            meter,
+            clock: self.clock.clone(),
+            name,
+            version,
+            tables: &selection.tables,
+            keys: &options.keys,
+            extras: extras::collect(client, options.users).await?,
+            hold: Hold::new(client, place, names, options.hold),
+            progress: Mutex::new(progress),
+            rows: AtomicU64::new(0),
+        };
+        let manifest = run.complete().await?;
+        Ok(Backup { name: run.name, version, manifest })
+    }
+
+    /// Applies `--keep`. The new backup is complete, so a failure is only a note.
+    async fn remove_obsolete(&self, backup: &Backup, selection: &Selection) {
+        let Some(keep) = self.options.keep else { return };
+        // The clock of this machine alone cannot make backups old.
+        let now_ms = self.clock.wall_ms().min(backup.time_ms());
+        if let Err(error) = keep::remove_obsolete(self.place, &selection.existing, keep, now_ms, self.meter).await {
+            self.meter.note(&format!(
+                "old backups stay: {error}; allow this job to delete them, or remove them in another way"
+            ));
+        }
+    }
+}
