@@ -1,7 +1,7 @@
 //! `trivet serve`: runs a node.
 
-use trivet::replicas::DECOMMISSIONED;
 use trivet_cli::common::exit::{Ended, Exit, Stop, abort_on_panic};
+use trivet_node::replicas::is_decommissioned;
 
 /// Runs a node until it receives a signal to stop.
 pub fn run(flags: &trivet::server::Flags) -> Ended {
@@ -10,7 +10,7 @@ pub fn run(flags: &trivet::server::Flags) -> Ended {
         let exit = if error.exit_code() == Exit::Usage as u8 { Exit::Usage } else { Exit::Error };
         match error {
             // The operator has asked for this end, so an error code would only confuse.
-            trivet::server::Error::Node(end) if end.message == DECOMMISSIONED => Stop { exit, message: end.message },
+            trivet::server::Error::Node(end) if is_decommissioned(&end) => Stop { exit, message: end.message },
             error => Stop { exit, message: error.to_string() },
         }
     })?;

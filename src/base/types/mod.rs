@@ -6,6 +6,7 @@
 
 mod address;
 mod attempts;
+mod credentials;
 mod duration;
 mod edition;
 mod error;
@@ -36,6 +37,7 @@ mod zones;
 
 pub use address::{split_address, split_target};
 pub use attempts::Attempts;
+pub use credentials::MissingCredential;
 pub use duration::{parse_duration, show_duration_ms};
 pub use edition::Edition;
 pub use error::{Error, Kind, Reason, Result};
@@ -67,7 +69,7 @@ pub use request::{
 };
 pub use rule::{
     Allowance, AutoOff, Check, Facts, Matches, Period, Plan, Planned, QUOTAS_TABLE, RateLimit, Rule, RuleSet, Sharing,
-    Source, Tripped, Verb, settle_plans,
+    Source, Tripped, Verb, check_plan_members, settle_plans,
 };
 #[doc(hidden)]
 pub use schema::hex_bytes;

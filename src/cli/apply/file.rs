@@ -145,11 +145,11 @@ impl Declared {
         let text = text.replace("\r\n", "\n");
         let read: Sections = toml::from_str(&text).map_err(|error| explain_toml(&text, &error))?;
         let mut file = Declared { text, rows: read.rows, ..Declared::default() };
-        file.tables = file.each(read.tables, "table", table)?;
-        file.views = file.each(read.views, "view", view)?;
-        file.roles = file.each(read.roles, "role", role)?;
-        file.links = file.each(read.links, "link", |name, link| link.check(name).map(|()| link))?;
-        file.rules = file.each(read.rules, "rule", |name, fields| rule(name, fields, now_ms))?;
+        file.tables = file.each(read.tables, named("table", table))?;
+        file.views = file.each(read.views, named("view", view))?;
+        file.roles = file.each(read.roles, named("role", role))?;
+        file.links = file.each(read.links, |name, link| link.check(name).map(|()| link))?;
+        file.rules = file.each(read.rules, |name, fields| rule(name, fields, now_ms))?;
         read.settings.into_iter().try_for_each(|(key, value)| file.add_setting(key, value))?;
         if let Some(name) = file.views.keys().find(|name| file.tables.contains_key(*name)) {
             return Err(file.at(name, format!("{name} is both a table and a view: rename one")));
@@ -172,15 +172,11 @@ impl Declared {
     fn each<A, B>(
         &self,
         all: BTreeMap<Name, A>,
-        noun: &str,
         read: impl Fn(&str, A) -> Result<B>,
     ) -> Result<BTreeMap<Name, B>, String> {
         let one = |(name, fields): (Name, A)| match read(name.get_ref(), fields) {
             Ok(object) => Ok((name, object)),
-            Err(error) => {
-                let subject = format!("{noun} {name}: ");
-                Err(self.at(&name, format!("{subject}{}", error.message.trim_start_matches(&subject))))
-            }
+            Err(error) => Err(self.at(&name, error.message)),
         };
         all.into_iter().map(one).collect()
     }
@@ -216,6 +212,11 @@ impl Declared {
         }
         Ok(())
     }
+}
+
+/// Puts the kind and the name of an object in front of its reader's errors. Links and rules name themselves.
+fn named<A, B>(noun: &'static str, read: fn(&str, A) -> Result<B>) -> impl Fn(&str, A) -> Result<B> {
+    move |name, fields| read(name, fields).map_err(|error| Error::invalid(format!("{noun} {name}: {}", error.message)))
 }
 
 /// Whether the cluster creates and manages the table with this name.

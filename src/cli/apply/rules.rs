@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Map, Value};
 use trivet_base::catalog::change::RULES_MAX;
-use trivet_base::types::{Rule, settle_plans};
+use trivet_base::types::{Rule, check_plan_members};
 use trivet_wire::admin::rule_definition;
 use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{ApplyRulesRequest, ObjectKind};
@@ -50,7 +50,7 @@ pub fn rules(plan: &mut Plan<'_>) -> Ended<()> {
     let drop = plan.pruned(ObjectKind::Rule, &plan.file.rules);
     expected.extend(drop.iter().map(|name| plan.change(ObjectKind::Rule, name, None)));
     all.retain(|name, _| !drop.contains(name));
-    check_together(plan, all);
+    check_together(plan, &all);
     if !expected.is_empty() {
         let drops = !drop.is_empty();
         let request =
@@ -110,14 +110,17 @@ fn warn_if_idle(plan: &mut Plan<'_>, place: &Name, rule: &Rule) {
 }
 
 /// Checks the rules as they would be after the step.
-fn check_together(plan: &mut Plan<'_>, mut all: BTreeMap<String, Rule>) {
+fn check_together(plan: &mut Plan<'_>, all: &BTreeMap<String, Rule>) {
     if all.len() > RULES_MAX {
         plan.obstacles
             .push(format!("there would be {} rules, but at most {RULES_MAX} are allowed: remove some", all.len()));
     }
-    let Err(error) = settle_plans(&BTreeMap::new(), &mut all, plan.options.now_ms) else { return };
-    match plan.file.rules.keys().find(|name| error.message.starts_with(&format!("plan {name}:"))) {
-        Some(place) => plan.refuse(place, error.message),
-        None => plan.obstacles.push(error.message),
+
+    for name in all.keys() {
+        let Err(error) = check_plan_members(name, all) else { continue };
+        match plan.file.rules.get_key_value(name.as_str()) {
+            Some((place, _)) => plan.refuse(place, error.message),
+            None => plan.obstacles.push(error.message),
+        }
     }
 }

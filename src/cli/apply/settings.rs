@@ -1,7 +1,7 @@
 //! Plans the step for the settings. Only the nodes know the keys and their ranges, so a dry run checks the new values.
 
 use serde_json::json;
-use trivet_base::types::Reason;
+use trivet_base::types::{Error, Level, Reason};
 use trivet_client::Admin;
 use trivet_wire::admin::SettingsChange;
 use trivet_wire::proto::v1::ObjectKind;
@@ -25,10 +25,7 @@ pub async fn settings(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
             }
             // A caller that may only read still gets the differences.
             Err(error) if error.reason == Reason::PermissionDenied => {}
-            Err(error) => {
-                let key = file.settings.keys().rfind(|key| error.message.starts_with(key.get_ref()));
-                return Err(key.map_or_else(|| error.clone().into(), |key| Stop::error(file.at(key, &error.message))));
-            }
+            Err(error) => return Err(locate(error, plan, admin).await),
         }
     }
     let mut expected: Vec<_> = change.set.iter().map(|(key, value)| expect(key, value)).collect();
@@ -41,4 +38,22 @@ pub async fn settings(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
         }
     }
     Ok(())
+}
+
+/// Adds the line of the setting that the nodes refuse. A dry run of each single setting finds it.
+async fn locate(error: Error, plan: &Plan<'_>, admin: &Admin) -> Stop {
+    if error.reason != Reason::InvalidRequest || plan.options.level < Level::SETTINGS {
+        return error.into();
+    }
+
+    for (key, value) in &plan.file.settings {
+        let set = [(key.to_string(), value.clone())].into();
+        let single = SettingsChange { set, reset: Vec::new(), dry_run: true };
+        match admin.change_settings(&single).await {
+            Ok(_) => {}
+            Err(own) if own.reason == Reason::InvalidRequest => return Stop::error(plan.file.at(key, own.message)),
+            Err(_) => break,
+        }
+    }
+    error.into()
 }

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use trivet_base::types::{Error, Kind, Reason};
+use trivet_base::types::{Error, Kind, MissingCredential, Reason};
 
 /// The exit codes of all commands. The numbers are part of the public interface.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -87,16 +87,11 @@ impl From<Error> for Stop {
             }
         };
         // Nodes answer programs in any language, so only the command line names its flags.
-        let advice = match error.reason {
-            Reason::Unauthenticated if error.message.contains("--") => "",
-            Reason::Unauthenticated if error.message.contains("accepts TLS only") => " (give --ca FILE)",
-            Reason::Unauthenticated if error.message.contains("this cluster needs an identity") => {
-                " (run `trivet login`, set TRIVET_TOKEN, or give --cert DIR)"
-            }
-            Reason::PermissionDenied if error.message.contains("needs an identity: send") => {
-                " (run `trivet login`, or give --cert DIR)"
-            }
-            _ => "",
+        let advice = match MissingCredential::behind(&error) {
+            Some(MissingCredential::Tls) => " (give --ca FILE)",
+            Some(MissingCredential::Identity) => " (run `trivet login`, set TRIVET_TOKEN, or give --cert DIR)",
+            Some(MissingCredential::IdentityForAccess) => " (run `trivet login`, or give --cert DIR)",
+            None => "",
         };
         Stop { exit, message: format!("{error}{advice}") }
     }

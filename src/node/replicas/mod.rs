@@ -55,7 +55,7 @@ pub use hosting::Host;
 pub(crate) use members::tests::real;
 pub use members::{MemberAnswer, MemberAsk};
 pub use merges::{MergeEvent, ReleaseAsk, SealAsk, SealedAsk};
-pub use reconcile::{DECOMMISSIONED, recover};
+pub use reconcile::{DECOMMISSIONED, is_decommissioned, recover};
 pub use retiring::RemovableAsk;
 pub use splits::SplitEvent;
 pub use takeover::{SIGNS_MAX, Takeover};

@@ -26,6 +26,15 @@ use crate::membership::recovery;
 pub const DECOMMISSIONED: &str =
     "this node was decommissioned: its data has moved to other nodes, and its data directory can be deleted";
 
+/// Whether a node has ended with this error because it was decommissioned.
+pub fn is_decommissioned(end: &Error) -> bool {
+    *end == decommissioned()
+}
+
+fn decommissioned() -> Error {
+    Error::new(Reason::NodeIdTaken, DECOMMISSIONED)
+}
+
 /// Interval between rounds when nothing wakes the reconciler.
 const ROUND_WAIT: Duration = Duration::from_millis(250);
 /// How long the other initial members wait for the preferred one to bootstrap a group, before they do so themselves.
@@ -82,7 +91,7 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
     let directory = host.member.directory();
     let leads = || host.replicas().groups().iter().any(|shard| shard.is_leader());
     if directory.left(host.member.id()).is_some_and(|left| left.incarnation == identity.incarnation) && !leads() {
-        return host.member.life().fail(Error::new(Reason::NodeIdTaken, DECOMMISSIONED));
+        return host.member.life().fail(decommissioned());
     }
     for (descriptor, _) in directory.shards_on(host.member.id(), identity.incarnation) {
         let going = |table: &TableDescriptor| table.state == TableState::Dropping;

@@ -20,7 +20,7 @@ pub use auto_off::{AutoOff, Tripped};
 pub use check::{Allowance, Check};
 pub use limit::{Period, QUOTAS_TABLE, RateLimit, Sharing};
 pub use matches::{Facts, Matches, Source, Verb};
-pub use plan::{Plan, Planned, settle_plans};
+pub use plan::{Plan, Planned, check_plan_members, settle_plans};
 
 use super::{Class, Error, Level, Result, show_duration_ms};
 

@@ -80,7 +80,7 @@ impl Rule {
 ///
 /// Errors: `INVALID_REQUEST` if a plan names a missing rule or a plan, or is off only for a time.
 pub fn settle_plans(before: &BTreeMap<String, Rule>, rules: &mut BTreeMap<String, Rule>, now_ms: u64) -> Result<()> {
-    check_members(rules)?;
+    rules.keys().try_for_each(|name| check_plan_members(name, rules))?;
     // The plans that are on, and whether each begins with this change.
     let mut in_force: BTreeMap<String, (Plan, bool)> = BTreeMap::new();
     for (name, rule) in rules.iter_mut() {
@@ -115,23 +115,22 @@ pub fn settle_plans(before: &BTreeMap<String, Rule>, rules: &mut BTreeMap<String
     Ok(())
 }
 
-fn check_members(rules: &BTreeMap<String, Rule>) -> Result<()> {
-    for (name, rule) in rules {
-        let Some(plan) = &rule.plan else { continue };
-        let invalid = |why: String| Err(Error::invalid(format!("plan {name}: {why}")));
-        if rule.off_until_ms.is_some() {
-            return invalid("a plan does not begin by itself: turn it off without a duration".to_owned());
-        }
-        for member in plan.members() {
-            match rules.get(member) {
-                None => {
-                    return invalid(format!("it needs the rule '{member}': define that, or remove it from the plan"));
-                }
-                Some(Rule { plan: Some(_), .. }) => {
-                    return invalid(format!("'{member}' is a plan: name its rules instead"));
-                }
-                Some(_) => {}
+/// Checks that the rule `name`, if it is a plan, can turn its members among `rules`.
+pub fn check_plan_members(name: &str, rules: &BTreeMap<String, Rule>) -> Result<()> {
+    let Some(rule @ Rule { plan: Some(plan), .. }) = rules.get(name) else { return Ok(()) };
+    let invalid = |why: String| Err(Error::invalid(format!("plan {name}: {why}")));
+    if rule.off_until_ms.is_some() {
+        return invalid("a plan does not begin by itself: turn it off without a duration".to_owned());
+    }
+    for member in plan.members() {
+        match rules.get(member) {
+            None => {
+                return invalid(format!("it needs the rule '{member}': define that, or remove it from the plan"));
             }
+            Some(Rule { plan: Some(_), .. }) => {
+                return invalid(format!("'{member}' is a plan: name its rules instead"));
+            }
+            Some(_) => {}
         }
     }
     Ok(())
