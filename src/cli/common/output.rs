@@ -1,7 +1,8 @@
 //! The one way from a command to the standard output and the standard error.
 //!
 //! Names, documents and errors contain text that other users wrote. Everything that is printed here has its control
-//! characters escaped, so no such text can steer a terminal. A closed output never causes a panic.
+//! and direction characters escaped, so no such text can steer a terminal or reorder a line. A closed output never
+//! causes a panic.
 //!
 //! `eprintln!` and `eprint!` replace the macros of the standard library in all commands, so no message can miss this.
 
@@ -44,10 +45,21 @@ macro_rules! eprint {
     };
 }
 
-/// Escapes all control characters except line feeds and tabs. The escapes are those of JSON, so a JSON text keeps its
-/// meaning.
+/// Whether a character steers a terminal, changes the direction of text, or is an invisible space or line break. The
+/// console escapes the same ones. Joiners stay, because many scripts and emoji need them.
+fn is_unsafe(c: char) -> bool {
+    match c {
+        '\n' | '\t' => false,
+        // Unicode's property Bidi_Control.
+        '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => true,
+        '\u{200b}' | '\u{2028}' | '\u{2029}' | '\u{feff}' => true,
+        _ => c.is_control(),
+    }
+}
+
+/// Escapes control and direction characters, except line feeds and tabs. The escapes are those of JSON, so a JSON text
+/// keeps its meaning.
 pub fn escaped(text: &str) -> Cow<'_, str> {
-    let is_unsafe = |c: char| c.is_control() && !matches!(c, '\n' | '\t');
     if !text.contains(is_unsafe) {
         return Cow::Borrowed(text);
     }
@@ -121,9 +133,15 @@ mod tests {
     use super::*;
 
     #[test]
+    fn direction_characters_are_escaped_but_joiners_and_right_to_left_letters_stay() {
+        assert_eq!(escaped("a\u{202e}b\u{2066}\u{200f}\u{2028}"), r"a\u202eb\u2066\u200f\u2028");
+        assert_eq!(escaped("\u{5d0}\u{200c}\u{200d}"), "\u{5d0}\u{200c}\u{200d}");
+    }
+
+    #[test]
     fn control_characters_are_escaped_and_json_keeps_its_meaning() {
         assert_eq!(escaped("ä\tb\n\x1b[2J\r\u{9b}"), "ä\tb\n\\u001b[2J\\u000d\\u009b");
-        let document = serde_json::json!({"all": ('\0'..='\u{ff}').collect::<String>()});
+        let document = serde_json::json!({"all": ('\0'..='\u{ffff}').collect::<String>()});
         let printed = escaped(&document.to_string()).into_owned();
         assert!(!printed.contains(char::is_control));
         assert_eq!(serde_json::from_str::<serde_json::Value>(&printed).expect("JSON"), document);

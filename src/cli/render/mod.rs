@@ -27,6 +27,8 @@ pub use monitoring::{missing_nodes, slow_call_json, slow_calls, slow_group_json,
 pub use rules::{allowance, allowance_json, forecast_json, forecasts, rules, rules_json};
 pub use views::{Finding, verification, verification_json, view, view_json, view_pausing, view_progress, views};
 
+use crate::common::{output, text};
+
 /// What a `pause` or `resume` command requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PauseAction {
@@ -54,7 +56,8 @@ impl Table {
 
     /// Adds a row. Control characters are escaped, so a cell cannot break the lines or the columns.
     pub fn row(&mut self, cells: Vec<String>) {
-        self.grid.add_row(cells.iter().map(|cell| crate::common::text::show(cell.as_bytes())).collect::<Vec<_>>());
+        let shown = |cell: &String| output::escaped(&text::show(cell.as_bytes())).into_owned();
+        self.grid.add_row(cells.iter().map(shown).collect::<Vec<_>>());
     }
 
     /// Renders the table, without spaces at the ends of lines.

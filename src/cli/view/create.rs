@@ -13,7 +13,7 @@ use super::preview::Sample;
 use super::progress::spinner;
 use crate::common::exit::{Ended, Exit};
 use crate::common::global::Global;
-use crate::common::{files, text, time};
+use crate::common::{files, output, text, time};
 use crate::render;
 
 /// Poll interval while waiting for a view. It is long because each poll queries all shards of the view and of its
@@ -173,7 +173,7 @@ async fn wait_until_ready(
     let until = clock.now() + timeout;
     let spinner = spinner();
     while view.state != ViewState::Ready && clock.now() < until {
-        spinner.set_message(render::view_progress(&view));
+        spinner.set_message(output::escaped(&render::view_progress(&view)).into_owned());
         sleep(WAIT_STEP).await;
         match current_state(client, &view, deadline).await {
             Ok(seen) => view = seen,
