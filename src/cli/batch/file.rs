@@ -9,6 +9,7 @@ use super::line::{Line, Part};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::{files, text};
+use crate::import::splitter::{JsonSplitter, SplitDocument};
 use crate::render;
 
 /// Longest file: enough for the largest batch that a node can be configured to accept, in hex digits.
@@ -48,10 +49,15 @@ impl File {
     fn parse(input: &str, form: Form, as_hex: bool) -> Result<File, String> {
         let mut file = File { form, transaction: Transaction::default(), jobs: Vec::new(), lines: Vec::new() };
         let mut lines: [Vec<usize>; 3] = Default::default();
-        for (number, line) in (1..).zip(input.lines()).filter(|(_, line)| !line.trim().is_empty()) {
-            let kind = file.add(line, as_hex).map_err(|error| format!("line {number}: {error}"))?;
-            lines[kind].push(number);
+        let mut splitter = JsonSplitter::in_memory(input);
+        while let Some(SplitDocument { line, json, .. }) = splitter.next_document()? {
+            let json = String::from_utf8_lossy(json);
+            if !json.trim().is_empty() {
+                let kind = file.add(&json, as_hex).map_err(|error| format!("line {line}: {error}"))?;
+                lines[kind].push(line as usize);
+            }
         }
+
         file.lines = lines.concat();
         let is_empty = if form == Form::Batch { file.transaction.operations.is_empty() } else { file.lines.is_empty() };
         if is_empty { Err("the file has no operation".to_owned()) } else { Ok(file) }
@@ -275,6 +281,23 @@ mod tests {
     }
 
     #[test]
+    fn arrays_objects_over_several_lines_and_all_line_ends_give_the_same_batch() {
+        let put = r#"{"put":"a","value":{"n":12.50,"text":"]}"}}"#;
+        let delete = r#"{"delete":"b"}"#;
+        let expected = parse(&format!("{put}\n{delete}\n"), false).expect("a batch");
+
+        for (input, lines) in [
+            (format!("{put}\r{delete}\r"), [1, 2]),
+            (format!("[{put},{delete}]"), [1, 1]),
+            (format!("[\r\n{},\r\n{delete}\r\n]", put.replace(',', ",\r\n  ")), [2, 5]),
+        ] {
+            let file = File::parse(&input, Form::Batch, false).expect(&input);
+            assert_eq!(file.write(), expected, "{input}");
+            assert_eq!(file.lines, lines, "{input}");
+        }
+    }
+
+    #[test]
     fn errors_in_batch_files_name_the_line() {
         for (line, complaint) in [
             ("{}", "exactly one of if, put"),
@@ -294,7 +317,8 @@ mod tests {
             (r#"{"table":"t","delete":"a"}"#, "trivet transact"),
             (r#"{"queue":"q","job":"a"}"#, "trivet transact"),
             (r#"{"puts":"a"}"#, "neither a condition nor an operation"),
-            ("[", "neither a condition nor an operation"),
+            ("{", "neither a condition nor an operation"),
+            (r#"[{"delete":"a"},"#, "the file is cut off"),
         ] {
             let error = parse(&format!("{{\"delete\":\"x\"}}\n{line}\n"), false).expect_err(line);
             assert!(error.starts_with("line 2: ") && error.contains(complaint), "{line}: {error}");

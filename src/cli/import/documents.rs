@@ -1,4 +1,4 @@
-//! Reads JSON documents: one per line, spread over several lines, or in an array.
+//! Turns the JSON documents that `splitter` finds into rows.
 //!
 //! A document on one line is stored unchanged. A document that spans several lines is stored without the whitespace
 //! between its tokens. In both cases numbers keep their digits, also in keys.
@@ -12,6 +12,7 @@ use serde_json::value::RawValue;
 use super::decode::Text;
 use super::records::{Lines, RECORD_BYTES_MAX};
 use super::rows::{Row, Shape};
+use super::splitter::JsonSplitter;
 use crate::common::{text, time};
 
 /// Maximum length of a list of field names in a message, in characters.
@@ -19,11 +20,7 @@ const NAMES_WIDTH: usize = 200;
 
 /// The documents of a text.
 pub struct Documents {
-    text: Text,
-    lines: Lines,
-    document: Vec<u8>,
-    /// The line on which the current array starts; `None` outside of an array.
-    array: Option<u64>,
+    splitter: JsonSplitter,
     /// The first two tables that lines of changes have named.
     tables: Vec<String>,
 }
@@ -33,7 +30,7 @@ type Fields<'a> = BTreeMap<String, &'a RawValue>;
 impl Documents {
     /// Reads the documents of a text. `lines` contains the line number of the text's next byte.
     pub fn new(text: Text, lines: Lines) -> Documents {
-        Documents { text, lines, document: Vec::new(), array: None, tables: Vec::new() }
+        Documents { splitter: JsonSplitter::new(text, lines, RECORD_BYTES_MAX), tables: Vec::new() }
     }
 
     /// Warnings about the documents so far.
@@ -48,96 +45,10 @@ impl Documents {
     /// The next row; `None` at the end. Errors start with their line number. The boolean says whether more rows may
     /// follow.
     pub fn next(&mut self, shape: &Shape) -> Option<(Result<Row, String>, bool)> {
-        let line = match self.find() {
-            Ok(Some(line)) => line,
-            Ok(None) => return None,
-            Err(error) => return Some((Err(error), false)),
-        };
-        let whole = match self.take() {
-            Ok(whole) => whole,
-            Err(error) => return Some((Err(error), false)),
-        };
-        if !whole && serde_json::from_slice::<&RawValue>(&self.document).is_err_and(|error| error.is_eof()) {
-            return Some((Err(format!("line {line}: the document is longer than {RECORD_BYTES_MAX} bytes")), false));
-        }
-        Some((row(&self.document, shape, line, &mut self.tables), whole))
-    }
-
-    /// Skips the text between documents and returns the line of the next document.
-    fn find(&mut self) -> Result<Option<u64>, String> {
-        loop {
-            let bytes = self.text.fill().map_err(|error| format!("line {}: {error}", self.lines.line))?;
-            if bytes.is_empty() {
-                return match self.array {
-                    Some(line) => {
-                        Err(format!("line {line}: the array that begins here does not end: the file is cut off"))
-                    }
-                    None => Ok(None),
-                };
-            }
-            let mut taken = 0;
-            for &byte in bytes {
-                match byte {
-                    b'[' if self.array.is_none() => self.array = Some(self.lines.line),
-                    b']' if self.array.is_some() => self.array = None,
-                    b' ' | b'\t' | b'\r' | b'\n' | b',' => {}
-                    _ => {
-                        self.text.consume(taken);
-                        return Ok(Some(self.lines.line));
-                    }
-                }
-                self.lines.pass(byte);
-                taken += 1;
-            }
-            self.text.consume(taken);
-        }
-    }
-
-    /// Reads the next document into `self.document`. Text without brackets is read up to the end of its line. Returns
-    /// false if the document is too long to be read completely.
-    fn take(&mut self) -> Result<bool, String> {
-        self.document.clear();
-        let (mut depth, mut quoted, mut escaped) = (0u64, false, false);
-        loop {
-            let bytes = self.text.fill().map_err(|error| format!("line {}: {error}", self.lines.line))?;
-            if bytes.is_empty() {
-                return Ok(true);
-            }
-            let mut taken = 0;
-            let mut ended = false;
-            for &byte in bytes {
-                // A line end ends the document in two cases: within a string, where JSON does not allow it, and outside
-                // of all brackets, where the next line is another document.
-                if matches!(byte, b'\n' | b'\r') && (quoted || depth == 0) {
-                    ended = true;
-                    break;
-                }
-                taken += 1;
-                self.lines.pass(byte);
-                if quoted {
-                    quoted = byte != b'"' || escaped;
-                    escaped = byte == b'\\' && !escaped;
-                    continue;
-                }
-                match byte {
-                    b'"' => quoted = true,
-                    b'{' | b'[' => depth += 1,
-                    b'}' | b']' => {
-                        depth = depth.saturating_sub(1);
-                        ended = depth == 0;
-                    }
-                    _ => {}
-                }
-                if ended {
-                    break;
-                }
-            }
-            self.document.extend_from_slice(&bytes[..taken]);
-            self.text.consume(taken);
-            if ended || self.document.len() > RECORD_BYTES_MAX {
-                return Ok(ended);
-            }
-        }
+        Some(match self.splitter.next_document().transpose()? {
+            Ok(found) => (row(found.json, shape, found.line, &mut self.tables), found.is_whole),
+            Err(error) => (Err(error), false),
+        })
     }
 }
 

@@ -22,6 +22,7 @@ mod header;
 mod load;
 mod records;
 pub mod rows;
+pub(crate) mod splitter;
 mod table;
 
 use std::io::IsTerminal;

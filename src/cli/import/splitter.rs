@@ -1,0 +1,127 @@
+//! Splits a text into JSON documents: one per line, spread over several lines, or in an array.
+//!
+//! `import`, `order import`, `batch` and `transact` all read their files with it, so they accept the same forms.
+
+use serde_json::value::RawValue;
+
+use super::decode::Text;
+use super::records::Lines;
+
+/// Finds the bounds of documents. It does not check their syntax.
+pub struct JsonSplitter {
+    text: Text,
+    lines: Lines,
+    bytes_max: usize,
+    document: Vec<u8>,
+    /// The line on which the current array starts; `None` outside of an array.
+    array: Option<u64>,
+}
+
+/// The text of one document.
+pub struct SplitDocument<'a> {
+    /// The line on which it starts.
+    pub line: u64,
+    /// Its bytes, which may be invalid JSON.
+    pub json: &'a [u8],
+    /// False if the document is invalid and too long. The splitter then cannot find the next one.
+    pub is_whole: bool,
+}
+
+impl JsonSplitter {
+    /// Splits a text into documents of at most `bytes_max` bytes. `lines` has the line number of the text's next byte.
+    pub(super) fn new(text: Text, lines: Lines, bytes_max: usize) -> JsonSplitter {
+        JsonSplitter { text, lines, bytes_max, document: Vec::new(), array: None }
+    }
+
+    /// Splits a text that is in memory. All its documents are whole.
+    pub fn in_memory(text: &str) -> JsonSplitter {
+        JsonSplitter::new(Text::of(text.into()), Lines::at(1), text.len())
+    }
+
+    /// The next document; `None` at the end. An error starts with its line number, and ends the text.
+    pub fn next_document(&mut self) -> Result<Option<SplitDocument<'_>>, String> {
+        let Some(line) = self.find()? else { return Ok(None) };
+        let is_whole = self.take()?;
+        if !is_whole && serde_json::from_slice::<&RawValue>(&self.document).is_err_and(|error| error.is_eof()) {
+            return Err(format!("line {line}: the document is longer than {} bytes", self.bytes_max));
+        }
+        Ok(Some(SplitDocument { line, json: &self.document, is_whole }))
+    }
+
+    /// Skips the text between documents and returns the line of the next document.
+    fn find(&mut self) -> Result<Option<u64>, String> {
+        loop {
+            let bytes = self.text.fill().map_err(|error| format!("line {}: {error}", self.lines.line))?;
+            if bytes.is_empty() {
+                return match self.array {
+                    Some(line) => {
+                        Err(format!("line {line}: the array that begins here does not end: the file is cut off"))
+                    }
+                    None => Ok(None),
+                };
+            }
+            let mut taken = 0;
+            for &byte in bytes {
+                match byte {
+                    b'[' if self.array.is_none() => self.array = Some(self.lines.line),
+                    b']' if self.array.is_some() => self.array = None,
+                    b' ' | b'\t' | b'\r' | b'\n' | b',' => {}
+                    _ => {
+                        self.text.consume(taken);
+                        return Ok(Some(self.lines.line));
+                    }
+                }
+                self.lines.pass(byte);
+                taken += 1;
+            }
+            self.text.consume(taken);
+        }
+    }
+
+    /// Reads the next document into `self.document`. Text without brackets is read up to the end of its line. Returns
+    /// false if the document is too long to be read completely.
+    fn take(&mut self) -> Result<bool, String> {
+        self.document.clear();
+        let (mut depth, mut quoted, mut escaped) = (0u64, false, false);
+        loop {
+            let bytes = self.text.fill().map_err(|error| format!("line {}: {error}", self.lines.line))?;
+            if bytes.is_empty() {
+                return Ok(true);
+            }
+            let mut taken = 0;
+            let mut ended = false;
+            for &byte in bytes {
+                // A line end ends the document in two cases: within a string, where JSON does not allow it, and outside
+                // of all brackets, where the next line is another document.
+                if matches!(byte, b'\n' | b'\r') && (quoted || depth == 0) {
+                    ended = true;
+                    break;
+                }
+                taken += 1;
+                self.lines.pass(byte);
+                if quoted {
+                    quoted = byte != b'"' || escaped;
+                    escaped = byte == b'\\' && !escaped;
+                    continue;
+                }
+                match byte {
+                    b'"' => quoted = true,
+                    b'{' | b'[' => depth += 1,
+                    b'}' | b']' => {
+                        depth = depth.saturating_sub(1);
+                        ended = depth == 0;
+                    }
+                    _ => {}
+                }
+                if ended {
+                    break;
+                }
+            }
+            self.document.extend_from_slice(&bytes[..taken]);
+            self.text.consume(taken);
+            if ended || self.document.len() > self.bytes_max {
+                return Ok(ended);
+            }
+        }
+    }
+}
