@@ -10,7 +10,7 @@ use serde_json::json;
 use tokio::sync::mpsc;
 use trivet_base::runtime::{Clock, spawn_blocking};
 use trivet_base::types::Template;
-use trivet_client::orders::{IMPORT_DOCUMENTS_MAX, Imported, Orders};
+use trivet_client::orders::{IMPORT_DOCUMENTS_MAX, Imported, Orders, PLAUSIBLE_TIMES_MS};
 
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
@@ -51,9 +51,26 @@ struct Counts {
     written: u64,
     present: u64,
     rejected: u64,
+    /// Written orders with a time before 1980.
+    ancient: u64,
+}
+
+/// The times of an order.
+#[derive(serde::Deserialize)]
+struct OrderTimes {
+    created_ms: u64,
+    updated_ms: u64,
 }
 
 impl Counts {
+    /// Counts a written order. A placeholder is a valid time, but a date such as 20261231 looks the same.
+    fn write(&mut self, row: &Row) {
+        let times = serde_json::from_slice::<OrderTimes>(&row.value);
+        let is_ancient = times.is_ok_and(|times| times.created_ms.min(times.updated_ms) < PLAUSIBLE_TIMES_MS.start);
+        self.written += 1;
+        self.ancient += u64::from(is_ancient);
+    }
+
     fn reject(&mut self, why: &str, progress: &ProgressBar) {
         self.rejected += 1;
         if self.rejected <= REJECTIONS_SHOWN_MAX {
@@ -82,7 +99,7 @@ pub async fn run(args: Import, global: &Global) -> Ended {
         })?;
         for (result, row) in results.into_iter().zip(&group.rows) {
             match result {
-                Imported::Written => counts.written += 1,
+                Imported::Written => counts.write(row),
                 Imported::Present => counts.present += 1,
                 Imported::Rejected(why) => counts.reject(&format!("line {}: {why}", row.line), &progress),
             }
@@ -93,7 +110,16 @@ pub async fn run(args: Import, global: &Global) -> Ended {
         progress.set_message(text::count(counts.written + counts.present, "order"));
     }
     progress.finish_and_clear();
-    let (Counts { written, present, rejected }, seconds) = (counts, (clock.now() - start).as_millis() as f64 / 1e3);
+
+    let Counts { written, present, rejected, ancient } = counts;
+    let seconds = (clock.now() - start).as_millis() as f64 / 1e3;
+    if ancient > 0 {
+        eprintln!(
+            "warning: created_ms or updated_ms lies before 1980 in {}: check that they are milliseconds since 1970 \
+             before you run `trivet order archive`",
+            text::count(ancient, "order")
+        );
+    }
     if global.json() {
         say!("{}", json!({"imported": written, "present": present, "rejected": rejected, "seconds": seconds}));
     } else {

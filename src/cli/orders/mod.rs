@@ -6,7 +6,6 @@ mod import;
 mod read;
 mod render;
 
-use std::ops::Range;
 use std::time::Duration;
 
 use clap::Subcommand;
@@ -14,14 +13,11 @@ use trivet_base::runtime::random_u64;
 use trivet_base::types::{Answer, Kind, Timestamp};
 use trivet_client::orders::schema::{self, SetUp};
 use trivet_client::orders::{ARCHIVE_LIMIT_MAX, Amount, ArchiveParams, Archived, Item, Move, NewOrder, Orders, Status};
-use trivet_client::orders::{Created, OwnFields, Submission, TransitionParams};
+use trivet_client::orders::{Created, OwnFields, PLAUSIBLE_TIMES_MS, Submission, TransitionParams};
 
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::time;
-
-/// The times that `--created` accepts as numbers: from 1980 to 2100. A date such as 20261226 lies outside.
-const NUMERIC_TIMES_MS: Range<u64> = 315_532_800_000..4_102_444_800_000;
 
 /// Creates, updates, lists and archives orders: a sample application on tables and views.
 ///
@@ -185,11 +181,11 @@ fn parse_fields(text: &str) -> Result<OwnFields, String> {
 }
 
 /// Parses the time of an order into milliseconds since 1970. A number is read as seconds, as milliseconds or as a
-/// version, whichever gives a time in [`NUMERIC_TIMES_MS`]. At most one of them does.
+/// version, whichever gives a time in [`PLAUSIBLE_TIMES_MS`]. At most one of them does.
 fn parse_created(text: &str) -> Result<u64, String> {
     let Ok(number) = text.parse::<u64>() else { return time::parse_time_ms(text) };
     let readings = [number.saturating_mul(1_000), number, Timestamp(number).millis()];
-    readings.into_iter().find(|ms| NUMERIC_TIMES_MS.contains(ms)).ok_or_else(|| {
+    readings.into_iter().find(|ms| PLAUSIBLE_TIMES_MS.contains(ms)).ok_or_else(|| {
         format!("'{text}' is not a time in seconds or milliseconds since 1970: write it like 2026-01-31T12:00:00Z")
     })
 }

@@ -17,7 +17,7 @@ use trivet_base::types::{Error, ReadLevel, Reason, RequestId, Result, Test, Vers
 use super::create::Reservation;
 use super::document::{self, NewOrder, Order, Submission};
 use super::schema::{ORDER_KEYS, ORDERS, ORDERS_ARCHIVE};
-use super::{Orders, OwnFields, archive, hint, keys};
+use super::{Orders, OwnFields, archive, flaws, hint, keys};
 
 /// Maximum number of documents in one call.
 pub const IMPORT_DOCUMENTS_MAX: usize = 128;
@@ -122,11 +122,12 @@ impl Orders {
 /// Checks a document as a submission is checked. Returns the row that reserves its business key, or what is wrong.
 fn reservation_of(document: &[u8], now_ms: u64) -> std::result::Result<Reservation, String> {
     let order: Order = serde_json::from_slice(document).map_err(|error| {
-        let why = error.to_string();
-        let why: String =
-            why.rsplit_once(" at line ").map_or(&*why, |(why, _)| why).chars().take(WHY_CHARS_MAX).collect();
+        let why = flaws::wrong_field(document).unwrap_or_else(|| error.to_string());
+        let why: String = why.chars().take(WHY_CHARS_MAX).collect();
         format!("not a valid order: {why}")
     })?;
+    flaws::check_units(&order)?;
+
     let Order { order_id, business_key, user_id, status, amount, items, created_ms, trace, .. } = order;
     let submission = Submission { business_key, user_id, amount, items, created_ms: Some(created_ms) };
     let new = NewOrder { request_id: IMPORT_REQUEST.to_owned(), submission };

@@ -37,6 +37,7 @@ mod convert;
 mod create;
 mod definitions;
 mod document;
+mod flaws;
 mod former_names;
 mod import;
 mod keys;
@@ -60,6 +61,7 @@ pub use archive::{ARCHIVE_LIMIT_DEFAULT, ARCHIVE_LIMIT_MAX, ArchiveParams, Archi
 pub use checkout::{CHECKOUT_JOBS_MAX, CheckedOut, Checkout, CheckoutJob, PAY_WITHIN_DEFAULT};
 pub use create::Created;
 pub use document::{ITEMS_MAX, Item, Move, NewOrder, Order, QUANTITY_MAX, REFUNDS_MAX, Step, Submission};
+pub use flaws::PLAUSIBLE_TIMES_MS;
 #[doc(hidden)]
 pub use former_names::*;
 pub use import::{IMPORT_DOCUMENTS_MAX, Imported};
