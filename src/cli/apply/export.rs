@@ -6,6 +6,7 @@ use trivet_base::types::QUEUE_TABLE_PREFIX;
 use trivet_wire::admin::SHARDS_MAX;
 use trivet_wire::proto::v1::{CatalogObject, ObjectKind};
 
+use super::exact::{ExactJson, toml_key};
 use super::file::is_internal;
 use crate::common::time::{parse_time_ms, show_duration_ms, show_time_ms};
 
@@ -29,7 +30,7 @@ pub fn file(objects: &[CatalogObject]) -> String {
             }
             _ => {}
         }
-        text += &format!("\n[{}s.{}]\n", kind.noun(), key(name));
+        text += &format!("\n[{}s.{}]\n", kind.noun(), toml_key(name));
         text.extend(fields.iter().map(|(field, value)| format!("{field} = {}\n", toml(value))));
     }
     text.trim_start().to_owned()
@@ -75,21 +76,6 @@ fn with_units(fields: Map<String, Value>) -> Map<String, Value> {
     fields.into_iter().map(convert).collect()
 }
 
-/// A value as TOML on one line. Strings keep the escapes of JSON, which TOML shares, so that the escaping of control
-/// characters in the output keeps their meaning.
-pub fn toml(value: &Value) -> String {
-    match value {
-        Value::Array(values) => format!("[{}]", values.iter().map(toml).collect::<Vec<_>>().join(", ")),
-        Value::Object(fields) => {
-            let fields = fields.iter().filter(|(_, value)| !value.is_null());
-            let fields: Vec<String> = fields.map(|(name, value)| format!("{} = {}", key(name), toml(value))).collect();
-            format!("{{ {} }}", fields.join(", "))
-        }
-        plain => plain.to_string(),
-    }
-}
-
-fn key(name: &str) -> String {
-    let is_bare = !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_-".contains(&byte));
-    if is_bare { name.to_owned() } else { json!(name).to_string() }
+fn toml(value: &Value) -> String {
+    ExactJson::from(value.clone()).to_toml()
 }

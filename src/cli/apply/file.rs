@@ -9,6 +9,7 @@ use std::fmt::Display;
 use serde::Deserialize;
 use serde_json::{Map, Value};
 use toml::Spanned;
+use toml::de::{DeTable, DeValue};
 use trivet_base::access::{Grant, Policy, PolicyChange, Right};
 use trivet_base::catalog::change::{REPLICATION_DEFAULT, REPLICATION_MAX, SYSTEM_TABLE};
 use trivet_base::types::{Error, Limits, Link, Result, Rule, check_table_name};
@@ -16,6 +17,7 @@ use trivet_projection::Definition;
 use trivet_wire::admin::{HISTORY_MS_DEFAULT, NewTable};
 use trivet_wire::proto::v1;
 
+use super::exact::ExactJson;
 use crate::common::time::{parse_duration, parse_time_ms};
 use crate::edit::parse_ttl;
 use crate::link::explain_toml;
@@ -59,12 +61,21 @@ pub struct WrittenRule {
     pub lasts: Option<String>,
 }
 
-#[derive(Clone, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[derive(Clone)]
 pub struct Row {
     pub table: Name,
     pub key: String,
-    value: toml::Value,
+    value: ExactJson,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields, expecting = "a section [[rows]]")]
+struct RowFields {
+    table: Name,
+    key: String,
+    /// Its numbers are rounded, so a row takes its value from the syntax tree.
+    #[serde(rename = "value")]
+    _rounded: toml::Value,
 }
 
 #[derive(Default, Deserialize)]
@@ -76,7 +87,7 @@ struct Sections {
     roles: BTreeMap<Name, RoleFields>,
     links: BTreeMap<Name, Link>,
     rules: BTreeMap<Name, toml::Table>,
-    rows: Vec<Row>,
+    rows: Vec<RowFields>,
 }
 
 #[derive(Default, Deserialize)]
@@ -126,15 +137,13 @@ impl RoleFields {
 impl Row {
     /// The value to store: a string as it is, and anything else as JSON.
     pub fn text(&self) -> String {
-        text_of(&self.value)
+        self.value.as_str().map_or_else(|| self.value.to_json(), str::to_owned)
     }
 
     /// Whether a stored value equals this one. The spacing of JSON and the order of its fields do not matter.
     pub fn equals(&self, stored: &[u8]) -> bool {
-        match json_of(&self.value) {
-            Value::String(text) => text.as_bytes() == stored,
-            value => self.text().as_bytes() == stored || serde_json::from_slice(stored).ok() == Some(value),
-        }
+        let is_json = self.value.as_str().is_none();
+        self.text().as_bytes() == stored || (is_json && ExactJson::parse(stored).is_some_and(|it| it == self.value))
     }
 }
 
@@ -144,7 +153,7 @@ impl Declared {
         // A string of several lines must not depend on the system that saved the file.
         let text = text.replace("\r\n", "\n");
         let read: Sections = toml::from_str(&text).map_err(|error| explain_toml(&text, &error))?;
-        let mut file = Declared { text, rows: read.rows, ..Declared::default() };
+        let mut file = Declared { text, ..Declared::default() };
         file.tables = file.each(read.tables, named("table", table))?;
         file.views = file.each(read.views, named("view", view))?;
         file.roles = file.each(read.roles, named("role", role))?;
@@ -154,7 +163,8 @@ impl Declared {
         if let Some(name) = file.views.keys().find(|name| file.tables.contains_key(*name)) {
             return Err(file.at(name, format!("{name} is both a table and a view: rename one")));
         }
-        file.check_rows().map(|()| file)
+        file.rows = file.read_rows(read.rows)?;
+        Ok(file)
     }
 
     /// Puts the line of a name in front of a message.
@@ -196,21 +206,30 @@ impl Declared {
         })
     }
 
-    fn check_rows(&self) -> Result<(), String> {
-        let mut keys = BTreeSet::new();
-        for (index, Row { table, key, value }) in self.rows.iter().enumerate() {
+    fn read_rows(&self, written: Vec<RowFields>) -> Result<Vec<Row>, String> {
+        let tree = DeTable::parse(&self.text).map_err(|error| explain_toml(&self.text, &error))?;
+        let tree = DeValue::Table(tree.into_inner());
+        let value_of = |index: usize| {
+            let row = tree.get("rows")?.get_ref().get(index)?.get_ref();
+            // serde also reads a row from a list of its three fields.
+            ExactJson::from_toml(row.get("value").or(row.get(2))?.get_ref())
+        };
+
+        let mut rows: Vec<Row> = Vec::new();
+        for (index, RowFields { table, key, .. }) in written.into_iter().enumerate() {
             let why = if index >= ROWS_MAX {
                 format!("a file has at most {ROWS_MAX} rows: use `trivet import` for more")
-            } else if !keys.insert((table, key)) {
+            } else if rows.iter().any(|row| row.table == table && row.key == key) {
                 format!("the row {key} of {table} occurs twice: remove one")
-            } else if !is_finite(value) {
-                "JSON has no `nan` or `inf`: write a number".to_owned()
-            } else {
+            } else if let Some(value) = value_of(index) {
+                rows.push(Row { table, key, value });
                 continue;
+            } else {
+                "JSON has no `nan` or `inf`: write a number".to_owned()
             };
-            return Err(self.at(table, why));
+            return Err(self.at(&table, why));
         }
-        Ok(())
+        Ok(rows)
     }
 }
 
@@ -292,15 +311,6 @@ fn voters(written: Option<i64>) -> Result<u32> {
 pub fn history_ms(written: Option<&str>) -> Result<u64> {
     let history = written.map(parse_duration).transpose().map_err(Error::invalid)?;
     Ok(history.map_or(HISTORY_MS_DEFAULT, |history| history.as_millis() as u64))
-}
-
-fn is_finite(value: &toml::Value) -> bool {
-    match value {
-        toml::Value::Float(number) => number.is_finite(),
-        toml::Value::Array(values) => values.iter().all(is_finite),
-        toml::Value::Table(fields) => fields.values().all(is_finite),
-        _ => true,
-    }
 }
 
 /// Converts a value to JSON. A time becomes a string.

@@ -5,6 +5,7 @@
 //! `steps` sends them. Each is an ordinary request with the condition that its objects are still as the plan saw them.
 //! `export` writes a file.
 
+mod exact;
 mod export;
 mod file;
 mod links;
@@ -20,7 +21,7 @@ mod tables;
 
 use std::path::PathBuf;
 
-use serde_json::{Value, json};
+use serde::Serialize;
 use trivet_base::runtime::Clock;
 use trivet_client::Client;
 use trivet_wire::proto::v1::{ListObjectsResponse, ObjectKind};
@@ -72,6 +73,15 @@ pub struct Args {
     /// The same as -o json
     #[arg(long)]
     json: bool,
+}
+
+/// The result of a run for programs.
+#[derive(Serialize)]
+struct RunReport<'a> {
+    steps: Vec<show::StepReport<'a>>,
+    done: usize,
+    warnings: &'a [String],
+    errors: &'a [String],
 }
 
 /// Runs `apply`.
@@ -209,8 +219,9 @@ fn preview(plan: &Plan<'_>, summary: &str, exit: Exit, global: &Global) -> Ended
 /// Prints the last line, or the whole result as JSON.
 fn summarize(plan: &Plan<'_>, done: usize, summary: &str, global: &Global) -> Ended<()> {
     if global.json() {
-        let steps: Value = plan.steps.iter().map(show::json).collect();
-        say!("{}", json!({"steps": steps, "done": done, "warnings": plan.warnings, "errors": plan.obstacles}));
+        let steps = plan.steps.iter().map(show::report).collect();
+        let report = RunReport { steps, done, warnings: &plan.warnings, errors: &plan.obstacles };
+        say!("{}", serde_json::to_string(&report).map_err(|error| Stop::error(error.to_string()))?);
     } else {
         say!("{summary}");
     }

@@ -1,9 +1,10 @@
 //! Describes the steps of a plan, as text and as JSON.
 
 use serde::Serialize;
-use serde_json::{Map, Value, json};
+use serde_json::Value;
 
-use super::export::{fields, toml};
+use super::exact::ExactJson;
+use super::export::fields;
 use super::plan::{Action, Step};
 use crate::common::text::show;
 
@@ -13,22 +14,34 @@ struct Change {
     action: &'static str,
     kind: &'static str,
     name: String,
-    before: Map<String, Value>,
-    after: Map<String, Value>,
+    before: ExactJson,
+    after: ExactJson,
 }
+
+/// A step for programs.
+#[derive(Serialize)]
+pub struct StepReport<'a> {
+    changes: Vec<Change>,
+    costs: &'a [String],
+    needs_yes: bool,
+}
+
+/// The fields of a row that does not exist.
+const ABSENT: ExactJson = ExactJson::Object(Vec::new());
 
 fn changes(step: &Step) -> Vec<Change> {
     let field = |value: &[u8]| {
-        let document = serde_json::from_slice(value).ok().filter(|it: &Value| !it.is_string());
-        Map::from_iter([("value".to_owned(), document.unwrap_or_else(|| show(value).into()))])
+        let document = ExactJson::parse(value).filter(|it| it.as_str().is_none());
+        let shown = document.unwrap_or_else(|| ExactJson::Plain(show(value).into()));
+        ExactJson::Object(vec![("value".to_owned(), shown)])
     };
     match &step.action {
         Action::UnreadRow(row) => {
             let (name, after) = (format!("{} {}", row.table, row.key), field(row.text().as_bytes()));
-            vec![Change { action: "set", kind: "row", name, before: Map::new(), after }]
+            vec![Change { action: "set", kind: "row", name, before: ABSENT, after }]
         }
         Action::Row { table, key, old, value } => {
-            let before = old.as_ref().map(|old| field(&old.value)).unwrap_or_default();
+            let before = old.as_ref().map_or(ABSENT, |old| field(&old.value));
             let action = if old.is_some() { "change" } else { "create" };
             vec![Change { action, kind: "row", name: format!("{table} {key}"), before, after: field(value) }]
         }
@@ -41,7 +54,8 @@ fn changes(step: &Step) -> Vec<Change> {
                     (_, "") => "drop",
                     _ => "change",
                 };
-                let [before, after] = [&object.before, &object.after].map(|it| fields(object.kind(), it));
+                let [before, after] =
+                    [&object.before, &object.after].map(|it| Value::from(fields(object.kind(), it)).into());
                 Change { action, kind: object.kind().noun(), name: object.name.clone(), before, after }
             });
             changes.collect()
@@ -63,8 +77,8 @@ pub fn text(step: &Step) -> String {
     for Change { action, kind, name, before, after } in changes(step) {
         text += &format!("{action} {kind} {name}\n");
         for (sign, own, other) in [('-', &before, &after), ('+', &after, &before)] {
-            let differing = own.iter().filter(|(field, value)| other.get(*field) != Some(value));
-            text.extend(differing.map(|(field, value)| format!("  {sign} {field} = {}\n", toml(value))));
+            let differing = own.fields().iter().filter(|field| !other.fields().contains(field));
+            text.extend(differing.map(|(field, value)| format!("  {sign} {field} = {}\n", value.to_toml())));
         }
     }
     if !step.costs.is_empty() {
@@ -73,7 +87,7 @@ pub fn text(step: &Step) -> String {
     text
 }
 
-/// A step for programs.
-pub fn json(step: &Step) -> Value {
-    json!({"changes": changes(step), "costs": step.costs, "needs_yes": step.destroys})
+/// Describes a step for programs.
+pub fn report(step: &Step) -> StepReport<'_> {
+    StepReport { changes: changes(step), costs: &step.costs, needs_yes: step.destroys }
 }

@@ -183,3 +183,19 @@ async fn a_stale_file_needs_confirmation_and_the_leftovers_of_a_restore_are_igno
     assert_eq!(run(&cluster, "apply --export").ok(), exported);
     apply(&cluster, &exported, "--check --prune").ok();
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_numbers_of_a_row_keep_their_digits() {
+    let cluster = Cluster::of(1).await;
+    let file = "[tables.t]\n[[rows]]\ntable = 't'\nkey = 'k'\nvalue.z = 12.50\nvalue.a = [12345678901234567.89, +1_0.0e+02, 0xff]";
+    let stored = r#"{"z":12.50,"a":[12345678901234567.89,10.0e+02,255]}"#;
+
+    assert_ends(&apply(&cluster, file, "--dry-run"), 0, "{ z = 12.50, a = [12345678901234567.89,");
+    assert_ends(&apply(&cluster, file, "--json"), 0, stored);
+    assert_eq!(run(&cluster, "get t k").ok().trim(), stored);
+
+    run(&cluster, r#"put t k {"a":[12345678901234567.890,1000.0,255],"z":12.5}"#).ok();
+    apply(&cluster, file, "--check").ok();
+    assert_ends(&apply(&cluster, &file.replace(".89", ".88"), "--check"), 6, "567.88");
+    assert_ends(&apply(&cluster, &file.replace("0xff", "-inf"), ""), 1, "line 3: JSON has no");
+}
