@@ -64,7 +64,7 @@ pub struct Args {
     /// Drop the views, rules, links, roles and settings that the file omits; tables and rows always stay
     #[arg(long)]
     prune: bool,
-    /// Also turn existing rules on or off as the file says, and remove shares and ends that it omits
+    /// Also turn existing rules on or off as the file says, remove shares and ends that it omits, and prune switches that are off
     #[arg(long)]
     switches: bool,
     /// Confirm the steps that drop an object, shorten a history or a time to live, or remove voters
@@ -165,7 +165,7 @@ async fn make_plan<'a>(
     links::creations(&mut plan)?;
     let unread = rows::rows(&mut plan, client, global).await?;
     tables::prune_views(&mut plan);
-    rules::rules(&mut plan)?;
+    rules::rules(&mut plan, &admin).await?;
     roles::prune_roles(&mut plan, &admin).await?;
     roles::grants(&mut plan)?;
     rows::unread_rows(&mut plan, unread)?;

@@ -1,13 +1,15 @@
 //! Plans the step for the rules. All rules change in one step, because the rules of a plan must exist together.
 //!
 //! Operators turn rules during incidents, and a routine run must not turn them back. So an existing rule stays on or off,
-//! and keeps a share or an end that the file does not state, unless the command has `--switches`.
+//! and keeps a share or an end that the file does not state, unless the command has `--switches`. A feature without a
+//! rule is on, so `--prune` alone also keeps the rules that hold a feature off.
 
 use std::collections::BTreeMap;
 
 use serde_json::{Map, Value};
 use trivet_base::catalog::change::RULES_MAX;
 use trivet_base::types::{Rule, check_plan_members};
+use trivet_client::Admin;
 use trivet_wire::admin::rule_definition;
 use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{ApplyRulesRequest, ObjectKind};
@@ -18,7 +20,7 @@ use crate::common::exit::Ended;
 use crate::common::time::show_time_ms;
 
 /// Creates, changes and drops rules.
-pub fn rules(plan: &mut Plan<'_>) -> Ended<()> {
+pub async fn rules(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
     let mut all: BTreeMap<String, Rule> = BTreeMap::new();
     for name in plan.names(ObjectKind::Rule) {
         all.extend(plan.read(ObjectKind::Rule, name)?.map(|rule| (name.clone(), rule)));
@@ -47,7 +49,16 @@ pub fn rules(plan: &mut Plan<'_>) -> Ended<()> {
         }
         all.insert(name.clone(), rule);
     }
-    let drop = plan.pruned(ObjectKind::Rule, &plan.file.rules);
+
+    let mut drop = plan.pruned(ObjectKind::Rule, &plan.file.rules);
+    let mut effects = switching_drops(&drop, admin, plan.options.now_ms).await?;
+    if !plan.options.switches {
+        drop.retain(|name| !effects.contains_key(name));
+        for (name, effect) in std::mem::take(&mut effects) {
+            plan.warnings.push(format!("the rule {name} stays, because dropping it {effect}; --switches drops it"));
+        }
+    }
+
     expected.extend(drop.iter().map(|name| plan.change(ObjectKind::Rule, name, None)));
     all.retain(|name, _| !drop.contains(name));
     check_together(plan, &all);
@@ -59,8 +70,37 @@ pub fn rules(plan: &mut Plan<'_>) -> Ended<()> {
         if drops {
             step.loses("dropped rules stop applying at once");
         }
+        for (name, effect) in effects {
+            step.loses(&format!("dropping {name} {effect}"));
+        }
     }
     Ok(())
+}
+
+/// The rules among `omitted` whose drop would turn a feature or another rule, each with that effect.
+async fn switching_drops(omitted: &[String], admin: &Admin, now_ms: u64) -> Ended<BTreeMap<String, String>> {
+    let mut effects = BTreeMap::new();
+    if omitted.is_empty() {
+        return Ok(effects);
+    }
+
+    // The definitions of objects lack the state that plans and `auto_off` have set.
+    let current = admin.rules().await?.rules;
+    for (name, rule) in current.iter().filter(|(name, rule)| omitted.contains(name) && !rule.has_ended(now_ms)) {
+        match &rule.plan {
+            Some(turned) if rule.is_on(now_ms) => {
+                effects.insert(name.clone(), "ends a plan that is on".to_owned());
+                for member in omitted.iter().filter(|it| turned.members().any(|member| member == *it)) {
+                    effects.entry(member.clone()).or_insert_with(|| format!("ends its part in the plan {name}"));
+                }
+            }
+            None if !rule.has_effect() && !rule.is_on_for(name, None, now_ms) => {
+                effects.insert(name.clone(), "turns its feature on for all users".to_owned());
+            }
+            _ => {}
+        }
+    }
+    Ok(effects)
 }
 
 /// The rule of the file, with the state that it keeps from the stored one.

@@ -60,7 +60,7 @@ async fn a_file_is_applied_once_and_its_export_builds_an_equal_cluster() {
     assert_ends(&apply(&cluster, &SHOP.replace("24h", "1h"), ""), 2, "loss: older versions are deleted");
     assert_ends(&apply(&cluster, &SHOP.replace("never", "1d"), ""), 2, "expire sooner");
     assert_ends(&apply(&cluster, "", "--prune"), 2, "add --yes");
-    assert_ends(&apply(&cluster, "", "--prune --yes"), 0, "drop view sales");
+    assert_ends(&apply(&cluster, "", "--prune --switches --yes"), 0, "drop view sales");
     let left = run(&cluster, "apply --export").ok();
     assert_eq!(
         left.lines().filter(|line| line.starts_with('[')).collect::<Vec<_>>(),
@@ -198,4 +198,23 @@ async fn the_numbers_of_a_row_keep_their_digits() {
     apply(&cluster, file, "--check").ok();
     assert_ends(&apply(&cluster, &file.replace(".89", ".88"), "--check"), 6, "567.88");
     assert_ends(&apply(&cluster, &file.replace("0xff", "-inf"), ""), 1, "line 3: JSON has no");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn pruning_turns_no_feature_on_without_the_option_for_switches() {
+    let cluster = Cluster::of(1).await;
+    let admin = client(&cluster).await.admin();
+    let names = async || Vec::from_iter(admin.rules().await.expect("rules").rules.into_keys()).join(" ");
+    let file = "[rules]\nreviews = {}\nsearch = {}\nbrake = { limit = '999/s', on = false }\nwrong.limit = '999/s'\n\
+                busy.plan = { off = 'reviews', on = 'brake' }\nidle.plan = { off = 'search' }";
+    apply(&cluster, file, "").ok();
+    for line in ["off checkout", "off gifts --for 1h", "on trial --share 5%", "on busy", "off wrong"] {
+        run(&cluster, &format!("rule {line}")).ok();
+    }
+
+    assert_ends(&apply(&cluster, "", "--prune --yes"), 0, "the rule checkout stays");
+    assert_eq!(names().await, "brake busy checkout gifts reviews trial");
+
+    assert_ends(&apply(&cluster, "", "--prune --switches --yes"), 0, "dropping checkout turns its feature on");
+    assert_eq!(names().await, "");
 }

@@ -106,7 +106,7 @@ pub async fn run_seed(seed: u64, nodes: u64, rounds: u32) {
     let (mut cluster, mut random, mut model) = (Cluster::of(nodes).await, StdRng::seed_from_u64(seed), State::new());
     for round in 0..rounds {
         let (file, prune) = (random_file(&mut random), random.random_bool(0.5));
-        let (text, flags) = (text(&file), if prune { "--prune --yes" } else { "--yes" });
+        let (text, flags) = (text(&file), if prune { "--prune --switches --yes" } else { "--yes" });
         let context = format!("seed {seed}, round {round}, {flags}:\n{text}");
         let applied = |model: &State| {
             let kept = model.clone().into_iter().filter(|((kind, _), _)| !prune || ["table", "row"].contains(kind));
