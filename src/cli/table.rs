@@ -10,6 +10,7 @@ use trivet_wire::admin::{HISTORY_MS_DEFAULT, NewTable, TableChange};
 use super::edit::{Ttl, parse_ttl};
 use super::loads::{self, SortBy};
 use super::render;
+use super::view::serving::{ServingView, ttl_warnings};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::{pair, text, time};
@@ -329,6 +330,11 @@ async fn rename(change: TableChange, global: &Global) -> Ended<()> {
 }
 
 async fn alter(client: &Client, change: TableChange, ttl: Option<Ttl>, global: &Global) -> Ended<()> {
+    if matches!(ttl, Some(Ttl(Some(_)))) {
+        let views = ServingView::list(client).await?;
+        ttl_warnings(&change.table, views).iter().for_each(|warning| eprintln!("warning: {warning}"));
+    }
+
     let dry_run = change.dry_run;
     let details = match ttl {
         Some(Ttl(ttl)) => client.admin().alter_table_with_ttl(change, ttl).await?,

@@ -44,6 +44,7 @@ pub fn find(directory: &Directory, kind: ObjectKind, name: &str) -> Option<Catal
             if is_replacement || entry.descriptor.view.is_some() != (kind == ObjectKind::View) {
                 return None;
             }
+            object.edition = entry.descriptor.view.as_ref().map(|view| view.edition.min(directory.edition()).into());
             let next = directory.table_by_name(&name_of_next(name));
             if let Some(next) = next.filter(|next| replaced_by(next) == Some(entry.descriptor.id)) {
                 object.replaced = definition_of(&entry.descriptor).to_string();

@@ -3,12 +3,13 @@
 //! `file` reads the file, and one call lists the objects of the cluster. `settings`, `tables`, `links`, `rows`, `rules`
 //! and `roles` compare the two, and add steps to a `plan`. `show` describes the steps, `rehearsal` checks them, and
 //! `steps` sends them. Each is an ordinary request with the condition that its objects are still as the plan saw them.
-//! `export` writes a file.
+//! If no step is left, `pending` checks that the views serve. `export` writes a file.
 
 mod exact;
 mod export;
 mod file;
 mod links;
+mod pending;
 mod plan;
 mod rehearsal;
 mod roles;
@@ -52,7 +53,7 @@ pub struct Args {
     /// Show the steps with their old values and costs; change nothing
     #[arg(long, group = "mode")]
     dry_run: bool,
-    /// Like --dry-run, and exit with 6 if the cluster differs from the file
+    /// Like --dry-run, and exit with 6 if the cluster differs from the file, or if a view does not serve as in the file
     #[arg(long, group = "mode")]
     check: bool,
     /// Store the steps for approval by a second user; change nothing
@@ -67,7 +68,7 @@ pub struct Args {
     /// Also turn existing rules on or off as the file says, remove shares and ends that it omits, and prune switches that are off
     #[arg(long)]
     switches: bool,
-    /// Confirm the steps that drop an object, shorten a history or a time to live, or remove voters
+    /// Confirm the steps that drop an object, empty a view, shorten a history or a time to live, or remove voters
     #[arg(long)]
     yes: bool,
     /// The same as -o json
@@ -82,6 +83,7 @@ struct RunReport<'a> {
     done: usize,
     warnings: &'a [String],
     errors: &'a [String],
+    pending: &'a [String],
 }
 
 /// Runs `apply`.
@@ -100,7 +102,11 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     plan.obstacles.iter().for_each(|obstacle| eprintln!("trivet: {}: {obstacle}", path.display()));
 
     let (number, is_blocked) = (text::count(plan.steps.len(), "step"), !plan.obstacles.is_empty());
-    if plan.steps.is_empty() && !is_blocked {
+    if !plan.pending.is_empty() {
+        let summary =
+            format!("no step is left, but these views do not serve as in the file: {}", plan.pending.join(", "));
+        return preview(&plan, &summary, if args.check { Exit::Mismatch } else { Exit::Ok }, global);
+    } else if plan.steps.is_empty() && !is_blocked {
         return preview(&plan, "the cluster matches the file", Exit::Ok, global);
     } else if args.check {
         return preview(&plan, "the cluster differs from the file", Exit::Mismatch, global);
@@ -161,7 +167,7 @@ async fn make_plan<'a>(
     links::warn_of_stops(&mut plan, &admin).await;
     tables::tables(&mut plan)?;
     tables::warn_of_zones(&mut plan, &admin).await?;
-    tables::views(&mut plan)?;
+    tables::views(&mut plan, client).await?;
     links::creations(&mut plan)?;
     let unread = rows::rows(&mut plan, client, global).await?;
     tables::prune_views(&mut plan);
@@ -171,6 +177,9 @@ async fn make_plan<'a>(
     rows::unread_rows(&mut plan, unread)?;
     roles::revokes(&mut plan)?;
     rehearsal::refuse_mirrored(&mut plan, client).await;
+    if plan.steps.is_empty() && plan.obstacles.is_empty() {
+        pending::find(&mut plan, &admin).await;
+    }
     Ok(plan)
 }
 
@@ -220,7 +229,8 @@ fn preview(plan: &Plan<'_>, summary: &str, exit: Exit, global: &Global) -> Ended
 fn summarize(plan: &Plan<'_>, done: usize, summary: &str, global: &Global) -> Ended<()> {
     if global.json() {
         let steps = plan.steps.iter().map(show::report).collect();
-        let report = RunReport { steps, done, warnings: &plan.warnings, errors: &plan.obstacles };
+        let report =
+            RunReport { steps, done, warnings: &plan.warnings, errors: &plan.obstacles, pending: &plan.pending };
         say!("{}", serde_json::to_string(&report).map_err(|error| Stop::error(error.to_string()))?);
     } else {
         say!("{summary}");

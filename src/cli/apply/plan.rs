@@ -82,6 +82,8 @@ pub struct Plan<'a> {
     pub warnings: Vec<String>,
     /// The differences that no step can remove. A plan with any of them does not run.
     pub obstacles: Vec<String>,
+    /// The views that need no step, but do not serve by the definition in the file.
+    pub pending: Vec<String>,
     objects: BTreeMap<(ObjectKind, String), CatalogObject>,
 }
 
@@ -89,7 +91,15 @@ impl<'a> Plan<'a> {
     /// A plan without steps.
     pub fn new(file: &'a Declared, objects: Vec<CatalogObject>, options: Options) -> Plan<'a> {
         let objects = objects.into_iter().map(|object| ((object.kind(), object.name.clone()), object)).collect();
-        Plan { file, options, steps: Vec::new(), warnings: Vec::new(), obstacles: Vec::new(), objects }
+        Plan {
+            file,
+            options,
+            steps: Vec::new(),
+            warnings: Vec::new(),
+            obstacles: Vec::new(),
+            pending: Vec::new(),
+            objects,
+        }
     }
 
     /// An object after the steps so far.

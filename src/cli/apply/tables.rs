@@ -2,20 +2,21 @@
 //!
 //! A table is only created or altered. A view with another definition is replaced, and the old one serves meanwhile.
 
-use serde::Deserialize;
 use serde_json::Value;
 use trivet_base::catalog::change::{REPLICATION_DEFAULT, name_of_next};
 use trivet_base::types::Edition;
-use trivet_client::Admin;
+use trivet_client::{Admin, Client};
 use trivet_projection::Definition;
 use trivet_wire::admin::{table_definition, view_definition};
 use trivet_wire::proto::v1::step::Request;
-use trivet_wire::proto::v1::{self, ExpectedObject, ObjectKind};
+use trivet_wire::proto::v1::{self, CatalogObject, ExpectedObject, ObjectKind};
 
 use super::file::{Name, Table, View, history_ms};
 use super::plan::Plan;
 use crate::common::exit::Ended;
 use crate::common::{text, time};
+use crate::view::replacement::ReplacementRisks;
+use crate::view::serving::{ServingView, read_definition, ttl_warnings};
 
 /// Creates and alters tables.
 pub fn tables(plan: &mut Plan<'_>) -> Ended<()> {
@@ -48,6 +49,11 @@ pub fn tables(plan: &mut Plan<'_>) -> Ended<()> {
                     read_replica_zone: moves_readers.then(|| new.read_replica_zone.clone().unwrap_or_default()),
                     ..Default::default()
                 };
+                if differs("ttl") && ttl_ms.is_some() {
+                    let views = plan.names(ObjectKind::View).filter_map(|view| plan.object(ObjectKind::View, view));
+                    let warnings = ttl_warnings(name, views.filter_map(ServingView::from_object));
+                    warnings.into_iter().for_each(|warning| plan.warn(place, warning));
+                }
                 alter(plan, ObjectKind::Table, &old, &desired, request)?;
             }
         }
@@ -72,7 +78,7 @@ pub async fn warn_of_zones(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
 }
 
 /// Creates, alters and replaces views.
-pub fn views(plan: &mut Plan<'_>) -> Ended<()> {
+pub async fn views(plan: &mut Plan<'_>, client: &Client) -> Ended<()> {
     for (place, view) in &plan.file.views {
         let name = place.get_ref();
         let desired = view_definition(&view.definition.to_json(), view.replication, view.history_ms);
@@ -101,6 +107,7 @@ pub fn views(plan: &mut Plan<'_>) -> Ended<()> {
                 );
             } else if is_replaced {
                 create_view(plan, place, view, &desired, true);
+                note_risks(plan, place, &object, &view.definition, client).await;
             }
         }
         if is_paused && is_replaced {
@@ -165,11 +172,7 @@ fn alter(
 
 /// Whether a view derives its rows by this definition. An older release may have stored it in another form.
 fn derives_alike(stored: &Value, definition: &Definition) -> bool {
-    let mut fields = stored.as_object().cloned().unwrap_or_default();
-    fields.retain(|field, _| field != "replication" && field != "history");
-    fields.insert("name".into(), definition.name.clone().into());
-    fields.insert("shards".into(), definition.shards.into());
-    Definition::deserialize(Value::from(fields)).is_ok_and(|stored| stored == *definition)
+    read_definition(stored, &definition.name, definition.shards).is_some_and(|stored| stored == *definition)
 }
 
 fn create_view(plan: &mut Plan<'_>, place: &Name, view: &View, desired: &Value, replace: bool) {
@@ -203,6 +206,17 @@ fn create_view(plan: &mut Plan<'_>, place: &Name, view: &View, desired: &Value, 
             "the view then reads the new, empty table {table}; if a table was renamed, correct the file"
         ));
     }
+}
+
+/// Notes what the last step, which replaces the view `old`, would do to its rows.
+async fn note_risks(plan: &mut Plan<'_>, place: &Name, old: &CatalogObject, new: &Definition, client: &Client) {
+    // An invalid definition, or one with a table that does not exist yet, cannot be tried.
+    let step = plan.steps.last_mut().filter(|step| plan.obstacles.is_empty() && !step.destroys);
+    let Some((step, old)) = step.zip(ServingView::from_object(old)) else { return };
+
+    let risks = ReplacementRisks::assess(client, &old, new).await;
+    risks.losses.iter().for_each(|loss| step.loses(loss));
+    risks.warnings.into_iter().for_each(|warning| plan.warn(place, warning));
 }
 
 /// Drops the unfinished replacement of a view, if it has one.

@@ -11,7 +11,9 @@ use trivet_wire::admin::{DEFINITION_BYTES_MAX, NewView, ViewDetails, ViewState};
 
 use super::preview::Sample;
 use super::progress::spinner;
-use crate::common::exit::{Ended, Exit};
+use super::replacement::ReplacementRisks;
+use super::serving::ServingView;
+use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::{files, output, text, time};
 use crate::render;
@@ -49,6 +51,9 @@ pub struct Create {
     /// Replace the existing view of this name: the new one is built as NAME.next and takes over when it is READY
     #[arg(long)]
     replace: bool,
+    /// Confirm a replacement that loses the view's rows
+    #[arg(long)]
+    yes: bool,
     /// Check the definition, and show the view's first rows and bad documents in a sample; create nothing
     #[arg(long)]
     dry_run: bool,
@@ -75,6 +80,9 @@ pub struct Rebuild {
     #[arg(long, value_name = "DURATION", num_args = 0..=1, require_equals = true, default_missing_value = "1d",
           value_parser = time::parse_duration, conflicts_with = "dry_run")]
     wait: Option<Duration>,
+    /// Confirm a replacement that loses the view's rows
+    #[arg(long)]
+    yes: bool,
     /// Show what would be created and where; create nothing
     #[arg(long)]
     dry_run: bool,
@@ -98,6 +106,9 @@ pub async fn create(args: &Create, global: &Global) -> Ended {
         replace: args.replace,
         ..NewView::of(&definition)
     };
+    if args.replace {
+        check_replacement(&client, &request, args.yes).await?;
+    }
     if args.dry_run {
         return dry_run(&client, request, args.sample, global).await;
     }
@@ -137,7 +148,25 @@ pub async fn rebuild(args: &Rebuild, global: &Global) -> Ended {
     // Settings that are not given here are copied from the existing view.
     let definition = client.admin().view(&args.name).await?.definition;
     let request = NewView { dry_run: args.dry_run, replace: true, ..NewView::of(&definition) };
+    check_replacement(&client, &request, args.yes).await?;
     build(&client, request, args.wait, global).await
+}
+
+/// Refuses a replacement that loses the rows of the view, unless it is confirmed or a dry run.
+async fn check_replacement(client: &Client, request: &NewView, is_confirmed: bool) -> Ended<()> {
+    // The cluster reports an invalid definition, and a view that does not exist.
+    let Ok(new) = Definition::parse_without_expressions(&request.definition) else { return Ok(()) };
+    let views = ServingView::list(client).await?;
+    let Some(old) = views.into_iter().find(|view| view.definition.name == new.name) else { return Ok(()) };
+    let ReplacementRisks { losses, warnings } = ReplacementRisks::assess(client, &old, &new).await;
+
+    if !losses.is_empty() && !is_confirmed && !request.dry_run {
+        // A confirmation would not help with a request that the cluster refuses.
+        client.admin().create_view(NewView { dry_run: true, ..request.clone() }).await?;
+        return Err(Stop::usage(format!("{}; check the definition, or add --yes to confirm", losses.join("; "))));
+    }
+    losses.iter().chain(&warnings).for_each(|warning| eprintln!("warning: {warning}"));
+    Ok(())
 }
 
 /// Requests the view, waits until it is ready if `wait` is given, and prints the result.

@@ -1,10 +1,13 @@
 //! The subcommands of `trivet view`: create, list, describe, verify, rebuild, pause, resume, drop.
 //!
-//! `create` builds views, with `preview` for a dry run. `verify` compares them with their sources.
+//! `create` builds views, with `preview` for a dry run. `verify` compares them with their sources. `replacement`
+//! compares a new definition with the one that is `serving`.
 
 mod create;
 mod preview;
 mod progress;
+pub mod replacement;
+pub mod serving;
 mod verify;
 
 use clap::Subcommand;

@@ -2,7 +2,7 @@
 
 use trivet::wire::admin::ViewState;
 
-use super::{apply, assert_ends, client, run, view};
+use super::{apply, assert_ends, client, run, serves, view};
 use crate::harness::{Cluster, eventually};
 
 const SHOP: &str = r#"
@@ -119,13 +119,14 @@ async fn pauses_and_switches_of_operators_survive_a_changed_file() {
     let admin = client(&cluster).await.admin();
     let file = |field: &str| format!("[tables.t]\n{}[rules.r]\nmatch.user = '{field}'\n", view("v", "t", field));
     apply(&cluster, &file("first"), "").ok();
+    serves(&cluster, &file("first")).await;
     for line in ["view pause v", "rule on r --share 5%", "rule off r"] {
         run(&cluster, line).ok();
     }
     assert_ends(&apply(&cluster, &file("first"), "--check"), 0, "the rule r stays off");
     for field in ["second", "third"] {
         assert_ends(&apply(&cluster, &file(field), ""), 0, "trivet view resume v.next");
-        apply(&cluster, &file(field), "--check --prune").ok();
+        assert_ends(&apply(&cluster, &file(field), "--check --prune"), 6, "no step is left");
         let next = admin.view("v.next").await.expect("a replacement");
         assert!(next.state == ViewState::Paused && next.definition.contains(field), "{next:?}");
         let rule = &admin.rules().await.expect("rules").rules["r"];

@@ -1,15 +1,16 @@
 //! `trivet apply`: files and their mistakes (`files`), the conditions of steps (`steps`), roles and approvals
-//! (`secured`), and a seeded model under faults (`model`). `links::declared` covers links.
+//! (`secured`), replacements of `views`, and a seeded model under faults (`model`). `links::declared` covers links.
 
 mod files;
 mod long;
 mod model;
 mod secured;
 mod steps;
+mod views;
 
 use trivet::client::Client;
 
-use crate::harness::{Cluster, Finished, client_options};
+use crate::harness::{Cluster, Finished, client_options, eventually};
 
 /// Writes the file, and returns its path.
 fn write(cluster: &Cluster, text: &str) -> String {
@@ -30,6 +31,15 @@ fn apply(cluster: &Cluster, text: &str, flags: &str) -> Finished {
 #[track_caller]
 fn assert_ends(ended: &Finished, code: i32, words: &str) {
     assert!(ended.code == code && ended.said().contains(words), "expected {code} and `{words}`: {ended:?}");
+}
+
+/// Waits until all views of the file serve.
+async fn serves(cluster: &Cluster, text: &str) {
+    eventually("the file serves", || async {
+        let checked = apply(cluster, text, "--check");
+        if checked.code == 0 { Ok(()) } else { Err(checked.said()) }
+    })
+    .await;
 }
 
 async fn client(cluster: &Cluster) -> Client {

@@ -256,6 +256,7 @@ class CreateView(Step):
         definition = Definition(self.kind, sources, self.field, self.condition, self.on_bad_document, day.has_level_3())
         old = existing(day, self.name) if self.replace else None
         reasons = replacement(day, self.name) if old else catalog.taken(self.name)
+        reasons += may(old and old.definition != definition, "the view would lose its rows", 2)
         file = day.shell.write("view.json", json.dumps(definition.document(self.name, catalog)))
         if not day.attempt(["view", "create", file, *option("--replace", self.replace)], reasons):
             return False
