@@ -10,7 +10,7 @@ use super::render;
 use super::shard::{WAIT_STEP, table_of};
 use crate::common::exit::{Ended, Exit};
 use crate::common::global::Global;
-use crate::common::time;
+use crate::common::{rights, time};
 
 /// Merges a shard with the adjacent shard on its right while both serve. Data is copied only if replicas of the right
 /// shard must first move to the nodes of the left one.
@@ -38,6 +38,10 @@ pub struct Merge {
 
 /// Runs `shard merge`.
 pub async fn run(args: &Merge, client: &Client, global: &Global) -> Ended {
+    if args.wait.is_some() {
+        rights::require_monitor(client).await?;
+    }
+
     let (left, right) = (ShardId(args.left), ShardId(args.right));
     let mut shard = client.admin().merge_shards(left, right, args.dry_run).await?;
     let mut done = false;

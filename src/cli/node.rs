@@ -10,7 +10,7 @@ use trivet_client::Client;
 use super::render;
 use crate::common::exit::{Ended, Exit};
 use crate::common::global::Global;
-use crate::common::time;
+use crate::common::{rights, time};
 
 /// Poll interval of the subcommands that wait.
 const WAIT_STEP: Duration = Duration::from_millis(200);
@@ -106,6 +106,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
             let Some(timeout) = args.wait else {
                 return want(&client, args.id, "draining", args.dry_run, global).await;
             };
+            rights::require_monitor(&client).await?;
             if global.json() {
                 client.admin().set_node_state(NodeId(args.id), "draining", false).await?;
             } else {
@@ -193,6 +194,7 @@ fn not_empty(id: u64, obstacles: &[String]) -> String {
 async fn decommission(client: &Client, args: &Decommission, global: &Global) -> Ended {
     let node = NodeId(args.id);
     if let Some(timeout) = args.wait {
+        rights::require_monitor(client).await?;
         // The operator can remove an obstacle while the command waits.
         for obstacle in client.admin().set_node_state(node, "draining", false).await?.stuck {
             eprintln!("trivet: stuck: {obstacle}");

@@ -11,7 +11,7 @@ use trivet_wire::admin::{SplitPoint, SplitReport, TableDetails};
 use super::{merge, render};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::{text, time};
+use crate::common::{rights, text, time};
 
 /// Poll interval of the subcommands that wait.
 pub const WAIT_STEP: Duration = Duration::from_millis(100);
@@ -205,6 +205,10 @@ async fn split(args: &Split, client: &Client, global: &Global) -> Ended {
 }
 
 async fn relocate(args: &Relocate, client: &Client, global: &Global) -> Ended {
+    if args.wait.is_some() {
+        rights::require_monitor(client).await?;
+    }
+
     let (id, from, to) = (ShardId(args.id), NodeId(args.from), NodeId(args.to));
     let mut shard = client.admin().move_shard(id, from, to, args.dry_run).await?;
     let mut settled = false;

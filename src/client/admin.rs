@@ -31,7 +31,7 @@ const SETTLE_MAX: Duration = Duration::from_secs(2);
 /// A handle to the administrative operations of the cluster.
 #[derive(Clone)]
 pub struct Admin {
-    core: Arc<Core>,
+    pub(super) core: Arc<Core>,
     timeout: Duration,
 }
 

@@ -50,9 +50,9 @@ fn main() -> Result<(), Box<dyn Error>> {
     let builder = tonic_prost_build::configure().bytes(".").build_transport(true);
     // Each method of a server trait answers UNIMPLEMENTED by default, so a mock compiles when its service grows.
     let builder = builder.generate_default_stubs(true);
-    // prost derives these traits only without repeated messages, which a patch has. Programs rely on them.
-    let traits = "#[derive(Eq, Hash)]";
-    let builder = builder.type_attribute(".trivet.v1.Patch", traits).type_attribute(".trivet.v1.Operation", traits);
+    // prost derives these traits only without repeated messages. Released programs rely on them.
+    let comparable = [".trivet.v1.Patch", ".trivet.v1.Operation", ".trivet.v1.RoleInfo", ".trivet.v1.WhoAmIResponse"];
+    let builder = comparable.into_iter().fold(builder, |builder, it| builder.type_attribute(it, "#[derive(Eq, Hash)]"));
     // Few commands belong to view maintenance, transactions or links. The boxes keep all others small.
     let builder = builder.boxed(".trivet.internal.Command.feed").boxed(".trivet.v1.Call.call.feed");
     builder.boxed(".trivet.internal.Command.upkeep").boxed(".trivet.internal.Command.step").compile_fds(set)?;

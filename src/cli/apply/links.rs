@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
+use trivet_base::catalog::change::LINKS_MAX;
 use trivet_base::types::{ConnectionKind, Level, Link, LinkReport, LinkState};
 use trivet_client::Admin;
 use trivet_wire::proto::v1::step::Request;
@@ -97,6 +98,11 @@ pub fn creations(plan: &mut Plan<'_>) -> Ended<()> {
         let [from, to] = link.ends();
         let request = Request::CreateLink(CreateLinkRequest::of(name, link));
         plan.add(expected, request).causes(format!("copies all rows from {from} to {to}"));
+    }
+
+    let links = plan.names(ObjectKind::Link).count();
+    if links > LINKS_MAX {
+        plan.obstacles.push(format!("there would be {links} links, but at most {LINKS_MAX} are allowed: remove some"));
     }
     Ok(())
 }

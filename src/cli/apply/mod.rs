@@ -1,9 +1,9 @@
 //! `trivet apply`: brings the cluster to the state that a file declares.
 //!
 //! `file` reads the file, and one call lists the objects of the cluster. `settings`, `tables`, `links`, `rows`, `rules`
-//! and `roles` compare the two, and add steps to a `plan`. `show` describes the steps, `rehearsal` checks them, and
-//! `steps` sends them. Each is an ordinary request with the condition that its objects are still as the plan saw them.
-//! If no step is left, `pending` checks that the views serve. `export` writes a file.
+//! and `roles` compare the two, and add steps to a `plan`. `show` describes the steps, `rights` and `rehearsal` check
+//! them, and `steps` sends them. Each is an ordinary request with the condition that its objects are still as the plan
+//! saw them. If no step is left, `pending` checks that the views serve. `export` writes a file.
 
 mod exact;
 mod export;
@@ -12,6 +12,7 @@ mod links;
 mod pending;
 mod plan;
 mod rehearsal;
+mod rights;
 mod roles;
 mod rows;
 mod rules;
@@ -24,7 +25,7 @@ use std::path::PathBuf;
 
 use serde::Serialize;
 use trivet_base::runtime::Clock;
-use trivet_client::Client;
+use trivet_client::{CallerRights, Client};
 use trivet_wire::proto::v1::{ListObjectsResponse, ObjectKind};
 
 use self::file::Declared;
@@ -97,7 +98,14 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     let options = Options { prune: args.prune, switches: args.switches, level: client.level(), now_ms };
     let list = client.admin().objects().await?;
     let has_tls = list.tls;
-    let mut plan = make_plan(&file, list, options, &client, global).await?;
+    let caller = client.admin().rights().await?;
+
+    let mut plan = make_plan(&file, list, options, &caller, &client, global).await?;
+    let mut denial = rights::check(&plan.steps, caller).err();
+    if args.dry_run {
+        // A reviewer may preview the steps that another caller will run.
+        plan.warnings.extend(denial.take().map(|stop| stop.message));
+    }
     plan.warnings.iter().for_each(|warning| eprintln!("warning: {warning}"));
     plan.obstacles.iter().for_each(|obstacle| eprintln!("trivet: {}: {obstacle}", path.display()));
 
@@ -118,11 +126,18 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         preview(&plan, &format!("{number}; nothing done"), Exit::Usage, global)?;
         return Err(Stop::usage("a step causes a loss; add --yes to confirm"));
     }
-    let mut checked = rehearsal::rehearse(&plan.steps, &client).await;
+
+    let untouched =
+        |stop: Stop| Stop { message: format!("{}\nsteps done: 0 of {}", stop.message, plan.steps.len()), ..stop };
+    let mut checked = match denial {
+        Some(stop) => Err(untouched(stop)),
+        None => rehearsal::rehearse(&plan.steps, &client).await,
+    };
     if checked.is_ok() && runs && has_tls {
-        checked = rehearsal::check_approvals(&plan.steps, &client).await;
+        checked = rehearsal::check_approvals(&plan.steps, &client).await.map_err(untouched);
     }
     plan.obstacles.extend(checked.as_ref().err().map(|stop| stop.message.clone()));
+
     if args.dry_run {
         preview(&plan, &format!("{number}; nothing done (--dry-run)"), Exit::Ok, global)?;
         return checked.map(|()| Exit::Ok);
@@ -137,6 +152,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         }
         return report_proposed(global, &proposed);
     }
+
     let mut done = 0;
     let ended = if checked.is_ok() { steps::run(&plan.steps, &mut done, &client, global).await } else { checked };
     if ended.is_ok() || global.json() {
@@ -150,6 +166,7 @@ async fn make_plan<'a>(
     file: &'a Declared,
     list: ListObjectsResponse,
     options: Options,
+    caller: &CallerRights,
     client: &Client,
     global: &Global,
 ) -> Ended<Plan<'a>> {
@@ -175,7 +192,7 @@ async fn make_plan<'a>(
     roles::prune_roles(&mut plan, &admin).await?;
     roles::grants(&mut plan)?;
     rows::unread_rows(&mut plan, unread)?;
-    roles::revokes(&mut plan)?;
+    roles::revokes(&mut plan, caller)?;
     rehearsal::refuse_mirrored(&mut plan, client).await;
     if plan.steps.is_empty() && plan.obstacles.is_empty() {
         pending::find(&mut plan, &admin).await;

@@ -87,6 +87,5 @@ pub async fn check_approvals(steps: &[Step], client: &Client) -> Ended<()> {
     if calls.is_empty() {
         return Ok(());
     }
-    let checked = client.admin().check_approved(calls).await.map_err(Stop::from);
-    checked.map_err(|stop| Stop { message: format!("{}\nsteps done: 0 of {}", stop.message, steps.len()), ..stop })
+    Ok(client.admin().check_approved(calls).await?)
 }

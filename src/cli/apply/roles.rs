@@ -2,7 +2,7 @@
 //! both the old and the new roles allow.
 
 use trivet_base::access::{Grant, Policy, PolicyChange, Right};
-use trivet_client::Admin;
+use trivet_client::{Admin, CallerRights};
 use trivet_wire::access::{AccessChange, RoleInfo};
 use trivet_wire::admin::role_definition;
 use trivet_wire::proto::v1::step::Request;
@@ -32,15 +32,19 @@ pub fn grants(plan: &mut Plan<'_>) -> Ended<()> {
     Ok(())
 }
 
-/// Revokes rights. The roles that lose `users` come last, because the caller needs that right for each step.
-pub fn revokes(plan: &mut Plan<'_>) -> Ended<()> {
+/// Revokes rights. The roles that lose `users` come last, and those of the caller at the very end, because each step
+/// needs that right.
+pub fn revokes(plan: &mut Plan<'_>, caller: &CallerRights) -> Ended<()> {
     let mut all = Vec::new();
     for (place, desired) in &plan.file.roles {
         let old = plan.read(ObjectKind::Role, place.get_ref())?.map(RoleFields::grants).unwrap_or_default();
         all.push((place.get_ref(), desired, without(&old, desired)));
     }
     all.retain(|(_, _, revoked)| !revoked.is_empty());
-    all.sort_by_key(|(_, _, revoked)| revoked.iter().any(|grant| grant.allow.contains(&Right::Users)));
+    all.sort_by_key(|(name, _, revoked)| {
+        let loses_users = revoked.iter().any(|grant| grant.allow.contains(&Right::Users));
+        loses_users.then(|| caller.has_role(name))
+    });
     for (name, desired, revoked) in all {
         let info = RoleInfo { name: name.clone(), grants: revoked.iter().map(Into::into).collect() };
         add(plan, name, Some(desired), AccessChange::Revoke(info));

@@ -6,12 +6,16 @@ use std::path::{Path, PathBuf};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
+use trivet_base::catalog::change::LINKS_MAX;
 use trivet_base::types::Link;
+use trivet_client::Admin;
 use trivet_link::Connections;
+use trivet_wire::proto::v1::step::Request;
+use trivet_wire::proto::v1::{CreateLinkRequest, EarlierChanges, EarlierLink, Step};
 
 use crate::common::exit::{Ended, Exit, Stop};
-use crate::common::files;
 use crate::common::global::Global;
+use crate::common::{files, rights};
 
 /// Maximum size of a file with definitions.
 const FILE_BYTES_MAX: usize = 256 << 10;
@@ -91,6 +95,10 @@ pub async fn check(args: Check, global: &Global) -> Ended {
 pub async fn create(args: Create, global: &Global) -> Ended {
     let links = read::<Definitions>(&args.file)?;
     let admin = global.connect().await?.admin();
+    if links.len() > 1 {
+        rehearse(&links, &admin).await?;
+    }
+
     for (name, link) in &links {
         match admin.create_link(name, link).await? {
             created if global.json() => say!("{}", json!({"name": name, "created": created})),
@@ -104,6 +112,25 @@ pub async fn create(args: Create, global: &Global) -> Ended {
     Ok(Exit::Ok)
 }
 
+/// Fails if the cluster would refuse one of the links, so that the command creates none of them.
+async fn rehearse(links: &BTreeMap<String, Link>, admin: &Admin) -> Ended<()> {
+    let caller = admin.rights().await?;
+    links.values().try_for_each(|link| rights::require_for_link(&caller, link))?;
+
+    // A dry run needs a runner, which the repetition of an existing link does not.
+    let existing = admin.links().await?;
+    let mut earlier = EarlierChanges::default();
+    for (name, link) in links {
+        if existing.iter().any(|old| old.name == *name && old.row.link == *link) {
+            continue;
+        }
+        let request = CreateLinkRequest { dry_run: Some(earlier.clone()), ..CreateLinkRequest::of(name, link) };
+        earlier.created.push(EarlierLink { name: name.clone(), definition: request.definition.clone() });
+        admin.run_step(&Step { expected: Vec::new(), request: Some(Request::CreateLink(request)) }).await?;
+    }
+    Ok(())
+}
+
 fn read<T: DeserializeOwned + Into<Definitions>>(file: &Path) -> Ended<BTreeMap<String, Link>> {
     parse::<T>(&files::read_text(file, FILE_BYTES_MAX)?).map_err(|why| Stop::error(why).about(file.display()))
 }
@@ -112,6 +139,12 @@ fn parse<T: DeserializeOwned + Into<Definitions>>(text: &str) -> Result<BTreeMap
     let Definitions { links } = toml::from_str::<T>(text).map_err(|error| explain_toml(text, &error))?.into();
     if links.is_empty() {
         return Err("the file has no link: begin one with [links.NAME]".to_owned());
+    }
+    if links.len() > LINKS_MAX {
+        return Err(format!(
+            "the file has {} links, but a cluster takes at most {LINKS_MAX}: remove some",
+            links.len()
+        ));
     }
     links.iter().try_for_each(|(name, link)| link.check(name)).map_err(|error| error.message)?;
     Ok(links)
@@ -146,6 +179,14 @@ mod tests {
     fn a_printed_definition_can_be_read_again() {
         let links = parse(&format!("{START}to = {{ connection = 'lake', path = 'a/b' }}\nmax_lag = '1m'")).unwrap();
         assert_eq!(parse(&toml::to_string(&Definitions { links: links.clone() }).unwrap()), Ok(links));
+    }
+
+    #[test]
+    fn a_file_has_no_more_links_than_a_cluster_takes() {
+        let link = |number| format!("[links.l{number}]\nfrom.table = 't'\nto.connection = 'c'\n");
+        let file = |links: usize| (0..links).map(link).collect::<String>();
+        assert!(parse(&file(LINKS_MAX)).is_ok());
+        assert!(parse(&file(LINKS_MAX + 1)).unwrap_err().contains("at most 64"));
     }
 
     #[test]

@@ -10,11 +10,12 @@ use serde_json::json;
 use tokio::sync::mpsc;
 use trivet_base::runtime::{Clock, spawn_blocking};
 use trivet_base::types::Template;
+use trivet_client::orders::schema::{ORDER_KEYS, ORDERS};
 use trivet_client::orders::{IMPORT_DOCUMENTS_MAX, Imported, Orders, PLAUSIBLE_TIMES_MS};
 
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::text;
+use crate::common::{rights, text};
 use crate::import::rows::{Format, Row, Rows, Shape};
 
 /// Number of groups that are imported at the same time, and that are read ahead.
@@ -81,7 +82,10 @@ impl Counts {
 
 /// Runs `order import`.
 pub async fn run(args: Import, global: &Global) -> Ended {
-    let orders = &Orders::new(global.connect_for_bulk().await?);
+    let client = global.connect_for_bulk().await?;
+    rights::require_writes(&client, &[ORDER_KEYS, ORDERS]).await?;
+
+    let orders = &Orders::new(client);
     let mut groups = read(&args.file)?;
     let import = |group: Group| async move {
         let documents: Vec<_> = group.rows.iter().map(|row| row.value.clone()).collect();

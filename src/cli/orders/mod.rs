@@ -11,13 +11,13 @@ use std::time::Duration;
 use clap::Subcommand;
 use trivet_base::runtime::random_u64;
 use trivet_base::types::{Answer, Kind, Timestamp};
-use trivet_client::orders::schema::{self, SetUp};
+use trivet_client::orders::schema::{self, ORDER_KEYS, ORDERS, ORDERS_ARCHIVE, SetUp};
 use trivet_client::orders::{ARCHIVE_LIMIT_MAX, Amount, ArchiveParams, Archived, Item, Move, NewOrder, Orders, Status};
 use trivet_client::orders::{Created, OwnFields, PLAUSIBLE_TIMES_MS, Submission, TransitionParams};
 
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::time;
+use crate::common::{rights, time};
 
 /// Creates, updates, lists and archives orders: a sample application on tables and views.
 ///
@@ -268,7 +268,10 @@ fn with_request<T>(result: trivet_base::types::Result<T>, id: &str) -> Ended<T> 
 
 async fn create(args: Create, global: &Global) -> Ended {
     let (new, fields) = args.into_order()?;
-    let answer = with_request(connect(global).await?.create_with(&new, &fields).await, &new.request_id)?;
+    let client = global.connect().await?;
+    rights::require_writes(&client, &[ORDER_KEYS, ORDERS]).await?;
+
+    let answer = with_request(Orders::new(client).create_with(&new, &fields).await, &new.request_id)?;
     say_created(&answer, global)
 }
 
@@ -299,7 +302,12 @@ async fn transition(args: Transition, global: &Global) -> Ended {
 }
 
 async fn archive(args: Archive, global: &Global) -> Ended {
-    let orders = connect(global).await?;
+    let client = global.connect().await?;
+    if !args.dry_run {
+        rights::require_writes(&client, &[ORDERS_ARCHIVE, ORDERS]).await?;
+    }
+
+    let orders = Orders::new(client);
     let mut params = ArchiveParams { older_than: args.older_than, dry_run: args.dry_run, ..ArchiveParams::default() };
     let mut all = Archived::default();
     loop {

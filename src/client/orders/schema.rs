@@ -4,6 +4,7 @@
 //! `document` writes. The views of the table `orders` skip the rows that are no orders: fences (see `archive`) and
 //! lists of what checkouts have taken (see `returns`). Their keys begin with a brace.
 
+use trivet_base::access::{Keys, Need, Right};
 use trivet_base::types::{Error, Partitioning, Reason, Result, TableDescriptor};
 use trivet_wire::admin::{NewTable, NewView};
 
@@ -147,12 +148,40 @@ impl Made {
 }
 
 /// Creates the missing tables and views, and leaves existing ones unchanged. After an interruption, call it again.
+/// It checks all names and rights before it creates anything.
 ///
 /// Errors: `TABLE_EXISTS` if one of the names belongs to a table of another kind or to a view that does not fit (see
 /// [`check_views`]), and the errors of creating a table or view.
 pub async fn set_up(client: &Client, options: &SetUp) -> Result<Vec<(&'static str, Made)>> {
     let views: Vec<_> = VIEWS.into_iter().chain(options.archived_stats.then_some(ARCHIVE_VIEW)).collect();
     check_views(&client.admin(), &views.iter().map(|(name, _)| *name).collect::<Vec<_>>()).await?;
+    let planned = create_all(client, &views, &SetUp { dry_run: true, ..options.clone() }).await?;
+    let missing: Vec<&str> = planned.iter().filter(|(_, made)| *made == Made::Missing).map(|(name, _)| *name).collect();
+    if options.dry_run || missing.is_empty() {
+        return Ok(planned);
+    }
+
+    let rights = client.admin().rights().await?;
+    for name in &missing {
+        rights.require(Need::Table(Right::Schema, name, Keys::ALL))?;
+    }
+    for (_, definition) in views.iter().filter(|(name, _)| missing.contains(name)) {
+        sources_of(definition).try_for_each(|source| rights.require(Need::Table(Right::Read, source, Keys::ALL)))?;
+    }
+
+    create_all(client, &views, options).await
+}
+
+/// The source tables of one of the definitions in this file.
+fn sources_of(definition: &str) -> impl Iterator<Item = &str> {
+    definition.lines().filter_map(|line| line.strip_prefix("table = ")).map(|name| name.trim_matches('"'))
+}
+
+async fn create_all(
+    client: &Client,
+    views: &[(&'static str, &'static str)],
+    options: &SetUp,
+) -> Result<Vec<(&'static str, Made)>> {
     let mut made = Vec::new();
     for name in TABLES {
         made.push((name, table(client, name, options).await?));
@@ -160,7 +189,7 @@ pub async fn set_up(client: &Client, options: &SetUp) -> Result<Vec<(&'static st
     for name in if options.checkout { &CHECKOUT_TABLES[..] } else { &[] } {
         made.push((*name, table(client, name, options).await?));
     }
-    for (name, definition) in views {
+    for &(name, definition) in views {
         made.push((name, view(client, name, definition, options).await?));
     }
     Ok(made)
@@ -241,10 +270,10 @@ mod tests {
     fn each_order_view_definition_names_its_view_and_existing_source_tables() {
         for (name, definition) in VIEWS.into_iter().chain([ARCHIVE_VIEW]) {
             assert!(definition.starts_with(&format!("name = \"{name}\"\n")), "{definition}");
-            let sources: Vec<&str> = definition.lines().filter_map(|line| line.strip_prefix("table = ")).collect();
+            let sources: Vec<&str> = sources_of(definition).collect();
             assert!(!sources.is_empty());
             for source in sources {
-                assert!(TABLES.contains(&source.trim_matches('"')), "{source}");
+                assert!(TABLES.contains(&source), "{source}");
             }
         }
     }

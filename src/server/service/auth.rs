@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use tonic::{Extensions, Request, Response, Status};
+use trivet_base::access::Policy;
 use trivet_base::types::{Error, Result};
 use trivet_node::security::Permit;
 use trivet_wire::proto::v1::{self, auth_server};
@@ -45,8 +46,14 @@ impl auth_server::Auth for Auth {
             return Ok(Response::new(v1::WhoAmIResponse { name: "anonymous".into(), ..Default::default() }));
         };
         let enforced = permit.keeper().enforces();
-        let answer = permit
-            .check(|caller| Ok(v1::WhoAmIResponse { name: caller.name.into(), roles: caller.roles.into(), enforced }));
+        let node = self.0.entry_point().node();
+        let roles = node.map(|(node, _)| node.directory().policy().roles.clone()).unwrap_or_default();
+        let mut role_grants = v1::AccessList::from(&Policy { roles, ..Policy::default() }).roles;
+
+        let answer = permit.check(|caller| {
+            role_grants.retain(|role| caller.roles.contains(&role.name));
+            Ok(v1::WhoAmIResponse { name: caller.name.into(), roles: caller.roles.into(), enforced, role_grants })
+        });
         answer.map(Response::new).map_err(|error| to_status(&error))
     }
 

@@ -86,3 +86,70 @@ async fn a_caller_regains_the_right_for_a_row_and_loses_the_right_for_roles_last
     assert_ends(&apply(&cluster, &next, "--ca ca/ca.crt --token-file app"), 0, "5 steps done");
     apply(&cluster, &next, "--cert tls --check").ok();
 }
+
+/// Gives the role `own` each of these pairs of tables and a right, except one.
+fn grant_all_but(cluster: &Secured, grants: &[(&str, &str)], omitted: Option<usize>) {
+    let kept = grants.iter().enumerate().filter(|(index, _)| Some(*index) != omitted);
+    let kept: Vec<String> =
+        kept.map(|(_, (tables, right))| format!("{{ tables = '{tables}', allow = ['{right}'] }}")).collect();
+    let monitor = "{ tables = '*', allow = ['monitor'] }";
+    apply(cluster, &format!("[roles.own]\ngrants = [{monitor}, {}]", kept.join(", ")), "--cert tls").ok();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn a_command_that_lacks_any_one_of_its_rights_changes_nothing() {
+    let cluster = Secured::of(1);
+    grant_all_but(&cluster, &[], None);
+    cluster.token("app", "own");
+    let row = "[[rows]]\ntable = 'u'\nkey = 'k'\nvalue = 1";
+    cluster.write("all.toml", &format!("[tables.t]\n[tables.u]\n[rules.r]\n{}{row}", view("v", "t", "a")));
+    let order = r#"{"order_id":"a","business_key":"c","user_id":"u","status":"completed","amount":1,"items":[],
+        "created_ms":1700000000000,"updated_ms":1700000000000}"#;
+    cluster.write("order.json", order);
+    let state = || {
+        let lines = ["apply --export", "scan order_keys --count", "scan orders_archive --count"];
+        lines.map(|line| cluster.run(&format!("{line} --cert tls")).out)
+    };
+
+    let for_file = [
+        ("t", "schema"),
+        ("u", "schema"),
+        ("v", "schema"),
+        ("t", "read"),
+        ("u", "read"),
+        ("u", "write"),
+        ("*", "cluster"),
+    ];
+    let for_setup = [
+        ("order*", "schema"),
+        ("product*", "schema"),
+        ("user_stats", "schema"),
+        ("orders", "read"),
+        ("product_*", "read"),
+    ];
+    let for_orders = [("order*", "read"), ("order_keys", "write"), ("orders", "write")];
+    let for_archive = [("order*", "read"), ("orders_archive", "write"), ("orders", "write")];
+    for (command, grants) in [
+        ("apply all.toml", &for_file[..]),
+        ("order setup --shards 1", &for_setup),
+        ("order import order.json", &for_orders),
+        ("order create --user u --key d --amount 1", &for_orders),
+        ("order archive --older-than 1d", &for_archive),
+    ] {
+        let line = format!("{command} --ca ca/ca.crt --token-file app");
+        for (omitted, grant) in grants.iter().enumerate() {
+            grant_all_but(&cluster, grants, Some(omitted));
+            let before = state();
+            cluster.refuses(&line, 7, "PERMISSION_DENIED");
+            assert_eq!(state(), before, "`{command}` without {grant:?}");
+        }
+        grant_all_but(&cluster, grants, None);
+        cluster.run(&line).ok();
+    }
+
+    apply(&cluster, "[roles.own]\ngrants = [{ tables = '*', allow = ['cluster'] }]", "--cert tls").ok();
+    for command in ["node drain 1", "node decommission 1", "shard merge 1 2", "shard move 1 --from 1 --to 2"] {
+        cluster.refuses(&format!("{command} --wait=1s --ca ca/ca.crt --token-file app"), 7, "the right 'monitor'");
+    }
+}

@@ -74,3 +74,23 @@ async fn apply_checks_a_replacement_first_warns_of_a_stop_and_frees_a_table_for_
     site.run("apply a.toml --prune --yes").ok();
     site.run("apply a.toml --prune --check").ok();
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn a_file_with_a_refused_link_creates_none_of_its_links() {
+    let site = Site::small().await;
+    let declare = |path: &str| {
+        site.write(
+            "a.toml",
+            &format!("{FILES}[links.last]\nfrom.table = 't'\nto = {{ connection = 'disk', path = '{path}' }}"),
+        );
+    };
+
+    declare("files");
+    site.fails("link create a.toml", 1, "files");
+    site.fails("link describe files", 3, "no link");
+
+    declare("other");
+    site.run("link create a.toml").ok();
+    site.fails("link create a.toml", 0, "link last exists already");
+}

@@ -12,7 +12,7 @@ use crate::types::{
 };
 
 /// Maximum number of links. Every runner reads all their statuses twice a second.
-const LINKS_MAX: usize = 64;
+pub const LINKS_MAX: usize = 64;
 /// Minimum step of [`LinkRow::keep_from`] in milliseconds, so that links cause few changes of the catalog.
 const KEEP_STEP_MS: u64 = 60_000;
 
