@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
-use trivet_base::types::{Error, Reason, Result, Versioned};
+use trivet_base::types::{Error, Reason, Result, Timestamp, Versioned};
 
 /// Longest key of a job, and longest name of a lease or its holder, in bytes.
 pub const KEY_BYTES_MAX: usize = 512;
@@ -196,8 +196,14 @@ impl Job {
         if self.attempts >= self.attempts_max {
             return Job { state: State::Dead, due_ms: now_ms, ..job };
         }
-        // The token of a new delivery is not known until its write has a version.
         Job { state: State::Leased, due_ms: now_ms + lease_ms, attempts: self.attempts + 1, token: 0, ..job }
+    }
+
+    /// The token of the next delivery, in a shard whose time has reached `shard_ms`. The row stores it, so it also holds in
+    /// a mirror. It is at most the version of that row, which clients up to version 0.4.0 use as their token.
+    pub(super) fn next_token(&self, shard_ms: u64) -> u64 {
+        let version = self.row.as_ref().map_or(0, |row| row.timestamp.0);
+        version.max(self.token).saturating_add(1).max(Timestamp::from_millis(shard_ms).0)
     }
 
     /// Whether the job is a dead letter only because no result of its last attempt has arrived.

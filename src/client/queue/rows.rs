@@ -115,7 +115,7 @@ pub(super) struct Summary {
     attempts_max: u32,
     /// Length of the body.
     pub(super) bytes: u32,
-    /// Missing in the row that a delivery writes, because the version of that row is the token.
+    /// Missing after a delivery by a client up to version 0.4.0. The version of the row is then the token.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     token: Option<u64>,
     #[serde(default, skip_serializing_if = "String::is_empty")]

@@ -126,7 +126,10 @@ impl Queue {
                 Some(old) if taking.has(&old.key) => return Ok(Visit::Overdue),
                 Some(old) if self.held.lock().contains(&(old.key.clone(), old.token)) => return Ok(Visit::Held),
                 Some(old) => {
-                    let new = old.taken(leased_from_ms, portion.lease_ms);
+                    let mut new = old.taken(leased_from_ms, portion.lease_ms);
+                    if new.state == State::Leased {
+                        new.token = old.next_token(shard_ms);
+                    }
                     let value = rows::step(&mut write, Some(&old), &new);
                     leased.extend((new.state == State::Leased).then_some((new.key, value)));
                 }

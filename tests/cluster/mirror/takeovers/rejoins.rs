@@ -30,7 +30,7 @@ async fn a_rejoin_destroys_nothing_before_it_has_a_new_private_file() {
         assert_eq!(region.rows(&table).await.keys().any(|key| key.starts_with("head/")), has_head);
     }
     let queue = west.client.queue("q").expect("a name");
-    queue.ack(&job.receipt()).await.expect_err("the token is a version of the old primary");
+    queue.ack(&job.receipt()).await.expect("the job keeps its token");
     queue.put(NewJob::new("next", "")).await.expect("put");
     assert_eq!(queue.take(&take).await.expect("taken").len(), 1);
 
