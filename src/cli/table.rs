@@ -299,8 +299,9 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
 async fn note_mirror(client: &Client, table: &str) {
     if is_mirrored(table) && pair::role(client).await == Some(MirrorRole::Primary) {
         eprintln!(
-            "note: the drop stops the mirror, which keeps its copy until you run `trivet mirror resume --drop {table}` \
-             there; but if you create {table} again before the mirror has stopped, the new table replaces that copy"
+            "note: unless {table} is empty, the drop stops the mirror, which keeps its copy until you run `trivet mirror \
+             resume --drop {table}` there; but if you create {table} again before the mirror has stopped, the new table \
+             replaces that copy"
         );
     }
 }

@@ -28,7 +28,7 @@ impl Admin {
     /// Errors: `PRECONDITION_FAILED` if an object has changed; `RESULT_UNDETERMINED` if the cluster stays unavailable;
     /// those of the request.
     pub async fn run_step(&self, step: &Step) -> Result<()> {
-        self.send_step(&RunStepRequest { step: Some(step.clone()), mirror: None }).await
+        self.send_step(&RunStepRequest { step: Some(step.clone()), ..RunStepRequest::default() }).await
     }
 
     pub(super) async fn send_step(&self, step: &RunStepRequest) -> Result<()> {

@@ -13,13 +13,27 @@ use super::admin::{Admin, QUESTION_MAX};
 impl Admin {
     /// Returns the cluster's role and what the runners have reported. `None` if the cluster is not part of a pair.
     pub async fn mirror(&self) -> Result<Option<MirrorReport>> {
-        self.ask(Some(QUESTION_MAX), |node, until| async move { node.mirror(until).await }).await
+        self.ask(Some(QUESTION_MAX), |node, until| async move { node.mirror(None, until).await }).await
+    }
+
+    /// Checks that the caller has the rights for a change, and changes nothing. Nodes of version 0.4.0 check nothing.
+    ///
+    /// Errors: `PERMISSION_DENIED`.
+    pub async fn check_mirror_rights(&self, change: &MirrorChange) -> Result<()> {
+        self.ask(Some(QUESTION_MAX), |node, until| async move { node.mirror(Some(change), until).await })
+            .await
+            .map(drop)
     }
 
     /// Returns the mirror row, and the mirrored tables and views unless their fingerprint is `known`. Needs only the
     /// catalog.
     pub async fn mirror_schema(&self, known: Option<u64>) -> Result<MirrorSchema> {
-        self.ask(Some(QUESTION_MAX), |node, until| async move { node.mirror_schema(known, until).await }).await
+        self.ask(Some(QUESTION_MAX), |node, until| async move { node.mirror_schema(known, false, until).await }).await
+    }
+
+    /// Like [`Admin::mirror_schema`], with [`MirrorSchema::survey`]. Needs all shards of the mirrored tables.
+    pub async fn mirror_survey(&self, known: Option<u64>) -> Result<MirrorSchema> {
+        self.ask(Some(QUESTION_MAX), |node, until| async move { node.mirror_schema(known, true, until).await }).await
     }
 
     /// Makes this cluster a mirror. Its runner then pairs it with the cluster behind the connection.

@@ -3,7 +3,7 @@
 //! Such a cluster refuses the ordinary calls. These name the link id of its mirror row, which is new with each role. So
 //! a runner that has missed a promotion changes nothing.
 
-use trivet_base::types::{LinkId, Result};
+use trivet_base::types::{Edition, LinkId, Result};
 use trivet_wire::admin::{NewTable, NewView, Renaming, TableChange, TableDetails};
 use trivet_wire::proto::v1::{self, step::Request};
 
@@ -56,11 +56,21 @@ impl MirroredSchema {
 
     /// Like [`Admin::create_view`].
     pub async fn create_view(&self, view: NewView) -> Result<()> {
-        self.run(Request::CreateView(view.encode())).await
+        self.copy_view(view, None).await
+    }
+
+    /// Like [`MirroredSchema::create_view`]. With an edition, which needs feature level 4, the view follows its rules.
+    pub async fn copy_view(&self, view: NewView, edition: Option<Edition>) -> Result<()> {
+        let step = self.step(Request::CreateView(view.encode()));
+        self.admin.send_step(&v1::RunStepRequest { view_edition: edition.map(u32::from), ..step }).await
     }
 
     async fn run(&self, request: Request) -> Result<()> {
+        self.admin.send_step(&self.step(request)).await
+    }
+
+    fn step(&self, request: Request) -> v1::RunStepRequest {
         let step = Some(v1::Step { expected: Vec::new(), request: Some(request) });
-        self.admin.send_step(&v1::RunStepRequest { step, mirror: Some(self.link.0) }).await
+        v1::RunStepRequest { step, mirror: Some(self.link.0), view_edition: None }
     }
 }

@@ -96,8 +96,8 @@ use trivet_base::access::Policy;
 use trivet_base::catalog::NodeState;
 use trivet_base::runtime::{Instant, Task, spawn};
 use trivet_base::types::{
-    Error, Link, LinkAction, LinkId, LinkReport, MirrorChange, MirrorReport, MirrorRow, MirrorSchema, NodeId, Problem,
-    Result, RuleSet, ShardDescriptor, ShardId, TableId, ZoneChange, ZoneReport,
+    Edition, Error, Link, LinkAction, LinkId, LinkReport, MirrorChange, MirrorReport, MirrorRow, MirrorSchema, NodeId,
+    Problem, Result, RuleSet, ShardDescriptor, ShardId, ShardSurvey, TableId, ZoneChange, ZoneReport,
 };
 use trivet_node::Node;
 use trivet_node::peers::ask::{Answers, Question, decode, reply};
@@ -271,7 +271,12 @@ impl Control {
     /// Errors: `INVALID_REQUEST` for an invalid definition, `TABLE_EXISTS`, `UNKNOWN_TABLE` for a missing source or if
     /// there is no view to replace.
     pub fn create_view(&self, request: NewView) -> BoxFuture<'_, Result<ViewDetails>> {
-        Box::pin(views::create_view(&self.node, request))
+        Box::pin(views::create_view(&self.node, request, None))
+    }
+
+    /// Like [`Control::create_view`], for a mirror whose primary has the view in this edition.
+    pub fn copy_view(&self, request: NewView, edition: Edition) -> BoxFuture<'_, Result<ViewDetails>> {
+        Box::pin(views::create_view(&self.node, request, Some(edition)))
     }
 
     /// Describes a view: which of its sources it lags behind, and how many of their documents it uses or cannot use.
@@ -475,6 +480,11 @@ impl Control {
             revisions::wait_for_newest(&self.node).await?;
             Ok(self.node.directory().mirror_schema(known, self.node.clock().wall_ms()))
         })
+    }
+
+    /// The source ages and request ids of the mirrored tables that this node knows.
+    pub fn mirror_survey(&self) -> BoxFuture<'_, Result<ShardSurvey>> {
+        Box::pin(mirror::survey(&self.node))
     }
 
     /// Changes the mirror row that the caller has `seen` with this link. Returns the new row, unless it was removed.

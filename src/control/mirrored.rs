@@ -6,7 +6,8 @@
 
 use trivet_base::catalog::{Directory, RowKey, decode_row};
 use trivet_base::types::{
-    Action, Error, LinkId, Operation, Reason, Result, TableDescriptor, TableId, Write, is_mirrored,
+    Action, Error, LinkId, MirrorRow, Operation, Reason, Result, TableDescriptor, TableId, Write, is_mirrored,
+    is_reserved_name,
 };
 
 /// Checks that a runner which knows the mirror row with this `link` may still change tables.
@@ -18,7 +19,7 @@ pub fn require_role(directory: &Directory, link: LinkId) -> Result<()> {
 
 /// Checks the write of any other caller. Returns whether it is allowed only in the present role.
 ///
-/// Errors: `READ_ONLY_TABLE`.
+/// Errors: `READ_ONLY_TABLE`; `INVALID_REQUEST` if a primary would get a table that its mirror omits.
 pub fn check(directory: &Directory, write: &Write) -> Result<bool> {
     let tables: Vec<TableDescriptor> = write.operations.iter().filter_map(table_of).collect();
     let mut changes = tables.iter().map(|new| (directory.descriptor(new.id), new));
@@ -29,6 +30,7 @@ pub fn check(directory: &Directory, write: &Write) -> Result<bool> {
     if ends_replacement || write.operations.iter().any(|operation| operation.key == mirror_key) {
         return Ok(false);
     }
+    tables.iter().try_for_each(|table| check_name(directory, table))?;
     let changed = changes.find(|&(old, new)| {
         old.into_iter().chain([new]).any(|table| is_mirrored(&table.name)) && old.is_none_or(|old| differs(old, new))
     });
@@ -40,6 +42,16 @@ pub fn check(directory: &Directory, write: &Write) -> Result<bool> {
         }
         _ => Ok(changed.is_some()),
     }
+}
+
+fn check_name(directory: &Directory, table: &TableDescriptor) -> Result<()> {
+    let name = &table.name;
+    let is_new = !directory.name_is_taken(name) && directory.descriptor(table.id).is_none_or(|old| old.name != *name);
+    if is_new && is_reserved_name(name) && directory.mirror().is_some_and(MirrorRow::is_primary) {
+        let text = format!("the mirror would not copy {name}: choose a name that does not begin with 'trivet.'");
+        return Err(Error::invalid(text));
+    }
+    Ok(())
 }
 
 /// The table whose row an operation writes.

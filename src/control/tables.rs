@@ -9,8 +9,8 @@ use trivet_base::catalog::change::{self, Creation, REPLICATION_DEFAULT};
 use trivet_base::catalog::{Directory, HistoryRow, NodeState, TableEntry};
 use trivet_base::runtime::{Instant, sleep};
 use trivet_base::types::{
-    Error, NodeId, Partitioning, Reason, Result, ShardDescriptor, ShardId, TableDescriptor, TableId, Timestamp,
-    ViewDescriptor,
+    Edition, Error, NodeId, Partitioning, Reason, Result, ShardDescriptor, ShardId, TableDescriptor, TableId,
+    Timestamp, ViewDescriptor,
 };
 use trivet_node::Node;
 use trivet_node::peers::ask::Question;
@@ -56,6 +56,9 @@ pub struct CreateAsk {
     /// For a view: its definition in canonical form.
     #[serde(default)]
     definition: Option<String>,
+    /// For a view: its edition, unless that is the newest one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    edition: Option<Edition>,
     /// For a view: the names of its sources.
     #[serde(default)]
     sources: Vec<String>,
@@ -86,6 +89,7 @@ impl CreateAsk {
             default_ttl_ms: None,
             dry_run: request.dry_run,
             definition: None,
+            edition: None,
             sources: Vec::new(),
             replaces: false,
             empties: false,
@@ -109,6 +113,11 @@ impl CreateAsk {
         replaces: bool,
     ) -> CreateAsk {
         CreateAsk { definition: Some(definition), sources, history_ms, replaces, ..self }
+    }
+
+    /// Chooses the edition of a view. `None` means the newest one.
+    pub fn in_edition(self, edition: Option<Edition>) -> CreateAsk {
+        CreateAsk { edition, ..self }
     }
 
     /// The existing table or view that the new one replaces, if any.
@@ -148,7 +157,7 @@ impl CreateAsk {
             })?;
             sources.push(source.descriptor.id);
         }
-        let edition = directory.edition();
+        let edition = self.edition.unwrap_or_else(|| directory.edition());
         // An operator who replaces a paused view wants the new one built. A step of a plan must not end a pause.
         let former = replaces.and_then(|former| directory.descriptor(former)?.view.as_ref());
         let paused = former.is_some_and(|former| former.paused) && Conditions::current().is_some();

@@ -15,12 +15,14 @@ use bytes::Bytes;
 use trivet_base::catalog::TableEntry;
 use trivet_base::catalog::change;
 use trivet_base::keyspace::Watermark;
-use trivet_base::types::{Error, NodeId, Reason, Result, ShardDescriptor, ShardId, TableId, Timestamp, ViewDescriptor};
+use trivet_base::types::{
+    Edition, Error, Level, NodeId, Reason, Result, ShardDescriptor, ShardId, TableId, Timestamp, ViewDescriptor,
+};
 use trivet_node::Node;
 use trivet_node::views::{
     BadDocument, ChangeViewAsk, Difference, VERIFY_TIMEOUT, VerifyAsk, ViewCheck, WatermarksAnswer, on_view_thread,
 };
-use trivet_projection::Definition;
+use trivet_projection::{Definition, Projector};
 use trivet_wire::admin::{
     BadDocumentDetails, NewTable, NewView, RowDifference, TableDetails, ViewDetails, ViewLag, ViewState,
     ViewVerification,
@@ -49,16 +51,22 @@ struct VerifyOptions {
 /// The options of comparisons that no operator has requested.
 const BACKGROUND_REPAIR: VerifyOptions = VerifyOptions { repair: true, gently: true };
 
-/// Creates a view.
-pub async fn create_view(node: &Node, request: NewView) -> Result<ViewDetails> {
+/// Creates a view. The copy of a primary's view gets its `original` edition, whose rules may be less strict.
+pub async fn create_view(node: &Node, request: NewView, original: Option<Edition>) -> Result<ViewDetails> {
     let definition = Definition::parse_without_expressions(&request.definition)?;
     let directory = node.directory();
     crate::levels::once_known(&directory, definition.check_level(directory.level().level))?;
+    if original.is_some() {
+        directory.level().level.require(Level::MIRROR_PROMISES, "the editions of mirrored views")?;
+    }
     let view = directory.table_by_name(&definition.name).and_then(|entry| entry.descriptor.view.as_ref());
     // An existing view can be rebuilt even if not all nodes know the functions that it calls.
     let is_known = request.replace && view.is_some_and(|view| view.definition == definition.to_json());
     let edition = directory.edition();
     let checked = on_view_thread(move || {
+        if let Some(original) = original {
+            return Projector::new(&definition, original).map(|_| definition);
+        }
         if !is_known {
             definition.check_functions(edition)?;
         }
@@ -73,7 +81,7 @@ pub async fn create_view(node: &Node, request: NewView) -> Result<ViewDetails> {
     };
     let sources = definition.source_tables().into_iter().map(str::to_owned).collect();
     let question = CreateAsk::of(table).deriving(definition.to_json(), sources, request.history_ms, request.replace);
-    let table = create_asked(node, question).await.map_err(|error| {
+    let table = create_asked(node, question.in_edition(original)).await.map_err(|error| {
         let is_view = node.directory().table_by_name(&name).is_some_and(|entry| entry.descriptor.view.is_some());
         if error.reason != Reason::TableExists || request.replace || !is_view {
             return error;

@@ -23,7 +23,7 @@ use crate::replicas::{
     AllSealedAsk, FreeSpaceAsk, MemberAsk, NeededAsk, ReleaseAsk, RemovableAsk, SealAsk, SealedAsk, StoppingAsk,
     StoredAsk, TransferAsk,
 };
-use crate::router::{NewestAsk, NewestOfOneAsk, answer_one, answer_several};
+use crate::router::{NewestAsk, NewestOfOneAsk, SurveyAsk, answer_one, answer_several};
 use crate::rules::{CountAsk, DemandAsk, TrialAsk};
 use crate::security::CallersAsk;
 use crate::transactions::{CommitRecordAsk, HostsKeyAsk};
@@ -149,6 +149,7 @@ impl Answers for Node {
                     let sample = member.hosted(question.shard)?.load().take_sample();
                     reply::<KeysAsk>(Ok(sample.into_iter().map(|(key, count)| (key.to_vec(), count)).collect()))
                 }
+                SurveyAsk::KIND => reply::<SurveyAsk>(member.survey(decode(&body)?, deadline).await),
                 FenceAsk::KIND => reply::<FenceAsk>(member.fence(decode(&body)?, deadline).await),
                 SealAsk::KIND => reply::<SealAsk>(host.seal(decode(&body)?, deadline).await),
                 ReleaseAsk::KIND => reply::<ReleaseAsk>(host.release(decode(&body)?, deadline).await),

@@ -9,13 +9,12 @@ use super::rows::{
     BalancingRow, ClusterRow, Counter, HistoryRow, HoldRow, LeftRow, LevelRow, NodeRow, RecoveryRow, RowKey, corrupt,
     decode_row,
 };
-use super::seen_requests::SeenRequests;
 use super::zones::ZonesRow;
 use crate::access::{Approvals, Policy};
 use crate::keyspace::{Layout, ShardMap};
 use crate::types::{
     ClusterId, Edition, Incarnation, LinkRow, MirrorRow, NodeId, ReplicaDescriptor, ReplicaRole, Result, Rule,
-    ShardDescriptor, ShardId, TableDescriptor, TableId, TableState, Timestamp, WriteFloor,
+    SeenRequests, ShardDescriptor, ShardId, TableDescriptor, TableId, TableState, Timestamp, WriteFloor,
 };
 
 /// One state of the catalog cache: all rows with their versions, and indexes derived from them. It never changes.

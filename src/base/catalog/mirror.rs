@@ -1,11 +1,20 @@
 //! What the mirror row means for the tables of a cluster.
 
+use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 
+use serde_json::json;
+
 use super::directory::{Directory, TableEntry};
 use super::rows::{Counter, RowKey};
-use crate::types::{LinkId, MirrorRow, MirrorSchema, MirroredTable, TableId, is_mirrored};
+use crate::types::{
+    LEASES_TABLE, Level, LinkId, MirrorRow, MirrorSchema, MirroredTable, SeenRequests, ShardSurvey, TableId,
+    is_mirrored,
+};
+
+/// The name under which the catalog keeps the request ids of a former primary. No table can have it.
+pub(super) const FORMER_PRIMARY: &str = "*";
 
 impl Directory {
     /// The mirror row, if its role refuses the writes of clients.
@@ -18,9 +27,21 @@ impl Directory {
         self.passive_mirror().filter(|_| self.has_mirrored_rows(table))
     }
 
+    /// The mirror row, if its role refuses the writes of clients to this table. Only a primary grants leases.
+    pub fn refusing_mirror(&self, table: TableId) -> Option<&MirrorRow> {
+        let row = self.passive_mirror()?;
+        let has_leases = self.level().level >= Level::MIRROR_PROMISES && self.named(LEASES_TABLE) == Some(table);
+        (has_leases || self.has_mirrored_rows(table)).then_some(row)
+    }
+
+    /// The requests that a former primary may have applied, although they are dated after the takeover.
+    pub fn requests_of_former_primary(&self) -> Option<&SeenRequests> {
+        self.former_requests(FORMER_PRIMARY)
+    }
+
     /// The only id that may write to this table. A mirror suspends the table's own link.
     pub fn fed_by(&self, table: TableId) -> Option<LinkId> {
-        self.feeding_mirror(table).map(|row| row.link).or_else(|| Some(self.feeding_link(table)?.1.id))
+        self.refusing_mirror(table).map(|row| row.link).or_else(|| Some(self.feeding_link(table)?.1.id))
     }
 
     /// The tables and views that a mirror copies, by id.
@@ -37,6 +58,11 @@ impl Directory {
         for id in self.tables().map(|entry| entry.descriptor.id) {
             (id, self.version(&RowKey::Table(id))).hash(&mut hasher);
         }
+        // Below this level, nodes of version 0.4.0 must compute the same fingerprint.
+        let level = self.level().level;
+        if level >= Level::MIRROR_PROMISES {
+            level.0.hash(&mut hasher);
+        }
         let fingerprint = hasher.finish();
         let describe = |entry: &Arc<TableEntry>| MirroredTable {
             table: entry.descriptor.clone(),
@@ -45,7 +71,31 @@ impl Directory {
         };
         let tables = (known != Some(fingerprint)).then(|| self.mirrored_tables().map(describe).collect());
         let (cluster, row) = (self.cluster().unwrap_or_default(), self.mirror().cloned());
-        MirrorSchema { cluster, now_ms, row, recovered_ms, fingerprint, tables }
+        let unmirrored = self.tables().map(|entry| &entry.descriptor).filter(|table| !is_mirrored(&table.name));
+        MirrorSchema {
+            cluster,
+            now_ms,
+            row,
+            recovered_ms,
+            fingerprint,
+            tables,
+            level,
+            history_from: self.write_floor().history_from,
+            unmirrored: unmirrored.cloned().collect(),
+            access: self.access_checksums(),
+            survey: ShardSurvey::default(),
+        }
+    }
+
+    /// See [`MirrorSchema::access`].
+    fn access_checksums(&self) -> BTreeMap<String, u32> {
+        let policy = self.policy();
+        let users: Vec<_> = policy.users.iter().map(|(name, user)| (name, &user.roles)).collect();
+        let programs = policy.tokens.iter().filter(|(_, token)| token.user.is_none());
+        let tokens: Vec<_> = programs.map(|(name, token)| (name, &token.roles)).collect();
+
+        let lists = [("role", json!(policy.roles)), ("user", json!(users)), ("token", json!(tokens))];
+        lists.map(|(kind, list)| (kind.to_owned(), crc32fast::hash(list.to_string().as_bytes()))).into()
     }
 
     /// Whether a mirror copies the rows of this table. Each cluster derives the rows of views itself.

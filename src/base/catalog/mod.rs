@@ -48,7 +48,6 @@ mod directory;
 mod mirror;
 mod plans;
 mod rows;
-mod seen_requests;
 mod zones;
 
 pub use access::hide_secrets;
@@ -58,5 +57,6 @@ pub use rows::{
     BalancingRow, ClusterRow, Counter, HistoryRow, HoldRow, LeftRow, LevelRow, LostNode, NextIds, NodeRow, NodeState,
     RecoveredReplica, RecoveredShard, RecoveryRow, RowKey, decode_row, encode_row,
 };
-pub use seen_requests::SeenRequests;
+
+pub use crate::types::SeenRequests;
 pub use zones::ZonesRow;

@@ -6,7 +6,7 @@
 /// different releases may compute the two contributions, so all nodes must derive the same rows from the same document.
 /// A view keeps the edition that it was created with. While a node of the cluster does not know that edition, all nodes
 /// use the newest edition that every node knows.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize)]
 #[serde(from = "u32", into = "u32")]
 pub enum Edition {
     /// Rules of version 0.1.0. A sum refuses numbers with more than 18 digits after the point. `where` refuses

@@ -27,6 +27,7 @@ mod rank;
 mod request;
 mod rule;
 mod schema;
+mod seen_requests;
 mod source_age;
 mod template;
 mod text;
@@ -54,9 +55,9 @@ pub use link::{
 };
 pub use lookup::{Lookup, ViewKey, ViewRow};
 pub use mirror::{
-    CutSchema, IDEMPOTENCY_TABLE, MIRROR_HOLD_MS_DEFAULT, MirrorChange, MirrorCut, MirrorFacts, MirrorReport,
-    MirrorRole, MirrorRow, MirrorSchema, MirrorState, MirrorStatus, MirrorVerification, MirroredTable, WriteFloor,
-    is_mirrored, no_mirror,
+    CutSchema, IDEMPOTENCY_TABLE, LEASES_TABLE, MIRROR_HOLD_MS_DEFAULT, MirrorCause, MirrorChange, MirrorCut,
+    MirrorFacts, MirrorReport, MirrorRole, MirrorRow, MirrorSchema, MirrorState, MirrorStatus, MirrorVerification,
+    MirroredTable, ShardSurvey, SwitchReview, WriteFloor, is_mirrored, is_reserved_name, no_mirror,
 };
 pub use outage::{KnownOutage, in_words, lost_majority, nodes_are_down};
 pub use position::{Position, Step};
@@ -77,6 +78,7 @@ pub use schema::{
     ExchangeIntent, MergeIntent, Partitioning, QUEUE_TABLE_PREFIX, ReplicaDescriptor, ReplicaRole, ShardDescriptor,
     SplitIntent, TABLE_NAME_BYTES_MAX, TableDescriptor, TableRef, TableState, ViewDescriptor, check_table_name,
 };
+pub use seen_requests::SeenRequests;
 pub use template::Template;
 pub use text::{percent_decoded, percent_encoded};
 pub use timestamp::Timestamp;

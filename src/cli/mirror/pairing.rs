@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use serde_json::json;
-use trivet_base::types::{MirrorReport, MirrorRole, MirrorState, no_mirror};
+use trivet_base::types::{MirrorCause, MirrorReport, MirrorRole, MirrorState, no_mirror};
 
 use super::show;
 use super::watch::{Watch, has_stopped, later_cut, peer_has_left, refusal};
@@ -78,9 +78,9 @@ pub async fn create(Create { connection, hold, timeout }: Create, global: &Globa
     show::print(&report, &text, &[], global)
 }
 
-/// Whether the primary has stored the pairing as a plan. The status has only the text of that error.
+/// Whether the primary has stored the pairing as a plan.
 fn needs_approval(report: &MirrorReport) -> bool {
-    report.status.error.as_ref().is_some_and(|error| error.contains("trivet approve"))
+    report.status.cause() == Some(MirrorCause::ApprovalRequired)
 }
 
 /// Removes the row of an unpaired mirror, and fails with `stop`. Succeeds if the runner has paired it at the last moment.

@@ -132,7 +132,7 @@ fn to_json(report: &MirrorReport) -> Value {
     json!({
         "role": row.role, "term": row.term, "accepts_writes": row.is_primary(),
         "cluster": report.cluster.to_string(), "peer": row.peer.map(|peer| peer.to_string()),
-        "connection": row.connection, "state": state(report), "error": status.error,
+        "connection": row.connection, "state": state(report), "error": status.error, "cause": status.cause(),
         "runner": status.runner, "rows": status.rows, "copying": status.copying, "dropped": status.dropped,
         "lag_ms": report.lag().map(millis),
         "cut": cut_source(report).map(|source| cut(source, report.cut.as_ref().map(|it| it.local))),

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use trivet_base::types::{MirrorChange, MirrorReport, MirrorRole, TableId};
+use trivet_base::types::{MirrorCause, MirrorChange, MirrorReport, MirrorRole, Reason, TableId};
 
 use super::show;
 use super::watch::{Watch, has_stopped, later_cut, wrong_cluster};
@@ -58,6 +58,10 @@ pub async fn wait(Wait { timeout }: Wait, global: &Global) -> Ended {
 pub async fn resume(Resume { drop, wait }: Resume, global: &Global) -> Ended {
     let watch = Watch::connect(global).await?;
     watch.require(&[MirrorRole::Mirror], "the mirror")?;
+    // The rights depend only on whether any table is dropped.
+    let drops = drop.iter().map(|_| TableId::SYSTEM).collect();
+    watch.require_rights(MirrorChange::Resume { number: 0, drops }).await?;
+
     let (deadline, drops) = (watch.deadline(wait.timeout), dropped_tables(&watch, &drop).await?);
     watch.change(MirrorChange::Resume { number: watch.read().await?.row.resumes + 1, drops }).await?;
     let report = watch.while_running("continued", deadline, later_cut(&watch.read().await?)).await?;
@@ -68,12 +72,17 @@ pub async fn resume(Resume { drop, wait }: Resume, global: &Global) -> Ended {
 async fn dropped_tables(watch: &Watch, names: &[String]) -> Ended<BTreeSet<TableId>> {
     let mut ids = BTreeSet::new();
     for name in names {
-        let id = watch.client.admin().table(name).await?.table.id;
-        let is_dropped = |it: &MirrorReport| it.status.dropped.contains(name) || watch.first.row.drops.contains(&id);
+        let was_empty = |it: &MirrorReport| it.status.dropped_empty.contains(name);
+        let id = match watch.client.admin().table(name).await {
+            Err(error) if error.reason == Reason::UnknownTable && was_empty(&watch.read().await?) => continue,
+            found => found?.table.id,
+        };
+        let is_dropped = |it: &MirrorReport| {
+            it.status.dropped.contains(name) || was_empty(it) || watch.first.row.drops.contains(&id)
+        };
         // While another drop stops the mirror, a request without drops only makes the runner look again.
         let now = watch.read().await?;
-        let looks_again =
-            !is_dropped(&now) && now.status.error.as_ref().is_some_and(|why| why.contains("resume --drop"));
+        let looks_again = !is_dropped(&now) && now.status.cause() == Some(MirrorCause::TablesDropped);
         if looks_again {
             watch.change(MirrorChange::Resume { number: now.row.resumes + 1, drops: BTreeSet::new() }).await?;
         }
@@ -83,6 +92,7 @@ async fn dropped_tables(watch: &Watch, names: &[String]) -> Ended<BTreeSet<Table
             .until("stopped", watch.deadline(NOTICE_MAX), |it| is_dropped(it) || has_looked(it) || follows(it))
             .await
         {
+            Ok(report) if was_empty(&report) => continue,
             Ok(report) if is_dropped(&report) => ids.insert(id),
             Err(stop) if stop.exit != Exit::Unavailable => return Err(stop),
             _ => {

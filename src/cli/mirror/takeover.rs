@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use serde_json::json;
-use trivet_base::runtime::timeout_at;
-use trivet_base::types::MirrorRole;
+use trivet_base::runtime::{Instant, timeout_at};
+use trivet_base::types::{MirrorChange, MirrorReport, MirrorRole};
 use trivet_link::mirror::takeover::{self, Undone};
 
 use super::show::{self, TWO_PRIMARIES};
@@ -18,6 +18,8 @@ use crate::common::{text, time};
 const PROBE_MAX: Duration = Duration::from_secs(3);
 /// How long the preview of a switch waits for new cuts. The request for a real switch expires after this time.
 const CHECK_MAX: Duration = Duration::from_secs(10);
+/// How long a switch waits for a new list of differences, before it takes the last one.
+const REVIEW_WAIT_MAX: Duration = Duration::from_secs(3);
 /// The advice if a switch gets no answer.
 const IF_LOST: &str = "if the primary is lost, run `trivet mirror promote`";
 /// The advice in the preview of a promotion if the primary still answers.
@@ -66,22 +68,17 @@ pub async fn switch(Switch { dry_run, cancel, timeout }: Switch, global: &Global
         return cancel_switch(&watch, global).await;
     }
     watch.require(&[MirrorRole::Mirror], "the mirror")?;
+    watch.require_rights(MirrorChange::RequestSwitch(0)).await?;
     let deadline = watch.deadline(timeout);
-    let text = if dry_run {
-        takeover::check_switch(&watch.first).map_err(refusal)?;
-        let deadline = deadline.min(watch.deadline(CHECK_MAX));
-        let report = match watch.while_running("reached the primary", deadline, later_cut(&watch.first)).await {
-            Err(Stop { exit: exit @ Exit::Unavailable, .. }) => {
-                let message = format!("the mirror gets no new cuts: check its runner and the primary; {IF_LOST}");
-                return Err(Stop { exit, message });
-            }
-            report => report?,
-        };
+    let reviewed =
+        if dry_run { rehearse_switch(&watch, deadline).await? } else { await_review(&watch, deadline).await };
+
+    let mut text = if dry_run {
         format!(
             "the mirror follows with a lag of {}\n\
              a switch would pause the writes, copy the last ones, and make this cluster the primary\n\
-             the other cluster would become the mirror; the switch first checks that its runner reaches this one",
-            show::lag(report.lag().unwrap_or_default())
+             the other cluster would become the mirror",
+            show::lag(reviewed.lag().unwrap_or_default())
         )
     } else {
         let Some(switched) = timeout_at(deadline, takeover::switch(&watch.client)).await else {
@@ -95,7 +92,50 @@ pub async fn switch(Switch { dry_run, cancel, timeout }: Switch, global: &Global
         }
         format!("this cluster is now the primary, in term {}; no write was lost\n{AFTERWARDS}", switched.term)
     };
-    show::print(&watch.read().await?, &text, &[("dry_run", dry_run.into())], global)
+
+    let differences = reviewed.status.review.unwrap_or_default().differences;
+    if !differences.is_empty() {
+        text += &format!("\na switch does not carry over:\n  {}", differences.join("\n  "));
+    }
+    show::print(
+        &watch.read().await?,
+        &text,
+        &[("dry_run", dry_run.into()), ("differences", differences.into())],
+        global,
+    )
+}
+
+/// Fails as a switch would. Like the runner, it gives an obstacle some time to pass.
+async fn rehearse_switch(watch: &Watch, deadline: Instant) -> Ended<MirrorReport> {
+    takeover::check_switch(&watch.first).map_err(refusal)?;
+    let obstacle = |report: &MirrorReport| report.status.review.as_ref()?.obstacle.clone();
+
+    let mut advances = later_cut(&watch.first);
+    let is_ready = |report: &MirrorReport| advances(report) && is_reviewed(watch, report) && obstacle(report).is_none();
+    match watch.while_running("reached the primary", deadline.min(watch.deadline(CHECK_MAX)), is_ready).await {
+        Err(Stop { exit: Exit::Unavailable, .. }) => {}
+        ended => return ended,
+    }
+
+    let report = watch.read().await?;
+    let message = match obstacle(&report) {
+        _ if !advances(&report) => format!("the mirror gets no new cuts: check its runner and the primary; {IF_LOST}"),
+        Some(obstacle) => return Err(Stop::error(format!("a switch would be refused: {obstacle}"))),
+        None => "the runner is still copying leases and daily counts: repeat the command".to_owned(),
+    };
+    Err(Stop { exit: Exit::Unavailable, message })
+}
+
+/// The report with the differences of both clusters. The runner itself refuses a switch that meets an obstacle.
+async fn await_review(watch: &Watch, deadline: Instant) -> MirrorReport {
+    let is_settled = |report: &MirrorReport| is_reviewed(watch, report) || takeover::check_switch(report).is_err();
+    let reviewed = watch.until("compared the clusters", deadline.min(watch.deadline(REVIEW_WAIT_MAX)), is_settled);
+    reviewed.await.unwrap_or_else(|_| watch.first.clone())
+}
+
+/// Whether the runner has looked at both clusters since the command began, or is too old to do so.
+fn is_reviewed(watch: &Watch, report: &MirrorReport) -> bool {
+    report.status.review.as_ref().is_none_or(|review| review.began_ms >= watch.first.now_ms)
 }
 
 async fn cancel_switch(watch: &Watch, global: &Global) -> Ended {
@@ -123,6 +163,7 @@ pub async fn promote(Promote { accept_loss, dry_run }: Promote, global: &Global)
     if is_preview || !(row.is_primary() && row.peer_may_write) {
         watch.require(&[MirrorRole::Mirror, MirrorRole::Promoting], "the mirror")?;
     }
+    watch.require_rights(MirrorChange::Promote).await?;
     if is_preview {
         preview(&watch, global).await?;
         return if dry_run {

@@ -31,6 +31,7 @@ pub struct Args {
 pub async fn run(Args { repair, timeout }: Args, global: &Global) -> Ended {
     let watch = Watch::connect(global).await?;
     watch.require(&[MirrorRole::Mirror], "the mirror")?;
+    watch.require_rights(MirrorChange::Verify(0)).await?;
     let deadline = watch.deadline(timeout);
     let (mut report, mut found) = compare(&watch, &watch.first, deadline).await?;
     let mut before_repair = None;
@@ -48,7 +49,8 @@ pub async fn run(Args { repair, timeout }: Args, global: &Global) -> Ended {
         return Ok(Exit::Ok);
     }
     let step = if repair {
-        "run `trivet shard checksum` on both clusters"
+        "for rows, run `trivet shard checksum` on both clusters; for tables and views, `trivet mirror switch --dry-run` \
+         names the cause"
     } else {
         "`trivet mirror verify --repair` deletes the rows that only the mirror has, and overwrites those that differ; \
          export them first if you need them"

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use trivet_base::runtime::{Clock, Instant, sleep};
 use trivet_base::types::{
-    Error, MirrorChange, MirrorReport, MirrorRole, MirrorRow, MirrorState, MirrorStatus, Reason, no_mirror,
+    Error, MirrorCause, MirrorChange, MirrorReport, MirrorRole, MirrorRow, MirrorState, MirrorStatus, Reason, no_mirror,
 };
 use trivet_client::Client;
 
@@ -57,6 +57,17 @@ impl Watch {
     /// Fails unless the cluster has one of these roles. `place` names the cluster on which the command belongs.
     pub fn require(&self, roles: &[MirrorRole], place: &str) -> Ended<()> {
         if roles.contains(&self.first.row.role) { Ok(()) } else { Err(wrong_cluster(&self.first.row, place)) }
+    }
+
+    /// Fails unless the caller may make this change, and may see the cuts that show its outcome.
+    pub async fn require_rights(&self, change: MirrorChange) -> Ended<()> {
+        let admin = self.client.admin();
+        admin.check_mirror_rights(&change).await?;
+        if admin.mirror_schema(None).await?.tables.is_none() {
+            let text = "the command needs the right 'monitor': ask an administrator for a role that allows it";
+            return Err(Error::new(Reason::PermissionDenied, text).into());
+        }
+        Ok(())
     }
 
     /// The end of a timeout that begins now.
@@ -148,11 +159,10 @@ pub fn has_stopped(report: &MirrorReport) -> bool {
     report.state() == MirrorState::Stopped && report.status.resumes >= report.row.resumes
 }
 
-/// Whether this cluster's runner reaches the peer, and finds that it has dropped the pair. A status has only the text.
+/// Whether this cluster's runner reaches the peer, and finds that it has dropped the pair.
 pub fn peer_has_left(report: &MirrorReport) -> bool {
-    let says = |status: &MirrorStatus, words| status.error.as_ref().is_some_and(|error| error.contains(words));
-    (has_stopped(report) && says(&report.status, "has dropped this mirror"))
-        || report.standby.as_ref().is_some_and(|standby| says(standby, "is not paired with this one"))
+    let says_so = |status: &MirrorStatus| status.cause() == Some(MirrorCause::PeerLeft);
+    (has_stopped(report) && says_so(&report.status)) || report.standby.as_ref().is_some_and(says_so)
 }
 
 /// The advice for a fenced cluster that has no peer to rejoin.

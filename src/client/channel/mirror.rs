@@ -12,18 +12,33 @@ const SCHEMA_BYTES_MAX: usize = 64 << 20;
 
 impl Connection {
     /// Returns the report on the pair.
-    pub(crate) async fn mirror(&self, deadline: Instant) -> Result<Option<MirrorReport>> {
+    pub(crate) async fn mirror(
+        &self,
+        intended: Option<&MirrorChange>,
+        deadline: Instant,
+    ) -> Result<Option<MirrorReport>> {
         let (channel, timeout) = self.channel(deadline).await?;
-        plain(MirrorClient::new(channel).get_mirror(timed(v1::GetMirrorRequest {}, timeout)).await, CallKind::Read)?
-            .decoded()
+        plain(
+            MirrorClient::new(channel).get_mirror(timed(v1::GetMirrorRequest::new(intended), timeout)).await,
+            CallKind::Read,
+        )?
+        .decoded()
     }
 
     /// Returns the mirror row and the mirrored tables.
-    pub(crate) async fn mirror_schema(&self, known: Option<u64>, deadline: Instant) -> Result<MirrorSchema> {
+    pub(crate) async fn mirror_schema(
+        &self,
+        known: Option<u64>,
+        survey: bool,
+        deadline: Instant,
+    ) -> Result<MirrorSchema> {
         let (channel, timeout) = self.channel(deadline).await?;
         let mut client = MirrorClient::new(channel).max_decoding_message_size(SCHEMA_BYTES_MAX);
-        plain(client.get_mirror_schema(timed(v1::GetMirrorSchemaRequest { known }, timeout)).await, CallKind::Read)?
-            .decoded()
+        plain(
+            client.get_mirror_schema(timed(v1::GetMirrorSchemaRequest { known, survey }, timeout)).await,
+            CallKind::Read,
+        )?
+        .decoded()
     }
 
     /// Changes the mirror row.

@@ -11,7 +11,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 use trivet_base::runtime::{sleep, timeout_at};
-use trivet_base::types::{Action, Error, Operation, Reason, Result, Versioned, Write};
+use trivet_base::types::{Action, Error, Operation, Reason, Result, Row, Versioned, Write};
 
 use super::expiry::{self, Expiry};
 use super::job::{LEASE_MAX, check_name, lease_ms};
@@ -20,7 +20,7 @@ use super::table::{CONFLICTS_MAX, OwnTable, RETRY_AFTER, contended, is_temporary
 use crate::Client;
 
 /// The table of all leases.
-pub const LEASES_TABLE: &str = "trivet.leases";
+pub const LEASES_TABLE: &str = trivet_base::types::LEASES_TABLE;
 /// How often a waiting caller looks at a lease. The change stream cannot wake it, because an expiry is not a change.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 /// [`Leases::hold`] renews a lease this many times within its length.
@@ -194,6 +194,16 @@ impl Leases {
             }
         }
         Err(contended())
+    }
+}
+
+/// The row of a lease in a form that keeps its token under another version, as in another cluster.
+pub fn portable_lease(row: Row) -> Row {
+    match row.value.as_deref().map(serde_json::from_slice::<Stored>) {
+        Some(Ok(Stored { holder, token: None })) => {
+            Row { value: Some(rows::to_json(&Stored { holder, token: Some(row.timestamp.0) })), ..row }
+        }
+        _ => row,
     }
 }
 

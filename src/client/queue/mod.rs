@@ -69,7 +69,7 @@ pub use job::{
     ATTEMPTS_DEFAULT, BODY_BYTES_MAX, DELAY_MAX, DONE_KEPT, Due, Job, KEY_BYTES_MAX, LEASE_DEFAULT, LEASE_MAX,
     LEASE_MIN, NewJob, PRIORITY_MAX, Receipt, Reschedule, State,
 };
-pub use lease::{Acquired, LEASES_TABLE, Lease, Leases};
+pub use lease::{Acquired, LEASES_TABLE, Lease, Leases, portable_lease};
 pub use receive::{Credit, Receiver};
 pub use take::{TAKE_MAX, Take};
 pub use work::{CONCURRENCY_MAX, Handled, Work};

@@ -40,10 +40,12 @@ fn read_status(stored: &Versioned) -> MirrorStatus {
     let mut status = serde_json::from_slice::<MirrorStatus>(&stored.value)
         .unwrap_or_else(|_| MirrorStatus { error: Some(unreadable("status").message), ..MirrorStatus::default() });
     let (examples, failure) = status.verification.as_mut().map(|it| (&mut it.examples, &mut it.error)).unzip();
-    for list in [&mut status.copying, &mut status.dropped].into_iter().chain(examples) {
+    let (differences, obstacle) = status.review.as_mut().map(|it| (&mut it.differences, &mut it.obstacle)).unzip();
+    let tables = [&mut status.copying, &mut status.dropped, &mut status.dropped_empty];
+    for list in tables.into_iter().chain(examples).chain(differences) {
         *list = list.iter().take(TEXTS_MAX).map(|text| printable(text)).collect();
     }
-    for text in failure.into_iter().chain([&mut status.error]).flatten().chain([&mut status.runner]) {
+    for text in failure.into_iter().chain(obstacle).chain([&mut status.error]).flatten().chain([&mut status.runner]) {
         *text = printable(text);
     }
     status

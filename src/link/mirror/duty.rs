@@ -6,24 +6,31 @@
 use std::convert::Infallible;
 use std::time::Duration;
 
-use tokio::sync::watch;
+use tokio::sync::{Mutex, watch};
 use trivet_base::runtime::{Clock, sleep, sleep_until};
-use trivet_base::types::{Class, Error, MirrorChange, MirrorRole, MirrorRow, MirrorStatus, Reason, Result};
+use trivet_base::types::{
+    Class, Error, MirrorChange, MirrorRole, MirrorRow, MirrorStatus, Reason, Result, SwitchReview, no_mirror,
+};
 use trivet_client::Client;
 
-use super::peer::{Peers, reach, refusal};
+use super::failure::MirrorFailure;
+use super::own_tables::OwnTables;
+use super::peer::{Peers, check_primary, reach, refusal};
+use super::review;
 use super::round::Follower;
+use super::schema::Schema;
 use super::status::Reporter;
 use super::store::Store;
 use super::takeover::{self, Rounds};
 use super::verify;
-use crate::context::Failure;
 use crate::progress::{put_row, to_json};
 
 /// The time between the starts of two rounds.
 const ROUND_EVERY: Duration = Duration::from_millis(500);
 /// The pause after a round that has found a cause to stop.
 const STOPPED_PAUSE: Duration = Duration::from_secs(1);
+/// The pause between two reviews, each of which first carries the leases and daily counts.
+const REVIEW_PAUSE: Duration = Duration::from_secs(1);
 /// How often the runner of a cluster that is no mirror checks the peer.
 const STANDBY_EVERY: Duration = Duration::from_secs(1);
 
@@ -52,24 +59,26 @@ impl Duty<'_> {
         let Some(report) = local.admin().mirror().await?.filter(|it| it.row.link == row.link) else { return Ok(()) };
         let (reporter, (ours, theirs)) = (&Reporter::new(&report, self.runner, store, clock), Default::default());
         let follower = Follower { local, clock, reporter, lease, row: row.clone(), ours, theirs, session: None };
+        let own_tables = &Mutex::new(OwnTables::new(local, row.link, lease));
         tokio::select! {
-            () = Box::pin(self.follow(follower)) => Ok(()),
+            () = Box::pin(self.follow(follower, own_tables)) => Ok(()),
+            never = Box::pin(self.keep_reviewing(row, reporter, own_tables)) => match never {},
             never = reporter.keep_reporting(row) => match never {},
             never = Box::pin(self.keep_verifying(reporter)) => match never {},
         }
     }
 
     /// Runs rounds until the role has ended.
-    async fn follow(&self, mut follower: Follower<'_>) {
+    async fn follow(&self, mut follower: Follower<'_>, own_tables: &Mutex<OwnTables>) {
         loop {
             let mut next = self.clock.now() + ROUND_EVERY;
             let result = match follower.refresh().await {
-                Ok(true) => self.step(&mut follower).await,
+                Ok(true) => self.step(&mut follower, own_tables).await,
                 Ok(false) => return,
                 Err(failure) => Err(failure),
             };
             if let Err(failure) = result {
-                if matches!(failure, Failure::Stop(_)) {
+                if failure.stops {
                     next = self.clock.now() + STOPPED_PAUSE;
                 }
                 follower.reporter.note_failure(failure);
@@ -78,7 +87,7 @@ impl Duty<'_> {
         }
     }
 
-    async fn step(&self, follower: &mut Follower<'_>) -> Result<(), Failure> {
+    async fn step(&self, follower: &mut Follower<'_>, own_tables: &Mutex<OwnTables>) -> Result<(), MirrorFailure> {
         follower.reporter.note_resumes(follower.row.resumes);
         let (name, primary) = reach(&self.peers.borrow(), &follower.row)?;
         let refused = |error| refusal(error).at(&name);
@@ -92,12 +101,32 @@ impl Duty<'_> {
         let theirs = follower.theirs.row.clone().filter(|theirs| theirs.pair == ours.pair);
         *follower.reporter.primary.lock() = theirs.is_some().then(|| primary.clone());
         if let Some(theirs) = theirs {
-            let mut rounds = RoundsFrom { primary: &primary, follower };
+            let mut rounds = RoundsFrom { primary: &primary, follower, own_tables };
             if takeover::advance_switch(self.local, &primary, self.clock, &ours, &theirs, &mut rounds).await? {
                 return Ok(());
             }
         }
         follower.round(&primary).await
+    }
+
+    async fn keep_reviewing(&self, row: &MirrorRow, reporter: &Reporter, own_tables: &Mutex<OwnTables>) -> Infallible {
+        let (mut theirs, mut ours) = (Schema::default(), Schema::default());
+        loop {
+            sleep(REVIEW_PAUSE).await;
+            let Some(primary) = reporter.primary.lock().clone() else { continue };
+            let reviewed = async {
+                ours.refresh(self.local).await?;
+                theirs.refresh(&primary).await?;
+                check_primary(row, theirs.row.as_ref())?;
+                own_tables.lock().await.catch_up(&primary, &theirs, &ours).await?;
+
+                let report = primary.admin().mirror().await?.ok_or_else(no_mirror)?;
+                let obstacle = review::primary_obstacle(&report).or_else(|| review::schema_obstacle(&theirs, &ours));
+                Ok::<_, MirrorFailure>((obstacle, review::differences(&primary, self.local, &theirs, &ours).await?))
+            };
+            let (obstacle, differences) = reviewed.await.unwrap_or_else(|failure| (Some(failure.text), Vec::new()));
+            reporter.note_review(SwitchReview::new(ours.now_ms, obstacle, differences));
+        }
     }
 
     async fn keep_verifying(&self, reporter: &Reporter) -> Infallible {
@@ -111,11 +140,11 @@ impl Duty<'_> {
     async fn keep_attending(&self, mut row: MirrorRow) -> Infallible {
         let mut status = MirrorStatus { runner: self.runner.to_owned(), ..MirrorStatus::default() };
         loop {
-            let error = self.attend(&mut row).await.err().map(|(Failure::Restart(why) | Failure::Stop(why))| why);
+            let (cause, error) = self.attend(&mut row).await.err().map(|failure| (failure.cause, failure.text)).unzip();
             if let Some(why) = error.as_ref().filter(|_| error != status.error) {
                 tracing::warn!("the runner could not follow the other cluster: {why}");
             }
-            status.error = error;
+            (status.cause, status.error) = (cause, error);
             let critical = self.local.class(Class::Critical);
             if let Err(error) = put_row(&critical, row.standby_key(), to_json(&status), None).await {
                 tracing::debug!(%error, "could not report the status of the runner");
@@ -124,7 +153,7 @@ impl Duty<'_> {
         }
     }
 
-    async fn attend(&self, row: &mut MirrorRow) -> Result<(), Failure> {
+    async fn attend(&self, row: &mut MirrorRow) -> Result<(), MirrorFailure> {
         let reached = reach(&self.peers.borrow(), row);
         if let (Ok((name, _)), None) = (&reached, &row.connection) {
             *row = self.local.admin().change_mirror(row, MirrorChange::Connect(name.clone())).await?;
@@ -138,11 +167,18 @@ impl Duty<'_> {
 struct RoundsFrom<'a, 'f> {
     primary: &'a Client,
     follower: &'a mut Follower<'f>,
+    own_tables: &'a Mutex<OwnTables>,
 }
 
 impl Rounds for RoundsFrom<'_, '_> {
     async fn round(&mut self) -> Result<()> {
         let result = self.follower.round(self.primary).await;
-        result.map_err(|(Failure::Restart(why) | Failure::Stop(why))| Error::new(Reason::PreconditionFailed, why))
+        result.map_err(|failure| Error::new(Reason::PreconditionFailed, failure.text))?;
+
+        let Follower { theirs, ours, .. } = &*self.follower;
+        if let Some(obstacle) = review::schema_obstacle(theirs, ours) {
+            return Err(Error::new(Reason::PreconditionFailed, obstacle));
+        }
+        self.own_tables.lock().await.catch_up(self.primary, theirs, ours).await
     }
 }

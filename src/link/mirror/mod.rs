@@ -5,18 +5,22 @@
 //! ```
 //!
 //! Readers of the mirror see the newest *cut*, so they never see a part of a round. `duty` has the work of each role,
-//! `round` leads from one cut to the next, and [`takeover`] changes the roles.
+//! `round` leads from one cut to the next, and [`takeover`] changes the roles. Beside the rounds, `own_tables` carries
+//! leases and daily counts, and `review` finds what a switch would meet.
 //!
 //! Invariants
 //! - At L, each table of a stored cut has the rows of its source at T.
 //! - A runner that was replaced can store neither rows nor a cut.
-//! - Only an operator gives up the copy of a table that the primary has dropped.
+//! - Only an operator gives up the copy of a table that the primary has dropped, unless it is empty.
 
 mod compare;
 mod duty;
+mod failure;
+mod own_tables;
 mod peer;
 mod plan;
 mod renames;
+mod review;
 mod round;
 mod rows;
 mod schema;

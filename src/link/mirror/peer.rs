@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use trivet_base::types::{Error, MirrorRole, MirrorRow, PeerOffer, Reason};
+use trivet_base::types::{Error, MirrorCause, MirrorRole, MirrorRow, PeerOffer, Reason};
 use trivet_client::Client;
 
-use crate::context::Failure;
+use super::failure::MirrorFailure;
 
 /// The probed connections of a runner to other clusters, by name.
 pub type Peers = BTreeMap<String, Peer>;
@@ -35,8 +35,8 @@ pub fn connection_for(peers: &Peers, row: &MirrorRow) -> Option<(String, Peer)> 
 }
 
 /// The name of the connection to the peer of this row, and its client.
-pub fn reach(peers: &Peers, row: &MirrorRow) -> Result<(String, Client), Failure> {
-    let missing = || Failure::Restart("no connection leads to the other cluster: check the connections file".into());
+pub fn reach(peers: &Peers, row: &MirrorRow) -> Result<(String, Client), MirrorFailure> {
+    let missing = || MirrorFailure::passing("no connection leads to the other cluster: check the connections file");
     let (name, Peer { client, error }) = connection_for(peers, row).ok_or_else(missing)?;
     if let Some(error) = error {
         return Err(refusal(error).at(&name));
@@ -44,35 +44,39 @@ pub fn reach(peers: &Peers, row: &MirrorRow) -> Result<(String, Client), Failure
     let client = client.ok_or_else(missing)?;
     match row.peer.filter(|peer| *peer != client.cluster()) {
         None => Ok((name, client)),
-        Some(peer) => Err(Failure::Stop(format!(
-            "the connection '{name}' leads to another cluster, {}, instead of {peer}: correct the connections file; if \
+        Some(peer) => Err(MirrorFailure::stop(
+            MirrorCause::Other,
+            format!(
+                "the connection '{name}' leads to another cluster, {}, instead of {peer}: correct the connections file; if \
              the primary is lost, run `trivet mirror promote` on the mirror",
-            client.cluster()
-        ))),
+                client.cluster()
+            ),
+        )),
     }
 }
 
 /// Tells a refusal, which needs an operator, from an outage.
-pub fn refusal(error: Error) -> Failure {
-    match error.reason {
-        Reason::InvalidRequest | Reason::Unauthenticated | Reason::PermissionDenied => Failure::Stop(error.message),
-        _ => error.into(),
-    }
+pub fn refusal(error: Error) -> MirrorFailure {
+    MirrorFailure::stop_if(error, &[Reason::InvalidRequest, Reason::Unauthenticated, Reason::PermissionDenied])
 }
 
 /// Checks that a cluster with the row `theirs` is the primary of the mirror with the row `ours`.
-pub fn check_primary(ours: &MirrorRow, theirs: Option<&MirrorRow>) -> Result<(), Failure> {
-    let Some(theirs) = theirs.filter(|theirs| theirs.pair == ours.pair && !theirs.discarding) else {
+pub fn check_primary(ours: &MirrorRow, theirs: Option<&MirrorRow>) -> Result<(), MirrorFailure> {
+    let Some(theirs) = theirs.filter(|theirs| theirs.pair == ours.pair) else {
         let text = "the primary has dropped this mirror: run `trivet mirror promote` here to keep the copy, or `trivet \
                     mirror drop --discard` to delete it";
-        return Err(Failure::Stop(text.into()));
+        return Err(MirrorFailure::stop(MirrorCause::PeerLeft, text));
     };
+    if theirs.discarding {
+        let text = "the other cluster is deleting its tables: run `trivet mirror promote` here to keep this copy";
+        return Err(MirrorFailure::stop(MirrorCause::Other, text));
+    }
     // A primary that an operator has fenced still has the newest writes. Copying them lets a promotion lose nothing.
     let has_writes = matches!(theirs.role, MirrorRole::Primary | MirrorRole::HandingOver | MirrorRole::Fenced);
     if has_writes && theirs.term == ours.term && !theirs.superseded {
         return Ok(());
     }
-    Err(Failure::Restart(format!(
+    Err(MirrorFailure::passing(format!(
         "the other cluster is {} in term {}, and this mirror follows the primary of term {}: run `trivet mirror \
          status` there",
         theirs.role.in_words(),

@@ -54,6 +54,8 @@ pub fn plan<'a>(
     };
     let is_temporary = |name: &str| [OUTGOING, RESTORING, REPLACED].iter().any(|word| ends_with(name, word));
     let is_orphan = |it: &&TableDescriptor| kept.contains(&it.id) || !(is_temporary(&it.name) || is_restored(&it.name));
+    let paired = pairs.iter().filter(|(_, local)| local.is_some()).count();
+    assert_eq!(paired + free.len(), locals.len(), "each local table follows at most one source");
     let orphans = free.into_values().filter(is_orphan).collect();
     Plan { pairs, orphans }
 }

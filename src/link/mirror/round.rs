@@ -7,7 +7,7 @@
 //! A round may fail or be dropped at any point. The next one then claims all again, which voids the writes that are
 //! still under way. It repeats the changes since the stored cut, and these include every key that the failed round wrote.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -15,9 +15,12 @@ use futures::future::try_join;
 use futures::{StreamExt, TryStreamExt, stream};
 use parking_lot::Mutex;
 use trivet_base::runtime::Clock;
-use trivet_base::types::{Error, MirrorCut, MirrorRow, Reason, TableDescriptor, TableId, Timestamp};
+use trivet_base::types::{
+    Error, MirrorCause, MirrorCut, MirrorRow, Reason, ShardSurvey, TableDescriptor, TableId, Timestamp,
+};
 use trivet_client::Client;
 
+use super::failure::MirrorFailure;
 use super::peer::check_primary;
 use super::plan::{Plan, plan};
 use super::rows::Side;
@@ -28,7 +31,6 @@ use super::tables;
 use super::transfer::{TABLES_MAX, Target, Transfer};
 use super::witness;
 use super::writer::Writer;
-use crate::context::Failure;
 
 /// How often a round begins again at once because the schema of the primary has changed.
 const RESTARTS_MAX: usize = 5;
@@ -65,18 +67,38 @@ pub struct Session {
     writers: BTreeMap<TableId, Writer>,
     /// The fingerprints of both schemas when they were last aligned.
     aligned: Option<[Option<u64>; 2]>,
+    /// Up to when the links of the primary had fed its tables at the last survey, by the mirror's clock.
+    fed_until_ms: BTreeMap<TableId, u64>,
+}
+
+impl Session {
+    /// Returns [`MirrorCut::fed_until_ms`]. A survey follows the snapshot of its round, so its ages hold for the next cut.
+    fn note_survey(
+        &mut self,
+        survey: &ShardSurvey,
+        requested_ms: u64,
+        tables: &BTreeMap<TableId, TableId>,
+    ) -> BTreeMap<TableId, Option<u64>> {
+        let ages = &survey.source_ages_ms;
+        let times = ages.iter().filter_map(|(&source, &age_ms)| Some((source, requested_ms.saturating_sub(age_ms?))));
+        let earlier = std::mem::replace(&mut self.fed_until_ms, times.collect());
+
+        // A link that has begun to copy again voids the earlier time.
+        let until_ms = |source: &TableId| Some(ages.get(source)?.and(earlier.get(source).copied()));
+        tables.iter().filter_map(|(&local, source)| Some((local, until_ms(source)?))).collect()
+    }
 }
 
 impl Follower<'_> {
     /// Reads the mirror's schema and row. Returns false if the role has ended.
-    pub async fn refresh(&mut self) -> Result<bool, Failure> {
+    pub async fn refresh(&mut self) -> Result<bool, MirrorFailure> {
         self.ours.refresh(self.local).await?;
         let row = self.ours.row.as_ref().filter(|row| (row.link, row.term) == (self.row.link, self.row.term));
         Ok(row.map(|row| self.row.clone_from(row)).is_some())
     }
 
     /// Stores a cut that has all writes which the primary has acknowledged before the call.
-    pub async fn round(&mut self, primary: &Client) -> Result<(), Failure> {
+    pub async fn round(&mut self, primary: &Client) -> Result<(), MirrorFailure> {
         let mut restarts = 0;
         loop {
             let fingerprint = self.theirs.fingerprint;
@@ -91,7 +113,7 @@ impl Follower<'_> {
         }
     }
 
-    async fn attempt(&mut self, primary: &Client) -> Result<(), Failure> {
+    async fn attempt(&mut self, primary: &Client) -> Result<(), MirrorFailure> {
         check_primary(&self.row, self.theirs.row.as_ref())?;
         // A new session reads the witness, so that a recovery and the witness that it has lowered cause a single stop.
         let knows_recovery = |session: &Session| session.progress.source_recovered_ms >= self.theirs.recovered_ms;
@@ -105,8 +127,9 @@ impl Follower<'_> {
         let source = self.theirs.snapshot(primary).await?;
         // Only shards remember a snapshot. Without tables, a node with a slower clock may choose an earlier one.
         let source = session.cut.as_ref().map_or(source, |cut| source.max(cut.source));
-        let (tables, ()) = try_join(self.transfer(&mut session, plan, primary, source), self.confirm(primary)).await?;
-        let schema = tables::describe(&self.theirs, &tables);
+        let (tables, survey) =
+            try_join(self.transfer(&mut session, plan, primary, source), self.confirm(primary)).await?;
+        let schema = tables::describe(&self.theirs, &self.ours, &tables);
         let fingerprints = Some([self.ours.fingerprint, self.theirs.fingerprint]);
         if session.aligned != fingerprints {
             // Changes of the schema carry no token, so this write checks that no other runner has taken over.
@@ -116,7 +139,10 @@ impl Follower<'_> {
         }
         let local = self.ours.snapshot(self.local).await?;
         let local = session.cut.as_ref().map_or(local, |cut| local.max(cut.local));
-        let cut = MirrorCut { source, local, requested_ms, tables, schema };
+        let fed_until_ms = session.note_survey(&survey, requested_ms, &tables);
+        let requests = survey.requests;
+        let cut = MirrorCut { source, local, requested_ms, tables, schema, fed_until_ms, requests, restored: None };
+        self.assert_complete(&cut, &session.progress);
         let (copies, dropped) = Default::default();
         session.progress = Progress { copies, dropped, is_sweeping: false, ..session.progress };
         session.store.save(&session.progress, Some(&cut)).await.map_err(obstacle)?;
@@ -126,17 +152,26 @@ impl Follower<'_> {
         Ok(())
     }
 
-    /// Like [`Follower::refresh`], but fails if the role has ended.
-    async fn require_role(&mut self) -> Result<(), Failure> {
-        if self.refresh().await? {
-            Ok(())
-        } else {
-            Err(Failure::Restart("the role of this cluster has changed".into()))
+    /// Ends the runner rather than let readers see, or a promotion keep, an incomplete cut.
+    fn assert_complete(&self, cut: &MirrorCut, progress: &Progress) {
+        let sources = BTreeSet::from_iter(self.theirs.tables().into_iter().map(|table| &table.id));
+        assert_eq!(BTreeSet::from_iter(cut.tables.values()), sources, "a cut has all tables of the primary");
+        assert_eq!(cut.tables.len(), sources.len(), "each table has one copy");
+        assert!(cut.schema.names.keys().eq(cut.tables.keys()), "each table of a cut has a name");
+
+        for (local, &source) in &cut.tables {
+            let copy = progress.copies.get(local).map(|copy| (copy.source, copy.at, copy.pending.len()));
+            assert_eq!(copy, Some((source, cut.source, 0)), "{local} has all rows of the snapshot");
         }
     }
 
+    /// Like [`Follower::refresh`], but fails if the role has ended.
+    async fn require_role(&mut self) -> Result<(), MirrorFailure> {
+        if self.refresh().await? { Ok(()) } else { Err(MirrorFailure::passing("the role of this cluster has changed")) }
+    }
+
     /// Claims and reads the stored state. Begins a comparison of all tables if a cluster has gone back in time.
-    async fn open(&mut self, primary: &Client) -> Result<Session, Failure> {
+    async fn open(&mut self, primary: &Client) -> Result<Session, MirrorFailure> {
         let store = Arc::new(Store::claim(self.local, &self.row, self.lease).await?);
         *self.reporter.store.lock() = store.clone();
         let (cut, mut progress) = store.load().await?;
@@ -150,29 +185,29 @@ impl Follower<'_> {
         } else if progress.witness == 0 && cut.is_some() {
             progress.is_sweeping |= witness::lacks_own_writes(self.local, primary, &self.row).await?;
         }
-        Ok(Session { store, cut, progress, writers: BTreeMap::new(), aligned: None })
+        Ok(Session { store, cut, progress, writers: BTreeMap::new(), aligned: None, fed_until_ms: BTreeMap::new() })
     }
 
     /// A time that separates the past recoveries of the primary from its future ones.
     ///
     /// A recovered primary serves requests shortly before its catalog shows the recovery. But a recovery has the time
     /// of its plan, and no node runs between the plan and its application.
-    async fn recoveries_until_ms(&self, primary: &Client) -> Result<u64, Failure> {
+    async fn recoveries_until_ms(&self, primary: &Client) -> Result<u64, MirrorFailure> {
         let schema = primary.admin().mirror_schema(self.theirs.fingerprint).await?;
         Ok(schema.now_ms.max(schema.recovered_ms))
     }
 
     /// Pairs the tables. Stops if the round would delete rows that the primary has dropped or lost.
-    async fn prepare(&self, Session { store, cut, progress, .. }: &mut Session) -> Result<Plan<'_>, Failure> {
+    async fn prepare(&self, Session { store, cut, progress, .. }: &mut Session) -> Result<Plan<'_>, MirrorFailure> {
         let saved = progress.clone();
         self.note_sweep(progress, cut.is_some());
         let mut followed = cut.as_ref().map(|cut| cut.tables.clone()).unwrap_or_default();
         followed.extend(progress.copies.iter().map(|(&local, copy)| (local, copy.source)));
         let plan = plan(&self.theirs.tables(), &self.ours.tables(), &followed, &progress.dropped);
-        let needs_consent = |table: &&TableDescriptor| {
-            cut.as_ref().is_some_and(|cut| cut.tables.contains_key(&table.id)) && !self.row.drops.contains(&table.id)
+        let dropped = match cut {
+            Some(cut) => self.last_copies(&plan, cut, progress).await?,
+            None => Vec::new(),
         };
-        let dropped: Vec<_> = plan.orphans.iter().copied().filter(needs_consent).collect();
         progress.dropped.extend(dropped.iter().map(|table| table.id));
         if *progress != saved {
             store.save(progress, None).await?;
@@ -183,17 +218,48 @@ impl Follower<'_> {
             let text = "the primary was recovered from a lost quorum or started from old copies of its disks, and may \
                         lack writes that the mirror has: on the mirror, run `trivet mirror promote` to keep them, or \
                         `trivet mirror resume` to give them up";
-            return Err(Failure::Stop(text.into()));
+            return Err(MirrorFailure::stop(MirrorCause::WritesLost, text));
         }
         if !names.is_empty() {
-            return Err(Failure::Stop(format!(
-                "the primary has dropped {}, and the mirror keeps its copy: save the rows that you need, then run \
+            return Err(MirrorFailure::stop(
+                MirrorCause::TablesDropped,
+                format!(
+                    "the primary has dropped {}, and the mirror keeps its copy: save the rows that you need, then run \
                  `trivet mirror resume --drop {}` on the mirror",
-                names.join(", "),
-                names.join(" --drop ")
-            )));
+                    names.join(", "),
+                    names.join(" --drop ")
+                ),
+            ));
         }
         Ok(plan)
+    }
+
+    /// The copies of dropped tables that only an operator may give up. Notes the empty ones in the status.
+    async fn last_copies<'t>(
+        &self,
+        plan: &Plan<'t>,
+        cut: &MirrorCut,
+        progress: &Progress,
+    ) -> Result<Vec<&'t TableDescriptor>, Error> {
+        let mut kept = Vec::new();
+        let mut empty = self.reporter.status.lock().dropped_empty.clone();
+        empty.retain(|name| self.theirs.named(name).is_none());
+
+        for &table in &plan.orphans {
+            if !cut.tables.contains_key(&table.id) || self.row.drops.contains(&table.id) {
+                continue;
+            }
+            empty.retain(|name| *name != table.name);
+            if progress.dropped.contains(&table.id) || !tables::is_empty(self.local, table, cut.local).await? {
+                kept.push(table);
+            } else {
+                empty.insert(0, table.name.clone());
+            }
+        }
+
+        empty.truncate(DROPPED_MAX);
+        self.reporter.status.lock().dropped_empty = empty;
+        Ok(kept)
     }
 
     /// Begins a comparison of all tables on request, and after a recovery, which loses writes without any change.
@@ -210,14 +276,13 @@ impl Follower<'_> {
         }
     }
 
-    /// Checks that the primary still has the role and the schema that it had before the snapshot.
-    async fn confirm(&self, primary: &Client) -> Result<(), Failure> {
-        let mut now = self.theirs.clone();
-        now.refresh(primary).await?;
-        if now.fingerprint != self.theirs.fingerprint {
-            return Err(Failure::Restart("the tables of the primary are changing; the mirror tries again".into()));
+    /// Checks that the primary still has the role and the schema that it had before the snapshot, and surveys its shards.
+    async fn confirm(&self, primary: &Client) -> Result<ShardSurvey, MirrorFailure> {
+        let now = primary.admin().mirror_survey(self.theirs.fingerprint).await?;
+        if Some(now.fingerprint) != self.theirs.fingerprint {
+            return Err(MirrorFailure::passing("the tables of the primary are changing; the mirror tries again"));
         }
-        check_primary(&self.row, now.row.as_ref())
+        check_primary(&self.row, now.row.as_ref()).map(|()| now.survey)
     }
 
     /// Brings the rows to the snapshot `at`. Returns the source of each local table.
@@ -227,7 +292,7 @@ impl Follower<'_> {
         plan: Plan<'_>,
         primary: &Client,
         at: Timestamp,
-    ) -> Result<BTreeMap<TableId, TableId>, Failure> {
+    ) -> Result<BTreeMap<TableId, TableId>, MirrorFailure> {
         let (local, link, token, mut claims) = (self.local, self.row.link, store.token(), Vec::new());
         for (source, table) in plan.pairs {
             let source = Side::new(primary, source, at);
@@ -265,10 +330,7 @@ impl Follower<'_> {
 }
 
 /// Stops the mirror at an error that only an operator can remove.
-fn obstacle(error: Error) -> Failure {
+fn obstacle(error: Error) -> MirrorFailure {
     use Reason::{ApprovalRequired, KeyTooLarge, PermissionDenied, TableInUse, ValueTooLarge};
-    match error.reason {
-        ApprovalRequired | KeyTooLarge | PermissionDenied | TableInUse | ValueTooLarge => Failure::Stop(error.message),
-        _ => error.into(),
-    }
+    MirrorFailure::stop_if(error, &[ApprovalRequired, KeyTooLarge, PermissionDenied, TableInUse, ValueTooLarge])
 }

@@ -1,6 +1,8 @@
 //! A copy of a cluster's mirror row, tables and views. A refresh transfers the tables only if they have changed.
 
-use trivet_base::types::{MirrorRow, MirroredTable, Result, TableDescriptor, Timestamp};
+use std::collections::BTreeMap;
+
+use trivet_base::types::{Level, MirrorRow, MirroredTable, Result, TableDescriptor, Timestamp, is_reserved_name};
 use trivet_client::Client;
 
 /// The part of a catalog that concerns the mirror.
@@ -16,6 +18,12 @@ pub struct Schema {
     pub recovered_ms: u64,
     /// Changes with each change of a table or view, and with each recovery.
     pub fingerprint: Option<u64>,
+    /// Whether the cluster has reached [`Level::MIRROR_PROMISES`].
+    pub keeps_promises: bool,
+    /// The tables and views that are no part of a cut.
+    pub unmirrored: Vec<TableDescriptor>,
+    /// The checksums of roles, users and tokens.
+    pub access: BTreeMap<String, u32>,
 }
 
 impl Schema {
@@ -23,6 +31,8 @@ impl Schema {
     pub async fn refresh(&mut self, client: &Client) -> Result<()> {
         let read = client.admin().mirror_schema(self.fingerprint).await?;
         (self.row, self.now_ms, self.recovered_ms) = (read.row, read.now_ms, read.recovered_ms);
+        self.keeps_promises = read.level >= Level::MIRROR_PROMISES;
+        (self.unmirrored, self.access) = (read.unmirrored, read.access);
         if let Some(all) = read.tables {
             (self.all, self.fingerprint) = (all, Some(read.fingerprint));
         }
@@ -37,6 +47,16 @@ impl Schema {
     /// The table or view with this name.
     pub fn named(&self, name: &str) -> Option<&TableDescriptor> {
         self.all.iter().map(|it| &it.table).find(|table| table.name == name)
+    }
+
+    /// The table of leases or of daily counts, if the cluster has it and can hand it over.
+    pub fn own_table(&self, name: &str) -> Option<&TableDescriptor> {
+        self.unmirrored.iter().find(|table| self.keeps_promises && table.name == name)
+    }
+
+    /// The names of the users' tables and views that a mirror omits.
+    pub fn omitted(&self) -> impl Iterator<Item = &str> {
+        self.unmirrored.iter().map(|table| table.name.as_str()).filter(|name| is_reserved_name(name))
     }
 
     /// The present as a snapshot of the tables, whatever the role of the cluster is.

@@ -9,11 +9,11 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, watch};
 use trivet_base::runtime::{Clock, Instant, timeout};
-use trivet_base::types::{Class, MirrorCut, MirrorReport, MirrorRow, MirrorState, MirrorStatus};
+use trivet_base::types::{Class, MirrorCut, MirrorReport, MirrorRow, MirrorState, MirrorStatus, SwitchReview};
 use trivet_client::Client;
 
+use super::failure::MirrorFailure;
 use super::store::Store;
-use crate::context::Failure;
 use crate::progress::{put_row, to_json};
 
 /// How often an unchanged status is written.
@@ -38,7 +38,12 @@ impl Reporter {
     pub fn new(report: &MirrorReport, runner: &str, store: Store, clock: &Clock) -> Reporter {
         let source = report.cut.as_ref().map(|cut| cut.source).unwrap_or_default();
         Reporter {
-            status: Mutex::new(MirrorStatus { runner: runner.to_owned(), source, ..report.status.clone() }),
+            status: Mutex::new(MirrorStatus {
+                runner: runner.to_owned(),
+                source,
+                review: Some(SwitchReview::default()),
+                ..report.status.clone()
+            }),
             store: Mutex::new(Arc::new(store)),
             primary: Mutex::new(None),
             lag: Mutex::new(report.lag().map(|lag| (lag, clock.now()))),
@@ -51,34 +56,43 @@ impl Reporter {
     pub fn note_resumes(&self, resumes: u64) {
         let mut status = self.status.lock();
         if std::mem::replace(&mut status.resumes, resumes) != resumes && status.state == MirrorState::Stopped {
-            (status.state, status.error) = (MirrorState::Starting, None);
+            enter(&mut status, MirrorState::Starting);
         }
     }
 
     /// Notes that a copy has compared this many further rows.
     pub fn note_copied(&self, rows: u64) {
         let mut status = self.status.lock();
-        (status.state, status.error, status.rows) = (MirrorState::Copying, None, status.rows.saturating_add(rows));
+        enter(&mut status, MirrorState::Copying);
+        status.rows = status.rows.saturating_add(rows);
     }
 
     /// Notes a stored cut, which completes these sweeps. Its snapshot was requested after `requested`.
     pub fn note_cut(&self, cut: &MirrorCut, sweeps: u64, requested: Instant) {
         *self.lag.lock() = Some((Duration::ZERO, requested));
         let mut status = self.status.lock();
-        (status.state, status.error, status.source) = (MirrorState::Following, None, cut.source);
+        enter(&mut status, MirrorState::Following);
+        status.source = cut.source;
         status.sweeps = sweeps;
         self.changed.notify_one();
     }
 
+    /// Notes what a switch would meet.
+    pub fn note_review(&self, review: SwitchReview) {
+        self.status.lock().review = Some(review);
+        self.changed.notify_one();
+    }
+
     /// Notes why a round has failed.
-    pub fn note_failure(&self, failure: Failure) {
+    pub fn note_failure(&self, failure: MirrorFailure) {
         let mut status = self.status.lock();
-        if matches!(failure, Failure::Stop(_)) {
+        if failure.stops {
             status.state = MirrorState::Stopped;
         } else if status.state == MirrorState::Stopped && status.dropped.is_empty() {
             status.state = MirrorState::Starting;
         }
-        let (Failure::Restart(why) | Failure::Stop(why)) = failure;
+        status.cause = Some(failure.cause);
+        let why = failure.text;
         if status.error.as_ref() != Some(&why) {
             tracing::warn!("the mirror does not follow: {why}");
             status.error = Some(why);
@@ -119,4 +133,9 @@ impl Reporter {
         let lag_ms = lag.map(|lag| u64::try_from(lag.as_millis()).unwrap_or(u64::MAX));
         MirrorStatus { lag_ms, ..self.status.lock().clone() }
     }
+}
+
+/// Enters a state without an error.
+fn enter(status: &mut MirrorStatus, state: MirrorState) {
+    (status.state, status.error, status.cause) = (state, None, None);
 }

@@ -6,7 +6,10 @@
 use std::collections::BTreeMap;
 
 use trivet_base::keyspace::Layout;
-use trivet_base::types::{CutSchema, LinkId, Partitioning, Reason, Result, SHARDS_MAX, TableDescriptor, TableId};
+use trivet_base::types::{
+    CutSchema, LinkId, Partitioning, ReadLevel, Reason, Result, SHARDS_MAX, ScanBounds, TableDescriptor, TableId,
+    Timestamp,
+};
 use trivet_client::Client;
 use trivet_wire::admin::{NewTable, Renaming, TableChange};
 
@@ -37,12 +40,15 @@ pub async fn create(client: &Client, link: LinkId, ours: &Schema, source: &Side)
 }
 
 /// The schema of the primary for a cut in which the local tables have these sources.
-pub fn describe(theirs: &Schema, sources: &BTreeMap<TableId, TableId>) -> CutSchema {
+pub fn describe(theirs: &Schema, ours: &Schema, sources: &BTreeMap<TableId, TableId>) -> CutSchema {
     let all: BTreeMap<_, _> = theirs.all.iter().map(|it| (it.table.id, &it.table)).collect();
+    let views = views::serving(&theirs.all);
+    let editions = views.iter().filter(|_| ours.keeps_promises).map(|(name, view)| (name.clone(), view.edition));
     CutSchema {
         names: sources.iter().filter_map(|(&local, source)| Some((local, all.get(source)?.name.clone()))).collect(),
         settings: all.values().map(|it| (it.name.clone(), (it.history_ms, it.default_ttl_ms))).collect(),
-        views: views::definitions(&theirs.all),
+        views: views.iter().map(|(name, view)| (name.clone(), view.definition.clone())).collect(),
+        editions: editions.collect(),
     }
 }
 
@@ -62,7 +68,7 @@ pub async fn align(client: &Client, link: LinkId, ours: &mut Schema, wanted: &Cu
         }
     }
     rename(&change, renamings).await?;
-    views::align(client, link, &wanted.views).await?;
+    views::align(client, link, wanted).await?;
     ours.refresh(client).await?;
     for (name, &(history_ms, default_ttl_ms)) in &wanted.settings {
         if ours.named(name).is_some_and(|it| (it.history_ms, it.default_ttl_ms) != (history_ms, default_ttl_ms)) {
@@ -71,6 +77,20 @@ pub async fn align(client: &Client, link: LinkId, ours: &mut Schema, wanted: &Cu
         }
     }
     Ok(())
+}
+
+/// Whether a table has no rows, neither at the cut `at` nor among those that have arrived since.
+pub async fn is_empty(client: &Client, table: &TableDescriptor, at: Timestamp) -> Result<bool> {
+    let table = client.beyond_cut().table_with_id(&table.name, table.id).await?;
+    for level in [ReadLevel::Linearizable, ReadLevel::AsOf(at)] {
+        let mut scan = table.at(level).scan(ScanBounds::All);
+        while let Some(page) = scan.next_page().await? {
+            if !page.body.rows.is_empty() {
+                return Ok(false);
+            }
+        }
+    }
+    Ok(true)
 }
 
 /// Drops the tables that were set aside. `sources` has the tables of the stored cut.

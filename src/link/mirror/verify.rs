@@ -10,7 +10,7 @@ use futures::TryStreamExt;
 use trivet_base::runtime::sleep;
 use trivet_base::types::{
     Class, Difference, Error, Kind, MirrorCut, MirrorVerification, Reason, Result, TableDescriptor, Timestamp,
-    Verification,
+    Verification, ViewDescriptor,
 };
 use trivet_client::Client;
 use trivet_wire::admin::HistoryHold;
@@ -20,10 +20,12 @@ use super::plan::OUTGOING;
 use super::rows::Side;
 use super::schema::Schema;
 use super::status::Reporter;
-use super::views;
+use super::views::{self, ViewGap};
 
 /// How often the comparison looks for a new cut.
 const POLL_EVERY: Duration = Duration::from_millis(200);
+/// How often it looks at a view that the mirror is building, before that counts as a difference: for a minute.
+const BUILD_POLLS_MAX: usize = 300;
 /// How often the comparison begins again because the schema has changed.
 const RESTARTS_MAX: usize = 20;
 /// How often the reads of a table may fail without progress, and the pause after each failure.
@@ -66,12 +68,20 @@ async fn verify(local: &Client, primary: &Client) -> Result<MirrorVerification> 
 }
 
 async fn attempt(local: &Client, primary: &Client, theirs: &Schema) -> Result<MirrorVerification> {
-    let cut = cut_after(local, theirs.snapshot(primary).await?).await?;
     let mut ours = Schema::default();
     ours.refresh(local).await?;
-    if Some(primary.admin().mirror_schema(theirs.fingerprint).await?.fingerprint) != theirs.fingerprint {
-        return Err(changing());
+    for _ in 0..BUILD_POLLS_MAX {
+        if views::gaps(&theirs.all, &ours.all).iter().all(|(_, gap)| *gap != ViewGap::Building) {
+            break;
+        }
+        sleep(POLL_EVERY).await;
+        require_unchanged(primary, theirs).await?;
+        ours.refresh(local).await?;
     }
+
+    let cut = cut_after(local, theirs.snapshot(primary).await?).await?;
+    ours.refresh(local).await?;
+    require_unchanged(primary, theirs).await?;
     // The runner drops these tables just after the cut.
     ours.all.retain(|it| !it.table.name.starts_with(OUTGOING) || cut.tables.contains_key(&it.table.id));
     let mut found = compare_definitions(theirs, &ours);
@@ -111,6 +121,11 @@ async fn attempt(local: &Client, primary: &Client, theirs: &Schema) -> Result<Mi
     })
 }
 
+async fn require_unchanged(primary: &Client, theirs: &Schema) -> Result<()> {
+    let now = primary.admin().mirror_schema(theirs.fingerprint).await?;
+    if Some(now.fingerprint) == theirs.fingerprint { Ok(()) } else { Err(changing()) }
+}
+
 fn changing() -> Error {
     Error::new(Reason::Conflict, "the definitions of the primary's tables keep changing")
 }
@@ -136,10 +151,14 @@ async fn hold(client: &Client, schema: &Schema, from: Timestamp, lasts: Duration
 
 fn compare_definitions(theirs: &Schema, ours: &Schema) -> Verification {
     let (wanted, present, mut found) = (definitions(theirs), definitions(ours), Verification::default());
+    let gaps: Vec<_> = views::gaps(&theirs.all, &ours.all).iter().map(|(name, _)| format!("view {name}")).collect();
     for name in BTreeSet::from_iter(wanted.keys().chain(present.keys())) {
-        if wanted.get(name) != present.get(name) {
+        if wanted.get(name) != present.get(name) || gaps.contains(name) {
             found.note(difference(wanted.get(name), present.get(name)), name.as_bytes());
         }
+    }
+    for name in theirs.omitted() {
+        found.note(Difference::Missing, format!("table {name}").as_bytes());
     }
     found
 }
@@ -149,8 +168,10 @@ fn definitions(schema: &Schema) -> BTreeMap<String, String> {
     let table = |it: &TableDescriptor| {
         (format!("table {}", it.name), format!("{:?}", (&it.partitioning, it.history_ms, it.default_ttl_ms)))
     };
-    let view = |(name, definition): (String, String)| (format!("view {name}"), views::named(&definition, ""));
-    schema.tables().into_iter().map(table).chain(views::definitions(&schema.all).into_iter().map(view)).collect()
+    let view = |(name, view): (String, &ViewDescriptor)| {
+        (format!("view {name}"), format!("{:?}", (views::named(&view.definition, ""), view.edition)))
+    };
+    schema.tables().into_iter().map(table).chain(views::serving(&schema.all).into_iter().map(view)).collect()
 }
 
 /// Compares a table of the primary with its copy. After an outage, it continues where it was.
@@ -207,6 +228,24 @@ mod tests {
             MirroredTable { table: serde_json::from_value(all).expect("a table"), shards: 1, created: Timestamp::ZERO }
         };
         Schema { all: tables.iter().map(table).collect(), ..Schema::default() }
+    }
+
+    #[test]
+    fn a_view_differs_unless_it_answers_like_the_one_that_serves_on_the_primary() {
+        let ready = json!({"definition": "one", "sources": [], "ready": true, "edition": 2});
+        let next = json!({"name": "v.next", "view": {"definition": "two", "sources": [], "replaces": 1}});
+        let theirs = schema(&[json!({"name": "v", "view": ready}), next]);
+        let differences =
+            |view: &Value| compare_definitions(&theirs, &schema(&[json!({"name": "v", "view": view})])).examples;
+        assert!(differences(&ready).is_empty());
+
+        for (field, value) in
+            [("definition", json!("two")), ("edition", json!(4)), ("ready", json!(false)), ("paused", json!(true))]
+        {
+            let mut view = ready.clone();
+            view[field] = value;
+            assert_eq!(differences(&view), ["different: view v"], "{field}");
+        }
     }
 
     #[test]

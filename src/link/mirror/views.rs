@@ -1,34 +1,73 @@
 //! Gives a mirror the views of its primary. Each cluster builds their rows from its own tables.
 //!
-//! A view is recognised by its definition. So a renamed view keeps its rows, and a changed one serves reads until its
-//! replacement is built.
+//! The mirror gets the definition that serves, and a replacement only once that serves on the primary. A view is recognised
+//! by its definition and edition. So a renamed view keeps its rows, and a changed one serves until its replacement is built.
 
 use std::collections::BTreeMap;
 
 use serde_json::Value;
 use trivet_base::catalog::change::name_of_next;
-use trivet_base::types::{LinkId, MirroredTable, Result, TableDescriptor};
+use trivet_base::types::{CutSchema, Edition, Error, LinkId, MirroredTable, Result, TableDescriptor, ViewDescriptor};
 use trivet_client::Client;
 use trivet_wire::admin::{NewView, Renaming};
 
 use super::plan::OUTGOING;
 use super::renames::rename;
 
-/// The definition of each view, by name. A view that is being replaced has the definition of its replacement.
-pub fn definitions(all: &[MirroredTable]) -> BTreeMap<String, String> {
+/// The view that answers the reads of each name.
+pub fn serving(all: &[MirroredTable]) -> BTreeMap<String, &ViewDescriptor> {
+    by_name(all, |view| view.replaces.is_none())
+}
+
+/// Like [`serving`], once all replacements are built.
+pub fn newest(all: &[MirroredTable]) -> BTreeMap<String, &ViewDescriptor> {
+    by_name(all, |view| view.replaces.is_some())
+}
+
+fn by_name(all: &[MirroredTable], is_preferred: fn(&ViewDescriptor) -> bool) -> BTreeMap<String, &ViewDescriptor> {
     let mut views: Vec<_> = all.iter().filter_map(|it| Some((&it.table, it.table.view.as_ref()?))).collect();
-    views.sort_by_key(|(_, view)| view.replaces.is_some());
-    let mut definitions = BTreeMap::new();
+    views.sort_by_key(|(_, view)| is_preferred(view));
+    let mut named = BTreeMap::new();
     for (table, view) in views {
-        definitions.insert(final_name(table).to_owned(), view.definition.clone());
+        named.insert(final_name(table).to_owned(), view);
     }
     // A table may have taken the name while the replacement was built.
-    definitions.retain(|name, _| all.iter().all(|it| it.table.view.is_some() || it.table.name != *name));
-    definitions
+    named.retain(|name, _| all.iter().all(|it| it.table.view.is_some() || it.table.name != *name));
+    named
+}
+
+/// Why a view of the mirror does not answer like that of the primary.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ViewGap {
+    /// It is missing, or being built.
+    Building,
+    /// An operator has paused it.
+    Paused,
+    /// It follows the rules of another release.
+    OtherEdition,
+}
+
+/// The views that answer fresh reads on the primary, and other reads or none on the mirror.
+pub fn gaps(theirs: &[MirroredTable], ours: &[MirroredTable]) -> Vec<(String, ViewGap)> {
+    let copies = newest(ours);
+    let gap = |(name, original): (String, &ViewDescriptor)| {
+        let gap = match copies.get(&name) {
+            _ if !original.ready || original.paused => return None,
+            Some(copy) if copy.paused => ViewGap::Paused,
+            Some(copy) if !copy.ready || !is_defined_as(copy, &original.definition) => ViewGap::Building,
+            Some(copy) if copy.edition != original.edition => ViewGap::OtherEdition,
+            Some(_) => return None,
+            None => ViewGap::Building,
+        };
+        Some((name, gap))
+    };
+    serving(theirs).into_iter().filter_map(gap).collect()
 }
 
 /// Creates, replaces, renames and drops views until the cluster has these. Their sources must have their names already.
-pub async fn align(client: &Client, link: LinkId, wanted: &BTreeMap<String, String>) -> Result<()> {
+pub async fn align(client: &Client, link: LinkId, schema: &CutSchema) -> Result<()> {
+    let wanted = &schema.views;
+    let edition = |name: &str| schema.editions.get(name).copied();
     let (change, mut missing) = (client.admin().mirrored(link), wanted.clone());
     let all = client.admin().mirror_schema(None).await?.tables.unwrap_or_default();
     let mut views: Vec<TableDescriptor> = all.into_iter().map(|it| it.table).filter(|it| it.view.is_some()).collect();
@@ -37,7 +76,7 @@ pub async fn align(client: &Client, link: LinkId, wanted: &BTreeMap<String, Stri
     let mut spare = Vec::new();
     for view in views {
         let name = final_name(&view);
-        if missing.get(name).is_some_and(|definition| has(&view, definition)) {
+        if missing.get(name).is_some_and(|definition| has(&view, definition, edition(name))) {
             missing.remove(name);
         } else if name != view.name {
             change.drop_table(&view.name).await?;
@@ -47,7 +86,7 @@ pub async fn align(client: &Client, link: LinkId, wanted: &BTreeMap<String, Stri
     }
     let mut renamings = Vec::new();
     missing.retain(|new_name, definition| {
-        let Some(index) = spare.iter().position(|view| has(view, definition)) else { return true };
+        let Some(index) = spare.iter().position(|view| has(view, definition, edition(new_name))) else { return true };
         let TableDescriptor { name, id, .. } = spare.swap_remove(index);
         renamings.push(Renaming { name, id, new_name: new_name.clone(), restart_history: false });
         false
@@ -60,9 +99,9 @@ pub async fn align(client: &Client, link: LinkId, wanted: &BTreeMap<String, Stri
     rename(&change, renamings).await?;
     for (name, definition) in missing {
         let (definition, replace) = (named(&definition, &name), replaced.iter().any(|view| view.name == name));
-        change
-            .create_view(NewView { definition, replication: None, history_ms: None, dry_run: false, replace })
-            .await?;
+        let view = NewView { definition, replication: None, history_ms: None, dry_run: false, replace };
+        let with_name = |error: Error| Error::new(error.reason, format!("view {name}: {}", error.message));
+        change.copy_view(view, edition(&name)).await.map_err(with_name)?;
     }
     Ok(())
 }
@@ -73,9 +112,17 @@ fn final_name(table: &TableDescriptor) -> &str {
     table.name.strip_suffix(&name_of_next("")).filter(|_| replaces).unwrap_or(&table.name)
 }
 
+/// Whether a view has this definition, and this edition if one is given.
+fn has(table: &TableDescriptor, definition: &str, edition: Option<Edition>) -> bool {
+    table
+        .view
+        .as_ref()
+        .is_some_and(|view| is_defined_as(view, definition) && edition.is_none_or(|it| it == view.edition))
+}
+
 /// Whether a view has this definition, apart from its name.
-fn has(table: &TableDescriptor, definition: &str) -> bool {
-    table.view.as_ref().is_some_and(|view| named(&view.definition, "") == named(definition, ""))
+fn is_defined_as(view: &ViewDescriptor, definition: &str) -> bool {
+    named(&view.definition, "") == named(definition, "")
 }
 
 /// Whether a view would prevent the drop of a table.

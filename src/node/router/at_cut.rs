@@ -2,7 +2,7 @@
 //!
 //! The shards of a mirror are fed independently, so only a cut is a consistent state. The level of a read selects a cut
 //! (`cuts`), and the read becomes one of that version. Its `age` is the time since the cut was known to be the newest, and
-//! its source age is the time since the runner requested the cut.
+//! its source age is the time since the runner requested the cut, plus the source age that the table had on the primary.
 //!
 //! A view follows the stored rows of its sources, so it is read as usual and may be ahead of the cut. Its source age is
 //! that of the newest cut that it provably contains.
@@ -14,7 +14,7 @@ use trivet_base::catalog::TableEntry;
 use trivet_base::runtime::{Instant, timeout_at};
 use trivet_base::types::{
     Answer, ChangesPage, ChangesRequest, Error, Header, MirrorCut, MirrorRow, ReadLevel, Reason, Request, Response,
-    Result, Timestamp, is_mirrored,
+    Result, TableId, Timestamp, is_mirrored,
 };
 
 use super::changes::HEADROOM;
@@ -93,7 +93,7 @@ impl Router {
             Request::Write(_) | Request::Transact(_) | Request::Claim(_) | Request::Feed(_) => {}
         }
         let mut response = self.read_stored(entry, request, context).await?;
-        for_each_header(&mut response, |header| self.describe(header, &known, at));
+        for_each_header(&mut response, |header| self.describe(header, entry, &known, at));
         Ok(response)
     }
 
@@ -135,14 +135,15 @@ impl Router {
         let (level, began) = (request.level(), self.member.clock().now());
         let mut response = self.read_stored(entry, request, context).await?;
         for_each_header(&mut response, |header| {
-            let requested_ms = match level {
-                Some(ReadLevel::Linearizable) => Some(cut.requested_ms),
+            let tables = tables_of(entry);
+            let until_ms = match level {
+                Some(ReadLevel::Linearizable) => self.cuts.complete_until_ms(tables, |times| times.local <= cut.local),
                 Some(_) => (header.age.and_then(|age| began.checked_sub(age)))
-                    .and_then(|proven| self.cuts.requested_ms(|times| times.learned <= proven)),
+                    .and_then(|proven| self.cuts.complete_until_ms(tables, |times| times.learned <= proven)),
                 // The age of a history or of changes says nothing about the sources.
                 None => None,
             };
-            header.source_age = self.time_since(requested_ms);
+            header.source_age = self.time_since(until_ms);
         });
         Ok(response)
     }
@@ -179,18 +180,17 @@ impl Router {
                     }
                 }
             }
-            self.describe(&mut page.header, &known, reached);
+            self.describe(&mut page.header, entry, &known, reached);
             return Ok(page);
         }
     }
 
     /// Sets the version and the ages of an answer that contains everything up to `at`.
-    fn describe(&self, header: &mut Header, known: &KnownCut, at: Timestamp) {
+    fn describe(&self, header: &mut Header, entry: &TableEntry, known: &KnownCut, at: Timestamp) {
         let newest = known.cut.as_ref().filter(|cut| cut.local <= at);
-        let requested_ms = newest.map(|cut| cut.requested_ms);
         header.as_of = known.version().unwrap_or_default();
         header.age = newest.and(known.confirmed).map(|then| self.member.clock().now().saturating_duration_since(then));
-        header.source_age = self.time_since(requested_ms.or_else(|| self.cuts.requested_ms(|times| times.local <= at)));
+        header.source_age = self.time_since(self.cuts.complete_until_ms(tables_of(entry), |times| times.local <= at));
     }
 
     /// The time since a reading of the wall clock, rounded up.
@@ -202,12 +202,17 @@ impl Router {
 /// The cut, if it contains this table, or the sources of this view.
 fn cut_with<'a>(known: &'a KnownCut, entry: &TableEntry) -> Result<&'a MirrorCut> {
     let (cut, table) = (known.cut.as_deref().ok_or_else(no_cut)?, &entry.descriptor);
-    let tables = table.view.as_ref().map_or(std::slice::from_ref(&table.id), |view| &view.sources);
-    if tables.iter().all(|id| cut.tables.contains_key(id)) {
+    if tables_of(entry).iter().all(|id| cut.tables.contains_key(id)) {
         return Ok(cut);
     }
     let text = format!("the mirror has not finished copying {}: `trivet mirror wait` waits for that", table.name);
     Err(Error::new(Reason::SourceBehind, text))
+}
+
+/// The table itself, or the sources of a view.
+fn tables_of(entry: &TableEntry) -> &[TableId] {
+    let table = &entry.descriptor;
+    table.view.as_ref().map_or(std::slice::from_ref(&table.id), |view| &view.sources)
 }
 
 fn no_cut() -> Error {

@@ -3,13 +3,13 @@
 //! The node keeps the newest cut that it has read (`confirming`). It also keeps the times of the earlier ones, which give
 //! a source age to answers that do not contain the newest cut. A change of the role discards all of that.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use parking_lot::Mutex;
 use tokio::sync::watch;
 use trivet_base::runtime::Instant;
-use trivet_base::types::{LinkId, MirrorCut, MirrorRow, Timestamp};
+use trivet_base::types::{LinkId, MirrorCut, MirrorRow, TableId, Timestamp};
 
 /// Number of cuts whose times a node remembers: those of about ten minutes.
 const TIMES_MAX: usize = 1_200;
@@ -38,6 +38,15 @@ pub(super) struct CutTimes {
     pub learned: Instant,
     pub local: Timestamp,
     requested_ms: u64,
+    fed_until_ms: BTreeMap<TableId, Option<u64>>,
+}
+
+impl CutTimes {
+    /// The time up to which these tables have the writes of the primary, and the changes of its links' sources.
+    fn complete_until_ms(&self, tables: &[TableId]) -> Option<u64> {
+        let mut fed = tables.iter().filter_map(|table| self.fed_until_ms.get(table));
+        fed.try_fold(self.requested_ms, |until_ms, &fed_ms| Some(until_ms.min(fed_ms?)))
+    }
 }
 
 /// The cuts that a node knows.
@@ -57,9 +66,9 @@ impl Cuts {
         Some(self.newest.borrow().clone()).filter(|known| known.link == row.link)
     }
 
-    /// The [`MirrorCut::requested_ms`] of the newest cut that an answer contains.
-    pub fn requested_ms(&self, is_contained: impl Fn(&CutTimes) -> bool) -> Option<u64> {
-        self.times.lock().iter().rfind(|times| is_contained(times)).map(|times| times.requested_ms)
+    /// The time from which the source age of these tables counts, by the newest cut that an answer contains.
+    pub fn complete_until_ms(&self, tables: &[TableId], is_contained: impl Fn(&CutTimes) -> bool) -> Option<u64> {
+        self.times.lock().iter().rfind(|times| is_contained(times))?.complete_until_ms(tables)
     }
 
     /// Waits for another cut or role.
@@ -85,7 +94,12 @@ impl Cuts {
                 if times.len() == TIMES_MAX {
                     times.pop_front();
                 }
-                times.push_back(CutTimes { learned: now, local: cut.local, requested_ms: cut.requested_ms });
+                times.push_back(CutTimes {
+                    learned: now,
+                    local: cut.local,
+                    requested_ms: cut.requested_ms,
+                    fed_until_ms: cut.fed_until_ms.clone(),
+                });
             }
             known.clone_from(&read);
             is_new

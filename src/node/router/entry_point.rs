@@ -120,6 +120,9 @@ impl Router {
                 let text = format!("the name {table} now belongs to another table: look the table up again");
                 return Err(Error::new(Reason::ShardNotHere, text));
             }
+            if let Some(check) = self.check_copied_history(&entry, &request, context) {
+                check.await?;
+            }
 
             match self.dispatch(&entry, &request, context).await {
                 Err(error) if self.may_have_other_tables(&request, &error, revision, context) => {}

@@ -153,7 +153,7 @@ impl Router {
         let directory = self.member.directory();
         for entry in tables {
             named_at(&directory, entry)?;
-            if let Some(row) = directory.feeding_mirror(entry.descriptor.id) {
+            if let Some(row) = directory.refusing_mirror(entry.descriptor.id) {
                 return Err(not_primary(row, &entry.descriptor.name));
             }
             if let Some((link, _)) = directory.feeding_link(entry.descriptor.id) {
@@ -165,7 +165,10 @@ impl Router {
             }
         }
         let floor = directory.write_floor();
-        let is_older = request.is_some_and(|request| request.issued_ms < floor.requests_from_ms);
+        let is_older = request.is_some_and(|request| {
+            request.issued_ms < floor.requests_from_ms
+                || directory.requests_of_former_primary().is_some_and(|seen| seen.may_contain(request))
+        });
         if is_older && tables.iter().any(|entry| is_mirrored(&entry.descriptor.name)) {
             let text = "the request was issued before this cluster became the primary, and the former primary may have \
                         applied it: read the key to find out, and use a new request id if it has not";

@@ -2,9 +2,10 @@
 //! has checked the caller.
 
 use tonic::{Request, Response, Status};
-use trivet_base::types::{Error, Kind, LinkId};
+use trivet_base::types::{Edition, Error, Kind, LinkId};
 use trivet_control::{Conditions, Control};
 use trivet_wire::access::AccessChange::{CreateRole, DropRole, Grant, Revoke};
+use trivet_wire::admin::NewView;
 use trivet_wire::proto::v1::auth_server::Auth as _;
 use trivet_wire::proto::v1::backup_server::Backup as _;
 use trivet_wire::proto::v1::link_server::Link as _;
@@ -53,8 +54,9 @@ impl apply_server::Apply for Apply {
         let v1::Step { expected, request: change } = asked.step.unwrap_or_default();
         let conditions = Conditions::of(&expected).map_err(|error| to_status(&error))?;
         let conditions = conditions.for_mirror(asked.mirror.map(LinkId));
+        let edition = asked.mirror.and(asked.view_edition).map(Edition::from);
         let call = Request::from_parts(metadata.clone(), extensions, ());
-        if let Err(refusal) = conditions.guard(self.pass_on(call, change)).await {
+        if let Err(refusal) = conditions.guard(self.pass_on(call, change, edition)).await {
             // The request may be a repetition, which fails because its first copy has succeeded.
             let is_outage = matches!(error_of_status(&refusal, true).kind(), Kind::Unavailable | Kind::Undetermined);
             let is_done = async |control: &Control| control.step_is_done(&expected).await;
@@ -67,15 +69,22 @@ impl apply_server::Apply for Apply {
 }
 
 impl Apply {
-    /// Passes the request of a step to its service.
-    async fn pass_on(&self, call: Request<()>, change: Option<Change>) -> Result<(), Status> {
+    /// Passes the request of a step to its service. `edition` is that of a mirrored view.
+    async fn pass_on(&self, call: Request<()>, change: Option<Change>, edition: Option<Edition>) -> Result<(), Status> {
         let (edge, invalid) = (self.0.clone(), |text: &str| to_status(&Error::invalid(text)));
         match change.ok_or_else(|| invalid("the step has no request that this node knows"))? {
             Change::CreateTable(it) => Table::new(edge).create(call.map(|()| it)).await.map(drop),
             Change::AlterTable(it) => Table::new(edge).alter(call.map(|()| it)).await.map(drop),
             Change::DropTable(it) => table_server::Table::drop(&Table::new(edge), call.map(|()| it)).await.map(drop),
             Change::RenameTables(it) => Backup(edge).rename(call.map(|()| it)).await.map(drop),
-            Change::CreateView(it) => View::new(edge).create(call.map(|()| it)).await.map(drop),
+            Change::CreateView(it) => match edition {
+                None => View::new(edge).create(call.map(|()| it)).await.map(drop),
+                Some(edition) => {
+                    let copy =
+                        async |control: &Control| control.copy_view(NewView::decode(it)?, edition).await.map(drop);
+                    edge.administer::<(), _>(call.metadata(), Effect::Change, copy).await.map(drop)
+                }
+            },
             Change::ApplyRules(it) => Rule::new(edge).apply(call.map(|()| it)).await.map(drop),
             Change::CreateLink(it) => Links(edge).create_link(call.map(|()| it)).await.map(drop),
             Change::ChangeLink(it) => Links(edge).change_link(call.map(|()| it)).await.map(drop),

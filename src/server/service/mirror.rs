@@ -28,9 +28,14 @@ impl mirror_server::Mirror for Mirror {
         &self,
         request: Request<v1::GetMirrorSchemaRequest>,
     ) -> Answered<v1::GetMirrorSchemaResponse> {
-        let (known, visible) = (request.get_ref().known, Visible::to(request.extensions()));
+        let v1::GetMirrorSchemaRequest { known, survey } = *request.get_ref();
+        let visible = Visible::to(request.extensions());
         let get = async |control: &Control| {
-            Ok(v1::GetMirrorSchemaResponse::new(&visible.mirror_schema(control.mirror_schema(known).await?)))
+            let mut schema = visible.mirror_schema(control.mirror_schema(known).await?);
+            if survey && visible.rows("*") {
+                schema.survey = control.mirror_survey().await?;
+            }
+            Ok(v1::GetMirrorSchemaResponse::new(&schema))
         };
         self.0.administer(request.metadata(), Effect::None, get).await
     }

@@ -6,6 +6,18 @@ use trivet_base::types::{Error, LinkId, MirrorChange, MirrorReport, MirrorRow, M
 
 use crate::proto::v1;
 
+impl v1::GetMirrorRequest {
+    /// The request of a caller that may intend a change.
+    pub fn new(intended: Option<&MirrorChange>) -> v1::GetMirrorRequest {
+        v1::GetMirrorRequest { intended: intended.map(encode) }
+    }
+
+    /// The intended change.
+    pub fn decoded(&self) -> Result<Option<MirrorChange>> {
+        self.intended.as_deref().map(|change| decode("intended", change)).transpose()
+    }
+}
+
 impl v1::GetMirrorResponse {
     /// The answer with this report.
     pub fn new(report: Option<MirrorReport>) -> v1::GetMirrorResponse {

@@ -43,7 +43,9 @@ async fn a_stale_step_is_refused_and_a_repeated_one_succeeds() {
 
     let rival = |node: u64| creation("r", &format!(r#"{{"share_per_mille":{node},"until":"1h"}}"#));
     let send = async |node| {
-        ApplyClient::new(cluster.bare(node)).run_step(RunStepRequest { step: Some(rival(node)), mirror: None }).await
+        ApplyClient::new(cluster.bare(node))
+            .run_step(RunStepRequest { step: Some(rival(node)), ..Default::default() })
+            .await
     };
     let answers = futures::future::join_all([1, 2, 3].map(&send)).await;
     let mut winners = Vec::new();

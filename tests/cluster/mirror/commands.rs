@@ -140,6 +140,7 @@ async fn verify_finds_and_repairs_exactly_the_damaged_rows_while_writes_continue
 async fn a_rejoin_is_refused_after_the_new_primary_has_left_the_pair() {
     let Pair { east, west } = Pair::mirrored(1).await;
     east.run("table create u --hash --shards 1").ok();
+    east.run("put u a 1").ok();
     west.catch_up();
     east.run("table drop u --yes").ok();
     west.fails("mirror wait", 1, "has dropped u");

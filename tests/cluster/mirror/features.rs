@@ -1,5 +1,7 @@
 //! Changes of tables, `apply`, backups and links in a cluster that is not the primary.
 
+use std::time::Duration;
+
 use trivet::types::{LinkId, Reason};
 
 use super::pair::{Pair, Region};
@@ -39,7 +41,7 @@ async fn a_mirror_takes_its_tables_from_the_primary_and_keeps_its_own_settings()
 
     east.run("table create u --hash").ok();
     west.catch_up();
-    west.run("lease run nightly -- true").ok();
+    west.fails("lease run nightly -- true", 7, "this cluster is a mirror");
     west.run("backup copy").ok();
     for line in [
         "table create w --hash",
@@ -140,6 +142,16 @@ async fn links_follow_the_primary(engine: Engine) {
         .await;
     }
     east.run("link wait in").ok();
+
+    // The mirror's own lag stays small, but its source age includes that of the link.
+    let age = async |region: &Region| region.client.table("t").get("item-0").await.expect("read").header.source_age;
+    eventually("the link has proven an age", || async { age(east).await.ok_or(()) }).await;
+    east.run("link pause in").ok();
+    let is_old = |age: &Duration| *age > Duration::from_secs(5);
+    let behind = eventually("the link lags", || async { age(east).await.filter(is_old).ok_or(()) }).await;
+    west.catch_up();
+    assert!(eventually("the mirror knows the age", || async { age(west).await.ok_or(()) }).await >= behind);
+    east.run("link resume in").ok();
 
     for (id, old, new) in [(1, east, west), (2, west, east)] {
         new.catch_up();

@@ -1,6 +1,6 @@
 //! What the nodes answer in each role. The tests feed the shards themselves, so they decide what lies beyond the cut.
 
-mod by_hand;
+pub(super) mod by_hand;
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -219,7 +219,7 @@ async fn an_approved_file_is_applied_and_its_steps_can_be_sent_again() {
     let before = objects.into_iter().find(|object| object.kind == rule).expect("a rule").definition;
     let expected = vec![v1::ExpectedObject { kind: rule, name: "sale".into(), before, ..Default::default() }];
     let drop = v1::step::Request::ApplyRules(v1::ApplyRulesRequest { drop: vec!["sale".into()], ..Default::default() });
-    let request = v1::RunStepRequest { step: Some(v1::Step { expected, request: Some(drop) }), mirror: None };
+    let request = v1::RunStepRequest { step: Some(v1::Step { expected, request: Some(drop) }), ..Default::default() };
     apply.run_step(request.clone()).await.expect("approved");
     apply.run_step(request.clone()).await.expect("a repeat after a lost answer succeeds");
     team.0.admin("rule on sale");

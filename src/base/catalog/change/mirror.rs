@@ -3,6 +3,7 @@
 use super::links::pause_links;
 use super::{Draft, Write};
 use crate::catalog::directory::Directory;
+use crate::catalog::mirror::FORMER_PRIMARY;
 use crate::catalog::rows::{Counter, RowKey};
 use crate::types::{
     Error, Level, LinkId, MirrorChange, MirrorFacts, MirrorRow, Reason, Result, TableDescriptor, TableState, Timestamp,
@@ -83,12 +84,25 @@ fn separate_table_ids(draft: &mut Draft<'_>, facts: MirrorFacts) {
 }
 
 fn take_over(draft: &mut Draft<'_>, row: &MirrorRow) {
-    let (before, source) = (draft.directory.write_floor(), row.cut.as_ref().map(|cut| cut.source));
+    let directory = draft.directory;
+    let before = directory.write_floor();
+    let cut = row.cut.as_ref().expect("a cluster takes over at a cut");
     let floor = WriteFloor {
         requests_from_ms: before.requests_from_ms.max(row.since_ms),
-        versions_after: before.versions_after.max(source.unwrap_or_default()),
+        versions_after: before.versions_after.max(cut.source),
+        history_from: cut.restored.unwrap_or(cut.local),
+        last_cut: cut.local,
     };
     draft.put(&RowKey::WriteFloor, &floor);
+
+    // A date in the future would refuse the writes of all clients. So a takeover waits until the floor covers it.
+    let mut requests = cut.requests.only_listed();
+    if !requests.is_empty() && directory.level().level >= Level::MIRROR_PROMISES {
+        if let Some(earlier) = directory.requests_of_former_primary() {
+            requests.merge(earlier);
+        }
+        draft.put(&RowKey::FormerRequests(FORMER_PRIMARY.to_owned()), &requests.only_listed());
+    }
     pause_links(draft);
 }
 

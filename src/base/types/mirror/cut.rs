@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::types::{TableId, Timestamp};
+use crate::types::{Edition, SeenRequests, TableId, Timestamp};
 
 /// This cluster's tables at `local` equal the peer's tables at `source`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -20,6 +20,16 @@ pub struct MirrorCut {
     /// The tables and views as they were at the cut.
     #[serde(default)]
     pub schema: CutSchema,
+    /// The local tables that a link feeds in the peer. Each has the changes that its sources had committed at this time
+    /// of this cluster, if that time is known.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub fed_until_ms: BTreeMap<TableId, Option<u64>>,
+    /// The requests that the primary may have applied up to the cut.
+    #[serde(default, skip_serializing_if = "SeenRequests::is_empty")]
+    pub requests: SeenRequests,
+    /// After a promotion: the version from which this cluster's tables equal the cut again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub restored: Option<Timestamp>,
 }
 
 /// The mirrored parts of the definitions of tables and views. A rollback to the cut restores them.
@@ -31,6 +41,9 @@ pub struct CutSchema {
     pub settings: BTreeMap<String, (u64, Option<u64>)>,
     /// The definition of each view.
     pub views: BTreeMap<String, String>,
+    /// The edition of each view. Empty if the mirror cannot choose editions.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub editions: BTreeMap<String, Edition>,
 }
 
 impl MirrorCut {
@@ -39,7 +52,18 @@ impl MirrorCut {
         let tables = self.tables.iter().map(|(&local, &source)| (source, local)).collect();
         let names = self.schema.names.iter().filter_map(|(id, name)| Some((*self.tables.get(id)?, name.clone())));
         let schema = CutSchema { names: names.collect(), ..self.schema.clone() };
-        MirrorCut { source: self.local, local: self.source, requested_ms, tables, schema }
+        let fed_until_ms = self.fed_until_ms.keys().filter_map(|id| Some((*self.tables.get(id)?, None))).collect();
+        let requests = self.requests.clone();
+        MirrorCut {
+            source: self.local,
+            local: self.source,
+            requested_ms,
+            tables,
+            schema,
+            fed_until_ms,
+            requests,
+            restored: None,
+        }
     }
 }
 
@@ -50,4 +74,10 @@ pub struct WriteFloor {
     pub requests_from_ms: u64,
     /// The other cluster's version at the last cut. New versions are later.
     pub versions_after: Timestamp,
+    /// This cluster's history is its own from this version on. An earlier version tells only when a row was copied.
+    #[serde(default)]
+    pub history_from: Timestamp,
+    /// This cluster's version at the last cut, which stays readable.
+    #[serde(default)]
+    pub last_cut: Timestamp,
 }

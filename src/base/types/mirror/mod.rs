@@ -4,6 +4,7 @@
 //! which only a [`MirrorChange`] can change. The mirror's runner writes each [`MirrorCut`] and its [`MirrorStatus`] to
 //! the table of links, because they change twice a second.
 
+mod cause;
 mod change;
 mod cut;
 mod report;
@@ -12,8 +13,13 @@ mod row;
 mod tests;
 mod transition;
 
+pub use cause::MirrorCause;
 pub use change::MirrorChange;
 pub use cut::{CutSchema, MirrorCut, WriteFloor};
-pub use report::{MirrorReport, MirrorSchema, MirrorState, MirrorStatus, MirrorVerification, MirroredTable};
-pub use row::{IDEMPOTENCY_TABLE, MIRROR_HOLD_MS_DEFAULT, MirrorRole, MirrorRow, is_mirrored};
+pub use report::{
+    MirrorReport, MirrorSchema, MirrorState, MirrorStatus, MirrorVerification, MirroredTable, ShardSurvey, SwitchReview,
+};
+pub use row::{
+    IDEMPOTENCY_TABLE, LEASES_TABLE, MIRROR_HOLD_MS_DEFAULT, MirrorRole, MirrorRow, is_mirrored, is_reserved_name,
+};
 pub use transition::{MirrorFacts, no_mirror};

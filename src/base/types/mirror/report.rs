@@ -1,11 +1,12 @@
 //! What the runners report about a pair, and what a cluster reports to runners and operators.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::{MirrorCut, MirrorRow};
-use crate::types::{ClusterId, TableDescriptor, Timestamp};
+use super::{MirrorCause, MirrorCut, MirrorRow};
+use crate::types::{ClusterId, Level, SeenRequests, TableDescriptor, TableId, Timestamp};
 
 /// A status that is older than this many milliseconds has no runner. A change of runners takes less.
 const STATUS_AGE_MS_MAX: u64 = 10_000;
@@ -58,14 +59,47 @@ pub struct MirrorStatus {
     pub copying: Vec<String>,
     /// The tables that the primary has dropped, and that stop the mirror.
     pub dropped: Vec<String>,
+    /// The last tables that the primary has dropped, and that did not stop the mirror because they were empty.
+    pub dropped_empty: Vec<String>,
     /// Why the runner has stopped, or why it is retrying. `None` while it works.
     pub error: Option<String>,
+    /// The cause of `error`. Read it with [`MirrorStatus::cause()`].
+    pub cause: Option<MirrorCause>,
     /// The [`MirrorRow::resumes`] that the runner has handled.
     pub resumes: u64,
     /// The [`MirrorRow::sweeps`] that the runner has completed.
     pub sweeps: u64,
     /// The result of the last comparison.
     pub verification: Option<MirrorVerification>,
+    /// What a switch would meet. `None` from a runner or node of version 0.4.0.
+    pub review: Option<SwitchReview>,
+}
+
+impl MirrorStatus {
+    /// Why the runner has stopped or is retrying, whichever release has reported it.
+    pub fn cause(&self) -> Option<MirrorCause> {
+        self.cause.or_else(|| self.error.as_deref().map(MirrorCause::of_released_wording))
+    }
+}
+
+/// The result of the runner's last look at both clusters.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct SwitchReview {
+    /// When the look began, in milliseconds since 1970 by the mirror's clock. Zero before the first one.
+    pub began_ms: u64,
+    /// Why the runner would refuse a switch, with the next step.
+    pub obstacle: Option<String>,
+    /// What a switch would change for clients, because each cluster has its own rules, links and users.
+    pub differences: Vec<String>,
+}
+
+impl SwitchReview {
+    /// A review with these fields.
+    pub fn new(began_ms: u64, obstacle: Option<String>, differences: Vec<String>) -> SwitchReview {
+        SwitchReview { began_ms, obstacle, differences }
+    }
 }
 
 /// The result of a comparison of both clusters at one cut.
@@ -153,6 +187,27 @@ pub struct MirrorSchema {
     pub fingerprint: u64,
     /// The tables and views by id. `None` if the caller knows this fingerprint.
     pub tables: Option<Vec<MirroredTable>>,
+    /// Its feature level. Nodes of version 0.4.0 report neither this field nor the following ones.
+    pub level: Level,
+    /// See [`WriteFloor::history_from`](super::WriteFloor::history_from).
+    pub history_from: Timestamp,
+    /// The tables and views that are no part of a cut.
+    pub unmirrored: Vec<TableDescriptor>,
+    /// For `role`, `user` and `token`: a checksum of their names and rights. No secret affects it.
+    pub access: BTreeMap<String, u32>,
+    /// Empty unless the caller has requested it.
+    pub survey: ShardSurvey,
+}
+
+/// What only the shards of the mirrored tables know.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct ShardSurvey {
+    /// The source age of each table that a link feeds, in milliseconds, if it is known.
+    pub source_ages_ms: BTreeMap<TableId, Option<u64>>,
+    /// The requests that the shards may have applied.
+    pub requests: SeenRequests,
 }
 
 /// A table or view that a mirror copies.

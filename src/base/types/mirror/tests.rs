@@ -244,6 +244,7 @@ fn cuts_changes_and_keys_have_a_fixed_format() {
         names: [(TableId(9), "t".to_owned())].into(),
         settings: [("t".to_owned(), (60_000, None))].into(),
         views: [("v".to_owned(), "{}".to_owned())].into(),
+        ..CutSchema::default()
     };
     let change = Yield(MirrorCut { schema, ..cut() });
     assert_eq!(serde_json::to_string(&change).expect("JSON"), json);
@@ -251,4 +252,15 @@ fn cuts_changes_and_keys_have_a_fixed_format() {
     assert_eq!(MirrorRow { pair: u64::MAX, term: 17, ..MirrorRow::default() }.cut_key(), "{0000000000000010}/cut");
     let names = ["t", "queue.mail", IDEMPOTENCY_TABLE, "trivet.links", "system"];
     assert_eq!(names.map(is_mirrored), [true, true, true, false, false]);
+}
+
+#[test]
+fn the_wording_of_a_status_counts_only_if_it_has_no_cause() {
+    let cause = |value: Option<&str>| {
+        let status = serde_json::json!({"error": "the primary has dropped this mirror: run", "cause": value});
+        serde_json::from_value::<MirrorStatus>(status).expect("a status").cause()
+    };
+    assert_eq!(cause(Some("writes_lost")), Some(MirrorCause::WritesLost));
+    assert_eq!(cause(Some("of_a_later_release")), Some(MirrorCause::Other));
+    assert_eq!(cause(None), Some(MirrorCause::PeerLeft));
 }

@@ -21,11 +21,14 @@ use trivet_client::Client;
 
 use super::fence::{supersede, supersedes};
 use super::steps::{claim_all, read_peer_row, read_report, refused};
+use crate::mirror::review::primary_obstacle;
 
 /// A request expires unless the handover begins within this time.
 const START_MAX: Duration = Duration::from_secs(10);
 /// The handover begins only after a round that took at most this long.
 const ROUND_MAX: Duration = Duration::from_secs(2);
+/// How long the pause may last longer because the clock of a client is ahead.
+const REQUESTS_WAIT_MAX: Duration = Duration::from_secs(3);
 /// The primary gets its writes back if the switch is not decided after this pause.
 pub const PAUSE_MAX: Duration = Duration::from_secs(8);
 /// No runner decides for a switch whose request is older.
@@ -36,7 +39,8 @@ const EXPIRED: &str = "the request has expired or was withdrawn: check that the 
 
 /// The rounds of a mirror.
 pub trait Rounds: Send {
-    /// Stores a cut at a new snapshot of the primary. The future may be dropped at any point.
+    /// Stores a cut at a new snapshot of the primary, checks that the mirror serves all its tables and views, and carries
+    /// its leases and daily counts. The future may be dropped at any point.
     fn round(&mut self) -> impl Future<Output = Result<()>> + Send;
 }
 
@@ -139,13 +143,8 @@ impl Switch<'_> {
     }
 
     async fn find_obstacle(&self, primary: &MirrorReport, rounds: &mut impl Rounds) -> Option<String> {
-        let Some(standby) = &primary.standby else {
-            let text = "the primary has no runner with a connection to this cluster, so it could not follow: start \
-                        `trivet link run` there";
-            return Some(text.to_owned());
-        };
-        if let Some(error) = &standby.error {
-            return Some(format!("the runner of the primary does not reach this cluster: {error}"));
+        if let Some(obstacle) = primary_obstacle(primary) {
+            return Some(obstacle);
         }
         let began = self.clock.now();
         if let Err(error) = rounds.round().await {
@@ -162,7 +161,7 @@ impl Switch<'_> {
         claim_all(self.peer, &handing_over).await?;
         rounds.round().await?;
         let report = self.read_request().await?;
-        sleep(clock_wait(&report)?).await;
+        sleep(clock_wait(&report)?.max(requests_wait(&report)?)).await;
         let cut = report.cut.ok_or_else(|| refused("the mirror has no cut: wait with `trivet mirror wait`"))?;
         admin.change_mirror(&handing_over, MirrorChange::Yield(cut)).await
     }
@@ -209,4 +208,18 @@ fn clock_wait(report: &MirrorReport) -> Result<Duration> {
         )));
     }
     Ok(Duration::from_millis(behind_ms))
+}
+
+/// The time until the mirror's clock passes the dates of the requests that the cut does not list. Only then can it tell
+/// their repeats from new requests.
+fn requests_wait(report: &MirrorReport) -> Result<Duration> {
+    let ahead_ms = report.cut.as_ref().map_or(0, |cut| cut.requests.before_ms().saturating_sub(report.now_ms));
+    let wait = Duration::from_millis(ahead_ms);
+    if wait > REQUESTS_WAIT_MAX {
+        return Err(refused(format!(
+            "the clock of a client is {ahead_ms} ms ahead, so its repeated writes could take effect twice: correct that \
+             clock, and wait for as long as it was ahead"
+        )));
+    }
+    Ok(wait)
 }

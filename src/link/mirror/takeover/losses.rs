@@ -141,8 +141,9 @@ fn schema_changes(then: &CutSchema, now: &Schema) -> Vec<Value> {
         }
     }
     lines.extend(gone.values().map(|name| json!({"type": "dropped", "table": name})));
-    let views = views::definitions(&now.all);
-    for (name, definition) in views.iter().filter(|&(name, definition)| then.views.get(name) != Some(definition)) {
+    let views = views::newest(&now.all);
+    let definitions = views.iter().map(|(name, view)| (name, &view.definition));
+    for (name, definition) in definitions.filter(|&(name, definition)| then.views.get(name) != Some(definition)) {
         let kind = if then.views.contains_key(name) { "view_changed" } else { "view" };
         lines.push(json!({"type": kind, "table": name, "definition": definition}));
     }

@@ -3,21 +3,21 @@
 //! 1. Take the role `Promoting`. From now on, the runner cannot change tables and views.
 //! 2. Freeze the cut, and only then read it. So no reader has seen a later cut, and no switch can complete with one.
 //! 3. Claim all shards, which voids the feeds that are under way, and roll back to the cut.
-//! 4. Wait until the clock has passed the primary's version of the cut, and take the role `Primary`.
+//! 4. Wait until the clock has passed the primary's version of the cut and the dates of its requests, and take the role `Primary`.
 
 use std::time::Duration;
 
 use futures::FutureExt;
 use serde::Serialize;
 use trivet_base::runtime::{Clock, sleep_until};
-use trivet_base::types::{MirrorChange, MirrorRow, QUEUE_TABLE_PREFIX, Result, Timestamp};
+use trivet_base::types::{MirrorChange, MirrorCut, MirrorRow, QUEUE_TABLE_PREFIX, Result, Timestamp};
 use trivet_client::{Client, queue};
 
 use super::rollback::{Rollback, Undone, to_row};
-use super::steps::{claim_all, read_report, read_row, refused, repeat_on_conflict, role_changed};
+use super::steps::{as_conflict, claim_all, read_report, read_row, refused, repeat_on_conflict, role_changed};
 use crate::mirror::store::freeze;
 
-/// How long a promotion waits for a clock that is behind that of the old primary.
+/// How long a promotion waits for a clock that is behind that of the old primary, or of one of its clients.
 const CLOCK_WAIT_MAX: Duration = Duration::from_secs(60);
 
 /// The outcome of a promotion.
@@ -86,6 +86,8 @@ async fn attempt(local: &Client, clock: &Clock, row: &MirrorRow) -> Result<Promo
     }
     warnings.extend(rollback.restore_schema(&claimed.schema).await?);
     let undone = rollback.undone;
+    claimed.schema.refresh(local).await?;
+    let restored = Some(claimed.schema.snapshot(local).await.map_err(as_conflict)?.max(cut.local));
 
     if behind <= CLOCK_WAIT_MAX {
         sleep_until(read_at + behind).await;
@@ -96,6 +98,19 @@ async fn attempt(local: &Client, clock: &Clock, row: &MirrorRow) -> Result<Promo
             behind.as_secs()
         ));
     }
+
+    let ahead = Duration::from_millis(cut.requests.before_ms().saturating_sub(report.now_ms));
+    if ahead <= CLOCK_WAIT_MAX {
+        sleep_until(read_at + ahead).await;
+    } else {
+        warnings.push(format!(
+            "the clock of a client is {} s ahead, so its repeated writes can take effect twice: restart that client before \
+             you send it here",
+            ahead.as_secs()
+        ));
+    }
+
+    let cut = MirrorCut { restored, ..cut };
     let primary = local.admin().change_mirror(row, MirrorChange::FinishPromotion(cut)).await?;
     Ok(Promoted { already: false, undone, warnings, ..outcome(&primary)? })
 }

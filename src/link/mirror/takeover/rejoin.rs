@@ -44,6 +44,7 @@ pub struct Rejoined {
 ///
 /// Errors: `INVALID_REQUEST` if the peer was not promoted, or if the file exists or cannot be written.
 pub async fn rejoin(local: &Client, peer: Option<&Client>, save: &Path) -> Result<Rejoined> {
+    local.admin().check_mirror_rights(&MirrorChange::BeginRejoin).await?;
     repeat_on_conflict(|| attempt(local, peer, save).boxed()).await
 }
 
@@ -79,6 +80,7 @@ async fn attempt(local: &Client, peer: Option<&Client>, path: &Path) -> Result<R
             "was not written, because an earlier rejoin has saved the lost changes: keep the file of that command";
         rejoined.warnings.push(format!("{} {text}", path.display()));
     }
+    assert!(rejoined.saved.is_some() || newest.rejoining, "the lost changes are saved before their rollback");
     local.admin().change_mirror(&row, MirrorChange::BeginRejoin).await?;
 
     let (mut rollback, mut restored) = (Rollback { client: local, row: &row, cut, undone: Undone::default() }, None);

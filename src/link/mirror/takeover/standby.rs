@@ -4,13 +4,14 @@
 use std::time::Duration;
 
 use trivet_base::runtime::{Clock, timeout};
-use trivet_base::types::{MirrorChange, MirrorRole, Result};
+use trivet_base::types::{MirrorCause, MirrorChange, MirrorRole, Result};
 use trivet_client::Client;
 
 use super::fence::{fence_peer, supersede, supersedes};
 use super::handover::PAUSE_MAX;
 use super::promote;
-use super::steps::{read_peer_row, refused};
+use super::steps::{find_peer_row, not_paired, refused};
+use crate::mirror::failure::MirrorFailure;
 
 /// How long a runner leaves a promotion to its command.
 const PROMOTION_WAIT: Duration = Duration::from_secs(3);
@@ -18,7 +19,7 @@ const PROMOTION_WAIT: Duration = Duration::from_secs(3);
 const PEER_WAIT_MAX: Duration = Duration::from_secs(3);
 
 /// Does what is due. `peer` is `None` while the other cluster is unreachable.
-pub async fn attend(local: &Client, peer: Option<&Client>, clock: &Clock) -> Result<()> {
+pub async fn attend(local: &Client, peer: Option<&Client>, clock: &Clock) -> Result<(), MirrorFailure> {
     let schema = local.admin().mirror_schema(None).await?;
     let Some(ours) = schema.row else { return Ok(()) };
     let age = Duration::from_millis(schema.now_ms.abs_diff(ours.since_ms));
@@ -31,13 +32,15 @@ pub async fn attend(local: &Client, peer: Option<&Client>, clock: &Clock) -> Res
     let mut result = Ok(());
     if let Some(peer) = peer {
         let silent = || Err(refused("the other cluster does not respond: check it and the connection"));
-        match timeout(PEER_WAIT_MAX, read_peer_row(peer, &ours)).await.unwrap_or_else(silent) {
-            Ok(theirs) if supersedes(&theirs, &ours) => return supersede(local, &ours, &theirs).await.map(drop),
+        let found = timeout(PEER_WAIT_MAX, find_peer_row(peer, &ours)).await.unwrap_or_else(silent);
+        let has_left = || MirrorFailure::stop(MirrorCause::PeerLeft, not_paired(peer));
+        match found.map_err(MirrorFailure::from).and_then(|row| row.ok_or_else(has_left)) {
+            Ok(theirs) if supersedes(&theirs, &ours) => return Ok(supersede(local, &ours, &theirs).await.map(drop)?),
             // The promotion would lose all further writes of this cluster.
             Ok(theirs) if theirs.role == MirrorRole::Promoting => return Ok(()),
             // A recovery from a lost quorum can return a fenced peer to its earlier term.
             Ok(theirs) if ours.peer_may_write || supersedes(&ours, &theirs) => {
-                return fence_peer(local, peer, &ours, theirs).await;
+                return Ok(fence_peer(local, peer, &ours, theirs).await?);
             }
             read => result = read.map(drop),
         }

@@ -5,7 +5,7 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use futures::{StreamExt, TryStreamExt, stream};
 use trivet_base::runtime::sleep;
-use trivet_base::types::{Error, MirrorReport, MirrorRow, Reason, Result, TableDescriptor, no_mirror};
+use trivet_base::types::{Error, LEASES_TABLE, MirrorReport, MirrorRow, Reason, Result, TableDescriptor, no_mirror};
 use trivet_client::{Backoff, Client};
 
 use crate::mirror::schema::Schema;
@@ -40,6 +40,9 @@ pub async fn claim_all(client: &Client, row: &MirrorRow) -> Result<Claimed> {
         claims.push(async move { Writer::claim(client, &table, row.link, TOKEN).await.map(|writer| (table, writer)) });
     }
     let tables = stream::iter(claims).buffered(TABLES_MAX).try_collect().await.map_err(as_conflict)?;
+    if let Some(leases) = schema.own_table(LEASES_TABLE) {
+        Writer::claim(client, leases, row.link, TOKEN).await.map_err(as_conflict)?;
+    }
     Ok(Claimed { schema, tables })
 }
 
@@ -50,13 +53,19 @@ pub async fn read_row(client: &Client) -> Result<MirrorRow> {
 
 /// Reads the row of the peer of the cluster that has the row `ours`.
 pub async fn read_peer_row(peer: &Client, ours: &MirrorRow) -> Result<MirrorRow> {
+    find_peer_row(peer, ours).await?.ok_or_else(|| Error::invalid(not_paired(peer)))
+}
+
+/// Like [`read_peer_row`]. `None` if that cluster is not paired with this one.
+pub async fn find_peer_row(peer: &Client, ours: &MirrorRow) -> Result<Option<MirrorRow>> {
     let row = peer.admin().mirror_schema(None).await?.row;
-    row.filter(|row| row.pair == ours.pair && ours.peer == Some(peer.cluster())).ok_or_else(|| {
-        Error::invalid(format!(
-            "the cluster {} is not paired with this one: check the connection, or run `trivet mirror drop` here",
-            peer.cluster()
-        ))
-    })
+    Ok(row.filter(|row| row.pair == ours.pair && ours.peer == Some(peer.cluster())))
+}
+
+/// Says that a cluster is not the peer.
+pub fn not_paired(peer: &Client) -> String {
+    let cluster = peer.cluster();
+    format!("the cluster {cluster} is not paired with this one: check the connection, or run `trivet mirror drop` here")
 }
 
 /// Reads the mirror row with the newest cut and status.

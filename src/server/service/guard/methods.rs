@@ -138,7 +138,7 @@ pub(super) const METHODS: &[(&str, Decision)] = &[
     ("/trivet.v1.Link/CreateLink", by!(v1::CreateLinkRequest, create_link)),
     ("/trivet.v1.Link/ChangeLink", by!(v1::ChangeLinkRequest, operate)),
     // Every link runner asks for the role.
-    ("/trivet.v1.Mirror/GetMirror", Decision::Identity),
+    ("/trivet.v1.Mirror/GetMirror", by!(v1::GetMirrorRequest, get_mirror)),
     ("/trivet.v1.Mirror/GetMirrorSchema", Decision::Identity),
     (mirror::CHANGE_MIRROR, by!(v1::ChangeMirrorRequest, change_mirror)),
     ("/trivet.v1.Settings/ListSettings", MONITOR),
@@ -310,6 +310,10 @@ fn run_step(scope: &Scope<'_>, request: v1::RunStepRequest) -> Checked {
         }?;
     }
     Ok(record)
+}
+
+fn get_mirror(scope: &Scope<'_>, request: v1::GetMirrorRequest) -> Checked {
+    request.decoded()?.map_or(Ok(()), |change| mirror::require_rights(scope.caller, &change)).map(|()| None)
 }
 
 fn change_mirror(scope: &Scope<'_>, request: v1::ChangeMirrorRequest) -> Checked {

@@ -51,6 +51,7 @@ impl Visible {
         status.verification.iter_mut().for_each(|found| found.examples.clear());
         if !self.table("*") {
             (status.copying, status.dropped, status.error, status.verification) = Default::default();
+            (status.dropped_empty, status.cause, status.review) = Default::default();
             (report.cut, report.standby, report.row.cut, report.row.switch_error) = Default::default();
         }
         report
@@ -60,7 +61,11 @@ impl Visible {
     pub fn mirror_schema(&self, mut schema: MirrorSchema) -> MirrorSchema {
         if !self.table("*") {
             schema.tables = None;
+            schema.unmirrored.clear();
             schema.row.iter_mut().for_each(|row| (row.cut, row.switch_error) = (None, None));
+        }
+        if !self.rows("*") {
+            schema.access.clear();
         }
         schema
     }

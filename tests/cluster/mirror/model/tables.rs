@@ -112,6 +112,8 @@ impl Run {
 
     pub(super) async fn drop_table(&mut self) {
         let name = self.table_without_views().await;
+        // The drop of an empty table does not stop the mirror.
+        self.put(&name, "k0", None).await;
         self.catch_up().await;
         self.command(&format!("table drop {name} --yes"));
         let dropped = self.state.tables.remove(&name).expect("a table of the model");

@@ -11,7 +11,7 @@ use crate::types::RequestId;
 const LISTED_MAX: usize = 1_024;
 
 /// Contains every request id that was added, and possibly others that are not newer than the oldest listed one.
-#[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
 #[non_exhaustive]
 pub struct SeenRequests {
     /// Any request that was issued before this time may have been seen.
@@ -39,6 +39,16 @@ impl SeenRequests {
     /// No request of the summary was issued later.
     pub fn newest_ms(&self) -> u64 {
         self.listed.last().map_or(self.before_ms, |&(issued_ms, _)| issued_ms)
+    }
+
+    /// Whether the summary contains no request.
+    pub fn is_empty(&self) -> bool {
+        self.before_ms == 0 && self.listed.is_empty()
+    }
+
+    /// The requests that the summary contains by their ids, without those that it covers by their date.
+    pub fn only_listed(&self) -> SeenRequests {
+        SeenRequests { before_ms: 0, listed: self.listed.clone() }
     }
 
     /// Adds one request.

@@ -1,0 +1,161 @@
+//! Promises that rest on more than rows, across a switch and a promotion.
+
+use std::time::Duration;
+
+use trivet::queue::{Acquired, NewJob, Receipt, Take};
+use trivet::types::{Action, ReadLevel, Reason, RequestId, ScanBounds, Transaction};
+
+use super::cuts::{Cut, content};
+use super::pair::{Pair, Region};
+use super::reads::by_hand::fails;
+use crate::harness::{eventually, now_ms};
+
+const HOUR: Duration = Duration::from_secs(3_600);
+
+#[derive(Clone, Copy)]
+enum Takeover {
+    Switch,
+    Promotion,
+}
+
+impl Takeover {
+    /// Moves the writes without a loss.
+    async fn run(self, old: &Region, new: &Region) {
+        match self {
+            Takeover::Switch => new.switch().await,
+            Takeover::Promotion => {
+                // The dry run waits until the runner has carried the leases and counts.
+                let rehearse =
+                    || async { Some(new.run("mirror switch --dry-run")).filter(|it| it.code != 0).map_or(Ok(()), Err) };
+                eventually("the mirror is ready", rehearse).await;
+                old.run("mirror fence --yes").ok();
+                new.catch_up();
+                Cut::promote(new);
+            }
+        }
+    }
+}
+
+/// West takes over by a switch, and then east by a promotion.
+fn there_and_back(Pair { east, west }: &Pair) -> [(Takeover, &Region, &Region); 2] {
+    [(Takeover::Switch, east, west), (Takeover::Promotion, west, east)]
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
+async fn leases_and_jobs_keep_their_holders_and_only_the_primary_grants_them() {
+    let pair = Pair::mirrored(1).await;
+    for (takeover, old, new) in there_and_back(&pair) {
+        let acquire =
+            async |region: &Region, name| region.client.leases().acquire(name, "test", HOUR, Duration::ZERO).await;
+        let Ok(Acquired::Granted(lease)) = acquire(old, "billing").await else { panic!("the lease is free") };
+        fails(acquire(new, "other").await, Reason::ReadOnlyTable, "is a mirror");
+
+        let queue = old.client.queue("payouts").expect("a name");
+        queue.put(NewJob::new(old.name, "").attempts(1)).await.expect("put");
+        let job =
+            queue.take(&Take { lease: HOUR, wait: Duration::from_secs(30), limit: 1 }).await.expect("taken").remove(0);
+
+        takeover.run(old, new).await;
+        fails(acquire(old, "other").await, Reason::ReadOnlyTable, "accepts no writes");
+        assert_eq!(acquire(new, "billing").await, Ok(Acquired::Busy(lease.clone())));
+        assert_eq!(new.client.leases().release("billing", lease.token).await, Ok(true));
+        new.client
+            .queue("payouts")
+            .expect("a name")
+            .ack(&Receipt::new(job.key, job.token))
+            .await
+            .expect("acknowledged");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
+async fn daily_counts_continue_after_a_takeover() {
+    let pair = Pair::mirrored(1).await;
+    for region in [&pair.east, &pair.west] {
+        region.write("rules.toml", "[coupon]\nmatch.action = 'redeem'\nlimit = '2/day per user'\n");
+        region.run("rule apply rules.toml").ok();
+    }
+
+    let today = || now_ms() / 86_400_000;
+    for (takeover, old, new) in there_and_back(&pair) {
+        let redeem = format!("rule check redeem --on-behalf-of {}", old.name);
+        let day = today();
+        old.run(&redeem).ok();
+        takeover.run(old, new).await;
+        new.run(&redeem).ok();
+        assert!(new.run(&redeem).code != 0 || today() != day, "{} allows a third call", new.name);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
+async fn a_takeover_refuses_the_repeats_of_a_client_whose_clock_is_ahead_and_no_new_request() {
+    let pair = Pair::mirrored(1).await;
+    let add = |sequence, issued_ms| {
+        let request = Some(RequestId { client: 7, sequence, issued_ms });
+        let action = Action::Add { delta: 1, min: None, max: None, ttl_ms: None };
+        Transaction { request, ..Transaction::default() }.then("t", "count", action)
+    };
+
+    for (takeover, old, new) in there_and_back(&pair) {
+        let ahead_ms = now_ms() + 300_000;
+        old.client.commit(add(1, ahead_ms)).await.expect("applied");
+        takeover.run(old, new).await;
+        fails(new.client.commit(add(1, ahead_ms)).await, Reason::RequestExpired, "former primary");
+        new.client.commit(add(2, ahead_ms)).await.expect("a new request of that client");
+        new.client.commit(add(3, now_ms())).await.expect("a request with the right time");
+    }
+    assert_eq!(pair.east.rows("t").await["count"], "6");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
+async fn a_moment_before_a_takeover_is_refused_unless_it_is_exact() {
+    let pair = Pair::mirrored(1).await;
+    for (takeover, old, new) in there_and_back(&pair) {
+        let paid =
+            old.client.table("t").put("sale", "paid").await.expect("written").body.timestamp.end_of_millisecond();
+        takeover.run(old, new).await;
+        let table = new.client.table("t");
+        let copied = table.get("sale").await.expect("read");
+        table.put("sale", "mistake").await.expect("written");
+
+        let (past, words) = (table.at(ReadLevel::AsOf(paid)), "was a mirror");
+        let transaction = Transaction::default().then("t", "sale", Action::Rollback { to: paid });
+        fails(past.get("sale").await, Reason::HistoryTrimmed, words);
+        fails(past.scan(ScanBounds::All).collect().await, Reason::HistoryTrimmed, words);
+        fails(table.rollback("sale", paid).await, Reason::HistoryTrimmed, words);
+        fails(new.client.commit(transaction).await, Reason::HistoryTrimmed, words);
+
+        let cut = Cut::of(&new.status()["took_over"]).expect("a cut");
+        for exact in [cut.local, copied.header.as_of] {
+            assert_eq!(content(new, "t", Some(exact)).await["sale"].0, "paid");
+        }
+        table.rollback("sale", copied.body.expect("a row").timestamp).await.expect("a version of the key");
+        assert_eq!(new.rows("t").await["sale"], "paid");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
+async fn no_table_is_omitted_silently_and_the_drop_of_an_empty_one_stops_nothing() {
+    let pair = Pair::of(1).await;
+    let Pair { east, west } = &pair;
+    east.run("table create trivet.carts --hash --shards 1").ok();
+    pair.mirror();
+    west.fails("mirror verify", 6, "missing: table trivet.carts");
+    west.fails("mirror switch --dry-run", 1, "lacks trivet.carts");
+
+    east.run("table rename trivet.carts carts").ok();
+    for line in ["table create trivet.more --hash", "table rename carts trivet.carts"] {
+        east.fails(line, 1, "the mirror would not copy");
+    }
+    west.run("mirror verify").ok();
+
+    east.run("table drop carts --yes").ok();
+    west.catch_up();
+    west.run("mirror resume --drop carts").ok();
+    assert_eq!(west.run("table describe carts").code, 3);
+}

@@ -1,0 +1,68 @@
+//! A mirror has the views that serve on its primary, and a switch needs them.
+
+use trivet::types::{Edition, MirrorChange};
+use trivet::wire::admin::NewView;
+
+use super::pair::{Pair, Region};
+use crate::harness::eventually;
+
+fn view(source: &str) -> String {
+    format!("name = 'v'\nkind = 'rekeyed'\nshards = 1\non_bad_document = 'stop'\n[[sources]]\ntable = 't'\n{source}\n")
+}
+
+async fn serves_one_row(region: &Region) {
+    eventually("the view serves its row", || async {
+        let counted = region.run("scan v --tag ana --count");
+        if counted.out.trim() == "1" { Ok(()) } else { Err(counted) }
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
+async fn a_switch_needs_the_views_that_serve_and_lists_what_it_leaves_behind() {
+    let Pair { east, west } = Pair::mirrored(1).await;
+    east.write("v.toml", &view("partition_by = 'user'"));
+    east.write("stops.toml", &view("partition_by = 'city'"));
+    for line in
+        [r#"put t a {"user":"ana"}"#, "view create v.toml --wait", "view create stops.toml --replace", "rule off sale"]
+    {
+        east.run(line).ok();
+    }
+    west.run("mirror verify").ok();
+    serves_one_row(&west).await;
+
+    west.run("view pause v").ok();
+    west.fails("mirror verify", 6, "different: view v");
+    for line in ["mirror switch --dry-run", "mirror switch"] {
+        west.fails(line, 1, "the view v is paused on the mirror");
+    }
+
+    west.run("view resume v").ok();
+    let preview = west.run("mirror switch --dry-run").ok();
+    for words in ["unfinished replacement of the view v", "the rule sale: only the other cluster has it"] {
+        assert!(preview.contains(words), "{preview}");
+    }
+    west.switch().await;
+    serves_one_row(&west).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
+async fn a_mirrored_view_keeps_the_rules_of_the_release_that_created_it() {
+    let Pair { east, west } = Pair::mirrored(1).await;
+    east.run(r#"put t a {"user":"ana","name":"Müller"}"#).ok();
+
+    // Later editions refuse this duration, and their `\w` matches no umlaut. Only a runner's step can choose an edition.
+    let filter = r#"where = """doc.name.matches(r'^\\w+$') && duration('5m') < duration('1h 30m')""""#;
+    let old = NewView::of(&view(&format!("partition_by = 'user'\n{filter}")));
+    let admin = east.client.admin();
+    let row = admin.mirror().await.expect("a report").expect("a row").row;
+    let fenced = admin.change_mirror(&row, MirrorChange::Fence).await.expect("fenced");
+    admin.mirrored(fenced.link).copy_view(old, Some(Edition::Second)).await.expect("created");
+    admin.change_mirror(&fenced, MirrorChange::Unfence).await.expect("the primary");
+
+    serves_one_row(&east).await;
+    serves_one_row(&west).await;
+    west.run("mirror verify").ok();
+}
