@@ -58,7 +58,7 @@ async fn pairing_and_drops_need_approval_and_neither_a_takeover_nor_the_runner_d
         })
         .await;
     }
-    for line in ["table create t --hash", "table create u --hash", "put t a 1"] {
+    for line in ["table create t --hash", "table create u --hash", "put t a 1", "put u a 1"] {
         east.admin(line);
     }
     approve(&west, "mirror create peer");
@@ -70,6 +70,24 @@ async fn pairing_and_drops_need_approval_and_neither_a_takeover_nor_the_runner_d
     assert_eq!(run(&west, "ana", "get t a").ok().trim(), "1");
     west.token("ops", "operator");
     run(&west, "ana", "mirror verify").ok();
+
+    // A caller that lacks the right for any step of a command is refused before the first one.
+    east.token("ops", "operator");
+    for (cluster, who, line) in [
+        (&west, "ops", "promote --accept-loss"),
+        (&west, "ops", "promote --dry-run"),
+        (&west, "ops", "resume --drop t"),
+        (&west, "peer", "promote --dry-run"),
+        (&east, "ops", "fence --yes"),
+        (&east, "ops", "rejoin --save lost"),
+        (&east, "peer", "rejoin --save lost"),
+    ] {
+        let admin = cluster.client(cluster.read("peer").trim()).await.admin();
+        let state = async || admin.mirror().await.expect("a report").map(|it| (it.row.link, it.row.resumes));
+        let before = state().await;
+        cluster.refuses(&format!("--ca ca --token-file {who} mirror {line}"), 7, "PERMISSION_DENIED");
+        assert_eq!(state().await, before, "{who}: {line}");
+    }
 
     west.admin("role create app --table u --allow read");
     let app = west.client(&west.token("app", "app")).await.admin();

@@ -6,7 +6,7 @@
 
 use trivet_base::access::{Keys, Need, Principal, Proposer, Right};
 use trivet_base::catalog::Directory;
-use trivet_base::types::{Error, MirrorChange, Reason, Result};
+use trivet_base::types::{Error, IDEMPOTENCY_TABLE, LEASES_TABLE, LINKS_TABLE, MirrorChange, Reason, Result};
 use trivet_node::security::Permit;
 use trivet_wire::proto::v1::{self, step::Request};
 
@@ -27,6 +27,24 @@ pub(super) fn require_rights(caller: &Principal<'_>, change: &MirrorChange) -> R
     if brings_cut(change) {
         caller.require(Need::Table(Right::Write, "*", Keys::ALL))?;
         caller.require(Need::Table(Right::Schema, "*", Keys::ALL))?;
+    }
+    require_later_steps(caller, change)
+}
+
+/// Checks the rights for the steps that follow a change. Without them, a command would fail after it has changed the role.
+fn require_later_steps(caller: &Principal<'_>, change: &MirrorChange) -> Result<()> {
+    let require_on = |right, tables: &[&str]| {
+        tables.iter().try_for_each(|table| caller.require(Need::Table(right, table, Keys::ALL)))
+    };
+    let rolls_back = matches!(change, MirrorChange::Promote | MirrorChange::BeginRejoin);
+    if rolls_back {
+        require_on(Right::Read, &["*", IDEMPOTENCY_TABLE])?;
+        require_on(Right::Write, &["*", IDEMPOTENCY_TABLE, LINKS_TABLE])?;
+    }
+
+    let claims_shards = rolls_back || *change == MirrorChange::Fence;
+    if claims_shards {
+        require_on(Right::Schema, &["*", IDEMPOTENCY_TABLE, LEASES_TABLE])?;
     }
     Ok(())
 }
