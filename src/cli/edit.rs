@@ -96,9 +96,7 @@ fn checked(path: &str, edit: FieldEdit) -> Result<FieldChange, String> {
         return Err("expected only = after the field, such as --add stock=-1".to_owned());
     }
     let change = FieldChange { path: parse_path(path.trim())?, edit };
-    // The message begins with the number of the change, which means nothing here.
-    let cause = |message: &str| message.split_once(": ").map_or(message, |(_, cause)| cause).to_owned();
-    document::check_changes(std::slice::from_ref(&change)).map_err(|error| cause(&error.message))?;
+    document::check_change(&change).map_err(|error| error.message)?;
     Ok(change)
 }
 

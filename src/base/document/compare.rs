@@ -2,8 +2,11 @@
 
 use std::cmp::Ordering;
 
+use bytes::Bytes;
+
 use super::number::{EXPONENT_MAX, Number};
 use super::tree::Node;
+use super::wanted::{Wanted, WantedPath};
 use super::{path, scan};
 use crate::types::{Comparison, Error, FieldTest, Result};
 
@@ -17,15 +20,51 @@ pub fn check_test(test: &FieldTest) -> Result<()> {
 /// Numbers are compared by value and texts by code points. A field of another type than the operand is not equal to it,
 /// and neither less nor greater. The same holds for an absent field. A field with the value `null` is present.
 pub fn holds(test: &FieldTest, document: &[u8]) -> bool {
-    let (Ok((steps, operand)), Some(mut root)) = (parse(test), Node::document(document)) else { return false };
-    let field = root.find(&steps);
-    let order = match &field {
-        Some(Node::Written(json)) => compare(json, operand),
-        _ => None,
+    tested_fields(&[test], &Bytes::copy_from_slice(document)).iter().all(|field| passes(test, field))
+}
+
+/// What a document has at the path of a test.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum TestedField {
+    /// The value is no JSON object.
+    NoDocument,
+    /// The document lacks the field.
+    Absent,
+    /// The field is an object or a list.
+    Container,
+    /// The JSON text of any other field.
+    Scalar(Bytes),
+}
+
+/// Finds the field of each test, in one scan of the document.
+pub fn tested_fields(tests: &[&FieldTest], document: &Bytes) -> Vec<TestedField> {
+    let paths: Vec<_> = tests.iter().map(|test| path::steps(&test.path).unwrap_or_default()).collect();
+    let wanted = paths.iter().enumerate().map(|(number, steps)| WantedPath { number, steps, removes: false });
+    let Some(mut root) = Node::document(document, &Wanted::new(wanted.collect())) else {
+        return vec![TestedField::NoDocument; tests.len()];
+    };
+    let field = |steps: &Vec<String>| match root.find(steps) {
+        None => TestedField::Absent,
+        Some(Node::Written(json)) if !matches!(json.first(), Some(b'{' | b'[')) => {
+            TestedField::Scalar(document.slice_ref(json))
+        }
+        Some(_) => TestedField::Container,
+    };
+    paths.iter().map(field).collect()
+}
+
+/// Like [`holds`], for the field that [`tested_fields`] has found for this test.
+pub fn passes(test: &FieldTest, field: &TestedField) -> bool {
+    let Ok(operand) = parse(test) else { return false };
+    let order = match field {
+        TestedField::NoDocument => return false,
+        TestedField::Absent | TestedField::Container => None,
+        TestedField::Scalar(json) => compare(json, operand),
     };
     match test.comparison {
-        Comparison::Present => field.is_some(),
-        Comparison::Absent => field.is_none(),
+        Comparison::Present => *field != TestedField::Absent,
+        Comparison::Absent => *field == TestedField::Absent,
         Comparison::Equal => order.is_some_and(Ordering::is_eq),
         Comparison::NotEqual => !order.is_some_and(Ordering::is_eq),
         Comparison::Less => order.is_some_and(Ordering::is_lt),
@@ -35,14 +74,14 @@ pub fn holds(test: &FieldTest, document: &[u8]) -> bool {
     }
 }
 
-/// The steps of the path, and the operand without white space.
-fn parse(test: &FieldTest) -> Result<(Vec<String>, &[u8]), String> {
-    let steps = path::steps(&test.path).map_err(|cause| format!("the path {cause}"))?;
+/// Checks a test, and returns its operand without white space.
+fn parse(test: &FieldTest) -> Result<&[u8], String> {
+    path::steps(&test.path).map_err(|cause| format!("the path {cause}"))?;
     if matches!(test.comparison, Comparison::Present | Comparison::Absent) {
         if !test.operand.is_empty() {
             return Err("a test for presence or absence takes no operand".to_owned());
         }
-        return Ok((steps, &[]));
+        return Ok(&[]);
     }
     let operand = scan::single_value(&test.operand, 0)
         .ok_or("the operand must be a JSON number, a text in quotes, true, false or null")?;
@@ -54,7 +93,7 @@ fn parse(test: &FieldTest) -> Result<(Vec<String>, &[u8]), String> {
     if !has_order && !matches!(test.comparison, Comparison::Equal | Comparison::NotEqual) {
         return Err("true, false and null have no order: test them for equality".to_owned());
     }
-    Ok((steps, operand))
+    Ok(operand)
 }
 
 /// `None` if the two values have no order.

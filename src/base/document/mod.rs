@@ -10,8 +10,8 @@
 //! A path is a list of steps with dots between them, such as `address.city`. In a list, a step is an index from 0. A
 //! backslash makes the next dot or backslash a part of the name.
 //!
-//! The time is linear in the size of the document: it is scanned once to check it, and once for each level that a
-//! path enters.
+//! One scan checks a document and finds the fields of all changes or tests. Only the removal of a name that an object
+//! repeats scans the rest of that object again. Apart from the result, the memory depends on the paths alone.
 
 mod compare;
 mod number;
@@ -21,9 +21,10 @@ mod scan;
 #[cfg(test)]
 mod tests;
 mod tree;
+mod wanted;
 
-pub use compare::{check_test, holds};
-pub use patch::{check_changes, patched};
+pub use compare::{TestedField, check_test, holds, passes, tested_fields};
+pub use patch::{check_change, check_changes, patched};
 
 /// Maximum number of changes in one patch.
 pub const CHANGES_MAX: usize = 128;

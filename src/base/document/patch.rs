@@ -5,14 +5,14 @@ use std::borrow::Cow;
 use bytes::Bytes;
 
 use super::number::Number;
-use super::tree::Node;
+use super::tree::{Member, Node};
+use super::wanted::{Wanted, WantedPath};
 use super::{CHANGES_MAX, DEPTH_MAX, DIGITS_MAX, path, scan};
 use crate::types::{Error, FieldChange, FieldEdit, Reason, Result};
 
 /// A change whose path and operand are valid.
 struct Change<'a> {
-    parents: Vec<String>,
-    name: String,
+    steps: Vec<String>,
     edit: Edit<'a>,
 }
 
@@ -28,6 +28,11 @@ pub fn check_changes(changes: &[FieldChange]) -> Result<()> {
     parse(changes).map(drop)
 }
 
+/// Like [`check_changes`], for one change. The message does not number it.
+pub fn check_change(change: &FieldChange) -> Result<()> {
+    Change::parse(change).map(drop).map_err(Error::invalid)
+}
+
 /// The document after all changes, which are applied in order.
 ///
 /// Setting and adding create missing objects on the path, and put a new field last. They never create an element of a
@@ -36,16 +41,18 @@ pub fn check_changes(changes: &[FieldChange]) -> Result<()> {
 /// Errors: those of [`check_changes`]; `NOT_A_DOCUMENT` if `document` is no JSON object or a change is not possible;
 /// `VALUE_TOO_LARGE` if the result has more than `bytes_max` bytes.
 pub fn patched(document: &[u8], changes: &[FieldChange], bytes_max: usize) -> Result<Bytes> {
+    let added_bytes: usize = changes.iter().map(FieldChange::bytes).sum();
     let changes = parse(changes)?;
-    let Some(mut root) = Node::document(document) else {
+    let wanted = Wanted::new(changes.iter().enumerate().map(|(number, change)| change.path(number)).collect());
+    let Some(mut root) = Node::document(document, &wanted) else {
         let text = format!("the value is not a JSON object of at most {DEPTH_MAX} levels: replace it with a put");
         return Err(Error::new(Reason::NotADocument, text));
     };
     for (index, change) in changes.iter().enumerate() {
-        change.apply(&mut root).map_err(|cause| failure(Reason::NotADocument, index, &cause))?;
+        change.apply(index, &mut root).map_err(|cause| failure(Reason::NotADocument, index, &cause))?;
     }
     let inside = document.trim_ascii_start();
-    let mut out = Vec::with_capacity(document.len());
+    let mut out = Vec::with_capacity(document.len() + added_bytes);
     out.extend(document.iter().take(document.len() - inside.len()));
     root.write(&mut out);
     out.extend(inside.iter().skip(inside.trim_ascii_end().len()));
@@ -53,6 +60,8 @@ pub fn patched(document: &[u8], changes: &[FieldChange], bytes_max: usize) -> Re
         let text = format!("the patched document would have {} bytes; at most {bytes_max} are allowed", out.len());
         return Err(Error::new(Reason::ValueTooLarge, text));
     }
+    // The caller counts the length as the memory of the value.
+    out.shrink_to_fit();
     Ok(out.into())
 }
 
@@ -70,13 +79,11 @@ fn failure(reason: Reason, index: usize, cause: &str) -> Error {
 
 impl<'a> Change<'a> {
     fn parse(change: &'a FieldChange) -> Result<Change<'a>, String> {
-        let mut parents = path::steps(&change.path).map_err(|cause| format!("the path {cause}"))?;
+        let steps = path::steps(&change.path).map_err(|cause| format!("the path {cause}"))?;
         let edit = match &change.edit {
-            FieldEdit::Set(json) => {
-                Edit::Set(scan::single_value(json, DEPTH_MAX - parents.len()).ok_or_else(|| {
-                    format!("the value is not JSON, or nests the document over {DEPTH_MAX} levels; a text needs quotes")
-                })?)
-            }
+            FieldEdit::Set(json) => Edit::Set(scan::single_value(json, DEPTH_MAX - steps.len()).ok_or_else(|| {
+                format!("the value is not JSON, or nests the document over {DEPTH_MAX} levels; a text needs quotes")
+            })?),
             FieldEdit::Remove => Edit::Remove,
             FieldEdit::Add(number) => {
                 let number = Number::parse(number.as_bytes()).filter(|&number| number.plus(Number::ZERO).is_some());
@@ -85,20 +92,25 @@ impl<'a> Change<'a> {
                 })?)
             }
         };
-        let name = parents.pop().unwrap_or_default();
-        Ok(Change { parents, name, edit })
+        Ok(Change { steps, edit })
     }
 
-    fn apply(&self, root: &mut Node<'a>) -> Result<(), String> {
+    fn path(&self, number: usize) -> WantedPath<'_> {
+        WantedPath { number, steps: &self.steps, removes: matches!(self.edit, Edit::Remove) }
+    }
+
+    /// Applies the change, which has this index in its patch.
+    fn apply(&'a self, index: usize, root: &mut Node<'a>) -> Result<(), String> {
+        let (name, parents) = self.steps.split_last().expect("a path has a step");
         match self.edit {
-            Edit::Set(json) => *self.field(root)? = Node::Written(Cow::Borrowed(json)),
+            Edit::Set(json) => field(root, parents, name, index)?.set(json, index),
             Edit::Remove => {
-                if let Some(parent) = root.find(&self.parents).and_then(Node::open) {
-                    parent.remove(&self.name);
+                if let Some(parent) = root.find(parents).and_then(Node::open) {
+                    parent.remove(name);
                 }
             }
             Edit::Add(amount) => {
-                let field = self.field(root)?;
+                let field = &mut field(root, parents, name, index)?.value;
                 let number = match &*field {
                     Node::Written(json) => Number::parse(json),
                     Node::Open(_) => None,
@@ -112,15 +124,29 @@ impl<'a> Change<'a> {
         }
         Ok(())
     }
-
-    /// The field to change. If it is absent, it is created with the value 0.
-    fn field<'n>(&self, root: &'n mut Node<'a>) -> Result<&'n mut Node<'a>, &'static str> {
-        let parent = self.parents.iter().try_fold(root, |node, step| enter(node, step, b"{}"))?;
-        enter(parent, &self.name, b"0")
-    }
 }
 
-fn enter<'n, 'a>(node: &'n mut Node<'a>, step: &str, initial: &'static [u8]) -> Result<&'n mut Node<'a>, &'static str> {
+/// The field of the change with this index. If it is absent, it is created with the value 0.
+fn field<'n, 'a>(
+    mut node: &'n mut Node<'a>,
+    parents: &[String],
+    name: &str,
+    index: usize,
+) -> Result<&'n mut Member<'a>, &'static str> {
+    for step in parents {
+        node = &mut enter(node, step, index, b"{}")?.value;
+    }
+    enter(node, name, index, b"0")
+}
+
+fn enter<'n, 'a>(
+    node: &'n mut Node<'a>,
+    step: &str,
+    index: usize,
+    initial: &'static [u8],
+) -> Result<&'n mut Member<'a>, &'static str> {
     let container = node.open().ok_or("the path leads into a value that is no object or list: set that value first")?;
-    container.member_or(step, initial).ok_or("the path names an element that its list lacks: use an index from 0")
+    container
+        .member_or(step, index, initial)
+        .ok_or("the path names an element that its list lacks: use an index from 0")
 }

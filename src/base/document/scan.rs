@@ -2,6 +2,12 @@
 
 use std::borrow::Cow;
 
+#[cfg(test)]
+thread_local! {
+    /// The number of values that this thread has scanned.
+    pub static SCANNED_VALUES: std::cell::Cell<usize> = const { std::cell::Cell::new(0) };
+}
+
 /// The value in `json` without the white space around it. `None` unless `json` is one valid value in UTF-8 with at most
 /// `depth` levels of objects and lists.
 pub fn single_value(json: &[u8], depth: usize) -> Option<&[u8]> {
@@ -25,6 +31,8 @@ fn run_end(json: &[u8], mut at: usize, belongs: impl Fn(u8) -> bool) -> usize {
 
 /// The position after the value that begins at `at`. `None` if it is invalid or has more than `depth` levels.
 pub fn value_end(json: &[u8], at: usize, depth: usize) -> Option<usize> {
+    #[cfg(test)]
+    SCANNED_VALUES.set(SCANNED_VALUES.get() + 1);
     let word = |word: &[u8]| json.get(at..)?.starts_with(word).then_some(at + word.len());
     match json.get(at)? {
         b'{' => container_end(json, at, b'}', depth.checked_sub(1)?),
@@ -52,6 +60,13 @@ fn container_end(json: &[u8], start: usize, close: u8, depth: usize) -> Option<u
             byte => return (byte == close).then_some(at + 1),
         }
     }
+}
+
+/// The decoded name of the field that follows `start` and white space, and the position of its value.
+pub fn field_name(json: &[u8], start: usize) -> Option<(Cow<'_, [u8]>, usize)> {
+    let at = blank_end(json, start);
+    let end = string_end(json, at)?;
+    Some((decode_string(json.get(at..end)?), colon_end(json, end)?))
 }
 
 /// The position after a colon and the white space around it.

@@ -1,5 +1,8 @@
 //! Pins the results and messages of patches and tests, and compares them with a naive model.
 
+mod naive;
+mod one_scan;
+
 use proptest::prelude::*;
 use serde_json::{Value, json};
 

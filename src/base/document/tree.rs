@@ -1,144 +1,249 @@
-//! A document as a tree that keeps every byte. Only the objects and lists on a path are split into their members.
+//! A document as a tree that keeps every byte. One scan checks the document and builds the tree.
+//!
+//! Only the members that a path names become nodes. The others stay text, so the size of the tree depends on the paths
+//! and not on the document.
 
 use std::borrow::Cow;
+use std::collections::BTreeSet;
+use std::ops::Range;
+use std::rc::Rc;
 
-use super::{DEPTH_MAX, path, scan};
+use super::wanted::{Removals, Wanted};
+use super::{DEPTH_MAX, scan};
 
 /// A valid JSON value.
 pub enum Node<'a> {
     /// The value as written, without white space around it.
     Written(Cow<'a, [u8]>),
-    /// An object or a list that a path has entered.
+    /// An object or a list that a path enters.
     Open(Container<'a>),
 }
 
 /// An object or a list.
 pub struct Container<'a> {
     is_object: bool,
-    members: Vec<Member<'a>>,
+    wanted: Rc<Wanted<'a>>,
+    /// The original text from after the opening bracket to the end of the last value.
+    text: &'a [u8],
     /// The white space before the closing bracket.
     end: &'a [u8],
+    /// The members that paths name, in their order. Of several fields with one name, this has only the last.
+    members: Vec<Member<'a>>,
+    removals: Removals,
+    /// The names of removed fields that `text` has more than once.
+    removed_repeats: BTreeSet<&'a [u8]>,
 }
 
 /// A field of an object, or an element of a list.
-struct Member<'a> {
-    /// The decoded name; empty in a list.
-    name: Cow<'a, [u8]>,
+pub struct Member<'a> {
+    /// The paths that reach the member. The address identifies the member's name or original index.
+    wanted: Rc<Wanted<'a>>,
+    /// The place in the container's text, without commas. `None` for a new field.
+    span: Option<Range<usize>>,
     /// All bytes between the preceding comma or bracket and the value.
     before: Cow<'a, [u8]>,
-    value: Node<'a>,
-    /// The white space before the following comma.
-    after: &'a [u8],
+    /// The value.
+    pub value: Node<'a>,
+    /// Whether an earlier field has the same name.
+    is_repeat: bool,
+    is_removed: bool,
 }
 
 impl<'a> Node<'a> {
     /// The root of a document; `None` if the bytes are no JSON object, or are nested too deeply.
-    pub fn document(json: &'a [u8]) -> Option<Node<'a>> {
-        let value = scan::single_value(json, DEPTH_MAX).filter(|value| value.starts_with(b"{"))?;
-        Some(Node::Written(Cow::Borrowed(value)))
+    pub fn document(json: &'a [u8], wanted: &Rc<Wanted<'a>>) -> Option<Node<'a>> {
+        std::str::from_utf8(json).ok()?;
+        let start = Some(scan::blank_end(json, 0)).filter(|&start| json.get(start) == Some(&b'{'))?;
+        let (root, end) = Node::scan(json, start, DEPTH_MAX, wanted)?;
+        (scan::blank_end(json, end) == json.len()).then_some(root)
     }
 
-    /// The members of an object or a list; `None` for any other value.
-    pub fn open(&mut self) -> Option<&mut Container<'a>> {
-        // Only sums are owned, and they have no members.
-        if let Node::Written(Cow::Borrowed(json)) = *self {
-            *self = Node::Open(Container::split(json)?);
+    /// The node of a value that is known to be valid.
+    fn of_valid(json: &'a [u8], wanted: &Rc<Wanted<'a>>) -> Node<'a> {
+        let scanned = if wanted.is_entered { Node::scan(json, 0, DEPTH_MAX, wanted) } else { None };
+        scanned.map_or(Node::Written(Cow::Borrowed(json)), |(node, _)| node)
+    }
+
+    /// The value that begins at `at`, and the position after it. `None` if it is invalid or has over `depth` levels.
+    fn scan(json: &'a [u8], at: usize, depth: usize, wanted: &Rc<Wanted<'a>>) -> Option<(Node<'a>, usize)> {
+        if wanted.is_entered && matches!(json.get(at), Some(b'{' | b'[')) {
+            let (container, length) = Container::scan(json.get(at..)?, depth.checked_sub(1)?, wanted)?;
+            return Some((Node::Open(container), at + length));
         }
+        let end = scan::value_end(json, at, depth)?;
+        Some((Node::Written(Cow::Borrowed(json.get(at..end)?)), end))
+    }
+
+    /// The object or list that a wanted path enters; `None` for any other value.
+    pub fn open(&mut self) -> Option<&mut Container<'a>> {
         match self {
             Node::Open(container) => Some(container),
             Node::Written(_) => None,
         }
     }
 
-    /// The value at a path, if there is one.
+    /// The value at a wanted path, if there is one.
     pub fn find(&mut self, steps: &[String]) -> Option<&mut Node<'a>> {
-        steps.iter().try_fold(self, |node, step| node.open()?.member(step))
+        steps.iter().try_fold(self, |node, step| Some(&mut node.open()?.member(step)?.value))
     }
 
     /// Appends the JSON text.
     pub fn write(&self, out: &mut Vec<u8>) {
-        let container = match self {
-            Node::Written(json) => return out.extend_from_slice(json),
-            Node::Open(container) => container,
-        };
-        out.push(if container.is_object { b'{' } else { b'[' });
-        for (index, member) in container.members.iter().enumerate() {
-            out.extend_from_slice(&member.before);
-            member.value.write(out);
-            if index + 1 < container.members.len() {
-                out.extend_from_slice(member.after);
-                out.push(b',');
-            }
+        match self {
+            Node::Written(json) => out.extend_from_slice(json),
+            Node::Open(container) => container.write(out),
         }
-        out.extend_from_slice(container.end);
-        out.push(if container.is_object { b'}' } else { b']' });
+    }
+}
+
+impl<'a> Member<'a> {
+    /// Replaces the value by the valid JSON of the change `number`.
+    pub fn set(&mut self, json: &'a [u8], number: usize) {
+        self.value = Node::of_valid(json, &self.wanted.since(number + 1));
     }
 }
 
 impl<'a> Container<'a> {
-    fn split(json: &'a [u8]) -> Option<Container<'a>> {
+    /// The container at the start of `json`, and its length. Its members may have `depth` levels.
+    fn scan(json: &'a [u8], depth: usize, wanted: &Rc<Wanted<'a>>) -> Option<(Container<'a>, usize)> {
         let is_object = json.starts_with(b"{");
-        if !is_object && !json.starts_with(b"[") {
-            return None;
-        }
-        let close = json.len() - 1;
-        let (mut members, mut start) = (Vec::new(), 1);
-        if scan::blank_end(json, start) == close {
-            return Some(Container { is_object, members, end: json.get(start..close)? });
-        }
-        loop {
-            let mut at = scan::blank_end(json, start);
-            let mut name = Cow::default();
-            if is_object {
-                let name_end = scan::string_end(json, at)?;
-                name = scan::decode_string(json.get(at..name_end)?);
-                at = scan::colon_end(json, name_end)?;
+        let close = if is_object { b'}' } else { b']' };
+        let inside = json.get(1..)?;
+
+        let mut members: Vec<Member<'a>> = Vec::new();
+        let (mut start, mut index, mut value_end) = (0, 0, 0);
+        let mut next = scan::blank_end(inside, 0);
+        let mut has_more = *inside.get(next)? != close;
+        while has_more {
+            let (at, paths) = if is_object {
+                let (name, at) = scan::field_name(inside, start)?;
+                (at, wanted.field(&name))
+            } else {
+                (scan::blank_end(inside, start), wanted.element(index))
+            };
+            if let Some(paths) = paths {
+                let (value, end) = Node::scan(inside, at, depth, paths)?;
+                let earlier = members.iter().position(|member| Rc::ptr_eq(&member.wanted, paths));
+                let is_repeat = earlier.map(|place| members.swap_remove(place)).is_some();
+                let span = Some(start..scan::blank_end(inside, end));
+                let before = Cow::Borrowed(inside.get(start..at)?);
+                members.push(Member { wanted: paths.clone(), span, before, value, is_repeat, is_removed: false });
+                value_end = end;
+            } else {
+                value_end = scan::value_end(inside, at, depth)?;
             }
-            let value_end = scan::value_end(json, at, DEPTH_MAX)?;
-            let next = scan::blank_end(json, value_end);
-            let (before, blank) = (Cow::Borrowed(json.get(start..at)?), json.get(value_end..next)?);
-            let value = Node::Written(Cow::Borrowed(json.get(at..value_end)?));
-            if next == close {
-                members.push(Member { name, before, value, after: &[] });
-                return Some(Container { is_object, members, end: blank });
-            }
-            members.push(Member { name, before, value, after: blank });
-            start = next + 1;
+            next = scan::blank_end(inside, value_end);
+            has_more = *inside.get(next)? == b',';
+            (start, index) = (next + 1, index + 1);
         }
+        members.sort_unstable_by_key(|member| member.span.as_ref().map(|span| span.start));
+
+        let container = Container {
+            is_object,
+            wanted: wanted.clone(),
+            text: inside.get(..value_end)?,
+            end: inside.get(value_end..next)?,
+            members,
+            removals: Removals::default(),
+            removed_repeats: BTreeSet::new(),
+        };
+        (*inside.get(next)? == close).then_some((container, next + 2))
     }
 
-    fn position(&self, step: &str) -> Option<usize> {
-        if self.is_object {
-            self.members.iter().rposition(|member| *member.name == *step.as_bytes())
+    fn member(&mut self, step: &str) -> Option<&mut Member<'a>> {
+        let paths = if self.is_object {
+            self.wanted.field(step.as_bytes())?
         } else {
-            path::index(step).filter(|&index| index < self.members.len())
-        }
+            self.wanted.element(self.removals.original_index(step)?)?
+        };
+        self.members.iter_mut().find(|member| !member.is_removed && Rc::ptr_eq(&member.wanted, paths))
     }
 
-    fn member(&mut self, step: &str) -> Option<&mut Node<'a>> {
-        let position = self.position(step)?;
-        self.members.get_mut(position).map(|member| &mut member.value)
-    }
-
-    /// The member that a step names. An object that lacks it gets a last field with the value `initial`. `None` if a
-    /// list lacks it.
-    pub fn member_or(&mut self, step: &str, initial: &'static [u8]) -> Option<&mut Node<'a>> {
-        let position = self.position(step).unwrap_or(self.members.len());
-        if self.is_object && position == self.members.len() {
+    /// The member that a step of the change `number` names. An object that lacks it gets a last field with the value
+    /// `initial`. `None` if a list lacks it.
+    pub fn member_or(&mut self, step: &str, number: usize, initial: &'static [u8]) -> Option<&mut Member<'a>> {
+        if self.is_object && self.member(step).is_none() {
+            let wanted = self.wanted.field(step.as_bytes())?.clone();
+            let value = Node::of_valid(initial, &wanted.since(number));
             let mut before = scan::encode_string(step);
             before.push(b':');
-            let (name, value) = (Cow::Owned(step.as_bytes().to_vec()), Node::Written(Cow::Borrowed(initial)));
-            self.members.push(Member { name, before: Cow::Owned(before), value, after: &[] });
+            let before = Cow::Owned(before);
+            self.members.push(Member { wanted, span: None, before, value, is_repeat: false, is_removed: false });
         }
-        self.members.get_mut(position).map(|member| &mut member.value)
+        self.member(step)
     }
 
     /// Removes an element of a list, or all fields of an object that have this name.
-    pub fn remove(&mut self, step: &str) {
-        if self.is_object {
-            self.members.retain(|member| *member.name != *step.as_bytes());
-        } else if let Some(position) = self.position(step) {
-            self.members.remove(position);
+    pub fn remove(&mut self, step: &'a str) {
+        if let Some(member) = self.member(step) {
+            member.is_removed = true;
+            if member.is_repeat {
+                self.removed_repeats.insert(step.as_bytes());
+            }
+        }
+        if !self.is_object {
+            self.removals.remove(step);
+        }
+    }
+
+    fn write(&self, out: &mut Vec<u8>) {
+        out.push(if self.is_object { b'{' } else { b'[' });
+        let mut commas = Commas::default();
+        let length = self.text.len();
+        let mut copied = 0;
+        for member in &self.members {
+            // A new field comes after the whole text and a comma.
+            let span = member.span.clone().unwrap_or(length + 1..length + 1);
+            self.copy(copied..span.start.saturating_sub(1), &mut commas, out);
+            copied = span.end + 1;
+            if !member.is_removed {
+                commas.begin(self.text.get(span.start..span.end.min(length)).unwrap_or_default(), out);
+                out.extend_from_slice(&member.before);
+                member.value.write(out);
+            }
+        }
+        self.copy(copied..length, &mut commas, out);
+        out.extend_from_slice(self.end);
+        out.push(if self.is_object { b'}' } else { b']' });
+    }
+
+    /// Appends the members in a range of the text, except the repeats of removed fields.
+    fn copy(&self, range: Range<usize>, commas: &mut Commas<'a>, out: &mut Vec<u8>) {
+        let Some(text) = self.text.get(range).filter(|text| !text.is_empty()) else { return };
+        let mut append = |members: &'a [u8]| {
+            commas.begin(members, out);
+            out.extend_from_slice(members.trim_ascii_end());
+        };
+        if self.removed_repeats.is_empty() {
+            return append(text);
+        }
+
+        let mut start = 0;
+        while let Some((name, at)) = scan::field_name(text, start)
+            && let Some(value_end) = scan::value_end(text, at, DEPTH_MAX)
+        {
+            let next = scan::blank_end(text, value_end);
+            if !self.removed_repeats.contains(&*name) {
+                append(&text[start..next]);
+            }
+            start = next + 1;
+        }
+    }
+}
+
+/// Separates the members of a container. The white space after a member is kept only if a comma follows it.
+#[derive(Default)]
+struct Commas<'a> {
+    /// The white space after the previous member.
+    blank: Option<&'a [u8]>,
+}
+
+impl<'a> Commas<'a> {
+    /// Ends the previous member. `original` is the original text of the next one.
+    fn begin(&mut self, original: &'a [u8], out: &mut Vec<u8>) {
+        if let Some(blank) = self.blank.replace(&original[original.trim_ascii_end().len()..]) {
+            out.extend_from_slice(blank);
+            out.push(b',');
         }
     }
 }
