@@ -20,8 +20,7 @@
 //! - A proof of a carrier holds for all its guests. A shard that joins later was sealed, and brings all its writes. A
 //!   guest that leaves ends before the replica gets its next proof.
 //!
-//! Out of scope: errors of the monotonic clock itself. For example, this clock stops while the whole machine is
-//! suspended.
+//! Out of scope: errors of the monotonic clock itself, such as a pause that a hypervisor hides from its guest.
 
 use std::time::Duration;
 

@@ -387,7 +387,7 @@ impl Worker {
             if let Err(error) = self.shared.engine.sync() {
                 return Err((error, ops));
             }
-            self.metrics.sync_seconds.record(written.elapsed());
+            self.metrics.sync_seconds.record(self.clock.now().duration_since(written));
         }
         complete(&mut ops);
         Ok(())

@@ -8,6 +8,7 @@ use tokio::time::Instant;
 
 use super::seen::{Seen, is_near};
 use super::simulation;
+use super::suspension::suspended;
 use super::timekeeper::Timekeeper;
 use crate::types::Timestamp;
 
@@ -88,10 +89,10 @@ impl Clock {
         self.keeper.as_ref()
     }
 
-    /// Monotonic time: for ages, deadlines and timers.
+    /// Monotonic time: for ages, deadlines and timers. It includes suspensions of the machine.
     #[allow(clippy::disallowed_methods)]
     pub fn now(&self) -> Instant {
-        Instant::now()
+        Instant::now() + suspended()
     }
 
     /// Wall time in milliseconds since 1970. Use it to stamp versions, but never rely on it for correctness.

@@ -24,6 +24,7 @@ mod secrets;
 mod seen;
 pub mod simulation;
 mod stopwatch;
+mod suspension;
 mod tasks;
 mod thread_safe;
 mod timekeeper;
@@ -36,6 +37,8 @@ pub use pool::Pool;
 pub use secrets::{cryptography, secret_bytes};
 pub use seen::SEEN_AHEAD_MAX_MS;
 pub use stopwatch::{Stopwatch, Wait, waiting};
-pub use tasks::{Task, random_u64, sleep, sleep_until, spawn, spawn_blocking, timeout, timeout_at, yield_now};
+pub use tasks::{
+    Task, block_in_place, random_u64, sleep, sleep_until, spawn, spawn_blocking, timeout, timeout_at, yield_now,
+};
 pub use timekeeper::{Timekeeper, lead_of};
 pub use tokio::time::Instant;

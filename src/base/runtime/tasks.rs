@@ -5,9 +5,11 @@ use std::time::Duration;
 
 use futures::FutureExt;
 use futures::future::BoxFuture;
+use tokio::runtime::{Handle, RuntimeFlavor};
 use tokio::time::Instant;
 
 use super::simulation;
+use super::suspension::suspended;
 
 /// A running task; dropping it leaves the task running.
 pub type Task<T> = tokio::task::JoinHandle<T>;
@@ -52,6 +54,13 @@ fn start_blocking<T: Send + 'static>(work: Box<dyn FnOnce() -> T + Send>) -> Tas
     tokio::task::spawn_blocking(work)
 }
 
+/// Runs long work that borrows from its task. Meanwhile, another thread runs the other tasks of this thread, unless the
+/// runtime is single-threaded.
+pub fn block_in_place<T>(work: impl FnOnce() -> T) -> T {
+    let has_threads = Handle::try_current().is_ok_and(|handle| handle.runtime_flavor() == RuntimeFlavor::MultiThread);
+    if has_threads { tokio::task::block_in_place(work) } else { work() }
+}
+
 /// Waits for this long.
 #[allow(clippy::disallowed_methods)]
 pub async fn sleep(duration: Duration) {
@@ -61,7 +70,12 @@ pub async fn sleep(duration: Duration) {
 /// Waits until this time.
 #[allow(clippy::disallowed_methods)]
 pub async fn sleep_until(deadline: Instant) {
-    tokio::time::sleep_until(deadline).await;
+    tokio::time::sleep_until(timer_time(deadline)).await;
+}
+
+/// Converts a time of [`Clock::now`](super::Clock::now) for Tokio's timers, which do not count suspensions.
+fn timer_time(deadline: Instant) -> Instant {
+    deadline.checked_sub(suspended()).unwrap_or(deadline)
 }
 
 /// Lets all other ready tasks run first, including those whose input has arrived at a socket.
@@ -80,7 +94,7 @@ pub fn timeout<F: Future>(duration: Duration, future: F) -> impl Future<Output =
 /// The future's output, or `None` if it is not complete by the deadline.
 #[allow(clippy::disallowed_methods)]
 pub fn timeout_at<F: Future>(deadline: Instant, future: F) -> impl Future<Output = Option<F::Output>> {
-    tokio::time::timeout_at(deadline, future).map(Result::ok)
+    tokio::time::timeout_at(timer_time(deadline), future).map(Result::ok)
 }
 
 /// A random number, for example for ids of clients and data directories, or for jitter.
