@@ -261,9 +261,12 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, request: Crea
         rehearse(&directory, Some(write))?;
         return Ok(Created { table, shards, revision: Timestamp::ZERO });
     }
+    // A clock that is ahead would date the table after its first versions, and reads of these would be refused.
+    let is_time_known = node.clocks().confirm().await;
     let created = writer
         .change(|directory| {
-            let history = HistoryRow { created: node.member().clock().stamp(), replaces: request.empties };
+            let created = if is_time_known { node.member().clock().stamp() } else { Timestamp::ZERO };
+            let history = HistoryRow { created, replaces: request.empties };
             let Creation { table, shards, write } = build(directory)?.dated(history);
             Ok(Some(((table, shards), write)))
         })

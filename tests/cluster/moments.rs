@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use trivet::types::{ReadLevel, Reason, ScanBounds, Timestamp};
-use trivet::wire::proto::v1::{ChangesRequest, SnapshotRequest};
+use trivet::wire::proto::v1::{ChangesRequest, SnapshotRequest, TransferLeaderRequest};
 
 use crate::harness::{Cluster, Shim, eventually, now_ms, put, refused};
 use crate::load::connect;
@@ -140,4 +140,31 @@ async fn pages_of_changes_that_do_not_wait_still_get_through_a_large_table() {
     })
     .await;
     assert_eq!(keys, ["changed"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn a_table_keeps_its_first_versions_although_the_clock_of_its_creator_was_ahead() {
+    const AHEAD_MS: u64 = 9_000;
+    // Two clocks that differ have no majority, so neither is corrected.
+    let mut cluster = Cluster::of_nodes(2, |node| node.settings.push("carriers.gather_after_ms=0".into()));
+    let Some(shim) = Shim::of_node(&mut cluster, 1) else { return };
+    shim.shift_clock_ms(AHEAD_MS as i64);
+    for id in cluster.ids() {
+        cluster.start(id);
+    }
+    eventually("node 1 leads the catalog", || async {
+        cluster.cluster(1).transfer_leader(TransferLeaderRequest { shard: 0, to_node: 1 }).await
+    })
+    .await;
+    cluster.create_hash_table("t", 1).await;
+    let created_ms = now_ms() + AHEAD_MS;
+    cluster.transfer("t", "k", 2).await;
+    let table = connect(&cluster).await.table("t");
+    let first = table.put("k", "first").await.unwrap().body.timestamp;
+    table.put("k", "second").await.unwrap();
+
+    eventually("all clocks pass the creation", || async { (now_ms() > created_ms).then_some(()).ok_or("not yet") })
+        .await;
+    assert_eq!(table.get_with("k", ReadLevel::AsOf(first)).await.unwrap().body.unwrap().value, "first");
 }

@@ -210,6 +210,14 @@ impl MemberClocks {
         self.judge.lock().is_confirmed().then(|| self.member.clock().wall_ms())
     }
 
+    /// Whether a majority has confirmed this node's time. If none has yet, compares the clocks once more.
+    pub async fn confirm(&self) -> bool {
+        if self.confirmed_wall_ms().is_none() {
+            self.compare().await;
+        }
+        self.member.clock().keeper().is_none() || self.confirmed_wall_ms().is_some()
+    }
+
     /// The addresses of the other members, each with the node that the catalog expects there. If the catalog does not
     /// list this node yet, they come from the node's start options.
     fn addresses_of_others(&self) -> BTreeMap<String, Option<NodeId>> {

@@ -31,7 +31,7 @@ impl Router {
         let table = entry.descriptor.id;
         // A table that has replaced another one was filled before that. Its present state stays readable by the version
         // that responses name.
-        let in_place = self.member.directory().version(&RowKey::History(table)).unwrap_or_default();
+        let in_place = self.member.directory().replaced_at(table).unwrap_or_default();
         let in_place = Some(in_place).filter(|&version| self.member.clock().is_near(version)).unwrap_or_default();
         let begins = in_place.min(newest).max(self.created(table));
         if !is_before(at, begins) {
