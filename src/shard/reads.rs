@@ -10,7 +10,7 @@
 //!
 //! Then the read takes the newest applied version (or the requested time, for `as_of`) as its position, and reads the
 //! data there. Before it returns the data, it checks two conditions: the position must not be trimmed, and a value that
-//! has expired for this reader must have expired for all later readers.
+//! has expired for this reader must have expired for all later readers, also for those of views (`expired`).
 //!
 //! If a transaction has locked one of the keys, the read waits for it (`transactions`). A read at level `any` shows the
 //! state before the lock instead, and states no age.
@@ -121,11 +121,14 @@ impl Shard {
             let (at, now_ms) = self.position(level, Span::Keys(keys), &state, deadline).await?;
             let mut values = Vec::with_capacity(keys.len());
             let (mut ran_out_ms, mut bytes) = (None, 0);
+            let mut expired = Vec::new();
             let mut lookups = Lookups::new(&self.engine, keys, at);
             while let Some(version) = lookups.next().await? {
                 let version = version.filter(|version| version.value.is_some());
                 if let Some(version) = version.as_ref().filter(|version| !version.lives_at(now_ms)) {
                     ran_out_ms = ran_out_ms.max(version.expires_ms);
+                    let kept = version.expires_ms.filter(|_| state.keeps_expired(version.expires_ms));
+                    expired.extend(kept.map(|expires_ms| (keys[values.len()].clone(), expires_ms)));
                 }
                 let value = live(version, now_ms);
                 bytes += value.as_ref().map_or(0, |found| found.value.len());
@@ -133,6 +136,9 @@ impl Shard {
                 values.push(value);
             }
             if self.gone_for_good(level, &state, ran_out_ms, deadline).await? && self.still_there(level, at, epoch)? {
+                if self.read_deletes(level, &state, ran_out_ms) {
+                    Box::pin(self.delete_for_read(epoch, &expired, deadline)).await?;
+                }
                 return Ok(self.served_at(values, (level, at), &state, proof));
             }
         }
@@ -160,15 +166,23 @@ impl Shard {
             }
             let (at, now_ms) = self.position(level, Span::Range(&page.start, &page.end), &state, deadline).await?;
             let now_ms = state.keeps_expired_after.filter(|_| is_stored).map_or(now_ms, Timestamp::millis);
-            let (page, ran_out_ms) = self.scan_at(page.clone(), at, now_ms).await?;
+            let (found, ran_out_ms) = self.scan_at(page.clone(), at, now_ms).await?;
             if self.gone_for_good(level, &state, ran_out_ms, deadline).await? && self.still_there(level, at, epoch)? {
-                return Ok(self.served_at(page, (level, at), &state, proof));
+                if self.read_deletes(level, &state, ran_out_ms) {
+                    Box::pin(self.delete_for_page(&state, (&page, found.next.clone()), now_ms, deadline)).await?;
+                }
+                return Ok(self.served_at(found, (level, at), &state, proof));
             }
         }
     }
 
     /// Reads a page at a position. Also returns the latest expiry among the expired values that were left out.
-    async fn scan_at(&self, page: PageRequest, at: Timestamp, now_ms: u64) -> Result<(ShardPage, Option<u64>)> {
+    pub(super) async fn scan_at(
+        &self,
+        page: PageRequest,
+        at: Timestamp,
+        now_ms: u64,
+    ) -> Result<(ShardPage, Option<u64>)> {
         let engine = self.engine.clone();
         let scan = spawn_blocking(move || {
             let PageRequest { rows_max, bytes_max, count_only, .. } = page;
@@ -337,6 +351,8 @@ impl Shard {
     ) -> Result<(Timestamp, u64)> {
         let now_ms = self.clock.wall_ms().max(state.last_timestamp.millis());
         let at = match level {
+            // Every table is empty at version 0, so this read needs no history.
+            ReadLevel::AsOf(Timestamp::ZERO) => return Ok((Timestamp::ZERO, 0)),
             ReadLevel::AsOf(at) => at,
             _ if span.blocked_since(state).is_none() => return Ok((state.last_timestamp, now_ms)),
             // A merge can raise the horizon beyond a lock.
@@ -419,6 +435,7 @@ impl Shard {
             return Err(self.wrong_epoch());
         }
         match level {
+            ReadLevel::AsOf(Timestamp::ZERO) => Ok(true),
             ReadLevel::AsOf(at) => within_history(at, state.horizon, Timestamp::MAX).map(|()| true),
             _ => Ok(state.horizon <= at),
         }

@@ -623,3 +623,28 @@ async fn a_view_is_rebuilt_if_changes_that_it_still_needs_are_no_longer_stored()
     }
     assert_views_match(&client).await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_view_does_not_show_an_expired_row_that_its_table_has_reported_as_absent() {
+    let cluster = Cluster::of(1).await;
+    cluster.create_hash_table("orders", 1).await;
+    create(&cluster, STATS, true);
+    let client = connect(&cluster).await;
+    let (orders, stats) = (client.table("orders"), client.table("user_stats"));
+    for user in 0..USERS {
+        let key = user.to_string();
+        orders.put_ttl(key.clone(), order(user, 1, 100, "paid"), Duration::from_millis(1)).await.unwrap();
+        eventually("the row expires", || async {
+            // This write moves the shard's time, so that a read needs no entry of its own to see the expiry.
+            orders.delete("other").await.unwrap();
+            let rows = match user % 3 {
+                0 => orders.get(key.clone()).await.unwrap().body.iter().len(),
+                1 => orders.scan(ScanBounds::All).collect().await.unwrap().len(),
+                _ => orders.count(ScanBounds::All).await.unwrap() as usize,
+            };
+            if rows == 0 { Ok(()) } else { Err(rows) }
+        })
+        .await;
+        assert_eq!(stats.get(format!("{{{user}}}")).await.unwrap().body, None, "user {user}");
+    }
+}

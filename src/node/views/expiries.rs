@@ -50,6 +50,11 @@ impl Expiries {
         due.take(rows_max).map(|(_, key)| key.clone()).collect()
     }
 
+    /// The first of the known expiries.
+    pub fn earliest_ms(&self) -> Option<u64> {
+        self.by_time.first().map(|(expires_ms, _)| *expires_ms)
+    }
+
     /// Whether a forgotten row may have expired. If so, the caller must note all rows again.
     pub fn begin_scan_if_needed(&mut self, now_ms: u64) -> bool {
         self.forgotten_ms.take_if(|forgotten_ms| *forgotten_ms <= now_ms).is_some()

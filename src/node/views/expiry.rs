@@ -2,7 +2,7 @@
 //!
 //! Before a view reads a source shard, its worker makes the shard keep expired values until they are deleted
 //! ([`Shard::keep_expired`]). So a view stays equal to the stored rows of its sources however late a deletion comes,
-//! and this module only decides when a row leaves.
+//! and this module only decides when a row leaves that no client reads.
 //!
 //! The leader of such a shard runs one task. It knows the next expiries from a scan of the shard and from the changes
 //! since ([`Expiries`]). It scans again after a change of the leader or the range, and when it has used up the expiries
@@ -18,9 +18,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use trivet_base::runtime::{Instant, Task, sleep, spawn, yield_now};
-use trivet_base::types::{
-    Action, Condition, Epoch, MirrorRole, Operation, Position, ReadLevel, Result, ShardId, Test, Write,
-};
+use trivet_base::types::{Epoch, MirrorRole, Position, ReadLevel, Result, ShardId};
 use trivet_shard::{FollowRequest, PageRequest, Shard};
 use trivet_storage::changes::{ChangedVersion, PageLimits};
 
@@ -195,18 +193,13 @@ impl Deleter<'_> {
     /// Deletes rows, unless one of them has not expired.
     async fn delete(&mut self, keys: Vec<Bytes>) -> Result<()> {
         self.fitness.refuse_write(self.shard)?;
-        let conditions = keys.iter().map(|key| Condition { key: key.clone(), test: Test::Absent }).collect();
-        // A deletion alone writes no version if the value expired before the history begins. After a put, it does.
-        let actions = [Action::Put { value: Bytes::new(), ttl_ms: None }, Action::Delete];
-        let operations =
-            keys.iter().flat_map(|key| actions.clone().map(|action| Operation { key: key.clone(), action }));
-        let write = Write { request: None, conditions, operations: operations.collect() };
-        let outcome = self.shard.write(self.epoch, write, self.member.clock().now() + ASK_TIMEOUT).await?.body;
-        if outcome.applied {
+        let earliest_ms = self.expiries.earliest_ms().unwrap_or_default();
+        let deadline = self.member.clock().now() + ASK_TIMEOUT;
+        let Some(observed) = self.shard.delete_expired(self.epoch, &keys, earliest_ms, deadline).await? else {
             keys.iter().for_each(|key| self.expiries.note(key, None));
-        } else if let Some(observed) = outcome.observed
-            && let Some(key) = keys.get(observed.condition as usize)
-        {
+            return Ok(());
+        };
+        if let Some(key) = keys.get(observed.condition as usize) {
             // A client has written the row again. The next step deletes the other rows.
             self.expiries.note(key, observed.current.and_then(|current| current.expires_ms));
         }

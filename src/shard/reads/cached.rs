@@ -25,6 +25,9 @@ impl Shard {
         }
         let at = state.last_timestamp;
         let value = match mvcc::newest(&*self.engine, key, at, Tier::Cache).ok()? {
+            Lookup::Found(version) if state.keeps_expired(version.expires_ms) && !version.lives_at(at.millis()) => {
+                return None;
+            }
             Lookup::Found(version) => live(Some(version), at.millis()),
             Lookup::Missing => None,
             Lookup::NeedsDisk => return None,
