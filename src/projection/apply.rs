@@ -28,6 +28,12 @@ pub trait Members {
     fn first(&self, prefix: &[u8], beyond: Option<&[u8]>) -> Result<Option<(Bytes, Bytes)>>;
     /// The last row whose key begins with `prefix` and is less than `before`.
     fn last(&self, prefix: &[u8], before: Option<&[u8]>) -> Result<Option<(Bytes, Bytes)>>;
+
+    /// Returns a value that equals a computed row. A short effect can compute a large row, so a store may move it out
+    /// of memory.
+    fn hold(&self, row: Bytes) -> Result<Bytes> {
+        Ok(row)
+    }
 }
 
 /// Applies effects and returns the changed rows by key; the value `None` means that the row is deleted.
@@ -52,12 +58,12 @@ pub fn apply(effects: &[Effect], rows: &dyn Members) -> Result<Vec<(Bytes, Optio
                 } else {
                     let row = rows.group(&effect.tag, label, values, totals)?;
                     rows.set(totals_key, Some(totals.encode()));
-                    rows.set(effect.key(), Some(row));
+                    rows.set_computed(effect.key(), Some(row))?;
                 }
             }
             RowChange::Merge { parts } => {
                 let row = rows.merged(&effect.tag, parts)?;
-                rows.set(effect.key(), row);
+                rows.set_computed(effect.key(), row)?;
             }
         }
     }
@@ -106,6 +112,12 @@ struct Above<'a> {
 impl Above<'_> {
     fn set(&mut self, key: Bytes, value: Option<Bytes>) {
         self.changed.insert(key, value);
+    }
+
+    fn set_computed(&mut self, key: Bytes, row: Option<Bytes>) -> Result<()> {
+        let row = row.map(|row| self.rows.hold(row)).transpose()?;
+        self.set(key, row);
+        Ok(())
     }
 
     fn get(&self, key: &[u8]) -> Result<Option<Bytes>> {

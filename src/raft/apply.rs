@@ -2,8 +2,8 @@
 //! outcomes, and provides and installs snapshots.
 //!
 //! openraft passes committed entries as a stream. All entries that are ready, up to a limit in bytes, are applied in
-//! one call of the state machine, which writes them as one storage batch. Proposers get their responses after the batch
-//! is written.
+//! one call of the state machine, which writes them as one storage batch. If their effects are large, the state machine
+//! ends the batch early and is called again. Proposers get their responses after the batch is written.
 //!
 //! Before that call, the last of these entries must be in this node's own write-ahead log. This matters on a leader:
 //! its followers alone can commit an entry that its own log writer still holds in memory. If the leader applied the
@@ -86,41 +86,63 @@ impl Applier {
         self.progress.send_replace(applied.map_or(0, |id| id.index + 1));
     }
 
-    /// Applies these entries as one batch, then sends the outcomes to their proposers.
+    /// Applies these entries in as few batches as possible, and sends the outcomes to their proposers.
     async fn apply_run(&mut self, run: Vec<EntryResponder<TypeConfig>>) -> io::Result<()> {
         let Some(last) = run.last().map(|(entry, _)| entry.id) else { return Ok(()) };
         if let Some(log) = &self.log {
             log.written(last.index).await?;
         }
-        let mut membership = self.membership.clone();
-        let (mut entries, mut responders) = (Vec::with_capacity(run.len()), Vec::with_capacity(run.len()));
+
+        let mut memberships = Vec::new();
+        let mut entries = Vec::with_capacity(run.len());
+        let mut responders = Vec::with_capacity(run.len());
+        let mut members_at = self.membership.log_id().as_ref().map_or(0, |id| id.index);
         for (entry, responder) in run {
             let payload = match entry.payload {
                 Payload::Normal(command) => Some(command.0),
                 Payload::Blank => None,
                 Payload::Membership(members) => {
-                    membership = StoredMembership::new(Some(entry.id), members);
+                    members_at = entry.id.index;
+                    memberships.push((members_at, StoredMembership::new(Some(entry.id), members)));
                     None
                 }
             };
-            let members_at = membership.log_id().as_ref().map_or(0, |id| id.index);
             entries.push(Entry { index: entry.id.index, payload, members_at });
-            responders.push(responder);
+            responders.push((entry.id, responder));
         }
-        let mark = codec::encode_mark(Some(&last), &membership);
-        ::metrics::histogram!(metrics::APPLY_ENTRIES).record(entries.len() as f64);
-        let machine = self.machine.get_mut().as_mut().expect("the machine is absent only during an installation");
-        let outcomes = machine.apply(entries, mark).map_err(io_error)?;
-        assert_eq!(outcomes.len(), responders.len(), "a machine returns one list of outcomes per entry");
-        // Publish the applied position first, so that it includes an entry by the time the entry's proposer gets the
-        // response.
-        self.moved_to(Some(last), membership);
-        for (outcomes, responder) in outcomes.into_iter().zip(responders) {
-            if let Some(responder) = responder {
-                responder.send(outcomes);
+
+        loop {
+            let position_after = |count: usize| {
+                let id = responders[count - 1].0;
+                let changed = memberships.iter().rfind(|(index, _)| *index <= id.index);
+                (id, changed.map_or(&self.membership, |(_, membership)| membership))
+            };
+            let mark_after = |count: usize| {
+                let (id, membership) = position_after(count);
+                codec::encode_mark(Some(&id), membership)
+            };
+            let machine = self.machine.get_mut().as_mut().expect("the machine is absent only during an installation");
+            let outcomes = machine.apply_some(&entries, &mark_after).map_err(io_error)?;
+            let count = outcomes.len();
+            assert!((1..=entries.len()).contains(&count), "a machine returns one list of outcomes per applied entry");
+            ::metrics::histogram!(metrics::APPLY_ENTRIES).record(count as f64);
+
+            // Publish the applied position first, so that it includes an entry by the time the entry's proposer gets the
+            // response.
+            let (id, membership) = position_after(count);
+            let membership = membership.clone();
+            self.moved_to(Some(id), membership);
+            for (outcomes, (_, responder)) in outcomes.into_iter().zip(responders.drain(..count)) {
+                if let Some(responder) = responder {
+                    responder.send(outcomes);
+                }
             }
+            entries.drain(..count);
+            if entries.is_empty() {
+                return Ok(());
+            }
+            runtime::yield_now().await;
         }
-        Ok(())
     }
 }
 

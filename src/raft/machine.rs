@@ -33,6 +33,12 @@ pub trait Machine: Send + 'static {
     /// per entry, empty for an entry without payload. An error stops the replica.
     fn apply(&mut self, entries: Vec<Entry>, mark: Bytes) -> storage::Result<Vec<Outcomes>>;
 
+    /// Like [`Machine::apply`], but the batch may end after any entry, because short entries can have large effects.
+    /// Returns the outcomes of the applied entries, at least one. `mark_after` gives the mark for a number of entries.
+    fn apply_some(&mut self, entries: &[Entry], mark_after: &dyn Fn(usize) -> Bytes) -> storage::Result<Vec<Outcomes>> {
+        self.apply(entries.to_vec(), mark_after(entries.len()))
+    }
+
     /// Returns a [`Cutter`], which takes snapshots of the state on any thread.
     fn cutter(&self) -> Arc<dyn Cutter>;
 

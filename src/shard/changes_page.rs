@@ -5,6 +5,13 @@ use trivet_base::keyspace::version;
 use trivet_base::types::{Position, Step, Timestamp};
 use trivet_storage::changes::{ChangedVersion, PageLimits};
 
+/// [`Position::after`] of a consumer that has asked for the changes after version 0. It gets all versions that the shard
+/// still stores, and so every row, also if history has been trimmed.
+///
+/// Position 0 cannot mean this: a consumer that began at an empty shard has it too, and must not miss a version. This
+/// value is also before every version, so released clients and nodes pass it on in their cursors.
+pub const ALL_STORED_VERSIONS: Timestamp = Timestamp(0xFFFF);
+
 /// A request for one page of changes.
 #[derive(Clone, Debug)]
 pub struct FollowRequest {

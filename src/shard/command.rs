@@ -54,6 +54,9 @@ pub struct WriteSettings {
     /// A revision of the catalog at which the tables of the write had their names, and no link fed them. `None` for a
     /// node's own writes, such as the deletion of expired rows, which no claim or fence stops.
     pub unfed_at: Option<Timestamp>,
+    /// Whether the write follows the rules of `Level::WORK_LIMITS`: the shard may defer it, its rollbacks have a limit,
+    /// and they may name version 0 however much history is trimmed.
+    pub limits_work: bool,
 }
 
 impl WriteSettings {
@@ -103,6 +106,7 @@ impl Command {
             value_bytes_max: self.settings.value_bytes_max as u64,
             default_ttls: self.settings.default_ttls.iter().map(default_ttl).collect(),
             unfed_at: self.settings.unfed_at.map(|revision| revision.0),
+            limits_work: self.settings.limits_work,
             fence: self.fence.0,
             feed: self.feed.as_ref().map(|command| Box::new(command.to_log())),
         }
@@ -126,6 +130,7 @@ impl Command {
                 value_bytes_max: usize::try_from(command.value_bytes_max).unwrap_or(usize::MAX),
                 default_ttls: command.default_ttls.iter().map(|ttl| (TableId(ttl.table), ttl.ttl_ms)).collect(),
                 unfed_at: command.unfed_at.map(Timestamp),
+                limits_work: command.limits_work,
             },
             step: command.step.map(|step| TransactionStep::from_log(*step).map(Box::new)).transpose()?,
             fence: Timestamp(command.fence),

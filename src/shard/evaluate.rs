@@ -6,22 +6,21 @@
 //! The messages of refusals are stored in outcome records. So they must never change: replicas of different releases would
 //! store different records, and their checksums would differ.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use bytes::Bytes;
-use trivet_base::document;
+use trivet_base::document::{self, TestedField};
 use trivet_base::runtime::planted::{self, Bug};
-use trivet_base::types::{Action, Error, Observed, Outcome, Reason, Test, Timestamp, Versioned, Write};
+use trivet_base::types::{
+    Action, Condition, Error, FieldTest, Observed, Outcome, Reason, Test, Timestamp, Versioned, Write,
+};
 use trivet_storage as storage;
 use trivet_storage::mvcc::Version;
 
 use super::command::WriteSettings;
 use super::outcomes::Verdict;
-use super::scratch::Scratch;
-
-/// Maximum number of bytes of stored values that one command may patch, compare by a field or give another time to
-/// live. A short command could otherwise keep the state machine busy with a gigabyte.
-const REWORKED_BYTES_MAX: usize = 16 << 20;
+use super::scratch::{Scratch, run_step};
+use super::work_limits::CommandWork;
 
 /// An evaluated command.
 pub struct Evaluated {
@@ -30,7 +29,7 @@ pub struct Evaluated {
     /// The new versions, at most one per key. Empty unless the command was applied.
     pub versions: Vec<(Bytes, Version)>,
     /// The keys whose expiry counts from the command's timestamp.
-    pub new_ttls: Vec<Bytes>,
+    pub new_ttls: HashSet<Bytes>,
     /// When the first of the values expires that the command has read.
     pub valid_until_ms: Option<u64>,
 }
@@ -60,9 +59,34 @@ struct Evaluation<'a, 'b> {
     /// The versions written so far, and the place of each key among them.
     versions: Vec<(Bytes, Version)>,
     by_key: HashMap<Bytes, usize>,
-    new_ttls: Vec<Bytes>,
+    new_ttls: HashSet<Bytes>,
     valid_until_ms: Option<u64>,
-    reworked_bytes: usize,
+    work: CommandWork,
+    field_tests: HashMap<&'a [u8], FieldTests<'a>>,
+}
+
+/// The conditions on the fields of one document, which share one scan of it.
+#[derive(Default)]
+struct FieldTests<'a> {
+    tests: Vec<&'a FieldTest>,
+    /// After the scan: the fields of the remaining tests.
+    fields: Option<std::vec::IntoIter<TestedField>>,
+}
+
+impl<'a> FieldTests<'a> {
+    fn by_key(conditions: &'a [Condition]) -> HashMap<&'a [u8], FieldTests<'a>> {
+        let mut by_key: HashMap<_, FieldTests<'a>> = HashMap::new();
+        for Condition { key, test } in conditions {
+            if let Test::Field(test) = test {
+                by_key.entry(&key[..]).or_default().tests.push(test);
+            }
+        }
+        by_key
+    }
+
+    fn next_field(&mut self, value: &Bytes) -> Option<TestedField> {
+        self.fields.get_or_insert_with(|| document::tested_fields(&self.tests, value).into_iter()).next()
+    }
 }
 
 /// Evaluates a command at `timestamp`. `horizon` gives the horizon of the shard that owns a key. An `Err` is a failure
@@ -81,7 +105,7 @@ pub fn evaluate(
         && settings.default_ttls.is_empty()
     {
         let versions = vec![(operation.key.clone(), put(value.clone(), None, timestamp))];
-        return Ok(Evaluated { verdict: Ok(outcome), versions, new_ttls: Vec::new(), valid_until_ms: None });
+        return Ok(Evaluated { verdict: Ok(outcome), versions, new_ttls: HashSet::new(), valid_until_ms: None });
     }
     let mut evaluation = Evaluation {
         settings,
@@ -90,19 +114,21 @@ pub fn evaluate(
         scratch,
         versions: Vec::new(),
         by_key: HashMap::new(),
-        new_ttls: Vec::new(),
+        new_ttls: HashSet::new(),
         valid_until_ms: None,
-        reworked_bytes: 0,
+        work: CommandWork::default(),
+        field_tests: FieldTests::by_key(&write.conditions),
     };
     let mut done = 0;
     let tested = write.conditions.iter().try_for_each(|condition| {
-        evaluation.test(&condition.key, &condition.test)?;
+        run_step(evaluation.scratch.is_full(), || evaluation.test(&condition.key, &condition.test))?;
         done += 1;
         Ok(())
     });
     let ended = tested.and_then(|()| {
         write.operations.iter().try_for_each(|operation| {
-            outcome.integers.push(evaluation.act(&operation.key, &operation.action)?);
+            let sum = run_step(evaluation.scratch.is_full(), || evaluation.act(&operation.key, &operation.action))?;
+            outcome.integers.push(sum);
             done += 1;
             Ok(())
         })
@@ -122,7 +148,7 @@ pub fn evaluate(
         Err(Stop::Refused(error)) => Err(error),
         Err(Stop::Storage(error)) => return Err(error),
     };
-    Ok(Evaluated { verdict, versions: Vec::new(), new_ttls: Vec::new(), valid_until_ms: None })
+    Ok(Evaluated { verdict, versions: Vec::new(), new_ttls: HashSet::new(), valid_until_ms: None })
 }
 
 impl Evaluation<'_, '_> {
@@ -135,8 +161,9 @@ impl Evaluation<'_, '_> {
             (Test::Version(expected), Some(current)) => current.timestamp == *expected,
             (Test::Value(expected), Some(current)) => current.value == *expected,
             (Test::Field(test), Some(current)) => {
-                self.rework(&current.value)?;
-                document::holds(test, &current.value)
+                self.work.rework(&current.value)?;
+                let field = self.field_tests.get_mut(&key[..]).and_then(|tests| tests.next_field(&current.value));
+                document::passes(test, &field.expect("the scan finds a field for each test"))
             }
         };
         if holds { Ok(()) } else { Err(Stop::Unmet(current)) }
@@ -156,21 +183,13 @@ impl Evaluation<'_, '_> {
             }
             Action::Increment { delta } => return self.add(key, *delta, (None, None), None).map(Some),
             Action::Add { delta, min, max, ttl_ms } => return self.add(key, *delta, (*min, *max), *ttl_ms).map(Some),
-            Action::Rollback { to } => {
-                let horizon = (self.horizon)(key);
-                within_history(*to, horizon, timestamp)?;
-                // Restore the value that the key had at the time `to`, unless that value has expired since.
-                let then = self.scratch.newest(key, *to, horizon).map_err(Stop::Storage)?;
-                let then = live(then, timestamp.millis().max(to.millis()));
-                let expires_ms = then.as_ref().and_then(|then| then.expires_ms);
-                self.rely_until(expires_ms);
-                self.replace(key, Version { timestamp, value: then.map(|then| then.value), expires_ms }, false);
-            }
+            Action::Rollback { to } => self.roll_back(key, *to)?,
             Action::Patch { changes } => {
                 let absent = "the key is absent, so there is no document to patch; nothing was changed";
                 let before = self.current(key)?.ok_or_else(|| Error::new(Reason::NotADocument, absent))?;
-                self.rework(&before.value)?;
+                self.work.rework(&before.value)?;
                 let value = document::patched(&before.value, changes, self.settings.value_bytes_max)?;
+                let value = self.hold(value)?;
                 self.stage(key, Version { timestamp, value: Some(value), expires_ms: before.expires_ms });
             }
             Action::Replace { value } => {
@@ -179,11 +198,32 @@ impl Evaluation<'_, '_> {
             }
             Action::Expire { ttl_ms } => {
                 let before = self.current(key)?.ok_or(Stop::Unmet(None))?;
-                self.rework(&before.value)?;
-                self.replace(key, put(before.value, *ttl_ms, timestamp), ttl_ms.is_some());
+                self.work.rework(&before.value)?;
+                let value = self.hold(before.value)?;
+                self.replace(key, put(value, *ttl_ms, timestamp), ttl_ms.is_some());
             }
         }
         Ok(None)
+    }
+
+    /// Restores the value that the key had at the time `to`, unless that value has expired since.
+    fn roll_back(&mut self, key: &Bytes, to: Timestamp) -> Result<(), Stop> {
+        let (timestamp, horizon) = (self.timestamp, (self.horizon)(key));
+        if to != Timestamp::ZERO || !self.settings.limits_work {
+            within_history(to, horizon, timestamp)?;
+        }
+        let then = self.scratch.newest(key, to, horizon).map_err(Stop::Storage)?;
+        self.count_read(then.as_ref());
+        let then = live(then, timestamp.millis().max(to.millis()));
+        if let Some(then) = then.as_ref().filter(|_| self.settings.limits_work) {
+            self.work.restore(&then.value)?;
+        }
+
+        let expires_ms = then.as_ref().and_then(|then| then.expires_ms);
+        let value = then.map(|then| self.hold(then.value)).transpose()?;
+        self.rely_until(expires_ms);
+        self.replace(key, Version { timestamp, value, expires_ms }, false);
+        Ok(())
     }
 
     fn add(
@@ -221,10 +261,16 @@ impl Evaluation<'_, '_> {
 
     /// The newest version of a key, including those of this command.
     fn newest(&mut self, key: &Bytes) -> Result<Option<Version>, Stop> {
-        match self.by_key.get(key) {
-            Some(&at) => Ok(Some(self.versions[at].1.clone())),
-            None => self.scratch.newest(key, Timestamp::MAX, (self.horizon)(key)).map_err(Stop::Storage),
-        }
+        let newest = match self.by_key.get(key) {
+            Some(&at) => Some(self.versions[at].1.clone()),
+            None => self.scratch.newest(key, Timestamp::MAX, (self.horizon)(key)).map_err(Stop::Storage)?,
+        };
+        self.count_read(newest.as_ref());
+        Ok(newest)
+    }
+
+    fn count_read(&mut self, version: Option<&Version>) {
+        self.scratch.read_bytes += version.and_then(|version| version.value.as_ref()).map_or(0, Bytes::len);
     }
 
     /// The value of a key, on which the command relies from now on.
@@ -249,7 +295,7 @@ impl Evaluation<'_, '_> {
     /// Stages a version that does not keep the expiry of the one before.
     fn replace(&mut self, key: &Bytes, version: Version, has_new_ttl: bool) {
         if self.by_key.contains_key(key) {
-            self.new_ttls.retain(|other| other != key);
+            self.new_ttls.remove(key);
         }
         self.new_ttls.extend(has_new_ttl.then(|| key.clone()));
         self.stage(key, version);
@@ -265,15 +311,9 @@ impl Evaluation<'_, '_> {
         }
     }
 
-    /// Counts a stored value that the command works on.
-    fn rework(&mut self, value: &Bytes) -> Result<(), Error> {
-        self.reworked_bytes += value.len();
-        if self.reworked_bytes <= REWORKED_BYTES_MAX {
-            return Ok(());
-        }
-        let text = "the values that the batch patches, compares or gives a time to live have more than 16 MiB; nothing \
-                    was changed: send smaller batches";
-        Err(Error::new(Reason::BatchTooLarge, text))
+    /// Bounds the memory of a new value that is no part of the log entry.
+    fn hold(&mut self, value: Bytes) -> Result<Bytes, Stop> {
+        self.scratch.spill.hold(value).map_err(Stop::Storage)
     }
 }
 

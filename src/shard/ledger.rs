@@ -17,12 +17,13 @@ use super::command::Command;
 use super::evaluate::{Evaluated, evaluate};
 use super::outcomes::{self, OutcomeKey, Recent, RecentOutcomes, Record, Verdict};
 use super::proposal::Proposal;
-use super::scratch::Scratch;
+use super::scratch::{Scratch, run_step};
 use super::shared::{ChecksumMark, Shared};
 use super::splitting::{self, Home, ReplicaEvent};
 use super::state::{REQUEST_RETENTION_MS, State, of_the_future, request_expired, requests_from};
 use super::tail::Applied;
 use super::transactions::{Neighbours, TransactionStep};
+use super::work_limits::{ENTRY_READ_BYTES_MAX, deferral};
 use super::{merging, metrics, views};
 
 /// Maximum number of checksum marks per replica: the newest one, and the previous one for late requests. Each mark
@@ -46,6 +47,21 @@ pub(super) struct Work<'a> {
     pub late: Batch,
     /// Number of commands.
     pub commands: usize,
+}
+
+impl Work<'_> {
+    /// Adds a record to the batch, within the bound on memory.
+    fn put(&mut self, key: Bytes, stored: Bytes) -> storage::Result<()> {
+        self.batch.put(Family::Data, key, self.scratch.spill.hold(stored)?);
+        Ok(())
+    }
+
+    /// Bounds the memory of the value that an unmet condition reports. Returns its size.
+    fn hold_observed(&mut self, verdict: &mut Verdict) -> storage::Result<usize> {
+        let Some(value) = outcomes::observed_value(verdict) else { return Ok(0) };
+        *value = self.scratch.spill.hold(std::mem::take(value))?;
+        Ok(value.len())
+    }
 }
 
 /// The applied state of one shard on this node.
@@ -148,19 +164,21 @@ impl Ledger {
         &mut self,
         anchor: &Bytes,
         request: Option<RequestId>,
-        record: Record,
+        mut record: Record,
         is_carried: bool,
         work: &mut Work<'_>,
-    ) {
-        let Some(request) = request else { return };
+    ) -> storage::Result<()> {
+        let Some(request) = request else { return Ok(()) };
         if is_carried {
             self.state.carried_until = record.decided;
         } else {
-            work.batch.put(Family::Data, side::outcome(anchor, &request), record.encode());
+            work.put(side::outcome(anchor, &request), record.encode())?;
+            work.hold_observed(&mut record.verdict)?;
         }
         self.state.issued_max_ms = self.state.issued_max_ms.max(request.issued_ms);
         // Insert the record before the batch is stored, because the same batch may contain a repeat.
         work.recent.insert((anchor.clone(), request), record);
+        Ok(())
     }
 
     /// Takes the next timestamp for a write, `earliest` or a later one.
@@ -174,6 +192,32 @@ impl Ledger {
     /// Evaluates the write of a command, all of whose keys this shard owns.
     pub fn evaluate(&self, command: &Command, at: Timestamp, work: &mut Work<'_>) -> storage::Result<Evaluated> {
         evaluate(&command.write, &command.settings, at, &|_| self.state.horizon, &mut work.scratch)
+    }
+
+    /// Applies the commands of a proposal until they have read too much, and defers the others.
+    fn apply_commands(
+        &mut self,
+        proposal: &Proposal,
+        mut neighbours: Option<&mut Neighbours<'_>>,
+        work: &mut Work<'_>,
+        outcomes: &mut Outcomes,
+    ) -> storage::Result<()> {
+        let read_before = work.scratch.read_bytes;
+        outcomes.reserve(proposal.commands.len());
+        for (done, command) in proposal.commands.iter().enumerate() {
+            if command.settings.limits_work && work.scratch.read_bytes - read_before >= ENTRY_READ_BYTES_MAX {
+                outcomes.extend(std::iter::repeat_n(Err(deferral()), proposal.commands.len() - done));
+                break;
+            }
+            let is_full = work.scratch.is_full();
+            let mut verdict =
+                run_step(is_full, || self.apply_command(command, proposal, neighbours.as_deref_mut(), work))?;
+            // A repeat is not evaluated, but it reads the value in its stored outcome.
+            work.scratch.read_bytes += work.hold_observed(&mut verdict)?;
+            work.commands += 1;
+            outcomes.push(verdict);
+        }
+        Ok(())
     }
 
     /// Evaluates one command of a proposal and adds its effects to the batch.
@@ -192,7 +236,7 @@ impl Ledger {
             let timestamp = stamped.max(self.state.last_timestamp.next());
             let (verdict, versions) =
                 views::decide(view, timestamp, &mut self.state, &mut self.groups, &mut work.scratch)?;
-            self.keep(timestamp, versions, None, work);
+            self.keep(timestamp, versions, None, work)?;
             return Ok(verdict);
         }
         if let Some(feed) = &command.feed {
@@ -229,9 +273,9 @@ impl Ledger {
         let Evaluated { verdict, versions, .. } = self.evaluate(command, timestamp, work)?;
         let carry = proposal.versions_carry_outcomes && outcomes::is_carried(write, timestamp);
         let origin = write.request.filter(|_| carry).map(|request| Origin { request, fingerprint });
-        self.keep(timestamp, versions, origin.as_ref(), work);
+        self.keep(timestamp, versions, origin.as_ref(), work)?;
         let record = Record { fingerprint, decided: timestamp, verdict: verdict.clone() };
-        self.remember(anchor, write.request, record, carry, work);
+        self.remember(anchor, write.request, record, carry, work)?;
         Ok(verdict)
     }
 
@@ -243,18 +287,23 @@ impl Ledger {
         versions: Vec<(Bytes, Version)>,
         origin: Option<&Origin>,
         work: &mut Work<'_>,
-    ) {
+    ) -> storage::Result<()> {
         if versions.is_empty() {
-            return;
+            return Ok(());
         }
         for (key, value) in &versions {
-            work.batch.put(Family::Data, version::key(key, value.timestamp), value.encode_from(origin));
+            work.put(version::key(key, value.timestamp), value.encode_from(origin))?;
         }
         self.state.written.note(timestamp);
+        if work.scratch.spill.is_overflowing() {
+            // The tail would copy all values before it drops them. Consumers search the stored versions instead.
+            self.followed = None;
+        }
         if let Some(followed) = self.followed.as_mut() {
             followed.push(Applied { timestamp, versions: versions.clone() });
         }
         work.scratch.write(versions);
+        Ok(())
     }
 
     /// Checks whether the shard accepts this command. A refusal has no effect and is not stored as an outcome.
@@ -306,18 +355,14 @@ impl Ledger {
         &mut self,
         proposal: &Proposal,
         (index, members_at): (u64, u64),
-        mut neighbours: Option<&mut Neighbours<'_>>,
+        neighbours: Option<&mut Neighbours<'_>>,
         work: &mut Work<'_>,
         outcomes: &mut Outcomes,
     ) -> storage::Result<()> {
         if let Some(name) = proposal.checksum {
             self.marks.push((name, index, self.state.clone()));
         }
-        work.commands += proposal.commands.len();
-        outcomes.reserve(proposal.commands.len());
-        for command in &proposal.commands {
-            outcomes.push(self.apply_command(command, proposal, neighbours.as_deref_mut(), work)?);
-        }
+        self.apply_commands(proposal, neighbours, work, outcomes)?;
         if let Some(abandon) = &proposal.abandon {
             outcomes.push(merging::abandon(self.shard, &mut self.state, abandon, index).map(|()| self.done()));
             return Ok(());

@@ -31,6 +31,7 @@
 //! - `feeds` applies the claims and feeds of links, and keeps their positions.
 //! - `fence` stops the requests of nodes that have missed a change of the table's name.
 //! - `redating` keeps a shard writable after a wrong clock has left timestamps from the future in it.
+//! - `work_limits` bounds the stored values that a command, an entry and a storage batch work on.
 //! - `load` counts the requests and samples their keys.
 //! - `registry` finds the replica of a shard on this node.
 //!
@@ -96,9 +97,10 @@ mod tests;
 pub mod transactions;
 mod trimming;
 mod views;
+mod work_limits;
 
 pub use carrier::Departure;
-pub use changes_page::{FollowRequest, ShardChanges};
+pub use changes_page::{ALL_STORED_VERSIONS, FollowRequest, ShardChanges};
 pub use checksum::{Checksum, PieceBounds, PieceSum};
 pub use command::{Command, WriteSettings};
 pub use feeds::{FeedCommand, Feeds};

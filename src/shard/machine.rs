@@ -14,13 +14,13 @@ use trivet_base::runtime::Clock;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Outcomes, ShardId, TableId};
 use trivet_raft::{Cutter, Entry, Machine};
-use trivet_storage::{self as storage, Batch, Engine, Family};
+use trivet_storage::{self as storage, Batch, Engine, Family, Mutation};
 
 use super::carrier::Guests;
 use super::ledger::{Ledger, Work};
 use super::outcomes::{RECENT_OUTCOMES_MAX, RecentOutcomes};
 use super::proposal::Proposal;
-use super::scratch::Scratch;
+use super::scratch::{Scratch, run_step};
 use super::shared::Shared;
 use super::snapshot::{ShardCutter, Summary};
 use super::splitting::{Home, ReplicaEvent};
@@ -36,6 +36,13 @@ pub struct ShardMachine {
     recent: RecentOutcomes,
     clock: Clock,
     home: Home,
+}
+
+/// When a storage batch ends.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum BatchEnd {
+    AfterAllEntries,
+    WhenFull,
 }
 
 impl ShardMachine {
@@ -64,19 +71,14 @@ impl ShardMachine {
     pub fn guests(&self) -> Option<Arc<Guests>> {
         self.guests.clone()
     }
-}
 
-/// A cache of outcomes that knows none of the stored requests.
-fn empty_cache(own: &Ledger, guests: Option<&Guests>) -> RecentOutcomes {
-    RecentOutcomes::new(guests.map_or(own.state.issued_max_ms, Guests::issued_max_ms), RECENT_OUTCOMES_MAX)
-}
-
-impl Machine for ShardMachine {
-    fn mark(&self) -> Option<Bytes> {
-        self.own.state.mark.clone()
-    }
-
-    fn apply(&mut self, entries: Vec<Entry>, mark: Bytes) -> storage::Result<Vec<Outcomes>> {
+    /// Applies entries, and stores their effects as one batch.
+    fn apply_batch(
+        &mut self,
+        entries: &[Entry],
+        mark_after: &dyn Fn(usize) -> Bytes,
+        end: BatchEnd,
+    ) -> storage::Result<Vec<Outcomes>> {
         let engine = &*self.engine;
         let mut work = Work {
             engine,
@@ -93,7 +95,8 @@ impl Machine for ShardMachine {
         self.own.open();
         for entry in entries {
             let mut outcomes = Outcomes::new();
-            if let Some(payload) = entry.payload {
+            let changes_before = work.batch.changes.len();
+            if let Some(payload) = entry.payload.clone() {
                 let proposal = Proposal::decode(payload)?;
                 let position = (entry.index, entry.members_at);
                 self.own.apply(&proposal, position, None, &mut work, &mut outcomes)?;
@@ -102,10 +105,18 @@ impl Machine for ShardMachine {
                 }
             }
             all.push(outcomes);
+
+            // The next entry may be large, and storage bounds the memory only for a batch of single data keys.
+            let has_only_data = work.batch.changes[changes_before..].iter().all(is_data_key);
+            if end == BatchEnd::WhenFull && (work.scratch.is_full() || !has_only_data) {
+                break;
+            }
         }
 
-        let Work { mut batch, events, mut late, commands, .. } = work;
-        self.own.state.mark = Some(mark);
+        let Work { mut batch, events, mut late, commands, scratch, .. } = work;
+        let is_full = scratch.is_full();
+        drop(scratch);
+        self.own.state.mark = Some(mark_after(all.len()));
         if planted::is(Bug::TornBatch) {
             engine.write(std::mem::take(&mut batch))?;
         }
@@ -115,7 +126,7 @@ impl Machine for ShardMachine {
         }
         // Sorted keys are inserted into RocksDB's memtable in fewer steps.
         batch.changes.sort_by(|a, b| a.key().cmp(b.key()));
-        engine.write(batch)?;
+        run_step(is_full, || engine.write(batch))?;
         if !late.is_empty() {
             engine.write(late)?;
         }
@@ -131,6 +142,29 @@ impl Machine for ShardMachine {
             ::metrics::counter!(metrics::COMMANDS_APPLIED).increment(commands as u64);
         }
         Ok(all)
+    }
+}
+
+fn is_data_key(change: &Mutation) -> bool {
+    matches!(change, Mutation::Put(Family::Data, ..) | Mutation::Delete(Family::Data, _))
+}
+
+/// A cache of outcomes that knows none of the stored requests.
+fn empty_cache(own: &Ledger, guests: Option<&Guests>) -> RecentOutcomes {
+    RecentOutcomes::new(guests.map_or(own.state.issued_max_ms, Guests::issued_max_ms), RECENT_OUTCOMES_MAX)
+}
+
+impl Machine for ShardMachine {
+    fn mark(&self) -> Option<Bytes> {
+        self.own.state.mark.clone()
+    }
+
+    fn apply(&mut self, entries: Vec<Entry>, mark: Bytes) -> storage::Result<Vec<Outcomes>> {
+        self.apply_batch(&entries, &|_| mark.clone(), BatchEnd::AfterAllEntries)
+    }
+
+    fn apply_some(&mut self, entries: &[Entry], mark_after: &dyn Fn(usize) -> Bytes) -> storage::Result<Vec<Outcomes>> {
+        self.apply_batch(entries, mark_after, BatchEnd::WhenFull)
     }
 
     fn cutter(&self) -> Arc<dyn Cutter> {

@@ -36,6 +36,8 @@ use super::state::{REQUEST_RETENTION_MS, State};
 pub const RECENT_OUTCOMES_MAX: usize = 8_192;
 /// Maximum size of the values that these outcomes report for unmet conditions, in bytes.
 const OBSERVED_BYTES_MAX: usize = 4 << 20;
+/// The same limit within a storage batch. Further values are not copied, and leave the cache when the batch is stored.
+const COPIED_BYTES_MAX: usize = 3 * OBSERVED_BYTES_MAX;
 /// Maximum number of stored records that a fence reads. The calls to the table wait meanwhile.
 const SUMMARIZED_RECORDS_MAX: usize = 200_000;
 
@@ -287,8 +289,12 @@ impl RecentOutcomes {
     /// [`trim`](RecentOutcomes::trim), whatever its age.
     pub fn insert(&mut self, (anchor, request): OutcomeKey, mut record: Record) {
         // Key and value are copied, because a slice would keep its whole log entry in memory.
-        if let Some(value) = observed_value(&mut record) {
-            *value = Bytes::copy_from_slice(value);
+        if let Some(value) = observed_value(&mut record.verdict) {
+            if self.observed_bytes <= COPIED_BYTES_MAX {
+                *value = Bytes::copy_from_slice(value);
+            } else {
+                self.forget_until(request.issued_ms);
+            }
             self.observed_bytes += value.len();
         }
         let replaced = self.records.insert((request.issued_ms, request, Bytes::copy_from_slice(&anchor)), record);
@@ -296,7 +302,8 @@ impl RecentOutcomes {
     }
 
     fn note_removed(&mut self, mut record: Option<Record>) {
-        self.observed_bytes -= record.as_mut().and_then(observed_value).map_or(0, |value| value.len());
+        self.observed_bytes -=
+            record.as_mut().and_then(|record| observed_value(&mut record.verdict)).map_or(0, |value| value.len());
     }
 
     /// Drops the oldest records until the cache is within its limits. Store all inserted records first, because the
@@ -315,9 +322,9 @@ impl RecentOutcomes {
     }
 }
 
-/// The value that a record reports for an unmet condition.
-fn observed_value(record: &mut Record) -> Option<&mut Bytes> {
-    Some(&mut record.verdict.as_mut().ok()?.observed.as_mut()?.current.as_mut()?.value)
+/// The value that an outcome reports for an unmet condition.
+pub fn observed_value(verdict: &mut Verdict) -> Option<&mut Bytes> {
+    Some(&mut verdict.as_mut().ok()?.observed.as_mut()?.current.as_mut()?.value)
 }
 
 #[cfg(test)]

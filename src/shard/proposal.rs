@@ -289,7 +289,7 @@ impl Split {
 impl Proposal {
     /// Encodes the payload of a log entry.
     pub fn encode(&self) -> Bytes {
-        encode(self.to_log())
+        encode(&self.to_log())
     }
 
     fn to_log(&self) -> log::Proposal {
@@ -339,7 +339,7 @@ impl Proposal {
 }
 
 /// Encodes a proposal whose commands are already in the log format.
-pub fn encode(proposal: log::Proposal) -> Bytes {
+pub fn encode(proposal: &log::Proposal) -> Bytes {
     proposal.encode_to_vec().into()
 }
 

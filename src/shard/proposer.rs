@@ -9,6 +9,8 @@
 //!
 //! The guests of a carrier share one proposer. Each has its own queue, and they take turns. While other guests wait, a
 //! guest gets only a share of a proposal, so a guest with a backlog does not delay the others by more than that share.
+//!
+//! Commands that the state machine has deferred (`work_limits`) return to the front of their queue.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -25,6 +27,7 @@ use trivet_wire::proto::internal as log;
 
 use super::outcomes::CARRYING_HISTORY_MS_MIN;
 use super::shared::Shared;
+use super::work_limits::is_deferral;
 use super::{metrics, proposal};
 
 /// Maximum number of commands waiting to be proposed, per shard. Further writes are refused as overload.
@@ -163,31 +166,44 @@ pub async fn run(group: Group, writer: LogWriter, clock: Clock, mut queue: mpsc:
             waiting.push(pending);
         }
         let wall = clock.stamp();
-        let (proposal, answers) = waiting.gather(wall, clock.now());
+        let (mut proposal, answers) = waiting.gather(wall, clock.now());
         let canaries = std::mem::take(&mut waiting.canaries);
-        if answers.is_empty() {
-            if !canaries.is_empty() {
-                let empty = log::Proposal { stamped: wall.0, ..log::Proposal::default() };
-                distribute(group.propose(proposal::encode(empty)).await, canaries);
-            }
+        if answers.is_empty() && canaries.is_empty() {
             continue;
         }
-        let pieces = proposal.pieces.iter().filter_map(|piece| piece.proposal.as_ref());
-        let commands: usize = pieces.chain([&proposal]).map(|part| part.commands.len()).sum();
-        ::metrics::histogram!(metrics::PROPOSAL_COMMANDS).record(commands as f64);
-        if !proposal.pieces.is_empty() {
-            ::metrics::histogram!(metrics::PROPOSAL_GUESTS).record(proposal.pieces.len() as f64);
+        if answers.is_empty() {
+            proposal.stamped = wall.0;
+        } else {
+            measure(&proposal);
+            writer.note_crowd(answers.len());
         }
-        writer.note_crowd(answers.len());
-        let outcomes = group.propose(proposal::encode(proposal)).await;
+        let outcomes = group.propose(proposal::encode(&proposal)).await;
         for canary in canaries {
             let _ = canary.send(outcomes.as_ref().map(|_| Outcome::default()).map_err(refusal));
         }
-        distribute(outcomes, answers);
+        waiting.distribute(outcomes, proposal, answers);
     }
 }
 
-type Answers = Vec<oneshot::Sender<Result<Outcome, Error>>>;
+fn measure(proposal: &log::Proposal) {
+    let pieces = proposal.pieces.iter().filter_map(|piece| piece.proposal.as_ref());
+    let commands: usize = pieces.chain([proposal]).map(|part| part.commands.len()).sum();
+    ::metrics::histogram!(metrics::PROPOSAL_COMMANDS).record(commands as f64);
+    if !proposal.pieces.is_empty() {
+        ::metrics::histogram!(metrics::PROPOSAL_GUESTS).record(proposal.pieces.len() as f64);
+    }
+}
+
+/// What remains of a [`Pending`] while its proposal is in flight.
+struct Proposed {
+    shard_queue: Arc<ShardQueue>,
+    is_command: bool,
+    bytes: usize,
+    since: Instant,
+    answer: oneshot::Sender<Result<Outcome, Error>>,
+}
+
+type Answers = Vec<Proposed>;
 
 /// The commands that wait for the next proposals.
 #[derive(Default)]
@@ -198,7 +214,7 @@ struct Waiting {
     turns: VecDeque<(ShardId, Option<Epoch>)>,
     commands: usize,
     /// The canaries, which need only the commit of any proposal.
-    canaries: Answers,
+    canaries: Vec<oneshot::Sender<Result<Outcome, Error>>>,
 }
 
 impl Waiting {
@@ -206,13 +222,47 @@ impl Waiting {
         if matches!(pending.kind, PendingKind::Empty) {
             return self.canaries.push(pending.answer);
         }
-        let key = (pending.place.0.shard, pending.place.0.guest);
+        self.queue_for(&pending.place).push_back(pending);
+    }
+
+    /// Counts one more command, and returns the queue to which the caller must add it.
+    fn queue_for(&mut self, place: &Place) -> &mut VecDeque<Pending> {
+        let key = (place.0.shard, place.0.guest);
         let queue = self.queues.entry(key).or_default();
         if queue.is_empty() {
             self.turns.push_back(key);
         }
-        queue.push_back(pending);
         self.commands += 1;
+        queue
+    }
+
+    /// Sends each writer its outcome, and queues the deferred commands again.
+    fn distribute(&mut self, outcomes: Result<Outcomes, ProposeError>, proposal: log::Proposal, answers: Answers) {
+        let outcomes = match outcomes {
+            // The proposal contained no command, only a horizon, a passed time or a checksum mark. The caller only
+            // needs to know that the entry was applied.
+            Ok(outcomes) if outcomes.is_empty() => vec![Ok(Outcome::default()); answers.len()],
+            Ok(outcomes) => outcomes,
+            Err(error) => vec![Err(refusal(&error)); answers.len()],
+        };
+        assert_eq!(outcomes.len(), answers.len(), "apply returns one outcome for each command of a proposal");
+
+        let pieces = proposal.pieces.into_iter().filter_map(|piece| piece.proposal);
+        let mut commands = proposal.commands.into_iter().chain(pieces.flat_map(|part| part.commands));
+        let mut deferred = Vec::new();
+        for (outcome, Proposed { shard_queue, is_command, bytes, since, answer }) in outcomes.into_iter().zip(answers) {
+            let command = if is_command { commands.next() } else { None };
+            if outcome.as_ref().is_err_and(is_deferral)
+                && let Some((command, place)) = command.zip(shard_queue.place())
+            {
+                deferred.push(Pending { place, kind: PendingKind::Command(command), bytes, since, answer });
+            } else {
+                let _ = answer.send(outcome);
+            }
+        }
+        for pending in deferred.into_iter().rev() {
+            self.queue_for(&pending.place).push_front(pending);
+        }
     }
 
     /// Takes the commands of the next proposal. Returns the proposal, and the channels for its outcomes in order. There
@@ -278,7 +328,7 @@ impl Taking {
             let Some(Pending { place, kind, bytes, since, answer }) = queue.pop_front() else { break };
             size.add(bytes);
             self.size.add(bytes);
-            self.answers.push(answer);
+            self.answers.push(Proposed { shard_queue: place.0.clone(), is_command: !alone, bytes, since, answer });
             last = Some((place, since));
             match kind {
                 PendingKind::Command(command) => part.commands.push(command),
@@ -316,31 +366,6 @@ impl Taking {
     }
 }
 
-/// Sends each writer its outcome.
-fn distribute(outcomes: Result<Outcomes, ProposeError>, answers: Answers) {
-    match outcomes {
-        Ok(outcomes) if outcomes.is_empty() => {
-            // The proposal contained no command, only a horizon, a passed time or a checksum mark. The caller only
-            // needs to know that the entry was applied.
-            for answer in answers {
-                let _ = answer.send(Ok(Outcome::default()));
-            }
-        }
-        Ok(outcomes) => {
-            assert_eq!(outcomes.len(), answers.len(), "apply returns one outcome for each command of a proposal");
-            for (outcome, answer) in outcomes.into_iter().zip(answers) {
-                let _ = answer.send(outcome);
-            }
-        }
-        Err(error) => {
-            let error = refusal(&error);
-            for answer in answers {
-                let _ = answer.send(Err(error.clone()));
-            }
-        }
-    }
-}
-
 /// Converts a failed proposal into the writer's error.
 fn refusal(error: &ProposeError) -> Error {
     match error {
@@ -367,6 +392,7 @@ mod tests {
 
     use super::*;
     use crate::State;
+    use crate::work_limits::deferral;
 
     type Callers = Vec<oneshot::Receiver<Result<Outcome, Error>>>;
 
@@ -432,6 +458,23 @@ mod tests {
         drop(queue(&mut waiting, &guest, || PendingKind::Horizon(Timestamp(5)), 1, 10));
         assert_eq!(next(&mut waiting), [(1, 0)], "the shard needs its own entries even if nobody waits for them");
         assert_eq!(next(&mut waiting), []);
+    }
+
+    #[test]
+    fn deferred_commands_come_first_in_the_next_proposal_and_keep_their_order() {
+        let (mut waiting, guest) = (Waiting::default(), shard_queue(2, true));
+        let numbered = |epoch| move || PendingKind::Command(log::Command { epoch, ..log::Command::default() });
+        let _horizon = queue(&mut waiting, &shard_queue(1, true), || PendingKind::Horizon(Timestamp(5)), 1, 0);
+        let mut callers = [1, 2, 3].map(|number| queue(&mut waiting, &guest, numbered(number), 1, 1).remove(0));
+        let (proposal, answers) = waiting.gather(Timestamp::ZERO, Clock::system().now());
+        let _later = queue(&mut waiting, &guest, numbered(4), 1, 1);
+
+        let outcomes = vec![Ok(Outcome::default()), Ok(Outcome::default()), Err(deferral()), Err(deferral())];
+        waiting.distribute(Ok(outcomes), proposal, answers);
+        assert_eq!(callers.each_mut().map(|caller| caller.try_recv().is_ok()), [true, false, false]);
+        let (mut proposal, _) = waiting.gather(Timestamp::ZERO, Clock::system().now());
+        let commands = proposal.pieces.remove(0).proposal.expect("a part").commands;
+        assert_eq!(commands.iter().map(|command| command.epoch).collect::<Vec<_>>(), [2, 3, 4]);
     }
 
     #[test]

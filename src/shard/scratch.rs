@@ -3,9 +3,12 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use trivet_base::runtime::block_in_place;
 use trivet_base::types::Timestamp;
 use trivet_storage::mvcc::Version;
-use trivet_storage::{self as storage, Lookup, Reader, Tier, mvcc};
+use trivet_storage::{self as storage, Lookup, Reader, Spill, Tier, mvcc};
+
+use super::work_limits::BATCH_WORK_BYTES_MAX;
 
 /// The state as the commands of one batch see it: versions written by earlier commands of the batch, on top of the
 /// stored ones.
@@ -17,6 +20,16 @@ pub struct Scratch<'a> {
     /// The versions that the batch has written to each key, oldest first. All of them are kept, because a rollback may
     /// restore a version that a later command has replaced.
     found: BTreeMap<Bytes, Vec<Version>>,
+    /// Holds every value that stays in use until the batch is stored.
+    pub spill: Spill<'a>,
+    /// The size of the values that writes have read or reported. Each command adds the same amount on all replicas, so
+    /// reads that depend on a cache must not count.
+    pub read_bytes: usize,
+}
+
+/// Runs a step of a batch. The steps of a [full](Scratch::is_full) batch let the node's other tasks continue.
+pub fn run_step<T>(is_full: bool, step: impl FnOnce() -> T) -> T {
+    if is_full { block_in_place(step) } else { step() }
 }
 
 /// Whether compaction may have dropped this version, the newest one of its key. Compaction drops deletions and expired
@@ -29,7 +42,12 @@ pub fn is_settled(version: &Version, horizon: Timestamp) -> bool {
 impl<'a> Scratch<'a> {
     /// Creates a `Scratch` for a new batch. It contains only the stored versions.
     pub fn new(reader: &'a dyn Reader) -> Scratch<'a> {
-        Scratch { reader, written: Vec::new(), found: BTreeMap::new() }
+        Scratch { reader, written: Vec::new(), found: BTreeMap::new(), spill: Spill::new(reader), read_bytes: 0 }
+    }
+
+    /// Whether the batch has done so much work that it must take no further entry.
+    pub fn is_full(&self) -> bool {
+        self.read_bytes + self.spill.held_bytes() >= BATCH_WORK_BYTES_MAX
     }
 
     /// Makes versions visible to the commands that follow.

@@ -1,5 +1,8 @@
 //! Tests the promises of the state machine, on the in-memory engine.
 
+mod heap;
+mod work;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

@@ -130,6 +130,11 @@ pub trait Reader: Send + Sync + 'static {
     fn bulk_cursor<'a>(&'a self, family: Family, start: &[u8], end: &[u8]) -> Box<dyn Cursor + 'a> {
         self.cursor(family, start, end)
     }
+
+    /// The directory for the files of a [`Spill`](super::Spill). `None` keeps all values in memory.
+    fn spill_directory(&self) -> Option<PathBuf> {
+        None
+    }
 }
 
 /// Iterates over a range of keys. `entry` returns `None` outside of the range and after an error; `status` returns the

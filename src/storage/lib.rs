@@ -68,6 +68,7 @@ pub mod misses;
 pub mod mvcc;
 mod pace;
 mod rocks;
+mod spill;
 mod survey;
 mod sweep;
 mod written;
@@ -86,6 +87,7 @@ pub use log_queue::{Done, LogChange, LogOp};
 pub use log_writer::LogWriter;
 pub use memory::Memory;
 pub use rocks::{Options, Rocks};
+pub use spill::Spill;
 pub use survey::Survey;
 pub use written::Written;
 

@@ -3,9 +3,11 @@
 use std::time::Duration;
 
 use futures::future::join_all;
-use trivet::types::Test;
+use trivet::types::{Action, Operation, Reason, Test, Write};
 use trivet::wire::proto::v1::compare_and_swap_request::Expected;
-use trivet::wire::proto::v1::{BatchGetRequest, CompareAndSwapRequest, IncrementAtLeastRequest, WriteRequest};
+use trivet::wire::proto::v1::{
+    BatchGetRequest, CompareAndSwapRequest, IncrementAtLeastRequest, RollbackRequest, WriteRequest,
+};
 
 use crate::harness::{Cluster, batch, fresh_id, get, get_any, put, refused, set};
 use crate::load::connect;
@@ -158,4 +160,21 @@ async fn compare_and_swap_can_set_a_time_to_live() {
     let swapped = table.compare_and_swap_ttl("lock", Test::Present, "they", Duration::from_secs(3_600)).await;
     assert!(swapped.expect("an answer").body.applied);
     assert!(table.get("lock").await.expect("a read").body.expect("written").expires_ms.is_some());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn single_rollbacks_of_large_values_all_succeed_but_one_batch_of_too_many_is_refused() {
+    let cluster = Cluster::with_table(1).await;
+    let table = connect(&cluster).await.table("t").within(Duration::from_secs(60));
+    let to = table.put("k", vec![b'v'; VALUE_MAX]).await.unwrap().body.timestamp;
+    let rollback = Operation { key: "k".into(), action: Action::Rollback { to } };
+    let refusal = table.batch(Write { operations: vec![rollback; 65], ..Default::default() }).await;
+    assert_eq!(refusal.unwrap_err().reason, Reason::BatchTooLarge);
+
+    // This client does not retry, so the node itself must propose the deferred commands again.
+    let request = RollbackRequest { table: "t".into(), key: "k".into(), to: to.0, request: None };
+    let singles =
+        vec![(cluster.kv(1), request); 24].into_iter().map(async |(mut kv, request)| kv.rollback(request).await);
+    let versions = join_all(singles).await.into_iter().map(|answer| answer.unwrap().into_inner().version);
+    assert_eq!(versions.collect::<std::collections::BTreeSet<_>>().len(), 24);
 }

@@ -45,6 +45,8 @@ impl Level {
     pub const REPLACING: Level = Level(4);
     /// From this level on, a mirror gets its primary's leases, daily counts, request ids, source ages and view editions.
     pub const MIRROR_PROMISES: Level = Level(4);
+    /// From this level on, shards limit the stored values that a command restores, and that a log entry reads.
+    pub const WORK_LIMITS: Level = Level(4);
     /// The newest level that this build knows. New clusters begin with it.
     pub const NEWEST: Level = Level::FENCES;
 

@@ -50,6 +50,7 @@ impl Router {
             shard.admit(context.rank)?;
             let mut command = Command::of(descriptor.epoch, write.clone());
             command.settings.unfed_at = Some(unfed_at);
+            command.settings.limits_work = self.limits_work(write);
             for condition in &mut command.write.conditions {
                 condition.key = layout.encode(&condition.key);
             }
@@ -107,6 +108,7 @@ impl Router {
             self.admit(table(name), action, || Timestamp::MAX, &mut command.settings)?;
             command.write.operations.push(Operation { key: table(name).layout.encode(key), action: action.clone() });
         }
+        command.settings.limits_work = self.limits_work(&command.write);
         let (command, tables) = (&command, &tables);
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| async move {
             let unfed_at = self.require_unfed(tables, command.write.request.as_ref(), context.deadline).await?;
@@ -168,6 +170,13 @@ impl Router {
             _ => {}
         }
         Ok(())
+    }
+
+    /// The value of [`WriteSettings::limits_work`]. Plain puts read no stored value, so they save its bytes in the log.
+    fn limits_work(&self, write: &Write) -> bool {
+        let is_put = |operation: &Operation| matches!(operation.action, Action::Put { .. });
+        let reads = !write.conditions.is_empty() || !write.operations.iter().all(is_put);
+        reads && self.member.directory().level().level >= Level::WORK_LIMITS
     }
 
     fn written(&self, routed: Routed<Outcome>) -> Result<Answer<Outcome>> {

@@ -128,6 +128,16 @@ impl TestMachine {
 }
 
 impl Machine for TestMachine {
+    /// Ends a batch at every third entry, so that all tests cover batches that end early.
+    fn apply_some(
+        &mut self,
+        entries: &[crate::Entry],
+        mark_after: &dyn Fn(usize) -> Bytes,
+    ) -> storage::Result<Vec<Outcomes>> {
+        let count = entries.iter().position(|entry| entry.index % 3 == 0).map_or(entries.len(), |last| last + 1);
+        self.apply(entries[..count].to_vec(), mark_after(count))
+    }
+
     fn mark(&self) -> Option<Bytes> {
         self.mark.clone()
     }

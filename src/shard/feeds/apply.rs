@@ -61,7 +61,7 @@ impl Ledger {
             versions.push((key.clone(), Version { timestamp, value, expires_ms }));
         }
         let skipped = i64::try_from(feed.rows.len() - versions.len()).ok();
-        self.keep(timestamp, versions, None, work);
+        self.keep(timestamp, versions, None, work)?;
         Ok(Ok(Outcome { integers: vec![skipped], ..self.done() }))
     }
 }

@@ -108,10 +108,10 @@ impl Ledger {
             let is_torn = number > 0 && planted::is(Bug::TornJoint);
             let at = ledger.advance(if is_torn { Timestamp::from_millis(version.millis() + 50) } else { version });
             versions.iter_mut().for_each(|(_, written)| written.timestamp = at);
-            ledger.keep(at, versions, None, work);
+            ledger.keep(at, versions, None, work)?;
         }
         let record = Record { fingerprint, decided: version, verdict: evaluated.verdict.clone() };
-        all[0].remember(anchor, write.request, record, false, work);
+        all[0].remember(anchor, write.request, record, false, work)?;
         Ok(evaluated.verdict)
     }
 }

@@ -10,7 +10,7 @@ use bytes::Bytes;
 use trivet_base::keyspace::side::{self, PendingKind};
 use trivet_base::types::{Error, Reason, Result, Timestamp, Write};
 use trivet_storage::mvcc::Version;
-use trivet_storage::{self as storage, Batch, Family, Reader};
+use trivet_storage::{self as storage, Batch, Family, Reader, Spill};
 
 use super::steps::Attempt;
 
@@ -106,11 +106,13 @@ impl Pending {
         }
         let (start, end) = side::pending_range(start, end);
         let mut cursor = reader.cursor(Family::Data, &start, &end);
+        let mut spill = Spill::new(reader);
         cursor.seek_first();
         while let Some((key, value)) = cursor.entry() {
             let (key, kind, nonce) = side::pending_split(key)
                 .ok_or_else(|| storage::Error::corruption("the key of a transaction's record cannot be decoded"))?;
-            let (place, value) = ((Bytes::copy_from_slice(key), nonce), Bytes::copy_from_slice(value));
+            let place = (Bytes::copy_from_slice(key), nonce);
+            let value = spill.hold(Bytes::copy_from_slice(value))?;
             match kind {
                 PendingKind::Lock => drop(Arc::make_mut(&mut self.locks).insert(place, Lock::decode(value)?.into())),
                 PendingKind::Decision => {
@@ -178,9 +180,16 @@ impl Pending {
         Err(Error::new(Reason::Overloaded, "too many transactions have not ended in this shard; slow down"))
     }
 
-    pub(super) fn lock(&mut self, key: Bytes, lock: Lock, batch: &mut Batch) {
-        batch.put(Family::Data, side::pending(&key, PendingKind::Lock, lock.attempt.nonce), lock.encode());
+    pub(super) fn lock(
+        &mut self,
+        key: Bytes,
+        lock: Lock,
+        batch: &mut Batch,
+        spill: &mut Spill<'_>,
+    ) -> storage::Result<()> {
+        batch.put(Family::Data, side::pending(&key, PendingKind::Lock, lock.attempt.nonce), spill.hold(lock.encode())?);
         Arc::make_mut(&mut self.locks).insert((key, lock.attempt.nonce), Arc::new(lock));
+        Ok(())
     }
 
     /// Removes and returns the lock of an attempt on a key.

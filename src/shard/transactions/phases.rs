@@ -37,7 +37,7 @@ impl Ledger {
         match step {
             TransactionStep::Prepare { attempt, since } => self.prepare(command, (attempt, *since), stamped, work),
             TransactionStep::Decide(decide) => self.decide(command, decide, stamped, work),
-            TransactionStep::Finish { attempt, version, keys } => Ok(Ok(self.finish(attempt, *version, keys, work))),
+            TransactionStep::Finish { attempt, version, keys } => self.finish(attempt, *version, keys, work).map(Ok),
             TransactionStep::Resolve(attempt) => Ok(Ok(self.resolve(attempt))),
             TransactionStep::Forget(attempts) => {
                 attempts.iter().for_each(|attempt| self.state.pending.forget(attempt, &mut work.batch));
@@ -78,7 +78,7 @@ impl Ledger {
         }
         for (key, effect) in effects {
             let lock = Lock { attempt: attempt.clone(), since, prepared, effect };
-            self.state.pending.lock(key.clone(), lock, &mut work.batch);
+            self.state.pending.lock(key.clone(), lock, &mut work.batch, &mut work.scratch.spill)?;
         }
         // See `Vote::of`.
         let expiring =
@@ -126,14 +126,14 @@ impl Ledger {
             |outcome: Outcome| if outcome.applied { Outcome { timestamp: version, ..outcome } } else { outcome };
         let verdict = own.and(ballot.clone()).verdict.map(at_version);
         if verdict.as_ref().is_ok_and(|outcome| outcome.applied) {
-            self.keep(version, evaluated.versions, None, work);
+            self.keep(version, evaluated.versions, None, work)?;
             if !planted::is(Bug::DecisionForgotten) {
                 let decision = Decision { attempt: attempt.clone(), version, locked: decide.locked.clone() };
                 self.state.pending.commit(decision, &mut work.batch);
             }
         }
         let record = Record { fingerprint: *fingerprint, decided: version, verdict: verdict.clone() };
-        self.remember(&attempt.anchor, request, record, false, work);
+        self.remember(&attempt.anchor, request, record, false, work)?;
         Ok(verdict)
     }
 
@@ -143,7 +143,7 @@ impl Ledger {
         version: Option<Timestamp>,
         keys: &[Bytes],
         work: &mut Work<'_>,
-    ) -> Outcome {
+    ) -> storage::Result<Outcome> {
         let mut versions = Vec::new();
         for key in keys {
             let Some(lock) = self.state.pending.unlock(key, attempt, &mut work.batch) else { continue };
@@ -155,10 +155,10 @@ impl Ledger {
             versions.extend(lock.version_at(at).map(|version| (key.clone(), version)));
         }
         if let Some(at) = version.filter(|_| !versions.is_empty()) {
-            self.keep(at, versions, None, work);
+            self.keep(at, versions, None, work)?;
             self.state.note_late_version(at);
         }
-        self.done()
+        Ok(self.done())
     }
 
     fn resolve(&mut self, attempt: &Attempt) -> Outcome {

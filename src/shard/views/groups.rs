@@ -146,4 +146,8 @@ impl Members for CachedRows<'_> {
     fn last(&self, prefix: &[u8], before: Option<&[u8]>) -> Result<Option<(Bytes, Bytes)>> {
         self.member(prefix, End::Last, before)
     }
+
+    fn hold(&self, row: Bytes) -> Result<Bytes> {
+        self.stored.hold(row)
+    }
 }

@@ -190,6 +190,10 @@ impl Members for Rows<'_, '_> {
     fn last(&self, prefix: &[u8], before: Option<&[u8]>) -> Result<Option<(Bytes, Bytes)>> {
         self.edge(prefix, true, before)
     }
+
+    fn hold(&self, row: Bytes) -> Result<Bytes> {
+        self.found(self.scratch.borrow_mut().spill.hold(row))
+    }
 }
 
 #[cfg(test)]

@@ -13,12 +13,14 @@
 //! - the trimming of history (`../filter.rs`);
 //! - a cache of rows, which answers most reads of single keys (`rows.rs`);
 //! - pauses of flushes and compactions while the node is overloaded (`background.rs`);
+//! - large batches that need little memory (`large_batch.rs`);
 //! - atomic installs. The files of a snapshot are ingested together with small files that each hold only a range
 //!   deletion. RocksDB gives the deletions lower sequence numbers than the snapshot's files, and adds all files by one
 //!   record of its manifest. So no reader ever finds a range that is empty or partly old, not even after a crash.
 
 mod background;
 mod directory;
+mod large_batch;
 mod mark;
 mod options;
 mod probes;
@@ -46,6 +48,7 @@ pub use self::options::Options;
 use trivet_base::keyspace::{side, version};
 use trivet_base::types::{Level, Timestamp};
 
+use self::large_batch::{LARGE_BATCH_BYTES, LargeBatch};
 use self::probes::Probes;
 use self::reader::{Blocks, PointReads, RocksSnapshot};
 use self::rows::Rows;
@@ -263,6 +266,10 @@ impl Reader for Rocks {
     fn bulk_cursor<'a>(&'a self, family: Family, start: &[u8], end: &[u8]) -> Box<dyn Cursor + 'a> {
         reader::cursor(self.db(), self.database.family(family), None, start, end, Blocks::Discard)
     }
+
+    fn spill_directory(&self) -> Option<PathBuf> {
+        Some(self.staging())
+    }
 }
 
 impl Engine for Rocks {
@@ -272,7 +279,13 @@ impl Engine for Rocks {
         }
         self.ensure_unbroken()?;
         let families = [Family::Log, Family::Raft, Family::Data].map(|family| self.database.family(family));
-        let bytes = batch.changes.iter().map(|change| change.bytes() + CHANGE_OVERHEAD_BYTES).sum();
+        let bytes: usize = batch.changes.iter().map(|change| change.bytes() + CHANGE_OVERHEAD_BYTES).sum();
+        if bytes > LARGE_BATCH_BYTES
+            && let Some(large) = LargeBatch::of(&batch)
+        {
+            return large.install(self, &self.table_options());
+        }
+
         let mut writes = WriteBatch::with_capacity_bytes(bytes);
         for change in &batch.changes {
             match change {
