@@ -17,7 +17,8 @@
 //!
 //! No change is skipped silently. The request fails with `CURSOR_TRIMMED` if changes after the position may have been
 //! trimmed, even if this happened while the page was read. The horizon (the limit up to which history is trimmed) may
-//! be after the position: that does no harm if nothing was written between the position and the horizon.
+//! be after the position: that does no harm if nothing was written between the position and the horizon. Only a
+//! consumer that asks for [`ALL_STORED_VERSIONS`] goes without the trimmed ones.
 //!
 //! Out of scope: which shards a range belongs to, and what happens to positions when shards are split or merged
 //! (`router`).
@@ -26,14 +27,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use trivet_base::keyspace::{prefix_end, version};
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, timeout_at};
 use trivet_base::types::{Epoch, Error, Position, Reason, Result, Step, Timestamp};
 use trivet_storage::changes::{self, ChangedVersion, Interval};
 use trivet_storage::mvcc::Version;
+use trivet_storage::{Family, Reader};
 
 use super::age::Proof;
-use super::changes_page::{FollowRequest, ShardChanges};
+use super::changes_page::{ALL_STORED_VERSIONS, FollowRequest, ShardChanges};
 use super::handle::{Served, Shard};
 use super::metrics;
 use super::scratch::is_settled;
@@ -78,6 +81,10 @@ impl Shard {
         mut request: FollowRequest,
         deadline: Instant,
     ) -> Result<Served<ShardChanges>> {
+        if request.position == Position::after(ALL_STORED_VERSIONS) && self.state().last_timestamp == Timestamp::ZERO {
+            // A shard without versions has not reached that position, and could prove no age there.
+            request.position = Position::BEGINNING;
+        }
         let mut applied = self.applied();
         let (began, subject) = (request.position.clone(), Subject::of(epoch, &request));
         self.prove_again_after(FOLLOWED_PROVEN);
@@ -163,11 +170,14 @@ impl Shard {
             return Err(self.wrong_epoch());
         }
         let gone = state.trimmed.within(&request.start, &request.end);
-        if request.position.after < gone && !planted::is(Bug::SilentTrim) {
+        let needed_after = match &request.position {
+            Position { after: ALL_STORED_VERSIONS, step } => step.as_ref().map_or(gone, |step| step.upto),
+            Position { after, .. } => *after,
+        };
+        if needed_after < gone && !planted::is(Bug::SilentTrim) {
             let why = format!(
-                "some changes after {} have been trimmed: history reaches back to {gone}; read the whole range again, \
-                 and follow its changes from then on",
-                request.position.after
+                "some changes after {needed_after} have been trimmed: history reaches back to {gone}; read the whole range again, \
+                 and follow its changes from then on"
             );
             return Err(Error::new(Reason::CursorTrimmed, why));
         }
@@ -220,11 +230,15 @@ impl Shard {
             ));
         };
         ::metrics::counter!(metrics::CHANGE_SEARCHES).increment(1);
+        let may_lose_deletion = after == ALL_STORED_VERSIONS && before != request.end;
         let positions = [began.clone(), request.position.clone()];
         Ok(self.searches.start(subject, positions, self.clock.now(), move || {
             let horizon = shared.state.load().trimmable().expired_at();
             let mut found =
                 changes::page(&*engine, (&start, &before), Interval { after, upto }, with_replaced, limits)?;
+            if may_lose_deletion {
+                check_still_stored(&*engine, &before)?;
+            }
             for change in &mut found.changes {
                 change.replaced.take_if(|replaced| is_settled(replaced, horizon));
             }
@@ -235,6 +249,21 @@ impl Shard {
             Ok(ShardChanges { changes: found.changes, position })
         }))
     }
+}
+
+/// Checks that the key in whose versions the previous page has ended still has a version. Otherwise the consumer may
+/// have received a value whose deletion compaction has dropped since.
+fn check_still_stored(reader: &dyn Reader, before: &[u8]) -> Result<()> {
+    let Some((key, _)) = version::split(before) else { return Ok(()) };
+    let Some(end) = prefix_end(key) else { return Ok(()) };
+    let mut cursor = reader.cursor(Family::Data, key, &end);
+    cursor.seek_first();
+    cursor.status()?;
+    if cursor.entry().is_some() {
+        return Ok(());
+    }
+    let text = "a deleted row was trimmed between two pages: discard the rows so far, and follow after version 0 again";
+    Err(Error::new(Reason::CursorTrimmed, text))
 }
 
 /// The timestamp up to which the changes of the requested range are complete.

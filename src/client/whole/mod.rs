@@ -156,7 +156,9 @@ impl FollowedTransactions {
         for (index, table) in self.merger.tables().iter().enumerate() {
             let changes = self.client.table(table.clone()).changes(ScanBounds::All);
             let changes = if self.with_previous { changes.with_previous() } else { changes };
-            let followed = changes.after(self.merger.position).every(REPORT_EVERY).follow();
+            // After version 0, a node would leave out trimmed versions, and so parts of transactions.
+            let after = self.merger.position.max(Timestamp::ZERO.next());
+            let followed = changes.after(after).every(REPORT_EVERY).follow();
             let pages = stream::unfold(followed, move |mut followed| async move {
                 let page = followed.next_page().await;
                 Some(((index, page), followed))

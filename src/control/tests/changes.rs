@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use trivet_base::types::{Action, Operation, Reason, Request, Response, Result, Timestamp, Write};
-use trivet_base::types::{Position, Step};
+use trivet_base::types::{ChangesRequest, Position, ReadLevel, Step};
 use trivet_shard::FollowRequest;
 use trivet_storage::changes::{ChangedVersion, PageLimits};
 use trivet_storage::mvcc;
@@ -220,4 +220,63 @@ fn a_change_cursor_older_than_the_history_is_refused() {
     let node = house.node(leader);
     let asked = life.process.block_on(shard.changes(state.epoch, elsewhere, node.clock().now()));
     assert_eq!(asked.expect_err("the range reaches into another shard").reason, Reason::WrongEpoch);
+}
+
+#[test]
+fn version_0_names_the_empty_table_also_after_history_is_trimmed() {
+    let (house, leader, _) = House::with_one_shard();
+    let write = |key: &'static str, action: Action| {
+        let write = Write { operations: vec![Operation { key: key.into(), action }], ..Write::default() };
+        house.execute(leader, Request::Write(write)).expect("written");
+    };
+    for value in ["old", "new"] {
+        KEYS.iter().for_each(|key| write(key, Action::Put { value: value.into(), ttl_ms: None }));
+    }
+    write("k", Action::Delete);
+    let shard = house.node(leader).replicas().get(house.shard_of("k").id).expect("it leads");
+    let (state, process) = (shard.state(), &house.life(leader).expect("it runs").process);
+    let deadline = house.node(leader).clock().now() + TIMEOUT;
+    while shard.state().horizon < state.last_timestamp {
+        assert!(now() < deadline, "the history is not trimmed");
+        pass(LOOK_EVERY);
+        shard.set_history_ms(0);
+        process.block_on(shard.maintain(None, deadline));
+    }
+
+    let page = |cursor: Option<Bytes>| {
+        let request = ChangesRequest {
+            cursor,
+            after: Some(Timestamp::ZERO),
+            changes_max: 1,
+            wait: LOOK_EVERY,
+            ..ChangesRequest::default()
+        };
+        house.execute(leader, Request::Changes(request)).map(|response| match response {
+            Response::Changes(answer) => answer.body,
+            other => panic!("changes are answered with {other:?}"),
+        })
+    };
+    let mut within_deleted = None;
+    for _ in ["before compaction", "after it"] {
+        let (mut rows, mut cursor) = (std::collections::BTreeMap::new(), None);
+        for _ in 0..3 * KEYS.len() {
+            let page = page(cursor).expect("version 0 is never trimmed");
+            cursor = Some(page.cursor);
+            for change in page.changes {
+                within_deleted = within_deleted.or(cursor.clone().filter(|_| change.key == "k"));
+                rows.insert(change.key, change.value);
+            }
+        }
+        assert_eq!(rows.into_values().flatten().collect::<Vec<_>>(), ["new"; 4]);
+        shard.engine().compact(&state.start, &state.end).expect("compacted");
+    }
+    assert_eq!(page(within_deleted).expect_err("the deletion is gone").reason, Reason::CursorTrimmed);
+    let began_empty = Follower::from(Timestamp::ZERO, false).page(&house, leader);
+    assert_eq!(began_empty.expect_err("it must not miss a version").reason, Reason::CursorTrimmed);
+
+    let keys = [house.node(leader).directory().table_by_name("t").expect("it is there").layout.encode(b"l")];
+    let read = |level| process.block_on(shard.read(state.epoch, &keys, level, deadline)).expect("read").body;
+    assert_eq!(read(ReadLevel::AsOf(Timestamp::ZERO)), [None]);
+    write("l", Action::Rollback { to: Timestamp::ZERO });
+    assert_eq!(read(ReadLevel::Linearizable), [None]);
 }

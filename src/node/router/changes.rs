@@ -34,7 +34,7 @@ use trivet_base::types::{
     Response, Result, ShardDescriptor, TableState, Timestamp, Versioned,
 };
 use trivet_projection as projection;
-use trivet_shard::{FollowRequest, Served, Shard};
+use trivet_shard::{ALL_STORED_VERSIONS, FollowRequest, Served, Shard};
 use trivet_storage as storage;
 
 use super::entry_point::{Router, mismatched};
@@ -98,9 +98,12 @@ impl Router {
         let cursor = match &request.cursor {
             Some(bytes) => ChangesCursor::decode(bytes, layout, &request.bounds)?,
             None => {
-                // A shard without versions has not reached the version of its creation, and could prove no age there.
-                let created = self.created(entry.descriptor.id);
-                let after = request.after.map(|after| if after == created { Timestamp::ZERO } else { after });
+                let after = request.after.map(|after| match after {
+                    Timestamp::ZERO if request.until.is_none() => ALL_STORED_VERSIONS,
+                    // A shard without versions has not reached the version of its creation, and could prove no age there.
+                    _ if after == self.created(entry.descriptor.id) => Timestamp::ZERO,
+                    _ => after,
+                });
                 ChangesCursor::begin(layout, &request.bounds, after)?
             }
         };
