@@ -80,9 +80,10 @@ def test_patch(table):
 
 def test_concurrent_updates_lose_nothing_and_keep_the_expiry(table):
     assert table.update("k", lambda cart: {"n": cart["n"] + 1}, default={"n": 0}, ttl=3600).json == {"n": 1}
+    expires = table.get("k").expires
     with ThreadPoolExecutor(4) as pool:
         list(pool.map(lambda _: table.update("k", lambda cart: {"n": cart["n"] + 1}), range(12)))
-    assert table.get("k").json == {"n": 13} and table.get("k").expires
+    assert table.get("k").json == {"n": 13} and expires and table.get("k").expires == expires
     assert table.update("text", lambda old: f"{old}!").json == "None!" == table.get("text").json
     with pytest.raises(TypeError, match="returned None"):
         table.update("k", lambda cart: cart.update(n=0))
@@ -93,7 +94,7 @@ def test_an_update_keeps_an_expiry_beyond_the_longest_ttl(table, cli):
     expires = table.get("k").expires
     updated = table.update("k", lambda number: number + 1)
     assert updated.json == 2 and updated.expires == table.get("k").expires
-    assert abs(updated.expires - expires) < timedelta(days=1)
+    assert updated.expires == expires
 
 
 def test_numbers_keep_their_digits(table):

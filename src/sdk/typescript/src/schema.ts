@@ -169,11 +169,14 @@ export abstract class Schema {
     }
   }
 
-  /** Drops a table or view with all its data. */
-  async dropTable(name: string, options?: CallOptions): Promise<void> {
-    const request = named(name);
+  /**
+   * Drops a table or view with all its data. With `acceptLoss`, it does so even if a shard has no majority. The last
+   * transactions of the table may then be lost in other tables.
+   */
+  async dropTable(name: string, options?: CallOptions & { acceptLoss?: boolean | undefined }): Promise<void> {
+    const request = { ...named(name), acceptLoss: check.optional(check.flag, "acceptLoss", options?.acceptLoss) };
     try {
-      await this.change(this.schemaScope(options, []), TableService.Drop, request);
+      await this.change(this.schemaScope(options, ["acceptLoss"]), TableService.Drop, request);
     } finally {
       this.store.forgetTable(name);
     }

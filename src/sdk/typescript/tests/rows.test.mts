@@ -94,11 +94,12 @@ test("concurrent updates lose nothing and keep the expiry", async () => {
   const counters = db.table<{ count: number }>(table.name);
   const add = ({ count }: { count: number }) => ({ count: count + 1 });
   await rejects(counters.update("visits", add), NotFound);
-  await counters.update("visits", add, { default: { count: 0 }, ttlMs: 3_600_000 });
+  const first = await counters.update("visits", add, { default: { count: 0 }, ttlMs: 3_600_000 });
   await Promise.all(range(10).map(() => counters.update("visits", add)));
   const row = await counters.get("visits");
   deepEqual(row?.json, { count: 11 });
   ok(row.expiresMs !== undefined);
+  equal(row.expiresMs, first.expiresMs);
 });
 
 test("an update keeps the numbers that it leaves alone, or refuses", async () => {
@@ -271,6 +272,6 @@ test("a table is created, altered, emptied and dropped", async () => {
   await db.table(newName).put("k", "v");
   await db.truncateTable(newName);
   equal(await db.table(newName).get("k"), null);
-  await db.dropTable(newName);
+  await db.dropTable(newName, { acceptLoss: true });
   await rejects(db.table(newName).get("k"), { name: "NotFound", reason: "UNKNOWN_TABLE", kind: "not found" });
 });

@@ -218,9 +218,13 @@ class Client(Handle):
         request = admin.TruncateTableRequest(name=self.table(name).name)
         await self._cores.current().replace_table(methods.TRUNCATE_TABLE, request, self._defining(), name)
 
-    async def drop_table(self, name: str, *, missing_ok: bool = False) -> None:
-        """Drops a table or view with all its data."""
-        request = admin.DropTableRequest(name=self.table(name).name)
+    async def drop_table(self, name: str, *, missing_ok: bool = False, accept_loss: bool = False) -> None:
+        """Drops a table or view with all its data.
+
+        With `accept_loss`, it does so even if a shard has no majority. The last transactions of the table may then be
+        lost in other tables.
+        """
+        request = admin.DropTableRequest(name=self.table(name).name, accept_loss=accept_loss)
         try:
             await self._cores.current().replace_table(methods.DROP_TABLE, request, self._defining(), name)
         except NotFound:

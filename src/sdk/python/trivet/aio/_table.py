@@ -21,13 +21,15 @@ from trivet.aio._loading import get_or_load
 from trivet.aio._pages import Pages
 from trivet.aio._reading import Reader
 from trivet.aio._watch import Watch
-from trivet.errors import Conflict, Internal
+from trivet.errors import Conflict, Internal, Invalid
 from trivet.results import Loaded, Row, Version, ViewRow, Written
 
 KEYS_PER_CALL = 256
 HISTORY_PAGE = 1_024
 # The feature level from which increments with bounds are operations of a batch.
 LEVEL_OF_BOUNDS = 3
+# The feature level from which a new value can keep the expiry of its key.
+LEVEL_OF_REPLACING = 4
 
 
 class Table(Reader):
@@ -156,8 +158,8 @@ class Table(Reader):
         """Replaces a JSON value by `change(value)`, and returns the new row.
 
         An absent key has the value `default`. If another client writes the key meanwhile, `change` runs again. Numbers
-        that it leaves alone keep their digits. Without `ttl`, the key gets its remaining time to live, so its expiry
-        moves by the duration of the write. Raises `Conflict` if the conflicts last until the timeout.
+        that it leaves alone keep their digits. Without `ttl`, the key keeps its expiry.
+        Raises `Conflict` if the conflicts last until the timeout.
         """
         stored, absent = inputs.key(key), to_json(default).encode()
         runtime.check_callback("change", change)
@@ -172,19 +174,31 @@ class Table(Reader):
             new = await runtime.call_back(change, parse_verbatim(row.value if row else absent))
             if new is None:
                 raise TypeError("the function of update() has returned None: return the new value")
-            value = to_json(new).encode()
-            write = writes.put(stored, value, ttl)
-            if ttl is None and row and row.expires:
-                # Another client may have set a longer time than the argument `ttl` accepts.
-                write.put.ttl_ms = max(1, round((row.expires - datetime.now(timezone.utc)).total_seconds() * 1000))
-            tests = writes.conditions(stored, row.version if row else OMITTED, row is None)
             try:
-                version = (await self._write(tests, write, deadline)).version
+                return await self._overwrite(stored, row, to_json(new).encode(), ttl, deadline)
             except Conflict:
                 await pause_after_conflict(pauses, deadline, self._origin)
-            else:
-                life_ms = write.put.ttl_ms
-                return Row(stored, value, version, decode.moment((version >> 16) + life_ms) if life_ms else None)
+
+    async def _overwrite(self, key: bytes, old: Row | None, value: bytes, ttl: Seconds | None, deadline: float) -> Row:
+        """Writes a value if its key is still in the state `old`."""
+        tests = writes.conditions(key, old.version if old else OMITTED, old is None)
+        level = self._cores.current().map.level
+        if ttl is None and old and not 0 < level < LEVEL_OF_REPLACING:
+            try:
+                written = await self._write(tests, kv.Operation(key=key, replace=value), deadline)
+                return Row(key, value, written.version, old.expires)
+            except Invalid as error:
+                # A cluster of an unknown level may lack this operation.
+                if level or error.reason != "INVALID_REQUEST":
+                    raise
+
+        operation = writes.put(key, value, ttl)
+        if ttl is None and old and old.expires:
+            # Another client may have set a longer time than the argument `ttl` accepts.
+            operation.put.ttl_ms = max(1, round((old.expires - datetime.now(timezone.utc)).total_seconds() * 1000))
+        version = (await self._write(tests, operation, deadline)).version
+        life_ms = operation.put.ttl_ms
+        return Row(key, value, version, decode.moment((version >> 16) + life_ms) if life_ms else None)
 
     def batch(self) -> TableBatch:
         """Begins an atomic batch. Its keys must have the same tag, as `{42}:cart` and `{42}:total` do."""

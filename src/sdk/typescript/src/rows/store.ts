@@ -13,15 +13,17 @@ import {
   type WriteResponse,
 } from "../generated/messages.js";
 import type { Scope } from "../options.js";
-import { ignore, within } from "../time.js";
+import { ignore, now, within } from "../time.js";
 import { type Core, deadlineOf, type Plan } from "../transport/core.js";
 import { Ladder } from "./ladder.js";
-import { rowOrNull } from "./row.js";
+import { rowOrNull, type Stored } from "./row.js";
 
 /** A larger write is a unary call. A node ends a stream, with all its calls, if one message is too long. */
 const PIPELINED_BYTES_MAX = 1 << 20;
 /** Longest time that a write waits until the new watches of its table have their start. */
 const WATCH_START_MS_MAX = 1000;
+/** How long the client sends no `replace` after a cluster below feature level 4 has refused one. */
+const REPLACE_PAUSE_MS = 60_000;
 
 /** The conditions, operations and jobs of a transaction. */
 export interface Draft {
@@ -41,6 +43,7 @@ export class Store {
   readonly flights = new Flights();
   /** The watches that do not have their start yet, with their tables. */
   private readonly starting = new Map<Promise<unknown>, string>();
+  private replacesFrom = 0;
 
   constructor(
     readonly core: Core,
@@ -93,6 +96,33 @@ export class Store {
       const request = { table, key: first?.key, delta: add.delta, min: add.min, request: this.core.requestId() };
       return this.finish(this.core.unary(scope, KvService.IncrementAtLeast, request, plan), table, () => [request]);
     }
+  }
+
+  /** Writes a value if its key is still in the state `old`. Without `newTtlMs`, the key keeps its expiry. */
+  async overwrite(
+    scope: () => Scope,
+    table: string,
+    key: Buffer,
+    old: Stored | undefined,
+    value: Buffer,
+    newTtlMs: number | undefined,
+  ): Promise<Stored | undefined> {
+    const conditions = [old ? { key, ifVersion: old.version } : { key, ifAbsent: true }];
+    const replaces = old !== undefined && newTtlMs === undefined && now() >= this.replacesFrom;
+    if (replaces) {
+      try {
+        const { applied, version } = await this.write(scope(), table, conditions, [{ key, replace: value }]);
+        return applied ? { value, version, expiresMs: old.expiresMs } : undefined;
+      } catch (error) {
+        if (!hasReason(error, "INVALID_REQUEST")) throw error;
+      }
+    }
+
+    const ttlMs = newTtlMs ?? (old?.expiresMs === undefined ? undefined : Math.max(old.expiresMs - Date.now(), 1));
+    const { applied, version } = await this.write(scope(), table, conditions, [{ key, put: { value, ttlMs } }]);
+    if (replaces) this.replacesFrom = now() + REPLACE_PAUSE_MS;
+    const expiresMs = ttlMs === undefined ? undefined : Number(version >> 16n) + ttlMs;
+    return applied ? { value, version, expiresMs } : undefined;
   }
 
   /** Sends a transaction. */
@@ -180,8 +210,8 @@ function isLarge(conditions: ConditionInit[], operations: OperationInit[]): bool
   for (const { key, ifValue, ifField } of conditions) {
     bytes += (key?.length ?? 0) + (ifValue?.length ?? 0) + (ifField ? JSON.stringify(ifField).length : 0);
   }
-  for (const { key, put, patch } of operations) {
-    bytes += (key?.length ?? 0) + (put?.value?.length ?? 0) + (patch ? JSON.stringify(patch).length : 0);
+  for (const { key, put, patch, replace } of operations) {
+    bytes += (key?.length ?? 0) + ((put?.value ?? replace)?.length ?? 0) + (patch ? JSON.stringify(patch).length : 0);
   }
   return bytes > PIPELINED_BYTES_MAX;
 }

@@ -180,21 +180,8 @@ export class Table<T = unknown> {
         );
       const { document, spelling } = parseExactly(old);
       const value = Buffer.from(toJson("the result of the change", await change(document as T), spelling));
-      const ttlMs =
-        newTtlMs ?? (found?.expiresMs === undefined ? undefined : Math.max(found.expiresMs - Date.now(), 1));
-      const condition = found ? { key: bytes, ifVersion: found.version } : { key: bytes, ifAbsent: true };
-      const { applied, version } = await this.store.write(
-        contention.scope(),
-        this.name,
-        [condition],
-        [{ key: bytes, put: { value, ttlMs } }],
-      );
-      if (applied)
-        return new Row(bytes, {
-          value,
-          version,
-          expiresMs: ttlMs === undefined ? undefined : Number(version >> 16n) + ttlMs,
-        });
+      const row = await this.store.overwrite(() => contention.scope(), this.name, bytes, found, value, newTtlMs);
+      if (row) return new Row(bytes, row);
       await contention.pause();
     }
   }
