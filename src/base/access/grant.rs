@@ -5,10 +5,15 @@ use std::fmt;
 use std::str::FromStr;
 use std::sync::LazyLock;
 
-use crate::types::{Error, Result, check_table_name};
+use crate::types::{Error, IDEMPOTENCY_TABLE, LINKS_TABLE, QUOTAS_TABLE, Result, check_table_name};
 
 /// Maximum length of a key prefix in a grant.
 const PREFIX_BYTES_MAX: usize = 256;
+
+/// The tables in which the cluster keeps its own state. Leases are data of applications, so their table is not among them.
+pub(super) const OWN_TABLES: [&str; 3] = [IDEMPOTENCY_TABLE, LINKS_TABLE, QUOTAS_TABLE];
+/// The beginning of the names of these tables.
+pub(super) const OWN_PREFIX: &str = "trivet.";
 
 /// The built-in role for the runner of a mirror. A cluster that does not use it can define its own role of this name.
 pub(super) const MIRROR_ROLE: &str = "mirror";

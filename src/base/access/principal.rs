@@ -1,6 +1,6 @@
 //! Identifies a caller, and decides whether its roles allow a call.
 
-use super::grant::{Grant, MIRROR_ROLE, Right, matches};
+use super::grant::{Grant, MIRROR_ROLE, OWN_PREFIX, OWN_TABLES, Right, matches};
 use super::policy::{Credential, Policy};
 use crate::types::{Error, Reason, Result};
 
@@ -97,7 +97,7 @@ impl Principal<'_> {
             }
             (_, Need::See(table)) => {
                 let shows = |right: &Right| right.is_for_tables() || *right == Right::Monitor;
-                self.grants().any(|grant| matches(&grant.tables, table) && grant.allow.iter().any(shows))
+                self.grants().any(|grant| self.reaches(grant, Right::Read, table) && grant.allow.iter().any(shows))
             }
         }
     }
@@ -125,6 +125,11 @@ impl Principal<'_> {
             Need::Cluster(right) => format!("{name} lacks the right '{right}': {ASK}"),
             Need::See(table) => format!("{name} has no right on {}: {ASK}", shown(table)),
             Need::Table(right, table, _) => match self.prefixes(right, table).collect::<Vec<_>>().join(" or ") {
+                none if none.is_empty() && OWN_TABLES.contains(&table) => {
+                    format!(
+                        "{name} lacks the right '{right}' on {table}: ask an administrator for a grant that names it"
+                    )
+                }
                 none if none.is_empty() => format!("{name} lacks the right '{right}' on {}: {ASK}", shown(table)),
                 prefixes => format!("{name} may {right} only keys of {} that begin with {prefixes}", shown(table)),
             },
@@ -135,8 +140,20 @@ impl Principal<'_> {
         self.roles.iter().filter_map(|role| self.policy.grants_of(role)).flatten()
     }
 
+    /// Whether a grant applies to a table. A write to the cluster's own tables can falsify a mirror's cut or make a repeat
+    /// count twice. So an application's pattern must not reach them by accident, while operators and backups need `*` to.
+    fn reaches(&self, grant: &Grant, right: Right, table: &str) -> bool {
+        if !OWN_TABLES.contains(&table) || grant.tables.starts_with(OWN_PREFIX) {
+            return matches(&grant.tables, table);
+        }
+
+        let has = |right| self.meets(Need::Cluster(right));
+        grant.tables == "*"
+            && (has(Right::Cluster) || has(Right::Backup) || (right == Right::Read && has(Right::Monitor)))
+    }
+
     fn prefixes(&self, right: Right, table: &str) -> impl Iterator<Item = &str> {
-        let applies = move |grant: &&Grant| grant.allow.contains(&right) && matches(&grant.tables, table);
+        let applies = move |grant: &&Grant| grant.allow.contains(&right) && self.reaches(grant, right, table);
         self.grants().filter(applies).map(|grant| grant.prefix.as_str())
     }
 }

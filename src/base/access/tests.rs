@@ -70,6 +70,35 @@ fn a_revoked_right_is_gone_and_the_others_stay() {
 }
 
 #[test]
+fn the_patterns_of_an_application_do_not_reach_the_tables_of_the_cluster() {
+    use Right::{Backup, Cluster, Monitor, Read, Schema, Write};
+    let all = &[Read, Write, Schema][..];
+    for (pattern, further, expected) in [
+        ("*", None, &[][..]),
+        ("t*", Some(Cluster), &[]),
+        ("*", Some(Monitor), &[Read]),
+        ("*", Some(Cluster), all),
+        ("*", Some(Backup), all),
+        ("trivet.*", None, all),
+    ] {
+        let mut policy = shop();
+        let grants = [grant(pattern, "", all), grant("*", "", further.as_slice())].concat();
+        policy.roles.insert("shop".into(), Role { grants });
+        let credential = Credential::Certificate("ana".into());
+        let ana = policy.identify(&credential, 0).expect("known");
+        let rights_on = |table| {
+            Vec::from_iter(all.iter().copied().filter(|&right| ana.meets(Need::Table(right, table, Keys::ALL))))
+        };
+
+        for table in ["trivet.links", "trivet.quotas", "trivet.idempotency"] {
+            assert_eq!(rights_on(table), expected, "{pattern} and {further:?} on {table}");
+            assert_eq!(ana.meets(Need::See(table)), !expected.is_empty(), "a backup reads each table that it sees");
+        }
+        assert_eq!([rights_on("trivet.leases"), rights_on("trivet.carts")], [all, all]);
+    }
+}
+
+#[test]
 fn logins_end_with_their_time_their_password_their_user_or_newer_logins() {
     let policy = (0..=LOGINS_MAX as u64).try_fold(shop(), |policy, at| login(&policy, at, None)).expect("valid");
     assert!(!is_valid(&policy, 0, 50) && is_valid(&policy, 1, 100) && !is_valid(&policy, 1, 101));

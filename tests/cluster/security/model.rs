@@ -30,8 +30,12 @@ pub const CREATED: &[(&str, &str)] = &[
     ("europe", "read t eu/, write t eu/, read h eu/, read v {eu, read trivet.leases eu/, write trivet.leases eu/"),
     ("viewmaker", "read v*, schema v*"),
     ("shop", "read order*, write orders, write order_keys, read queue.q, write queue.q"),
+    ("linker", "read trivet.links, write trivet.links, schema trivet.links"),
     ("stranger", "read other, write other, schema other"),
 ];
+
+/// The tables in which the cluster keeps its own state.
+const OWN_TABLES: [&str; 3] = ["trivet.links", "trivet.quotas", "trivet.idempotency"];
 
 /// Whether the rights `has` cover all of `needs`.
 pub fn covers(has: &str, needs: &str) -> bool {
@@ -39,8 +43,13 @@ pub fn covers(has: &str, needs: &str) -> bool {
         let mut words = right.split(' ');
         [(); 3].map(|()| words.next().unwrap_or_default())
     }
+    let holds = |right| has.split(", ").any(|own| own == right);
     needs.split(", ").map(words).all(|[verb, table, key]| {
+        let is_operator = holds("cluster") || holds("backup") || (verb == "read" && holds("monitor"));
         has.split(", ").map(words).any(|[own, pattern, prefix]| {
+            if OWN_TABLES.contains(&table) && pattern != table && !(pattern == "*" && is_operator) {
+                return false;
+            }
             let on_table =
                 pattern == table || (pattern.ends_with('*') && table.starts_with(pattern.trim_end_matches('*')));
             match verb {
@@ -257,6 +266,10 @@ fn rows(mut add: impl FnMut(&str, Vec<u8>, &str)) {
     }
     add("Pipeline", piped(call::Call::Get(get("t", "eu/1")), true), "node");
     add("Get", get("system", "cluster").encode_to_vec(), "monitor");
+    for table in OWN_TABLES {
+        add("Get", get(table, "k").encode_to_vec(), &format!("read {table}"));
+        add("Delete", get(table, "k").encode_to_vec(), &format!("write {table}"));
+    }
     let claim = ClaimRequest { table: "t".into(), ..ClaimRequest::default() };
     add("Claim", claim.encode_to_vec(), "schema t");
     add("Pipeline", piped(call::Call::Claim(claim), false), "schema t");
