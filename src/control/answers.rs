@@ -12,6 +12,7 @@ use trivet_node::views::ChangeViewAsk;
 use crate::access::{self, AccessAsk};
 use crate::alter::{self, AlterAsk, RenameAsk};
 use crate::approvals::{self, PlansAsk};
+use crate::approved_step::as_approved_step;
 use crate::balance::{BalanceAsk, Balancer};
 use crate::conditions::ConditionalAsk;
 use crate::guests::{self, LeaveAsk};
@@ -43,7 +44,7 @@ pub async fn answer(
         return answer_at_once(writer, balancer, started, kind, body).await;
     }
     writer.must_lead()?;
-    let InTurnAsk { turn, kind, body } = decode(body)?;
+    let InTurnAsk { turn, kind, body, step } = decode(body)?;
     if turn.is_none() {
         // The sender gets the newest revision. Without a majority, it learns here that nothing has changed.
         writer.fresh_directory(writer.node().clock().now() + STEP_TIMEOUT).await?;
@@ -56,7 +57,7 @@ pub async fn answer(
         let ConditionalAsk { conditions, kind, body } = decode(body.as_bytes())?;
         conditions.guard(Box::pin(answer_at_once(writer, balancer, started, &kind, body.as_bytes()))).await
     });
-    reply::<InTurnAsk>(writer.turns().take(writer.node(), turn, answer).await)
+    reply::<InTurnAsk>(writer.turns().take(writer.node(), turn, as_approved_step(step, answer)).await)
 }
 
 async fn answer_at_once(

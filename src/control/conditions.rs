@@ -12,7 +12,7 @@ use trivet_base::types::{Condition, Error, LinkId, Reason, Result, TABLE_NAME_BY
 use trivet_wire::proto::v1::{ExpectedObject, ObjectKind};
 
 use crate::printable::printable;
-use crate::{issued, mirrored, objects};
+use crate::{approved_step, issued, mirrored, objects};
 
 /// Maximum number of objects of one step. A step may drop all rules and create as many others.
 const EXPECTED_MAX: usize = 512;
@@ -102,6 +102,7 @@ pub fn build(directory: &Directory, change: impl FnOnce(&Directory) -> Result<Op
         rows.extend(objects::rows(directory, kind, &name));
     }
     let Some(mut write) = change(directory)? else { return Ok(None) };
+    approved_step::check(directory)?;
     issued::check(directory, &write)?;
     if mirror.is_some() || mirrored::check(directory, &write)? {
         rows.push(RowKey::Mirror);

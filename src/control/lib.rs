@@ -40,6 +40,7 @@ mod age;
 mod alter;
 mod answers;
 mod approvals;
+mod approved_step;
 mod arrivals;
 mod balance;
 mod capacity;
@@ -113,6 +114,7 @@ use trivet_wire::proto::v1::{CatalogObject, DropTableRequest, ExpectedObject};
 
 pub use access::LOGIN_LASTS;
 pub use approvals::change_plans;
+pub use approved_step::{ApprovedStep, as_approved_step};
 use balance::Balancer;
 use capacity::UsageAsk;
 pub use capacity::{Capacity, DiskReading, ProcessorReading};

@@ -19,6 +19,7 @@ use trivet_base::types::{Error, Reason, Result, Timestamp};
 use trivet_node::Node;
 use trivet_node::peers::ask::Question;
 
+use crate::approved_step::{self, ApprovedStep};
 use crate::issued::{self, issued_at};
 
 /// The time between two answers of the leader of shard 0.
@@ -41,6 +42,9 @@ pub struct InTurnAsk {
     pub kind: String,
     /// Its JSON document.
     pub body: String,
+    /// The approved step that the request carries out. Nodes of 0.4.0 ignore it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub step: Option<ApprovedStep>,
 }
 
 /// The response to [`InTurnAsk`].
@@ -85,7 +89,8 @@ impl Turns {
 /// Sends an encoded request to the leader of shard 0 until it arrives in its turn, and returns the encoded response.
 /// Returns `None` if the leader runs a release without turns.
 pub async fn send(node: &Node, kind: &str, body: &[u8], timeout: Duration) -> Result<Option<String>> {
-    let mut question = InTurnAsk { turn: None, kind: kind.to_owned(), body: text(body) };
+    let mut question =
+        InTurnAsk { turn: None, kind: kind.to_owned(), body: text(body), step: approved_step::current() };
     let mut revision = issued::revision();
     let mut may_have_taken_effect = false;
 

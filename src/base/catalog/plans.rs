@@ -113,6 +113,12 @@ impl<'a> CurrentPlan<'a> {
         self.plan.proposer.approvals_needed().saturating_sub(self.progress.approvers.len())
     }
 
+    /// Whether the step at this position is unused, and its objects are as its approvers saw them.
+    #[doc(hidden)]
+    pub fn is_pending(&self, at: usize) -> bool {
+        self.unused().any(|(position, step)| position == at && !step.all_objects().any(|one| self.has_changed(one)))
+    }
+
     /// An object that makes the plan stale.
     pub(super) fn changed_object(&self) -> Option<&'a str> {
         self.unused().flat_map(|(_, step)| step.all_objects()).map(String::as_str).find(|one| self.has_changed(one))

@@ -17,7 +17,7 @@ fn a_delayed_copy_of_a_drop_spares_the_next_table_of_that_name() {
         house.ask(3, async |_| node.member().ask_system_leader(question).await).expect("the leader answers")
     };
     let body = r#"{"name":"again","dry_run":false}"#.to_owned();
-    let mut delayed = InTurnAsk { turn: None, kind: "drop_table".to_owned(), body };
+    let mut delayed = InTurnAsk { turn: None, kind: "drop_table".to_owned(), body, step: None };
     let InTurn::Again(turn) = send(&house, &delayed) else { panic!("a request without a turn was carried out") };
     delayed.turn = Some(turn);
 

@@ -327,3 +327,19 @@ async fn users_see_the_values_data_and_rules_that_a_change_removes() {
     let note = team.run("ana", "table rename h h2 --dry-run").err;
     assert!(note.contains("stop applying to the renamed table: closed\n"), "{note}");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn concurrent_copies_of_an_approved_request_take_effect_once() {
+    let team = Team::of(1).await;
+    // Each copy computes a hash with a new salt, so each is a change.
+    let user = v1::UserChange { name: "eve".into(), password: Some(PASSWORD.into()), ..Default::default() };
+    let request = v1::AccessChange { change: Some(v1::access_change::Change::AlterUser(user)) };
+    let plan = team.admin("ana").await.propose(vec![step("Auth/Change", &request)]).await.expect("proposed");
+    team.approve("bob", &plan.id);
+
+    let auth = v1::auth_client::AuthClient::new(team.0.channel(1, &team.0.read("ana")).await);
+    let copies = (0..6).map(|_| async { auth.clone().change(request.clone()).await });
+    let answers = futures::future::join_all(copies).await;
+    assert_eq!(answers.iter().filter(|answer| answer.is_ok()).count(), 1, "{answers:?}");
+}

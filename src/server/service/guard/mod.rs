@@ -28,12 +28,13 @@ use serde_json::json;
 use tonic::Status;
 use trivet_base::runtime::{random_u64, timeout};
 use trivet_base::types::{Error, Reason, Result};
+use trivet_control::as_approved_step;
 use trivet_node::Node;
 use trivet_node::security::{Gatekeeper, Permit};
 use trivet_wire::{error_of_status, to_status};
 
 use self::methods::{Decision, RECORDED_MAX, Scope};
-use self::plans::Clearance;
+use self::plans::{Clearance, StartedStep};
 use super::explain::unknown_service;
 use super::parts::Caller;
 
@@ -109,7 +110,10 @@ impl Guard {
             record["approval"] = step.record.clone();
         }
         permit.record("change", record).await?;
-        let response = next.run(request).await;
+
+        // The mirror row recognises repeats itself, and a discard needs several writes.
+        let approved = step.as_ref().filter(|_| method != mirror::CHANGE_MIRROR).map(StartedStep::approved);
+        let response = as_approved_step(approved, next.run(request)).await;
         // A unary call that fails has its status in the headers.
         let error = Status::from_header_map(response.headers()).map(|status| error_of_status(&status, true));
         let outcome = error.as_ref().map_or("OK", |error| error.reason.as_str());

@@ -13,7 +13,7 @@ use trivet_base::catalog::{CurrentPlan, Directory, PlanState};
 use trivet_base::runtime::{secret_bytes, timeout};
 use trivet_base::types::hex_bytes::encode as hex;
 use trivet_base::types::{Error, Kind, Reason, Result};
-use trivet_control::{change_plans, step_is_done};
+use trivet_control::{ApprovedStep, change_plans, step_is_done};
 use trivet_node::Node;
 use trivet_node::security::Permit;
 use trivet_wire::proto::v1;
@@ -104,6 +104,11 @@ async fn decide(node: &Node, permit: &Permit, method: &str, request: &[u8]) -> R
 }
 
 impl StartedStep {
+    /// The step, as the leader of shard 0 checks it.
+    pub(super) fn approved(&self) -> ApprovedStep {
+        ApprovedStep { plan: self.id.clone(), at: self.at }
+    }
+
     /// Records the outcome of the call, if that is known.
     pub(super) async fn finish(self, node: &Node, error: Option<&Error>) {
         if error.is_some_and(|error| error.kind().leaves_open() || error.is_outage()) {
