@@ -193,6 +193,7 @@ impl Core {
                     forwarded: false,
                     beyond_cut: origin.beyond_cut,
                     unless_version: origin.unless_version,
+                    address: origin.address,
                 };
                 target.connection.call_with(table, request, until, caller, options).await
             } else {

@@ -94,6 +94,7 @@ mod transact;
 mod whole;
 mod zones;
 
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -200,6 +201,12 @@ impl Client {
             core: self.core.clone(),
             origin: Origin { class: class.or(self.origin.class), user, ..self.origin.clone() },
         }
+    }
+
+    /// Returns a client whose calls count for rules as coming from this address. Only nodes may name one.
+    #[doc(hidden)]
+    pub fn called_from(&self, address: Option<IpAddr>) -> Client {
+        Client { core: self.core.clone(), origin: Origin { address, ..self.origin.clone() } }
     }
 
     /// The client's clock.

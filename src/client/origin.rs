@@ -1,5 +1,6 @@
 //! Why a call is made: its class, and the end user on whose behalf it is made.
 
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 
@@ -12,6 +13,8 @@ pub(super) struct Origin {
     pub(super) class: Option<Class>,
     /// The end user.
     pub(super) user: Option<Arc<str>>,
+    /// In the client of a node: the address of the node's caller.
+    pub(super) address: Option<IpAddr>,
     /// The span within which the calls are made.
     pub(super) trace: Option<TraceParent>,
     /// The version whose value the caller has. A read of one key that finds this version may get an empty value.

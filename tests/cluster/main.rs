@@ -68,6 +68,7 @@ mod queue_streams;
 mod queues;
 mod quotas;
 mod recovery;
+mod refusals;
 mod rejoining;
 mod repeats;
 mod request_cost;

@@ -107,6 +107,22 @@ impl Principal<'_> {
         if self.meets(need) { Ok(()) } else { Err(Error::new(Reason::PermissionDenied, self.lack(need))) }
     }
 
+    /// The name with its kind, such as `user:ana` or `token:shop`.
+    #[doc(hidden)]
+    pub fn qualified_name(&self) -> String {
+        match self.credential {
+            Credential::Anonymous | Credential::Node => self.name.to_owned(),
+            Credential::Token { name, .. } if name == self.name => format!("token:{name}"),
+            Credential::Token { .. } | Credential::Certificate(_) => format!("user:{}", self.name),
+        }
+    }
+
+    /// Whether both a user and a token have the caller's name.
+    #[doc(hidden)]
+    pub fn has_namesake(&self) -> bool {
+        self.policy.users.contains_key(self.name) && self.policy.tokens.contains_key(self.name)
+    }
+
     /// Whether the caller has the built-in role `mirror`.
     pub fn runs_mirror(&self) -> bool {
         self.roles.iter().any(|role| role == MIRROR_ROLE) && !self.policy.roles.contains_key(MIRROR_ROLE)

@@ -37,6 +37,7 @@ mod tests;
 mod unary;
 mod zones;
 
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
@@ -95,6 +96,8 @@ pub(crate) struct CallOptions {
     pub beyond_cut: bool,
     /// A read of one key gets an empty value if the key has this version.
     pub unless_version: Option<Timestamp>,
+    /// Rules see this address instead of that of the connection.
+    pub address: Option<IpAddr>,
 }
 
 struct Handle {
@@ -232,7 +235,7 @@ impl Connection {
         beyond_cut: bool,
         caller: Caller<'_>,
     ) -> Result<Response> {
-        let options = CallOptions { forwarded: true, beyond_cut, unless_version: None };
+        let options = CallOptions { forwarded: true, beyond_cut, ..CallOptions::default() };
         self.call_with(table, request, deadline, caller, options).await
     }
 
@@ -254,6 +257,9 @@ impl Connection {
         let write = request.is_write();
         let mut call = wire::encode_call(0, table, request, timeout, options.forwarded);
         call.beyond_cut = options.beyond_cut;
+        if let Some(address) = options.address {
+            call.caller_address = address.to_string();
+        }
         if let Some(wire::proto::v1::call::Call::Get(get)) = &mut call.call {
             get.unless_version = options.unless_version.map(|version| version.0);
         }

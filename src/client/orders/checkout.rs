@@ -141,8 +141,9 @@ impl Orders {
             let reservation = Reservation { checkout: terms, ..self.reservation(new, &checkout.fields) };
             let order = reservation.order();
             let note = Action::Put { value: document::encode(&taken)?, ttl_ms: None };
+            let claim = (!is_claimed).then(|| self.claim_key(&new.request_id));
             let mut transaction =
-                reservation.transaction(&order, !is_claimed)?.then(ORDERS, keys::taken(&order.order_id), note);
+                reservation.transaction(&order, claim)?.then(ORDERS, keys::taken(&order.order_id), note);
             let first_count = transaction.operations.len();
             transaction.operations.extend(taken.taking());
             let jobs = self.jobs(checkout, &order.order_id)?;

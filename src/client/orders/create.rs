@@ -109,16 +109,16 @@ impl Reservation {
         Error::new(Reason::KeyTaken, text)
     }
 
-    /// The transaction that writes this row, its order and, if `with_claim`, row 1. No fence needs a condition, because
+    /// The transaction that writes this row, its order and, under the key `claim`, row 1. No fence needs a condition, because
     /// the order id is new.
-    pub(super) fn transaction(&self, order: &Order, with_claim: bool) -> Result<Transaction> {
+    pub(super) fn transaction(&self, order: &Order, claim: Option<Bytes>) -> Result<Transaction> {
         let mut rows = vec![
             (ORDER_KEYS, keys::reservation(&self.submission.business_key), document::encode(self)?, None),
             (ORDERS, keys::order(&self.order_id), document::encode(order)?, None),
         ];
-        if with_claim {
+        if let Some(claim) = claim {
             let ttl_ms = Some(CLAIM_TTL.as_millis() as u64);
-            rows.push((ORDER_KEYS, keys::claim(&self.request_id), document::encode(&self.submission)?, ttl_ms));
+            rows.push((ORDER_KEYS, claim, document::encode(&self.submission)?, ttl_ms));
         }
         let mut transaction = Transaction::default();
         for (table, key, value, ttl_ms) in rows {
@@ -205,14 +205,15 @@ impl Orders {
             return Ok(None);
         }
         let order = reservation.order();
-        let Answer { header, body: outcome } = self.commit(reservation.transaction(&order, true)?, &[]).await?;
+        let claim = Some(self.claim_key(&reservation.request_id));
+        let Answer { header, body: outcome } = self.commit(reservation.transaction(&order, claim)?, &[]).await?;
         let found = Found { order, version: outcome.timestamp, archived: false };
         Ok(outcome.applied.then_some(Answer { header, body: Created { found, duplicate: false } }))
     }
 
     /// Writes row 1, or checks that the existing row has the same content.
     async fn claim(&self, new: &NewOrder) -> Result<()> {
-        let key = keys::claim(&new.request_id);
+        let key = self.claim_key(&new.request_id);
         let value = document::encode(&new.submission)?;
         let Some(current) = self.put_key(key, value, Some(CLAIM_TTL)).await? else { return Ok(()) };
         check_claim(new, &current)

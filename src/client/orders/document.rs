@@ -291,14 +291,30 @@ impl<'de> Visitor<'de> for Fields {
     }
 }
 
+/// A step as the trace stores it.
+#[derive(Serialize)]
+struct StoredStep<'a> {
+    #[serde(flatten)]
+    step: &'a Step,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    request_owner: Option<&'a str>,
+}
+
+/// For each step of a live order's document: the caller that its request id belongs to, if any.
+pub(super) fn request_owners(stored: &[u8]) -> Result<Vec<Option<String>>> {
+    let fields: Fields = decode(ORDERS, stored)?;
+    let trace: Vec<Fields> = decode(ORDERS, fields.get("trace").map_or("[]", RawValue::get).as_bytes())?;
+    Ok(trace.iter().map(|step| serde_json::from_str(step.get("request_owner")?.get()).ok()).collect())
+}
+
 /// The stored document of an order after one more step. Only `status`, `updated_ms` and the end of `trace` change.
-pub(super) fn with_step(stored: &[u8], step: &Step) -> Result<Bytes> {
+pub(super) fn with_step(stored: &[u8], step: &Step, request_owner: Option<&str>) -> Result<Bytes> {
     fn raw(value: &impl Serialize) -> Result<Box<RawValue>> {
         to_raw_value(value).map_err(|_| Error::internal("a step cannot be encoded as JSON"))
     }
     let mut fields: Fields = decode(ORDERS, stored)?;
     let mut trace: Vec<Box<RawValue>> = decode(ORDERS, fields.get("trace").map_or("[]", RawValue::get).as_bytes())?;
-    trace.push(raw(step)?);
+    trace.push(raw(&StoredStep { step, request_owner })?);
     fields.set("status", raw(&step.to)?);
     fields.set("updated_ms", raw(&step.at_ms)?);
     fields.set("trace", raw(&trace)?);

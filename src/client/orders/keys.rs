@@ -80,6 +80,11 @@ pub fn claim(request_id: &str) -> Bytes {
     format!("request/{}", percent_encoded(request_id.as_bytes())).into()
 }
 
+/// Like [`claim`], for a request id that belongs to one caller.
+pub fn claim_of(owner: &str, request_id: &str) -> Bytes {
+    format!("request/{}/{}", percent_encoded(owner.as_bytes()), percent_encoded(request_id.as_bytes())).into()
+}
+
 /// The key of an order's row.
 pub fn order(order_id: &str) -> Bytes {
     Bytes::copy_from_slice(order_id.as_bytes())

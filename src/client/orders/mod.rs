@@ -53,6 +53,7 @@ mod totals;
 mod transition;
 
 use std::collections::HashMap;
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -96,6 +97,8 @@ pub struct Orders {
     clock: Clock,
     timeout: Option<Duration>,
     max_source_age: Option<Duration>,
+    /// See [`Orders::with_id_owner`].
+    id_owner: Option<Arc<str>>,
     queues: Arc<Mutex<HashMap<String, Queue>>>,
 }
 
@@ -107,7 +110,7 @@ impl Orders {
 
     /// Like [`Orders::new`], with the given clock.
     pub fn with_clock(client: Client, clock: Clock) -> Orders {
-        Orders { client, clock, timeout: None, max_source_age: None, queues: Arc::default() }
+        Orders { client, clock, timeout: None, max_source_age: None, id_owner: None, queues: Arc::default() }
     }
 
     /// Returns a copy of this handle with this timeout for each table operation. One call may need several
@@ -126,6 +129,23 @@ impl Orders {
     /// see [`Table::class`] and [`Table::on_behalf_of`].
     pub fn called_by(&self, class: Option<Class>, user: Option<&str>) -> Orders {
         Orders { client: self.client.called_by(class, user), ..self.clone() }
+    }
+
+    /// See [`Client::called_from`].
+    #[doc(hidden)]
+    pub fn called_from(self, address: Option<IpAddr>) -> Orders {
+        Orders { client: self.client.called_from(address), ..self }
+    }
+
+    /// Returns a handle whose request ids do not collide with those of other owners.
+    #[doc(hidden)]
+    pub fn with_id_owner(self, owner: Option<&str>) -> Orders {
+        Orders { id_owner: owner.map(Arc::from), ..self }
+    }
+
+    /// The key of the row that stores the submission made under a request id.
+    fn claim_key(&self, request_id: &str) -> Bytes {
+        self.id_owner.as_ref().map_or_else(|| keys::claim(request_id), |owner| keys::claim_of(owner, request_id))
     }
 
     /// Returns a copy of this handle for the steps of one critical call, which an overloaded cluster accepts or refuses
@@ -154,7 +174,8 @@ impl Orders {
             let anonymous = Client { origin: Origin::default(), ..self.client.clone() };
             queues.insert(name.to_owned(), anonymous.queue(name)?);
         }
-        Ok(queues[name].called_by(self.client.origin.class, self.client.origin.user.as_deref()))
+        let origin = &self.client.origin;
+        Ok(queues[name].called_by(origin.class, origin.user.as_deref()).called_from(origin.address))
     }
 
     async fn commit(&self, transaction: Transaction, jobs: &[(Queue, NewJob)]) -> Result<Answer<Outcome>> {

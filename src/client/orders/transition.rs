@@ -15,7 +15,7 @@ use trivet_base::types::{
 
 use super::document::{self, Move, Step};
 use super::read::Found;
-use super::schema::ORDERS;
+use super::schema::{ORDER_KEYS, ORDERS};
 use super::{Orders, Status, checkout_hint, hint, keys, returns};
 
 /// Maximum number of attempts while other writes keep changing the order. An attempt only fails if another write
@@ -71,7 +71,7 @@ impl Orders {
             return Err(unknown_order());
         };
         let Found { order, version, archived } = &answer.body;
-        if let Some(step) = order.trace.iter().find(|step| step.request_id == params.step.request_id) {
+        if let Some(step) = self.earlier_step(&order.trace, &stored, &params.step.request_id).await? {
             if !params.step.made(step) {
                 let text = "this request id was used for another step of this order: use a new request id";
                 return Err(Error::new(Reason::RequestMismatch, text));
@@ -93,13 +93,36 @@ impl Orders {
         let next = order.moved(&params.step, self.clock.wall_ms())?;
         let step =
             next.trace.last().cloned().ok_or_else(|| Error::internal("a step was made but is missing in the trace"))?;
-        let value = document::with_step(&stored, &step)?;
+        let value = document::with_step(&stored, &step, self.id_owner.as_deref())?;
         let written = self.write_step(&params.order_id, *version, value, &step).await?;
         if !written.body.applied {
             return Ok(None);
         }
         let found = Found { order: next, version: written.body.timestamp, archived: false };
         Ok(Some(Answer { header: written.header, body: Moved { found, step, repeated: false } }))
+    }
+
+    /// The step that has this request id, unless that id belongs to another owner.
+    async fn earlier_step<'a>(&self, trace: &'a [Step], stored: &[u8], request_id: &str) -> Result<Option<&'a Step>> {
+        for (at, step) in trace.iter().enumerate() {
+            if step.request_id != request_id {
+                continue;
+            }
+            let is_own = match self.id_owner.as_deref() {
+                None => true,
+                // The key of its claim names the owner of a submission.
+                Some(_) if step.from.is_none() => {
+                    self.table(ORDER_KEYS).get(self.claim_key(request_id)).await?.body.is_some()
+                }
+                Some(own) => {
+                    document::request_owners(stored)?.into_iter().nth(at).flatten().is_none_or(|owner| owner == own)
+                }
+            };
+            if is_own {
+                return Ok(Some(step));
+            }
+        }
+        Ok(None)
     }
 
     /// Writes the document of an order after a step, if the order still has this version.

@@ -1,6 +1,7 @@
 //! The handle of a queue, and the state that its clones share.
 
 use std::collections::HashSet;
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
@@ -71,6 +72,12 @@ impl Queue {
     /// Returns a handle whose calls have this class and this end user, where given.
     pub fn called_by(&self, class: Option<Class>, user: Option<&str>) -> Queue {
         Queue { rows: self.rows.called_by(class, user), ..self.clone() }
+    }
+
+    /// See [`Client::called_from`].
+    #[doc(hidden)]
+    pub fn called_from(self, address: Option<IpAddr>) -> Queue {
+        Queue { rows: self.rows.called_from(address), ..self }
     }
 
     /// Returns a handle whose takes do not create the queue. They find no job until a put has created it.

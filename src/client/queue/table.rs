@@ -1,5 +1,6 @@
 //! The table of a queue or of the leases, which the first use creates.
 
+use std::net::IpAddr;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -41,6 +42,12 @@ impl OwnTable {
 
     pub(super) fn called_by(&self, class: Option<Class>, user: Option<&str>) -> OwnTable {
         OwnTable::new(&self.client.called_by(class, user), self.table.name()).within(self.timeout)
+    }
+
+    pub(super) fn called_from(mut self, address: Option<IpAddr>) -> OwnTable {
+        self.client.origin.address = address;
+        self.table.origin.address = address;
+        self
     }
 
     pub(super) fn clock(&self) -> &trivet_base::runtime::Clock {

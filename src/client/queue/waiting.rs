@@ -76,7 +76,8 @@ impl Timetable {
                 Err(pause) => pause,
             };
             if self.state.lock().waited.replace(rows.clock().now()).is_none() {
-                runtime::spawn(self.clone().follow(rows.within(PAGE_WITHIN)));
+                // The task serves all workers, so a rule for the address of this one must not stop it.
+                runtime::spawn(self.clone().follow(rows.within(PAGE_WITHIN).called_from(None)));
             }
             timeout(pause, earlier).await;
         }

@@ -40,6 +40,8 @@ pub struct Caller {
     pub(super) gateway: Arc<Gateway>,
     origin: Origin,
     key: Option<String>,
+    /// Whether the request has a header with a condition.
+    is_conditional: bool,
 }
 
 impl<S: Send + Sync> FromRequestParts<S> for Caller {
@@ -72,7 +74,14 @@ impl Caller {
             return Err(Refusal::with_status(StatusCode::UNSUPPORTED_MEDIA_TYPE, error));
         }
         let key = single(headers, KEY_HEADER)?.map(IdempotencyKey::parse).transpose()?.map(str::to_owned);
-        Ok(Caller { gateway, origin: Origin { peer, metadata: metadata(headers, authorization)? }, key })
+        let conditions = [header::IF_MATCH, header::IF_NONE_MATCH, header::IF_UNMODIFIED_SINCE];
+        let is_conditional = conditions.iter().any(|name| headers.contains_key(name));
+        Ok(Caller {
+            gateway,
+            origin: Origin { peer, metadata: metadata(headers, authorization)? },
+            key,
+            is_conditional,
+        })
     }
 
     /// Calls a unary method such as `/trivet.v1.Kv/Get` with ProtoJSON. Returns ProtoJSON, or the error.
@@ -87,12 +96,20 @@ impl Caller {
     }
 
     pub(super) async fn transcode(&self, method: &'static Unary, json: Bytes) -> Result<Response, Refusal> {
-        let mut request = method.parse(json).await?;
-        if let Some(key) = &self.key {
-            method.apply_key(&mut request, key)?;
+        // The caller would otherwise rely on a protection that does not exist.
+        if self.key.is_some() && !method.takes_key() {
+            return Err(
+                Error::invalid(format!("{} takes no Idempotency-Key: leave the header out", method.path)).into()
+            );
         }
-        let answer = async { self.open(&method.path, &request).await?.only().await };
-        let answer = answer.await.map_err(|error| method.explain(error))?;
+        if self.is_conditional {
+            let text = "a method takes no If-Match, If-None-Match or If-Unmodified-Since: put the condition into the \
+                        message, or use /v1/tables/TABLE/rows/KEY";
+            return Err(Error::invalid(text).into());
+        }
+
+        let request = method.parse(json).await?;
+        let answer = self.open(&method.path, &request).await?.only().await?;
         let kind = [(header::CONTENT_TYPE, HeaderValue::from_static("application/json"))];
         Ok((kind, method.print(answer).await?).into_response())
     }

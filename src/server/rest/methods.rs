@@ -4,9 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use bytes::Bytes;
-use prost_reflect::{
-    DescriptorPool, DynamicMessage, FieldDescriptor, Kind, MessageDescriptor, MethodDescriptor, SerializeOptions, Value,
-};
+use prost_reflect::{DescriptorPool, DynamicMessage, Kind, MessageDescriptor, MethodDescriptor, SerializeOptions};
 use serde_json::{Value as Json, json};
 use tokio::sync::Semaphore;
 use trivet_base::runtime;
@@ -21,6 +19,12 @@ const INLINE_BYTES_MAX: usize = 64 << 10;
 const LONG_CONVERSIONS_MAX: usize = 2;
 /// The service whose writes get their request id from an idempotency key.
 const KV: &str = "trivet.v1.Kv";
+/// The methods whose `request_id` can be an idempotency key.
+const ORDER_CHANGES: [&str; 3] = [
+    "/trivet.orders.v1.Orders/CreateOrder",
+    "/trivet.orders.v1.Orders/Checkout",
+    "/trivet.orders.v1.Orders/Transition",
+];
 
 static LONG_CONVERSIONS: Semaphore = Semaphore::const_new(LONG_CONVERSIONS_MAX);
 
@@ -101,38 +105,9 @@ impl Unary {
         .await
     }
 
-    /// Adds to the error about a missing request id how a caller over HTTP sends one.
-    pub(super) fn explain(&self, mut error: Error) -> Error {
-        if error.message.ends_with("the request id is missing")
-            && let Some((parent, field)) = path_of_request_id(&self.descriptor.input())
-        {
-            let names: Vec<&str> = parent.iter().chain([&field]).map(FieldDescriptor::json_name).collect();
-            error.message = format!("{}: send the header Idempotency-Key, or `{}`", error.message, names.join("."));
-        }
-        error
-    }
-
-    /// Whether a key protects the method against repeats.
+    /// Whether an `Idempotency-Key` protects the method against repeats.
     pub(super) fn takes_key(&self) -> bool {
-        self.descriptor.parent_service().full_name() == KV || path_of_request_id(&self.descriptor.input()).is_some()
-    }
-
-    /// Makes an idempotency key the `request_id` of an order. `trivet.v1.Kv` derives its ids itself. Other methods
-    /// refuse a key, because their callers would rely on a protection that does not exist.
-    pub(super) fn apply_key(&self, request: &mut DynamicMessage, key: &str) -> Result<()> {
-        if !self.takes_key() {
-            return Err(Error::invalid(format!("{} takes no Idempotency-Key: leave the header out", self.path)));
-        }
-        let Some((parent, field)) = path_of_request_id(&self.descriptor.input()) else { return Ok(()) };
-        let holder = match parent {
-            Some(parent) => request.get_field_mut(&parent).as_message_mut(),
-            None => Some(request),
-        };
-        let holder = holder
-            .filter(|holder| !holder.has_field(&field))
-            .ok_or_else(|| Error::invalid("the request has both an Idempotency-Key and a request id: send only one"))?;
-        holder.set_field(&field, Value::String(key.to_owned()));
-        Ok(())
+        self.descriptor.parent_service().full_name() == KV || ORDER_CHANGES.contains(&self.path.as_str())
     }
 }
 
@@ -152,17 +127,6 @@ fn wrong_field(message: &MessageDescriptor, json: &Json) -> Option<(String, Stri
         };
         let hint = if kind == Kind::Bytes { "; send bytes as a string in base64" } else { "" };
         inner.or_else(|| Some((name.clone(), format!("{error}{hint}"))))
-    })
-}
-
-/// The text field `request_id` of a request, and the field that holds its message, if that is not the request itself.
-fn path_of_request_id(request: &MessageDescriptor) -> Option<(Option<FieldDescriptor>, FieldDescriptor)> {
-    let own = |message: &MessageDescriptor| {
-        message.get_field_by_name("request_id").filter(|field| field.kind() == Kind::String && !field.is_list())
-    };
-    own(request).map(|field| (None, field)).or_else(|| {
-        let mut singular = request.fields().filter(|field| !field.is_list());
-        singular.find_map(|parent| own(parent.kind().as_message()?).map(|field| (Some(parent), field)))
     })
 }
 

@@ -26,6 +26,7 @@ use super::deadline;
 use super::edge::{Edge, stopping_error};
 use super::metrics::Method;
 use super::parts::Caller;
+use super::steering::Asker;
 
 /// Default interval after which a page is sent even without changes.
 const EVERY: Duration = Duration::from_secs(1);
@@ -44,8 +45,10 @@ pub struct Follower {
     following: Following<Behind>,
     /// The caller's deadline for the whole stream, if it set one.
     deadline: Option<Instant>,
-    /// The caller with its table and request, on a node with TLS.
-    guarded: Option<(Arc<Permit>, String, types::Request)>,
+    /// The identity of the caller, on a node with TLS.
+    permit: Option<Arc<Permit>>,
+    table: String,
+    request: types::Request,
 }
 
 impl Follower {
@@ -55,7 +58,7 @@ impl Follower {
         let deadline = asked.and_then(|asked| edge.clock().now().checked_add(asked));
         let permit = Caller::permit(request.extensions());
         let (table, question) = request.into_inner().decode(edge.limits())?;
-        let guarded = permit.map(|permit| (permit, table.clone(), question.clone()));
+        let request = question.clone();
         let types::Request::Changes(mut changes) = question else {
             return Err(Error::internal("a request for changes was decoded as a request of a different type"));
         };
@@ -63,15 +66,16 @@ impl Follower {
             return Err(Error::invalid("a stream of changes has no end: use `until` with ChangesPage"));
         }
         changes.wait = if changes.wait.is_zero() { EVERY } else { changes.wait.max(EVERY_MIN) };
-        let behind = Behind { edge: edge.clone(), table };
+        let behind = Behind { edge: edge.clone(), table: table.clone() };
         let following = Following::new(behind, edge.clock().clone(), changes);
-        Ok(Follower { edge, following, deadline, guarded })
+        Ok(Follower { edge, following, deadline, permit, table, request })
     }
 
-    /// Checks that the caller may read these changes now.
-    pub async fn allow(&mut self) -> Result<()> {
-        let Some((permit, table, request)) = &self.guarded else { return Ok(()) };
-        permit.allow(table, request).await
+    /// Checks that the stream may begin.
+    pub async fn clear(&mut self, asker: Asker<'_>, rank: Rank) -> Result<()> {
+        let context = Context::new(self.edge.clock().now() + deadline::DEFAULT, rank);
+        self.edge.clear(self.permit.as_deref(), asker, &self.table, &self.request, &context).await?.delayed().await;
+        Ok(())
     }
 
     /// Returns the next page. `None` if the caller's deadline has passed.
@@ -87,7 +91,9 @@ impl Follower {
         };
         let page = page.ok_or_else(stopping_error)??;
         // The caller may have lost its right while the node waited for this page.
-        self.allow().await?;
+        if let Some(permit) = &self.permit {
+            permit.allow(&self.table, &self.request).await?;
+        }
         self.edge.answered(Method::Changes, started);
         v1::ChangesResponse::try_from(Response::Changes(page)).map(Some)
     }

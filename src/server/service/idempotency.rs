@@ -4,17 +4,23 @@
 //! version 7 contains a time. For any other key, the first attempt stores its time in [`IDEMPOTENCY_TABLE`]. That
 //! happens after the checks of rights, rules and load, so a refused call stores nothing.
 //!
+//! The id is a hash of the key and the caller's name, as in all releases. A user and a token can have the same name. Then
+//! all their keys pass through the table: the first caller gets that hash, and the other one that of its qualified name.
+//!
 //! A write without a key gets a new id, which lets the node repeat it when a leader fails.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
+use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use tokio::sync::Mutex;
+use tonic::Extensions;
+use trivet_base::access::Principal;
 use trivet_base::runtime::{random_u64, sleep, timeout_at};
-use trivet_base::types::{Error, IDEMPOTENCY_TABLE, Kind, Limits, Reason, Request, RequestId, Result};
+use trivet_base::types::{Error, IDEMPOTENCY_TABLE, Kind, Limits, Reason, Request, RequestId, Response, Result};
 use trivet_node::router::Context;
 use trivet_node::security::Permit;
 use trivet_wire::Question;
@@ -22,6 +28,7 @@ use trivet_wire::admin::NewTable;
 use trivet_wire::proto::v1::{self, compare_and_swap_request::Expected};
 
 use super::edge::Edge;
+use super::parts::Caller;
 
 /// How long the table keeps a key: one day.
 const KEPT_MS: u64 = 86_400_000;
@@ -54,10 +61,31 @@ pub(super) struct IdSource {
 }
 
 /// A row of [`IDEMPOTENCY_TABLE`].
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 struct FirstUse {
     issued_ms: u64,
     payload: String,
+    /// The qualified name of the caller. Empty without TLS, and in the rows of 0.4.0.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    owner: String,
+}
+
+/// The caller that a key belongs to. The default stands for all callers of a node without TLS.
+#[derive(Default)]
+struct KeyOwner {
+    name: String,
+    qualified_name: String,
+    has_namesake: bool,
+}
+
+impl KeyOwner {
+    fn of(caller: &Principal<'_>) -> KeyOwner {
+        KeyOwner {
+            name: caller.name.to_owned(),
+            qualified_name: caller.qualified_name(),
+            has_namesake: caller.has_namesake(),
+        }
+    }
 }
 
 impl IdempotencyKey {
@@ -88,45 +116,60 @@ impl RequestIds {
         RequestId { client: self.client, sequence, issued_ms: edge.clock().wall_ms() }
     }
 
-    /// The time of the first use of a key. `name` is the hash of the caller and the key.
-    async fn first_use(&self, edge: &Edge, name: u128, key: &IdempotencyKey, context: Context) -> Result<u64> {
+    /// The request id of a key, from the table.
+    async fn stored(&self, edge: &Edge, owner: KeyOwner, key: &IdempotencyKey, context: Context) -> Result<RequestId> {
+        let shared = hash(&owner.name, key.text.as_bytes());
+        let separate = hash(&owner.qualified_name, key.text.as_bytes());
+        let issued_ms = time_of_uuid(&key.text).unwrap_or_else(|| edge.clock().wall_ms());
+        let own = FirstUse { issued_ms, payload: format!("{:032x}", key.payload), owner: owner.qualified_name };
+
+        // The row of the namesake is older, so it may have expired between two attempts of this caller.
+        let is_separate = owner.has_namesake && self.has_row(edge, separate, context).await?;
+        let mut name = if is_separate { separate } else { shared };
+        let mut first = self.first_use(edge, name, &own, context).await?;
+        if !first.owner.is_empty() && first.owner != own.owner {
+            name = separate;
+            first = self.first_use(edge, name, &own, context).await?;
+        }
+
+        if first.payload == own.payload { Ok(request_id(name, first.issued_ms)) } else { Err(mismatch()) }
+    }
+
+    async fn has_row(&self, edge: &Edge, name: u128, context: Context) -> Result<bool> {
+        let read = v1::GetRequest { table: IDEMPOTENCY_TABLE.to_owned(), key: row_key(name), ..Default::default() };
+        let response = self.execute(edge, read, context).await.map_err(unstored)?;
+        Ok(v1::GetResponse::try_from(response)?.found.is_some())
+    }
+
+    /// Stores `own` under a hash, unless an earlier use is stored there. Returns the stored use.
+    async fn first_use(&self, edge: &Edge, name: u128, own: &FirstUse, context: Context) -> Result<FirstUse> {
         let RequestId { client, sequence, issued_ms } = self.next(edge);
-        let own = FirstUse { issued_ms, payload: format!("{:032x}", key.payload) };
-        let value = serde_json::to_vec(&own).map_err(|error| Error::internal(error.to_string()))?;
-        let (_, write) = v1::CompareAndSwapRequest {
+        let value = serde_json::to_vec(own).map_err(|error| Error::internal(error.to_string()))?;
+        let write = v1::CompareAndSwapRequest {
             table: IDEMPOTENCY_TABLE.to_owned(),
-            key: format!("{name:032x}").into(),
+            key: row_key(name),
             expected: Some(Expected::Absent(true)),
             new_value: Some(value.into()),
             request: Some(v1::RequestId { client, sequence, issued_ms }),
             ttl_ms: Some(KEPT_MS),
-        }
-        .decode(&Limits::default())?;
-        let outcome = self.write(edge, write, context).await.map_err(|error| {
-            // The caller's own write has not begun, so its result is not undetermined.
-            let is_open = error.kind() == Kind::Undetermined || error.reason == Reason::UnknownTable;
-            let reason = if is_open { Reason::NotReady } else { error.reason };
-            let cause = &error.message;
-            Error::new(reason, format!("{IDEMPOTENCY_TABLE} cannot store the key ({cause}): repeat the request"))
-        })?;
-        let Some(stored) = outcome.observed.and_then(|observed| observed.current) else { return Ok(issued_ms) };
-        match serde_json::from_slice::<FirstUse>(&stored.value) {
-            Ok(first) if first.payload == own.payload => Ok(first.issued_ms),
-            _ => Err(Error::new(
-                Reason::RequestMismatch,
-                "the Idempotency-Key was already used for a different request: use a new key for each write",
-            )),
+        };
+
+        let outcome = v1::WriteResponse::try_from(self.execute(edge, write, context).await.map_err(unstored)?)?;
+        match outcome.observed.and_then(|observed| observed.current) {
+            Some(stored) => serde_json::from_slice(&stored.value).map_err(|_| mismatch()),
+            None => Ok(own.clone()),
         }
     }
 
-    /// Writes to the table, and creates it if it is missing.
-    async fn write(&self, edge: &Edge, write: Request, context: Context) -> Result<v1::WriteResponse> {
+    /// Makes a request to the table, and creates it if it is missing.
+    async fn execute(&self, edge: &Edge, question: impl Question, context: Context) -> Result<Response> {
+        let (_, request) = question.decode(&Limits::default())?;
         loop {
-            match edge.entry_point().execute(IDEMPOTENCY_TABLE, write.clone(), context).await {
+            match edge.entry_point().execute(IDEMPOTENCY_TABLE, request.clone(), context).await {
                 Err(error) if error.reason == Reason::UnknownTable => {
                     timeout_at(context.deadline, self.create_table(edge)).await.ok_or(error)??;
                 }
-                written => return written?.try_into(),
+                answered => return answered,
             }
         }
     }
@@ -162,18 +205,54 @@ impl IdSource {
             return Ok(());
         };
         if id.is_some() {
-            return Err(Error::invalid("the request has both an Idempotency-Key and a request id: send only one"));
+            return Err(key_beside_id());
         }
-        // With the caller's name in the hash, no caller can receive or block the outcome of another.
-        let caller = permit.map(|permit| permit.check(|caller| Ok(caller.name.to_owned()))).transpose()?;
-        let name = hash(&caller.unwrap_or_default(), key.text.as_bytes());
-        let issued_ms = match time_of_uuid(&key.text) {
-            Some(issued_ms) => issued_ms,
-            None => Box::pin(self.ids.first_use(edge, name, key, context)).await?,
-        };
-        *id = Some(RequestId { client: (name >> 64) as u64, sequence: name as u64, issued_ms });
+
+        let owner =
+            permit.map(|permit| permit.check(|caller| Ok(KeyOwner::of(caller)))).transpose()?.unwrap_or_default();
+        *id = Some(match time_of_uuid(&key.text).filter(|_| !owner.has_namesake) {
+            Some(issued_ms) => request_id(hash(&owner.name, key.text.as_bytes()), issued_ms),
+            None => Box::pin(self.ids.stored(edge, owner, key, context)).await?,
+        });
         Ok(())
     }
+
+    /// The `Idempotency-Key` of a call with these extensions.
+    pub(super) fn key_of(extensions: &Extensions) -> Option<&str> {
+        Some(&extensions.get::<IdSource>()?.key.as_ref()?.text)
+    }
+}
+
+/// A pseudonym of the caller, if a call has an `Idempotency-Key` and an identity. Orders store it with their request ids.
+pub(super) fn owner_of_key(extensions: &Extensions) -> Result<Option<String>> {
+    let permit = IdSource::key_of(extensions).and_then(|_| Caller::permit(extensions));
+    let Some(permit) = permit.filter(|permit| !permit.is_anonymous()) else { return Ok(None) };
+    permit.check(|caller| Ok(Some(format!("{:016x}", hash(&caller.qualified_name(), &[]) >> 64))))
+}
+
+/// The error for a request that has two names.
+pub(super) fn key_beside_id() -> Error {
+    Error::invalid("the request has both an Idempotency-Key and a request id: send only one")
+}
+
+fn mismatch() -> Error {
+    let text = "the Idempotency-Key was already used for a different request: use a new key for each write";
+    Error::new(Reason::RequestMismatch, text)
+}
+
+/// Converts an error of the table. The caller's own write has not begun, so its result is not undetermined.
+fn unstored(error: Error) -> Error {
+    let is_open = error.kind() == Kind::Undetermined || error.reason == Reason::UnknownTable;
+    let reason = if is_open { Reason::NotReady } else { error.reason };
+    Error::new(reason, format!("{IDEMPOTENCY_TABLE} cannot store the key ({}): repeat the request", error.message))
+}
+
+fn request_id(name: u128, issued_ms: u64) -> RequestId {
+    RequestId { client: (name >> 64) as u64, sequence: name as u64, issued_ms }
+}
+
+fn row_key(name: u128) -> Bytes {
+    format!("{name:032x}").into()
 }
 
 /// The first half of the SHA-256 of a name and further bytes. Nodes of all releases must compute the same hash.

@@ -12,9 +12,7 @@ use prost::Message;
 use tonic::metadata::MetadataMap;
 use tonic::{Request, Response, Status, Streaming};
 use trivet_base::runtime::{self, Instant};
-use trivet_base::types::{
-    self, Answer, BoundedIncrement, Class, Error, Rank, Read, ReadLevel, Reason, ScanRequest, Verb,
-};
+use trivet_base::types::{self, Answer, BoundedIncrement, Class, Error, Rank, Read, ReadLevel, Reason, ScanRequest};
 use trivet_node::router::Context;
 use trivet_node::security::Permit;
 use trivet_wire::proto::v1::{self, kv_server};
@@ -78,12 +76,9 @@ impl Kv {
         });
         let (table, mut question, user, rank) = decoded.map_err(|error| self.refused(&error))?;
         let permit = Caller::permit(&extensions);
-        if let Some(permit) = &permit {
-            permit.allow(&table, &question).await.map_err(|error| self.refused(&error))?;
-        }
         let recheck = Recheck::of(permit.as_ref(), &question);
         let asker = Asker { user: user.as_deref(), address: Caller::address(&extensions) };
-        let steered = self.edge.steer_request(&table, &question, asker, rank, deadline).await;
+        let steered = self.edge.clear(permit.as_deref(), asker, &table, &question, &Context::new(deadline, rank)).await;
         let Steered { rank, fallback, .. } = steered.map_err(|error| to_status(&error))?.delayed().await;
         let context = Context::new(deadline, rank);
         let mut admitted = self.edge.processor().admit(rank);
@@ -273,15 +268,11 @@ impl kv_server::Kv for Kv {
     type ChangesStream = Answers<v1::ChangesResponse>;
 
     async fn changes(&self, request: Request<v1::ChangesRequest>) -> Result<Response<Self::ChangesStream>, Status> {
-        let (table, address) = (request.get_ref().table.clone(), Caller::address(request.extensions()));
+        let address = Caller::address(request.extensions());
         let importance = Importance::of(request.metadata()).map_err(|error| self.refused(&error))?;
         let mut follower = Follower::open(self.edge.clone(), request).map_err(|error| self.refused(&error))?;
-        follower.allow().await.map_err(|error| self.refused(&error))?;
         let asker = Asker { user: importance.user.as_deref(), address };
-        let (rank, deadline) =
-            (importance.rank(&self.edge, Class::Normal), self.edge.clock().now() + deadline::DEFAULT);
-        let steered = self.edge.steer_and_wait(&table, Verb::Changes, asker, rank, deadline).await;
-        steered.map_err(|error| to_status(&error))?;
+        follower.clear(asker, importance.rank(&self.edge, Class::Normal)).await.map_err(|error| to_status(&error))?;
         // If the first page fails, the whole call fails.
         let first = follower.next().await.map_err(|error| to_status(&error))?;
         let all = stream::StreamExt::chain(stream::iter(first.map(Ok)), follower.pages());
@@ -398,10 +389,7 @@ impl Pages {
         let rows_max = self.edge.limits().page_rows_max;
         self.scan.rows_max = self.wanted.map_or(rows_max, |wanted| rows_max.min(wanted as usize));
         let request = types::Request::Scan(self.scan.clone());
-        if let Some(permit) = &self.permit {
-            permit.allow(&self.table, &request).await?;
-        }
-        let rank = self.steer().await?;
+        let rank = self.clear(&request).await?;
         // Only the first page can be refused. Otherwise the work for the earlier pages would be wasted.
         let is_first = !std::mem::replace(&mut self.begun, true);
         let asker = Asker { user: self.user.as_deref(), address: self.address };
@@ -421,14 +409,15 @@ impl Pages {
         Ok(page)
     }
 
-    /// Applies the rules to the next page, and returns its rank. A limit only delays the pages after the first.
-    async fn steer(&self) -> types::Result<Rank> {
+    /// Clears the next page, and returns its rank. A limit only delays the pages after the first.
+    async fn clear(&self, request: &types::Request) -> types::Result<Rank> {
         loop {
             let asker = Asker { user: self.user.as_deref(), address: self.address };
             let (now, timeout) = (self.edge.clock().now(), self.timeout());
             let rules_change = self.edge.rules_change();
-            let wait = match self.edge.steer_and_wait(&self.table, Verb::Scan, asker, self.rank, now + timeout).await {
-                Ok(steered) => return Ok(steered.rank),
+            let context = Context::new(now + timeout, self.rank);
+            let wait = match self.edge.clear(self.permit.as_deref(), asker, &self.table, request, &context).await {
+                Ok(steered) => return Ok(steered.delayed().await.rank),
                 Err(Error { reason: Reason::RateLimited, retry_after: Some(wait), .. }) if self.begun => wait,
                 Err(error) => return Err(error),
             };

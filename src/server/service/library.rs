@@ -1,7 +1,8 @@
 //! Runs the calls of services that are libraries on the client: orders, queues and leases.
 //!
 //! These libraries need a client of the cluster. So at the first call, this node connects to its own gRPC port.
-//! That client has the node's certificate and all rights, so `guard` checks the caller's rights first.
+//! That client has the node's certificate and all rights, so `guard` checks the caller's rights first. Its calls name the
+//! caller's address, class and end user, so the rules apply as if the caller had made them.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::sync::Arc;
@@ -10,11 +11,11 @@ use std::time::Duration;
 use quick_cache::sync::Cache;
 use tokio::sync::Mutex;
 use tonic::metadata::MetadataMap;
-use tonic::{Response, Status};
+use tonic::{Extensions, Response, Status};
 use trivet_base::runtime::{Wait, timeout_at, waiting};
-use trivet_base::types::{Class, Rank, Result};
+use trivet_base::types::{Class, Facts, Rank, Result, Verb};
 use trivet_client::orders::Orders;
-use trivet_client::queue::{Leases, Queue, table_of_queue};
+use trivet_client::queue::{LEASES_TABLE, Leases, Queue, table_of_queue};
 use trivet_client::{Client, Options};
 use trivet_wire::to_status;
 
@@ -23,6 +24,8 @@ use super::edge::Edge;
 use super::importance::Importance;
 use super::measure::{SentBy, trace_of};
 use super::metrics::Method;
+use super::parts::Caller;
+use super::steering::Asker;
 use super::subjects::LibraryCall;
 
 /// Longest wait for the first connection to this node's own port.
@@ -49,10 +52,13 @@ struct Connected {
     queues: Cache<String, Queue>,
 }
 
-/// An admitted call. Its handles have the class, the end user and the timeout of the call.
+/// An admitted call. Its handles have the address, the class, the end user and the timeout of the call.
 pub struct Call {
     library: Library,
     importance: Importance,
+    address: Option<IpAddr>,
+    rank: Rank,
+    effect: Effect,
     /// The timeout of the call.
     pub timeout: Duration,
     /// What the slow log shows about the call.
@@ -105,6 +111,7 @@ impl Library {
         method: Method,
         effect: Effect,
         metadata: MetadataMap,
+        mut extensions: Extensions,
         work: impl FnOnce(Call) -> F,
     ) -> Result<Response<A>, Status> {
         let started = self.edge.clock().now();
@@ -119,8 +126,10 @@ impl Library {
             rank = importance.rank(&self.edge, default);
             let _place = self.edge.admit()?;
             let _admitted = self.edge.processor().admit(rank)?;
-            let subject = Arc::new(LibraryCall::of(importance.user.clone()));
-            let call = Call { library: self.clone(), importance, timeout, subject: subject.clone() };
+            let address = Caller::address(&extensions);
+            let subject = Arc::new(LibraryCall::of(importance.user.clone(), extensions.remove()));
+            let call =
+                Call { library: self.clone(), importance, address, rank, effect, timeout, subject: subject.clone() };
             let work = std::pin::pin!(work(call));
             let work = waiting(Wait::Forward, work);
             let work = self.edge.measure(method, started, SentBy::Client, trace_of(&metadata), work).about(&*subject);
@@ -142,11 +151,13 @@ impl Call {
     /// The orders.
     pub async fn orders(&self) -> Result<Orders> {
         let Importance { class, user, .. } = &self.importance;
-        Ok(self.library.connected().await?.orders.called_by(*class, user.as_deref()).within(self.timeout))
+        let orders = self.library.connected().await?.orders.called_by(*class, user.as_deref());
+        Ok(orders.called_from(self.address).within(self.timeout))
     }
 
     /// The leases.
     pub async fn leases(&self) -> Result<Leases> {
+        self.check_creation(LEASES_TABLE).await?;
         Ok(self.client().await?.leases().within(self.timeout))
     }
 
@@ -158,14 +169,39 @@ impl Call {
 
     /// A queue.
     pub async fn queue(&self, name: &str) -> Result<Queue> {
-        self.subject.note_place(table_of_queue(name), None);
+        let table = table_of_queue(name);
+        self.check_creation(&table).await?;
+        self.subject.note_place(table, None);
+
         let Importance { class, user, .. } = &self.importance;
-        Ok(self.library.queue(name).await?.called_by(*class, user.as_deref()).within(self.timeout))
+        let queue = self.library.queue(name).await?.called_by(*class, user.as_deref());
+        Ok(queue.called_from(self.address).within(self.timeout))
     }
 
     /// The client. It has its own timeout.
     pub async fn client(&self) -> Result<Client> {
-        Ok(self.library.connected().await?.client.called_by(self.importance.class, self.importance.user.as_deref()))
+        let Importance { class, user, .. } = &self.importance;
+        Ok(self.library.connected().await?.client.called_by(*class, user.as_deref()).called_from(self.address))
+    }
+
+    /// Fails if a rule refuses this caller. A call checks that before it prepares anything for a later request.
+    pub async fn check_refusals(&self, table: &str, verb: Verb) -> Result<()> {
+        let edge = &self.library.edge;
+        let asker = Asker { user: self.importance.user.as_deref(), address: self.address };
+        let facts = Facts { table, verb, user: asker.user, class: self.rank.class(), address: asker.address };
+
+        // A call that passes must not count for a limit here, because its requests do.
+        if edge.rules().is_some_and(|rules| rules.refuses(&facts)) {
+            Box::pin(edge.steer_and_wait(table, verb, asker, self.rank, edge.clock().now() + self.timeout)).await?;
+        }
+        Ok(())
+    }
+
+    /// Keeps a refused call from creating the table of a queue or of the leases.
+    async fn check_creation(&self, table: &str) -> Result<()> {
+        let exists =
+            self.library.edge.entry_point().node().is_some_and(|(node, _)| node.directory().name_is_taken(table));
+        if exists || self.effect == Effect::None { Ok(()) } else { self.check_refusals(table, Verb::Write).await }
     }
 }
 

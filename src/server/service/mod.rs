@@ -9,7 +9,7 @@
 //! - `addressed` refuses calls for another cluster. tonic decodes the messages.
 //! - `kv` and `pipeline` convert each message to a plain request, which `wire` checks. `deadline` determines its
 //!   deadline.
-//! - `steering` applies the rules of operators.
+//! - `clearance` checks the rights for its keys, and has `steering` apply the rules of operators.
 //! - `edge` admits the request, up to a limit, and passes it through `entry_point` to the node. The node answers it
 //!   from one of its own replicas, or forwards it to a node that has one.
 //! - `measure` has the call measured, for the slow log, traces and metrics by table. `subjects` names its key.
@@ -37,6 +37,7 @@ mod approval;
 mod auth;
 mod authority;
 mod backup;
+mod clearance;
 mod coalescing;
 mod deadline;
 mod edge;

@@ -8,10 +8,11 @@ use trivet_client::orders::schema::{ORDERS, ORDERS_BY_USER, PRODUCTS, USER_STATS
 use trivet_client::orders::{
     self, ArchiveParams, Checkout, ListParams, NewOrder, OwnFields, ReadParams, TransitionParams,
 };
-use trivet_wire::max_source_age;
 use trivet_wire::proto::orders::v1::{self, orders_server};
+use trivet_wire::{max_source_age, to_status};
 
 use super::deadline::Effect;
+use super::idempotency::{IdSource, key_beside_id, owner_of_key};
 use super::library::{Call, Library};
 use super::metrics::Method;
 
@@ -34,13 +35,38 @@ impl Orders {
         A: From<Answer<B>>,
     {
         let (metadata, extensions, params) = request.into_parts();
+        let owner = owner_of_key(&extensions);
         let answer = |call: Call| async move {
-            call.subject.note_caller(extensions);
             call.subject.note_place(place.0.to_owned(), place.1);
             let params = W::try_from(params)?;
-            work(call.orders().await?, params).await.map(A::from)
+            work(call.orders().await?.with_id_owner(owner?.as_deref()), params).await.map(A::from)
         };
-        self.0.call(method, effect, metadata, answer).await
+        self.0.call(method, effect, metadata, extensions, answer).await
+    }
+
+    /// Makes the `Idempotency-Key` of an HTTP call its request id. `name` is the path of that `field` in ProtoJSON.
+    fn identify<Q>(
+        &self,
+        request: &mut Request<Q>,
+        name: &str,
+        field: fn(&mut Q) -> Option<&mut String>,
+    ) -> Result<(), Status> {
+        let key = IdSource::key_of(request.extensions()).map(str::to_owned);
+        let Some(id) = field(request.get_mut()) else { return Ok(()) };
+
+        let error = match (key, id.is_empty()) {
+            (None, false) => return Ok(()),
+            (Some(key), true) => {
+                *id = key;
+                return Ok(());
+            }
+            (Some(_), false) => key_beside_id(),
+            (None, true) => Error::invalid(format!(
+                "the request id is missing: over HTTP, send the header Idempotency-Key, or `{name}`"
+            )),
+        };
+        self.0.edge().meters().failed(&error);
+        Err(to_status(&error))
     }
 }
 
@@ -48,15 +74,20 @@ impl Orders {
 impl orders_server::Orders for Orders {
     async fn create_order(
         &self,
-        request: Request<v1::CreateOrderRequest>,
+        mut request: Request<v1::CreateOrderRequest>,
     ) -> Result<Response<v1::CreateOrderResponse>, Status> {
+        self.identify(&mut request, "requestId", |asked| Some(&mut asked.request_id))?;
         let fields = OwnFields::try_from(request.get_ref());
         let work = |orders: orders::Orders, new: NewOrder| async move { orders.create_with(&new, &fields?).await };
         let place = (ORDERS, Some(request.get_ref().business_key.clone()));
         self.call(Method::CreateOrder, Effect::Change, place, request, work).await
     }
 
-    async fn checkout(&self, request: Request<v1::CheckoutRequest>) -> Result<Response<v1::CheckoutResponse>, Status> {
+    async fn checkout(
+        &self,
+        mut request: Request<v1::CheckoutRequest>,
+    ) -> Result<Response<v1::CheckoutResponse>, Status> {
+        self.identify(&mut request, "order.requestId", |asked| Some(&mut asked.order.as_mut()?.request_id))?;
         let work = async |orders: orders::Orders, checkout: Checkout| orders.checkout(&checkout).await;
         let place = (ORDERS, request.get_ref().order.as_ref().map(|order| order.business_key.clone()));
         self.call(Method::Checkout, Effect::Change, place, request, work).await
@@ -64,8 +95,9 @@ impl orders_server::Orders for Orders {
 
     async fn transition(
         &self,
-        request: Request<v1::TransitionRequest>,
+        mut request: Request<v1::TransitionRequest>,
     ) -> Result<Response<v1::TransitionResponse>, Status> {
+        self.identify(&mut request, "requestId", |asked| Some(&mut asked.request_id))?;
         let work = async |orders: orders::Orders, params: TransitionParams| orders.transition(&params).await;
         let place = (ORDERS, Some(request.get_ref().order_id.clone()));
         self.call(Method::Transition, Effect::Change, place, request, work).await

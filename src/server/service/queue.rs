@@ -47,11 +47,8 @@ impl Queues {
     ) -> BoxFuture<'a, Answered<A>> {
         let (metadata, extensions, asked) = request.into_parts();
         let effect = if method == Method::QueueRead { Effect::None } else { Effect::Change };
-        let work: Work<'a, A> = Box::new(move |call| {
-            call.subject.note_caller(extensions);
-            work(call, asked).boxed()
-        });
-        self.0.call(method, effect, metadata, work).boxed()
+        let work: Work<'a, A> = Box::new(move |call| work(call, asked).boxed());
+        self.0.call(method, effect, metadata, extensions, work).boxed()
     }
 
     /// Ends a call that may wait for long when the node begins to stop.
@@ -108,6 +105,10 @@ impl queue_server::Queue for Queues {
             let types::Request::Transact(transaction) = decoded else {
                 return Err(Error::internal("a transaction was decoded as a request of a different type"));
             };
+            for (table, verb) in transaction.tables() {
+                call.check_refusals(table, verb).await?;
+            }
+
             let mut jobs = Vec::new();
             for job in asked.jobs {
                 jobs.push((call.job(&job.queue, &job.key).await?, new_job(job)));

@@ -82,15 +82,15 @@ pub async fn open(
         return Err(to_status(&Error::invalid("the stream has no request: send the name of the queue first")));
     };
     let importance = Importance::of(&metadata);
-    let opened = library.call(Method::QueueTake, Effect::Change, metadata, move |call| {
+    let address = Caller::address(&extensions);
+    let opened = library.call(Method::QueueTake, Effect::Change, metadata, extensions, move |call| {
         async move {
-            let (importance, address) = (importance?, Caller::address(&extensions));
-            call.subject.note_caller(extensions);
+            let importance = importance?;
             if let Some(permit) = &permit {
                 allow_queue(permit, &first.queue, None).await?;
             }
             let queue = call.queue(&first.queue).await?;
-            // The calls to the table come from the node, so only the checks in this file see the worker's address.
+            // The opening counts as a write, even if no job is due.
             let (table, asker) = (table_of_queue(&first.queue), Asker { user: importance.user.as_deref(), address });
             let (rank, until) = (importance.rank(&edge, Class::Normal), edge.clock().now() + call.timeout);
             edge.steer_and_wait(&table, Verb::Write, asker, rank, until).await?;

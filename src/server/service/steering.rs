@@ -60,6 +60,7 @@ impl Edge {
             // On a primary, the feeds are those of links.
             Request::Feed(_) => is_primary() == Some(false),
             Request::Claim(_) => is_primary().is_some(),
+            Request::Write(_) => beyond_cut && is_primary() == Some(false),
             _ => beyond_cut && !request.is_write() && is_primary().is_some(),
         };
         is_needed && permit.is_none_or(|permit| permit.meets(Need::Table(Right::Write, LINKS_TABLE, Keys::ALL)))

@@ -5,7 +5,6 @@
 use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
-use tonic::Extensions;
 use trivet_base::types::{Lookup, Request, ScanBounds};
 use trivet_node::monitor::{HasSubject, Subject};
 use trivet_node::security::Permit;
@@ -71,25 +70,17 @@ impl HasSubject for RowCall<'_> {
     }
 }
 
-/// A call for orders or queues. Its work fills in the fields, and the first value of each counts.
-#[derive(Default)]
+/// A call for orders or queues. Its work fills in the place, and the first one counts.
 pub struct LibraryCall {
     user: Option<String>,
-    caller: OnceLock<Caller>,
+    caller: Option<Caller>,
     place: OnceLock<(String, Option<String>)>,
 }
 
 impl LibraryCall {
-    /// A call for this end user.
-    pub fn of(user: Option<String>) -> LibraryCall {
-        LibraryCall { user, ..LibraryCall::default() }
-    }
-
-    /// Notes the caller of the request with these extensions.
-    pub fn note_caller(&self, mut extensions: Extensions) {
-        if let Some(caller) = extensions.remove::<Caller>() {
-            let _ = self.caller.set(caller);
-        }
+    /// A call of this caller for this end user.
+    pub fn of(user: Option<String>, caller: Option<Caller>) -> LibraryCall {
+        LibraryCall { user, caller, place: OnceLock::new() }
     }
 
     /// Notes the main table of the call, and its key there: the id of an order, a user, a product or a job.
@@ -105,8 +96,8 @@ impl HasSubject for LibraryCall {
             table,
             key: key.map(str::as_bytes),
             keys: key.iter().len(),
-            caller: self.caller.get().and_then(|caller| name(caller.permit.as_deref()?)),
-            address: self.caller.get().map(|caller| caller.peer.address),
+            caller: self.caller.as_ref().and_then(|caller| name(caller.permit.as_deref()?)),
+            address: self.caller.as_ref().map(|caller| caller.peer.address),
             user: self.user.as_deref(),
         }
     }

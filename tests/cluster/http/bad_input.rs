@@ -45,6 +45,8 @@ const CASES: &[(&str, &[&str], &str, u16, &str)] = &[
     ("PATCH /v1/tables/t/rows/k", &[], "2", 405, INVALID),
     ("DELETE /v1/tables/t/rows", &[], "", 400, INVALID),
     ("DELETE /v1/tables/t/rows/", &[], "", 400, "EMPTY_KEY"),
+    (METHOD, &[JSON, "if-match: \"17\""], MESSAGE, 400, INVALID),
+    (METHOD, &[JSON, "if-none-match: *"], MESSAGE, 400, INVALID),
     (PUT, &["if-match: 17"], "2", 400, INVALID),
     (PUT, &["if-none-match: \"17\""], "2", 400, INVALID),
     (PUT, &["idempotency-key: a", "idempotency-key: b"], "2", 400, INVALID),

@@ -1,4 +1,4 @@
-//! Every gRPC method and HTTP route, called by every kind of caller, agrees with the model.
+//! Every gRPC method and HTTP route, called by every kind of caller, agrees with the model. A refusal changes nothing.
 
 use std::collections::BTreeSet;
 
@@ -184,6 +184,21 @@ fn callers(cluster: &Secured) -> Vec<Caller> {
     roles.chain(others).collect()
 }
 
+/// The keys and versions of all rows and of the catalog, without the rows in which the cluster places its shards.
+fn stored_state(cluster: &Secured) -> Vec<String> {
+    let mut state = Vec::new();
+    for table in ["system", "t", "h"] {
+        for line in cluster.admin(&format!("scan {table} --output jsonl")).lines() {
+            let row: serde_json::Value = serde_json::from_str(line).expect("a row");
+            let key = row["key"].as_str().expect("a key");
+            if !["shard/", "counter/"].iter().any(|placing| key.starts_with(placing)) {
+                state.push(format!("{table} {key} {}", row["version"]));
+            }
+        }
+    }
+    state
+}
+
 #[test]
 fn the_model_has_a_decision_for_every_method() {
     let sets = [
@@ -217,18 +232,20 @@ async fn every_method_and_route_agrees_with_the_model_for_every_caller() {
     let paths = http_requests();
     let (address, calls, callers) = (cluster.0.node(1).address(), calls(), callers(&cluster));
     let endpoint = Endpoint::from_shared(format!("http://{address}")).expect("an address");
-    let check = async |caller: &Caller| {
+    let check = async |caller: &Caller, allowed: bool| {
+        let is_due = |needs: &str| (caller.expected(needs) == Code::Ok) == allowed;
         let credentials = Credentials::new(caller.tls.clone(), None).expect("no token");
         let channel = Channel::connect_as(&credentials, &address, &endpoint).await.expect("connected");
         let mut wrong = Vec::new();
-        for (method, message, needs) in &calls {
+        for (method, message, needs) in calls.iter().filter(|call| is_due(&call.2)) {
             let found = caller.call(&channel, method, message).await;
             wrong.extend(
                 (found != caller.expected(needs)).then(|| format!("{}: {method} ({needs}): {found:?}", caller.name)),
             );
         }
         // The HTTP port asks for no certificate.
-        for (request, body, needs) in paths.iter().filter(|_| caller.token.is_some() || caller.rights.is_none()) {
+        let uses_http = caller.token.is_some() || caller.rights.is_none();
+        for (request, body, needs) in paths.iter().filter(|path| uses_http && is_due(&path.2)) {
             let header =
                 caller.token.as_ref().map(|token| format!("authorization: Bearer {token}\r\n")).unwrap_or_default();
             let found = match cluster.http(caller.tls.is_some(), request, &header, body).await.0 {
@@ -242,9 +259,17 @@ async fn every_method_and_route_agrees_with_the_model_for_every_caller() {
         }
         wrong
     };
+
+    cluster.admin("put t eu/1 7");
+    cluster.admin("put t us/1 7");
+    let before = stored_state(&cluster);
     let mut wrong = Vec::new();
-    for some in callers.chunks(6) {
-        wrong.extend(futures::future::join_all(some.iter().map(&check)).await.concat());
+    for allowed in [false, true] {
+        for some in callers.chunks(6) {
+            wrong.extend(futures::future::join_all(some.iter().map(|caller| check(caller, allowed))).await.concat());
+        }
+        let after = stored_state(&cluster);
+        assert_eq!(after != before, allowed, "only allowed calls change anything: {before:#?} {after:#?} {wrong:#?}");
     }
     println!("  {} callers, {} calls, {} routes", callers.len(), calls.len(), paths.len());
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));

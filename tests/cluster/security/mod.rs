@@ -6,6 +6,7 @@ mod backups;
 mod capture;
 mod certificates;
 mod data_routes;
+mod idempotency;
 mod identities;
 mod links;
 mod matrix;

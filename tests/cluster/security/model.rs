@@ -265,6 +265,9 @@ fn rows(mut add: impl FnMut(&str, Vec<u8>, &str)) {
         add("Pipeline", piped(call::Call::Get(get("t", key)), false), &read);
     }
     add("Pipeline", piped(call::Call::Get(get("t", "eu/1")), true), "node");
+    let disguised =
+        Call { call: Some(call::Call::Get(get("t", "eu/1"))), caller_address: "127.0.0.9".into(), ..Call::default() };
+    add("Pipeline", with!(PipelineRequest { calls: [disguised] }), "node");
     add("Get", get("system", "cluster").encode_to_vec(), "monitor");
     for table in OWN_TABLES {
         add("Get", get(table, "k").encode_to_vec(), &format!("read {table}"));

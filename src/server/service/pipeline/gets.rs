@@ -45,7 +45,7 @@ impl PlainGet {
     /// Checks a call from this sender. `None` if it must be served by itself.
     pub fn of(call: &Call, edge: &Edge, address: Option<IpAddr>, permit: Option<&Permit>) -> Option<PlainGet> {
         let Some(v1::call::Call::Get(get)) = &call.call else { return None };
-        let (node, _) = edge.entry_point().node().filter(|_| !call.forwarded)?;
+        let (node, _) = edge.entry_point().node().filter(|_| !call.forwarded && call.caller_address.is_empty())?;
         let IncomingCall {
             question,
             unless_version,

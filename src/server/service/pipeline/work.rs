@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use tokio::sync::watch;
 use trivet_base::runtime::{self, Instant, Wait, waiting};
-use trivet_base::types::Class;
+use trivet_base::types::{Class, Error, Result};
 use trivet_node::router;
 use trivet_node::security::Permit;
 use trivet_wire::proto::v1::{self, Answer, Call};
@@ -84,6 +84,13 @@ pub(super) async fn serve_call(started: Started) -> Finished {
             return Finished { done: Done::Rules, size, method: None, at };
         }
     };
+    let address = match caller_address(&call, permit.as_deref()) {
+        Ok(named) => named.or(address),
+        Err(error) => {
+            edge.meters().failed(&error);
+            return Finished { done: Done::Answer(wire::answer(call.id, false, Err(error))), size, method: None, at };
+        }
+    };
     let conditions = match &call.call {
         Some(v1::call::Call::Write(write)) => write.conditions.len() as u32,
         Some(v1::call::Call::Transact(transaction)) => transaction.conditions.len() as u32,
@@ -117,30 +124,16 @@ pub(super) async fn serve_call(started: Started) -> Finished {
             let deadline = at + deadline::granted(timeout);
             let rank = rank.unwrap_or_else(|| edge.processor().any_rank(Class::of(&request)));
             let recheck = Recheck::of(permit.as_ref().filter(|_| !forwarded), &request);
-            // The future does not keep the values of this block while the call runs.
-            let steered = {
-                let allowed = match &permit {
-                    None => Ok(()),
-                    Some(permit) if forwarded => permit.admit_node(),
-                    Some(permit) => {
-                        permit.count();
-                        permit.allow(&table, &request).await
-                    }
-                };
-                if let Err(error) = allowed {
-                    edge.meters().failed(&error);
-                    Err(error)
-                } else if forwarded || edge.is_work_of_mirror(&request, beyond_cut, permit.as_deref()) {
-                    // The forwarding node has applied the rules already, and a mirror is exempt from them.
-                    Ok(Steered::unchanged(rank))
-                } else {
-                    let asker = Asker { user: Some(&*user).filter(|user| !user.is_empty()), address };
-                    edge.steer_request(&table, &request, asker, rank, deadline).await
-                }
-            };
+            if let Some(permit) = permit.as_ref().filter(|_| !forwarded) {
+                permit.count();
+            }
+
+            let asker = Asker { user: Some(&*user).filter(|user| !user.is_empty()), address };
+            let mut context = router::Context { deadline, forwarded, table: table_id, rank, beyond_cut };
+            let steered = edge.clear(permit.as_deref(), asker, &table, &request, &context).await;
             let result = match steered {
                 Ok(Steered { rank, fallback, wait }) => {
-                    let context = router::Context { deadline, forwarded, table: table_id, rank, beyond_cut };
+                    context.rank = rank;
                     let size_limit = SizeLimit::on_stream(partial);
                     let sent_by = if forwarded { SentBy::Node } else { SentBy::Client };
                     let subject =
@@ -191,4 +184,13 @@ pub(super) async fn serve_call(started: Started) -> Finished {
         _ => {}
     }
     Finished { done: Done::Answer(answer), size, method, at }
+}
+
+/// The address on whose behalf a node makes this call.
+fn caller_address(call: &Call, permit: Option<&Permit>) -> Result<Option<IpAddr>> {
+    if call.caller_address.is_empty() {
+        return Ok(None);
+    }
+    permit.map_or(Ok(()), Permit::admit_node)?;
+    call.caller_address.parse().map(Some).map_err(|_| Error::invalid("`caller_address` is no IP address: leave it out"))
 }

@@ -1,0 +1,60 @@
+//! Orders, queues and leases refuse what a direct call would refuse, and a refusal leaves nothing behind.
+
+use tonic::transport::Endpoint;
+use trivet::wire::proto::orders::v1::{CreateOrderRequest, orders_client::OrdersClient};
+use trivet::wire::proto::queue::v1::{self as queue, leases_client::LeasesClient, queue_client::QueueClient};
+use trivet::wire::proto::v1::{TableOperation, TransactRequest};
+
+use crate::harness::{Cluster, refused, set};
+use crate::rules::{apply, client};
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn rules_see_the_address_of_the_caller_of_orders_queues_and_leases() {
+    let cluster = Cluster::with_table(1).await;
+    cluster.trivet(&["order", "setup"]).ok();
+    cluster.create_hash_table("queue.closed", 1).await;
+    let client = client(&cluster).await;
+    let tables = async || client.admin().tables().await.expect("listed").len();
+    let before = tables().await;
+    let closed = "table = ['t', 'orders', 'queue.closed*', 'trivet.leases']";
+    apply(&client, &format!("[far]\nmatch = {{ {closed}, address = '127.0.0.9' }}\nrefuse = true")).await;
+
+    let endpoint = Endpoint::from_shared(format!("http://{}", cluster.node(1).address())).expect("an address");
+    let far = endpoint.local_address(Some([127, 0, 0, 9].into())).connect_lazy();
+    let job = |name: &str, priority| queue::PutRequest {
+        queue: name.into(),
+        key: "j".into(),
+        priority,
+        ..Default::default()
+    };
+    let with_job = |priority| {
+        let operations = vec![TableOperation { table: "t".into(), operation: Some(set("k", "v")) }];
+        let transaction = Some(TransactRequest { operations, ..Default::default() });
+        queue::PutInTransactionRequest { transaction, jobs: vec![job("open", priority)] }
+    };
+    let order = CreateOrderRequest {
+        request_id: "r".into(),
+        business_key: "b".into(),
+        user_id: "u".into(),
+        amount: "5".into(),
+        ..Default::default()
+    };
+    let lease = queue::AcquireRequest { name: "l".into(), holder: "h".into(), ..Default::default() };
+
+    let mut queues = QueueClient::new(far.clone());
+    for priority in [0, 1] {
+        refused(queues.put_in_transaction(with_job(priority)).await, "REFUSED_BY_RULE");
+        refused(queues.put(job("closed", priority)).await, "REFUSED_BY_RULE");
+        refused(queues.put(job("closed-too", priority)).await, "REFUSED_BY_RULE");
+    }
+    refused(OrdersClient::new(far.clone()).create_order(order.clone()).await, "REFUSED_BY_RULE");
+    refused(LeasesClient::new(far).acquire(lease).await, "REFUSED_BY_RULE");
+
+    assert_eq!(tables().await, before);
+    for table in ["t", "orders", "order_keys", "queue.closed"] {
+        assert_eq!(cluster.trivet(&["scan", table, "--count"]).ok().trim(), "0", "{table}");
+    }
+    OrdersClient::new(cluster.bare(1)).create_order(order).await.expect("another address passes");
+    QueueClient::new(cluster.bare(1)).put_in_transaction(with_job(0)).await.expect("another address passes");
+}

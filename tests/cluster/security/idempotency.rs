@@ -1,0 +1,90 @@
+//! Each user and token has its own idempotency keys.
+
+use std::collections::BTreeMap;
+
+use rand::rngs::StdRng;
+use rand::{RngExt, SeedableRng};
+use serde_json::{Value, json};
+use trivet::wire::proto::v1::RequestId;
+use trivet::wire::proto::v1::kv_client::KvClient;
+
+use super::Secured;
+use super::approvals::log_in;
+use crate::harness::{increment, now_ms};
+
+/// The files with the secrets of the token `shop`, the user `shop`, and the token `till`.
+const CALLERS: [&str; 3] = ["shop", "login", "till"];
+
+async fn cluster() -> Secured {
+    let cluster = Secured::of(1);
+    cluster.admin("table create t --hash --shards 1");
+    cluster.admin("user create shop --role admin --password-file password");
+    log_in(&cluster, "shop", "login").await;
+    cluster.token("shop", "admin");
+    cluster.token("till", "admin");
+    cluster
+}
+
+async fn post(cluster: &Secured, caller: &str, key: &str, path: &str, body: Value) -> Value {
+    let headers = format!("authorization: Bearer {}\r\nidempotency-key: {key}\r\n", cluster.read(caller).trim());
+    let (_, response) = cluster.http(true, &format!("POST {path}"), &headers, &body.to_string()).await;
+    serde_json::from_str(response.split_once("\r\n\r\n").expect("a body").1).expect("JSON")
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn an_increment_counts_once_for_each_caller_and_key() {
+    let cluster = cluster().await;
+    let add =
+        async |caller, key| post(&cluster, caller, key, "/v1/tables/t/rows/n/increment", json!({ "by": 1 })).await;
+    let time = now_ms();
+    let uuid = format!("{:08x}-{:04x}-7000-8000-000000000001", time >> 16, time & 0xffff);
+
+    let mut random = StdRng::seed_from_u64(1);
+    let mut sums = BTreeMap::new();
+    for _ in 0..40 {
+        let caller = CALLERS[random.random_range(0..3)];
+        let key = ["a", "b", uuid.as_str()][random.random_range(0..3)];
+        let next = sums.len() + 1;
+        let sum = *sums.entry((caller, key)).or_insert(next);
+        assert_eq!(add(caller, key).await["value"], sum.to_string(), "{caller} with {key}");
+    }
+
+    // The row and the request id that 0.4.0 makes for the key `order-17` of `shop`.
+    let row = json!({ "issued_ms": time, "payload": "4d88211ed737f39d2574c31eaa3ebdb0" });
+    cluster.admin(&format!("put trivet.idempotency e0f17bd06dad679fc8631ff9b5e5f9be {row}"));
+    let id = RequestId { client: 0xe0f1_7bd0_6dad_679f, sequence: 0xc863_1ff9_b5e5_f9be, issued_ms: time };
+    let mut kv = KvClient::new(cluster.channel(1, cluster.read("shop").trim()).await);
+    kv.increment(increment("t", "n", 1, id)).await.expect("applied");
+    for caller in ["login", "shop"] {
+        assert_eq!(add(caller, "order-17").await["value"], (sums.len() + 1).to_string(), "{caller}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn callers_submit_and_move_orders_with_the_same_key() {
+    let cluster = cluster().await;
+    cluster.admin("order setup");
+    let call = async |caller: &str, key: &str, method: &str, body| {
+        post(&cluster, caller, key, &format!("/trivet.orders.v1.Orders/{method}"), body).await
+    };
+    let order = |key: &str| json!({ "businessKey": key, "userId": "42", "amount": "5" });
+
+    for caller in [CALLERS, CALLERS].concat() {
+        let created = call(caller, "1", "CreateOrder", order(caller)).await;
+        assert_eq!(created["duplicate"], false, "{caller}: {created}");
+        assert_eq!(call(caller, "1", "CreateOrder", order("other")).await["reason"], "REQUEST_MISMATCH");
+    }
+
+    let created = call("shop", "2", "CreateOrder", order("moved")).await;
+    let step =
+        |to: &str| json!({ "orderId": created["order"]["orderId"], "to": format!("ORDER_STATUS_{to}"), "who": "w" });
+    assert_eq!(call("shop", "2", "Transition", step("PAID")).await["reason"], "REQUEST_MISMATCH");
+    for repeated in [false, true] {
+        for (caller, to) in [("login", "PAID"), ("till", "SHIPPED")] {
+            let moved = call(caller, "2", "Transition", step(to)).await;
+            assert_eq!(moved["repeated"], repeated, "{caller}: {moved}");
+        }
+    }
+}
