@@ -1,11 +1,13 @@
 //! Orders, queues and leases refuse what a direct call would refuse, and a refusal leaves nothing behind.
 
 use tonic::transport::Endpoint;
+use trivet::queue::NewJob;
+use trivet::types::{Action, Failed, Reason, RequestId, Test, Transaction};
 use trivet::wire::proto::orders::v1::{CreateOrderRequest, orders_client::OrdersClient};
 use trivet::wire::proto::queue::v1::{self as queue, leases_client::LeasesClient, queue_client::QueueClient};
 use trivet::wire::proto::v1::{TableOperation, TransactRequest};
 
-use crate::harness::{Cluster, refused, set};
+use crate::harness::{Cluster, now_ms, refused, set};
 use crate::rules::{apply, client};
 
 #[tokio::test(flavor = "multi_thread")]
@@ -57,4 +59,46 @@ async fn rules_see_the_address_of_the_caller_of_orders_queues_and_leases() {
     }
     OrdersClient::new(cluster.bare(1)).create_order(order).await.expect("another address passes");
     QueueClient::new(cluster.bare(1)).put_in_transaction(with_job(0)).await.expect("another address passes");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn a_failed_transaction_creates_no_queue_and_its_repeat_gets_the_first_outcome() {
+    let cluster = Cluster::with_table(1).await;
+    cluster.create_hash_table("u", 1).await;
+    let client = client(&cluster).await;
+    client.table("u").put("word", "seven").await.expect("written");
+    let jobs = [(client.queue("mails").expect("a name"), NewJob::new("j", ""))];
+    let commit = async |transaction: &Transaction| {
+        let answer = client.commit_with_jobs(transaction.clone(), &jobs).await;
+        answer.map(|answer| transaction.failed(&answer.body)).map_err(|error| error.reason)
+    };
+
+    let named = |sequence| Transaction {
+        request: Some(RequestId { client: 7, sequence, issued_ms: now_ms() }),
+        ..Default::default()
+    };
+    let add = |delta| Action::Add { delta, min: Some(0), max: None, ttl_ms: None };
+    let failing = [
+        (named(1).when("u", "n", Test::Present).then("t", "n", Action::Delete), Ok(Some(Failed::Condition(0)))),
+        (named(2).when("u", "n", Test::Present).then("t", "n", add(1)), Ok(Some(Failed::Condition(0)))),
+        (named(3).then("t", "n", add(1)).then("u", "n", add(-1)), Ok(Some(Failed::Operation(1)))),
+        (named(4).then("t", "n", add(1)).then("u", "word", add(1)), Err(Reason::NotAnInteger)),
+        (Transaction::default().when("u", "word", Test::Absent), Ok(Some(Failed::Condition(0)))),
+    ];
+    for (transaction, expected) in &failing {
+        assert_eq!(commit(transaction).await, *expected);
+        assert!(client.admin().table("queue.mails").await.is_err(), "{transaction:?} has created the queue");
+    }
+
+    // After this one, the first three would hold.
+    let applied = named(5).when("u", "n", Test::Absent).then("t", "n", add(1)).then("u", "n", add(1));
+    for _ in 0..2 {
+        assert_eq!(commit(&applied).await, Ok(None));
+    }
+    for (transaction, expected) in &failing {
+        assert_eq!(commit(transaction).await, *expected);
+    }
+    assert_eq!(commit(&applied.then("t", "n", add(1))).await, Err(Reason::RequestMismatch));
+    assert_eq!(cluster.trivet(&["get", "t", "n"]).ok().trim(), "1");
 }

@@ -47,6 +47,8 @@ impl Level {
     pub const MIRROR_PROMISES: Level = Level(4);
     /// From this level on, shards limit the stored values that a command restores, and that a log entry reads.
     pub const WORK_LIMITS: Level = Level(4);
+    /// From this level on, all nodes can repeat a transaction that was rehearsed before its queue was created.
+    pub const REHEARSALS: Level = Level(4);
     /// The newest level that this build knows. New clusters begin with it.
     pub const NEWEST: Level = Level::FENCES;
 

@@ -52,6 +52,7 @@ mod job;
 mod lease;
 mod priority;
 mod receive;
+mod rehearsal;
 mod rows;
 mod steps;
 mod table;

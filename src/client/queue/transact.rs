@@ -7,6 +7,9 @@
 //! If the caller provides the id, each attempt follows from this id and the outcomes of the earlier attempts alone: the
 //! time is that of the id, and all floors begin at 0. Shards store these outcomes. So a repeat of the whole call sends
 //! the same attempts, and ends at the one that was applied.
+//!
+//! If a queue is missing, each `rehearsal` takes the id of one of the first attempts. A repeat that finds the queue
+//! learns that from `REQUEST_MISMATCH`.
 
 use std::collections::BTreeSet;
 
@@ -18,6 +21,7 @@ use trivet_base::types::{Answer, Error, Level, Outcome, Reason, RequestId, Resul
 use super::handle::Queue;
 use super::head::Floor;
 use super::job::{Job, NewJob};
+use super::rehearsal::Rehearsal;
 use super::rows::{self, Lane};
 use super::table::{CONFLICTS_MAX, contended};
 use crate::Client;
@@ -41,7 +45,7 @@ struct Plan<'a> {
 
 impl Client {
     /// Like [`Client::commit`], and puts these jobs if and only if the transaction is applied. A missing queue is created
-    /// first, whatever the outcome.
+    /// first, if the conditions and bounds of the transaction hold.
     ///
     /// In the outcome, the jobs count as further operations after those of the transaction. If a queue already knows the
     /// key of a job, nothing is applied and [`Transaction::failed`] names this operation. For the limit of 256 operations
@@ -66,26 +70,73 @@ impl Client {
         }
         let mut id = transaction.request.unwrap_or_else(|| self.core.request_id());
         let mut plan = Plan::new(jobs, id.issued_ms, transaction.request.is_some())?;
+
         // An outcome reveals only one floor.
-        for _ in 0..plan.lanes.len() + CONFLICTS_MAX {
-            let attempt = || async {
-                plan.announce(deadline).await?;
-                self.commit_until(plan.attempt(&transaction, id), deadline).await
-            };
-            let mut answer = match attempt().await {
-                // A node reports all other faults of a transaction first, unless the missing table has the first key.
-                Err(error) if error.reason == Reason::UnknownTable => {
-                    self.create_queues(&transaction, &plan, deadline).boxed().await?;
-                    attempt().await?
+        for round in 0..plan.lanes.len() + CONFLICTS_MAX {
+            let mut result = self.attempt_with_jobs(&transaction, &plan, id, deadline).await;
+            let reason = result.as_ref().err().map(|error| error.reason);
+            // A node reports all other faults of a transaction first, unless the missing table has the first key.
+            let is_missing = reason == Some(Reason::UnknownTable);
+
+            let is_due = (is_missing && self.level() >= Level::REHEARSALS) || reason == Some(Reason::RequestMismatch);
+            let rehearses = round == 0 && is_due;
+            if rehearses {
+                let rehearsed = self.rehearse(&transaction, &mut id, deadline).boxed().await;
+                match rehearsed {
+                    Ok(Some(failure)) => return Ok(failure),
+                    Ok(None) => {}
+                    // A small limit may never admit the rehearsals. With the queue, the next call needs none.
+                    Err(error) if is_missing && error.reason == Reason::RateLimited => {
+                        self.create_queues(&transaction, &plan, deadline).boxed().await?;
+                        return Err(error);
+                    }
+                    Err(error) => return Err(error),
                 }
-                answer => answer?,
-            };
+            }
+            if is_missing {
+                self.create_queues(&transaction, &plan, deadline).boxed().await?;
+            }
+            if is_missing || rehearses {
+                result = self.attempt_with_jobs(&transaction, &plan, id, deadline).await;
+            }
+
+            let mut answer = result?;
             if plan.settle(&transaction, &mut answer.body)? {
                 return Ok(answer);
             }
             id.client = id.client.wrapping_add(ID_STEP);
         }
         Err(contended())
+    }
+
+    async fn attempt_with_jobs(
+        &self,
+        transaction: &Transaction,
+        plan: &Plan<'_>,
+        id: RequestId,
+        deadline: Instant,
+    ) -> Result<Answer<Outcome>> {
+        plan.announce(deadline).await?;
+        self.commit_until(plan.attempt(transaction, id), deadline).await
+    }
+
+    /// Returns the outcome of a transaction that would not be applied. Advances `id` past the rehearsals.
+    async fn rehearse(
+        &self,
+        transaction: &Transaction,
+        id: &mut RequestId,
+        deadline: Instant,
+    ) -> Result<Option<Answer<Outcome>>> {
+        for rehearsal in Rehearsal::all(transaction) {
+            match self.commit_until(rehearsal.with_id(*id), deadline).await {
+                Ok(answer) if rehearsal.has_failed(&answer.body) => return Ok(Some(answer)),
+                Ok(_) => id.client = id.client.wrapping_add(ID_STEP),
+                // Another copy of the call may have found the queue, and made an attempt with this id.
+                Err(error) if error.reason == Reason::RequestMismatch => break,
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(None)
     }
 
     /// Creates the missing queues of a plan, if the cluster accepts a transaction on the caller's tables.
