@@ -67,7 +67,7 @@ async fn patches_bounded_counters_and_conditional_reads_work_and_bad_input_chang
         ("patch t doc --set n=open", 2, "a text needs quotes"),
         ("patch t doc --add n=1e999999", 2, "38 digits"),
         ("patch t doc --remove a..b", 1, "empty name"),
-        (&too_many, 1, "1 to 128 changes"),
+        (&too_many, 1, "too many changes, at most 128"),
         ("incr t doc --max 5", 1, "NOT_AN_INTEGER"),
         ("incr t n 6 --max 5", 3, "above 5"),
         ("incr t n --min 2 --max 1", 1, "greater than max"),

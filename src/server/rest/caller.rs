@@ -14,7 +14,8 @@ use trivet_node::security::Peer;
 use super::gateway::Gateway;
 use super::methods::{self, Unary};
 use super::refusal::Refusal;
-use crate::service::{IdempotencyKey, Messages, Origin};
+use crate::service::inbound::Reservation;
+use crate::service::{Framed, IdempotencyKey, Messages, Origin};
 
 /// The timeout of a call, as a duration such as `500ms`.
 const TIMEOUT_HEADER: &str = "trivet-timeout";
@@ -86,7 +87,7 @@ impl Caller {
 
     /// Calls a unary method such as `/trivet.v1.Kv/Get` with ProtoJSON. Returns ProtoJSON, or the error.
     pub async fn call_json(&self, method: &str, json: &[u8]) -> Response {
-        let called = async { self.transcode(methods::find(method)?, Bytes::copy_from_slice(json)).await };
+        let called = async { self.transcode(methods::find(method)?, Bytes::copy_from_slice(json), None).await };
         called.await.into_response()
     }
 
@@ -95,7 +96,12 @@ impl Caller {
         decoded(self.open(&methods::find(method)?.path, request).await?.only().await?)
     }
 
-    pub(super) async fn transcode(&self, method: &'static Unary, json: Bytes) -> Result<Response, Refusal> {
+    pub(super) async fn transcode(
+        &self,
+        method: &'static Unary,
+        json: Bytes,
+        memory: Option<Reservation>,
+    ) -> Result<Response, Refusal> {
         // The caller would otherwise rely on a protection that does not exist.
         if self.key.is_some() && !method.takes_key() {
             return Err(
@@ -108,8 +114,10 @@ impl Caller {
             return Err(Error::invalid(text).into());
         }
 
-        let request = method.parse(json).await?;
-        let answer = self.open(&method.path, &request).await?.only().await?;
+        let request = method.parse(json, *self.gateway.services.limits()).await?;
+        // The text is gone, and the service reserves memory for the message.
+        drop(memory);
+        let answer = self.send(&method.path, request).await?.only().await?;
         let kind = [(header::CONTENT_TYPE, HeaderValue::from_static("application/json"))];
         Ok((kind, method.print(answer).await?).into_response())
     }
@@ -121,7 +129,11 @@ impl Caller {
 
     /// Calls a method, and returns the messages of its response.
     pub(super) async fn open(&self, method: &'static str, request: &impl Message) -> Result<Messages> {
-        let key = self.key.as_ref().map(|key| IdempotencyKey::new(key, method, &request.encode_to_vec()));
+        self.send(method, Framed::encode(request)?).await
+    }
+
+    async fn send(&self, method: &'static str, request: Framed) -> Result<Messages> {
+        let key = self.key.as_ref().map(|key| IdempotencyKey::new(key, method, request.message()));
         self.gateway.services.call(method, self.origin.clone(), key, request).await
     }
 

@@ -35,7 +35,8 @@ pub async fn serve(arrival: Arrival, request: Request) -> Result<Response, Refus
         Ok(method) if verb == "POST" => {
             Parameters::parse(request.uri.query(), &[])?;
             let limit = BodyLimit::of_message(caller.gateway.services.limits());
-            caller.transcode(method, limit.read(&caller, &method.path, &request.headers, body).await?).await
+            let (json, memory) = limit.read(&caller, &method.path, &request.headers, body).await?;
+            caller.transcode(method, json, Some(memory)).await
         }
         Ok(_) => Ok(no_route(path, vec!["POST"])),
         Err(_) => {
@@ -71,11 +72,13 @@ async fn serve_route(
         (Action::Put, Some(key)) => {
             let (write, ttl_ms) = (Write::new(&caller, table, key, headers)?, parameters.millis("ttl")?);
             let limit = BodyLimit::of_value(caller.gateway.services.limits());
-            write.put(limit.read(&caller, route.path, headers, body).await?, ttl_ms).await
+            let (value, _) = limit.read(&caller, route.path, headers, body).await?;
+            write.put(value, ttl_ms).await
         }
         (Action::Increment, Some(key)) => {
             let (write, ttl_ms) = (Write::new(&caller, table, key, headers)?, parameters.millis("ttl")?);
-            write.increment(&BodyLimit::SMALL.read(&caller, route.path, headers, body).await?, ttl_ms).await
+            let (json, _) = BodyLimit::SMALL.read(&caller, route.path, headers, body).await?;
+            write.increment(&json, ttl_ms).await
         }
     }
 }

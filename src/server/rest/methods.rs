@@ -4,14 +4,15 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use bytes::Bytes;
-use prost_reflect::{DescriptorPool, DynamicMessage, Kind, MessageDescriptor, MethodDescriptor, SerializeOptions};
-use serde_json::{Value as Json, json};
+use prost_reflect::{DescriptorPool, DynamicMessage, MethodDescriptor, SerializeOptions};
 use tokio::sync::Semaphore;
 use trivet_base::runtime;
-use trivet_base::types::{Error, Result};
+use trivet_base::types::{Error, Limits, Result};
 use trivet_wire::proto::DESCRIPTORS;
 
 use super::body::without_bom;
+use super::proto_json::to_protobuf;
+use crate::service::Framed;
 
 /// A longer message is converted on a thread for blocking work, so that it delays no other call.
 const INLINE_BYTES_MAX: usize = 64 << 10;
@@ -73,22 +74,12 @@ pub(super) fn instead_of_stream(path: &str) -> Option<&'static str> {
 
 impl Unary {
     /// Converts ProtoJSON to a request. An empty body is an empty message.
-    pub(super) async fn parse(&self, json: Bytes) -> Result<DynamicMessage> {
-        let input = self.descriptor.input();
+    pub(super) async fn parse(&self, json: Bytes, limits: Limits) -> Result<Framed> {
         if json.is_empty() {
-            return Ok(DynamicMessage::new(input));
+            return Framed::around(&[]);
         }
-        convert(json.len(), move || {
-            let json = without_bom(&json);
-            let mut reader = serde_json::Deserializer::from_slice(json);
-            let parsed = DynamicMessage::deserialize(input.clone(), &mut reader);
-            parsed.and_then(|message| reader.end().map(|()| message)).map_err(|error| {
-                let wrong = serde_json::from_slice::<Json>(json).ok().and_then(|json| wrong_field(&input, &json));
-                let why = wrong.map_or_else(|| error.to_string(), |(path, why)| format!("the field `{path}`: {why}"));
-                Error::invalid(format!("the body is no {} in ProtoJSON: {why}", input.full_name()))
-            })
-        })
-        .await
+        let input = self.descriptor.input();
+        convert(json.len(), move || Framed::around(&to_protobuf(&input, without_bom(&json), &limits)?)).await
     }
 
     /// Converts a response to ProtoJSON. Fields with default values are written too, so `applied` is never missing.
@@ -109,25 +100,6 @@ impl Unary {
     pub(super) fn takes_key(&self) -> bool {
         self.descriptor.parent_service().full_name() == KV || ORDER_CHANGES.contains(&self.path.as_str())
     }
-}
-
-/// The path of a field whose value does not have its type, and the reason. The parser's errors name no field.
-fn wrong_field(message: &MessageDescriptor, json: &Json) -> Option<(String, String)> {
-    json.as_object()?.iter().find_map(|(name, value)| {
-        let field = message.get_field_by_json_name(name).or_else(|| message.get_field_by_name(name))?;
-        let error = DynamicMessage::deserialize(message.clone(), json!({ (name.as_str()): value })).err()?;
-        let kind = field.kind();
-        let within = |place: String, value: &Json| {
-            let (path, why) = wrong_field(kind.as_message().filter(|_| !field.is_map())?, value)?;
-            Some((format!("{place}.{path}"), why))
-        };
-        let inner = match value.as_array() {
-            Some(items) => items.iter().enumerate().find_map(|(at, item)| within(format!("{name}[{at}]"), item)),
-            None => within(name.clone(), value),
-        };
-        let hint = if kind == Kind::Bytes { "; send bytes as a string in base64" } else { "" };
-        inner.or_else(|| Some((name.clone(), format!("{error}{hint}"))))
-    })
 }
 
 /// Runs the conversion of a message of this length.

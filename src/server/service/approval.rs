@@ -21,6 +21,7 @@ use super::guard::effects::effects_of;
 use super::guard::fields::{escaped, lines_of};
 use super::guard::plans::{self, record_of, require_rights};
 use super::guard::steps::step_of;
+use super::inbound::Shape;
 use super::parts::Caller;
 
 /// Maximum number of characters of a title, before they are escaped. The details of a step are never cut.
@@ -56,7 +57,15 @@ impl approval_server::Approval for Approval {
 
     async fn propose(&self, request: Request<v1::ProposeRequest>) -> Answered<v1::PlanInfo> {
         let (metadata, caller, asked) = request.into_parts();
-        self.0.administer(&metadata, Effect::Change, async |_| self.call(&caller).await?.propose(&asked).await).await
+        self.0
+            .administer(&metadata, Effect::Change, async |_| {
+                // The steps are messages within the message, so nothing has counted their lists yet.
+                for step in &asked.steps {
+                    Shape::of_method(&step.method).weigh(&step.request, self.0.limits())?;
+                }
+                self.call(&caller).await?.propose(&asked).await
+            })
+            .await
     }
 
     async fn list_plans(&self, request: Request<v1::ListPlansRequest>) -> Answered<v1::ListPlansResponse> {

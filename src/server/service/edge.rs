@@ -12,6 +12,7 @@ use trivet_node::router::Context;
 use trivet_node::rules::Rules;
 
 use super::entry_point::EntryPoint;
+use super::inbound::RequestBudget;
 use super::metrics::{Meters, Method};
 use super::processor::Processor;
 
@@ -32,6 +33,7 @@ pub struct Edge {
 struct Shared {
     entry_point: EntryPoint,
     limits: Limits,
+    budget: Arc<RequestBudget>,
     clock: Clock,
     stopping: CancellationToken,
     in_flight: AtomicUsize,
@@ -40,7 +42,7 @@ struct Shared {
     processor: Processor,
 }
 
-trivet_base::thread_safe!(Shared: entry_point, limits, clock, stopping, in_flight, idle, meters, processor);
+trivet_base::thread_safe!(Shared: entry_point, limits, budget, clock, stopping, in_flight, idle, meters, processor);
 
 /// One of the places for calls in progress. Dropping it frees the place.
 pub struct CallSlot<'a> {
@@ -64,6 +66,7 @@ impl Edge {
         let shared = Shared {
             entry_point,
             limits,
+            budget: RequestBudget::new(&limits),
             processor: Processor::new(clock.clone()),
             clock,
             stopping: CancellationToken::new(),
@@ -77,6 +80,11 @@ impl Edge {
     /// The limits on requests.
     pub fn limits(&self) -> &Limits {
         &self.shared.limits
+    }
+
+    /// The memory that all requests in flight share.
+    pub fn budget(&self) -> &Arc<RequestBudget> {
+        &self.shared.budget
     }
 
     /// The clock.

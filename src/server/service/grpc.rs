@@ -36,6 +36,7 @@ use super::entry_point::EntryPoint;
 use super::explain::{self, Explained};
 use super::guard::guarded;
 use super::in_process::InProcess;
+use super::inbound::{SHORT_MESSAGE_BYTES_MAX, metered, request_bytes_max};
 use super::kv::Kv;
 use super::library::Library;
 use super::link::Links;
@@ -67,10 +68,6 @@ const FRAME_BYTES_MAX: u32 = 256 << 10;
 const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(10);
 /// If the client does not answer the ping within this time, the connection is closed.
 const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(10);
-/// Upper limit of the bytes that an operation needs in a message besides its key and value.
-const OPERATION_OVERHEAD_BYTES: usize = 64;
-/// Bytes reserved for everything in a message except its operations.
-const MESSAGE_OVERHEAD_BYTES: usize = 1 << 20;
 /// How long connections may take to end after they were aborted.
 const ABORT_TIMEOUT: Duration = Duration::from_secs(1);
 
@@ -300,27 +297,21 @@ fn server() -> Server {
         .http2_keepalive_timeout(Some(KEEPALIVE_TIMEOUT))
 }
 
-/// The largest message that is accepted: large enough for the largest batch that the limits allow, and for the calls
-/// that a client combines in one message.
-fn request_bytes_max(limits: &Limits) -> usize {
-    let batch = limits.batch_bytes_max + limits.batch_operations_max * OPERATION_OVERHEAD_BYTES;
-    wire::REQUEST_BYTES_MAX.max(batch + MESSAGE_OVERHEAD_BYTES)
-}
-
 /// The services that a simulation serves on its own network: all except logins, orders, queues, health and reflection.
 pub fn services(entry_point: EntryPoint, limits: Limits, clock: Clock) -> Routes {
     core_services(&Edge::new(entry_point, limits, clock)).routes()
 }
 
-/// Wraps a service: limits the size of its messages, adds reasons to its errors, and refuses calls for other clusters.
+/// Wraps a service: limits the memory of its messages, adds reasons to its errors, and refuses calls for other clusters.
 macro_rules! bounded {
     ($edge:expr, $service:expr) => {
         Addressed {
-            service: Explained(
+            service: Explained(metered(
                 $service
                     .max_decoding_message_size(request_bytes_max($edge.limits()))
                     .max_encoding_message_size(wire::RESPONSE_BYTES_MAX),
-            ),
+                $edge.clone(),
+            )),
             node: $edge.entry_point().node().map(|(node, _)| node.clone()),
         }
     };
@@ -351,6 +342,10 @@ fn routes(edge: &Edge, library: &Library, health: &HealthReporter) -> io::Result
             .register_encoded_file_descriptor_set(DESCRIPTORS)
             .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET)
     };
+    let health = HealthServer::new(HealthService::from_health_reporter(health.clone()));
+    let reflection_v1 = reflection().build_v1().map_err(io::Error::other)?;
+    let reflection_v1alpha = reflection().build_v1alpha().map_err(io::Error::other)?;
+
     let mut routes = core_services(edge);
     routes
         .add_service(bounded!(edge, v1::auth_server::AuthServer::new(Auth(edge.clone()))))
@@ -359,12 +354,12 @@ fn routes(edge: &Edge, library: &Library, health: &HealthReporter) -> io::Result
         .add_service(bounded!(edge, OrdersServer::new(Orders(library.clone()))))
         .add_service(bounded!(edge, QueueServer::new(Queues(library.clone()))))
         .add_service(bounded!(edge, LeasesServer::new(Queues(library.clone()))))
-        .add_service(HealthServer::new(HealthService::from_health_reporter(health.clone())))
-        .add_service(reflection().build_v1().map_err(io::Error::other)?)
-        .add_service(reflection().build_v1alpha().map_err(io::Error::other)?);
+        .add_service(health.max_decoding_message_size(SHORT_MESSAGE_BYTES_MAX))
+        .add_service(reflection_v1.max_decoding_message_size(SHORT_MESSAGE_BYTES_MAX))
+        .add_service(reflection_v1alpha.max_decoding_message_size(SHORT_MESSAGE_BYTES_MAX));
     let routes = routes.routes().into_axum_router().fallback(explain::unknown_service);
     Ok(Routes::from(match edge.entry_point().node() {
-        Some((node, _)) => guarded(routes, node),
+        Some((node, _)) => guarded(routes, node, edge),
         None => routes,
     }))
 }

@@ -18,10 +18,8 @@ use trivet_wire::error_of_status;
 
 use super::edge::Edge;
 use super::idempotency::{IdSource, IdempotencyKey, RequestIds};
+use super::inbound::{PREFIX_BYTES, Reservation};
 use super::parts::Caller;
-
-/// A gRPC message follows a byte that says whether it is compressed, and four bytes with its length.
-const PREFIX_BYTES: usize = 5;
 
 /// The gRPC services of a node.
 pub struct InProcess {
@@ -46,6 +44,37 @@ pub struct Messages {
     pending: Bytes,
 }
 
+/// An encoded request, with the prefix of gRPC.
+pub struct Framed(Vec<u8>);
+
+impl Framed {
+    /// Encodes a request.
+    pub fn encode(message: &impl Message) -> Result<Framed> {
+        let mut framed = Framed::with_prefix(message.encoded_len())?;
+        message.encode_raw(&mut framed.0);
+        Ok(framed)
+    }
+
+    /// Takes a request that is encoded already.
+    pub fn around(message: &[u8]) -> Result<Framed> {
+        let mut framed = Framed::with_prefix(message.len())?;
+        framed.0.extend_from_slice(message);
+        Ok(framed)
+    }
+
+    fn with_prefix(length: usize) -> Result<Framed> {
+        let mut framed = Vec::with_capacity(PREFIX_BYTES + length);
+        framed.put_u8(0);
+        framed.put_u32(u32::try_from(length).map_err(|_| Error::invalid("the message is longer than 4 GiB"))?);
+        Ok(Framed(framed))
+    }
+
+    /// The request without the prefix.
+    pub fn message(&self) -> &[u8] {
+        &self.0[PREFIX_BYTES..]
+    }
+}
+
 impl InProcess {
     pub(super) fn new(routes: axum::Router, edge: Edge) -> InProcess {
         InProcess { routes, edge, ids: Arc::new(RequestIds::new()) }
@@ -54,6 +83,11 @@ impl InProcess {
     /// The limits on requests.
     pub fn limits(&self) -> &Limits {
         self.edge.limits()
+    }
+
+    /// An empty reservation of the memory that all requests share.
+    pub fn reservation(&self) -> Reservation {
+        self.edge.budget().reservation()
     }
 
     /// The node's clock.
@@ -83,15 +117,9 @@ impl InProcess {
         method: &'static str,
         origin: Origin,
         key: Option<IdempotencyKey>,
-        message: &impl Message,
+        message: Framed,
     ) -> Result<Messages> {
-        let length = message.encoded_len();
-        let mut framed = Vec::with_capacity(PREFIX_BYTES + length);
-        framed.put_u8(0);
-        framed.put_u32(u32::try_from(length).map_err(|_| Error::invalid("the message is longer than 4 GiB"))?);
-        message.encode_raw(&mut framed);
-
-        let mut request = Request::new(Body::from(framed));
+        let mut request = Request::new(Body::from(message.0));
         *request.method_mut() = Method::POST;
         *request.uri_mut() = Uri::from_static(method);
         *request.headers_mut() = origin.metadata;

@@ -22,6 +22,7 @@ use super::edge::{Edge, stopping_error};
 use super::follow::Follower;
 use super::idempotency::IdSource;
 use super::importance::Importance;
+use super::inbound::PipelineBody;
 use super::measure::{SentBy, TraceContext, trace_of};
 use super::metrics::Method;
 use super::parts::{ASK_FOR_LESS, Caller, Recheck, SizeLimit, distinct};
@@ -283,15 +284,16 @@ impl kv_server::Kv for Kv {
 
     async fn pipeline(
         &self,
-        request: Request<Streaming<v1::PipelineRequest>>,
+        mut request: Request<Streaming<v1::PipelineRequest>>,
     ) -> Result<Response<Self::PipelineStream>, Status> {
         Caller::opens_stream(request.extensions());
         let caller = request.extensions().get::<Caller>().cloned();
         let importance = Importance::of(request.metadata()).map_err(|error| self.refused(&error))?;
         let edge = self.edge.clone();
-        let calls = stream::TryStreamExt::map_ok(request.into_inner(), move |mut request| {
-            request.calls.iter_mut().for_each(|call| impose(&importance, &edge, call));
-            request
+        let body: PipelineBody = request.extensions_mut().remove().expect("`inbound` wraps every service");
+        let calls = stream::TryStreamExt::map_ok(body.arrivals(), move |mut arrivals| {
+            arrivals.calls.iter_mut().for_each(|(call, _)| impose(&importance, &edge, call));
+            arrivals
         });
         Ok(Response::new(Box::pin(pipeline(self.edge.clone(), caller, calls))))
     }

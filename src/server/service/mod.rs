@@ -6,7 +6,7 @@
 //! How a call is processed:
 //! - `listen` accepts connections that speak HTTP/2. `authority` corrects the invalid authority that some clients send.
 //! - On a node with TLS, `guard` identifies the caller and checks its rights.
-//! - `addressed` refuses calls for another cluster. tonic decodes the messages.
+//! - `addressed` refuses calls for another cluster. `inbound` reserves memory for the messages, and tonic decodes them.
 //! - `kv` and `pipeline` convert each message to a plain request, which `wire` checks. `deadline` determines its
 //!   deadline.
 //! - `clearance` checks the rights for its keys, and has `steering` apply the rules of operators.
@@ -50,6 +50,7 @@ mod guard;
 mod idempotency;
 mod importance;
 mod in_process;
+pub(crate) mod inbound;
 mod kv;
 mod library;
 mod link;
@@ -81,4 +82,4 @@ pub use entry_point::EntryPoint;
 pub use former_names::*;
 pub use grpc::{Grpc, GrpcOptions, Health, services};
 pub(crate) use idempotency::IdempotencyKey;
-pub(crate) use in_process::{InProcess, Messages, Origin};
+pub(crate) use in_process::{Framed, InProcess, Messages, Origin};

@@ -15,7 +15,8 @@
 //!
 //! Limits: a stream has at most [`CALLS_MAX`] calls and [`BYTES_MAX`] bytes of requests in progress. At the limit, the
 //! node stops reading from the stream, and HTTP/2's flow control makes the sender wait. If more than [`FLUSH_BYTES`] of
-//! answers or [`FLUSH_GETS`] gets are ready, further answers go into the next message.
+//! answers or [`FLUSH_GETS`] gets are ready, further answers go into the next message. `inbound` reads the calls, and
+//! refuses those for which the node has no memory.
 //!
 //! The stream ends when the client has closed its side and every answer is sent. When the node stops, it still reads
 //! calls for [`LINGER`] and refuses each of them, so that the callers know that these calls had no effect. Then the
@@ -41,12 +42,13 @@ use trivet_base::limits::Window;
 use trivet_base::runtime::{self, Instant};
 use trivet_base::types::Timestamp;
 use trivet_node::security::Permit;
-use trivet_wire::proto::v1::{self, Answer, Call, PipelineRequest, PipelineResponse};
+use trivet_wire::proto::v1::{self, Answer, Call, PipelineResponse};
 use trivet_wire::{self as wire, to_failure, to_status};
 
 use self::gets::{Gets, PlainGet};
 use self::work::{Done, Finished, Started, Work, serve_call};
 use super::edge::{Edge, stopping_error};
+use super::inbound::{Arrivals, Reservation};
 use super::metrics::Method;
 use super::parts::{ASK_FOR_LESS, Caller, SizeLimit};
 
@@ -75,7 +77,7 @@ pub fn pipeline<S>(
     incoming: S,
 ) -> impl Stream<Item = Result<PipelineResponse, Status>> + Send
 where
-    S: Stream<Item = Result<PipelineRequest, Status>> + Send + Unpin + 'static,
+    S: Stream<Item = Result<Arrivals, Status>> + Send + Unpin + 'static,
 {
     let stopping = Box::pin(edge.stopping().clone().cancelled_owned());
     edge.meters().pipelines.increment(1);
@@ -84,6 +86,9 @@ where
         serve: |started| Box::pin(serve_call(started)),
         incoming: Some(incoming),
         waiting: VecDeque::new(),
+        waiting_bytes: 0,
+        refused: Vec::new(),
+        memory: edge.budget().reservation(),
         running: FuturesUnordered::new(),
         calls: 0,
         running_bytes: 0,
@@ -115,8 +120,13 @@ struct Pipeline<S, F, Fut> {
     serve: F,
     /// `None` after the client has closed its side.
     incoming: Option<S>,
-    /// Calls that were received, but cannot start yet because of the limits, and when they arrived.
-    waiting: VecDeque<(Call, Instant)>,
+    /// Calls that were received, but cannot start yet because of the limits, with their sizes and times of arrival.
+    waiting: VecDeque<(Call, usize, Instant)>,
+    waiting_bytes: usize,
+    /// The answers to calls that were refused on arrival. The stream reads no further calls until it has sent them.
+    refused: Vec<Answer>,
+    /// The memory of the waiting and the running calls.
+    memory: Reservation,
     running: FuturesUnordered<Fut>,
     /// Number of running calls.
     calls: usize,
@@ -145,7 +155,7 @@ struct Pipeline<S, F, Fut> {
 
 impl<S, F, Fut> Pipeline<S, F, Fut>
 where
-    S: Stream<Item = Result<PipelineRequest, Status>> + Unpin,
+    S: Stream<Item = Result<Arrivals, Status>> + Unpin,
     F: Fn(Started) -> Fut,
     Fut: Future<Output = Finished>,
 {
@@ -159,17 +169,18 @@ where
         // If no call is running, the next one may start even if it is larger than the limit. Otherwise it would never be
         // answered.
         while (self.calls == 0 || !self.is_full())
-            && let Some((call, at)) = self.waiting.pop_front()
+            && let Some((call, size, at)) = self.waiting.pop_front()
         {
+            self.waiting_bytes -= size;
             let Some(get) = PlainGet::of(&call, &self.edge, self.address, self.permit.as_deref()) else {
-                self.start(call, at);
+                self.start(call, size, at);
                 continue;
             };
             let position = batches.iter().position(|gets| gets.accepts(&get, FLUSH_GETS)).unwrap_or_else(|| {
                 batches.push_back(Gets::new(at));
                 batches.len() - 1
             });
-            let size = self.count(&call);
+            self.count(size);
             batches[position].push(call, get, size);
             if batches.len() > OPEN_BATCHES_MAX {
                 self.start_batches(batches.pop_front());
@@ -186,15 +197,14 @@ where
         }
     }
 
-    fn start(&mut self, call: Call, at: Instant) {
-        let size = self.count(&call);
+    fn start(&mut self, call: Call, size: usize, at: Instant) {
+        self.count(size);
         let work = Work::Call(Box::new(call), self.address, self.permit.clone());
         self.running.push((self.serve)(Started { edge: self.edge.clone(), work, size, at }));
     }
 
-    /// Counts a call as running, and returns its size.
-    fn count(&mut self, call: &Call) -> usize {
-        let size = call.encoded_len();
+    /// Counts a call of this size as running.
+    fn count(&mut self, size: usize) {
         self.calls += 1;
         self.running_bytes += size;
         self.active = true;
@@ -205,7 +215,6 @@ where
         let calls = self.calls;
         assert!(calls <= CALLS_MAX, "{calls} calls are in progress on one stream, more than {CALLS_MAX}");
         self.window.note_calls(calls);
-        size
     }
 
     fn probe(&mut self) {
@@ -259,17 +268,12 @@ where
     fn poll_incoming(&mut self, cx: &mut Context<'_>) {
         loop {
             self.start_waiting();
-            if self.is_full() || !self.waiting.is_empty() {
+            if self.is_full() || !self.waiting.is_empty() || !self.refused.is_empty() {
                 return;
             }
             let Some(incoming) = &mut self.incoming else { return };
             match incoming.poll_next_unpin(cx) {
-                Poll::Ready(Some(Ok(request))) => {
-                    let now = self.edge.clock().now();
-                    let seen = request.calls.iter().map(|call| call.seen).max().unwrap_or_default();
-                    self.edge.clock().observe(Timestamp(seen));
-                    self.waiting.extend(request.calls.into_iter().map(|call| (call, now)));
-                }
+                Poll::Ready(Some(Ok(arrivals))) => self.receive(arrivals),
                 Poll::Ready(Some(Err(status))) => {
                     self.failure = Some(wire::explain(&status).unwrap_or(status));
                     self.incoming = None;
@@ -280,9 +284,22 @@ where
         }
     }
 
+    /// Queues calls that have arrived.
+    fn receive(&mut self, Arrivals { calls, refused, mut memory }: Arrivals) {
+        let seen = calls.iter().map(|(call, _)| call.seen).max().unwrap_or_default();
+        self.edge.clock().observe(Timestamp(seen));
+
+        let now = self.edge.clock().now();
+        self.waiting.extend(calls.into_iter().map(|(call, size)| (call, size, now)));
+        self.waiting_bytes += memory.bytes();
+        self.memory.absorb(&mut memory);
+        self.refused = refused;
+    }
+
     /// Collects the answers that are ready, up to the size of one message.
     fn poll_running(&mut self, cx: &mut Context<'_>) -> Vec<Answer> {
-        let (mut answers, mut bytes, mut gets, mut now) = (Vec::<Answer>::new(), 0, 0, None);
+        let mut answers = std::mem::take(&mut self.refused);
+        let (mut bytes, mut gets, mut now) = (0, 0, None);
         while bytes < FLUSH_BYTES
             && !self.flushing
             && let Poll::Ready(Some(finished)) = self.running.poll_next_unpin(cx)
@@ -294,7 +311,10 @@ where
                 Done::Gets(batch) => {
                     answers.extend(batch.answers);
                     self.calls -= batch.returned.len();
-                    batch.returned.into_iter().for_each(|call| self.start(call, finished.at));
+                    for call in batch.returned {
+                        let size = call.encoded_len();
+                        self.start(call, size, finished.at);
+                    }
                 }
                 Done::Probe => self.end_probe(finished.at),
                 Done::Rules => {
@@ -319,6 +339,7 @@ where
             self.flushing = gets >= FLUSH_GETS;
         }
         assert!(gets < 2 * FLUSH_GETS, "one message answers {gets} gets, as many as two full batches");
+        self.memory.shrink_to(self.waiting_bytes + self.running_bytes);
         answers
     }
 
@@ -342,7 +363,7 @@ where
 
 impl<S, F, Fut> Stream for Pipeline<S, F, Fut>
 where
-    S: Stream<Item = Result<PipelineRequest, Status>> + Unpin,
+    S: Stream<Item = Result<Arrivals, Status>> + Unpin,
     F: Fn(Started) -> Fut + Unpin,
     Fut: Future<Output = Finished>,
 {
@@ -410,6 +431,7 @@ mod tests {
     use trivet_wire::proto::v1::{GetRequest, answer, call};
 
     use super::*;
+    use crate::service::inbound::RequestBudget;
     use crate::service::testing;
 
     fn get(id: u64, key: &str) -> Call {
@@ -417,8 +439,9 @@ mod tests {
         Call { id, call: Some(call::Call::Get(get)), ..Call::default() }
     }
 
-    fn message(calls: Vec<Call>) -> Result<PipelineRequest, Status> {
-        Ok(PipelineRequest { calls })
+    fn message(calls: Vec<Call>) -> Result<Arrivals, Status> {
+        let calls = calls.into_iter().map(|call| (call, 0)).collect();
+        Ok(Arrivals { calls, refused: Vec::new(), memory: RequestBudget::new(&Limits::default()).reservation() })
     }
 
     fn ids(response: Option<Result<PipelineResponse, Status>>) -> Vec<u64> {

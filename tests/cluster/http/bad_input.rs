@@ -29,6 +29,7 @@ const CASES: &[(&str, &[&str], &str, u16, &str)] = &[
     (METHOD, &[JSON], r#"{"table": "t", "key": "aw==", "ttl": "1"}"#, 400, INVALID),
     (METHOD, &[JSON], r#"{"table": "t", "key": "not base64!"}"#, 400, INVALID),
     (METHOD, &[JSON], r#"{"table": "t", "key": "aw=="} {}"#, 400, INVALID),
+    (METHOD, &[JSON], r#"{"table": "t", "key": "aw==", "ttlMs": 1, "ttl_ms": 9000}"#, 400, INVALID),
     ("POST /trivet.v1.Kv/Put?ttl=1s", &[JSON], MESSAGE, 400, INVALID),
     ("GET /trivet.v1.Kv/Put", &[], "", 405, INVALID),
     ("POST /trivet.v1.Kv/Changes", &[JSON], "{}", 404, INVALID),

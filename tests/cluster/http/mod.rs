@@ -8,6 +8,7 @@ mod faults;
 mod fuzz;
 mod rows;
 mod speed;
+mod uploads;
 
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 

@@ -18,7 +18,7 @@ pub mod visible;
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::body::{Body, to_bytes};
+use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::http::header::AUTHORIZATION;
 use axum::middleware::{Next, from_fn_with_state};
@@ -35,7 +35,9 @@ use trivet_wire::{error_of_status, to_status};
 
 use self::methods::{Decision, RECORDED_MAX, Scope};
 use self::plans::{Clearance, StartedStep};
+use super::edge::Edge;
 use super::explain::unknown_service;
+use super::inbound::{BodyReader, PREFIX_BYTES, Reservation, Shape};
 use super::parts::Caller;
 
 /// Maximum size of a message from a caller that has not proved an identity.
@@ -49,14 +51,15 @@ const CATALOG_TIMEOUT: Duration = Duration::from_secs(10);
 
 #[derive(Clone)]
 struct Guard {
+    edge: Edge,
     node: Arc<Node>,
     keeper: Arc<Gatekeeper>,
 }
 
 /// Guards all routes, if the node runs with TLS.
-pub fn guarded(routes: axum::Router, node: &Arc<Node>) -> axum::Router {
+pub fn guarded(routes: axum::Router, node: &Arc<Node>, edge: &Edge) -> axum::Router {
     let Some(keeper) = node.gatekeeper() else { return routes };
-    routes.layer(from_fn_with_state(Guard { node: node.clone(), keeper: keeper.clone() }, serve))
+    routes.layer(from_fn_with_state(Guard { edge: edge.clone(), node: node.clone(), keeper: keeper.clone() }, serve))
 }
 
 async fn serve(State(guard): State<Guard>, request: Request, next: Next) -> Response {
@@ -76,12 +79,12 @@ impl Guard {
 
         let mut change = None;
         match decision {
-            Decision::Open => drop(message(&mut request, OPEN_BYTES_MAX).await?),
+            Decision::Open => drop(message(&self.edge, &mut request, OPEN_BYTES_MAX).await?),
             Decision::Nodes => permit.admit_node()?,
             Decision::Identity | Decision::Rows => permit.admit().await?,
             Decision::Message(check) => {
                 permit.admit().await?;
-                let message = message(&mut request, MESSAGE_BYTES_MAX).await?;
+                let (message, memory) = message(&self.edge, &mut request, MESSAGE_BYTES_MAX).await?;
                 let checked = || {
                     let directory = self.node.directory();
                     permit.check(|caller| check(&Scope { caller, directory: &directory }, message.clone()))
@@ -94,10 +97,10 @@ impl Guard {
                     }
                     first => first?,
                 };
-                change = described.map(|described| (described, message));
+                change = described.map(|described| (described, message, memory));
             }
         }
-        let Some((change, message)) = change else { return Ok(next.run(request).await) };
+        let Some((change, message, _memory)) = change else { return Ok(next.run(request).await) };
         let step = match Box::pin(plans::clear(&self.node, &permit, method, &message)).await? {
             Clearance::Exempt => None,
             Clearance::Started(step) => Some(step),
@@ -133,18 +136,17 @@ fn empty_response() -> Response {
     Response::from_parts(head, Body::new(body))
 }
 
-/// Returns the only message of a request, and leaves the same bytes in the request.
-async fn message(request: &mut Request, bytes_max: usize) -> Result<bytes::Bytes> {
-    let read = timeout(MESSAGE_TIMEOUT, to_bytes(std::mem::take(request.body_mut()), bytes_max)).await;
-    let body = read.and_then(Result::ok).ok_or_else(|| {
-        Error::new(Reason::BatchTooLarge, format!("the message is incomplete, or longer than {bytes_max} bytes"))
-    })?;
-    *request.body_mut() = Body::from(body.clone());
-    // A gRPC message follows a byte that says whether it is compressed, and its length.
-    match body.split_first_chunk::<5>() {
-        Some(([0, length @ ..], rest)) if u32::from_be_bytes(*length) as usize == rest.len() => {
-            Ok(body.slice_ref(rest))
-        }
-        _ => Err(Error::invalid("the call must have exactly one message, without compression")),
+/// Returns the only message of a request with its memory, and leaves the same bytes in the request.
+async fn message(edge: &Edge, request: &mut Request, bytes_max: usize) -> Result<(bytes::Bytes, Reservation)> {
+    let shape = Shape::of_method(request.uri().path());
+    let reader = BodyReader::new(edge.clone(), tonic::body::Body::new(std::mem::take(request.body_mut())));
+    let read = timeout(MESSAGE_TIMEOUT, reader.only_message(shape, bytes_max)).await;
+    let (framed, memory) =
+        read.ok_or_else(|| Error::new(Reason::BatchTooLarge, "the message is incomplete: send it again"))??;
+    if framed[0] != 0 {
+        return Err(Error::invalid("the call must have exactly one message, without compression"));
     }
+
+    *request.body_mut() = Body::from(framed.clone());
+    Ok((framed.slice(PREFIX_BYTES..), memory))
 }
