@@ -140,6 +140,10 @@ impl Guard {
     /// Refuses unknown host names. A foreign site could point its own name at this node, and then use the port from
     /// its visitor's browser (DNS rebinding). With TLS, the certificate prevents that.
     fn check_host(&self, headers: &HeaderMap) -> Result<()> {
+        if headers.get_all(header::HOST).iter().count() != 1 {
+            return Err(Error::invalid("the request needs exactly one header `Host`"));
+        }
+
         let authority = headers.get(header::HOST).and_then(|host| Authority::try_from(host.as_bytes()).ok());
         let host = authority.as_ref().map_or("", Authority::host);
         let mut names = self.hosts.iter().map(String::as_str).chain(["localhost"]);

@@ -61,6 +61,15 @@ impl BodyLimit {
             let error = Error::invalid("the body is compressed or partial: send it whole, without Content-Encoding");
             return Err(Refusal::with_status(StatusCode::UNSUPPORTED_MEDIA_TYPE, error));
         }
+        if headers
+            .get_all(header::TRANSFER_ENCODING)
+            .iter()
+            .any(|coding| !coding.as_bytes().eq_ignore_ascii_case(b"chunked"))
+        {
+            let error = Error::invalid("the only known Transfer-Encoding is `chunked`: send the body uncompressed");
+            return Err(Refusal::with_status(StatusCode::NOT_IMPLEMENTED, error));
+        }
+
         let announced = body.size_hint();
         if announced.lower() > self.0 as u64 {
             return Err(self.too_long());

@@ -65,6 +65,7 @@ impl Caller {
             return Err(Error::new(Reason::PermissionDenied, text).into());
         }
         let headers = &request.headers;
+        single(headers, "host")?;
         if is_from_another_site(headers) {
             let text = "a web page of another site has sent the request: call Trivet from a server";
             return Err(Error::new(Reason::PermissionDenied, text).into());
@@ -135,6 +136,12 @@ impl Caller {
     async fn send(&self, method: &'static str, request: Framed) -> Result<Messages> {
         let key = self.key.as_ref().map(|key| IdempotencyKey::new(key, method, request.message()));
         self.gateway.services.call(method, self.origin.clone(), key, request).await
+    }
+
+    /// This caller for a further attempt of its write. The blank keeps the attempt's key apart from all that callers send.
+    pub(super) fn for_attempt(&self, attempt: usize) -> Caller {
+        let key = self.key.as_ref().map(|key| format!("{key} {attempt}"));
+        Caller { gateway: self.gateway.clone(), origin: self.origin.clone(), key, is_conditional: self.is_conditional }
     }
 
     /// Checks that the node admits the caller at all. `name` names the request in the audit log.

@@ -6,6 +6,9 @@ use trivet_wire::proto::v1::condition::Test;
 
 use super::caller::single;
 
+/// Maximum number of entity tags in the condition of a write.
+const TAGS_MAX: usize = 64;
+
 /// The entity tag of a version.
 pub(super) fn entity_tag(version: u64) -> HeaderValue {
     HeaderValue::try_from(format!("\"{version}\"")).expect("digits and quotes are valid in a header")
@@ -19,24 +22,38 @@ fn version_in(tag: &[u8]) -> Option<u64> {
 
 /// Whether a header of a read lists this version of a row. `None` if the request lacks the header.
 pub(super) fn lists(headers: &HeaderMap, name: HeaderName, version: u64) -> Option<bool> {
-    let lines = headers.get_all(name);
-    lines.iter().next()?;
-    let mut tags = lines.iter().flat_map(|line| line.as_bytes().split(|&byte| byte == b',')).map(<[u8]>::trim_ascii);
-    Some(tags.any(|tag| tag == b"*" || version_in(tag) == Some(version)))
+    let is_present = headers.contains_key(&name);
+    is_present.then(|| tags(headers, name).any(|tag| tag == b"*" || version_in(tag) == Some(version)))
 }
 
-/// The condition of a write. A condition that the node cannot test is refused, never ignored.
-pub(super) fn of_write(headers: &HeaderMap) -> Result<Option<Test>> {
-    if headers.contains_key(header::IF_UNMODIFIED_SINCE) {
+/// The entity tags in all lines of a header.
+fn tags(headers: &HeaderMap, name: HeaderName) -> impl Iterator<Item = &[u8]> {
+    let lines = headers.get_all(name).into_iter();
+    lines.flat_map(|line| line.as_bytes().split(|&byte| byte == b',')).map(<[u8]>::trim_ascii)
+}
+
+/// The tests of a write, of which one must hold; none without a condition. A condition that the node cannot test is
+/// refused, never ignored.
+pub(super) fn of_write(headers: &HeaderMap) -> Result<Vec<Test>> {
+    // RFC 9110 has If-Match take the place of the date.
+    let has_if_match = headers.contains_key(header::IF_MATCH);
+    if headers.contains_key(header::IF_UNMODIFIED_SINCE) && !has_if_match {
         return Err(Error::invalid("rows have no date for If-Unmodified-Since: send If-Match with the ETag"));
     }
-    match (single(headers, "if-match")?, single(headers, "if-none-match")?) {
-        (None, None) => Ok(None),
-        (Some(b"*"), None) => Ok(Some(Test::IfPresent(true))),
-        (Some(tag), None) => version_in(tag).map(|version| Some(Test::IfVersion(version))).ok_or_else(|| {
-            Error::invalid("If-Match of a write must be `*` or one ETag: send the version in double quotes")
-        }),
-        (None, Some(b"*")) => Ok(Some(Test::IfAbsent(true))),
+
+    match (has_if_match, single(headers, "if-none-match")?) {
+        (false, None) => Ok(Vec::new()),
+        (true, None) if tags(headers, header::IF_MATCH).eq([b"*"]) => Ok(vec![Test::IfPresent(true)]),
+        (true, None) => {
+            let tests =
+                tags(headers, header::IF_MATCH).take(TAGS_MAX + 1).map(|tag| version_in(tag).map(Test::IfVersion));
+            tests.collect::<Option<Vec<_>>>().filter(|tests| tests.len() <= TAGS_MAX).ok_or_else(|| {
+                Error::invalid(format!(
+                    "If-Match must be `*` or up to {TAGS_MAX} ETags: send each version in double quotes"
+                ))
+            })
+        }
+        (false, Some(b"*")) => Ok(vec![Test::IfAbsent(true)]),
         _ => Err(Error::invalid("a write takes either If-Match or `If-None-Match: *`: send only one of them")),
     }
 }

@@ -84,13 +84,16 @@ async fn serve_route(
 }
 
 /// The response to a request without a route. `allowed` has the HTTP methods of its path.
-fn no_route(path: &str, allowed: Vec<&str>) -> Response {
+fn no_route(path: &str, mut allowed: Vec<&str>) -> Response {
     if allowed.is_empty() {
         let text = match methods::instead_of_stream(path) {
             Some(other) => format!("{path} is a stream, which needs gRPC: over HTTP, use {other}"),
             None => format!("there is no route {path}: see /openapi.json, and write a slash in a key as %2F"),
         };
         return Refusal::with_status(StatusCode::NOT_FOUND, Error::invalid(text)).into_response();
+    }
+    if allowed.contains(&"GET") {
+        allowed.push("HEAD");
     }
     let allowed = allowed.join(", ");
     let error = Error::invalid(format!("this path does not take the request's method: use {allowed}"));

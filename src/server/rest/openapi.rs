@@ -1,5 +1,6 @@
 //! The OpenAPI document, made from the table of routes and from the descriptors with their comments.
 
+use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use prost_reflect::{FieldDescriptor, FileDescriptor, Kind, MessageDescriptor};
@@ -12,6 +13,31 @@ use super::routes::{Action, ROUTES, Route};
 const JSON: &str = "application/json";
 const RAW: &str = "application/octet-stream";
 
+/// Headers, each with its description.
+type Headers = &'static [(&'static str, &'static str)];
+
+const OF_CALLS: Headers = &[
+    ("Trivet-Timeout", "The deadline, such as `500ms`."),
+    ("Trivet-Class", "How important the call is: `bulk`, `normal` or `critical`."),
+    ("Trivet-User", "The end user, percent-encoded."),
+    ("Trivet-Seen", "The newest version that the caller has seen. A write gets a later one."),
+    ("traceparent", "The W3C trace context."),
+];
+const OF_ROWS: Headers = &[("ETag", "The version of the row, in quotes.")];
+const OF_READS: Headers = &[
+    ("Cache-Control", "How long caches may keep the response."),
+    ("Age", "The proven age in seconds, for a read with `max_age`."),
+    ("X-Accel-Expires", "The seconds for which nginx may keep the response of a public table."),
+    ("Trivet-As-Of", "The version that the replica had reached."),
+    ("Trivet-Degraded", "`true` if the state is older than the read level allows."),
+    ("Trivet-Expires-Ms", "When the row expires, in milliseconds since 1970."),
+    ("Trivet-Source-Age-Us", "The source age in microseconds."),
+];
+const OF_FAILURES: Headers = &[
+    ("Retry-After", "With 429 and 503: the seconds to wait before a repeat."),
+    ("WWW-Authenticate", "With 401: `Bearer`."),
+];
+
 /// The document as JSON. Version 3.0 has the widest support among code generators.
 pub(super) fn document() -> &'static str {
     static DOCUMENT: LazyLock<String> = LazyLock::new(|| build().to_string());
@@ -23,12 +49,14 @@ fn build() -> Value {
     for route in ROUTES {
         paths[route.path][route.verb.to_ascii_lowercase()] = route_operation(route);
     }
+    let mut in_requests = BTreeSet::new();
     for method in methods::all() {
+        collect_types(&method.descriptor.input(), &mut in_requests);
         paths[&method.path]["post"] = method_operation(method);
     }
     let mut schemas = row_schemas();
     for message in POOL.all_messages() {
-        schemas[message.full_name()] = message_schema(&message);
+        schemas[message.full_name()] = message_schema(&message, in_requests.contains(message.full_name()));
     }
     for kind in POOL.all_enums() {
         let names: Vec<String> = kind.values().map(|value| value.name().to_owned()).collect();
@@ -69,7 +97,31 @@ fn key_header() -> Value {
 }
 
 fn failure() -> Value {
-    content("The request has failed.", JSON, reference("Error"))
+    let mut response = content("The request has failed.", JSON, reference("Error"));
+    declare(&mut response, OF_FAILURES);
+    response
+}
+
+fn call_headers() -> impl Iterator<Item = Value> {
+    OF_CALLS.iter().map(|(name, about)| header(name, about))
+}
+
+/// Adds headers to a response.
+fn declare(response: &mut Value, headers: Headers) {
+    for (name, about) in headers {
+        response["headers"][name] = json!({ "description": about, "schema": { "type": "string" } });
+    }
+}
+
+/// Adds a message and all messages within it.
+fn collect_types(message: &MessageDescriptor, names: &mut BTreeSet<String>) {
+    if names.insert(message.full_name().to_owned()) {
+        for field in message.fields() {
+            if let Kind::Message(inner) = field.kind() {
+                collect_types(&inner, names);
+            }
+        }
+    }
 }
 
 fn method_operation(method: &Unary) -> Value {
@@ -78,7 +130,7 @@ fn method_operation(method: &Unary) -> Value {
         "operationId": format!("{}_{}", service.name(), descriptor.name()),
         "tags": [service.full_name()],
         "description": comment(&descriptor.parent_file(), descriptor.path()),
-        "parameters": Vec::from_iter(method.takes_key().then(key_header)),
+        "parameters": Vec::from_iter(method.takes_key().then(key_header).into_iter().chain(call_headers())),
         "requestBody": body(JSON, reference(descriptor.input().full_name())),
         "responses": {
             "200": content("The response.", JSON, reference(descriptor.output().full_name())),
@@ -104,7 +156,7 @@ fn route_operation(route: &Route) -> Value {
         parameters
             .push(json!({ "name": name, "in": "query", "required": required, "description": about, "schema": schema }));
     }
-    let if_match = header("If-Match", "The ETag that the row must have, or `*` if it must exist.");
+    let if_match = header("If-Match", "The ETags of which the row must have one, or `*` if it must exist.");
     match route.action {
         Action::Describe => {}
         Action::Follow => parameters.push(header("Last-Event-ID", "Continue after the event with this id.")),
@@ -140,6 +192,19 @@ fn route_operation(route: &Route) -> Value {
         ),
     };
     responses["default"] = failure();
+
+    let groups: &[Headers] = match route.action {
+        Action::Describe | Action::Follow => &[],
+        Action::Read => &[OF_ROWS, OF_READS],
+        Action::Put | Action::Delete | Action::Increment => &[OF_ROWS],
+    };
+    for response in responses.as_object_mut().into_iter().flat_map(Map::values_mut) {
+        groups.iter().for_each(|headers| declare(response, headers));
+    }
+    if route.action != Action::Describe {
+        parameters.extend(call_headers());
+    }
+
     let mut operation = json!({
         "operationId": route.name,
         "tags": ["rows"],
@@ -178,7 +243,7 @@ fn row_schemas() -> Value {
     })
 }
 
-fn message_schema(message: &MessageDescriptor) -> Value {
+fn message_schema(message: &MessageDescriptor, is_in_requests: bool) -> Value {
     let properties: Map<String, Value> =
         message.fields().map(|field| (field.json_name().to_owned(), field_schema(&field))).collect();
     let mut about = comment(&message.parent_file(), message.path());
@@ -186,7 +251,15 @@ fn message_schema(message: &MessageDescriptor) -> Value {
         let names: Vec<String> = group.fields().map(|field| format!("`{}`", field.json_name())).collect();
         about += &format!(" At most one of {} may be set.", names.join(", "));
     }
-    json!({ "type": "object", "description": about.trim(), "properties": properties })
+    let mut schema = json!({ "type": "object", "description": about.trim(), "properties": properties });
+
+    // A request may leave out any field. A response has all that cannot be absent.
+    let always = message.fields().filter(|field| !is_in_requests && !field.supports_presence());
+    let required: Vec<String> = always.map(|field| field.json_name().to_owned()).collect();
+    if !required.is_empty() {
+        schema["required"] = required.into();
+    }
+    schema
 }
 
 fn field_schema(field: &FieldDescriptor) -> Value {

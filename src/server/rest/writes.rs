@@ -4,8 +4,8 @@ use axum::Json;
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
-use serde::Deserialize;
-use serde_json::{Map, Value, json};
+use serde::{Deserialize, Deserializer, de};
+use serde_json::{Value, json};
 use trivet_base::types::{Error, Reason, Result};
 use trivet_wire::proto::v1::{self, condition::Test, operation::Action};
 
@@ -19,21 +19,33 @@ pub(super) struct Write<'a> {
     caller: &'a Caller,
     table: String,
     key: Bytes,
-    test: Option<Test>,
+    /// One of these must hold, if there are any.
+    tests: Vec<Test>,
 }
 
 /// The body of an increment.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Increment {
-    by: i64,
-    at_least: Option<i64>,
-    at_most: Option<i64>,
+    by: Integer,
+    at_least: Option<Integer>,
+    at_most: Option<Integer>,
+}
+
+/// A number of an increment. Sums are returned as strings, so a caller may send its numbers in that form too.
+struct Integer(i64);
+
+impl<'de> Deserialize<'de> for Integer {
+    fn deserialize<D: Deserializer<'de>>(reader: D) -> Result<Integer, D::Error> {
+        let value = Value::deserialize(reader)?;
+        let number = value.as_i64().or_else(|| value.as_str()?.parse().ok());
+        number.map(Integer).ok_or_else(|| de::Error::custom(format_args!("{value} is no integer of 64 bits")))
+    }
 }
 
 impl<'a> Write<'a> {
     pub(super) fn new(caller: &'a Caller, table: String, key: Bytes, headers: &HeaderMap) -> Result<Write<'a>> {
-        Ok(Write { caller, table, key, test: conditions::of_write(headers)? })
+        Ok(Write { caller, table, key, tests: conditions::of_write(headers)? })
     }
 
     pub(super) async fn put(self, value: Bytes, ttl_ms: Option<u64>) -> Result<Response, Refusal> {
@@ -46,20 +58,17 @@ impl<'a> Write<'a> {
     }
 
     pub(super) async fn increment(self, json: &[u8], ttl_ms: Option<u64>) -> Result<Response, Refusal> {
-        // Through a map, because serde would also read a struct from an array.
-        let parsed = serde_json::from_slice::<Map<String, Value>>(without_bom(json)).map(|mut fields| {
-            // Sums are returned as strings, so a caller may send its numbers in that form too.
-            for field in fields.values_mut() {
-                if let Some(number) = field.as_str().and_then(|text| text.parse::<i64>().ok()) {
-                    *field = number.into();
-                }
-            }
-            Value::Object(fields)
-        });
-        let Increment { by, at_least, at_most } = parsed.and_then(serde_json::from_value).map_err(|error| {
+        let json = without_bom(json).trim_ascii_start();
+        // serde would also read a struct from an array.
+        let parsed = if json.starts_with(b"{") {
+            serde_json::from_slice(json)
+        } else {
+            Err(de::Error::custom("it is no object"))
+        };
+        let Increment { by: Integer(by), at_least, at_most } = parsed.map_err(|error| {
             Error::invalid(format!(r#"the body is no increment such as {{"by": -1, "at_least": 0}}: {error}"#))
         })?;
-        let action = match (at_least, at_most, ttl_ms) {
+        let action = match (at_least.map(|min| min.0), at_most.map(|max| max.0), ttl_ms) {
             // This form needs no feature level.
             (None, None, None) => Action::Increment(by),
             (min, max, ttl_ms) => Action::Add(v1::Add { delta: by, min, max, ttl_ms }),
@@ -69,9 +78,35 @@ impl<'a> Write<'a> {
         Ok(respond(&outcome, Json(json!({ "value": sum.to_string(), "version": outcome.version.to_string() }))))
     }
 
-    /// Sends the write to the simplest method that can express it, so that metrics and the audit log name that method.
+    /// Sends the write with its first test. If the row has the version of another test, sends it again with that one. Shards
+    /// store the outcomes, so a repeat with an idempotency key makes the same attempts.
     async fn send(self, action: Action) -> Result<v1::WriteResponse> {
-        let Write { caller, table, key, test } = self;
+        let Write { caller, table, key, mut tests } = self;
+        if tests.len() <= 1 {
+            return Write::attempt(caller, table, key, tests.pop(), action).await;
+        }
+
+        let mut outcome =
+            Write::attempt(caller, table.clone(), key.clone(), tests.first().cloned(), action.clone()).await?;
+        for attempt in 1..tests.len() {
+            let unmet = outcome.observed.as_ref().filter(|observed| observed.operation.is_none());
+            let current = unmet.and_then(|observed| observed.current.as_ref()).map(|row| Test::IfVersion(row.version));
+            let Some(test) = current.filter(|test| tests.contains(test)) else { break };
+            outcome =
+                Write::attempt(&caller.for_attempt(attempt), table.clone(), key.clone(), Some(test), action.clone())
+                    .await?;
+        }
+        Ok(outcome)
+    }
+
+    /// Sends the write to the simplest method that can express it, so that metrics and the audit log name that method.
+    async fn attempt(
+        caller: &Caller,
+        table: String,
+        key: Bytes,
+        test: Option<Test>,
+        action: Action,
+    ) -> Result<v1::WriteResponse> {
         match (test, action) {
             (None, Action::Put(v1::Put { value, ttl_ms })) => {
                 caller.unary("/trivet.v1.Kv/Put", &v1::PutRequest { table, key, value, ttl_ms, request: None }).await

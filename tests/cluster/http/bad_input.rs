@@ -1,6 +1,6 @@
 //! Malformed requests and requests of other sites are refused, and change nothing.
 
-use super::client::{JSON, ask};
+use super::client::{Connection, JSON, ask};
 use crate::harness::Cluster;
 
 const INVALID: &str = "INVALID_REQUEST";
@@ -24,6 +24,9 @@ const CASES: &[(&str, &[&str], &str, u16, &str)] = &[
     (METHOD, &["content-type: text/plain; application/json"], MESSAGE, 415, INVALID),
     (INCREMENT, &["content-type: application/x-www-form-urlencoded"], r#"{"by": 1}"#, 415, INVALID),
     (PUT, &["content-encoding: gzip"], "2", 415, INVALID),
+    (PUT, &["transfer-encoding: gzip, chunked"], "1\r\n2\r\n0\r\n\r\n", 501, INVALID),
+    (PUT, &["host: localhost", "host: localhost"], "2", 400, INVALID),
+    (INCREMENT, &[JSON], r#"{"by": 1, "at_most": 0, "at_most": 9}"#, 400, INVALID),
     (PUT, &["content-length: 1048577"], "", 413, "VALUE_TOO_LARGE"),
     (METHOD, &[JSON, "content-length: 1000000000"], "", 413, "BATCH_TOO_LARGE"),
     (METHOD, &[JSON], r#"{"table": "t", "key": "aw==", "ttl": "1"}"#, 400, INVALID),
@@ -78,6 +81,10 @@ async fn bad_requests_and_other_sites_are_refused_and_the_setting_closes_the_rou
         }
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
+    assert_eq!(ask(port, "PATCH /v1/tables/t/rows/k", &[], b"").await.header("allow"), "GET, PUT, DELETE, HEAD");
+    let mut nameless = Connection::open(port).await.expect("connected");
+    nameless.write(b"DELETE /v1/tables/t/rows/k HTTP/1.1\r\n\r\n").await.expect("written");
+    assert_eq!(nameless.head().await.expect("a response").status, 400);
     let chunks = format!("1001\r\n{}\r\n0\r\n\r\n", " ".repeat(0x1001));
     ask(port, INCREMENT, &[JSON, "transfer-encoding: chunked"], chunks.as_bytes()).await.fails(413, INVALID);
     assert_eq!(ask(port, "GET /v1/tables/t/rows", &[], b"").await.json(), before);

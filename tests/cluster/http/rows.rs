@@ -27,6 +27,7 @@ async fn the_row_routes_agree_with_a_model_and_send_the_documented_headers() {
         agree_with_a_model(port, Dice(seed.into())).await;
     }
     reads_state_their_freshness(port).await;
+    the_description_declares_headers_and_required_fields(port).await;
     keys_protect_writes(port).await;
     rules_apply(&cluster).await;
 
@@ -59,6 +60,9 @@ async fn agree_with_a_model(port: u16, mut dice: Dice) {
             ("accept: */*".to_owned(), true),
             (format!("if-match: {tag}"), current.is_some()),
             ("if-match: \"2\"".to_owned(), false),
+            (format!("if-match: \"2\", {tag}"), current.is_some()),
+            ("if-match: \"2\"\r\nif-match: \"3\"".to_owned(), false),
+            (format!("if-match: {tag}\r\nif-unmodified-since: Sat, 01 Jan 2000 00:00:00 GMT"), current.is_some()),
             ("if-match: *".to_owned(), current.is_some()),
             ("if-none-match: *".to_owned(), current.is_none()),
         ]);
@@ -138,6 +142,21 @@ async fn reads_state_their_freshness(port: u16) {
     }
 }
 
+async fn the_description_declares_headers_and_required_fields(port: u16) {
+    let document = ask(port, "GET /openapi.json", &[], b"").await.json();
+    let read = &document["paths"]["/v1/tables/{table}/rows/{key}"]["get"];
+    let reply = ask(port, "GET /v1/tables/t/rows/k?max_age=1m", &[], b"").await;
+    for name in ["ETag", "Age", "Cache-Control", "Trivet-As-Of", "Trivet-Expires-Ms"] {
+        assert!(read["responses"]["200"]["headers"][name].is_object(), "{name}");
+        assert_ne!(reply.header(&name.to_lowercase()), "", "{name}");
+    }
+    assert!(read["parameters"].as_array().expect("a list").iter().any(|one| one["name"] == "Trivet-Timeout"));
+
+    let required = |name: &str| &document["components"]["schemas"][name]["required"];
+    assert_eq!(*required("trivet.v1.WriteResponse"), json!(["applied", "version", "integers"]));
+    assert!(required("trivet.v1.Operation").is_null(), "a request may leave out any field");
+}
+
 async fn keys_protect_writes(port: u16) {
     let post = async |path: &str, key: &str, body: &str| {
         ask(port, &format!("POST {path}"), &[JSON, &format!("idempotency-key: {key}")], body.as_bytes()).await
@@ -155,6 +174,12 @@ async fn keys_protect_writes(port: u16) {
     let transaction = r#"{"operations": [{"table": "t", "operation": {"key": "bg==", "increment": "1"}}]}"#;
     for _ in 0..2 {
         assert_eq!(post("/trivet.v1.Kv/Transact", "order-18", transaction).await.json()["integers"][0]["value"], "3");
+    }
+    let listed = format!("if-match: \"2\", {}", ask(port, "GET /v1/tables/t/rows/n", &[], b"").await.header("etag"));
+    for _ in 0..2 {
+        let reply =
+            ask(port, &format!("POST {path}"), &[JSON, &listed, "idempotency-key: list"], by_one.as_bytes()).await;
+        assert_eq!(reply.json()["value"], "4");
     }
     let with_id = format!(r#"{{"table": "t", "key": "bg==", "request": {{"issuedMs": {}}}}}"#, now_ms());
     post("/trivet.v1.Kv/Increment", "order-19", &with_id).await.fails(400, "INVALID_REQUEST");
