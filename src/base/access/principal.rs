@@ -2,7 +2,7 @@
 
 use super::grant::{Grant, MIRROR_ROLE, OWN_PREFIX, OWN_TABLES, Right, matches};
 use super::policy::{Credential, Policy};
-use crate::types::{Error, Reason, Result};
+use crate::types::{Error, MissingCredential, Reason, Result};
 
 /// The keys that a call touches.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -135,9 +135,7 @@ impl Principal<'_> {
         // The name of the table has not been checked yet.
         let shown = |table: &str| table.escape_default().take(128).collect::<String>();
         match need {
-            _ if *self.credential == Credential::Anonymous => {
-                "managing access needs an identity: send a token, or the certificate of a node".to_owned()
-            }
+            _ if *self.credential == Credential::Anonymous => MissingCredential::IdentityForAccess.error().message,
             Need::Cluster(right) => format!("{name} lacks the right '{right}': {ASK}"),
             Need::See(table) => format!("{name} has no right on {}: {ASK}", shown(table)),
             Need::Table(right, table, _) => match self.prefixes(right, table).collect::<Vec<_>>().join(" or ") {

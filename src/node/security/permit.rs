@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 use trivet_base::access::{Credential, Need, Principal, Proposer};
 use trivet_base::catalog::Directory;
-use trivet_base::types::{Error, Reason, Request, Result, Transaction, Verb, percent_encoded};
+use trivet_base::types::{Error, MissingCredential, Reason, Request, Result, Transaction, Verb, percent_encoded};
 
 use super::gatekeeper::Gatekeeper;
 use super::handshake::Peer;
@@ -15,10 +15,7 @@ use super::{data, secrets};
 
 /// The error for a caller that must use TLS.
 pub fn refusal_of_plaintext() -> Error {
-    Error::new(
-        Reason::Unauthenticated,
-        "this node accepts TLS only: connect with TLS, and trust the ca.crt of the cluster",
-    )
+    MissingCredential::Tls.error()
 }
 
 /// A caller of a method. It stores no decision: each check uses the current policy.
@@ -225,8 +222,7 @@ impl Permit {
             return Err(Error::new(Reason::NotReady, "this node has not read the catalog yet; use another node"));
         }
         if self.is_anonymous() && self.keeper.enforces() {
-            let text = "this cluster needs an identity: send a token or a client certificate";
-            return Err(Error::new(Reason::Unauthenticated, text));
+            return Err(MissingCredential::Identity.error());
         }
         directory.policy().identify(credential, self.keeper.member.clock().wall_ms())
     }
