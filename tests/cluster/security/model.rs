@@ -161,7 +161,9 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
     let mirrored = with!(RunStepRequest { step: Step { expected: vec![], request }, mirror: 1_u64 });
     add("trivet.v1.Apply", "RunStep", mirrored, "schema t2, runner");
     add("trivet.v1.Mirror", "GetMirror GetMirrorSchema", vec![], "identity");
-    for (change, needs) in [("cancel", "runner"), ("promote", "cluster"), ("discard", "cluster, schema *")] {
+    for (change, needs) in
+        [("cancel", "runner"), ("promote", "cluster, read *, write *, schema *"), ("discard", "cluster, schema *")]
+    {
         add("trivet.v1.Mirror", "ChangeMirror", with!(ChangeMirrorRequest { change: format!("{change:?}") }), needs);
     }
     for change in [
