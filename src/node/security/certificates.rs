@@ -46,6 +46,8 @@ struct Loaded {
     expires_ms: u64,
     /// Whether that certificate is the authority's.
     authority_expires_first: bool,
+    /// When the first certificate of the console's chain expires.
+    console_expires_ms: Option<u64>,
 }
 
 /// The content of the files.
@@ -116,13 +118,22 @@ impl Certificates {
         self.current.load().expires_ms
     }
 
-    /// A warning if the certificate in use expires soon.
+    /// A warning if the certificate of the node or of its console expires soon.
     pub fn expiry_warning(&self) -> Option<String> {
-        let (expires_ms, now_ms) = (self.expires_ms(), self.clock.machine_ms());
-        let verb = if expires_ms > now_ms { "expires" } else { "has expired" };
-        let soon = Duration::from_millis(expires_ms.saturating_sub(now_ms)) < WARNED_BEFORE;
-        let whose = if self.current.load().authority_expires_first { "authority of the " } else { "" };
-        soon.then(|| format!("the {whose}certificate in {} {verb} at {}", self.directory.display(), minute(expires_ms)))
+        let loaded = self.current.load();
+        let now_ms = self.clock.machine_ms();
+        let warning = |whose: &str, directory: &Path, expires_ms: u64| {
+            let verb = if expires_ms > now_ms { "expires" } else { "has expired" };
+            let soon = Duration::from_millis(expires_ms.saturating_sub(now_ms)) < WARNED_BEFORE;
+            soon.then(|| format!("the {whose}certificate in {} {verb} at {}", directory.display(), minute(expires_ms)))
+        };
+
+        let whose = if loaded.authority_expires_first { "authority of the " } else { "" };
+        let of_node = warning(whose, &self.directory, loaded.expires_ms);
+        let console = self.console.as_deref().zip(loaded.console_expires_ms);
+        let of_console = console.and_then(|(directory, expires_ms)| warning("console's ", directory, expires_ms));
+        let of_console = of_console.map(|text| format!("{text}: get a new one from its issuer"));
+        of_node.into_iter().chain(of_console).reduce(|first, second| format!("{first}; {second}"))
     }
 
     /// Why the newest files are not in use.
@@ -185,7 +196,8 @@ impl Loaded {
         let authority_ms = signers.map(expiry_ms).max().unwrap_or(u64::MAX);
         let chain_ms = pem.chain().iter().map(expiry_ms).min().unwrap_or_default();
         let (expires_ms, authority_expires_first) = (chain_ms.min(authority_ms), authority_ms <= chain_ms);
-        Ok(Loaded { files, acceptors, read_ms: now_ms, expires_ms, authority_expires_first })
+        let console_expires_ms = files.console.as_ref().and_then(|console| console.cert.iter().map(expiry_ms).min());
+        Ok(Loaded { files, acceptors, read_ms: now_ms, expires_ms, authority_expires_first, console_expires_ms })
     }
 }
 

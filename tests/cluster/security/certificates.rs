@@ -228,12 +228,14 @@ async fn a_node_warns_of_the_authority_in_use_and_its_console_can_have_a_certifi
     issue(&cluster, "tls", "tls", &format!("P-256 {LEAF}"));
     cluster.write("tls/ca.crt", &(cluster.read("tls/ca.crt") + &cluster.read("ca/ca.crt")));
     issue(&cluster, "public", "ca", &format!("P-256 -subj /CN=public {AUTHORITY}"));
-    let names = LEAF.replace("node.trivet", "console.test -addext extendedKeyUsage=serverAuth");
+    let names =
+        LEAF.replace("node.trivet", "console.test -addext extendedKeyUsage=serverAuth").replace("-days 90", "-days 9");
     issue(&cluster, "public", "tls", &format!("P-256 {names}"));
     let setting = format!("tls.console_dir={}", cluster.path("public"));
     cluster.0.node_mut(1).settings.push(setting);
     let cluster = cluster.start();
     cluster.status_shows("the authority of the certificate in", true).await;
+    cluster.status_shows("the console's certificate in", true).await;
     cluster.refuses("table list", 7, "trust the ca.crt of the cluster (give --ca FILE)");
     cluster.refuses("--ca tls table list", 7, "run `trivet login`");
 
