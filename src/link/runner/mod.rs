@@ -9,6 +9,7 @@ mod pair;
 mod peers;
 mod pump;
 mod retention;
+mod stalls;
 mod successors;
 #[cfg(test)]
 mod tests;

@@ -6,13 +6,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::sync::{Notify, watch};
-use trivet_base::runtime::{sleep, timeout};
+use trivet_base::runtime::{random_u64, sleep, timeout};
 use trivet_base::types::{Class, LINKS_TABLE, LinkRequests, Result};
 use trivet_client::queue::Acquired;
 use trivet_client::{Backoff, Client};
 
 use super::pump::Pump;
 use super::retention;
+use super::stalls::StallTimer;
+use super::successors::others;
 use super::warnings::Warnings;
 use crate::context::{Context, Failure};
 use crate::feed;
@@ -24,6 +26,8 @@ use crate::systems::Systems;
 pub const LEASE: Duration = Duration::from_secs(5);
 /// How often a worker without the lease checks whether it is free.
 const STANDBY_EVERY: Duration = Duration::from_millis(500);
+/// How long a worker that has given up a failing link leaves the lease to the others, at least.
+const GIVE_WAY_MS: u64 = 2_000;
 /// How often a worker saves its progress.
 const SAVE_EVERY: Duration = Duration::from_secs(1);
 /// First and longest pause before the link starts again.
@@ -39,6 +43,14 @@ pub struct Desired {
     pub requests: LinkRequests,
     /// The systems behind the link's connections.
     pub systems: Systems,
+}
+
+/// Why a worker does not run its link.
+enum Standby {
+    /// Another runner has the link, or its desired state has changed.
+    Waiting,
+    /// The link kept failing here, and another runner should try it.
+    GivingWay,
 }
 
 /// Runs one link.
@@ -59,9 +71,19 @@ impl Worker {
     /// Runs the link whenever no other runner does.
     pub async fn run(self) {
         let (mut desired, mut warnings) = (self.desired.clone(), Warnings::of_link(&self.context.name));
+        let mut stall = StallTimer::default();
         loop {
-            warnings.note(self.run_if_free().await.err().map(|error| error.message));
-            timeout(STANDBY_EVERY, desired.changed()).await;
+            let standby = self.run_if_free(&mut stall).await;
+            let pause = match standby {
+                // The random part keeps two failing runners from always passing the link to each other.
+                Ok(Standby::GivingWay) => Duration::from_millis(GIVE_WAY_MS + random_u64() % GIVE_WAY_MS),
+                Ok(Standby::Waiting) | Err(_) => STANDBY_EVERY,
+            };
+            warnings.note(standby.err().map(|error| error.message));
+
+            // A change from the time with the lease must not end the pause.
+            desired.mark_unchanged();
+            timeout(pause, desired.changed()).await;
             if desired.has_changed().is_err() {
                 break;
             }
@@ -76,27 +98,29 @@ impl Worker {
         self.sources.as_deref().unwrap_or(&desired.systems)
     }
 
-    async fn run_if_free(&self) -> Result<()> {
+    async fn run_if_free(&self, stall: &mut StallTimer) -> Result<Standby> {
         // An overloaded cluster must not make runners take turns and repeat their work.
         let critical = self.client.class(Class::Critical);
         let (leases, name) = (critical.leases_in(LINKS_TABLE), format!("lease.{}", self.context.id));
         if leases.get(&name).await?.is_some() {
-            return Ok(());
+            return Ok(Standby::Waiting);
         }
         match leases.acquire(&name, &self.runner, LEASE, Duration::ZERO).await? {
-            Acquired::Granted(lease) => leases.hold(&lease, LEASE, Box::pin(self.lead(&critical, lease.token))).await?,
-            Acquired::Busy(_) => Ok(()),
+            Acquired::Granted(lease) => {
+                leases.hold(&lease, LEASE, Box::pin(self.lead(&critical, lease.token, stall))).await?
+            }
+            Acquired::Busy(_) => Ok(Standby::Waiting),
         }
     }
 
     /// Does the work of the holder of the lease.
-    async fn lead(&self, critical: &Client, token: u64) -> Result<()> {
+    async fn lead(&self, critical: &Client, token: u64, stall: &mut StallTimer) -> Result<Standby> {
         // The former runner may have confirmed a pause that this one does not know yet.
         let links = self.client.admin().links().await?;
         let Desired { paused, requests, .. } = *self.desired.borrow();
         let known = (self.context.id, paused, requests);
         let Some(report) = links.iter().find(|link| (link.row.id, link.row.paused, link.row.requests) == known) else {
-            return Ok(());
+            return Ok(Standby::Waiting);
         };
         let claim = Claim::new(critical, self.context.id, token).await?;
         let progress = claim.load(report.row.created_ms, &self.context.clock).await?;
@@ -111,22 +135,35 @@ impl Worker {
         tokio::select! {
             biased;
             never = obey => never,
-            ended = self.keep_saving(&saver, &changed) => ended,
+            ended = self.keep_saving(&saver, &changed, stall) => ended,
         }
     }
 
     /// Saves the progress regularly, after each change of the state, and at the end of the worker.
-    async fn keep_saving(&self, saver: &Saver, changed: &Notify) -> Result<()> {
+    async fn keep_saving(&self, saver: &Saver, changed: &Notify, stall: &mut StallTimer) -> Result<Standby> {
         let mut warnings = Warnings::of_link(&self.context.name);
         loop {
             timeout(SAVE_EVERY, changed.notified()).await;
             let is_last = self.desired.has_changed().is_err();
             let (_, status) = saver.store().await?;
+            let has_stalled = stall.has_expired(&status, self.context.clock.now());
             warnings.note(status.error);
             if is_last {
-                return Ok(());
+                return Ok(Standby::Waiting);
+            }
+
+            if has_stalled && self.has_alternative().await {
+                tracing::info!(link = self.context.name, "the link keeps failing here, so another runner may try it");
+                stall.end_turn();
+                return Ok(Standby::GivingWay);
             }
         }
+    }
+
+    /// Whether another runner is known to have the connections of the link.
+    async fn has_alternative(&self) -> bool {
+        let offers = others(&self.client, std::slice::from_ref(&self.runner)).await.unwrap_or_default();
+        offers.iter().any(|offer| offer.permits(&self.context.link).is_ok())
     }
 
     /// Starts and stops the link, until the worker is to end.

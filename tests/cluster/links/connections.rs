@@ -77,3 +77,26 @@ async fn a_failing_webhook_is_reported_without_secrets_and_no_redirect_is_follow
     site.assert_delivered("hook").await;
     assert!(site.describe("hook")["error"].is_null());
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn a_runner_gives_up_a_link_that_only_it_cannot_serve() {
+    let mut site = Site::small().await;
+    let working = site.connections("t");
+    site.create(HOOK).ok();
+    site.wait("hook").ok();
+
+    let broken = Receiver::start().await;
+    broken.state().forced = Some(Reply::Close);
+    site.write("connections.toml", &working.replace(&site.receiver.address.to_string(), &broken.address.to_string()));
+    site.described("hook", "the first runner fails", |found| {
+        site.run("put t a 1").ok();
+        found["error"].is_string()
+    })
+    .await;
+
+    site.write("working.toml", &working);
+    site.start_runner_with("second", "working.toml").await;
+    site.described("hook", "the second runner has the link", |found| found["runner"] == "second").await;
+    site.assert_delivered("hook").await;
+}

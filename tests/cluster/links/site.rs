@@ -158,9 +158,14 @@ impl Site {
 
     /// Starts a runner, and waits until it has listed its connections.
     pub async fn start_runner(&mut self, name: &str) {
+        self.start_runner_with(name, "connections.toml").await;
+    }
+
+    /// Like [`Site::start_runner`], with this connections file.
+    pub async fn start_runner_with(&mut self, name: &str, file: &str) {
         let log = std::fs::File::options().create(true).append(true).open(self.cluster.root().join("runners.log"));
         let log = log.expect("a log file");
-        let mut command = self.command(&format!("link run --connections connections.toml --name {name}"));
+        let mut command = self.command(&format!("link run --connections {file} --name {name}"));
         command.arg("--until-stdin-closes").stdin(Stdio::piped());
         let child = command.stdout(log.try_clone().expect("a second handle")).stderr(log).spawn();
         self.runners.insert(name.to_owned(), child.expect("trivet starts"));
