@@ -5,8 +5,8 @@ use std::time::Duration;
 use clap::Subcommand;
 use serde_json::json;
 use trivet_base::runtime::{Clock, sleep};
-use trivet_base::types::{Error, Level, Reason};
-use trivet_wire::admin::{ClusterStatus, LevelReport};
+use trivet_base::types::{Error, Level, Reason, in_words};
+use trivet_wire::admin::{ClusterStatus, LevelReport, NodeDetails};
 
 use super::capacity::{self, Capacity};
 use super::render::{self, PauseAction};
@@ -96,20 +96,22 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
 
 async fn upgrade(dry_run: bool, global: &Global) -> Ended {
     let admin = global.connect().await?.admin();
-    let report = match admin.upgrade(dry_run).await {
-        Ok(report) => report,
-        Err(error) => {
-            // Nodes of releases without feature levels do not know the call.
-            let nodes = admin.status().await.map(|status| status.nodes).unwrap_or_default();
-            let old = nodes.iter().find(|node| Level::of_version(&node.version) < Level::NEWEST);
-            let Some(old) = old else { return Err(error.into()) };
-            let (id, version) = (old.id.0, &old.version);
-            return Err(Stop::error(format!(
-                "node {id} runs {version}, which does not know {}: restart it with a newer build first",
-                Level::NEWEST
-            )));
+    let nodes = admin.status().await.map(|status| status.nodes).unwrap_or_default();
+    let outdated = outdated_nodes(&nodes);
+
+    if let Some(outdated) = &outdated {
+        // A leader of an older build takes its own level for the newest, and the first release does not know the call.
+        let knows_more = |level: Level| nodes.iter().any(|node| Level::of_version(&node.version) > level);
+        let preview = admin.upgrade(true).await.ok();
+        if preview.is_none_or(|report| report.newest == report.level && knows_more(report.level)) {
+            return Err(Stop::error(outdated.clone()));
         }
-    };
+    }
+
+    let report = admin.upgrade(dry_run).await?;
+    if let Some(outdated) = outdated {
+        eprintln!("note: {outdated}");
+    }
     if global.json() {
         let LevelReport { level, newest, nodes } = report;
         say!("{}", json!({"level": level.0, "newest": newest.0, "nodes": nodes, "dry_run": dry_run}));
@@ -117,6 +119,18 @@ async fn upgrade(dry_run: bool, global: &Global) -> Ended {
         say_text!("{}", render::upgrade(&report, dry_run));
     }
     Ok(Exit::Ok)
+}
+
+/// Names the nodes that run an older build than this command, and the next step.
+fn outdated_nodes(nodes: &[NodeDetails]) -> Option<String> {
+    let old = nodes.iter().filter(|node| Level::of_version(&node.version) < Level::NEWEST);
+    let named: Vec<String> = old.map(|node| format!("node {} ({})", node.id.0, node.version)).collect();
+    let (verb, pronoun) = match named.len() {
+        0 => return None,
+        1 => ("does", "it"),
+        _ => ("do", "them"),
+    };
+    Some(format!("{} {verb} not know {}: restart {pronoun} with a newer build first", in_words(&named), Level::NEWEST))
 }
 
 async fn balance(args: &Balance, global: &Global) -> Ended {

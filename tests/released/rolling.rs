@@ -131,10 +131,13 @@ async fn finish_upgrade(cluster: &mut Cluster, released: &Path, current: &Path, 
     for id in cluster.ids() {
         restart(cluster, id, current).await;
         if id == first {
+            // The restart has left the catalog to a node of the release.
+            let under_old_leader = cluster.trivet(&["cluster", "upgrade"]);
             lead(cluster, id).await;
             let early = cluster.trivet(&["cluster", "upgrade"]);
+            assert_eq!((under_old_leader.code, &under_old_leader.err), (early.code, &early.err));
             if is_raised {
-                assert!(early.code == 1 && early.err.contains("restart it with a newer build first"), "{early:?}");
+                assert!(early.code == 1 && early.err.contains("restart them with a newer build first"), "{early:?}");
             } else {
                 assert!(early.ok().contains(&format!("the cluster is at {level}")));
             }
