@@ -88,7 +88,7 @@ pub struct Group {
 pub struct Replica {
     pub host: usize,
     pub voter: bool,
-    /// False if the replica has failed or is missing, or if its node is down.
+    /// False if the replica has failed, is missing or needs a snapshot, or if its node is down.
     pub works: bool,
     /// The calls that this replica answers per second.
     pub calls: f64,

@@ -34,7 +34,8 @@ pub fn assess(inventory: &Inventory) -> CapacityResponse {
     let (peak, lacks_disk) = (shares.flatten().fold(0.0, f64::max), losses.iter().any(|loss| loss.disk == Some(false)));
     let (needed, serving) = (size::needed(inventory, peak, lacks_disk), size::serving(inventory).count());
     let mut notes = notes(inventory, &now);
-    if (peak > SHARE_MAX || lacks_disk) && needed.is_some_and(|(nodes, _)| nodes <= serving) {
+    let lacks_time = peak > SHARE_MAX && !hosts.iter().zip(&now).any(|(host, share)| is_crowded(host, *share));
+    if (lacks_time || lacks_disk) && needed.is_some_and(|(nodes, _)| nodes <= serving) {
         notes.push("the number of nodes suffices only if load and data are even: see `trivet cluster balance`".into());
     }
     CapacityResponse {
@@ -115,6 +116,11 @@ fn node(host: &Host, share: Option<f64>) -> CapacityNode {
     }
 }
 
+/// Whether a node lacks processor time only because other processes use its machine.
+fn is_crowded(host: &Host, share: Option<f64>) -> bool {
+    share > Some(SHARE_MAX) && host.processor.is_some_and(|processor| processor.used / processor.limit <= SHARE_MAX)
+}
+
 fn notes(inventory: &Inventory, now: &[Option<f64>]) -> Vec<String> {
     let mut notes = Vec::new();
     let mut note = |hosts: Vec<&Host>, text: &str| {
@@ -131,7 +137,7 @@ fn notes(inventory: &Inventory, now: &[Option<f64>]) -> Vec<String> {
     for (host, share) in hosts().zip(now) {
         let Some(processor) = host.processor else { continue };
         machines.entry(processor.machine).or_default().push(host);
-        if *share > Some(SHARE_MAX) && processor.used / processor.limit <= SHARE_MAX {
+        if is_crowded(host, *share) {
             crowded.push(host);
         }
     }

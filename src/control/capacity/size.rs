@@ -48,6 +48,8 @@ pub fn needed(inventory: &Inventory, peak: f64, lacks_disk: bool) -> Option<(usi
     for (processor, disk) in &running {
         let neighbours = || running.iter().filter(|(other, _)| other.machine == processor.machine);
         let machine = processor.idle + neighbours().map(|(other, _)| other.used).sum::<f64>();
+        // More nodes do not help against other programs. Without these, a machine has at least what one node may use.
+        let machine = machine.max(processor.limit);
         cores += processor.limit.min(machine / neighbours().count() as f64) / running.len() as f64;
         let users = running.iter().filter(|(_, other)| other.device == disk.device).count();
         space += disk.left as f64 / (users * running.len()) as f64;

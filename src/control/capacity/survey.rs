@@ -60,6 +60,9 @@ struct Lead {
     bytes: u64,
     /// The present members, and whether they vote. The catalog has only the desired ones.
     members: Vec<(ReplicaId, NodeId, bool)>,
+    /// The nodes whose members cannot acknowledge a write until they have received a snapshot.
+    #[serde(default)]
+    needing_snapshots: Vec<NodeId>,
 }
 
 /// Measures this node, and reports the capacity of the cluster.
@@ -138,6 +141,7 @@ impl Capacity {
                 members: members
                     .map(|(replica, node)| (*replica, *node, status.voters.contains_key(replica)))
                     .collect(),
+                needing_snapshots: status.needing_snapshots().collect(),
             });
             let rates = rates.get(&id).copied().unwrap_or_default();
             status.failure.is_none().then_some((id.0, GroupUsage { replica: status.replica, rates, lead }))
@@ -205,7 +209,8 @@ fn group(row: &ShardDescriptor, first: ShardId, hosts: &[Host], usages: &[Option
     let replica = |(id, node, voter): (ReplicaId, NodeId, bool)| {
         let host = hosts.iter().position(|host| host.id == node)?;
         let usage = on(host).filter(|usage| usage.replica == id);
-        let works = hosts[host].alive && (usage.is_some() || usages[host].is_none() || !is_hosted);
+        let lags = lead.is_some_and(|lead| lead.needing_snapshots.contains(&node));
+        let works = hosts[host].alive && !lags && (usage.is_some() || usages[host].is_none() || !is_hosted);
         Some(Replica { host, voter, works, calls: usage.map_or(0.0, |usage| usage.rates.calls) })
     };
     let replicas: Vec<Replica> = members.into_iter().filter_map(replica).collect();

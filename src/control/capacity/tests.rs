@@ -94,6 +94,16 @@ fn nodes_on_one_machine_share_its_idle_time() {
 }
 
 #[test]
+fn a_busy_machine_needs_more_nodes_only_if_the_nodes_keep_it_busy() {
+    for (nodes, used, needed) in [(3, 0.03, 3), (5, 0.03, 5), (3, 0.66, 5)] {
+        let mut cluster = ring(nodes, used);
+        let processor = Some(Processor { machine: 7, used, limit: 2.0, idle: 0.0 });
+        cluster.hosts.iter_mut().for_each(|host| host.processor = processor);
+        assert_eq!(summary(&cluster), (Some(false), Some(needed)), "{nodes} nodes use {used} cores each");
+    }
+}
+
+#[test]
 fn copies_need_space_and_a_shared_disk_counts_once() {
     let mut cluster = ring(4, 0.01);
     cluster.hosts.iter_mut().flat_map(|host| &mut host.disk).for_each(|disk| disk.left = GIB);
