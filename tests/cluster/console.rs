@@ -6,6 +6,7 @@ mod charts;
 mod data;
 mod links;
 mod other_sites;
+mod roles;
 mod slow;
 
 use std::time::Duration;

@@ -47,7 +47,7 @@ impl Events {
         if old.nodes.is_empty() {
             return;
         }
-        for (tone, text) in [nodes, problems, tables, shards].into_iter().flat_map(|changes| changes(old, new)) {
+        for (tone, text) in [role, nodes, problems, tables, shards].into_iter().flat_map(|changes| changes(old, new)) {
             self.0.push_front(Event { at_ms: new.at_ms, tone, text });
         }
         self.0.truncate(EVENTS_MAX);
@@ -68,6 +68,15 @@ fn paired<'a, T, K: Ord>(old: &'a [T], new: &'a [T], key: fn(&'a T) -> K) -> Vec
     pairs.into_values().collect()
 }
 
+fn role(old: &Picture, new: &Picture) -> Sentences {
+    let [was, is] = [old, new].map(|picture| picture.mirror.as_ref().map(|pairing| pairing.role));
+    match is {
+        _ if is == was => Vec::new(),
+        Some(role) => vec![(Tone::Info, format!("This cluster is now {}.", role.in_words()))],
+        None => vec![(Tone::Info, "This cluster has left its pair.".to_owned())],
+    }
+}
+
 fn nodes(old: &Picture, new: &Picture) -> Sentences {
     let mut said = Vec::new();
     for pair in paired(&old.nodes, &new.nodes, |node| node.id) {
@@ -80,6 +89,9 @@ fn nodes(old: &Picture, new: &Picture) -> Sentences {
                     (true, false) => say(Tone::Bad, is.id, &format!("stopped responding. It led {}", count(led))),
                     (false, true) => say(Tone::Good, is.id, "responds again, and receives the writes that it missed"),
                     _ => {}
+                }
+                if was.incarnation != is.incarnation {
+                    say(Tone::Warn, is.id, "has replaced its damaged or lost store, and copies its shards again");
                 }
                 if was.standing != is.standing {
                     say(Tone::Info, is.id, &format!("is now {}", is.standing));

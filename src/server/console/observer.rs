@@ -138,10 +138,13 @@ impl Observer {
         self.share(&self.survey, |node, control, last| async move {
             // Nodes report at once, even if the status then waits for a silent one.
             let at_ms = node.clock().wall_ms();
-            let picture = Picture::new(control.status().await, at_ms, &last.picture);
+            let (status, mirror) = futures::join!(control.status(), control.mirror());
+            let directory = node.directory();
+            let mut picture = Picture::new(status, at_ms, &last.picture);
+            picture.add_catalog(&directory, mirror.ok().flatten().and_then(|report| report.lag()));
+
             let mut events = last.events.clone();
             events.add(&last.picture, &picture);
-            let directory = node.directory();
             let regular = directory.holds().filter(|(_, hold)| hold.awaits_next);
             let backups = regular.map(|(place, hold)| Backup { place: place.to_owned(), due_ms: hold.until_ms });
             Survey { picture, events, backups: backups.collect() }

@@ -1,9 +1,11 @@
 //! The cluster at one moment, as the pages show it. The ranges of shards are left out, because their bounds are keys.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use serde::Serialize;
-use trivet_base::types::{Problem, TableId, ViewDescriptor};
+use trivet_base::catalog::Directory;
+use trivet_base::types::{Incarnation, MirrorRole, NodeId, Problem, TableId, ViewDescriptor};
 use trivet_control::without_key;
 use trivet_wire::admin::{ClusterStatus, ShardDetails, TableDetails};
 
@@ -27,6 +29,17 @@ pub(super) struct Picture {
     pub nodes: Vec<Member>,
     pub tables: Vec<Table>,
     pub shards: Vec<Shard>,
+    preferred_zone: Option<String>,
+    pub mirror: Option<Pairing>,
+}
+
+/// The cluster's part in a pair of a primary and its mirror.
+#[derive(Serialize)]
+pub(super) struct Pairing {
+    pub role: MirrorRole,
+    /// The other cluster.
+    peer: Option<String>,
+    lag_ms: Option<u64>,
 }
 
 /// A node.
@@ -41,6 +54,9 @@ pub(super) struct Member {
     zone: String,
     replicas: Option<u32>,
     leaders: Option<u32>,
+    evacuated: bool,
+    #[serde(skip)]
+    pub incarnation: Incarnation,
 }
 
 /// A table or view.
@@ -123,6 +139,8 @@ impl Picture {
             zone: node.zone,
             replicas: node.replicas,
             leaders: node.leaders,
+            evacuated: false,
+            incarnation: node.incarnation,
         });
         let is_no_problem = |note: &&String| status.findings.iter().all(|problem| problem.sentence != **note);
         Picture {
@@ -135,7 +153,22 @@ impl Picture {
             nodes: nodes.collect(),
             tables: status.tables.iter().map(Table::new).collect(),
             shards: shards.collect(),
+            preferred_zone: None,
+            mirror: None,
         }
+    }
+
+    /// Adds what the status has only as sentences: evacuations, the preferred zone, the role and the mirror's lag.
+    pub fn add_catalog(&mut self, directory: &Directory, lag: Option<Duration>) {
+        for node in &mut self.nodes {
+            node.evacuated = directory.evacuation_of(NodeId(node.id), self.at_ms).is_some();
+        }
+        self.preferred_zone.clone_from(&directory.zones().preferred);
+        self.mirror = directory.mirror().map(|row| Pairing {
+            role: row.role,
+            peer: row.peer.map(|peer| peer.to_string()),
+            lag_ms: lag.and_then(|lag| u64::try_from(lag.as_millis()).ok()),
+        });
     }
 }
 

@@ -58,6 +58,15 @@ fn a_failover_is_reported_step_by_step() {
 }
 
 #[test]
+fn a_replaced_store_is_reported_although_its_node_was_never_seen_down() {
+    let mut film = Film::default();
+    let mut replaced = status(&[1, 2, 3], Some(1), 0);
+    film.next(1, replaced.clone());
+    replaced.nodes[2].incarnation.0 += 1;
+    assert_eq!(film.next(1, replaced), ["Node 3 has replaced its damaged or lost store, and copies its shards again."]);
+}
+
+#[test]
 fn a_leader_without_a_majority_does_not_count() {
     let mut film = Film::default();
     film.next(1, status(&[1], Some(1), 0));

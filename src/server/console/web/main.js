@@ -16,7 +16,7 @@ import { links } from './links.js';
 import { login } from './login.js';
 import { map } from './map.js';
 import { overview } from './overview.js';
-import { banner, consoleLink, loading, sentence, verdict } from './parts.js';
+import { ROLES, banner, consoleLink, identity, loading, sentence, verdict } from './parts.js';
 import { slow, slowRequest } from './slow.js';
 import { tables } from './tables.js';
 
@@ -63,7 +63,8 @@ function change(changes) {
   const page = currentPage();
   const [tone, headline] = state.failure || !state.cluster ? ['bad', 'Not connected'] : verdict(state.cluster);
   const locked = needsLogin(state.failure);
-  document.title = `${locked ? 'Log in' : tone === 'good' ? page.name : headline} · Trivet`;
+  const role = state.cluster?.mirror ? ` · ${ROLES[state.cluster.mirror.role][1]}` : '';
+  document.title = `${locked ? 'Log in' : tone === 'good' ? page.name : headline}${role} · Trivet`;
   const content = locked ? h('main', {}, login(state, change, refresh)) : body(page);
   update(document.getElementById('console'), [header(page, tone, headline), content]);
 }
@@ -113,6 +114,7 @@ function body(page) {
   return h('main', { 'data-page': page.hash },
     state.logoutFailure && h('p.notice.bad', { role: 'alert' }, 'You are still logged in. ', sentence(state.logoutFailure.message)),
     failure && disconnected(cluster, failure),
+    cluster?.nodes.length > 0 && h('div', { class: failure && 'stale' }, identity(cluster)),
     cluster ? h('div.stack', { key: page.hash, class: failure && 'stale' }, content()) : !failure && loading(),
     cluster && h('footer', {}, `Cluster ${cluster.cluster} as node ${cluster.node} saw it at ${time(cluster.at_ms)}`),
     h('div.done', { role: 'status' },

@@ -2,7 +2,7 @@
 
 import { h } from './dom.js';
 import { capital, grouped, nodeNames, number, size, sum } from './format.js';
-import { SHARD_STATES, badge, banner, bar, choice, empty, events, facts, nodeBadge, verdict } from './parts.js';
+import { SHARD_STATES, badge, banner, bar, choice, empty, events, facts, nodeBadge, preferredBadge, verdict } from './parts.js';
 
 // With more shards, tiles are small and carry no number.
 const NUMBERED_MAX = 120;
@@ -29,13 +29,21 @@ export function map(state, change) {
         h('div.tools', {},
           h('p.quiet', {}, 'Each tile is one copy of a shard. The catalog lists the tables and nodes. Choose a tile to see the other copies.'),
           choice('Show', names, state.table, (table) => change({ table }))),
-        sharedLog(cluster.shards),
+        zoneRules(cluster) || sharedLog(cluster.shards),
         h('div.nodes', { class: [shards.length > NUMBERED_MAX && 'dense', chosen && 'choosing'], onclick },
-          cluster.nodes.map((node) => nodeCard(node, shards, chosen, busiest))),
+          cluster.nodes.map((node) => nodeCard(cluster, node, shards, chosen, busiest))),
         chosen && details(chosen, change),
         legend()),
       events(cluster, EVENTS_MAX)),
   ];
+}
+
+// Explains where an operator has sent the leaders.
+function zoneRules({ nodes, preferred_zone }) {
+  const out = nodes.filter((node) => node.evacuated).map((node) => node.id);
+  return (preferred_zone || out.length > 0) && h('p.notice.info', {},
+    preferred_zone && ['Zone ', h('bdi', {}, preferred_zone), ' is preferred: its nodes lead every shard that they can, however busy they get. '],
+    out.length > 0 && `${capital(nodeNames(out))} ${out.length === 1 ? 'is' : 'are'} evacuated: the copies there lead only if no other can.`);
 }
 
 // Explains why one node leads most shards, which looks like a fault.
@@ -46,16 +54,16 @@ function sharedLog(shards) {
     'which makes writes cheaper. If the node gets too busy, the cluster spreads them.');
 }
 
-function nodeCard(node, shards, chosen, busiest) {
+function nodeCard(cluster, node, shards, chosen, busiest) {
   const held = shards.filter((shard) => holders(shard).includes(node.id));
   const led = held.filter((shard) => shard.leader === node.id);
   const load = sum(led, 'requests_per_second');
   const tables = [...grouped(held, 'table')];
   const blocks = tables.length > TABLE_NAMES_MAX ? [['All tables', held]] : tables;
   const block = ([name, some]) => h('div', {}, h('h3', { title: name }, name), h('div.tiles', {}, some.map((shard) => tile(node, shard, chosen, busiest))));
-  return h('section.card.node', { class: !node.alive && 'down', 'data-node': node.id },
+  return h('section.card.node', { class: node.alive ? node.evacuated && 'evacuated' : 'down', 'data-node': node.id },
     h('div.head', {}, h('h2', {}, `Node ${node.id}`), nodeBadge(node)),
-    h('small.place', { title: node.zone }, node.zone || node.address),
+    h('small.place', { title: node.zone }, preferredBadge(node, cluster), node.zone || node.address),
     h('p.load', {}, h('span', {}, `Leads ${number(led.length)} of ${number(held.length)}`), h('span', {}, node.alive && `${number(load)} requests/s`)),
     bar(load / sum(shards, 'requests_per_second')),
     held.length === 0 ? empty('No copies') : h('div.blocks', {}, blocks.map(block)));

@@ -4,7 +4,7 @@ import { drainButton } from './actions/drain.js';
 import { h } from './dom.js';
 import { bytes, count, date, duration, grouped, number, sum } from './format.js';
 import { overviewCharts } from './history.js';
-import { badge, banner, card, dataShards, events, facts, nodeBadge, sentence, table, verdict } from './parts.js';
+import { badge, banner, card, dataShards, events, facts, nodeBadge, preferredBadge, sentence, table, verdict } from './parts.js';
 
 // Sentences shown for one code. Without a quorum, every shard has the same problem.
 const SENTENCES_MAX = 3;
@@ -33,7 +33,7 @@ function figures(cluster) {
   return h('div.figures', {},
     figure('#map', 'Nodes', part(nodes.filter((node) => node.alive), nodes), 'respond'),
     figure('#map', 'Shards', part(shards.filter((shard) => shard.leader), shards), reduced ? `serve, ${number(reduced)} with a copy missing` : 'serve; the catalog is not counted'),
-    figure('#tables', 'Requests', number(sum(shards, 'requests_per_second')), 'a second'),
+    figure('#tables', 'Requests to shards', number(sum(shards, 'requests_per_second')), 'a second; one call can cause several'),
     figure('#tables', 'Tables', number(tables.length), [`including ${count(views, 'view')}`, stored > 0 && `, ${bytes(stored)} together`]));
 }
 
@@ -54,7 +54,7 @@ function nodes(cluster) {
   return card('Nodes', h('a', { href: '#map' }, 'Open the map'), table([
     { name: 'Node', cell: (node) => [h('strong', {}, `Node ${node.id}`), h('small', {}, node.address)] },
     { name: 'State', cell: nodeBadge },
-    { name: 'Zone', cell: (node) => h('bdi', {}, node.zone || '–') },
+    { name: 'Zone', cell: (node) => [preferredBadge(node, cluster), h('bdi', {}, node.zone || '–')] },
     { name: 'Version', cell: (node) => node.version },
     { name: 'Copies', numeric: true, cell: (node) => number(node.replicas) },
     { name: 'Leads', numeric: true, cell: (node) => number(node.leaders) },

@@ -1,7 +1,7 @@
 // Elements that several pages share.
 
 import { h } from './dom.js';
-import { capital, count, nodeNames, time } from './format.js';
+import { capital, count, duration, nodeNames, time } from './format.js';
 
 const CATALOG = 'the catalog';
 
@@ -12,6 +12,15 @@ export const SHARD_STATES = {
   reduced: ['warn', 'Copy missing', 'It serves, because a majority of its copies responds.'],
   changing: ['info', 'Changing', 'It serves while it moves, splits or merges.'],
   healthy: ['good', 'Healthy', 'It has a leader, and all its copies respond.'],
+};
+
+// The roles of a cluster in a pair: tone, label, explanation, and the name of the other cluster.
+export const ROLES = {
+  primary: ['good', 'Primary', 'Accepts writes.', 'Its mirror'],
+  mirror: ['info', 'Mirror', 'Answers only reads.', 'Its primary'],
+  promoting: ['warn', 'Being promoted', 'Accepts no writes yet.', 'The old primary'],
+  handing_over: ['warn', 'Handing over', 'Accepts no more writes.', 'Its mirror'],
+  fenced: ['bad', 'Fenced', 'Refuses clients.', 'The other cluster'],
 };
 
 // The name of the queue that a table stores, if it stores one.
@@ -79,7 +88,21 @@ export function consoleLink(node) {
 
 export function nodeBadge(node) {
   if (!node.alive) return badge('bad', 'Not responding');
+  if (node.evacuated) return badge('warn', node.standing === 'serving' ? 'Evacuated' : `Evacuated, ${node.standing}`);
   return node.standing === 'serving' ? badge('good', 'Up') : badge('info', capital(node.standing));
+}
+
+export const preferredBadge = (node, cluster) => node.zone === cluster.preferred_zone && [badge('info', 'Preferred zone'), ' '];
+
+// Says which cluster this is, because the two clusters of a pair have the same tables.
+export function identity({ cluster, mirror }) {
+  const name = h('strong', {}, `Cluster ${cluster}`);
+  if (!mirror) return h('p.identity', {}, name);
+  const [tone, label, text, other] = ROLES[mirror.role];
+  const lag = mirror.lag_ms === null ? 'The lag of the mirror is unknown' : `The mirror is ${duration(mirror.lag_ms)} behind`;
+  return h('p.identity', {}, name, badge(tone, label),
+    h('span.quiet', {}, text, mirror.peer && ` ${other} is ${mirror.peer}.`),
+    !['promoting', 'fenced'].includes(mirror.role) && h('strong.lag', {}, lag));
 }
 
 export function events(cluster, most) {
@@ -111,6 +134,9 @@ export function verdict(cluster) {
     return ['bad', `${stopped(cluster)} cannot serve`,
       `${silent}A shard is a part of a table, and needs a majority of its copies. It continues by itself when the nodes ` +
       `are back. If only node ${cluster.node} is cut off, the others may still serve.`];
+  }
+  if (cluster.mirror?.role === 'fenced') {
+    return ['bad', 'This cluster is fenced, and refuses clients', [silent, sentence('`trivet mirror status` names the next step')]];
   }
   if (shards('electing') > 0) {
     return ['warn', `Electing leaders for ${count(shards('electing'), 'shard')}`,
