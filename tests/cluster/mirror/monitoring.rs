@@ -34,6 +34,8 @@ async fn row(region: &Region) -> MirrorRow {
 #[ignore = "slice mirror"]
 async fn both_clusters_show_their_role_and_each_problem_of_the_pair() {
     let Pair { mut east, mut west } = Pair::mirrored(1).await;
+    east.run("put t a 1").ok();
+    west.catch_up();
     let dropped = east.run("table drop t --yes");
     assert!(dropped.code == 0 && dropped.err.contains("`trivet mirror resume --drop t`"), "{dropped:?}");
     for (region, role, words) in [(&east, "primary", "the primary"), (&west, "mirror", "a mirror")] {
