@@ -328,6 +328,24 @@ groups:
           summary: "After a promotion, the old primary may still accept writes."
           remedy: "Keep clients away from the old primary, or run `trivet mirror fence` there. The problem ends when a runner reaches it. If it is lost for good, run `trivet mirror drop`."
 
+      - alert: TrivetZoneCritical
+        expr: max by (job, code) (trivet_problems{code="ZONE_CRITICAL"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "There are three or more zones, but the loss of one would stop a shard."
+          remedy: "Wait while the cluster moves votes and replicas; the catalog needs feature level 4 for that. If the problem stays, run `trivet cluster resume`, add nodes to the other zones, or give the table three replicas."
+
+      - alert: TrivetReplicaLags
+        expr: max by (job, code) (trivet_problems{code="REPLICA_LAGS"}) > 0
+        for: 15m
+        labels:
+          severity: error
+        annotations:
+          summary: "A voter lacks acknowledged writes, or is not open yet."
+          remedy: "Stop no other node until it has caught up. If that takes long, check the disk and the network of its node, and the setting `balance.snapshot_mb_per_second`."
+
       - alert: TrivetUnreachable
         expr: up{job=~"trivet.*"} == 0
         for: 2m

@@ -165,9 +165,10 @@ impl Balancer {
                 Err(error) => tracing::debug!(%error, "this node drains, but has to lead the catalog for now"),
             }
         }
-        let is_alive = |id| node.member().is_alive(id);
-        if !lost.is_empty() {
-            writer.write_if_due(|directory| change::relieve_lost(directory, &lost, is_alive)).await?;
+        let assign_votes =
+            |directory: &Directory| change::assign_votes(directory, &lost, |id| reports.contains_key(&id));
+        if assign_votes(&directory)?.is_some() && writer.write_if_due(assign_votes).await? {
+            tracing::info!("changing the voters of the catalog");
         }
         // The transfer of a guest's leadership moves that of its carrier. For any other step, the guest has to leave.
         let changed = plan.steps.iter().filter(|step| !matches!(step, Step::Transfer { .. })).map(Step::shard);

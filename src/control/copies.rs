@@ -4,9 +4,11 @@
 //! `placement::balance` adds the others when nodes join. This module reports which voters are missing, and which
 //! can be replaced.
 
+use std::collections::BTreeSet;
+
 use trivet_base::catalog::change::{self, REPLICATION_DEFAULT};
 use trivet_base::catalog::{Directory, NodeState};
-use trivet_base::types::{NodeId, ReplicaRole, Result, ShardDescriptor, ShardId, TableDescriptor, TableId};
+use trivet_base::types::{NodeId, ReplicaRole, Result, ShardDescriptor, ShardId, TableDescriptor, TableId, in_words};
 use trivet_wire::admin::{ShardDetails, TableDetails};
 
 use crate::recovery::is_given_up;
@@ -110,4 +112,17 @@ pub fn note(directory: &Directory) -> Option<String> {
         more => format!("add {more} nodes"),
     };
     Some(format!("replicas are missing ({}): {remedy}", named.join(", ")))
+}
+
+/// Names shards by their tables: `the catalog and 5 shards of carts and stock`, or `shard 7 of stock`.
+pub fn name_shards(directory: &Directory, shards: &[ShardId]) -> String {
+    let of_tables: Vec<ShardId> = shards.iter().copied().filter(|&shard| shard != ShardId::SYSTEM).collect();
+    let table = |shard: &ShardId| Some(directory.descriptor(directory.shard(*shard)?.table)?.name.as_str());
+    let tables = in_words(&Vec::from_iter(of_tables.iter().filter_map(table).collect::<BTreeSet<_>>()));
+    let catalog = if of_tables.len() < shards.len() { "the catalog and " } else { "" };
+    match of_tables[..] {
+        [] => "the catalog".to_owned(),
+        [shard] => format!("{catalog}shard {} of {tables}", shard.0),
+        _ => format!("{catalog}{} shards of {tables}", of_tables.len()),
+    }
 }

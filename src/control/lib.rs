@@ -14,6 +14,7 @@
 //! - `writer`: changes the catalog as its leader; `requests`: asks other nodes; `revisions`: waits for catalog caches.
 //! - `guests`: has a guest leave its carrier; `copies`: counts present and desired voters; `arrivals`: waits for nodes
 //!   that are still starting; `shards`: leaders, checksums and descriptions of shards; `age`: ages as text.
+//! - `lag`: finds the voters that have not caught up.
 //! - `tables`: creates and drops tables; `alter`: renames, changes and empties them; `documents`: reports documents
 //!   that a view cannot use; `views`: creates, describes and compares views; `moves`, `splits` and `merges` of shards.
 //! - `members`: nodes that join or return; `node_states`: node states that operators request; `levels`: raises the
@@ -57,6 +58,7 @@ mod guests;
 mod holds;
 mod hot_keys;
 mod issued;
+mod lag;
 mod levels;
 mod links;
 mod members;
@@ -121,6 +123,7 @@ pub use capacity::{Capacity, DiskReading, ProcessorReading};
 pub use conditions::{Conditions, is_done as step_is_done};
 pub use hot_keys::without_key;
 pub use issued::issued_at;
+pub use lag::own as own_lag;
 use writer::CatalogWriter;
 
 /// Changes the desired state of the cluster. Every node has one `Control`.

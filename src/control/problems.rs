@@ -14,7 +14,7 @@ use trivet_node::membership::Bootstrap;
 use trivet_node::monitor::metrics::show_problems;
 use trivet_node::{Node, NodeReport, ShardReport};
 
-use crate::{copies, holds, links, mirror, zones};
+use crate::{copies, holds, lag, links, mirror, zones};
 
 /// Interval at which the gauges of problems are updated.
 const SHOW_EVERY: Duration = Duration::from_secs(2);
@@ -55,6 +55,10 @@ pub fn problems_seen_here(node: &Node) -> Vec<Problem> {
             problems.push(no_leader(shard.id));
         } else if let Some(leader) = reported.filter(|reported| reported.part == "leader") {
             problems.extend(joining(shard, leader));
+            let lags = |voter: &NodeId| leader.needing_snapshots.contains(voter) && report.hears.contains(voter);
+            let lagging =
+                shard.voter_nodes().filter(lags).filter(|voter| joining_nodes(shard, leader).all(|new| new != *voter));
+            problems.extend(lagging.map(|voter| lag::problem(&directory, voter, &[shard.id])));
         }
     }
     problems
@@ -78,6 +82,7 @@ pub fn problems_in_catalog(node: &Node, directory: &Directory) -> Vec<Problem> {
     }
     problems.extend(copies::note(directory).map(|note| Problem::new(ProblemCode::ReplicasMissing, note)));
     problems.extend(zones::problems(directory, node.clock().wall_ms()));
+    problems.extend(zones::critical(directory));
     let overdue = holds::notes(directory, node.clock().wall_ms());
     problems.extend(overdue.into_iter().map(|note| Problem::new(ProblemCode::BackupOverdue, note)));
     for table in directory.tables().map(|entry| &entry.descriptor) {

@@ -15,7 +15,7 @@ use trivet_wire::admin::{ClusterStatus, NodeDetails, TableDetails, Topology};
 use crate::balance::balance;
 use crate::problems::{self, problems_in_catalog};
 use crate::tables::tables;
-use crate::{clocks, copies, holds, levels, links, mirror, recovery, zones};
+use crate::{clocks, copies, holds, lag, levels, links, mirror, recovery, zones};
 use reports::Reports;
 use shards::ShardProblems;
 
@@ -53,9 +53,16 @@ fn nodes(node: &Node, alive: impl Fn(NodeId) -> bool) -> Vec<NodeDetails> {
 
 /// The current status, as the nodes report it.
 pub async fn status(node: &Node) -> ClusterStatus {
+    let survey = async {
+        let began = node.clock().now();
+        let (directory, reports) = reports::collect(node).await;
+        // A full or stalled disk is an error already, and explains the lag.
+        let lagging = lag::find(node, &directory, &reports, began, |id| reports[&id].disk.is_none()).await;
+        (directory, reports, lagging)
+    };
     // Without a leader of the catalog there is no balance report. The problems are reported all the same.
-    let ((directory, reports), balance, of_links, (of_mirror, role)) = futures::join!(
-        reports::collect(node),
+    let ((directory, reports, lagging), balance, of_links, (of_mirror, role)) = futures::join!(
+        survey,
         timeout(NOTES_TIMEOUT, balance(node, None)),
         links::problems(node),
         mirror::findings(node)
@@ -95,6 +102,8 @@ pub async fn status(node: &Node) -> ClusterStatus {
         }
     }
     findings.extend(of_shards.into_problems(&directory));
+    findings.extend(lagging.iter().map(|(id, shards)| lag::problem(&directory, *id, shards)));
+    findings.extend(zones::pending_votes(&directory, &reports));
     findings.extend(of_links);
     findings.extend(of_mirror);
     tables.retain(|table| table.table.id != TableId::SYSTEM);

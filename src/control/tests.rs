@@ -178,6 +178,8 @@ struct House {
     processors: BTreeMap<u64, Processors>,
     /// The node that joins as a spare.
     spare: Option<u64>,
+    /// The zones of the nodes that have one.
+    zones: BTreeMap<u64, &'static str>,
 }
 
 /// The initial members.
@@ -192,6 +194,7 @@ impl House {
             gather_after: None,
             processors: BTreeMap::new(),
             spare: None,
+            zones: BTreeMap::new(),
         }
     }
 
@@ -238,7 +241,7 @@ impl House {
             id: NodeId(id),
             address: machine.address.clone(),
             http_address: String::new(),
-            zone: String::new(),
+            zone: self.zones.get(&id).copied().unwrap_or_default().to_owned(),
             bootstrap,
             timers: Timers {
                 heartbeat: Duration::from_millis(200),

@@ -76,7 +76,7 @@ async fn a_drill_needs_a_confirmation_and_a_safe_target() {
         ("node 3 --yes --max-errors NaN%", 2, "from 0% to 100%"),
         ("node 9 --yes", 3, "UNKNOWN_NODE"),
         ("zone x --yes", 1, "INVALID_REQUEST"),
-        ("zone a --yes", 5, "without a quorum"),
+        ("zone a --yes", 5, "without a quorum, such as shard 0: run nodes in three zones"),
     ] {
         let ended = run(&cluster, &format!("drill {line} --deadline 60s"));
         assert!(ended.code == code && ended.said().contains(text), "{line}: {ended:?}");

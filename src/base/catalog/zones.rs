@@ -3,9 +3,30 @@
 //! One row holds all evacuations, so two of them cannot pass their checks at the same time. Every lookup takes the
 //! time: an evacuation ends by each node's own clock, even while the catalog has no quorum.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use super::directory::Directory;
 use super::rows::{NodeRow, NodeState};
 use crate::types::{Evacuation, LeaderPriority, Level, NodeId, ShardDescriptor, ShardId};
+
+/// With fewer zones, one of them always has half of a group's voters.
+const SAFE_ZONES_MIN: usize = 3;
+
+/// Whether nodes in these zones allow a group to survive the loss of any zone.
+pub(super) fn are_enough_zones<'a>(zones: impl Iterator<Item = &'a str>) -> bool {
+    zones.collect::<BTreeSet<_>>().len() >= SAFE_ZONES_MIN
+}
+
+/// A zone without which a group has no majority, given the zone of each voter.
+pub(super) fn critical_zone<'a>(zones: impl Iterator<Item = &'a str>) -> Option<&'a str> {
+    let mut votes: BTreeMap<&str, usize> = BTreeMap::new();
+    for zone in zones {
+        *votes.entry(zone).or_default() += 1;
+    }
+
+    let all: usize = votes.values().sum();
+    votes.into_iter().find(|(_, inside)| 2 * inside >= all).map(|(zone, _)| zone)
+}
 
 /// The evacuations and the preferred zone. The row exists only while it is not empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -61,6 +82,24 @@ impl Directory {
             Some(Evacuation { site, .. }) => format!("{site} is evacuated; `{}` ends that", site.serve_command()),
             None => format!("this node drains; `trivet node serve {}` ends that", node.0),
         })
+    }
+
+    /// The zones whose loss would stop shards, each with these shards. It leaves out what no placement could save: a
+    /// cluster with fewer than three zones, and shards with fewer than three voters.
+    pub fn critical_zones(&self) -> BTreeMap<&str, Vec<ShardId>> {
+        let mut critical: BTreeMap<&str, Vec<ShardId>> = BTreeMap::new();
+        if !are_enough_zones(self.nodes().map(|row| row.zone.as_str())) {
+            return critical;
+        }
+
+        let shards = self.shards().filter(|shard| !self.is_dropped(shard.table));
+        for shard in shards.filter(|shard| shard.voter_nodes().count() >= SAFE_ZONES_MIN) {
+            let voters = shard.voter_nodes().filter_map(|node| self.node(node));
+            if let Some(zone) = critical_zone(voters.map(|row| row.zone.as_str())) {
+                critical.entry(zone).or_default().push(shard.id);
+            }
+        }
+        critical
     }
 
     /// The shards with an evacuated voter that would have no quorum if all evacuated nodes stopped.

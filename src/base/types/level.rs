@@ -49,6 +49,8 @@ impl Level {
     pub const WORK_LIMITS: Level = Level(4);
     /// From this level on, all nodes can repeat a transaction that was rehearsed before its queue was created.
     pub const REHEARSALS: Level = Level(4);
+    /// From this level on, every leader of the catalog spreads its votes over the zones.
+    pub const CATALOG_VOTES: Level = Level(4);
     /// The newest level that this build knows. New clusters begin with it.
     pub const NEWEST: Level = Level::FENCES;
 

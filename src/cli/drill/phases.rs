@@ -26,7 +26,7 @@ const HANDOVER_MAX: Duration = Duration::from_secs(60);
 /// The command renews the evacuation this many times per expiry.
 const RENEWALS: u32 = 4;
 /// Problems that transfers and moves cause for a moment. The probes show whether they matter.
-const TRANSIENT: [ProblemCode; 2] = [ProblemCode::NoLeader, ProblemCode::ReplicaJoining];
+const TRANSIENT: [ProblemCode; 3] = [ProblemCode::NoLeader, ProblemCode::ReplicaJoining, ProblemCode::ReplicaLags];
 
 /// What the operator has asked for.
 pub struct Plan {

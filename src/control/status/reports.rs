@@ -1,5 +1,6 @@
 //! Collects the reports for the status. The nodes report at different moments, and a transfer of leadership takes some
 //! milliseconds. So one round can find no leader for a healthy shard, and further rounds tell this from an outage.
+//! Likewise, a shard that joins or leaves a carrier has other replicas a moment before the catalog lists them.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -7,7 +8,7 @@ use std::time::Duration;
 
 use trivet_base::catalog::Directory;
 use trivet_base::runtime::{sleep, timeout_at};
-use trivet_base::types::{NodeId, ShardDescriptor};
+use trivet_base::types::{NodeId, ReplicaId, ShardDescriptor};
 use trivet_node::{Node, NodeReport, ReportAsk};
 
 use crate::copies::has_majority;
@@ -25,7 +26,7 @@ pub async fn collect(node: &Node) -> (Arc<Directory>, Reports) {
     let deadline = node.clock().now() + GATHER_TIMEOUT;
     let (mut directory, mut reports) = round(node).await;
     let mut pause = FIRST_PAUSE;
-    while directory.shards().any(|shard| is_electing(shard, &reports)) {
+    while directory.shards().any(|shard| is_in_transition(shard, &reports)) {
         let next = async {
             sleep(pause).await;
             round(node).await
@@ -43,8 +44,12 @@ async fn round(node: &Node) -> (Arc<Directory>, Reports) {
     (directory, reports.into_iter().map(|report| (report.node, report)).collect())
 }
 
-fn is_electing(shard: &ShardDescriptor, reports: &Reports) -> bool {
-    has_majority(shard, |node| reports.contains_key(&node)) && led_by(shard.id, reports).is_none()
+/// Whether a shard has a majority, but no leader of the group that the catalog lists.
+fn is_in_transition(shard: &ShardDescriptor, reports: &Reports) -> bool {
+    let is_listed = |member: &ReplicaId| shard.replicas.iter().any(|replica| replica.id == *member);
+    let is_led =
+        led_by(shard.id, reports).is_some_and(|(_, led)| led.voters.iter().chain(&led.learners).any(is_listed));
+    has_majority(shard, |node| reports.contains_key(&node)) && !is_led
 }
 
 /// Takes over the older report of each leader that has no successor yet. Otherwise every round of a busy balancer would

@@ -6,13 +6,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use trivet_base::catalog::Directory;
 use trivet_base::catalog::change::REPLICATION_DEFAULT;
 use trivet_base::types::{
-    NodeId, Problem, ProblemCode, ReplicaId, ReplicaRole, Severity, ShardDescriptor, ShardId, in_words, nodes_are_down,
+    NodeId, Problem, ProblemCode, ReplicaId, ReplicaRole, Severity, ShardDescriptor, ShardId, nodes_are_down,
 };
 use trivet_node::{NodeReport, ShardReport};
 use trivet_wire::admin::{ShardDetails, ShardLoad};
 
-use super::{Reports, count};
-use crate::copies::has_majority;
+use super::Reports;
+use crate::copies::{has_majority, name_shards};
 use crate::problems;
 use crate::recovery::is_given_up;
 
@@ -81,13 +81,13 @@ impl ShardProblems {
     pub fn into_problems(self, directory: &Directory) -> Vec<Problem> {
         let mut problems = self.failed;
         if !self.without_majority.is_empty() {
-            let (shards, down) = (name(directory, &self.without_majority), Vec::from_iter(self.down));
+            let (shards, down) = (name_shards(directory, &self.without_majority), Vec::from_iter(self.down));
             let sentence = format!("no majority is left for {shards}: {}", nodes_are_down(&down));
             problems
                 .push(Problem { remedy: LOST_MAJORITY.to_owned(), ..Problem::new(ProblemCode::NoLeader, sentence) });
         }
         if !self.electing.is_empty() {
-            let sentence = format!("there is no leader for {}", name(directory, &self.electing));
+            let sentence = format!("there is no leader for {}", name_shards(directory, &self.electing));
             problems.push(Problem::new(ProblemCode::NoLeader, sentence));
         }
         for ((severity, node), shards) in self.joining {
@@ -95,7 +95,7 @@ impl ShardProblems {
             if is_given_up(directory, node) {
                 continue;
             }
-            let sentence = format!("node {} is receiving its copy of {}", node.0, name(directory, &shards));
+            let sentence = format!("node {} is receiving its copy of {}", node.0, name_shards(directory, &shards));
             problems.push(Problem { severity, ..Problem::new(ProblemCode::ReplicaJoining, sentence).on(node) });
         }
         problems
@@ -104,17 +104,4 @@ impl ShardProblems {
 
 fn of_shard(report: &NodeReport, shard: ShardId) -> Option<&ShardReport> {
     report.shards.iter().find(|reported| reported.shard == shard)
-}
-
-/// Names shards by their tables: `the catalog and 5 shards of carts and stock`, or `shard 7 of stock`.
-fn name(directory: &Directory, shards: &[ShardId]) -> String {
-    let of_tables: Vec<ShardId> = shards.iter().copied().filter(|&shard| shard != ShardId::SYSTEM).collect();
-    let table = |shard: &ShardId| Some(directory.descriptor(directory.shard(*shard)?.table)?.name.as_str());
-    let tables = in_words(&Vec::from_iter(of_tables.iter().filter_map(table).collect::<BTreeSet<_>>()));
-    let catalog = if of_tables.len() < shards.len() { "the catalog and " } else { "" };
-    match of_tables[..] {
-        [] => "the catalog".to_owned(),
-        [shard] => format!("{catalog}shard {} of {tables}", shard.0),
-        _ => format!("{catalog}{} of {tables}", count(of_tables.len(), "shard")),
-    }
 }

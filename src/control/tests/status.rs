@@ -1,6 +1,10 @@
-//! The status and the errors of a cluster whose nodes are down or join.
+//! The status and the errors of a cluster whose nodes are down, join or lag.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
 
 use trivet_base::catalog::{Directory, change};
+use trivet_base::runtime::sleep;
 use trivet_base::types::{NodeId, Read, ReadLevel, Request, Severity, ShardId};
 
 use super::elastic::until;
@@ -72,4 +76,72 @@ fn replicas_that_move_to_a_node_are_one_warning() {
         });
         is_calm && joining.next().is_none() && status.problems.len() == 1
     });
+}
+
+#[test]
+fn followers_that_keep_up_with_constant_writes_never_count_as_lagging() {
+    let mut house = House::founded();
+    house.create(1, "t", 1);
+    house.settle(1);
+    let shard = house.shards()[0].id;
+    let leader = house.leader_of(shard);
+
+    house.ask(leader, async |control| {
+        let replica = control.node.replicas().get(shard).expect("it leads");
+        let write = async {
+            loop {
+                replica.commit_empty(now() + TIMEOUT).await.expect("committed");
+            }
+        };
+        let check = async {
+            for _ in 0..20 {
+                // The leader reports last, so the first reports of its followers are behind.
+                let began = now();
+                let mut reports: BTreeMap<_, _> = (1..=3).map(|id| (NodeId(id), house.node(id).report())).collect();
+                sleep(Duration::from_millis(20)).await;
+                reports.insert(NodeId(leader), control.node.report());
+                let lagging =
+                    crate::lag::find(&control.node, &control.node.directory(), &reports, began, |_| true).await;
+                assert!(lagging.is_empty(), "{lagging:?}");
+                assert_eq!(control.status().await.problems, [""; 0]);
+            }
+        };
+        tokio::select! {
+            biased;
+            () = check => {}
+            _ = write => {}
+        }
+        assert!(replica.group().applied() > 20, "the log grows during the checks");
+    });
+}
+
+#[test]
+fn a_cluster_stays_healthy_while_its_shards_join_a_carrier() {
+    let mut house = House::new();
+    house.gather_after = Some(Duration::from_secs(2));
+    (1..=3).for_each(|id| house.start(id, NO_END));
+    house.settle(1);
+    house.create(1, "t", 3);
+    house.settle(1);
+
+    let deadline = now() + TIMEOUT;
+    while house.shards().iter().any(|shard| shard.carrier.is_none()) {
+        assert_eq!(house.ask(3, async |control| control.status().await).problems, [""; 0]);
+        assert!(now() < deadline, "the shards do not gather");
+    }
+}
+
+#[test]
+fn a_voter_that_is_not_open_lags() {
+    let mut house = House::founded();
+    house.create(1, "t", 1);
+    house.settle(1);
+    let shard = house.shards()[0].id;
+    let follower = house.leader_of(shard) % 3 + 1;
+
+    // The reconciler of a stopping node opens no replica again.
+    house.node(follower).member().life().begin_to_stop();
+    house.node(follower).replicas().remove(shard);
+    let status = house.ask(3, async |control| control.status().await);
+    assert_eq!(status.problems, [format!("node {follower} has not caught up with shard {} of t", shard.0)]);
 }

@@ -1,9 +1,9 @@
-//! Evacuations among nodes that run in this process.
+//! Zones and evacuations among nodes that run in this process.
 
-use trivet_base::types::{LeaderPriority, NodeId, Site, ZoneChange};
+use trivet_base::types::{LeaderPriority, NodeId, ShardId, Site, ZoneChange};
 
-use super::House;
 use super::elastic::until;
+use super::{House, Machine, NO_END};
 use crate::zones::priority_here;
 
 #[test]
@@ -22,4 +22,59 @@ fn a_node_with_a_damaged_replica_takes_no_leadership_from_an_evacuated_node() {
     });
     house.node(2).fitness().set_damaged(false);
     until(&house, "node 2 takes leaderships", async |_| offered() == Some(LeaderPriority::Normal));
+}
+
+/// Waits until the catalog's group has exactly these voters, and all other nodes as learners.
+fn until_voters(house: &House, expected: &[u64]) {
+    until(house, &format!("the voters are {expected:?}"), async |control| {
+        let group = control.node.member().system_shard().expect("a member").group().status();
+        let mut voters: Vec<u64> = group.voters.values().map(|node| node.0).collect();
+        voters.sort_unstable();
+        voters == expected && voters.len() + group.learners.len() == control.node.directory().nodes().count()
+    });
+}
+
+#[test]
+fn the_catalog_moves_its_votes_so_that_it_survives_the_loss_of_a_zone() {
+    let mut house = House::new();
+    house.zones = [(1, "a"), (2, "a"), (3, "b"), (4, "c"), (5, "a")].into();
+    house.spare = Some(5);
+    (1..=3).for_each(|id| house.start(id, NO_END));
+    house.settle(1);
+    let is_critical = |house: &House| {
+        let status = house.ask(3, async |control| control.status().await);
+        status.findings.iter().any(|problem| problem.code == "ZONE_CRITICAL")
+    };
+    assert!(!is_critical(&house), "no placement helps with two zones");
+
+    house.ask(3, async |control| control.set_balancing(true).await).expect("paused");
+    for id in [4, 5] {
+        house.machines.insert(NodeId(id), Machine::new());
+        house.start(id, NO_END);
+        house.settle(1);
+    }
+    assert!(is_critical(&house));
+
+    // The leader itself has to give up its vote.
+    let leader = house.leader_of(ShardId::SYSTEM);
+    house.ask(leader, async |control| control.writer.hand_over(NodeId(2)).await).expect("transferred");
+    until(&house, "balancing resumes", async |control| control.set_balancing(false).await.is_ok());
+    house.settle(1);
+    assert!(!is_critical(&house));
+    until_voters(&house, &[1, 3, 4]);
+
+    // The former voter still follows the catalog, and can vote again.
+    house.crash(1);
+    until_voters(&house, &[2, 3, 4]);
+    until(&house, "node 2 leaves", async |control| control.decommission(NodeId(2), false).await.is_ok());
+    until_voters(&house, &[3, 4, 5]);
+
+    house.crash(2);
+    house.crash(5);
+    let change = ZoneChange::Evacuate { site: Site::Zone("a".into()), for_ms: None, drill: None };
+    until(&house, "zone a is evacuated", async |control| control.change_zones(change.clone(), false).await.is_ok());
+
+    // Node 1 returns without knowing that it has lost its vote.
+    house.start(1, NO_END);
+    until_voters(&house, &[1, 3, 4]);
 }

@@ -15,7 +15,7 @@ use trivet_node::Node;
 use trivet_node::peers::ask::Question;
 
 pub use self::leaders::{PriorityAsk, outranked, priority_here, run};
-pub use self::report::{note, problems};
+pub use self::report::{critical, note, pending_votes, problems};
 use crate::requests::{GATHER_TIMEOUT, ask_leader};
 use crate::revisions::{prepare_list, wait_for_newest, wait_for_revision, wait_until_known};
 use crate::writer::CatalogWriter;
@@ -35,13 +35,16 @@ impl Question for ZonesAsk {
 
 /// The state of all zones. It needs no quorum.
 pub async fn zones(node: &Node) -> Result<ZoneReport> {
+    let began = node.clock().now();
     let (prepared, reports) = futures::join!(prepare_list(node), report::collect(node));
-    prepared.map(|()| report::describe(&node.directory(), &reports, node.clock().wall_ms()))
+    prepared?;
+    Ok(report::describe_with_lag(node, &node.directory(), &reports, began).await)
 }
 
 /// Makes a change, or only checks it. The report has the leaderships from before the change.
 pub async fn change_zones(node: &Node, change: ZoneChange, dry_run: bool) -> Result<ZoneReport> {
     wait_for_newest(node).await?;
+    let began = node.clock().now();
     let reports = report::collect(node).await;
     let (directory, now_ms) = (node.directory(), node.clock().wall_ms());
     let alive = reports.keys().copied().collect();
@@ -49,13 +52,16 @@ pub async fn change_zones(node: &Node, change: ZoneChange, dry_run: bool) -> Res
     let row = change::plan_zones(&directory, &change, now_ms, &alive)?;
     if dry_run {
         let changed = row != *directory.zones();
-        return Ok(ZoneReport { changed, ..report::describe(&directory.with_zones(row), &reports, now_ms) });
+        let report = report::describe_with_lag(node, &directory.with_zones(row), &reports, began).await;
+        return Ok(ZoneReport { changed, ..report });
     }
     let (changed, revision) = ask_leader(node, &ZonesAsk { change, alive }).await?;
     wait_for_revision(node, revision).await?;
-    let report = report::describe(&node.directory(), &reports, node.clock().wall_ms());
+
+    let directory = node.directory();
     // The nodes of a failing zone must not delay the answer for long.
-    timeout(GATHER_TIMEOUT, wait_until_known(node, revision)).await;
+    let known = timeout(GATHER_TIMEOUT, wait_until_known(node, revision));
+    let (report, _) = futures::join!(report::describe_with_lag(node, &directory, &reports, began), known);
     Ok(ZoneReport { changed, ..report })
 }
 

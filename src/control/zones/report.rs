@@ -1,13 +1,17 @@
 //! Describes the zones, for `trivet zone` and for the status of the cluster.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use trivet_base::catalog::{Directory, NodeRow, NodeState};
-use trivet_base::types::{Evacuation, NodeId, Problem, ProblemCode, Site, ZoneNode, ZoneReport, show_duration_ms};
+use trivet_base::catalog::{Directory, NodeRow, NodeState, change};
+use trivet_base::runtime::Instant;
+use trivet_base::types::{
+    Evacuation, NodeId, Problem, ProblemCode, Severity, Site, ZoneNode, ZoneReport, show_duration_ms,
+};
 use trivet_node::{Node, NodeReport, ReportAsk};
 
 use super::leaders::follows_priorities;
-use crate::copies::has_majority;
+use crate::copies::{has_majority, name_shards};
+use crate::lag;
 use crate::requests::{gather, led_by};
 
 /// The reports of the nodes that respond.
@@ -51,6 +55,61 @@ pub fn describe(directory: &Directory, reports: &BTreeMap<NodeId, NodeReport>, n
         at_risk: directory.shards_at_risk(now_ms, is_alive),
         electing,
     }
+}
+
+/// Like [`describe`], and also finds the shards that are at risk because their other voters lag or are still joining.
+/// `began` is when the reports were requested.
+pub async fn describe_with_lag(
+    node: &Node,
+    directory: &Directory,
+    reports: &BTreeMap<NodeId, NodeReport>,
+    began: Instant,
+) -> ZoneReport {
+    let now_ms = node.clock().wall_ms();
+    let mut report = describe(directory, reports, now_ms);
+    if report.evacuations.is_empty() {
+        return report;
+    }
+
+    let stays = |id: NodeId| directory.evacuation_of(id, now_ms).is_none();
+    let lagging = lag::find(node, directory, reports, began, stays).await;
+    for group in lag::led_groups(directory, reports) {
+        let shard = group.shard.id;
+        let lags = |id: NodeId| lagging.get(&id).is_some_and(|shards| shards.binary_search(&shard).is_ok());
+        let left = group.running.iter().filter(|(id, _)| stays(*id) && !lags(*id)).count();
+        if group.running.iter().any(|(id, _)| !stays(*id)) && !group.is_majority(left) {
+            report.at_risk.push(shard);
+        }
+    }
+
+    report.at_risk.sort_unstable();
+    report.at_risk.dedup();
+    report
+}
+
+/// A warning for each zone whose loss would stop a shard.
+pub fn critical(directory: &Directory) -> impl Iterator<Item = Problem> {
+    directory.critical_zones().into_iter().map(move |(zone, shards)| {
+        let nodes = match zone {
+            "" => "the nodes without a zone".to_owned(),
+            _ => Site::Zone(zone.to_owned()).to_string(),
+        };
+        let sentence =
+            format!("the loss of {nodes} would leave {} without a majority", name_shards(directory, &shards));
+        Problem::new(ProblemCode::ZoneCritical, sentence)
+    })
+}
+
+/// A warning if the balancer's next round will change the catalog's voters, so that `cluster status --wait` waits for it.
+pub fn pending_votes(directory: &Directory, reports: &BTreeMap<NodeId, NodeReport>) -> Option<Problem> {
+    // Only the balancer knows which silent nodes are lost.
+    if directory.balancing_is_paused() || directory.nodes().any(|row| !reports.contains_key(&row.id)) {
+        return None;
+    }
+
+    change::assign_votes(directory, &BTreeSet::new(), |_| true).ok()??;
+    let problem = Problem::new(ProblemCode::ReplicaJoining, "the voters of the catalog are about to change");
+    Some(Problem { severity: Severity::Warning, remedy: "Wait a few seconds.".to_owned(), ..problem })
 }
 
 /// A warning for each evacuation.

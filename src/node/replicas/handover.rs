@@ -313,8 +313,9 @@ fn needs(status: &Status, node: NodeId, gone: impl Fn(NodeId) -> bool, present: 
     let majority = status.voters.len() / 2 + 1;
     let running = status.voters.iter().filter(|&(_, &voter)| !gone(voter) && present(voter));
     let up_to_date = |replica: &ReplicaId| {
-        let matched = status.matched.get(replica).copied().flatten().unwrap_or(0);
-        *replica == status.replica || matched + CAUGHT_UP_ENTRIES >= status.last_log
+        let matched = status.matched.get(replica).copied().flatten();
+        let is_close = matched >= status.purged && matched.unwrap_or(0) + CAUGHT_UP_ENTRIES >= status.last_log;
+        *replica == status.replica || is_close
     };
     let ready = running.clone().filter(|&(replica, _)| up_to_date(replica)).count();
     ready < majority && running.count() >= majority
@@ -352,6 +353,7 @@ mod tests {
         };
         assert!(stops(&status(20), 2, &[]), "replica 3 is catching up");
         assert!(!stops(&status(9_900), 2, &[]), "it has caught up");
+        assert!(stops(&Status { purged: Some(9_950), ..status(9_900) }, 2, &[]), "it needs a snapshot");
         assert!(!stops(&status(20), 3, &[]), "the others are a majority");
         assert!(!stops(&status(20), 2, &[3]), "waiting does not help while node 3 is down");
         assert!(!stops(&status(20), 4, &[]), "it has no vote");

@@ -33,6 +33,7 @@ mod splits;
 mod tables;
 #[cfg(test)]
 mod tests;
+mod votes;
 mod zones;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -52,12 +53,12 @@ pub use links::{LINKS_MAX, advance_links, change_link, check_link, create_link, 
 pub use merges::{abandon_merge, begin_merge, finish_merge};
 pub use mirror::{advance_mirror, change_mirror};
 pub use nodes::{
-    SYSTEM_HISTORY_MS, SYSTEM_TABLE, SYSTEM_VOTERS_MAX, admit_node, bootstrap_cluster, join_node, remove_node,
-    replace_incarnation, set_balancing, set_node_state, system_shard,
+    SYSTEM_HISTORY_MS, SYSTEM_TABLE, admit_node, bootstrap_cluster, join_node, remove_node, replace_incarnation,
+    set_balancing, set_node_state, system_shard,
 };
 pub use plans::{PLAN_LASTS_MS, PLAN_STEPS_MAX, PlanChange, PlanOutcome, change_plans};
 pub use recovery::{adopt_survivor, note_recovery};
-pub use replicas::{REPLACEMENTS_MAX, add_system_replica, move_replica, relieve_lost, replace_stale_replicas};
+pub use replicas::{REPLACEMENTS_MAX, add_system_replica, move_replica, replace_stale_replicas};
 pub use rules::{RULES_MAX, set_rules};
 pub use settings::set_settings;
 pub use splits::{begin_split, finish_split};
@@ -65,6 +66,7 @@ pub use tables::{
     Creation, NewTable, REMOVALS_MAX, REPLICATION_MAX, SHARDS_MAX, change_view, create_table, drop_table, finish_drop,
     mark_ready, name_of_next, replace_former_view, require_default_ttl, unknown_table, view_named,
 };
+pub use votes::{SYSTEM_VOTERS_MAX, assign_votes, relieve_lost};
 pub use zones::{check_drain, current_zones, plan_zones, set_zones};
 
 use super::directory::Directory;

@@ -1,6 +1,7 @@
 //! Bootstraps a cluster; adds, changes and removes nodes.
 
 use super::replicas::{known, relieve_system_into, replace_stale_into, system_replica_into};
+use super::votes::SYSTEM_VOTERS_MAX;
 use super::{Draft, Write};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::{BalancingRow, ClusterRow, Counter, LeftRow, LevelRow, NodeRow, NodeState, RowKey};
@@ -12,10 +13,6 @@ use crate::types::{
 
 /// The name of the table that holds the catalog.
 pub const SYSTEM_TABLE: &str = "system";
-
-/// Maximum number of voters of shard 0. Five voters survive two failures; more would only make each change wait for
-/// more disks.
-pub const SYSTEM_VOTERS_MAX: usize = 5;
 
 /// How long replaced versions of the catalog stay readable, in milliseconds. A week gives operators time to find out
 /// what has changed.
@@ -191,8 +188,8 @@ pub fn set_node_state(directory: &Directory, node: NodeId, state: NodeState) -> 
     draft.finish().map(Some)
 }
 
-/// Removes a node that holds nothing but its replica of the catalog. If that replica was a voter, a learner of the
-/// catalog becomes a voter in its place, on a node that `is_alive` reports as alive. `None` if the node was removed
+/// Removes a node that holds nothing but its replica of the catalog. The same write gives the catalog's votes to the
+/// remaining nodes, and new votes only to those that `is_alive` reports as alive. `None` if the node was removed
 /// already.
 ///
 /// Errors: `INVALID_REQUEST` if the node still has other replicas, or if no other voter of shard 0 is alive.

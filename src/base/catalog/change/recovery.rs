@@ -13,7 +13,7 @@
 
 use std::sync::Arc;
 
-use super::nodes::SYSTEM_VOTERS_MAX;
+use super::votes::SYSTEM_VOTERS_MAX;
 use super::{Draft, Write};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::{Counter, RecoveredReplica, RecoveredShard, RecoveryRow, RowKey};

@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use super::nodes::SYSTEM_VOTERS_MAX;
+use super::votes::{give_votes, role_of_newcomer, spread_votes};
 use super::{Draft, Write, refuse_carrier, refuse_guest};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::{Counter, NodeRow, RowKey};
 use crate::types::{
-    Error, NodeId, Reason, ReplicaDescriptor, ReplicaId, ReplicaRole, Result, ShardDescriptor, ShardId, TableState,
+    Error, Level, NodeId, Reason, ReplicaDescriptor, ReplicaId, ReplicaRole, Result, ShardDescriptor, ShardId,
+    TableState,
 };
 
 /// Maximum number of shards whose replicas are replaced by one write. Each shard takes a condition and an operation, so
@@ -15,8 +16,8 @@ use crate::types::{
 pub const REPLACEMENTS_MAX: usize = super::CHANGE_MAX / 4;
 
 /// Adds a replica of shard 0 on a known node: a voter while there are fewer than
-/// [`SYSTEM_VOTERS_MAX`](super::SYSTEM_VOTERS_MAX), else a learner. `None` if the node has a replica of shard 0
-/// already.
+/// [`SYSTEM_VOTERS_MAX`](super::SYSTEM_VOTERS_MAX) and the zones allow it, else a learner. `None` if the node has a
+/// replica of shard 0 already.
 pub fn add_system_replica(directory: &Directory, node: NodeId) -> Result<Option<Write>> {
     let row = known(directory, node)?;
     let mut draft = Draft::new(directory);
@@ -132,8 +133,7 @@ pub(super) fn system_replica_into(draft: &mut Draft<'_>, row: &NodeRow) -> Resul
     if system.replica_on(row.id).is_some() {
         return Ok(());
     }
-    let voters = system.replicas.iter().filter(|replica| replica.role == ReplicaRole::Voter).count();
-    let role = if voters < SYSTEM_VOTERS_MAX { ReplicaRole::Voter } else { ReplicaRole::Learner };
+    let role = role_of_newcomer(draft.directory, system, row);
     let id = ReplicaId(draft.take(Counter::Replica));
     let mut wanted = ShardDescriptor::clone(system);
     wanted.replicas.push(ReplicaDescriptor { id, node: row.id, incarnation: row.incarnation, role });
@@ -141,7 +141,7 @@ pub(super) fn system_replica_into(draft: &mut Draft<'_>, row: &NodeRow) -> Resul
     Ok(())
 }
 
-/// Extends `draft` so that it removes a node's replica of shard 0, and promotes a learner to voter in its place.
+/// Extends `draft` so that it removes a node's replica of shard 0, and gives the votes to the other nodes.
 pub(super) fn relieve_system_into(
     draft: &mut Draft<'_>,
     node: NodeId,
@@ -153,7 +153,12 @@ pub(super) fn relieve_system_into(
     let mut wanted = ShardDescriptor::clone(system);
     wanted.founded = true;
     wanted.replicas.retain(|replica| replica.node != node);
-    give_votes(&mut wanted, &is_alive, 0);
+    if draft.directory.level().level >= Level::CATALOG_VOTES {
+        spread_votes(draft.directory, &mut wanted, &BTreeSet::new(), &is_alive);
+    } else {
+        give_votes(&mut wanted, &is_alive, 0);
+    }
+
     let alive = |replica: &ReplicaDescriptor| replica.role == ReplicaRole::Voter && is_alive(replica.node);
     if !wanted.replicas.iter().any(alive) {
         return Err(Error::invalid(format!(
@@ -162,36 +167,6 @@ pub(super) fn relieve_system_into(
     }
     draft.put(&RowKey::Shard(wanted.table, wanted.id), &wanted);
     Ok(())
-}
-
-/// Promotes learners of shard 0 to voters, to make up for the voters on lost nodes. The voters on lost nodes keep their
-/// role, in case the nodes return. `None` if nothing changes.
-pub fn relieve_lost(
-    directory: &Directory,
-    lost: &BTreeSet<NodeId>,
-    is_alive: impl Fn(NodeId) -> bool,
-) -> Result<Option<Write>> {
-    let Some(system) = directory.shard(ShardId::SYSTEM) else { return Ok(None) };
-    let mut wanted = ShardDescriptor::clone(system);
-    let votes = |replica: &&ReplicaDescriptor| replica.role == ReplicaRole::Voter && lost.contains(&replica.node);
-    let without = wanted.replicas.iter().filter(votes).count();
-    give_votes(&mut wanted, &is_alive, without);
-    if wanted == **system {
-        return Ok(None);
-    }
-    let mut draft = Draft::new(directory);
-    draft.put(&RowKey::Shard(wanted.table, wanted.id), &wanted);
-    draft.finish().map(Some)
-}
-
-/// Promotes learners of shard 0 on living nodes to voters, until there are [`SYSTEM_VOTERS_MAX`] voters. `lost` is the
-/// number of voters that are not counted, because their nodes are lost.
-fn give_votes(wanted: &mut ShardDescriptor, is_alive: &impl Fn(NodeId) -> bool, lost: usize) {
-    let voters = wanted.replicas.iter().filter(|replica| replica.role == ReplicaRole::Voter).count();
-    let missing = SYSTEM_VOTERS_MAX.saturating_sub(voters.saturating_sub(lost));
-    let idle =
-        wanted.replicas.iter_mut().filter(|replica| replica.role == ReplicaRole::Learner && is_alive(replica.node));
-    idle.take(missing).for_each(|replica| replica.role = ReplicaRole::Voter);
 }
 
 pub(super) fn known(directory: &Directory, node: NodeId) -> Result<&NodeRow> {

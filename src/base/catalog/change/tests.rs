@@ -5,6 +5,7 @@ mod link_conflicts;
 mod links;
 mod mirror;
 mod plans;
+mod votes;
 mod zones;
 
 use std::collections::BTreeMap;
