@@ -49,7 +49,7 @@ spec:
               if [ "$TRIVET_ID" -le 3 ]; then
                 set -- --found "1=trivet-1.$(DOMAIN):7401,2=trivet-2.$(DOMAIN):7401,3=trivet-3.$(DOMAIN):7401"
               else
-                set -- --join trivet:7401
+                set -- --join "trivet-1.$(DOMAIN):7401,trivet-2.$(DOMAIN):7401,trivet-3.$(DOMAIN):7401"
               fi
               exec trivet serve "$@" --tls /etc/trivet/tls --data /var/lib/trivet/data \
                 --listen "[::]:7401" --http "[::]:7501" --advertise "trivet-$(TRIVET_ID).$(DOMAIN):7401"

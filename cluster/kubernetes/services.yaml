@@ -1,4 +1,5 @@
-# Gives each node its name. It also leads to the survivors of an outage, which answer reads at the level `any`.
+# Gives each node its name. It also leads to the survivors of an outage, which answer reads at the level `any`,
+# and to a fenced cluster, which runners and operators must reach to rejoin it.
 apiVersion: v1
 kind: Service
 metadata:

@@ -33,6 +33,7 @@ mod layers;
 mod links;
 pub mod metrics;
 mod monitoring;
+mod readiness;
 mod running;
 mod security;
 mod settings;

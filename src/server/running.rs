@@ -18,15 +18,14 @@ use trivet_storage::{self as storage, Engine, LogWriter, Rocks};
 
 use super::config::{self, Config};
 use super::links::Supervisor;
+use super::readiness::{Readiness, check_node};
 use super::settings::Settings;
 use super::settings::effects::{scrub, sizes};
 use super::{ConfigError, Error, damaged_store, metrics};
-use crate::ops::{self, Balancing, Checks, Endpoints, Http, Probes, Recorder};
+use crate::ops::{self, Balancing, Checks, Endpoints, Http, Recorder};
 use crate::rest::Gateway;
 use crate::service::{EntryPoint, Grpc, GrpcOptions, Health};
 
-/// How often grpc.health.v1 is updated from /readyz.
-const READINESS_INTERVAL: Duration = Duration::from_millis(100);
 /// How often the storage gauges are updated.
 const STORAGE_INTERVAL: Duration = Duration::from_secs(5);
 /// How long connections may take to close after all calls were answered. The node then aborts the remaining ones,
@@ -84,29 +83,6 @@ async fn listen(purpose: &'static str, address: &str) -> Result<TcpListener, Err
     })
 }
 
-/// Whether the node should receive requests.
-#[derive(Clone, Default)]
-struct Readiness {
-    /// The checks for all requests.
-    all: Checks,
-    /// Those of them that reads at the level `any` need: no quorum, no free disk space and no correct clock.
-    any: Checks,
-    probes: Probes,
-}
-
-impl Readiness {
-    /// Adds a check that every request needs.
-    fn require(&self, name: &'static str, test: impl Fn() -> Result<(), String> + Clone + Send + Sync + 'static) {
-        self.all.set(name, test.clone());
-        self.any.set(name, test);
-    }
-
-    /// Makes the node unready for every request.
-    fn fail(&self, name: &'static str, problem: &'static str) {
-        self.require(name, move || Err(problem.to_owned()));
-    }
-}
-
 /// A node that runs in this process.
 pub struct Running {
     config: Config,
@@ -160,7 +136,8 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
     };
     let balancing =
         Balancing { ready_for_any: ready.any.clone(), probes: ready.probes.clone(), proxies: proxies.clone() };
-    let http = Http::serve_with(http, endpoints, balancing).map_err(system("the HTTP port cannot be served"))?;
+    let http = Http::serve_node(http, endpoints, balancing, ready.writes.clone())
+        .map_err(system("the HTTP port cannot be served"))?;
 
     let engine = open_storage(&config).await?;
     ready.require("storage", || Ok(()));
@@ -381,64 +358,8 @@ fn timers(config: &Config) -> raft::Timers {
     }
 }
 
-/// Defines the liveness and readiness checks of the node. They hold weak references, so they do not keep the node
-/// alive.
-fn check_node(live: &Checks, ready: &Readiness, node: &Arc<Node>) {
-    let gone = || "the node has stopped".to_owned();
-    let weak = Arc::downgrade(node);
-    live.set("node", move || {
-        let node = weak.upgrade().ok_or_else(gone)?;
-        let fatal = node.fatal().borrow().clone();
-        fatal.map_or(Ok(()), |error| Err(error.to_string()))
-    });
-    let weak = Arc::downgrade(node);
-    ready.require("member", move || match weak.upgrade().ok_or_else(gone)?.member().identity() {
-        Some(_) => Ok(()),
-        None => Err("not a member of a cluster yet".into()),
-    });
-    let weak = Arc::downgrade(node);
-    ready.require("catalog", move || {
-        let node = weak.upgrade().ok_or_else(gone)?;
-        match node.directory().node(node.id()) {
-            Some(_) => Ok(()),
-            None => Err("the catalog does not list this node yet".into()),
-        }
-    });
-    let weak = Arc::downgrade(node);
-    ready
-        .all
-        .set("disk", move || weak.upgrade().ok_or_else(gone)?.fitness().check_disk().map_err(|error| error.message));
-    let weak = Arc::downgrade(node);
-    ready.all.set("clock", move || weak.upgrade().ok_or_else(gone)?.clocks().check().map_err(|error| error.message));
-    let weak = Arc::downgrade(node);
-    ready
-        .all
-        .set("leader", move || weak.upgrade().ok_or_else(gone)?.reach().check_catalog().map_err(|error| error.message));
-    let weak = Arc::downgrade(node);
-    ready
-        .all
-        .set("shards", move || weak.upgrade().ok_or_else(gone)?.reach().check_shards().map_err(|error| error.message));
-    let weak = Arc::downgrade(node);
-    ready.all.set("service", move || {
-        let node = weak.upgrade().ok_or_else(gone)?;
-        node.directory().why_out_of_service(node.id(), node.clock().wall_ms()).map_or(Ok(()), Err)
-    });
-}
-
 /// Keeps grpc.health.v1 equal to /readyz, adds histogram samples to their buckets, and updates the storage gauges.
 async fn watch(recorder: Recorder, ready: Readiness, health: Health, storage: Weak<Rocks>) {
-    let follow = async {
-        let mut reported = (false, false);
-        loop {
-            let now = (ready.all.pass(), ready.any.pass());
-            if now != reported {
-                health.set_serving(now.0).await;
-                health.set_serving_any(now.1).await;
-                reported = now;
-            }
-            runtime::sleep(READINESS_INTERVAL).await;
-        }
-    };
     let note = async {
         // `gauges` reads from the file system, so it runs on a thread for blocking work.
         while let Some(engine) = storage.upgrade()
@@ -450,5 +371,5 @@ async fn watch(recorder: Recorder, ready: Readiness, health: Health, storage: We
             runtime::sleep(STORAGE_INTERVAL).await;
         }
     };
-    tokio::join!(follow, note, recorder.fold_samples());
+    tokio::join!(ready.publish(health), note, recorder.fold_samples());
 }

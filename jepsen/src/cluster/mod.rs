@@ -199,12 +199,13 @@ impl Cluster {
         None
     }
 
-    /// Whether a node's `/readyz` reports now that it is ready, or that only a drain keeps it from being ready.
+    /// Whether a node's `/readyz` reports now that it is ready, or that only a drain or a fence prevents that.
     pub async fn is_ready(&self, id: u64) -> bool {
         let asked = tokio::time::timeout(ANSWER_WITHIN, get(self.fixed(id).http, "/readyz"));
         let Ok(Ok(answer)) = asked.await else { return false };
         let body = answer.split_once("\r\n\r\n").map_or("", |(_, body)| body);
-        answer.starts_with("HTTP/1.1 200") || (body.starts_with("service: ") && body.lines().count() == 1)
+        let is_intended = |check: &str| check.starts_with("service: ") || check.starts_with("role: ");
+        answer.starts_with("HTTP/1.1 200") || (!body.is_empty() && body.lines().all(is_intended))
     }
 
     /// One connection to each node.

@@ -85,6 +85,17 @@ impl Http {
 
     /// Like [`Http::serve`], for a node that may be behind a load balancer.
     pub fn serve_with(listener: TcpListener, endpoints: Endpoints, balancing: Balancing) -> io::Result<Http> {
+        let writes = endpoints.ready.clone();
+        Http::serve_node(listener, endpoints, balancing, writes)
+    }
+
+    /// Like [`Http::serve_with`], with the checks of /readyz?writes.
+    pub(crate) fn serve_node(
+        listener: TcpListener,
+        endpoints: Endpoints,
+        balancing: Balancing,
+        writes: Checks,
+    ) -> io::Result<Http> {
         let address = listener.local_addr()?;
         let closing = CancellationToken::new();
         let signal = closing.clone().cancelled_owned();
@@ -93,7 +104,7 @@ impl Http {
         let (pages, tls) = (Pages::default(), endpoints.certificates.is_some());
         let (hosts, proxies) = (endpoints.hosts.clone(), balancing.proxies.clone());
         let guard = Arc::new(Guard { tls, hosts, proxies, node: OnceLock::new(), gateway: RwLock::new(None) });
-        let routes = guarded(router(endpoints, balancing, pages.clone()), guard.clone());
+        let routes = guarded(router(endpoints, balancing, writes, pages.clone()), guard.clone());
         let serve = axum::serve(bounded, routes.into_make_service_with_connect_info::<Visitor>())
             .with_graceful_shutdown(signal);
         let served = runtime::spawn(async move {
@@ -145,14 +156,16 @@ async fn not_found() -> Response {
     (StatusCode::NOT_FOUND, "not found; see / for the valid paths\n").into_response()
 }
 
-fn router(endpoints: Endpoints, balancing: Balancing, pages: Pages) -> Router {
+fn router(endpoints: Endpoints, balancing: Balancing, writes: Checks, pages: Pages) -> Router {
     Router::new()
         .route("/", get(page))
         .route("/metrics", get(metrics))
         .route("/livez", get(|State(e): State<Arc<Endpoints>>, RawQuery(query)| async move { health(&e.live, query) }))
         .route(
             "/readyz",
-            get(|State(e): State<Arc<Endpoints>>, RawQuery(query)| async move { readiness(&e.ready, &balancing, query) }),
+            get(|State(e): State<Arc<Endpoints>>, RawQuery(query)| async move {
+                readiness(&e.ready, &writes, &balancing, query)
+            }),
         )
         .fallback(|request: Request| async move {
             match pages.get() {
@@ -173,6 +186,7 @@ async fn page(State(endpoints): State<Arc<Endpoints>>, headers: HeaderMap) -> Re
          /livez            200 if the process works, else 503\n\
          /readyz           200 if the node is ready for requests, else 503\n\
          /readyz?level=any 200 if the node can answer reads at the level any, also without a quorum\n\
+         /readyz?writes    200 if the node is ready and its cluster accepts writes, unlike a mirror\n\
          /livez?verbose    result of every check, as JSON (also /readyz?verbose)\n\n\
          A browser shows the console here. GET /openapi.json describes the routes for data and administration.\n\
          gRPC has another port.\n",
@@ -186,9 +200,19 @@ async fn metrics(State(endpoints): State<Arc<Endpoints>>) -> Response {
     ([(header::CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")], endpoints.recorder.render()).into_response()
 }
 
-fn readiness(ready: &Checks, balancing: &Balancing, query: Option<String>) -> Response {
-    let for_any = query.as_ref().is_some_and(|query| query.split('&').any(|word| word == "level=any"));
-    let response = health(if for_any { &balancing.ready_for_any } else { ready }, query);
+/// Whether a query has this parameter, with or without a value.
+fn has_parameter(query: Option<&str>, name: &str) -> bool {
+    query.is_some_and(|query| query.split('&').any(|word| word.split('=').next() == Some(name)))
+}
+
+fn readiness(ready: &Checks, writes: &Checks, balancing: &Balancing, query: Option<String>) -> Response {
+    let checks = match query.as_deref() {
+        query if has_parameter(query, "writes") => writes,
+        Some(query) if query.split('&').any(|word| word == "level=any") => &balancing.ready_for_any,
+        _ => ready,
+    };
+
+    let response = health(checks, query);
     if response.status().is_success() {
         balancing.probes.note(Clock::system().now());
     }
@@ -199,9 +223,7 @@ fn health(checks: &Checks, query: Option<String>) -> Response {
     let findings = checks.run();
     let failed: Vec<_> = findings.iter().filter(|finding| finding.problem.is_some()).collect();
     let status = if failed.is_empty() { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
-    let verbose =
-        query.is_some_and(|query| query.split('&').any(|word| word == "verbose" || word.starts_with("verbose=")));
-    if verbose {
+    if has_parameter(query.as_deref(), "verbose") {
         let entry = |problem: &Option<String>| match problem {
             None => json!({ "ok": true }),
             Some(problem) => json!({ "ok": false, "problem": problem }),
@@ -274,7 +296,7 @@ mod tests {
         assert!(page.starts_with("trivet node 7\n"), "{page}");
         let paths: Vec<_> =
             page.lines().filter_map(|line| line.split_whitespace().next()).filter(|w| w.starts_with('/')).collect();
-        assert_eq!(paths.len(), 5);
+        assert_eq!(paths.len(), 6);
         for path in paths {
             assert_eq!(ask(&http, path).await.0, 200, "{path}");
         }

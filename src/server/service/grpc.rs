@@ -81,6 +81,8 @@ const ENDLESS_METHODS: [&str; 2] = ["/trivet.v1.Kv/Pipeline", "/trivet.internal.
 
 /// The health name that says whether the node can answer reads at the level `any`.
 const HEALTH_OF_ANY: &str = "trivet.level.any";
+/// The health name that says whether the node is ready and its cluster accepts writes.
+const HEALTH_OF_WRITES: &str = "trivet.writes";
 /// The names under which health is reported: one for each service, and the empty name for the whole server.
 const HEALTH_NAMES: [&str; 17] = [
     "",
@@ -199,6 +201,7 @@ impl Grpc {
     pub async fn set_serving(&self, serving: bool) {
         set_health(&self.health, serving).await;
         self.health().set_serving_any(serving).await;
+        self.health().set_serving_writes(serving).await;
     }
 
     /// A handle to set what grpc.health.v1 reports.
@@ -256,6 +259,11 @@ impl Health {
     /// Sets whether this node is reported as serving reads at the level `any`.
     pub async fn set_serving_any(&self, serving: bool) {
         self.reporter.set_service_status(HEALTH_OF_ANY, status(serving)).await;
+    }
+
+    /// Sets whether this node is reported as accepting writes.
+    pub(crate) async fn set_serving_writes(&self, serving: bool) {
+        self.reporter.set_service_status(HEALTH_OF_WRITES, status(serving)).await;
     }
 }
 

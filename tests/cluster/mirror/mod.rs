@@ -10,6 +10,7 @@ mod monitoring;
 mod old_disks;
 mod orders;
 pub mod pair;
+mod probes;
 mod promises;
 mod reads;
 mod roles;

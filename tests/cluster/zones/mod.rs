@@ -1,6 +1,7 @@
 //! Evacuations, drains and the preferred zone, on three nodes in the zones `z1`, `z2` and `z3`.
 
 mod faults;
+mod lag;
 mod long;
 mod service;
 

@@ -1,0 +1,162 @@
+//! The checks that say whether a node works, and which calls it should receive.
+//!
+//! The checks hold weak references, so they do not keep the node alive.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use trivet_base::runtime::{sleep, spawn};
+use trivet_base::types::{MirrorRole, ProblemCode, ShardId};
+use trivet_control::own_lag;
+use trivet_node::Node;
+
+use crate::ops::{Checks, Probes};
+use crate::service::Health;
+
+/// How often grpc.health.v1 is updated from the checks.
+const PUBLISH_EVERY: Duration = Duration::from_millis(100);
+/// First and longest pause before a starting node compares its replicas with their leaders again.
+const COMPARE_PAUSE_FIRST: Duration = Duration::from_millis(20);
+const COMPARE_PAUSE_LONGEST: Duration = Duration::from_millis(500);
+
+type Verdict = Result<(), String>;
+
+/// Whether the node should receive requests. Each list contains the checks of the one before it.
+#[derive(Clone, Default)]
+pub(super) struct Readiness {
+    /// The checks for reads at the level `any`, which need no quorum, no free disk space and no correct clock.
+    pub any: Checks,
+    /// The checks of /readyz.
+    pub all: Checks,
+    /// The checks for writes, which a mirror refuses.
+    pub writes: Checks,
+    pub probes: Probes,
+}
+
+impl Readiness {
+    /// Adds a check that every request needs.
+    pub fn require(&self, name: &'static str, test: impl Fn() -> Verdict + Clone + Send + Sync + 'static) {
+        self.any.set(name, test.clone());
+        self.require_beyond_any(name, test);
+    }
+
+    /// Adds a check that only reads at the level `any` can do without.
+    fn require_beyond_any(&self, name: &'static str, test: impl Fn() -> Verdict + Clone + Send + Sync + 'static) {
+        self.all.set(name, test.clone());
+        self.writes.set(name, test);
+    }
+
+    /// Makes the node unready for every request.
+    pub fn fail(&self, name: &'static str, problem: &'static str) {
+        self.require(name, move || Err(problem.to_owned()));
+    }
+
+    /// Keeps grpc.health.v1 equal to the checks. Never returns.
+    pub async fn publish(&self, health: Health) {
+        let mut published = [false; 3];
+        loop {
+            let now @ [any, all, writes] = [&self.any, &self.all, &self.writes].map(Checks::pass);
+            if now != published {
+                health.set_serving(all).await;
+                health.set_serving_any(any).await;
+                health.set_serving_writes(writes).await;
+                published = now;
+            }
+            sleep(PUBLISH_EVERY).await;
+        }
+    }
+}
+
+/// Defines the liveness and readiness checks of the node.
+pub(super) fn check_node(live: &Checks, ready: &Readiness, node: &Arc<Node>) {
+    let check = |test: fn(&Node) -> Verdict| {
+        let weak = Arc::downgrade(node);
+        move || weak.upgrade().map_or_else(|| Err("the node has stopped".to_owned()), |node| test(&node))
+    };
+
+    live.set("node", check(has_not_failed));
+    ready.require("member", check(is_member));
+    ready.require("catalog", check(is_listed));
+    ready.require_beyond_any("disk", check(|node| node.fitness().check_disk().map_err(|error| error.message)));
+    ready.require_beyond_any("clock", check(|node| node.clocks().check().map_err(|error| error.message)));
+    ready.require_beyond_any("leader", check(|node| node.reach().check_catalog().map_err(|error| error.message)));
+    ready.require_beyond_any("shards", check(|node| node.reach().check_shards().map_err(|error| error.message)));
+    ready.require_beyond_any("service", check(is_in_service));
+    ready.require_beyond_any("replicas", check(has_nothing_to_compare));
+    ready.all.set("role", check(is_not_fenced));
+    ready.writes.set("role", check(accepts_writes));
+
+    let ready = ready.clone();
+    let node = node.clone();
+    spawn(async move {
+        node.member().life().run_until_stopping(await_replicas(&ready, &node)).await;
+    });
+}
+
+/// Keeps a node that has just started unready until its voters have caught up, because an orchestrator then stops the
+/// next node. Later lag leaves it ready: an overloaded cluster must not lose its nodes one by one.
+async fn await_replicas(ready: &Readiness, node: &Node) {
+    // The status reports the wait too, so the node is ready when `cluster status --wait` returns.
+    let mut changes = node.member().directory_changes();
+    if changes.wait_for(|_| is_listed(node).is_ok()).await.is_ok() && has_nothing_to_compare(node).is_err() {
+        let sentence = "it has started, and its replicas are not known to have caught up";
+        node.notices().set(ProblemCode::ReplicaLags, Some(sentence.to_owned()));
+    }
+
+    let mut pause = COMPARE_PAUSE_FIRST;
+    loop {
+        match own_lag(node).await {
+            Ok(None) => break,
+            Ok(Some(problem)) => {
+                ready.require_beyond_any("replicas", move || Err(problem.sentence.clone()));
+                pause = COMPARE_PAUSE_LONGEST.min(pause * 2);
+            }
+            Err(error) => tracing::debug!(%error, "the replicas cannot be compared with their leaders yet"),
+        }
+        sleep(pause).await;
+    }
+
+    ready.require_beyond_any("replicas", || Ok(()));
+    node.notices().set(ProblemCode::ReplicaLags, None);
+}
+
+/// The check `replicas` until the first comparison.
+fn has_nothing_to_compare(node: &Node) -> Verdict {
+    let directory = node.directory();
+    let mut replicated = directory.groups().filter(|group| group.id != ShardId::SYSTEM && group.replicas.len() > 1);
+    if replicated.any(|group| group.replica_on(node.id()).is_some()) {
+        return Err("this node has not compared its replicas with their leaders yet".into());
+    }
+    Ok(())
+}
+
+fn has_not_failed(node: &Node) -> Verdict {
+    let fatal = node.fatal().borrow().clone();
+    fatal.map_or(Ok(()), |error| Err(error.to_string()))
+}
+
+fn is_member(node: &Node) -> Verdict {
+    node.member().identity().map(|_| ()).ok_or_else(|| "not a member of a cluster yet".into())
+}
+
+fn is_listed(node: &Node) -> Verdict {
+    node.directory().node(node.id()).map(|_| ()).ok_or_else(|| "the catalog does not list this node yet".into())
+}
+
+fn is_in_service(node: &Node) -> Verdict {
+    node.directory().why_out_of_service(node.id(), node.clock().wall_ms()).map_or(Ok(()), Err)
+}
+
+fn is_not_fenced(node: &Node) -> Verdict {
+    if node.directory().mirror().is_some_and(|row| row.role == MirrorRole::Fenced) {
+        return Err("this cluster is fenced, and refuses clients; see `trivet mirror status`".into());
+    }
+    Ok(())
+}
+
+fn accepts_writes(node: &Node) -> Verdict {
+    match node.directory().passive_mirror() {
+        Some(row) => Err(format!("this cluster is {}, and refuses writes", row.role.in_words())),
+        None => Ok(()),
+    }
+}

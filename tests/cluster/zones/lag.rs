@@ -1,0 +1,43 @@
+//! A node that runs, but lacks the data that the stop of another node needs.
+
+use super::{readiness, says, started, unstarted};
+use crate::harness::http;
+use crate::load::connect;
+
+/// More than a log keeps, so that the node needs a snapshot.
+const MEGABYTES: u32 = 60;
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn every_check_before_a_restart_waits_for_a_node_that_needs_a_snapshot() {
+    let mut cluster = started(unstarted(0)).await;
+    cluster.create_hash_table("t", 1).await;
+    cluster.healthy().await;
+    assert_eq!(cluster.stop(3), 0);
+
+    let table = connect(&cluster).await.table("t").within(crate::harness::DEADLINE);
+    let value: Vec<u8> = (0..125_000).flat_map(|_| trivet::runtime::random_u64().to_le_bytes()).collect();
+    for key in 0..MEGABYTES {
+        table.put(key.to_string(), value.clone()).await.expect("written");
+    }
+
+    for (is_wiped, words) in [(false, "node 3 has not caught up with shard 1"), (true, "REPLICA_JOINING")] {
+        says(&cluster, "cluster settings set balance.snapshot_mb_per_second=1", 0, "").await;
+        if is_wiped {
+            cluster.kill(3);
+            cluster.wipe(3);
+        }
+        cluster.start(3);
+
+        readiness(&cluster, 3, 503, "replicas: node 3 has not caught up with shard 1 of t").await;
+        assert_eq!(http(cluster.node(3).http, "/readyz?level=any").await.0, 200);
+        says(&cluster, "cluster status --wait 1s", 5, words).await;
+        says(&cluster, "zone evacuate z2 --dry-run", 0, "no quorum for 1 shard: 1").await;
+        says(&cluster, "cluster capacity --check", 5, "shard 1 has no quorum").await;
+
+        says(&cluster, "cluster settings set balance.snapshot_mb_per_second=500", 0, "").await;
+        cluster.healthy().await;
+        readiness(&cluster, 3, 200, "ok").await;
+        says(&cluster, "zone evacuate z2 --dry-run", 0, "no shard needs").await;
+    }
+}
