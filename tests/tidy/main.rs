@@ -4,6 +4,7 @@
 //! a rule that silently stopped working fails there.
 
 mod builds;
+mod causes;
 mod circles;
 mod docs;
 mod files;

@@ -201,7 +201,7 @@ impl Orders {
         if !existing.has_content(wanted) || existing.checkout != wanted.checkout {
             return Err(existing.conflict(&wanted.request_id));
         }
-        let Answer { header, body: found } = self.get(id, ReadLevel::Linearizable).await?;
+        let Answer { header, body: found } = self.existing(id, ReadLevel::Linearizable).await?;
         let created = Created { found, duplicate: existing.request_id != wanted.request_id };
         Ok(Answer { header, body: CheckedOut::Ordered(Box::new(created)) })
     }

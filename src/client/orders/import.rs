@@ -105,7 +105,7 @@ impl Orders {
                     Some(observed) if observed.condition == 0 => {
                         document::decode(ORDERS, &observed.current.map(|row| row.value).unwrap_or_default())
                     }
-                    _ => Ok(self.get(id, ReadLevel::Linearizable).await?.body.order),
+                    _ => Ok(self.existing(id, ReadLevel::Linearizable).await?.body.order),
                 }
             }
         };

@@ -237,7 +237,7 @@ fn checkout_hint(error: Error) -> Error {
 
 fn with_advice(error: Error, command: &str) -> Error {
     match error.reason {
-        Reason::UnknownTable if !error.message.contains("`trivet order setup") => {
+        Reason::UnknownTable => {
             let message = format!("{}; {command} creates the tables and views of orders", error.message);
             Error { message, ..error }
         }

@@ -160,7 +160,12 @@ impl Orders {
     /// Errors: `INVALID_REQUEST`, `UNKNOWN_DOCUMENT`.
     pub async fn get(&self, order_id: &str, level: ReadLevel) -> Result<Answer<Found>> {
         keys::check_order_id(order_id)?;
-        self.find(order_id, level).await.map_err(hint)?.ok_or_else(unknown_order)
+        self.existing(order_id, level).await.map_err(hint)
+    }
+
+    /// Like [`Orders::get`], for a caller that adds its own advice to errors.
+    pub(super) async fn existing(&self, order_id: &str, level: ReadLevel) -> Result<Answer<Found>> {
+        self.find(order_id, level).await?.ok_or_else(unknown_order)
     }
 
     /// Like [`Orders::get`], but returns `None` if there is no such order.

@@ -94,7 +94,7 @@ impl Orders {
     }
 
     async fn run_timeout(&self, queue: &Queue, job: Job) -> (String, Expired) {
-        let expired = self.time_out(&job.key).await.unwrap_or_else(|error| Expired::Failed(checkout_hint(error)));
+        let expired = self.time_out(&job.key).await.unwrap_or_else(Expired::Failed);
         let reported = match &expired {
             Expired::Failed(error) => queue.fail(&job.receipt(), &error.to_string(), None).await,
             _ => queue.ack(&job.receipt()).await,
@@ -112,7 +112,7 @@ impl Orders {
 
     /// Ends the time to pay of an order. A repeat has no second effect.
     async fn time_out(&self, order_id: &str) -> Result<Expired> {
-        let Some(row) = self.taken(order_id).await? else { return Ok(Expired::Unchanged) };
+        let Some(row) = self.taken(order_id).await.map_err(checkout_hint)? else { return Ok(Expired::Unchanged) };
         let mut status = self.get(order_id, ReadLevel::Linearizable).await?.body.order.status;
         if status == Status::AwaitingPayment {
             let (note, request_id) = ("not paid in time".to_owned(), format!("{WHO}-{:016x}", random_u64()));
@@ -128,7 +128,8 @@ impl Orders {
             self.table(ORDERS).delete(keys::taken(order_id)).await?;
             return Ok(Expired::Unchanged);
         }
-        let outcome = self.commit(returning(Transaction::default(), order_id, &row)?, &[]).await?.body;
+        let transaction = returning(Transaction::default(), order_id, &row)?;
+        let outcome = self.commit(transaction, &[]).await.map_err(checkout_hint)?.body;
         Ok(if outcome.applied { Expired::Returned } else { Expired::Unchanged })
     }
 }

@@ -56,7 +56,7 @@ impl Orders {
         keys::check_order_id(&params.order_id)?;
         let orders = self.critical(&params.order_id);
         for _ in 0..ATTEMPTS_MAX {
-            if let Some(answer) = orders.attempt(params).await.map_err(hint)? {
+            if let Some(answer) = orders.attempt(params).await? {
                 return Ok(answer);
             }
         }
@@ -67,7 +67,8 @@ impl Orders {
 
     /// Makes one attempt. Returns `None` if another write came in between.
     async fn attempt(&self, params: &TransitionParams) -> Result<Option<Answer<Moved>>> {
-        let Some((answer, stored)) = self.find_stored(&params.order_id, ReadLevel::Linearizable).await? else {
+        let found = self.find_stored(&params.order_id, ReadLevel::Linearizable).await.map_err(hint)?;
+        let Some((answer, stored)) = found else {
             return Err(unknown_order());
         };
         let Found { order, version, archived } = &answer.body;
