@@ -275,8 +275,8 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
                     format!("this permanently deletes table {} with its {shards}; add --yes to confirm", args.name);
                 return Err(Stop::usage(text));
             }
-            if args.accept_loss && !args.dry_run {
-                client.admin().drop_table_accepting_loss(&args.name).await?;
+            if args.accept_loss {
+                client.admin().drop_table_accepting_loss(&args.name, args.dry_run).await?;
             } else {
                 client.admin().drop_table(&args.name, args.dry_run).await?;
             }

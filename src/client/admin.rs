@@ -164,8 +164,8 @@ impl Admin {
 
     /// Like [`Admin::drop_table`], even if a shard has no majority. Nodes that are cut off may then still acknowledge
     /// writes to the table, and its last transactions may be lost in other tables.
-    pub async fn drop_table_accepting_loss(&self, name: &str) -> Result<()> {
-        self.send_drop(&v1::DropTableRequest { name: name.to_owned(), dry_run: false, accept_loss: true }).await
+    pub async fn drop_table_accepting_loss(&self, name: &str, dry_run: bool) -> Result<()> {
+        self.send_drop(&v1::DropTableRequest { name: name.to_owned(), dry_run, accept_loss: true }).await
     }
 
     async fn send_drop(&self, request: &v1::DropTableRequest) -> Result<()> {

@@ -6,8 +6,8 @@ use trivet_node::Node;
 use trivet_node::peers::ask::Question;
 use trivet_wire::admin::{NewTable, TableChange, TableDetails};
 
-use crate::conditions::rehearse;
 use crate::copies;
+use crate::fences::Unfenced;
 use crate::requests::ask_leader;
 use crate::revisions::wait_until_known;
 use crate::shards::details_of;
@@ -73,7 +73,7 @@ pub async fn alter_here(writer: &CatalogWriter, request: AlterAsk) -> Result<(Ta
     if dry_run {
         let directory = node.directory();
         let (table, write) = change::alter_table(&directory, &name, &change)?;
-        rehearse(&directory, write)?;
+        writer.rehearse(&directory, write, Unfenced::Refuse).await?;
         return Ok((table, Timestamp::ZERO));
     }
     let altered = writer

@@ -116,11 +116,6 @@ pub fn build(directory: &Directory, change: impl FnOnce(&Directory) -> Result<Op
     Ok(Some(write))
 }
 
-/// Fails as [`build`] would for the write of a dry run.
-pub fn rehearse(directory: &Directory, write: Option<Write>) -> Result<()> {
-    build(directory, |_| Ok(write)).map(drop)
-}
-
 /// Whether the catalog shows the result of a step.
 pub fn is_done(directory: &Directory, expected: &[ExpectedObject]) -> bool {
     let has_result = |object: &ExpectedObject| {

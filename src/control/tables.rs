@@ -18,7 +18,7 @@ use trivet_wire::admin::{HISTORY_MS_DEFAULT, NewTable, ShardDetails, TableDetail
 use trivet_wire::proto::v1::DropTableRequest;
 
 use crate::arrivals::arrivals;
-use crate::conditions::{Conditions, rehearse};
+use crate::conditions::Conditions;
 use crate::copies;
 use crate::copies::ADD_A_NODE;
 use crate::fences::Unfenced;
@@ -258,7 +258,7 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, request: Crea
     if request.dry_run {
         let directory = node.directory();
         let Creation { table, shards, write } = build(&directory)?;
-        rehearse(&directory, Some(write))?;
+        writer.rehearse(&directory, Some(write), Unfenced::Refuse).await?;
         return Ok(Created { table, shards, revision: Timestamp::ZERO });
     }
     // A clock that is ahead would date the table after its first versions, and reads of these would be refused.
@@ -324,14 +324,14 @@ pub async fn drop_table(node: &Node, request: DropTableRequest) -> Result<TableI
 /// Drops a table on the leader of shard 0. The nodes delete the table's replicas when they learn of the drop. The
 /// table's rows in the catalog are removed later.
 pub async fn drop_here(writer: &CatalogWriter, request: DropAsk) -> Result<(TableId, Timestamp)> {
+    let unfenced = if request.accept_loss { Unfenced::Accept } else { Unfenced::Refuse };
     if request.dry_run {
         let directory = writer.node().directory();
         let (id, write) = change::drop_table(&directory, &request.name)?;
-        rehearse(&directory, Some(write))?;
+        writer.rehearse(&directory, Some(write), unfenced).await?;
         return Ok((id, Timestamp::ZERO));
     }
 
-    let unfenced = if request.accept_loss { Unfenced::Accept } else { Unfenced::Refuse };
     let mut dropped = None;
     let written = writer.write_fenced(unfenced, |directory| {
         let (id, write) = change::drop_table(directory, &request.name)?;

@@ -119,6 +119,16 @@ impl CatalogWriter {
         Box::pin(self.fence_and_write(Box::new(build), unfenced))
     }
 
+    /// Fails as [`write_fenced`](Self::write_fenced) would for the write of a dry run.
+    pub async fn rehearse(&self, directory: &Directory, write: Option<Write>, unfenced: Unfenced) -> Result<()> {
+        match conditions::build(directory, |_| Ok(write))? {
+            Some(write) if unfenced == Unfenced::Refuse => {
+                fences::probe(&self.node, &change::released_names(directory, &write)).await
+            }
+            _ => Ok(()),
+        }
+    }
+
     /// Ends the announcements that a failed change or a former leader has left behind.
     pub async fn lift_abandoned_fences(&self) -> Result<()> {
         let is_abandoned = |table: &TableId| !self.fencing.contains(*table);

@@ -98,10 +98,11 @@ async fn a_table_without_a_majority_keeps_its_name_unless_the_loss_is_accepted()
         if emptied.code == 0 { Ok(()) } else { Err(emptied) }
     })
     .await;
-    for change in ["truncate kept --yes", "rename kept other", "drop kept --yes"] {
+    for change in ["truncate kept --yes", "rename kept other", "drop kept --yes", "drop kept --dry-run"] {
         let refusal = run(&cluster, &format!("table {change}"));
         assert!(refusal.code != 0 && refusal.err.contains("--accept-loss"), "{refusal:?}");
     }
+    run(&cluster, "table drop kept --dry-run --accept-loss").ok();
     run(&cluster, "table drop lost --yes --accept-loss").ok();
 
     cluster.start(node);
