@@ -2,7 +2,7 @@
 
 use super::grant::{Grant, MIRROR_ROLE, OWN_PREFIX, OWN_TABLES, Right, matches};
 use super::policy::{Credential, Policy};
-use crate::types::{Error, MissingCredential, Reason, Result};
+use crate::types::{Error, LINKS_TABLE, MissingCredential, Reason, Result};
 
 /// The keys that a call touches.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -162,8 +162,21 @@ impl Principal<'_> {
         }
 
         let has = |right| self.meets(Need::Cluster(right));
-        grant.tables == "*"
-            && (has(Right::Cluster) || has(Right::Backup) || (right == Right::Read && has(Right::Monitor)))
+        let is_operator = has(Right::Cluster) || has(Right::Backup) || (right == Right::Read && has(Right::Monitor));
+        grant.tables == "*" && (is_operator || (table == LINKS_TABLE && self.may_run_links_by_pattern()))
+    }
+
+    /// Whether the caller may be a link runner that has all its rights through `*`, as version 0.4 allowed. In a cluster
+    /// with a mirror, the table of links has the cut, and runners have the role `mirror`.
+    fn may_run_links_by_pattern(&self) -> bool {
+        let is_unlimited = |grant: &&Grant| grant.tables == "*" && grant.prefix.is_empty();
+        let has_everywhere =
+            |right: &Right| self.grants().filter(is_unlimited).any(|grant| grant.allow.contains(right));
+
+        let of_users = self.policy.users.values().flat_map(|user| &user.roles);
+        let of_tokens = self.policy.tokens.values().flat_map(|token| &token.roles);
+        [Right::Read, Right::Write, Right::Schema].iter().all(has_everywhere)
+            && of_users.chain(of_tokens).all(|role| role != MIRROR_ROLE)
     }
 
     fn prefixes(&self, right: Right, table: &str) -> impl Iterator<Item = &str> {

@@ -82,6 +82,7 @@ fn the_patterns_of_an_application_do_not_reach_the_tables_of_the_cluster() {
         ("trivet.*", None, all),
     ] {
         let mut policy = shop();
+        policy.users.insert("west".into(), User { roles: vec!["mirror".into()], password_hash: None });
         let grants = [grant(pattern, "", all), grant("*", "", further.as_slice())].concat();
         policy.roles.insert("shop".into(), Role { grants });
         let credential = Credential::Certificate("ana".into());
@@ -96,6 +97,21 @@ fn the_patterns_of_an_application_do_not_reach_the_tables_of_the_cluster() {
         }
         assert_eq!([rights_on("trivet.leases"), rights_on("trivet.carts")], [all, all]);
     }
+}
+
+#[test]
+fn a_link_runner_may_have_its_rights_by_a_pattern_in_a_cluster_without_a_mirror() {
+    let may_write = |rights: &[Right], table| {
+        let mut policy = shop();
+        policy.roles.insert("shop".into(), Role { grants: grant("*", "", rights) });
+        let credential = Credential::Certificate("ana".into());
+        policy.identify(&credential, 0).expect("known").meets(Need::Table(Right::Write, table, Keys::ALL))
+    };
+
+    let of_runner = [Right::Read, Right::Write, Right::Schema];
+    assert!(may_write(&of_runner, "trivet.links"));
+    assert!(!may_write(&of_runner, "trivet.idempotency"));
+    assert!(!may_write(&[Right::Read, Right::Write], "trivet.links"));
 }
 
 #[test]
