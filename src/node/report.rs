@@ -111,7 +111,7 @@ pub struct NodeReport {
 impl NodeReport {
     /// Whether the problem of the node's disk is that it is nearly full. Released nodes describe it only by a sentence.
     pub fn disk_is_full(&self) -> bool {
-        self.disk.as_ref().is_some_and(|sentence| sentence.contains("full"))
+        self.disk.as_deref().is_some_and(crate::replicas::is_about_free_space)
     }
 }
 

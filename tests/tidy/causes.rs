@@ -6,7 +6,7 @@ use crate::source::{Source, code_of, line_of, report, rust_files};
 const SEARCHES: &str = "contains starts_with ends_with find rfind strip_prefix strip_suffix split_once rsplit_once \
                         trim_start_matches trim_end_matches replace replacen";
 /// The names of the variables, fields and methods that hold a text for people.
-const MESSAGES: &str = "message msg error why cause note problem warning refusal failure";
+const MESSAGES: &str = "message msg error why cause note problem warning refusal failure sentence wording";
 /// Calls that pass a text on.
 const CONVERSIONS: [&str; 5] = [".to_string()", ".as_str()", ".to_lowercase()", ".to_ascii_lowercase()", "()"];
 
@@ -16,6 +16,7 @@ const ALLOWED: &[&str] = &[
     "src/base/types/credentials.rs",
     "src/base/types/outage.rs",
     "src/control/hot_keys.rs",
+    "src/node/replicas/disk_space.rs",
     // The text comes from a node of an earlier release, and cannot change.
     "src/base/types/mirror/cause.rs",
     "src/control/turns.rs",

@@ -47,6 +47,13 @@ const REPORT_TIMEOUT: Duration = Duration::from_millis(500);
 const REPORT_VALID_FOR: Duration = Duration::from_secs(4);
 /// The retry delay sent to clients whose writes are refused. A leadership transfer takes less time.
 const REFUSED_RETRY: Duration = Duration::from_millis(100);
+/// The words by which a node reports a full disk. Released nodes send no other sign of it, so they must not change.
+const NEARLY_FULL: &str = "the disk is nearly full";
+
+/// Whether the problem that a node reports for its disk is a lack of free space.
+pub(crate) fn is_about_free_space(problem: &str) -> bool {
+    problem.contains(NEARLY_FULL)
+}
 
 /// Reports to another node whether the sender has enough free disk space. The response says the same about the
 /// receiver.
@@ -155,7 +162,7 @@ impl DiskSpace {
         let reserve = self.reserve_bytes >> 20;
         Err(Error::new(
             Reason::DiskFull,
-            format!("the disk is nearly full: {free} MiB are free, {reserve} MiB are needed; free some disk space"),
+            format!("{NEARLY_FULL}: {free} MiB are free, {reserve} MiB are needed; free some disk space"),
         ))
     }
 

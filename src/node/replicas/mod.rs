@@ -43,6 +43,7 @@ mod sweeper;
 mod takeover;
 mod transport;
 
+pub(crate) use disk_space::is_about_free_space;
 pub use disk_space::{DiskSpace, FreeSpaceAsk};
 pub use exchanges::{AllSealedAsk, ExchangeEvent, StoredAsk};
 pub use fitness::Fitness;
