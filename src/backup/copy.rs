@@ -9,10 +9,11 @@ use futures::channel::oneshot;
 use futures::future::{FutureExt, join};
 use indicatif::HumanBytes;
 use parking_lot::Mutex;
-use trivet_base::keyspace::{ChangesCursor, Layout, ScanCursor};
+use trivet_base::keyspace::{ChangesCursor, Layout};
 use trivet_base::runtime::{Clock, Instant, sleep, timeout};
 use trivet_base::text;
-use trivet_base::types::{Change, Error, ReadLevel, Reason, Row, ScanBounds, ScanRequest, Timestamp};
+use trivet_base::types::{Change, Error, Reason, Row, ScanBounds, Timestamp};
+use trivet_client::bulk::{TableReader, is_history_gone, is_table_replaced};
 use trivet_client::{Client, ReadFrom};
 use trivet_wire::admin::TableDetails;
 
@@ -32,7 +33,7 @@ use crate::time;
 const REST_FACTOR: u32 = 2;
 /// No pause follows a page with fewer bytes of changes: its time was mostly spent waiting.
 const REST_BYTES_MIN: usize = 32 << 10;
-/// Rows or changes requested per page.
+/// Changes requested per page.
 const PAGE_ROWS: usize = 4_096;
 /// How long a page may take, retries included: long enough for several elections.
 const PAGE_TIMEOUT: Duration = Duration::from_secs(60);
@@ -111,27 +112,16 @@ pub async fn beside<T, F: Future<Output = ()>>(
     join(work, tasks).await.0
 }
 
-/// Whether the cluster has no changes after the requested position, although the table may still have its rows.
-fn is_history_gone(error: &Error) -> bool {
-    matches!(error.reason, Reason::CursorTrimmed | Reason::HistoryTrimmed | Reason::InvalidCursor)
-}
-
 /// The failure of a backup whose read of a table has failed.
 fn failure(error: Error, table: &str) -> Failure {
-    match error.reason {
-        Reason::HistoryTrimmed => Failure::Outdated(BackupError::new(
-            Cause::Conflict,
-            format!(
-                "the backup took longer than the history of {table} reaches back: give the table a longer --history"
-            ),
-        )),
-        // Cursors contain the id of their table, so no row of another table with this name gets into the backup.
-        Reason::InvalidCursor | Reason::UnknownTable => Failure::Outdated(BackupError::new(
-            Cause::Conflict,
-            format!("{table} was dropped, renamed or truncated during the backup: run the backup again"),
-        )),
-        _ => Failure::Other(BackupError::from(error).about(table)),
-    }
+    let text = if is_history_gone(&error) {
+        format!("the backup took longer than the history of {table} reaches back: give the table a longer --history")
+    } else if is_table_replaced(&error) {
+        format!("{table} was dropped, renamed or truncated during the backup: run the backup again")
+    } else {
+        return Failure::Other(BackupError::from(error).about(table));
+    };
+    Failure::Outdated(BackupError::new(Cause::Conflict, text))
 }
 
 impl Run<'_> {
@@ -250,18 +240,17 @@ impl Run<'_> {
         end: &[u8],
         cursor: Option<Bytes>,
     ) -> Result<(), Failure> {
-        let (layout, bounds) = (Layout::of(&details.table), ScanBounds::All);
+        let layout = Layout::of(&details.table);
         let name = &details.table.name;
-        let cursor = cursor.unwrap_or_else(|| ScanCursor { next: start }.encode(&layout, &bounds, false));
-        let level = ReadLevel::AsOf(self.version);
-        let request = ScanRequest { rows_max: PAGE_ROWS, cursor: Some(cursor), level, ..ScanRequest::default() };
-        let table = self.client.table(name.as_str()).read_from(ReadFrom::LeastLoaded).within(PAGE_TIMEOUT);
-        let mut scan = table.scan_with(request);
+        let handle = self.client.table(name.as_str()).read_from(ReadFrom::LeastLoaded).within(PAGE_TIMEOUT);
+        let reader = TableReader::as_of(handle, layout.clone(), self.version);
+
+        let resumed = cursor.map(|cursor| reader.position_of(&cursor)).transpose();
+        let mut position = resumed.map_err(|error| failure(error, name))?.unwrap_or(start);
         let mut file = Writer::new().map_err(BackupError::from)?;
         loop {
             let began = self.clock.now();
-            let Some(page) = scan.next_page().await.map_err(|error| failure(error, name))? else { break };
-            let (mut rows, cursor) = (page.body.rows, page.body.cursor);
+            let (mut rows, next) = reader.page(position).await.map_err(|error| failure(error, name))?;
             // After a merge, a page can contain rows beyond the end of the part. They belong to the next part.
             rows.truncate(rows.partition_point(|row| &layout.encode(&row.key)[..] < end));
             self.show(details, rows.len());
@@ -269,13 +258,11 @@ impl Run<'_> {
                 assert!(row.timestamp <= self.version, "a scan returns no row that is newer than its version");
                 file.add(row).map_err(BackupError::from)?;
             }
-            let Some(cursor) = cursor else { break };
-            let next = ScanCursor::decode(&cursor, &layout, &bounds, false).map_err(|error| failure(error, name))?.next;
-            if &next[..] >= end {
-                break;
-            }
+
+            let Some(next) = next.filter(|next| &next[..] < end) else { break };
             self.rest(began).await;
-            self.store_if_full(part, &mut file, &cursor).await?;
+            self.store_if_full(part, &mut file, &reader.cursor_at(next.clone())).await?;
+            position = next;
         }
         Ok(self.store(part, file, None).await?)
     }
@@ -306,7 +293,8 @@ impl Run<'_> {
                 Ok((page.body, reached.parts))
             });
             let (mut page, mut ranges) = match decoded {
-                Err(error) if is_history_gone(&error) => {
+                // If the table itself is gone, the read of its rows reports that.
+                Err(error) if is_history_gone(&error) || error.reason == Reason::InvalidCursor => {
                     self.take_all_rows(part);
                     return Ok(());
                 }
@@ -432,12 +420,5 @@ mod tests {
         }
         assert_eq!(pace.wait, WAIT_MAX);
         assert!((PAGE_TIMEOUT..PAGE_TIMEOUT + WAIT_MAX).contains(&(now - stalled)));
-    }
-
-    #[test]
-    fn every_refusal_of_an_old_position_leads_to_all_rows() {
-        let gone = Reason::ALL.iter().filter(|reason| is_history_gone(&Error::new(**reason, "")));
-        let names: BTreeSet<&str> = gone.map(|reason| reason.as_str()).collect();
-        assert_eq!(names, BTreeSet::from(["CURSOR_TRIMMED", "HISTORY_TRIMMED", "INVALID_CURSOR"]));
     }
 }

@@ -33,18 +33,9 @@ impl Client {
     ///
     /// Errors: `UNKNOWN_TABLE` if the table was renamed or dropped.
     pub async fn table_with_id(&self, name: &str, id: TableId) -> Result<Table> {
-        /// A node that lags may answer a fetch, so several are made.
-        const FETCHES_MAX: usize = 5;
-        let (topologies, until) = (&self.core.topologies, self.core.clock.now() + self.deadline());
-        let mut fetches = 0;
-        while self.core.table_id(name) != Some(id) {
-            if fetches == FETCHES_MAX {
-                return Err(Error::new(Reason::UnknownTable, format!("{name} was renamed or dropped: try again")));
-            }
-            fetches += 1;
-            topologies.newer(topologies.ended(), until).await;
-        }
-        Ok(self.table(name))
+        let table = self.table(name);
+        table.await_id(id).await?;
+        Ok(table)
     }
 }
 

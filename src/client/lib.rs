@@ -55,6 +55,7 @@ mod approvals;
 mod backoff;
 mod backup;
 mod between;
+pub mod bulk;
 mod caching;
 mod changes;
 mod channel;

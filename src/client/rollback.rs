@@ -4,7 +4,6 @@
 //! operation, on the condition that it still has the version which the scan saw. A restored key has its old value and
 //! expiry, so a second run finds no difference in it. That is why an interrupted rollback needs no checkpoint.
 
-use std::cmp::Ordering;
 use std::collections::VecDeque;
 
 use bytes::Bytes;
@@ -15,7 +14,8 @@ use trivet_base::types::{
     Timestamp, Versioned, Write,
 };
 
-use super::{Admin, Scan, Table};
+use super::bulk::{Mismatch, TableComparison, TableReader};
+use super::{Admin, Table};
 
 /// Number of keys that are written at the same time if the rollback is not atomic.
 const WRITES_MAX: usize = 256;
@@ -63,21 +63,14 @@ pub struct Rollback {
     table: Table,
     to: Timestamp,
     limits: Limits,
-    now: Side,
-    then: Side,
+    comparison: TableComparison,
+    /// The rest of the last step of the comparison.
+    mismatches: VecDeque<Mismatch>,
     is_tag: bool,
     /// Operations and conditions for the differences found so far.
     parts: usize,
     /// Bytes of their keys and of the values to restore.
     bytes: usize,
-}
-
-/// One of the two scans.
-struct Side {
-    scan: Scan,
-    layout: Layout,
-    /// The rest of the last page, each row with its encoded key, which gives the order of the scan.
-    rows: VecDeque<(Bytes, Row)>,
 }
 
 /// The write of one difference.
@@ -112,13 +105,17 @@ impl Table {
         // Each shard trims its own history. So all of them are asked before the first one is changed.
         past.count(bounds.clone()).await?;
         let limits = admin.limits().await?.unwrap_or_default();
-        let side = |table: &Table| Side {
-            scan: table.scan(bounds.clone()),
-            layout: Layout::of(&descriptor),
-            rows: VecDeque::new(),
-        };
-        let (now, then, is_tag) = (side(&table), side(&past), matches!(bounds, ScanBounds::Tag(_)));
-        Ok(Rollback { table, to, limits, now, then, is_tag, parts: 0, bytes: 0 })
+
+        let layout = Layout::of(&descriptor);
+        let end = layout.table_range().1;
+        let start = layout.scan_range(&bounds)?.ranges.first().map_or(&end, |(start, _)| start).clone();
+        let then = TableReader::as_of(table.clone(), layout.clone(), to).within(bounds.clone());
+        let now = TableReader::newest(table.clone(), layout).within(bounds.clone());
+        // A row that has expired since the moment takes part, because a difference reports it.
+        let comparison = TableComparison::new(then, now, start..end, 0);
+
+        let is_tag = matches!(bounds, ScanBounds::Tag(_));
+        Ok(Rollback { table, to, limits, comparison, mismatches: VecDeque::new(), is_tag, parts: 0, bytes: 0 })
     }
 }
 
@@ -127,20 +124,14 @@ impl Rollback {
     /// this method has returned.
     pub async fn next_difference(&mut self) -> Result<Option<Difference>> {
         loop {
-            let order = match (self.now.peek().await?, self.then.peek().await?) {
-                (None, None) => return Ok(None),
-                (Some(_), None) => Ordering::Less,
-                (None, Some(_)) => Ordering::Greater,
-                (Some(now), Some(then)) => now.cmp(then),
-            };
-            let (now, then) = (self.now.take_if(order.is_le()), self.then.take_if(order.is_ge()));
-            let Some(key) = now.as_ref().or(then.as_ref()).map(|row| row.key.clone()) else { continue };
-            let (now, then) = (now.and_then(versioned), then.and_then(versioned));
-            if let (Some(now), Some(then)) = (&now, &then)
-                && (&now.value, now.expires_ms) == (&then.value, then.expires_ms)
-            {
+            let Some(Mismatch { key, wanted, found }) = self.mismatches.pop_front() else {
+                let Some(compared) = self.comparison.step().await? else { return Ok(None) };
+                self.mismatches = compared.mismatches.into();
                 continue;
-            }
+            };
+
+            let now = found.and_then(versioned);
+            let then = wanted.and_then(versioned);
             let found = Difference::new(key, now, then, self.table.core.clock.wall_ms());
             if found.now.is_some() || found.then.is_some() {
                 self.parts = self.parts.saturating_add(2);
@@ -220,23 +211,6 @@ impl RollbackReport {
         let deleted = steps.iter().filter(|step| step.deletes).count();
         self.deleted += deleted as u64;
         self.restored += (steps.len() - deleted) as u64;
-    }
-}
-
-impl Side {
-    /// The encoded key of the next row.
-    async fn peek(&mut self) -> Result<Option<&Bytes>> {
-        while self.rows.is_empty() {
-            let Some(page) = self.scan.next_page().await? else { break };
-            for row in page.body.rows {
-                self.rows.push_back((self.layout.encode(&row.key), row));
-            }
-        }
-        Ok(self.rows.front().map(|(encoded, _)| encoded))
-    }
-
-    fn take_if(&mut self, is_next: bool) -> Option<Row> {
-        if is_next { self.rows.pop_front().map(|(_, row)| row) } else { None }
     }
 }
 

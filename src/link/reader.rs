@@ -5,6 +5,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use trivet_base::runtime::{Instant, sleep, timeout, timeout_at};
 use trivet_base::types::{Answer, Change, ChangesPage, Error, ReadLevel, Reason, Result, Row, ScanBounds, ScanRequest};
+use trivet_client::bulk::is_history_gone;
 use trivet_client::{Backoff, Client, Followed, Table};
 
 use crate::position::{Phase, Position};
@@ -38,7 +39,7 @@ pub struct Chunk {
 /// What a failed read of its table means for a link.
 pub fn read_failure(error: &Error, context: &Context) -> Failure {
     let (table, link) = (&context.link.from.table, &context.name);
-    if matches!(error.reason, Reason::CursorTrimmed | Reason::HistoryTrimmed | Reason::InvalidCursor) {
+    if is_history_gone(error) || error.reason == Reason::InvalidCursor {
         return Failure::Stop(format!(
             "the table {table} no longer has the history that the link needs: run `trivet link sweep {link}` to send \
              all rows again"

@@ -5,7 +5,7 @@ use std::io::Write;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
-use crate::harness::{Cluster, binary, binary_path, eventually, finish, get, wait};
+use crate::harness::{Cluster, Shim, binary, binary_path, eventually, finish, get, wait};
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice cluster"]
@@ -155,4 +155,33 @@ async fn an_import_fails_if_another_table_gets_the_name() {
     let ended = wait(import, Duration::from_secs(60));
     assert!(ended.code != 0 && ended.out.is_empty(), "{ended:?}");
     assert!(ended.err.contains("run the import again") || ended.err.contains("UNKNOWN_TABLE"), "{ended:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn imports_and_restores_keep_expiry_times_although_the_local_clock_is_wrong() {
+    // Nodes refuse the writes of a client whose clock is wrong by over 15 minutes.
+    for minutes in [-10, 10] {
+        let mut cluster = Cluster::unstarted(1);
+        let Some(shim) = Shim::of_node(&mut cluster, 1) else { return };
+        shim.shift_clock_ms(minutes * 60_000);
+        cluster.start(1);
+        cluster.healthy().await;
+        cluster.create_hash_table("t", 1).await;
+        cluster.create_hash_table("imported", 1).await;
+        cluster.trivet(&["put", "t", "token", "x", "--ttl", "5m"]).ok();
+
+        let [file, place] = ["t.jsonl", "place"].map(|name| cluster.root().join(name).display().to_string());
+        cluster.trivet(&["export", "t", &file]).ok();
+        cluster.trivet(&["import", "imported", &file]).ok();
+        cluster.trivet(&["backup", &place]).ok();
+        cluster.trivet(&["restore", &place, "--table", "t=restored"]).ok();
+
+        let end_in = async |table: &str| {
+            let found = cluster.kv(1).get(get(table, "token")).await.expect("a read").into_inner().found;
+            found.expect(table).expires_ms.expect("an expiry time")
+        };
+        for copy in ["imported", "restored"] {
+            assert!(end_in(copy).await.abs_diff(end_in("t").await) < 120_000, "{copy}, {minutes} minutes");
+        }
+    }
 }

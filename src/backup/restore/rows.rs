@@ -12,7 +12,7 @@ use futures::{StreamExt, stream};
 use trivet_base::runtime::Clock;
 use trivet_base::text;
 use trivet_base::types::{Row, ScanBounds, Timestamp};
-use trivet_client::Table;
+use trivet_client::bulk::{EXPIRY_ERROR_MS_MAX, RowWriter};
 
 use super::check::KEY_SHOWN_MAX;
 use super::plan::PlannedTable;
@@ -25,11 +25,6 @@ use crate::manifest::{Backup, File};
 const WRITES_MAX: usize = 512;
 /// How long a call may take, retries included: long enough for several elections.
 const CALL_TIMEOUT: Duration = Duration::from_secs(60);
-/// A write names a time to live, not an expiry time. So the row expires later by the delay of the write and by the
-/// difference of the clocks. If that is more than this, the row is written again.
-const EXPIRY_ERROR_MS_MAX: u64 = 1_000;
-/// Maximum number of writes of a row with a time to live.
-const EXPIRY_TRIES: usize = 3;
 /// Number of rows that one step of a comparison reads, and after which the progress is updated.
 const STEP_ROWS: usize = 1_024;
 
@@ -96,11 +91,16 @@ impl<'a> Rows<'a> {
 impl Restore<'_> {
     /// Writes the rows of a table into its staging table, and counts them in `restored`. `total` is for the progress.
     pub(super) async fn write(&self, table: &PlannedTable<'_>, restored: &mut Restored, total: u64) -> Result<()> {
-        let (target, clock) = (self.client.table(table.names.staging.as_str()).within(CALL_TIMEOUT), Clock::system());
+        let target = self.client.table(table.names.staging.as_str()).within(CALL_TIMEOUT);
+        let writer = RowWriter::new(self.client, target.clone(), Clock::system());
+
         let mut rows = Rows::of(self, table).await?;
         while let Some(mut file) = rows.next_file("restoring").await? {
             let all = file.len();
-            file.retain(|row| !rows.has_expired(row));
+            if file.iter().any(|row| row.expires_ms.is_some()) {
+                let now_ms = writer.now_ms().await;
+                file.retain(|row| row.expires_ms.is_none_or(|end| end > now_ms));
+            }
             restored.expired += (all - file.len()) as u64;
             // The row that lives longest is written after all others of its file. So it shows that the file is done.
             let Some(last) = (0..file.len()).max_by_key(|&at| file[at].expires_ms.unwrap_or(u64::MAX)) else {
@@ -112,9 +112,10 @@ impl Restore<'_> {
             }
             let last = file.swap_remove(last);
             for rows in [file, vec![last]] {
-                let mut writes = stream::iter(rows).map(|row| put(&target, &clock, row)).buffer_unordered(WRITES_MAX);
-                while let Some(is_alive) = writes.next().await {
-                    *(if is_alive? { &mut restored.rows } else { &mut restored.expired }) += 1;
+                let put = |row: Row| writer.put(row.key, row.value.unwrap_or_default(), row.expires_ms);
+                let mut writes = stream::iter(rows).map(put).buffer_unordered(WRITES_MAX);
+                while let Some(shard) = writes.next().await {
+                    *(if shard?.is_some() { &mut restored.rows } else { &mut restored.expired }) += 1;
                     if restored.rows.is_multiple_of(STEP_ROWS as u64) {
                         self.meter.set(format!("restoring {}: {} of {total} rows", table.names.name, restored.rows));
                     }
@@ -162,32 +163,6 @@ fn is_same_expiry(one: Option<u64>, other: Option<u64>) -> bool {
     one.zip(other).map_or(one == other, |(one, other)| Duration::from_millis(one.abs_diff(other)) <= CALL_TIMEOUT)
 }
 
-/// Writes a row. Returns false if its time to live has ended.
-async fn put(table: &Table, clock: &Clock, row: Row) -> Result<bool> {
-    let (key, value) = (row.key, row.value.unwrap_or_default());
-    let Some(end) = row.expires_ms else {
-        table.put(key, value).await?;
-        return Ok(true);
-    };
-    // How far the cluster's clock is ahead of this one, at least.
-    let mut ahead_ms = 0;
-    for written in 0..EXPIRY_TRIES {
-        let left = end.saturating_sub(clock.wall_ms().saturating_add_signed(ahead_ms));
-        if left == 0 {
-            if written > 0 {
-                table.delete(key).await?;
-            }
-            return Ok(false);
-        }
-        let at = table.put_ttl(key.clone(), value.clone(), Duration::from_millis(left)).await?.body.timestamp.millis();
-        if at.saturating_add(left).abs_diff(end) <= EXPIRY_ERROR_MS_MAX {
-            break;
-        }
-        ahead_ms = at.cast_signed() - clock.wall_ms().cast_signed();
-    }
-    Ok(true)
-}
-
 #[cfg(test)]
 mod tests {
     use trivet_server::testing::Cluster;
@@ -202,11 +177,12 @@ mod tests {
         client.admin().create_table(NewTable::hash("t", 1)).await.expect("created");
         let (table, now) = (client.table("t").within(CALL_TIMEOUT), Clock::system().wall_ms());
         const HOUR: i64 = 3_600_000;
-        for (skew_ms, left_ms) in [(HOUR, 2 * HOUR), (-HOUR, 2 * HOUR), (-HOUR, -HOUR / 2)] {
+        for (skew_ms, left_ms) in [(HOUR, 2 * HOUR), (HOUR, HOUR / 2), (-HOUR, 2 * HOUR), (-HOUR, -HOUR / 2)] {
             let clock = Clock::manual(now.saturating_add_signed(skew_ms)).0;
             let end = now.saturating_add_signed(left_ms);
-            let row = Row { key: "k".into(), timestamp: Timestamp(1), value: Some("v".into()), expires_ms: Some(end) };
-            assert_eq!(put(&table, &clock, row).await.expect("written"), left_ms > 0);
+            table.delete("k").await.expect("deleted");
+            let written = RowWriter::new(&client, table.clone(), clock).put("k".into(), "v".into(), Some(end)).await;
+            assert_eq!(written.expect("written").is_some(), left_ms > 0);
             let found = table.get("k").await.expect("read").body.and_then(|found| found.expires_ms);
             assert!(is_same_expiry(found, Some(end).filter(|_| left_ms > 0)), "{found:?}, not {end}");
         }

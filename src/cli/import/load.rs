@@ -17,7 +17,8 @@ use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 use trivet_base::runtime::{Clock, Instant};
 use trivet_base::types::TableId;
-use trivet_client::{Admin, Table};
+use trivet_client::Admin;
+use trivet_client::bulk::RowWriter;
 
 use super::Source;
 use super::flight::Flight;
@@ -80,19 +81,17 @@ pub enum Loaded {
 
 /// Writes the rows of an import to the table.
 pub struct Load<'a> {
-    /// The target table.
-    pub table: Table,
+    /// Writes to the target table.
+    pub writer: RowWriter,
     /// The id of the table that had this name when the import began.
     pub id: TableId,
     /// Looks up which table has the name now.
     pub admin: Admin,
-    /// Whether the table has a default time to live that the rows must not get, because an export states their expiry.
-    pub skips_default_ttl: bool,
     /// Maximum number of writes in flight; `None` if it follows the speed of the cluster.
     pub in_flight_max: Option<usize>,
     /// Where the position is saved; `None` for a source that cannot be read again.
     pub checkpoint: Option<&'a Checkpoint>,
-    /// Clock for expiry times and checkpoints.
+    /// Clock for checkpoints.
     pub clock: Clock,
 }
 
@@ -141,22 +140,10 @@ impl Load<'_> {
                     waiting = Some(row);
                     break;
                 }
-                let (table, clock, number, digest) =
-                    (self.table.clone(), self.clock.clone(), number, digest.clone().finalize());
-                let skips_default_ttl = self.skips_default_ttl;
+                let digest = digest.clone().finalize();
                 in_flight.push(async move {
                     let Row { line, key, value, expires_ms } = row;
-                    let left = expires_ms.map(|end| Duration::from_millis(end.saturating_sub(clock.wall_ms())));
-                    let result = match left {
-                        None if skips_default_ttl => {
-                            table.put_without_ttl(key.clone(), value).await.map(|answer| Some(answer.header.shard))
-                        }
-                        None => table.put(key.clone(), value).await.map(|answer| Some(answer.header.shard)),
-                        Some(Duration::ZERO) => Ok(None),
-                        Some(left) => {
-                            table.put_ttl(key.clone(), value, left).await.map(|answer| Some(answer.header.shard))
-                        }
-                    };
+                    let result = self.writer.put(key.clone(), value, expires_ms).await;
                     (number, digest, line, key, result)
                 });
             }
@@ -199,7 +186,7 @@ impl Load<'_> {
 
     /// Fails if another table has the name now.
     async fn check_table(&self) -> Ended<()> {
-        let name = self.table.name();
+        let name = self.writer.table_name();
         if self.admin.table(name).await?.table.id == self.id {
             return Ok(());
         }

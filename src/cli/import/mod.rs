@@ -35,6 +35,7 @@ use serde_json::json;
 use tokio::sync::mpsc;
 use trivet_base::runtime::{Clock, Task, spawn_blocking};
 use trivet_base::types::{Action, Operation, Template, Write};
+use trivet_client::bulk::RowWriter;
 
 use self::cell::Mark;
 use self::decode::Encoding;
@@ -163,11 +164,13 @@ pub async fn run(mut args: Args, global: &Global) -> Ended {
 
     let clock = Clock::system();
     let start = clock.now();
+    // An export states the expiry of each row.
+    let skips_default_ttl = args.key.is_none() && descriptor.default_ttl_ms.is_some();
+    let writer = RowWriter::new(&client, client.table(&*args.table), clock.clone());
     let load = Load {
-        table: client.table(&*args.table),
+        writer: writer.skipping_default_ttl(skips_default_ttl),
         id,
         admin: client.admin(),
-        skips_default_ttl: args.key.is_none() && descriptor.default_ttl_ms.is_some(),
         in_flight_max: args.concurrency.map(usize::from),
         checkpoint: checkpoint.as_ref(),
         clock: clock.clone(),

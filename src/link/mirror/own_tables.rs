@@ -12,6 +12,7 @@ use trivet_base::types::{
     Action, LEASES_TABLE, LinkId, Operation, QUOTAS_TABLE, Reason, Result, Row, TableDescriptor, TableId, Timestamp,
     Write,
 };
+use trivet_client::bulk::is_history_gone;
 use trivet_client::queue::portable_lease;
 use trivet_client::{Client, Table};
 use trivet_wire::admin::NewTable;
@@ -55,7 +56,7 @@ impl OwnTables {
             let after = self.positions.get(name).filter(|(known, _)| *known == ids).map(|&(_, at)| at);
             let source = Side::new(primary, source, primary.beyond_cut().snapshot(&[name]).await?);
             match self.carry(&source, &copy, after).await {
-                Err(error) if error.reason == Reason::CursorTrimmed => self.carry(&source, &copy, None).await?,
+                Err(error) if is_history_gone(&error) => self.carry(&source, &copy, None).await?,
                 carried => carried?,
             }
             self.positions.insert(name, (ids, source.at));

@@ -1,17 +1,12 @@
 //! Reads one table as of one version: its rows, or the changes that led there.
-//!
-//! Calls name a table, but a rename can give that name to another table at any time. So every request has a cursor, which
-//! is valid only for the id of the table.
 
 use bytes::Bytes;
 use futures::stream::{self, BoxStream};
 use futures::{StreamExt, TryFutureExt};
-use trivet_base::keyspace::{Layout, ScanCursor};
-use trivet_base::types::{Change, ReadLevel, Result, Row, ScanBounds, ScanRequest, TableDescriptor, Timestamp};
+use trivet_base::keyspace::Layout;
+use trivet_base::types::{Change, Result, Row, TableDescriptor, Timestamp};
+use trivet_client::bulk::TableReader;
 use trivet_client::{Client, Table};
-
-/// The number of rows that a page may have.
-const PAGE_ROWS_MAX: usize = 4_096;
 
 /// A table as of a version.
 #[derive(Clone)]
@@ -47,12 +42,12 @@ impl Side {
 
     /// The rows from an encoded key on, and the encoded key at which the next page begins.
     pub(super) async fn page(&self, next: Bytes) -> Result<(Vec<Row>, Option<Bytes>)> {
-        let layout = Layout::of(&self.table);
-        let (cursor, level) = (ScanCursor { next }.encode(&layout, &ScanBounds::All, false), ReadLevel::AsOf(self.at));
-        let request = ScanRequest { cursor: Some(cursor), level, rows_max: PAGE_ROWS_MAX, ..ScanRequest::default() };
-        let page = self.handle().await?.scan_page(request).await?.body;
-        let cursor = page.cursor.map(|cursor| ScanCursor::decode(&cursor, &layout, &ScanBounds::All, false));
-        Ok((page.rows, cursor.transpose()?.map(|cursor| cursor.next)))
+        self.reader().page(next).await
+    }
+
+    /// The reader of the rows.
+    pub(super) fn reader(&self) -> TableReader {
+        TableReader::as_of(self.client.table(self.table.name.as_str()), Layout::of(&self.table), self.at)
     }
 
     /// Encoded keys at which shards begin. They divide the table into at most `parts_max` parts.

@@ -12,6 +12,7 @@ use parking_lot::Mutex;
 use trivet_base::runtime::{Clock, Instant};
 use trivet_base::types::{MirrorCut, Reason, Result, TableDescriptor, Timestamp};
 use trivet_client::Client;
+use trivet_client::bulk::{is_history_gone, is_table_replaced};
 
 use super::compare::{Compared, Mismatch, SPANS_MAX, Span, compare_spans, spans};
 use super::rows::Side;
@@ -68,7 +69,7 @@ impl Transfer<'_> {
         let (mut replays, mut results) = (stream::iter(replays).buffer_unordered(TABLES_MAX), Vec::new());
         while let Some(result) = replays.next().await {
             match result {
-                Err(error) if !matches!(error.reason, Reason::UnknownTable | Reason::InvalidCursor) => {
+                Err(error) if !is_table_replaced(&error) => {
                     return Err(error);
                 }
                 // A table that is often truncated must not interrupt the long replay of another one each time.
@@ -100,7 +101,7 @@ impl Transfer<'_> {
                     self.progress.lock().0.copies.insert(local, copy);
                     return Ok((target, known.pending));
                 }
-                Err(error) if error.reason == Reason::CursorTrimmed => {
+                Err(error) if is_history_gone(&error) => {
                     tracing::warn!(table = target.table.name, "the primary lacks the history: the mirror compares");
                 }
                 Err(error) => return Err(error),

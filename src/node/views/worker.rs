@@ -39,6 +39,7 @@ use trivet_base::keyspace::{Layout, Part};
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{random_u64, sleep, sleep_until, yield_now};
 use trivet_base::types::{Epoch, Error, Position, Reason, Result, Step, TableId, Timestamp};
+use trivet_client::bulk::is_history_gone;
 use trivet_projection::BadDocuments;
 use trivet_shard::{Reset, Shard, ViewCommand, ViewUpdate};
 
@@ -160,7 +161,7 @@ pub(super) async fn run(
             sleep(RANGE_WAIT).await;
             continue;
         };
-        let gone = matches!(error.reason, Reason::CursorTrimmed | Reason::HistoryTrimmed);
+        let gone = is_history_gone(&error);
         if gone {
             ::metrics::counter!(metrics::VIEW_FELL_BEHIND).increment(1);
             let view = &worker.entry.descriptor.name;

@@ -12,9 +12,9 @@ use serde_json::{Value, json};
 use trivet_base::keyspace::Layout;
 use trivet_base::types::{CutSchema, Error, MirrorCut, Result, Row, TableDescriptor, TableId, Timestamp};
 use trivet_client::Client;
+use trivet_client::bulk::is_history_gone;
 
 use super::file::Draft;
-use super::steps::is_trimmed;
 use crate::mirror::compare::{Mismatch, compare};
 use crate::mirror::rows::Side;
 use crate::mirror::schema::Schema;
@@ -43,7 +43,7 @@ impl Losses<'_> {
             let (side, source) = (Side::new(self.local, table, now), self.cut.tables.get(&table.id).copied());
             let after = if source.is_some() { self.cut.local } else { Timestamp::ZERO };
             match self.save_versions(&side, after).await {
-                Err(error) if is_trimmed(&error) => {
+                Err(error) if is_history_gone(&error) => {
                     self.file.line(&json!({"type": "compared", "table": table.name}))?;
                     self.file.saved.compared.push(table.name.clone());
                     if let Some(source) = source {
@@ -89,7 +89,7 @@ impl Losses<'_> {
         // If the new primary has dropped or truncated the table, it has deleted these keys too.
         let Some(table) = theirs.tables().into_iter().find(|table| table.id == source) else { return Ok(()) };
         match self.save_missing(side, &Side::new(peer, table, self.cut.source)).await {
-            Err(error) if is_trimmed(&error) => {
+            Err(error) if is_history_gone(&error) => {
                 let now = peer.beyond_cut().snapshot(&[&table.name]).await?;
                 self.save_missing(side, &Side::new(peer, table, now)).await
             }

@@ -17,8 +17,9 @@ use trivet_base::types::{
     Kind, MirrorCut, MirrorRow, ReadLevel, Reason, Result, Row, ScanBounds, Timestamp, Versioned,
 };
 use trivet_client::Client;
+use trivet_client::bulk::is_history_gone;
 
-use super::steps::{Claimed, as_conflict, claim_all, is_trimmed, refused};
+use super::steps::{Claimed, as_conflict, claim_all, refused};
 use crate::mirror::rows::Side;
 use crate::mirror::schema::Schema;
 use crate::mirror::tables;
@@ -74,7 +75,7 @@ impl Rollback<'_> {
         while let Some((result, name)) = results.next().await {
             match result {
                 Ok(rows) => self.undone.rows += rows,
-                Err(error) if is_trimmed(&error) => trimmed.push(name),
+                Err(error) if is_history_gone(&error) => trimmed.push(name),
                 Err(error) => return Err(as_conflict(error)),
             }
         }

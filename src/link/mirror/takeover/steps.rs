@@ -95,11 +95,6 @@ pub fn as_conflict(error: Error) -> Error {
     }
 }
 
-/// Whether a read has failed because the table no longer has the history.
-pub fn is_trimmed(error: &Error) -> bool {
-    matches!(error.reason, Reason::CursorTrimmed | Reason::HistoryTrimmed)
-}
-
 /// The error of a step that the state of the pair does not allow.
 pub fn refused(text: impl Into<String>) -> Error {
     Error::new(Reason::PreconditionFailed, text.into())

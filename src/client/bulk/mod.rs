@@ -1,0 +1,15 @@
+//! The parts that backups, imports, rollbacks, links and mirrors share to move many rows.
+//!
+//! - A [`TableReader`] reads one table, whichever table takes its name meanwhile.
+//! - A [`TableComparison`] finds the differences between two readers.
+//! - A [`RowWriter`] writes rows with their expiry times, also if the local clock is wrong.
+//!
+//! Each caller decides how many requests are in flight, and how it saves its progress.
+
+mod comparison;
+mod reader;
+mod writer;
+
+pub use comparison::{ComparedKeys, Mismatch, TableComparison};
+pub use reader::{TableReader, is_history_gone, is_table_replaced};
+pub use writer::{EXPIRY_ERROR_MS_MAX, RowWriter};

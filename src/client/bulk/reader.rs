@@ -1,0 +1,101 @@
+//! Reads the rows of one table, as of one version.
+//!
+//! Calls name a table, but a rename can give that name to another table at any time. So every request has a cursor, which
+//! is valid only for the id of the table.
+
+use bytes::Bytes;
+use trivet_base::keyspace::{Layout, ScanCursor};
+use trivet_base::types::{Error, ReadLevel, Reason, Result, Row, ScanBounds, ScanRequest, TableId, Timestamp};
+
+use crate::Table;
+
+/// The number of rows that a page may have.
+const PAGE_ROWS_MAX: usize = 4_096;
+/// How often the map of the cluster is fetched to find a table. A node that lags may answer a fetch.
+const FETCHES_MAX: usize = 5;
+
+/// Whether a read of rows or changes has failed because its table no longer has the history.
+pub fn is_history_gone(error: &Error) -> bool {
+    matches!(error.reason, Reason::CursorTrimmed | Reason::HistoryTrimmed)
+}
+
+/// Whether a read with a cursor has failed because its table was dropped, renamed or truncated.
+pub fn is_table_replaced(error: &Error) -> bool {
+    matches!(error.reason, Reason::InvalidCursor | Reason::UnknownTable)
+}
+
+/// A table with a fixed id. Its positions are encoded keys, so a caller can divide the table and resume anywhere.
+#[derive(Clone)]
+pub struct TableReader {
+    handle: Table,
+    pub(super) layout: Layout,
+    bounds: ScanBounds,
+    level: ReadLevel,
+}
+
+impl TableReader {
+    /// Reads the table with this layout as of a version. The handle decides about timeouts and replicas.
+    pub fn as_of(handle: Table, layout: Layout, version: Timestamp) -> TableReader {
+        TableReader { level: ReadLevel::AsOf(version), ..TableReader::newest(handle, layout) }
+    }
+
+    /// Reads each page at the level of the handle, so the pages show different moments.
+    pub(crate) fn newest(handle: Table, layout: Layout) -> TableReader {
+        TableReader { handle, layout, bounds: ScanBounds::All, level: ReadLevel::default() }
+    }
+
+    /// Reads only the keys within these bounds.
+    pub(crate) fn within(self, bounds: ScanBounds) -> TableReader {
+        TableReader { bounds, ..self }
+    }
+
+    /// Returns rows from a position on, and the position of the next page unless this one is the last.
+    ///
+    /// Errors: see [`is_history_gone`] and [`is_table_replaced`].
+    pub async fn page(&self, position: Bytes) -> Result<(Vec<Row>, Option<Bytes>)> {
+        self.handle.await_id(self.layout.table).await?;
+
+        let request = ScanRequest {
+            bounds: self.bounds.clone(),
+            cursor: Some(self.cursor_at(position)),
+            level: self.level,
+            rows_max: PAGE_ROWS_MAX,
+            ..ScanRequest::default()
+        };
+        let page = self.handle.scan_with(request).next_page().await?.expect("a new scan has a page").body;
+
+        let next = page.cursor.map(|cursor| self.position_of(&cursor)).transpose()?;
+        Ok((page.rows, next))
+    }
+
+    /// The cursor of a scan that continues at this position.
+    pub fn cursor_at(&self, position: Bytes) -> Bytes {
+        ScanCursor { next: position }.encode(&self.layout, &self.bounds, false)
+    }
+
+    /// The position of a cursor.
+    pub fn position_of(&self, cursor: &[u8]) -> Result<Bytes> {
+        Ok(ScanCursor::decode(cursor, &self.layout, &self.bounds, false)?.next)
+    }
+}
+
+impl Table {
+    /// Waits until the client's map of the cluster has this id under the table's name.
+    pub(crate) async fn await_id(&self, id: TableId) -> Result<()> {
+        let topologies = &self.core.topologies;
+        let until = self.core.clock.now() + self.timeout;
+
+        let mut fetches = 0;
+        while self.core.table_id(&self.name) != Some(id) {
+            if fetches == FETCHES_MAX {
+                return Err(Error::new(
+                    Reason::UnknownTable,
+                    format!("{} was renamed or dropped: try again", self.name),
+                ));
+            }
+            fetches += 1;
+            topologies.newer(topologies.ended(), until).await;
+        }
+        Ok(())
+    }
+}
