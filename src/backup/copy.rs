@@ -153,6 +153,8 @@ impl Run<'_> {
             manifest.extras.insert((*kind).to_owned(), file);
         }
         self.publish(&manifest).await?;
+
+        self.meter.set("the backup is complete; waiting for the catalog to record it".to_owned());
         self.hold.finish(self.version).await;
         Ok(manifest)
     }

@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use trivet_base::types::{Error, Timestamp};
-use trivet_client::Client;
+use trivet_client::{Admin, Client};
 use trivet_wire::admin::HistoryHold;
 
 use crate::meter::Meter;
@@ -17,12 +17,14 @@ use crate::seal::checksum;
 const RUNNING: Duration = Duration::from_secs(15 * 60);
 /// How often it is renewed.
 pub const RENEW_EVERY: Duration = Duration::from_secs(60);
+/// How long a request waits for a catalog that has not answered the last one.
+const SILENT_CATALOG_TIMEOUT: Duration = Duration::from_secs(2);
 /// Maximum length of the name of a hold, in bytes. The catalog accepts no longer one.
 const NAME_BYTES_MAX: usize = 512;
 
 /// The hold of the backups in one place.
 pub struct Hold<'a> {
-    client: &'a Client,
+    admin: Admin,
     place: &'a Place,
     tables: Vec<String>,
     /// How long to keep the history for the next backup.
@@ -31,15 +33,22 @@ pub struct Hold<'a> {
 
 impl<'a> Hold<'a> {
     /// A hold of the history of these tables.
-    pub fn new(client: &'a Client, place: &'a Place, tables: Vec<String>, next: Option<Duration>) -> Hold<'a> {
-        Hold { client, place, tables, next }
+    pub fn new(
+        client: &Client,
+        place: &'a Place,
+        tables: Vec<String>,
+        next: Option<Duration>,
+        is_catalog_silent: bool,
+    ) -> Hold<'a> {
+        let admin = if is_catalog_silent { client.admin().within(SILENT_CATALOG_TIMEOUT) } else { client.admin() };
+        Hold { admin, place, tables, next }
     }
 
     async fn set(&self, place: &str, from: Timestamp, lasts: Duration) -> Result<(), Error> {
         let (place, tables) = (name_of(place), self.tables.clone());
         // If the user wants a next backup and this one fails, the status of the cluster says that a backup is overdue.
         let awaits_next = self.next.is_some();
-        self.client.admin().hold_history(HistoryHold { place, tables, from, lasts, awaits_next }).await
+        self.admin.hold_history(HistoryHold { place, tables, from, lasts, awaits_next }).await
     }
 
     /// How long the hold of the running backup lasts. If the backup fails, the next one can still continue the last.
@@ -50,6 +59,7 @@ impl<'a> Hold<'a> {
     /// Keeps the history from this version on while the backup runs. If the cluster cannot do that, the backup works
     /// without a hold.
     pub async fn begin(&self, from: Timestamp, meter: &Meter) {
+        meter.set("waiting for the catalog to keep the history".to_owned());
         if let Err(error) = self.set(self.place.canonical(), from, self.lasts()).await
             && self.next.is_some()
         {

@@ -4,7 +4,8 @@
 //! - A backup contains the state of all its tables at one version, with every write that was acknowledged before the
 //!   backup started (`Client::snapshot`).
 //! - Later backups in the same place store only what has changed. Each version of a row since the first backup is there,
-//!   so tables can be restored as of any moment within a chain. A restore refuses other moments.
+//!   so tables can be restored as of any moment within a chain. A restore refuses other moments, and those at which
+//!   the cluster was a mirror.
 //! - A backup exists completely or not at all: its manifest is written last. An interrupted run is continued by the next
 //!   one, at the same version.
 //! - A backup that succeeds can be restored: it checks the backups that it continues, and otherwise takes all rows.
@@ -29,6 +30,7 @@
 //! | `claim` | lets one process at a time write to a place |
 //! | `hold` | asks the cluster to keep the history that a backup needs |
 //! | `check` | checks the files on which a new backup relies |
+//! | `origin` | the version and the time of a backup, also on a mirror |
 //! | `take` | decides what a backup contains |
 //! | `copy` | copies the rows and changes |
 //! | `extras` | rules and users in a backup |
@@ -55,6 +57,7 @@ mod leftovers;
 mod manifest;
 mod meter;
 mod order;
+mod origin;
 mod outage;
 mod place;
 mod progress;

@@ -48,7 +48,17 @@ pub struct Manifest {
     /// The version whose state the backup contains. It is text, because it does not fit into a JSON number.
     pub version: String,
     /// The time of the backup: that of the version, unless the place already had a backup of that time or a later one.
+    /// For a mirror, it is the primary's time of the cut, which several backups can share.
     pub time: String,
+    /// Whether the cluster was a mirror. The version is then that of a cut.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub of_mirror: bool,
+    /// For a former mirror: the version from which its history is its own, as text.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub history_from: Option<String>,
+    /// The tables whose links had not copied all rows.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub incomplete: Vec<String>,
     /// The number of the backup, which is greater than those of all earlier backups in the place. 0: it has none.
     #[serde(default)]
     pub sequence: u64,
@@ -375,10 +385,12 @@ impl Backups {
         notes
     }
 
-    /// When a backup was taken, in milliseconds since 1970. A backup of 0.3.0 can be much younger than its time.
+    /// When a backup was taken, in milliseconds since 1970. A backup of 0.3.0 or of a mirror can be much younger than
+    /// its time.
     pub fn taken_ms(&self, backup: &Backup) -> u64 {
         let written_ms = self.written_ms.get(&backup.name).filter(|_| !backup.is_numbered());
-        backup.time_ms().max(written_ms.copied().unwrap_or(0))
+        let folder_ms = folder_time_ms(&backup.name).filter(|_| backup.manifest.of_mirror);
+        backup.time_ms().max(written_ms.copied().or(folder_ms).unwrap_or(0))
     }
 
     /// The number of the next backup. It skips those that damaged backups may have.

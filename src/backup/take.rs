@@ -9,7 +9,7 @@ use parking_lot::Mutex;
 use trivet_base::catalog::change::name_of_next;
 use trivet_base::runtime::Clock;
 use trivet_base::text;
-use trivet_base::types::{LINKS_TABLE, Level, MirrorCut, TableId, Timestamp};
+use trivet_base::types::{LINKS_TABLE, TableId, Timestamp};
 use trivet_client::Client;
 use trivet_wire::admin::TableDetails;
 
@@ -22,6 +22,7 @@ use crate::hold::Hold;
 use crate::leftovers::is_staging;
 use crate::manifest::{self, Backup, Backups, FORMAT, Manifest, Settings, Table, View};
 use crate::meter::Meter;
+use crate::origin::{BackupMoment, Origin};
 use crate::place::Place;
 use crate::progress::{Found, Part, Progress, Scope};
 use crate::time;
@@ -32,8 +33,6 @@ const ATTEMPTS_MAX: u32 = 4;
 /// If a continued backup began longer ago than this, in milliseconds, a backup of the present follows it. So a nightly
 /// run never ends with only the state of the night before.
 const CONTINUED_AGE_MS_MAX: u64 = 15 * 60_000;
-/// How long a backup waits for the role of the cluster.
-const ROLE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The options of a backup. By default, it contains all tables and views, and is not encrypted.
 #[derive(Clone, Debug, Default)]
@@ -87,10 +86,14 @@ async fn claim_and_take(
         claim = Claim::acquire(place, clock.clone()) => claim?,
         error = &mut stopped => return Err(error),
     };
-    let taker = Taker { client, place, options, clock, claim: &claim, meter };
+
+    let taken = async {
+        let origin = Origin::probe(client, meter).await;
+        Taker { client, place, options, clock, claim: &claim, meter, origin }.take().await
+    };
     let work = async {
         tokio::select! {
-            backup = Box::pin(taker.take()) => backup,
+            backup = Box::pin(taken) => backup,
             error = stopped => Err(error),
         }
     };
@@ -107,6 +110,7 @@ struct Taker<'a> {
     clock: Clock,
     claim: &'a Claim<'a>,
     meter: &'a Meter,
+    origin: Origin<'a>,
 }
 
 /// What a backup contains.
@@ -189,7 +193,7 @@ impl Taker<'_> {
         all.retain(|details| details.table.name != LINKS_TABLE || !names.is_empty());
         // A mirror is read at its cut, at which its own tables and those that it is still copying may not exist.
         let mut after_cut: Vec<TableDetails> = Vec::new();
-        if let Some(cut) = self.cut().await.filter(|_| names.is_empty()) {
+        if let Some(cut) = self.origin.cut().await?.filter(|_| names.is_empty()) {
             let has = |table: &TableId| cut.tables.contains_key(table);
             (all, after_cut) = all.into_iter().partition(|TableDetails { table, .. }| {
                 table.view.as_ref().map_or(has(&table.id), |view| view.sources.iter().all(has))
@@ -228,14 +232,6 @@ impl Taker<'_> {
         let is_stored = |details: &TableDetails| details.table.view.is_none() && details.table.id != TableId::SYSTEM;
         let tables = all.into_iter().filter(|details| is_stored(details) && wanted(&details.table.name)).collect();
         Ok(Selection { tables, views, replacements, existing })
-    }
-
-    /// The cut at which the cluster answers reads, if it is a mirror.
-    async fn cut(&self) -> Option<MirrorCut> {
-        if self.client.level() < Level::MIRROR {
-            return None;
-        }
-        self.client.admin().within(ROLE_TIMEOUT).mirror().await.ok()??.cut
     }
 
     fn scope(&self, full: bool) -> Scope {
@@ -367,13 +363,15 @@ impl Taker<'_> {
     async fn begin(&self, backups: &Backups, selection: &Selection, full: bool) -> Result<(String, Progress)> {
         let tables = &selection.tables;
         let bases = if full { vec![None; tables.len()] } else { self.bases(backups, tables).await? };
-        self.meter.set("choosing the version of the backup".to_owned());
-        let names: Vec<&str> = tables.iter().map(|details| details.table.name.as_str()).collect();
-        let version = if names.is_empty() {
-            Timestamp::from_millis(self.clock.wall_ms())
+
+        // A link that ends its copy after the snapshot still leaves the backup incomplete.
+        let incomplete = self.origin.incomplete_tables(tables).await;
+        let BackupMoment { version, primary_ms, history_from } = if tables.is_empty() {
+            BackupMoment { version: Timestamp::from_millis(self.clock.wall_ms()), ..BackupMoment::default() }
         } else {
-            self.client.snapshot(&names).await?
+            self.origin.moment(tables).await?
         };
+
         let (mut entries, mut parts) = (Vec::new(), Vec::new());
         for (at, (details, base)) in tables.iter().zip(bases).enumerate() {
             let base = base.filter(|base| base.version <= version);
@@ -385,13 +383,17 @@ impl Taker<'_> {
             let continues = base.map(|base| base.name.clone());
             entries.push(Table { name, id, settings: Settings::of(details), continues, files: Vec::new() });
         }
+
         let time_ms = backups.next_time_ms(version, self.clock.wall_ms());
         let manifest = Manifest {
             format: FORMAT,
             trivet: env!("CARGO_PKG_VERSION").to_owned(),
             cluster: self.client.cluster().to_string(),
             version: version.to_string(),
-            time: time::show_time_ms(time_ms),
+            time: time::show_time_ms(primary_ms.unwrap_or(time_ms)),
+            of_mirror: primary_ms.is_some(),
+            history_from: history_from.map(|version| version.to_string()),
+            incomplete,
             sequence: backups.next_sequence(),
             follows: backups.unnumbered(),
             keys: cipher::fingerprints(&self.options.keys),
@@ -418,7 +420,7 @@ impl Taker<'_> {
             tables: &selection.tables,
             keys: &options.keys,
             extras: extras::collect(client, options.users).await?,
-            hold: Hold::new(client, place, names, options.hold),
+            hold: Hold::new(client, place, names, options.hold, self.origin.is_catalog_silent),
             progress: Mutex::new(progress),
             rows: AtomicU64::new(0),
         };

@@ -303,3 +303,20 @@ async fn a_backup_that_waits_for_a_majority_shows_progress_and_frees_its_place_a
     cluster.healthy().await;
     cluster.trivet(&["backup", at]).ok();
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn a_backup_says_that_the_catalog_has_no_majority_and_copies_the_tables_that_serve() {
+    let mut cluster = Cluster::of(3).await;
+    cluster.trivet(&["cluster", "pause"]).ok();
+    cluster.trivet(&["table", "create", "lone", "--hash", "--shards", "1", "--replication", "1"]).ok();
+    cluster.trivet(&["put", "lone", "k", "v"]).ok();
+    let (_, survivor) = cluster.leader("lone", "k").await;
+    for node in cluster.ids().into_iter().filter(|node| *node != survivor) {
+        cluster.kill(node);
+    }
+
+    let ended = cluster.trivet(&["backup", &cluster.root().join("place").to_string_lossy(), "-o", "json"]);
+    assert!(ended.err.contains("note: the catalog does not answer"), "{ended:?}");
+    assert_eq!(ended.json()["rows"], 1);
+}

@@ -19,6 +19,8 @@ pub fn check_table(state: &State<'_>, source: &Source<'_>) -> Result<Vec<String>
     let name = &source.name;
     let (next, why) = match source.known {
         Known::Exactly => {
+            check_own_history(state, source)?;
+
             let renamed = source.later_name.iter().map(|later| format!("{name} is called {later} in the next backup"));
             let altered = differing(source.settings, &source.entry.settings)
                 .map(|settings| changed(&format!("the settings of {name} ({settings})")));
@@ -40,6 +42,30 @@ pub fn check_table(state: &State<'_>, source: &Source<'_>) -> Result<Vec<String>
             export_advice(source)
         ),
     ))
+}
+
+/// Fails if the cluster may have been a mirror at the moment. The versions of that time tell only when a row was copied,
+/// so the rows up to one of them may lack earlier writes and parts of transactions.
+fn check_own_history(state: &State<'_>, source: &Source<'_>) -> Result<()> {
+    let Some(next) = state.next else { return Ok(()) };
+    let later = &source.backup.manifest;
+    let own_from = later.history_from.as_deref().map(time::parse_version).transpose().map_err(BackupError::internal)?;
+    let is_own = !later.of_mirror && own_from.map_or(!state.base.manifest.of_mirror, |from| from <= source.upto);
+    if is_own {
+        return Ok(());
+    }
+
+    let mut text = format!(
+        "the backups lack the state at {}, because their cluster was a mirror at that time or later: use --as-of {} or \
+         --as-of {}",
+        time::show_time_ms(state.time_ms),
+        time_of(state.base),
+        time_of(next)
+    );
+    if let Some(from) = own_from {
+        text += &format!(", or any time from {} on", time::show_time_ms(from.millis()));
+    }
+    Err(BackupError::new(Cause::Refused, text))
 }
 
 /// Why the next backup does not contain a table under its name.

@@ -144,6 +144,10 @@ impl<'a> RestorePlan<'a> {
                 continue;
             }
             plan.notes.extend(between::check_table(state, source)?);
+            if state.base.manifest.incomplete.contains(&source.name) {
+                plan.notes.push(format!("{name} may lack rows, because its link had not finished copying"));
+            }
+
             let chain = backups.chain(source.backup, &source.entry.name)?;
             let files = chain.iter().flat_map(|(_, entry)| &entry.files).map(|file| file.sha256.as_str());
             let (files, settings) = (files.collect::<String>(), new_table(source.settings, request.shards)?);

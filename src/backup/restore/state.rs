@@ -103,7 +103,13 @@ impl<'a> State<'a> {
         if let Some(at) = all.iter().rposition(|backup| is_time && backup.time_ms() == moment.millis()) {
             return Ok(State::of(all[at], &all[..at]));
         }
-        let Some(at) = all.iter().position(|backup| backup.version >= moment) else {
+
+        // The rows of a mirror are older than their version.
+        let reaches = |backup: &&Backup| {
+            let is_too_old = is_time && backup.manifest.of_mirror && backup.time_ms() < moment.millis();
+            backup.version == moment || (backup.version > moment && !is_too_old)
+        };
+        let Some(at) = all.iter().position(reaches) else {
             refuse_damaged()?;
             let message = format!(
                 "the newest backup is as of {}: restore that time or an earlier one, or take a backup now, \

@@ -1,5 +1,6 @@
 //! The mirror, tested from outside on a pair of real clusters with real runners.
 
+mod backups;
 mod commands;
 mod cuts;
 mod features;

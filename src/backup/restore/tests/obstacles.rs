@@ -82,3 +82,19 @@ async fn a_restore_replaces_neither_a_linked_table_nor_the_positions_of_links() 
     assert!(!notes.contains(LINKS_TABLE), "the backup lacks it, which needs no note: {notes}");
     setup.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_table_whose_link_has_not_finished_copying_is_named_in_the_backup_and_the_restore() {
+    let setup = Setup::new(Limits::default()).await;
+    setup.create("fed", &[]).await;
+    setup.create("plain", &[]).await;
+    let offer = r#"{"connections":{"db":{"kind":"postgres","tables":["fed"]}}}"#;
+    setup.create(LINKS_TABLE, &[("{runners}/one", offer)]).await;
+    let link = "from = { connections = ['db'], tables = 'shop.t' }\nto = { table = 'fed', key = '{id}' }";
+    setup.client.admin().create_link("in", &toml::from_str(link).expect("a link")).await.expect("created");
+
+    assert_eq!(setup.back_up().await.manifest.incomplete, ["fed"]);
+    let (_, notes) = setup.restore(&tables("fed=copy plain=other")).await.expect("restored");
+    assert_eq!(notes, "copy may lack rows, because its link had not finished copying");
+    setup.stop().await;
+}
