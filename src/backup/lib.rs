@@ -38,7 +38,6 @@
 //! | `keep` | removes old backups |
 //! | `outage` | names the cause when the cluster cannot serve a backup |
 //! | `damage` | which backups survive damage, and which folders can go |
-//! | `leftovers` | the names of the tables that a restore fills or has replaced |
 //! | `restore` | creates tables, views, rules and users from backups |
 //! | `verify` | checks the files of all backups |
 //!
@@ -53,7 +52,6 @@ mod error;
 mod extras;
 mod hold;
 mod keep;
-mod leftovers;
 mod manifest;
 mod meter;
 mod order;
@@ -72,11 +70,11 @@ mod verify;
 
 pub use cipher::{PrivateKeys, PublicKey, parse_public_keys};
 pub use error::{BackupError, Cause};
-pub use leftovers::is_leftover;
 pub use manifest::{Backup, Backups, Manifest};
 pub use meter::{Event, Meter};
 pub use place::{Credentials, Place};
 pub use restore::{Names, Restore, RestorePlan, RestoreRequest, Restored};
 pub use rows::BackupReader;
 pub use take::{BackupOptions, take, take_until};
+pub use trivet_client::leftovers::is_leftover;
 pub use verify::{Verification, verify};

@@ -11,6 +11,7 @@ use trivet_base::runtime::Clock;
 use trivet_base::text;
 use trivet_base::types::{LINKS_TABLE, TableId, Timestamp};
 use trivet_client::Client;
+use trivet_client::leftovers::is_staging;
 use trivet_wire::admin::TableDetails;
 
 use crate::check::Checker;
@@ -19,7 +20,6 @@ use crate::claim::{self, Claim};
 use crate::copy::{Failure, Run, beside};
 use crate::error::{BackupError, Cause, Result};
 use crate::hold::Hold;
-use crate::leftovers::is_staging;
 use crate::manifest::{self, Backup, Backups, FORMAT, Manifest, Settings, Table, View};
 use crate::meter::Meter;
 use crate::origin::{BackupMoment, Origin};

@@ -69,6 +69,7 @@ pub mod following;
 mod former_names;
 mod hot;
 mod known_rules;
+pub mod leftovers;
 mod links;
 mod lookup;
 mod map;

@@ -7,7 +7,7 @@ use futures::future::BoxFuture;
 use trivet_base::runtime::{Clock, sleep};
 use trivet_base::text;
 use trivet_base::types::{Reason, TableId};
-use trivet_wire::admin::{NewTable, NewView, Renaming, TableChange, ViewState};
+use trivet_wire::admin::{NewView, Renaming, TableChange, ViewState};
 
 use super::Restore;
 use super::check::{KEY_SHOWN_MAX, fewer_replicas};
@@ -44,6 +44,8 @@ impl Restore<'_> {
     }
 
     async fn fill_and_publish(&self, plan: &RestorePlan<'_>) -> Result<Restored> {
+        self.require_approval(plan).await?;
+
         let mut restored =
             Restored { failed_views: plan.failed_views.clone(), notes: plan.notes.clone(), ..Restored::default() };
         // Programs may be reading the former views, so those serve until the new ones are built. Without former views,
@@ -92,14 +94,13 @@ impl Restore<'_> {
             let Names { name, staging, begun, .. } = &table.names;
             if begun.is_none() {
                 self.meter.set(format!("creating {name}"));
-                let created = admin.create_table(NewTable { name: staging.clone(), ..table.settings.clone() }).await;
+                let created = admin.create_table(table.creation()).await;
                 ids.insert(staging, created.map_err(|error| BackupError::from(error).about(name))?.table.id);
             }
             self.write(table, restored, plan.rows()).await.map_err(|error| error.about(name))?;
             // Set after the rows are written, so that those without a time to live get none.
-            if table.default_ttl.is_some() {
-                let change = TableChange { table: staging.clone(), ..TableChange::default() };
-                let altered = admin.alter_table_with_ttl(change, table.default_ttl).await;
+            if table.pending_ttl().is_some() {
+                let altered = admin.alter_table_with_ttl(table.alteration(), table.default_ttl).await;
                 altered.map_err(|error| BackupError::from(error).about(name))?;
             }
         }
@@ -122,12 +123,7 @@ impl Restore<'_> {
     async fn publish(&self, plan: &RestorePlan<'_>, ids: &Ids<'_>) -> Result<()> {
         assert!(plan.names().all(|names| ids.contains_key(names.staging.as_str())), "all tables and views exist");
 
-        let mut renamings = Vec::new();
-        for names in plan.names().filter(|names| names.staging != names.name) {
-            let (name, new_name) = (names.staging.clone(), names.name.clone());
-            renamings.extend(names.aside());
-            renamings.push(Renaming { id: ids[name.as_str()], name, new_name, restart_history: true });
-        }
+        let renamings = plan.renamings(|names| ids[names.staging.as_str()]);
         if renamings.is_empty() {
             return Ok(());
         }

@@ -18,16 +18,23 @@ impl Restore<'_> {
     /// Checks a plan, adapts it to the cluster, and counts its rows. The quick checks come first.
     pub(super) async fn check(&self, plan: &mut RestorePlan<'_>, request: &RestoreRequest) -> Result<()> {
         self.meter.set("checking names and settings".to_owned());
+        if request.tables.is_empty() {
+            self.omit_forbidden_tables(plan).await;
+        }
         self.check_renaming(plan).await?;
         for table in plan.tables.iter_mut().filter(|table| table.names.begun.is_none()) {
             plan.notes.extend(self.check_settings(table).await?);
         }
         self.check_views(plan, request.tables.is_empty()).await?;
+
+        let rights = self.client.admin().rights().await?;
         let limits = self.client.admin().limits().await?;
         for table in &mut plan.tables {
+            self.check_right_to_write(table, &rights).await?;
             plan.notes.extend(self.check_rows(table, limits.as_ref()).await?);
         }
-        self.check_writes(plan, request).await
+        self.check_writes(plan, request).await?;
+        self.check_approvals(plan).await
     }
 
     /// Checks that no rule of the cluster refuses the writes to the staging tables.

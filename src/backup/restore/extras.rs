@@ -27,8 +27,10 @@ pub struct Extras {
 
 /// The call that creates a part of the policy.
 #[derive(Clone)]
-enum Creation {
+pub enum Creation {
+    /// Creates a role, or audits tables.
     Change(AccessChange),
+    /// Creates a user or a token.
     Import(AccessEntry),
 }
 
@@ -125,12 +127,24 @@ impl Extras {
         Some(kinds.collect::<Vec<_>>().join(", ")).filter(|summary| !summary.is_empty())
     }
 
+    /// The request that restores the rules, if there are any.
+    pub(super) fn rules_change(&self) -> Result<Option<RulesChange>> {
+        if self.rules.is_empty() {
+            return Ok(None);
+        }
+        let definitions = extras::encode(&self.rules)?;
+        Ok(Some(RulesChange { definitions, switches: self.switches.clone(), ..RulesChange::default() }))
+    }
+
+    /// The calls that restore the roles, users and tokens.
+    pub(super) fn creations(&self) -> impl Iterator<Item = Creation> {
+        self.access.iter().map(|(_, _, creation)| creation.clone())
+    }
+
     /// Creates the rules, roles, users and tokens.
     pub async fn apply(&self, client: &Client) -> Result<()> {
         let admin = client.admin();
-        if !self.rules.is_empty() {
-            let (definitions, switches) = (extras::encode(&self.rules)?, self.switches.clone());
-            let change = RulesChange { definitions, switches, ..RulesChange::default() };
+        if let Some(change) = self.rules_change()? {
             admin.apply_rules(change).await.map_err(|error| BackupError::from(error).about("the rules"))?;
         }
         for (kind, name, creation) in &self.access {

@@ -10,11 +10,13 @@
 //! | `between` | refuses a moment whose rows are not known, and notes what else has changed between two backups |
 //! | `plan` | selects from them, and chooses names |
 //! | `check` | checks a plan against the files and the cluster |
+//! | `access` | checks rights and approvals, and proposes the restore |
 //! | `rows` | reads the rows of a table from a chain of backups, writes them, and compares them |
 //! | `extras` | restores rules and users |
 //! | `rules` | decides in which state rules are restored |
 //! | `apply` | executes a plan |
 
+mod access;
 mod apply;
 mod between;
 mod check;

@@ -6,14 +6,14 @@ use std::time::Duration;
 use sha2::{Digest, Sha256};
 use trivet_base::text;
 use trivet_base::types::{Partitioning, SHARDS_MAX, TABLE_NAME_BYTES_MAX, TableDescriptor, TableId, Timestamp};
+use trivet_client::leftovers::{REPLACED, STAGING, is_leftover, is_staging};
 use trivet_client::queue::{LEASES_TABLE, table_of_queue};
-use trivet_wire::admin::{NewTable, NewView, Renaming, ViewDetails};
+use trivet_wire::admin::{NewTable, NewView, Renaming, TableChange, ViewDetails};
 
 use super::extras::Extras;
 use super::state::{State, is_replacement, sources_of, time_of, with_sources};
 use super::{Restore, RestoreRequest, between};
 use crate::error::{BackupError, Cause, Result};
-use crate::leftovers::{REPLACED, STAGING, is_leftover, is_staging};
 use crate::manifest::{Backup, Backups, Settings, Table, View};
 use crate::time;
 
@@ -50,6 +50,8 @@ pub struct RestorePlan<'a> {
     pub notes: Vec<String>,
     /// A sentence for each view of the backup that cannot be created.
     pub failed_views: Vec<String>,
+    /// Whether a change needs an approval that it does not have.
+    pub lacks_approval: bool,
 }
 
 /// The names of a restored table or view.
@@ -58,7 +60,8 @@ pub struct Names {
     pub original: String,
     /// Its name after the restore.
     pub name: String,
-    /// Its name during the restore. It contains a digest of the content, so a run continues only a run with the same.
+    /// The temporary name while the restore fills the table. It contains a digest of the data to restore, so a second
+    /// run resumes a half-filled table only if it restores the same data.
     pub staging: String,
     /// Its id, if an interrupted run has created it.
     pub begun: Option<TableId>,
@@ -74,6 +77,8 @@ pub struct PlannedTable<'a> {
     pub names: Names,
     /// The request that creates the table, without its name.
     pub settings: NewTable,
+    /// The default time to live that an interrupted run has given to the staging table.
+    staged_ttl: Option<Duration>,
     /// The default time to live.
     pub default_ttl: Option<Duration>,
     /// The backups that contain the table, oldest first.
@@ -115,6 +120,28 @@ impl Names {
     }
 }
 
+impl PlannedTable<'_> {
+    /// The request that creates the staging table.
+    pub(super) fn creation(&self) -> NewTable {
+        NewTable { name: self.names.staging.clone(), ..self.settings.clone() }
+    }
+
+    /// The default time to live that the staging table still lacks. An approval covers only one such change.
+    pub(super) fn pending_ttl(&self) -> Option<Duration> {
+        self.default_ttl.filter(|ttl| self.names.begun.is_none() || self.staged_ttl != Some(*ttl))
+    }
+
+    /// The request that carries the default time to live to the staging table.
+    pub(super) fn alteration(&self) -> TableChange {
+        TableChange { table: self.names.staging.clone(), ..TableChange::default() }
+    }
+}
+
+/// Whether this is one of the cluster's own tables.
+pub fn is_kept(name: &str) -> bool {
+    KEPT.iter().any(|(kept, _)| name == *kept)
+}
+
 /// A name with a suffix. A long name is cut.
 fn suffixed(name: &str, suffix: &str) -> String {
     name.chars().take(TABLE_NAME_BYTES_MAX - suffix.len()).chain(suffix.chars()).collect()
@@ -153,8 +180,18 @@ impl<'a> RestorePlan<'a> {
             let (files, settings) = (files.collect::<String>(), new_table(source.settings, request.shards)?);
             let content = format!("{files} {} {settings:?}", source.upto);
             let names = Names::new(&source.name, name, &content, &existing);
+            let staged_ttl =
+                existing.get(&names.staging).and_then(|table| table.default_ttl_ms).map(Duration::from_millis);
             let default_ttl = source.settings.default_ttl_ms.map(Duration::from_millis);
-            plan.tables.push(PlannedTable { names, settings, default_ttl, chain, upto: source.upto, rows: 0 });
+            plan.tables.push(PlannedTable {
+                names,
+                settings,
+                staged_ttl,
+                default_ttl,
+                chain,
+                upto: source.upto,
+                rows: 0,
+            });
         }
         between::check_new_tables(job, state, request).await?;
         plan.add_views(state, request, &existing)?;
@@ -176,6 +213,21 @@ impl<'a> RestorePlan<'a> {
     /// The names of all views and tables, views first.
     pub fn names(&self) -> impl Iterator<Item = &Names> {
         self.views.iter().map(|view| &view.names).chain(self.tables.iter().map(|table| &table.names))
+    }
+
+    /// The changes of names that complete the restore. `id_of` returns the id of a staging table or view.
+    pub(super) fn renamings(&self, id_of: impl Fn(&Names) -> TableId) -> Vec<Renaming> {
+        let mut renamings = Vec::new();
+        for names in self.names().filter(|names| names.staging != names.name) {
+            renamings.extend(names.aside());
+            renamings.push(Renaming {
+                id: id_of(names),
+                name: names.staging.clone(),
+                new_name: names.name.clone(),
+                restart_history: true,
+            });
+        }
+        renamings
     }
 
     /// Number of rows of all tables.
@@ -327,7 +379,7 @@ impl<'a> RestorePlan<'a> {
 fn kept_note<'n>(tables: impl Iterator<Item = &'n str>) -> Option<String> {
     let queue_prefix = table_of_queue("");
     let mut kept: Vec<String> = tables
-        .filter(|name| KEPT.iter().all(|(kept, _)| name != kept) && !is_leftover(name))
+        .filter(|name| !is_kept(name) && !is_leftover(name))
         .map(|name| match name.strip_prefix(queue_prefix.as_str()) {
             Some(queue) => format!("queue {queue}"),
             None => format!("table {name}"),

@@ -1,6 +1,8 @@
 //! Backups and restores of roles, users and tokens, and restores with limited rights.
 
 use super::Secured;
+use super::approvals::log_in;
+use super::model::view;
 use crate::harness::Cluster;
 
 #[tokio::test(flavor = "multi_thread")]
@@ -50,4 +52,76 @@ async fn passwords_and_tokens_work_in_a_restored_cluster_and_only_the_right_user
     let open = Cluster::with_table(1).await;
     let refused = open.trivet(&["backup", &old.path("open"), "--users"]);
     assert!(refused.code == 1 && refused.err.contains("need TLS"), "{refused:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_restore_that_lacks_a_right_changes_nothing_and_its_dry_run_agrees() {
+    let cluster = Secured::of(1);
+    for line in ["table create stock --hash --shards 1", "put stock p-1 25", "backup place"] {
+        cluster.admin(line);
+    }
+
+    for (name, rights, code) in [
+        ("first", "schema", 7),
+        ("second", "read,schema", 7),
+        ("third", "read,write", 7),
+        ("fourth", "write,schema", 0),
+    ] {
+        cluster.admin(&format!("role create {name} --allow {rights} --table {name}*"));
+        cluster.token(name, name);
+        for option in [" --dry-run", ""] {
+            let ended = cluster.run(&format!("--ca ca --token-file {name} restore place --table stock={name}{option}"));
+            assert_eq!(ended.code, code, "{rights}{option}: {ended:?}");
+        }
+        assert_eq!(cluster.admin("table list").contains(name), code == 0, "{rights}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn a_restore_changes_nothing_until_its_one_plan_is_approved() {
+    let cluster = Secured::of(1);
+    for user in ["ana", "bob"] {
+        cluster.admin(&format!("user create {user} --role admin --password-file password"));
+        log_in(&cluster, user, user).await;
+    }
+    cluster.write("v.toml", &view("v"));
+    cluster.write("rules.toml", "[beta]\non = false\n");
+    for line in [
+        "table create h --hash --shards 1",
+        "view create v.toml --wait",
+        "table create carts --hash --shards 1 --ttl 1h",
+        "put carts k saved",
+        "queue put mails k v",
+        "rule apply rules.toml",
+        "role create shop --table h --allow read",
+        "user create dan --role shop --no-password",
+        "backup place --users",
+        "put carts k later",
+        "rule on beta",
+        "user drop dan",
+        "role drop shop",
+        "auth approvals on",
+    ] {
+        cluster.admin(line);
+    }
+
+    let restore = "--ca ca --token-file ana restore place --replace --users";
+    cluster.refuses(&format!("{restore} --dry-run"), 0, "needs approval");
+    assert!(!cluster.admin("plan list").contains("ana"));
+
+    let propose = || {
+        let ended = cluster.run(restore);
+        assert_eq!(ended.code, 7, "{ended:?}");
+        ended.err.split_once("trivet approve ").expect("a plan").1[..12].to_owned()
+    };
+    let id = propose();
+    assert_eq!(propose(), id);
+    assert!(!cluster.admin("table list").contains(".restoring-"));
+
+    cluster.run(&format!("--ca ca --token-file bob approve {id} --yes")).ok();
+    cluster.run(restore).ok();
+    assert_eq!(cluster.admin("get carts k").trim(), "saved");
+    assert_eq!(cluster.run(&format!("--cert tls plan show {id} --output json")).json()["state"], "used");
+    assert_ne!(propose(), id);
 }

@@ -8,6 +8,7 @@ use trivet_base::access::PlanStep;
 use trivet_base::catalog::change::{name_of_next, unknown_table};
 use trivet_base::catalog::{Directory, RowKey};
 use trivet_base::types::{Error, LINKS_TABLE, LinkId, MirrorChange, Reason, Result};
+use trivet_client::leftovers::is_staging;
 use trivet_client::queue::{LEASES_TABLE, table_of_queue};
 use trivet_projection::Definition;
 use trivet_wire::access::AccessChange;
@@ -165,7 +166,9 @@ fn id_of(table: &str) -> String {
 /// Queues, leases and link runners create their tables on first use, when no second user is present.
 fn create_table(asked: &v1::CreateTableRequest) -> Option<Summary> {
     let name = asked.name.as_str();
-    let is_automatic = [LEASES_TABLE, LINKS_TABLE].contains(&name) || name.starts_with(&table_of_queue(""));
+    // The plan of a restore renames its staging tables, so it would go stale unless it also creates them.
+    let is_queue = name.starts_with(&table_of_queue("")) && !is_staging(name);
+    let is_automatic = [LEASES_TABLE, LINKS_TABLE].contains(&name) || is_queue;
     (!asked.dry_run && !is_automatic).then(|| Summary::of_tables(format!("create table {name}"), &[name], false))
 }
 
@@ -186,7 +189,12 @@ fn alter_table(asked: &v1::AlterTableRequest) -> Option<Summary> {
     })
 }
 
-fn rename_tables(asked: &v1::RenameTablesRequest) -> Option<Summary> {
+/// A restore proposes its plan before its staging tables have ids. The objects of the step tie it to these tables.
+fn rename_tables(asked: &mut v1::RenameTablesRequest) -> Option<Summary> {
+    for staged in asked.tables.iter_mut().filter(|table| is_staging(&table.name)) {
+        staged.id = 0;
+    }
+
     let names: Vec<&str> = asked.tables.iter().flat_map(|one| [one.name.as_str(), one.new_name.as_str()]).collect();
     (!names.is_empty()).then(|| Summary::of_tables("rename tables".into(), &names, true))
 }
