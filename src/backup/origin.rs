@@ -37,6 +37,12 @@ pub struct BackupMoment {
     pub primary_ms: Option<u64>,
     /// For a former mirror: the version from which its history is its own.
     pub history_from: Option<Timestamp>,
+    /// For a mirror: whether a table had another name at the cut. A round renames tables before it stores its cut.
+    pub has_other_names: bool,
+    /// The tables whose links have not copied all rows.
+    pub incomplete: Vec<String>,
+    /// A sentence for each kind of rows that the state lacks.
+    pub notes: Vec<String>,
 }
 
 impl<'a> Origin<'a> {
@@ -80,9 +86,14 @@ impl<'a> Origin<'a> {
     /// Chooses the newest consistent state of these tables.
     pub async fn moment(&self, tables: &[TableDetails]) -> Result<BackupMoment> {
         assert!(!tables.is_empty(), "a snapshot without names would cover all tables");
+
+        // A link that ends its copy after the snapshot still leaves the backup incomplete.
+        let mut moment = BackupMoment::default();
+        self.find_incomplete(tables, &mut moment).await;
+
         let names: Vec<&str> = tables.iter().map(|details| details.table.name.as_str()).collect();
         self.meter.set("choosing the version of the backup".to_owned());
-        let version = self.client.snapshot(&names).await?;
+        moment.version = self.client.snapshot(&names).await?;
 
         // The role is read after the snapshot, so it shows each change of roles up to that version.
         let schema = self.schema().await;
@@ -95,19 +106,23 @@ impl<'a> Origin<'a> {
             && names.iter().any(|name| is_mirrored(name))
             && let Some(report) = self.client.admin().mirror().await?.filter(|report| report.row.role.reads_at_cut())
         {
-            return self.moment_of_mirror(&report, &names).await;
+            let primary_ms = if let Some(cut) = &report.cut {
+                moment.version = cut.local;
+                moment.has_other_names = tables.iter().any(|TableDetails { table, .. }| {
+                    cut.schema.names.get(&table.id).is_some_and(|name| *name != table.name)
+                });
+                cut.source.millis()
+            } else {
+                // Only a caller that sees all tables gets the cut. A later snapshot has all that the runner has reported.
+                moment.version = self.client.snapshot(&names).await?;
+                reported_time_ms(&report)?
+            };
+            moment.primary_ms = Some(primary_ms);
+            moment.notes.extend(lag_note(&report, primary_ms));
+        } else {
+            moment.history_from = schema.as_ref().and_then(own_history_from);
         }
-        Ok(BackupMoment { version, primary_ms: None, history_from: schema.as_ref().and_then(own_history_from) })
-    }
-
-    async fn moment_of_mirror(&self, report: &MirrorReport, tables: &[&str]) -> Result<BackupMoment> {
-        let (version, primary_ms) = match &report.cut {
-            Some(cut) => (cut.local, cut.source.millis()),
-            // Only a caller that sees all tables gets the cut. A later snapshot has all that the runner has reported.
-            None => (self.client.snapshot(tables).await?, reported_time_ms(report)?),
-        };
-        self.note_lag(report, primary_ms);
-        Ok(BackupMoment { version, primary_ms: Some(primary_ms), history_from: None })
+        Ok(moment)
     }
 
     /// Recognises a mirror without its catalog: it makes no cuts then, so its snapshots lie behind the present.
@@ -116,22 +131,10 @@ impl<'a> Origin<'a> {
         Ok(self.client.snapshot(tables).await? < present)
     }
 
-    fn note_lag(&self, report: &MirrorReport, primary_ms: u64) {
-        let lag_ms = report.now_ms.saturating_sub(primary_ms);
-        if lag_ms > LAG_MS_NOTED || matches!(report.state(), MirrorState::Stopped | MirrorState::NotRunning) {
-            self.meter.note(&format!(
-                "this cluster is a mirror, and the backup lacks the primary's writes of the last {}: see `trivet mirror \
-                 status`",
-                show_duration_ms(lag_ms.next_multiple_of(1_000))
-            ));
-        }
-    }
-
-    /// The names of those tables whose links have not copied all rows. Each gets a note.
-    pub async fn incomplete_tables(&self, tables: &[TableDetails]) -> Vec<String> {
-        let mut incomplete = Vec::new();
+    /// Records the tables whose links have not copied all rows.
+    async fn find_incomplete(&self, tables: &[TableDetails], moment: &mut BackupMoment) {
         if !self.can_ask() {
-            return incomplete;
+            return;
         }
 
         self.meter.set("reading the states of the links".to_owned());
@@ -145,16 +148,24 @@ impl<'a> Origin<'a> {
             let name = &fed.table.name;
             let probed = self.client.table(name.as_str()).within(QUESTION_TIMEOUT).get("any key").await;
             if !probed.is_ok_and(|answer| answer.header.source_age.is_some()) {
-                self.meter.note(&format!(
+                moment.notes.push(format!(
                     "{name} may lack rows, because its link has not finished copying: run `trivet link wait {}`, then \
                      back up again",
                     link.name
                 ));
-                incomplete.push(name.clone());
+                moment.incomplete.push(name.clone());
             }
         }
-        incomplete
     }
+}
+
+fn lag_note(report: &MirrorReport, primary_ms: u64) -> Option<String> {
+    let lag_ms = report.now_ms.saturating_sub(primary_ms);
+    let stands_still = matches!(report.state(), MirrorState::Stopped | MirrorState::NotRunning);
+    (stands_still || lag_ms > LAG_MS_NOTED).then(|| {
+        let lag = show_duration_ms(lag_ms.next_multiple_of(1_000));
+        format!("this mirror lacks the primary's writes of the last {lag}: see `trivet mirror status`")
+    })
 }
 
 /// A time up to which the mirror has all writes of the primary, in milliseconds since 1970.

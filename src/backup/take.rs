@@ -1,13 +1,13 @@
 //! Takes a backup: decides what it contains, and which earlier backup it continues or which unfinished one it completes.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::AtomicU64;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
 use parking_lot::Mutex;
 use trivet_base::catalog::change::name_of_next;
-use trivet_base::runtime::Clock;
+use trivet_base::runtime::{Clock, sleep};
 use trivet_base::text;
 use trivet_base::types::{LINKS_TABLE, TableId, Timestamp};
 use trivet_client::Client;
@@ -30,6 +30,9 @@ use crate::{extras, keep, outage};
 
 /// How often one command begins or continues a backup, if tables are replaced while it runs.
 const ATTEMPTS_MAX: u32 = 4;
+/// How often a backup chooses its version while the tables keep changing, and its pause between two choices.
+const CHOICES_MAX: u32 = 20;
+const CHOICE_PAUSE: Duration = Duration::from_millis(250);
 /// If a continued backup began longer ago than this, in milliseconds, a backup of the present follows it. So a nightly
 /// run never ends with only the state of the night before.
 const CONTINUED_AGE_MS_MAX: u64 = 15 * 60_000;
@@ -124,10 +127,13 @@ struct Selection {
 }
 
 impl Selection {
+    fn identities(&self) -> impl Iterator<Item = (u32, &String)> {
+        self.tables.iter().map(|details| (details.table.id.0, &details.table.name))
+    }
+
     /// Whether these are the tables of a manifest.
     fn matches(&self, manifest: &Manifest) -> bool {
-        let own = self.tables.iter().map(|details| (details.table.id.0, &details.table.name));
-        own.eq(manifest.tables.iter().map(|table| (table.id, &table.name)))
+        self.identities().eq(manifest.tables.iter().map(|table| (table.id, &table.name)))
     }
 }
 
@@ -154,7 +160,7 @@ impl Taker<'_> {
             let is_continued = unfinished.is_some();
             let (name, progress) = match unfinished.take() {
                 Some(unfinished) => unfinished,
-                None => self.begin(&backups, &selection, full).await?,
+                None => self.begin(&backups, &mut selection, full).await?,
             };
             let (began, started_ms) = (progress.manifest.clone(), self.clock.wall_ms());
             match self.copy(name.clone(), progress, &selection).await {
@@ -360,21 +366,18 @@ impl Taker<'_> {
     }
 
     /// Chooses the version of a new backup, and plans the work.
-    async fn begin(&self, backups: &Backups, selection: &Selection, full: bool) -> Result<(String, Progress)> {
-        let tables = &selection.tables;
-        let bases = if full { vec![None; tables.len()] } else { self.bases(backups, tables).await? };
+    async fn begin(&self, backups: &Backups, selection: &mut Selection, full: bool) -> Result<(String, Progress)> {
+        let checked = if full { Vec::new() } else { self.bases(backups, &selection.tables).await? };
+        let identity = |details: &TableDetails| (details.table.id, details.table.name.clone());
+        let bases: BTreeMap<_, _> = selection.tables.iter().map(identity).zip(checked).collect();
 
-        // A link that ends its copy after the snapshot still leaves the backup incomplete.
-        let incomplete = self.origin.incomplete_tables(tables).await;
-        let BackupMoment { version, primary_ms, history_from } = if tables.is_empty() {
-            BackupMoment { version: Timestamp::from_millis(self.clock.wall_ms()), ..BackupMoment::default() }
-        } else {
-            self.origin.moment(tables).await?
-        };
+        // The check of the chains can take minutes, so the tables may be others by now.
+        *selection = self.select().await?;
+        let BackupMoment { version, primary_ms, history_from, incomplete, .. } = self.settle(selection).await?;
 
         let (mut entries, mut parts) = (Vec::new(), Vec::new());
-        for (at, (details, base)) in tables.iter().zip(bases).enumerate() {
-            let base = base.filter(|base| base.version <= version);
+        for (at, details) in selection.tables.iter().enumerate() {
+            let base = bases.get(&identity(details)).copied().flatten().filter(|base| base.version <= version);
             match base {
                 Some(base) => parts.push(Part::changes(at, &base.manifest.version)),
                 None => parts.extend(Part::rows(at, details)),
@@ -402,6 +405,35 @@ impl Taker<'_> {
             ..Manifest::default()
         };
         Ok((manifest::folder_name(time_ms), Progress::new(self.scope(full), manifest, parts)))
+    }
+
+    /// Chooses a moment, and updates the selection until it has the tables of that moment. Without a table that was just
+    /// created, the backup could contain a part of a transaction.
+    async fn settle(&self, selection: &mut Selection) -> Result<BackupMoment> {
+        let mut obstacle = "";
+        for _ in 0..CHOICES_MAX {
+            if selection.tables.is_empty() {
+                return Ok(BackupMoment {
+                    version: Timestamp::from_millis(self.clock.wall_ms()),
+                    ..BackupMoment::default()
+                });
+            }
+
+            let moment = self.origin.moment(&selection.tables).await?;
+            let later = self.select().await?;
+            obstacle = if !later.identities().eq(selection.identities()) {
+                "tables were created, dropped or renamed during each attempt: run the backup again later"
+            } else if moment.has_other_names {
+                "the mirror has renamed tables since its last cut: run `trivet mirror wait`, then the backup again"
+            } else {
+                moment.notes.iter().for_each(|note| self.meter.note(note));
+                return Ok(moment);
+            };
+
+            sleep(CHOICE_PAUSE).await;
+            *selection = self.select().await?;
+        }
+        Err(BackupError::new(Cause::Conflict, obstacle))
     }
 
     /// Does the remaining work of a backup.

@@ -5,6 +5,7 @@ mod chains;
 mod history;
 
 use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use age::pq::Identity;
@@ -243,6 +244,35 @@ async fn an_encrypted_backup_can_be_read_only_with_its_key() {
     assert_eq!(own.rows(&backup, file).await.expect("decrypted")[0].value.as_deref(), Some(&b"a secret value"[..]));
     let refused = other.rows(&backup, file).await.expect_err("another key");
     assert!(refused.cause == Cause::InvalidOptions && refused.to_string().contains("another key"), "{refused:?}");
+    drop(client);
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_backup_has_every_table_that_exists_at_its_version() {
+    let Setup { cluster, client, .. } = Setup::new().await;
+    let place = Place::in_memory();
+    client.admin().create_table(NewTable::hash("t", 1)).await.expect("created");
+
+    // In each run, another report of the backup is the moment at which a table appears.
+    for step in 0..8_usize {
+        let reports = AtomicUsize::new(0);
+        let writer = client.clone();
+        let meter = Meter::new(move |_| {
+            let create = async {
+                writer.admin().create_table(NewTable::hash("late", 1)).await.expect("created");
+                writer.table("late").put("k", "v").await.expect("written");
+            };
+            if reports.fetch_add(1, Ordering::Relaxed) == step {
+                tokio::task::block_in_place(|| tokio::runtime::Handle::current().block_on(create));
+            }
+        });
+
+        let backup = crate::take::take(&client, &place, &BackupOptions::default(), &meter).await.expect("backed up");
+        let written = client.table("late").get("k").await.expect("read").body.expect("a row").timestamp;
+        assert!(written > backup.version || backup.table("late").is_some(), "step {step}");
+        client.admin().drop_table("late", false).await.expect("dropped");
+    }
     drop(client);
     cluster.stop().await;
 }
