@@ -10,6 +10,7 @@ use futures::future::{FutureExt, join};
 use indicatif::HumanBytes;
 use parking_lot::Mutex;
 use trivet_base::keyspace::{ChangesCursor, Layout};
+use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Clock, Instant, sleep, timeout};
 use trivet_base::text;
 use trivet_base::types::{Change, Error, Reason, Row, ScanBounds, Timestamp};
@@ -303,6 +304,9 @@ impl Run<'_> {
                 decoded => decoded.map_err(|error| failure(error, name))?,
             };
             page.changes.retain(|change| change.timestamp <= self.version);
+            if planted::is(Bug::BackupWithoutDeletions) {
+                page.changes.retain(|change| change.value.is_some());
+            }
             self.show(details, page.changes.len());
             let mut bytes = 0;
             for Change { key, timestamp, value, expires_ms, .. } in page.changes {

@@ -34,6 +34,8 @@ pub struct Member {
     pub id: Host,
     /// Address at which other nodes and clients reach the node.
     pub address: String,
+    /// Zone of the node; empty if the run has no zones.
+    pub zone: &'static str,
     /// Number of starts so far.
     pub starts: u64,
     /// Whether the node's process runs.
@@ -99,13 +101,14 @@ fn address_of(id: Host) -> String {
 impl Cluster {
     /// Starts all nodes with empty storage.
     pub fn start(plan: &Plan, network: Network, report: Report, mut random: Random) -> Cluster {
-        let members = (1..=plan.nodes).map(|id| {
+        let members = (plan.first_node..plan.first_node + plan.nodes).enumerate().map(|(at, id)| {
             let range = 2 * plan.skew_ms + 1;
             let skew_ms =
                 i64::try_from(random.below(range)).expect("small") - i64::try_from(plan.skew_ms).expect("small");
             Member {
                 id,
                 address: address_of(id),
+                zone: plan.zones.get(at).copied().unwrap_or_default(),
                 starts: 0,
                 up: false,
                 paused: false,
@@ -128,7 +131,8 @@ impl Cluster {
 
     /// Starts the process of a node that is down.
     pub fn boot(&mut self, at: usize) {
-        let peers: BTreeMap<NodeId, String> = (1..=self.plan.nodes).map(|id| (NodeId(id), address_of(id))).collect();
+        let peers: BTreeMap<NodeId, String> =
+            self.members.iter().map(|it| (NodeId(it.id), it.address.clone())).collect();
         let member = &mut self.members[at];
         assert!(!member.up, "the node runs already");
         let scope = Scope::start();
@@ -139,7 +143,7 @@ impl Cluster {
             id: NodeId(member.id),
             address: member.address.clone(),
             http_address: String::new(),
-            zone: String::new(),
+            zone: member.zone.to_owned(),
             bootstrap: Bootstrap::Found { peers },
             timers: self.plan.timers,
             log: self.plan.log,

@@ -8,6 +8,8 @@
 //! While clients work, [`nemesis`] causes faults and [`invariants`] checks every replica. Then all faults are repaired,
 //! the cluster must recover in bounded time, and [`oracle`] checks all responses against the history of all keys.
 //!
+//! The runs of [`shop`] have a model of their own, for mirrors, backups and zones.
+//!
 //! ```text
 //! tests/run simulation        the default seeds, the planted faults, and the tests of the harness
 //! TRIVET_SEEDS=1000..6000 tests/run simulation seeds
@@ -35,10 +37,12 @@ mod read_index;
 mod rules;
 mod run;
 mod scenario;
+mod shop;
 mod transactions;
 mod views;
 mod walk;
 mod workload;
+mod zones;
 
 use driver::Batch;
 use scenario::Scenario;
@@ -110,7 +114,8 @@ fn a_new_shard_survives_the_loss_of_its_first_candidate() {
 #[ignore = "slice simulation"]
 fn two_simulations_with_the_same_seed_produce_the_same_trace() {
     let mut lines = 0;
-    for (seed, scenario) in (0..8).map(|seed| (seed, None)).chain([(1, Some(Scenario::Link))]) {
+    let forced = [Scenario::Link, Scenario::Mirror, Scenario::Zones].map(|scenario| (1, Some(scenario)));
+    for (seed, scenario) in (0..8).map(|seed| (seed, None)).chain(forced) {
         let (one, other) = (driver::trace(seed, scenario), driver::trace(seed, scenario));
         let difference = one.lines().zip(other.lines()).position(|(one, other)| one != other);
         assert!(one == other, "seed {seed}: two runs differ from line {difference:?} on");

@@ -26,7 +26,8 @@ use super::run::{Clients, Report, insist};
 
 /// The table that is emptied, dropped and renamed.
 pub const CARTS: &str = "carts";
-const FORMER_CARTS: &str = "former_carts";
+/// The name of that table after a rename.
+pub const FORMER_CARTS: &str = "former_carts";
 const SALES: &str = "sales";
 /// The view that is replaced. Its source gets no writes, so only a fence shows a replica that it is outdated.
 const BY_BRAND: &str = "by_brand";
@@ -311,7 +312,7 @@ impl NameActor {
 }
 
 /// Renames the table, which continues to serve under its new name.
-async fn set_aside(admin: &Admin) -> Answered<()> {
+pub async fn set_aside(admin: &Admin) -> Answered<()> {
     match admin.drop_table(FORMER_CARTS, false).await {
         Err(error) if error.reason != Reason::UnknownTable => return Err(error),
         _ => {}

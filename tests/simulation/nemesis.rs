@@ -15,11 +15,11 @@ use super::cluster::{Cluster, Member};
 use super::entropy::Random;
 use super::first_candidate;
 use super::invariants::{self, Watch};
-use super::network::LinkOptions;
+use super::network::{LinkOptions, links_between};
 use super::plan::{Fault, Plan};
-use super::run::Report;
+use super::run::{Report, replica_states};
 use super::workload::TABLE;
-use super::{links, names, transactions, views};
+use super::{links, names, shop, transactions, views, zones};
 
 /// Interval between two checks of the invariants.
 const LOOK_EVERY: Duration = Duration::from_millis(25);
@@ -98,6 +98,20 @@ impl Nemesis {
                 let (_, remedy) = self.pending.remove(at);
                 self.remedy(cluster, remedy);
             }
+        }
+    }
+
+    /// Lets time pass until `work` is done. Returns `None` after a violation, or if `work` takes longer than `limit`.
+    pub async fn pass_during<T>(
+        &mut self,
+        cluster: &mut Cluster,
+        watch: &mut Watch,
+        limit: Duration,
+        work: impl Future<Output = T>,
+    ) -> Option<T> {
+        tokio::select! {
+            done = work => Some(done),
+            () = self.pass(cluster, watch, limit) => None,
         }
     }
 
@@ -195,6 +209,8 @@ impl Nemesis {
                 let links = names::truncate_behind_partition(cluster, &self.report).await;
                 self.later(Remedy::Heal(links));
             }
+            Fault::Steer => zones::steer(cluster, at, &mut self.random, &self.report),
+            Fault::LoseZone => self.lose_zone(cluster, watch, at).await,
             Fault::Restart => {
                 if !cluster.members[at].paused {
                     cluster.stop(at).await;
@@ -214,11 +230,9 @@ impl Nemesis {
                 // In half of the partitions, the other side contains nodes and clients; otherwise it contains only
                 // nodes.
                 let everyone = self.random.per_mille(500);
-                let hosts = hosts.iter().filter(|host| everyone || **host <= self.plan.nodes);
+                let hosts = hosts.iter().take(if everyone { hosts.len() } else { cluster.members.len() });
                 let others: Vec<u64> = hosts.copied().filter(|host| !side.contains(host)).collect();
-                let links =
-                    side.iter().flat_map(|&one| others.iter().flat_map(move |&other| [(one, other), (other, one)]));
-                let links: Vec<(u64, u64)> = links.collect();
+                let links = links_between(&side, &others);
                 self.report.event(format_args!("a partition separates {side:?} and {others:?}"));
                 self.report.count("partitions");
                 links.iter().for_each(|&(from, to)| cluster.network.cut(from, to));
@@ -333,6 +347,28 @@ impl Nemesis {
         }
     }
 
+    /// Repairs all faults. As soon as the cluster calls itself healthy, the zone of a node fails.
+    async fn lose_zone(&mut self, cluster: &mut Cluster, watch: &mut Watch, at: usize) {
+        self.heal(cluster);
+        let zone = cluster.members[at].zone;
+        let mut probe = zones::ZoneProbe::outside(cluster, zone);
+        if self.pass_during(cluster, watch, zones::HEALTHY_WITHIN, probe.until_healthy()).await.is_none() {
+            return self.report.violation(format!("a repaired cluster does not become healthy: {}", probe.obstacle));
+        }
+
+        zones::fail(cluster, zone, &mut self.random, &self.report);
+        if self.pass_during(cluster, watch, zones::SERVED_WITHIN, probe.until_served()).await.is_none() {
+            let (obstacle, replicas) = (probe.obstacle, replica_states(cluster, |_| true));
+            return self
+                .report
+                .violation(format!("a healthy cluster fails with its zone {zone}: {obstacle}{replicas}"));
+        }
+        self.report.count("losses of zones survived");
+
+        self.heal(cluster);
+        cluster.network.set_weather(self.plan.weather);
+    }
+
     fn clocks_are_hours_off(&self) -> bool {
         self.pending.iter().any(|(_, remedy)| matches!(remedy, Remedy::Clocks(_)))
     }
@@ -362,6 +398,7 @@ impl Nemesis {
     fn table(&mut self, directory: &Directory) -> Option<Arc<TableEntry>> {
         let name = match (&self.plan.transactions, &self.plan.views) {
             _ if self.plan.link.is_some() => *self.random.pick(&links::TABLES),
+            _ if self.plan.shop.is_some() => *self.random.pick(&shop::TABLES),
             _ if self.plan.names.is_some() => names::CARTS,
             (Some(plan), _) if self.random.per_mille(plan.share_per_mille) => *self.random.pick(&transactions::TABLES),
             (_, Some(plan)) if self.random.per_mille(500) => *self.random.pick(&plan.tables()),

@@ -31,6 +31,11 @@ use super::entropy::Random;
 /// Id of a node or of a client.
 pub type Host = u64;
 
+/// The links between two groups of hosts, in both directions.
+pub fn links_between(side: &[Host], others: &[Host]) -> Vec<(Host, Host)> {
+    side.iter().flat_map(|&one| others.iter().flat_map(move |&other| [(one, other), (other, one)])).collect()
+}
+
 /// Timeout of an attempt to connect over a cut link.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 

@@ -9,8 +9,9 @@ use super::entropy::Random;
 use super::flood::FloodPlan;
 use super::links::LinkPlan;
 use super::names::NameCalls;
-use super::network::LinkOptions;
+use super::network::{Host, LinkOptions};
 use super::rules::RulePlan;
+use super::shop::ShopPlan;
 use super::transactions::TransactionPlan;
 use super::views::ViewPlan;
 
@@ -65,6 +66,10 @@ pub enum Fault {
     Hurry,
     /// A minority of the nodes, with the leader of a table, is cut off right after a commit. The others empty the table.
     TruncateBehindPartition,
+    /// A zone or a node is evacuated or serves again, or the preferred zone changes.
+    Steer,
+    /// Once the cluster is healthy, all nodes of a zone fail. The others must serve.
+    LoseZone,
 }
 
 /// The unsynced batches that a crash loses.
@@ -107,6 +112,10 @@ pub const FAULTS: [Fault; 19] = [
 pub struct Plan {
     /// Number of nodes.
     pub nodes: u64,
+    /// Id of the first node. The clusters of a run share one network, so their ids differ.
+    pub first_node: Host,
+    /// The zone of each node; empty if the run has no zones.
+    pub zones: Vec<&'static str>,
     /// Number of clients.
     pub clients: u64,
     /// Number of shards of the main table.
@@ -163,6 +172,8 @@ pub struct Plan {
     pub link: Option<LinkPlan>,
     /// The calls beside changes of names; `None` if no name changes hands.
     pub names: Option<NameCalls>,
+    /// The plan for a shop, which replaces all other workloads; `None` if the run has none.
+    pub shop: Option<ShopPlan>,
 }
 
 impl Plan {
@@ -194,6 +205,8 @@ impl Plan {
         };
         let mut plan = Plan {
             nodes,
+            first_node: 1,
+            zones: Vec::new(),
             read_replicas: u32::from(nodes > 4),
             clients: random.within(3, 6),
             shards: u32::try_from(random.within(1, 2)).expect("small"),
@@ -227,6 +240,7 @@ impl Plan {
             transactions: TransactionPlan::draw(&mut of_transactions),
             link: None,
             names: None,
+            shop: None,
         };
         if let Some(transactions) = &plan.transactions {
             plan.faults.push(Fault::Void);

@@ -113,4 +113,6 @@ found! {
     a_mark_that_is_fed_before_the_end_of_the_log_is_found: MarkBeforeEnd;
     a_name_that_changes_hands_without_a_fence_is_found: UnfencedName;
     a_name_that_forgets_the_requests_of_its_former_table_is_found: FormerRequestsForgotten;
+    a_switch_that_loses_the_last_writes_is_found: SwitchWithoutLastRound;
+    a_backup_that_leaves_out_deletions_is_found: BackupWithoutDeletions;
 }

@@ -20,7 +20,7 @@ use super::entropy::{self, Random};
 use super::flood;
 use super::follow::Follower;
 use super::invariants::{self, Watch};
-use super::links::{LinkPlan, stage::Linking};
+use super::links::stage::Linking;
 use super::names::{self, Renaming};
 use super::nemesis::Nemesis;
 use super::network::Network;
@@ -29,6 +29,7 @@ use super::plan::Plan;
 use super::queue::Queueing;
 use super::rules::Ruling;
 use super::scenario::Scenario;
+use super::shop;
 use super::transactions::{self, stage::Transacting};
 use super::views::{self, stage::Clerks};
 use super::workload::{self, History, TABLE, Worker};
@@ -151,7 +152,7 @@ pub fn run(seed: u64, scenario: Option<Scenario>) -> Verdict {
 async fn simulate(seed: u64, scenario: Option<Scenario>) -> Verdict {
     let plan = Plan::draw(&mut Random::new(seed, 1), [5, 6, 7, 8, 9].map(|stream| Random::new(seed, stream)));
     let plan = match scenario {
-        Some(scenario) => scenario.force(plan, LinkPlan::draw(&mut Random::new(seed, 10))),
+        Some(scenario) => scenario.force(plan, Random::new(seed, 10)),
         None => plan,
     };
     let settings = Settings { seed, wall_ms: BEGAN_MS, put_off_per_mille: plan.put_off_per_mille };
@@ -160,7 +161,11 @@ async fn simulate(seed: u64, scenario: Option<Scenario>) -> Verdict {
     report_panics(&report);
     report.event(format_args!("seed {seed}: {plan:?}"));
     let shown = plan.clone();
-    if let Err(violation) = phases(seed, plan, &report).await {
+    let result = match &plan.shop {
+        Some(shop) => Box::pin(shop::stage::phases(seed, &plan, shop, &report)).await,
+        None => phases(seed, plan, &report).await,
+    };
+    if let Err(violation) = result {
         report.violation(violation);
     }
     let mut state = report.state.lock();
@@ -439,7 +444,7 @@ async fn form(
 }
 
 /// After the faults are repaired, waits until every node is ready and every shard has a leader.
-async fn recover(
+pub async fn recover(
     cluster: &mut Cluster,
     watch: &mut Watch,
     nemesis: &mut Nemesis,

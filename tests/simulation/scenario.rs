@@ -15,13 +15,16 @@ use trivet::runtime::planted::Bug;
 use trivet::runtime::simulation::DiskPace;
 use trivet::types::LinkAction;
 
+use super::entropy::Random;
 use super::flood::FloodPlan;
 use super::links::{LinkFault, LinkPlan};
 use super::names::NameCalls;
 use super::plan::{Fault, Loss, Plan};
 use super::rules::RulePlan;
+use super::shop::{Chore, ShopPlan};
 use super::transactions::TransactionPlan;
 use super::views::ViewPlan;
+use super::zones;
 
 /// Conditions that replace a part of the plan.
 #[derive(Clone, Copy, Debug)]
@@ -36,6 +39,14 @@ pub enum Scenario {
     Names,
     /// The leader of a coordinator is cut off after a commit, and its table loses its name before the next election.
     CutOffCoordinator,
+    /// A shop has a mirror, with switches, promotions, rejoins, and backups of both clusters.
+    Mirror,
+    /// A shop takes backups and restores them.
+    Backup,
+    /// A shop has three to six nodes in three zones, which are evacuated, preferred and lost.
+    Zones,
+    /// A shop has one switch, one promotion and two backups, and few faults.
+    ShortDay,
 }
 
 impl Scenario {
@@ -47,6 +58,10 @@ impl Scenario {
             Scenario::Link => "link",
             Scenario::Names => "names",
             Scenario::CutOffCoordinator => "cut-off-coordinator",
+            Scenario::Mirror => "mirror",
+            Scenario::Backup => "backup",
+            Scenario::Zones => "zones",
+            Scenario::ShortDay => "short-day",
         }
     }
 
@@ -57,12 +72,17 @@ impl Scenario {
             Scenario::Link,
             Scenario::Names,
             Scenario::CutOffCoordinator,
+            Scenario::Mirror,
+            Scenario::Backup,
+            Scenario::Zones,
+            Scenario::ShortDay,
         ]);
         all.find(|scenario| scenario.name() == name)
     }
 
-    /// Forces the conditions into a plan. `link` is the seed's choice for the scenarios that have a link.
-    pub fn force(self, drawn: Plan, link: LinkPlan) -> Plan {
+    /// Forces the conditions into a plan. `random` draws the choices that only scenarios have.
+    pub fn force(self, drawn: Plan, mut random: Random) -> Plan {
+        let link = LinkPlan::draw(&mut random);
         let plan = drawn.clone().minimal();
         match self {
             Scenario::Exposing(bug) => exposing(bug, plan, link),
@@ -83,6 +103,25 @@ impl Scenario {
                 let plan = Plan { storm: ms(20_000), ..plan.names(NameCalls::NewWrites) }.latency_ms(5, 15);
                 plan.faults(&[Fault::TruncateBehindPartition]).every_ms(5_000, 6_000).lasting_ms(3_000, 4_000)
             }
+            Scenario::Mirror => {
+                let shop = ShopPlan::draw(&mut random, &[Chore::Switch, Chore::Promote, Chore::Backup]);
+                plan.shop(shop).faults_of(drawn).zones(zones::draw(&mut random, 3)).every_ms(2_000, 8_000)
+            }
+            Scenario::Backup => {
+                let shop = ShopPlan::draw(&mut random, &[Chore::Backup]);
+                plan.shop(shop).faults_of(drawn).every_ms(1_000, 5_000)
+            }
+            Scenario::Zones => {
+                let nodes = random.within(3, 6);
+                let plan = plan.shop(ShopPlan::draw(&mut random, &[])).faults_of(drawn);
+                let mut plan = plan.zones(zones::draw(&mut random, nodes)).every_ms(300, 2_000);
+                plan.faults.extend([Fault::Steer, Fault::LoseZone].repeat(plan.faults.len() / 2));
+                plan
+            }
+            Scenario::ShortDay => plan
+                .short_day(&[Chore::Switch, Chore::Promote, Chore::Backup])
+                .faults(&[Fault::Pause, Fault::Partition])
+                .every_ms(1_000, 2_000),
             // With equal latencies, both other replicas vote before the candidate can win.
             Scenario::LostFirstCandidate => plan.faults(&[Fault::WipeFirstCandidate]).latency_ms(10, 10).sync_ms(0),
         }
@@ -208,6 +247,9 @@ fn exposing(bug: Bug, plan: Plan, link: LinkPlan) -> Plan {
                 .lasting_ms(8_000, 9_000)
         }
         Bug::FormerRequestsForgotten => plan.names(NameCalls::All),
+        // A purchase must commit between the first round of a switch and the handover.
+        Bug::SwitchWithoutLastRound => plan.short_day(&[Chore::Switch]).latency_ms(2, 8),
+        Bug::BackupWithoutDeletions => plan.short_day(&[Chore::Backup]),
         // The position must stay the same until the feed arrives.
         Bug::OldFeedToken => plan.fast().link(LinkPlan { think: ms(500), ..link }),
         // A sweep must read a row whose change is applied, but not yet visible.
@@ -319,6 +361,31 @@ impl Plan {
     /// sweeps wait for the slowest one.
     fn link(self, link: LinkPlan) -> Plan {
         Plan { link: Some(link), clients: 3, think: ms(2_000), skew_ms: self.skew_ms.min(300), jump_ms: 300, ..self }
+    }
+
+    /// A shop. Clocks differ little, because a switch needs that.
+    fn shop(self, shop: ShopPlan) -> Plan {
+        Plan { shop: Some(shop), clients: 5, storm: ms(25_000), skew_ms: self.skew_ms.min(100), jump_ms: 100, ..self }
+    }
+
+    /// A busy shop whose operator does each chore about once, on fast disks and links.
+    fn short_day(self, chores: &[Chore]) -> Plan {
+        let shop =
+            ShopPlan { chores: chores.to_vec(), think: ms(200), rename_pause: ms(8_000), runner_pause: ms(20_000) };
+        Plan { storm: ms(4_000), ..self.shop(shop).fast() }
+    }
+
+    /// Pauses, partitions, and the carriers and faults of another plan, except for clocks that are hours off.
+    fn faults_of(self, Plan { lasting, gather_after, mut faults, .. }: Plan) -> Plan {
+        faults.retain(|&fault| fault != Fault::Hours);
+        faults.extend([Fault::Pause, Fault::Partition].repeat(2));
+        Plan { lasting, gather_after, faults, ..self }
+    }
+
+    /// One node for each entry, with evacuations and preferences.
+    fn zones(mut self, zones: Vec<&'static str>) -> Plan {
+        self.faults.push(Fault::Steer);
+        Plan { nodes: zones.len() as u64, zones, ..self }
     }
 
     /// Views that exist before the first write. With `stops`, they stop at bad documents.

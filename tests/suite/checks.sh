@@ -113,7 +113,12 @@ check_manual() { needs_binary && test_prerequisites && tests/manual/run; }
 
 check_simulation_seeds() {
   [ "$LONG" = no ] || export TRIVET_SEEDS=${TRIVET_SEEDS:-0..5000} TRIVET_LINK_SEEDS=${TRIVET_LINK_SEEDS:-0..1000}
-  optimised_simulation --skip planted
+  optimised_simulation --skip planted --skip shop::
+}
+
+check_simulation_shop() {
+  [ "$LONG" = no ] || export TRIVET_SEEDS=${TRIVET_SEEDS:-0..500}
+  optimised_simulation shop::
 }
 
 # Tests each library as its users get it: packaged, and installed in an empty directory.

@@ -12,7 +12,7 @@ fn a_check_runs_each_test_that_the_first_tier_leaves_out() {
         let marks = file.text.lines().filter_map(|line| line.trim().strip_prefix("#[ignore = \"")?.split('"').next());
         let is_run = |mark: &str| match mark {
             // These slices run all tests of the simulation.
-            "slice simulation" | "slice planted" => file.path.starts_with("tests/simulation/"),
+            "slice simulation" | "slice planted" | "slice shop" => file.path.starts_with("tests/simulation/"),
             _ => mark.starts_with("a measurement") || checks.contains(&format!("marked_tests \"{mark}\"")),
         };
         problems.extend(marks.filter(|mark| !is_run(mark)).map(|mark| format!("{}: {mark}", file.path)));

@@ -131,6 +131,10 @@ pub enum Bug {
     UnfencedName,
     /// The catalog forgets the request ids that the former table of a name has seen.
     FormerRequestsForgotten,
+    /// A switch does not copy the writes that the primary has accepted just before its handover.
+    SwitchWithoutLastRound,
+    /// An incremental backup leaves out deletions.
+    BackupWithoutDeletions,
 }
 
 impl Bug {
@@ -173,7 +177,7 @@ impl Bug {
     ];
 
     /// The other planted faults.
-    const OTHERS: [Bug; 22] = [
+    const OTHERS: [Bug; 24] = [
         Bug::CommitWithoutVote,
         Bug::CommitBeforePrepare,
         Bug::TransactionTwice,
@@ -196,6 +200,8 @@ impl Bug {
         Bug::MarkBeforeEnd,
         Bug::UnfencedName,
         Bug::FormerRequestsForgotten,
+        Bug::SwitchWithoutLastRound,
+        Bug::BackupWithoutDeletions,
     ];
 
     /// All planted faults.
@@ -262,6 +268,8 @@ impl Bug {
             Bug::MarkBeforeEnd => "mark-before-end",
             Bug::UnfencedName => "unfenced-name",
             Bug::FormerRequestsForgotten => "former-requests-forgotten",
+            Bug::SwitchWithoutLastRound => "switch-without-last-round",
+            Bug::BackupWithoutDeletions => "backup-without-deletions",
         }
     }
 }

@@ -305,7 +305,7 @@ fn server() -> Server {
         .http2_keepalive_timeout(Some(KEEPALIVE_TIMEOUT))
 }
 
-/// The services that a simulation serves on its own network: all except logins, orders, queues, health and reflection.
+/// The services on the network of a simulation: all except approvals, orders, queues, health and reflection.
 pub fn services(entry_point: EntryPoint, limits: Limits, clock: Clock) -> Routes {
     core_services(&Edge::new(entry_point, limits, clock)).routes()
 }
@@ -335,6 +335,8 @@ fn core_services(edge: &Edge) -> RoutesBuilder {
         .add_service(bounded!(edge, v1::apply_server::ApplyServer::new(Apply(edge.clone()))))
         .add_service(bounded!(edge, v1::link_server::LinkServer::new(Links(edge.clone()))))
         .add_service(bounded!(edge, v1::mirror_server::MirrorServer::new(Mirror(edge.clone()))))
+        .add_service(bounded!(edge, v1::auth_server::AuthServer::new(Auth(edge.clone()))))
+        .add_service(bounded!(edge, v1::backup_server::BackupServer::new(Backup(edge.clone()))))
         .add_service(bounded!(edge, v1::zone_server::ZoneServer::new(Zones(edge.clone()))))
         .add_service(bounded!(edge, v1::settings_server::SettingsServer::new(Settings(edge.clone()))))
         .add_service(bounded!(edge, v1::rule_server::RuleServer::new(Rule::new(edge.clone()))));
@@ -356,9 +358,7 @@ fn routes(edge: &Edge, library: &Library, health: &HealthReporter) -> io::Result
 
     let mut routes = core_services(edge);
     routes
-        .add_service(bounded!(edge, v1::auth_server::AuthServer::new(Auth(edge.clone()))))
         .add_service(bounded!(edge, v1::approval_server::ApprovalServer::new(Approval(edge.clone()))))
-        .add_service(bounded!(edge, v1::backup_server::BackupServer::new(Backup(edge.clone()))))
         .add_service(bounded!(edge, OrdersServer::new(Orders(library.clone()))))
         .add_service(bounded!(edge, QueueServer::new(Queues(library.clone()))))
         .add_service(bounded!(edge, LeasesServer::new(Queues(library.clone()))))

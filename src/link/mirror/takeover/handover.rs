@@ -15,6 +15,7 @@
 use std::time::Duration;
 
 use chrono::DateTime;
+use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Clock, SEEN_AHEAD_MAX_MS, sleep, timeout};
 use trivet_base::types::{MirrorChange, MirrorReport, MirrorRole, MirrorRow, Result};
 use trivet_client::Client;
@@ -159,7 +160,9 @@ impl Switch<'_> {
         let admin = self.peer.admin();
         let handing_over = admin.change_mirror(primary, MirrorChange::HandOver(Box::new(self.ours.clone()))).await?;
         claim_all(self.peer, &handing_over).await?;
-        rounds.round().await?;
+        if !planted::is(Bug::SwitchWithoutLastRound) {
+            rounds.round().await?;
+        }
         let report = self.read_request().await?;
         sleep(clock_wait(&report)?.max(requests_wait(&report)?)).await;
         let cut = report.cut.ok_or_else(|| refused("the mirror has no cut: wait with `trivet mirror wait`"))?;
