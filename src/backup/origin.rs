@@ -161,8 +161,8 @@ impl<'a> Origin<'a> {
 
 fn lag_note(report: &MirrorReport, primary_ms: u64) -> Option<String> {
     let lag_ms = report.now_ms.saturating_sub(primary_ms);
-    let stands_still = matches!(report.state(), MirrorState::Stopped | MirrorState::NotRunning);
-    (stands_still || lag_ms > LAG_MS_NOTED).then(|| {
+    let is_stalled = matches!(report.state(), MirrorState::Stopped | MirrorState::NotRunning);
+    (is_stalled || lag_ms > LAG_MS_NOTED).then(|| {
         let lag = show_duration_ms(lag_ms.next_multiple_of(1_000));
         format!("this mirror lacks the primary's writes of the last {lag}: see `trivet mirror status`")
     })
