@@ -15,7 +15,7 @@ use tokio::task::JoinHandle;
 use trivet::client::{Client, Table};
 use trivet::keyspace::version;
 use trivet::storage::{Batch, Engine, Family, Options, Rocks, mvcc};
-use trivet::types::{ReadLevel, Reason, ScanBounds, Timestamp, Token};
+use trivet::types::{Action, Operation, ReadLevel, Reason, ScanBounds, Timestamp, Token, Write};
 use trivet::wire::proto::v1::DropTableRequest;
 
 use crate::harness::{Cluster, HEALTHY_WITHIN, count_reaches, eventually, put, refused, rounds};
@@ -647,4 +647,31 @@ async fn a_view_does_not_show_an_expired_row_that_its_table_has_reported_as_abse
         .await;
         assert_eq!(stats.get(format!("{{{user}}}")).await.unwrap().body, None, "user {user}");
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn concurrent_scans_delete_many_expired_rows_only_once() {
+    const APPLIED: &str = "trivet_shard_commands_applied_total";
+    let cluster = Cluster::of(1).await;
+    cluster.create_hash_table("orders", 1).await;
+    create(&cluster, STATS, true);
+    cluster.trivet(&["view", "pause", "user_stats"]).ok();
+    let client = connect(&cluster).await;
+    let orders = client.table("orders");
+    let before = cluster.metric(1, APPLIED).await;
+
+    let write = |part: usize| {
+        let put = |row: usize| Operation {
+            key: format!("{{a}}{part}-{row}").into(),
+            action: Action::Put { value: "{}".into(), ttl_ms: Some(1) },
+        };
+        Write { operations: (0..1_000).map(put).collect(), ..Write::default() }
+    };
+    futures::future::try_join_all((0..4).map(|part| orders.batch(write(part)))).await.unwrap();
+    futures::future::try_join_all((0..32).map(|_| orders.count(ScanBounds::All))).await.unwrap();
+
+    // The leader's own task needs up to 63 commands for these rows, and one scan needs 16.
+    let commands = cluster.metric(1, APPLIED).await - before;
+    assert!(commands < 250.0, "{commands} commands");
 }
