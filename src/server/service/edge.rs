@@ -34,6 +34,7 @@ struct Shared {
     entry_point: EntryPoint,
     limits: Limits,
     budget: Arc<RequestBudget>,
+    relayed: Arc<RequestBudget>,
     clock: Clock,
     stopping: CancellationToken,
     in_flight: AtomicUsize,
@@ -42,7 +43,7 @@ struct Shared {
     processor: Processor,
 }
 
-trivet_base::thread_safe!(Shared: entry_point, limits, budget, clock, stopping, in_flight, idle, meters, processor);
+trivet_base::thread_safe!(Shared: entry_point, limits, budget, relayed, clock, stopping, in_flight, idle, meters, processor);
 
 /// One of the places for calls in progress. Dropping it frees the place.
 pub struct CallSlot<'a> {
@@ -63,10 +64,12 @@ impl Drop for CallSlot<'_> {
 impl Edge {
     /// Creates the shared state. `entry_point` gives access to the node.
     pub fn new(entry_point: EntryPoint, limits: Limits, clock: Clock) -> Edge {
+        let budget = RequestBudget::new(&limits);
         let shared = Shared {
             entry_point,
             limits,
-            budget: RequestBudget::new(&limits),
+            relayed: budget.share_of_relayed(),
+            budget,
             processor: Processor::new(clock.clone()),
             clock,
             stopping: CancellationToken::new(),
@@ -85,6 +88,11 @@ impl Edge {
     /// The memory that all requests in flight share.
     pub fn budget(&self) -> &Arc<RequestBudget> {
         &self.shared.budget
+    }
+
+    /// See [`RequestBudget::share_of_relayed`].
+    pub fn relayed_share(&self) -> &Arc<RequestBudget> {
+        &self.shared.relayed
     }
 
     /// The clock.
