@@ -102,3 +102,15 @@ async fn a_failed_transaction_creates_no_queue_and_its_repeat_gets_the_first_out
     assert_eq!(commit(&applied.then("t", "n", add(1))).await, Err(Reason::RequestMismatch));
     assert_eq!(cluster.trivet(&["get", "t", "n"]).ok().trim(), "1");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn the_attempts_that_find_no_queue_do_not_use_up_a_daily_limit() {
+    let cluster = Cluster::with_table(1).await;
+    let client = client(&cluster).await;
+    apply(&client, "[coupons]\nmatch = { table = 't', verb = 'write' }\nlimit = '2/day per key'").await;
+
+    let jobs = [(client.queue("mails").expect("a name"), NewJob::new("j", ""))];
+    let transaction = Transaction::default().then("t", "n", Action::Delete);
+    assert!(client.commit_with_jobs(transaction, &jobs).await.expect("within the limit").body.applied);
+}

@@ -121,6 +121,17 @@ impl Edge {
         for (table, verb) in transaction.tables() {
             parts.push(Facts { table, verb, user: asker.user, class: rank.class(), address: asker.address });
         }
+
+        // A client makes several attempts before it creates a missing queue. They must not use up a small limit.
+        if parts.iter().any(|part| rules.counts_exactly(part))
+            && !parts.iter().any(|part| rules.refuses(part))
+            && let Some((node, _)) = self.entry_point().node()
+        {
+            for part in &parts {
+                node.router().table(part.table, deadline).await.inspect_err(|error| self.meters().failed(error))?;
+            }
+        }
+
         let verdict = rules.judge_exactly(&parts, Some(request), deadline).await;
         self.steered(verdict, asker, rank)
     }
