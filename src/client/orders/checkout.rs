@@ -199,10 +199,11 @@ impl Orders {
             return Err(Error::new(Reason::KeyTaken, text));
         }
         if !existing.has_content(wanted) || existing.checkout != wanted.checkout {
-            return Err(existing.conflict(&wanted.request_id));
+            return Err(existing.conflict(wanted));
         }
         let Answer { header, body: found } = self.existing(id, ReadLevel::Linearizable).await?;
-        let created = Created { found, duplicate: existing.request_id != wanted.request_id };
+        let duplicate = !existing.is_of_request(&wanted.request_id, wanted.request_owner.as_deref());
+        let created = Created { found, duplicate };
         Ok(Answer { header, body: CheckedOut::Ordered(Box::new(created)) })
     }
 }

@@ -67,6 +67,9 @@ pub struct Created {
 pub(super) struct Reservation {
     pub(super) order_id: String,
     pub(super) request_id: String,
+    /// The caller that the request id belongs to, if any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) request_owner: Option<String>,
     pub(super) created_ms: u64,
     pub(super) submission: Submission,
     /// Whether an import has written this row. Its submission then has no time.
@@ -96,9 +99,15 @@ impl Reservation {
         }
     }
 
+    /// Whether the request with this id and owner has written the row. An id without an owner belongs to all callers.
+    pub(super) fn is_of_request(&self, request_id: &str, owner: Option<&str>) -> bool {
+        let has_owner = self.request_owner.as_deref().zip(owner).is_none_or(|(first, owner)| first == owner);
+        !self.imported && self.request_id == request_id && has_owner
+    }
+
     /// The error for a request that has this business key, but different content.
-    pub(super) fn conflict(&self, request_id: &str) -> Error {
-        if !self.imported && self.request_id == request_id {
+    pub(super) fn conflict(&self, wanted: &Reservation) -> Error {
+        if self.is_of_request(&wanted.request_id, wanted.request_owner.as_deref()) {
             return mismatch();
         }
         let text = format!(
@@ -178,7 +187,7 @@ impl Orders {
         }
         orders.claim(new).await.map_err(hint)?;
         let (reservation, fresh) = orders.reserve(reservation).await.map_err(hint)?;
-        let duplicate = reservation.imported || reservation.request_id != new.request_id;
+        let duplicate = !reservation.is_of_request(&new.request_id, self.id_owner.as_deref());
         let to_answer =
             |answer: Answer<Found>| Answer { header: answer.header, body: Created { found: answer.body, duplicate } };
         orders.finish(&reservation, fresh, request).await.map(to_answer).map_err(|error| unfinished(hint(error)))
@@ -189,6 +198,7 @@ impl Orders {
         Reservation {
             order_id: keys::new_order_id(),
             request_id: new.request_id.clone(),
+            request_owner: self.id_owner.as_deref().map(str::to_owned),
             created_ms: new.submission.created_ms.unwrap_or_else(|| self.clock.wall_ms()),
             submission: new.submission.clone(),
             imported: false,
@@ -227,7 +237,7 @@ impl Orders {
         let taken: Reservation = document::decode(ORDER_KEYS, &current.value)?;
         match taken.has_content(&reservation) {
             true => Ok((taken, false)),
-            false => Err(taken.conflict(&reservation.request_id)),
+            false => Err(taken.conflict(&reservation)),
         }
     }
 

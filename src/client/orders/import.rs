@@ -137,5 +137,14 @@ fn reservation_of(document: &[u8], now_ms: u64) -> std::result::Result<Reservati
     }
     let submission = Submission { created_ms: None, ..new.submission };
     let (request_id, fields) = (new.request_id, OwnFields::default());
-    Ok(Reservation { order_id, request_id, created_ms, submission, imported: true, fields, checkout: None })
+    Ok(Reservation {
+        order_id,
+        request_id,
+        request_owner: None,
+        created_ms,
+        submission,
+        imported: true,
+        fields,
+        checkout: None,
+    })
 }

@@ -77,6 +77,10 @@ async fn callers_submit_and_move_orders_with_the_same_key() {
         assert_eq!(call(caller, "1", "CreateOrder", order("other")).await["reason"], "REQUEST_MISMATCH");
     }
 
+    for (caller, duplicate) in [("shop", false), ("till", true), ("shop", false), ("till", true)] {
+        assert_eq!(call(caller, "3", "CreateOrder", order("shared")).await["duplicate"], duplicate, "{caller}");
+    }
+
     let created = call("shop", "2", "CreateOrder", order("moved")).await;
     let step =
         |to: &str| json!({ "orderId": created["order"]["orderId"], "to": format!("ORDER_STATUS_{to}"), "who": "w" });
