@@ -7,7 +7,7 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use tokio::sync::{Mutex, watch};
-use trivet_base::runtime::{Clock, sleep, sleep_until};
+use trivet_base::runtime::{Clock, sleep, sleep_until, timeout};
 use trivet_base::types::{
     Class, Error, MirrorChange, MirrorRole, MirrorRow, MirrorStatus, Reason, Result, SwitchReview, no_mirror,
 };
@@ -31,6 +31,8 @@ const ROUND_EVERY: Duration = Duration::from_millis(500);
 const STOPPED_PAUSE: Duration = Duration::from_secs(1);
 /// The pause between two reviews, each of which first carries the leases and daily counts.
 const REVIEW_PAUSE: Duration = Duration::from_secs(1);
+/// How long a round waits for the leases and daily counts of a fenced primary. Their outage must not hold the rows back.
+const LAST_CARRY_MAX: Duration = Duration::from_secs(10);
 /// How often the runner of a cluster that is no mirror checks the peer.
 const STANDBY_EVERY: Duration = Duration::from_secs(1);
 
@@ -105,6 +107,12 @@ impl Duty<'_> {
             if takeover::advance_switch(self.local, &primary, self.clock, &ours, &theirs, &mut rounds).await? {
                 return Ok(());
             }
+
+            // An operator promotes after the next cuts, and expects to lose nothing.
+            if theirs.role == MirrorRole::Fenced {
+                check_primary(&ours, Some(&theirs))?;
+                carry_last_changes(own_tables, &primary, &follower.theirs, &follower.ours).await;
+            }
         }
         follower.round(&primary).await
     }
@@ -161,6 +169,17 @@ impl Duty<'_> {
         takeover::attend(self.local, reached.as_ref().ok().map(|(_, peer)| peer), self.clock).await?;
         reached.map(drop)
     }
+}
+
+/// Carries the leases and daily counts of a fenced primary, unless their tables are unavailable.
+async fn carry_last_changes(own_tables: &Mutex<OwnTables>, primary: &Client, theirs: &Schema, ours: &Schema) {
+    let carried = Box::pin(async { own_tables.lock().await.catch_up(primary, theirs, ours).await });
+    let cause = match timeout(LAST_CARRY_MAX, carried).await {
+        Some(Ok(())) => return,
+        Some(Err(error)) => error.message,
+        None => "their tables do not answer in time".to_owned(),
+    };
+    tracing::warn!("a promotion may lose the last leases and daily counts of the fenced primary: {cause}");
 }
 
 /// The rounds that a switch runs.

@@ -3,7 +3,7 @@
 //! Neither table can equal its source, so neither belongs to a cut. The token of a lease is the version of its row, and the
 //! copy must spell it out. A mirror counts its own calls too, so its counters are only raised to those of the primary.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use futures::stream::{self, BoxStream};
@@ -101,14 +101,22 @@ impl OwnTables {
 
 /// Raises the counters to these rows, which the primary had at `at`.
 async fn raise_counters(table: &Table, rows: Vec<Row>, at: Timestamp) -> Result<()> {
+    // A reset also counts if the user has called again since.
+    let reset: BTreeSet<Bytes> = rows.iter().filter(|row| row.value.is_none()).map(|row| row.key.clone()).collect();
+    let resets: Vec<_> = reset.into_iter().map(|key| reset_counter(table, key)).collect();
+    stream::iter(resets).buffer_unordered(COUNTERS_MAX).try_collect::<()>().await?;
+
     let newest: BTreeMap<Bytes, Row> = rows.into_iter().map(|row| (row.key.clone(), row)).collect();
     let raises: Vec<_> = newest.into_values().map(|row| raise_counter(table, row, at)).collect();
     stream::iter(raises).buffer_unordered(COUNTERS_MAX).try_collect().await
 }
 
+async fn reset_counter(table: &Table, key: Bytes) -> Result<()> {
+    table.delete(key).await.map(drop)
+}
+
 async fn raise_counter(table: &Table, row: Row, at: Timestamp) -> Result<()> {
-    // An operator has reset the counter.
-    let Some(wanted) = row.value else { return table.delete(row.key).await.map(drop) };
+    let Some(wanted) = row.value else { return Ok(()) };
 
     let found = table.get(row.key.clone()).await?.body;
     let delta = count(&wanted).saturating_sub(found.map_or(0, |found| count(&found.value)));

@@ -24,10 +24,6 @@ impl Takeover {
         match self {
             Takeover::Switch => new.switch().await,
             Takeover::Promotion => {
-                // The dry run waits until the runner has carried the leases and counts.
-                let rehearse =
-                    || async { Some(new.run("mirror switch --dry-run")).filter(|it| it.code != 0).map_or(Ok(()), Err) };
-                eventually("the mirror is ready", rehearse).await;
                 old.run("mirror fence --yes").ok();
                 new.catch_up();
                 Cut::promote(new);
@@ -158,4 +154,42 @@ async fn no_table_is_omitted_silently_and_the_drop_of_an_empty_one_stops_nothing
     west.catch_up();
     west.run("mirror resume --drop carts").ok();
     assert_eq!(west.run("table describe carts").code, 3);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
+async fn the_first_cuts_of_a_fenced_primary_bring_its_leases() {
+    let Pair { east, mut west } = Pair::mirrored(1).await;
+    west.stop_runner();
+    let acquired = east.client.leases().acquire("billing", "east", HOUR, Duration::ZERO).await;
+    let Ok(Acquired::Granted(lease)) = acquired else { panic!("the lease is free") };
+    east.run("mirror fence --yes").ok();
+
+    west.start_runner().await;
+    west.catch_up();
+    west.kill_runner();
+    west.run("mirror promote --accept-loss").ok();
+    let second = west.client.leases().acquire("billing", "west", HOUR, Duration::ZERO).await;
+    assert_eq!(second, Ok(Acquired::Busy(lease)));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
+async fn the_reset_of_a_daily_count_reaches_the_mirror_although_a_call_follows_at_once() {
+    let Pair { east, west } = Pair::mirrored(1).await;
+    for region in [&east, &west] {
+        region.write("rules.toml", "[coupon]\nmatch.action = 'redeem'\nlimit = '3/day per user'\n");
+        region.run("rule apply rules.toml").ok();
+    }
+
+    let counts = east.client.table("trivet.quotas");
+    for count in ["3", "2", "1"] {
+        counts.delete("ana").await.expect("reset");
+        counts.put("ana", count).await.expect("counted");
+        eventually("the mirror has the count", || async {
+            let found = west.run("get trivet.quotas ana");
+            if found.out.trim() == count { Ok(()) } else { Err(found) }
+        })
+        .await;
+    }
 }
