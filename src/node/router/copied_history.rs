@@ -50,7 +50,9 @@ impl Router {
                 let text = format!(
                     "this cluster was a mirror until version {}, so its history does not show what {} contained at {}: \
                      choose that version or a later one, read the former primary, or restore a backup",
-                    floor.history_from, moment.table, moment.at
+                    floor.own_history_from(),
+                    moment.table,
+                    moment.at
                 );
                 return Err(Error::new(Reason::HistoryTrimmed, text));
             }
@@ -72,7 +74,7 @@ impl Router {
 
 /// As in `beginning`, a moment in the first millisecond of 1970 means the empty table.
 fn is_copied(floor: WriteFloor, at: Timestamp) -> bool {
-    at.millis() > 0 && at < floor.history_from && at != floor.last_cut
+    at.millis() > 0 && at < floor.own_history_from() && at != floor.last_cut
 }
 
 fn named_moments<'a>(table: &'a str, request: &'a Request) -> Vec<NamedMoment<'a>> {
@@ -90,5 +92,18 @@ fn named_moments<'a>(table: &'a str, request: &'a Request) -> Vec<NamedMoment<'a
             transaction.operations.iter().filter_map(|(table, it)| of_rollback(table, it)).collect()
         }
         _ => Vec::new(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_takeover_that_has_recorded_only_its_time_ends_the_copied_history_too() {
+        let released = WriteFloor { requests_from_ms: 5_000, ..WriteFloor::default() };
+        assert!(is_copied(released, Timestamp::from_millis(4_999)));
+        assert!(!is_copied(released, Timestamp::from_millis(5_000)));
+        assert!(!is_copied(WriteFloor::default(), Timestamp::from_millis(4_999)));
     }
 }

@@ -81,3 +81,14 @@ pub struct WriteFloor {
     #[serde(default)]
     pub last_cut: Timestamp,
 }
+
+impl WriteFloor {
+    /// [`WriteFloor::history_from`], or the time of the takeover if version 0.4.0 has recorded only that.
+    pub fn own_history_from(self) -> Timestamp {
+        if self.history_from > Timestamp::ZERO {
+            self.history_from
+        } else {
+            Timestamp::from_millis(self.requests_from_ms)
+        }
+    }
+}
