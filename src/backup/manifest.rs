@@ -59,6 +59,9 @@ pub struct Manifest {
     /// The tables whose links had not copied all rows.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub incomplete: Vec<String>,
+    /// The views that followed the rules of an earlier release.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub older_views: Vec<String>,
     /// The number of the backup, which is greater than those of all earlier backups in the place. 0: it has none.
     #[serde(default)]
     pub sequence: u64,

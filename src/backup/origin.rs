@@ -6,13 +6,14 @@
 use std::time::Duration;
 
 use trivet_base::types::{
-    Error, Level, LinkState, MirrorCut, MirrorReport, MirrorSchema, MirrorState, Reason, Timestamp, is_mirrored,
-    show_duration_ms,
+    Edition, Error, Level, LinkState, MirrorCut, MirrorReport, MirrorSchema, MirrorState, Reason, Timestamp,
+    is_mirrored, show_duration_ms,
 };
 use trivet_client::Client;
 use trivet_wire::admin::TableDetails;
 
 use crate::error::Result;
+use crate::manifest::View;
 use crate::meter::Meter;
 
 /// How long a backup waits for an answer that it can do without.
@@ -134,6 +135,21 @@ impl<'a> Origin<'a> {
     async fn has_stale_snapshots(&self, tables: &[&str]) -> Result<bool> {
         let present = self.client.beyond_cut().snapshot(tables).await?;
         Ok(self.client.snapshot(tables).await? < present)
+    }
+
+    /// The names of those views that are known to follow the rules of an earlier release.
+    pub async fn older_views(&self, views: &[View]) -> Vec<String> {
+        if views.is_empty() || !self.can_ask() {
+            return Vec::new();
+        }
+
+        let mut objects = self.client.admin().within(QUESTION_TIMEOUT).objects().await.unwrap_or_default().objects;
+        objects.retain(|object| object.edition.is_some_and(|edition| Edition::from(edition) < Edition::NEWEST));
+        objects
+            .into_iter()
+            .map(|object| object.name)
+            .filter(|name| views.iter().any(|view| view.name == *name))
+            .collect()
     }
 
     /// Records the tables whose links have not copied all rows.

@@ -389,6 +389,7 @@ impl Taker<'_> {
             entries.push(Table { name, id, settings: Settings::of(details), continues, files: Vec::new() });
         }
 
+        let older_views = self.origin.older_views(&selection.views).await;
         let time_ms = backups.next_time_ms(version, self.clock.wall_ms());
         let manifest = Manifest {
             format: FORMAT,
@@ -399,6 +400,7 @@ impl Taker<'_> {
             of_mirror: primary_ms.is_some(),
             history_from: history_from.map(|version| version.to_string()),
             incomplete,
+            older_views,
             sequence: backups.next_sequence(),
             follows: backups.unnumbered(),
             keys: cipher::fingerprints(&self.options.keys),

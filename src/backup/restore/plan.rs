@@ -308,6 +308,12 @@ impl<'a> RestorePlan<'a> {
                 None => {
                     let definition = with_sources(&view.definition, &restored);
                     self.notes.extend(between::view_note(state, &view.name));
+                    if state.base.manifest.older_views.contains(&view.name) {
+                        self.notes.push(format!(
+                            "the view {name} may get other rows, because it followed the rules of an earlier release: \
+                             check it with `trivet view describe`"
+                        ));
+                    }
                     self.add_view(View { definition, ..view.clone() }, name, existing);
                 }
             }

@@ -10,6 +10,15 @@ fn view(source: &str) -> String {
     format!("name = 'v'\nkind = 'rekeyed'\nshards = 1\non_bad_document = 'stop'\n[[sources]]\ntable = 't'\n{source}\n")
 }
 
+/// Only a runner's step can choose an edition, so the primary is fenced meanwhile.
+async fn create_older_view(primary: &Region, old: NewView) {
+    let admin = primary.client.admin();
+    let row = admin.mirror().await.expect("a report").expect("a row").row;
+    let fenced = admin.change_mirror(&row, MirrorChange::Fence).await.expect("fenced");
+    admin.mirrored(fenced.link).copy_view(old, Some(Edition::Second)).await.expect("created");
+    admin.change_mirror(&fenced, MirrorChange::Unfence).await.expect("the primary");
+}
+
 async fn serves_one_row(region: &Region) {
     eventually("the view serves its row", || async {
         let counted = region.run("scan v --tag ana --count");
@@ -53,16 +62,21 @@ async fn a_mirrored_view_keeps_the_rules_of_the_release_that_created_it() {
     let Pair { east, west } = Pair::mirrored(1).await;
     east.run(r#"put t a {"user":"ana","name":"Müller"}"#).ok();
 
-    // Later editions refuse this duration, and their `\w` matches no umlaut. Only a runner's step can choose an edition.
+    // Later editions refuse this duration, and their `\w` matches no umlaut.
     let filter = r#"where = """doc.name.matches(r'^\\w+$') && duration('5m') < duration('1h 30m')""""#;
     let old = NewView::of(&view(&format!("partition_by = 'user'\n{filter}")));
-    let admin = east.client.admin();
-    let row = admin.mirror().await.expect("a report").expect("a row").row;
-    let fenced = admin.change_mirror(&row, MirrorChange::Fence).await.expect("fenced");
-    admin.mirrored(fenced.link).copy_view(old, Some(Edition::Second)).await.expect("created");
-    admin.change_mirror(&fenced, MirrorChange::Unfence).await.expect("the primary");
+    create_older_view(&east, old).await;
 
     serves_one_row(&east).await;
     serves_one_row(&west).await;
     west.run("mirror verify").ok();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
+async fn a_restore_names_a_view_that_loses_the_rules_of_its_release() {
+    let pair = Pair::mirrored(1).await;
+    create_older_view(&pair.east, NewView::of(&view("partition_by = 'user'"))).await;
+    pair.east.run("backup place").ok();
+    pair.east.fails("restore place --replace --dry-run", 0, "the view v may get other rows");
 }
