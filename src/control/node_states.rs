@@ -83,7 +83,7 @@ pub async fn put_spare_into_service(writer: &CatalogWriter, id: NodeId) -> Resul
 /// Removes a node that holds nothing but its replica of the catalog.
 pub async fn decommission(node: &Node, id: NodeId, dry_run: bool) -> Result<()> {
     if dry_run {
-        return check_removal(node, id).await;
+        return check_removal(node, id, &silent_nodes(node).await).await;
     }
     let revision = ask_leader(node, &DecommissionAsk(id)).await?;
     wait_for_revision(node, revision).await
@@ -92,21 +92,28 @@ pub async fn decommission(node: &Node, id: NodeId, dry_run: bool) -> Result<()> 
 /// Writes the removal, on the leader of shard 0.
 pub async fn decommission_here(writer: &CatalogWriter, DecommissionAsk(id): DecommissionAsk) -> Result<Timestamp> {
     let node = writer.node();
-    check_removal(node, id).await?;
+    let silent = silent_nodes(node).await;
+    check_removal(node, id, &silent).await?;
+
     let now_ms = node.clock().wall_ms();
-    let is_alive = |other| node.member().is_alive(other);
+    let is_alive = |other: NodeId| !silent.contains(&other);
     if writer.write_if_due(|directory| change::remove_node(directory, id, now_ms, is_alive)).await? {
         tracing::info!(node = %id, "a node was decommissioned");
     }
     Ok(writer.revision())
 }
 
+/// The nodes that do not answer now. Recent messages do not show that: followers send each other none.
+async fn silent_nodes(node: &Node) -> Vec<NodeId> {
+    gather(node, &ReportAsk).await.1
+}
+
 /// Checks that a node can be removed from the cluster.
-async fn check_removal(node: &Node, id: NodeId) -> Result<()> {
-    let is_alive = |other| node.member().is_alive(other);
+async fn check_removal(node: &Node, id: NodeId, silent: &[NodeId]) -> Result<()> {
+    let is_alive = |other: NodeId| !silent.contains(&other);
     let is_member = match change::remove_node(&node.directory(), id, 0, is_alive) {
         Err(error) if error.reason == Reason::InvalidRequest => {
-            return Err(why_it_cannot_drain(node, id).await.map_or(error, Error::invalid));
+            return Err(why_it_cannot_drain(node, id, silent).map_or(error, Error::invalid));
         }
         removal => removal?.is_some(),
     };
@@ -120,7 +127,7 @@ async fn check_removal(node: &Node, id: NodeId) -> Result<()> {
 }
 
 /// Why a drain would not empty a node, and the remedy. `None` if it would.
-async fn why_it_cannot_drain(node: &Node, id: NodeId) -> Option<String> {
+fn why_it_cannot_drain(node: &Node, id: NodeId, silent: &[NodeId]) -> Option<String> {
     if crate::recovery::is_given_up(&node.directory(), id) {
         return Some(format!(
             "node {} was given up in a recovery, and is removed automatically once its replicas are replaced: \
@@ -128,7 +135,6 @@ async fn why_it_cannot_drain(node: &Node, id: NodeId) -> Option<String> {
             id.0
         ));
     }
-    let (_, silent) = gather(node, &ReportAsk).await;
     let prospects = Prospects::of(&node.directory(), id, |other| !silent.contains(&other));
     let state = format!("node {} {}", id.0, if silent.contains(&id) { "is down" } else { "is not empty" });
     if prospects.without_majority > 0 {

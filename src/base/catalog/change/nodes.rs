@@ -192,7 +192,7 @@ pub fn set_node_state(directory: &Directory, node: NodeId, state: NodeState) -> 
 /// remaining nodes, and new votes only to those that `is_alive` reports as alive. `None` if the node was removed
 /// already.
 ///
-/// Errors: `INVALID_REQUEST` if the node still has other replicas, or if no other voter of shard 0 is alive.
+/// Errors: `INVALID_REQUEST` if the node still has other replicas, or if shard 0 needs it for a majority.
 pub fn remove_node(
     directory: &Directory,
     node: NodeId,

@@ -8,7 +8,7 @@ use crate::catalog::directory::Directory;
 use crate::catalog::rows::{Counter, NodeRow, RowKey};
 use crate::types::{
     Error, Level, NodeId, Reason, ReplicaDescriptor, ReplicaId, ReplicaRole, Result, ShardDescriptor, ShardId,
-    TableState,
+    TableState, nodes_are_down,
 };
 
 /// Maximum number of shards whose replicas are replaced by one write. Each shard takes a condition and an operation, so
@@ -165,6 +165,18 @@ pub(super) fn relieve_system_into(
             "no other voter of the catalog can be reached, so {node} must stay: start another node first"
         )));
     }
+
+    // The removal of a silent node costs no vote, and a recovery removes its lost nodes one by one.
+    let silent: Vec<NodeId> = wanted.voter_nodes().filter(|&voter| !is_alive(voter)).collect();
+    if is_alive(node) && 2 * silent.len() >= wanted.voter_nodes().count() {
+        return Err(Error::invalid(format!(
+            "the catalog would have no majority without node {}, because {}: first start or decommission the nodes that \
+             are down, or add a node",
+            node.0,
+            nodes_are_down(&silent)
+        )));
+    }
+
     draft.put(&RowKey::Shard(wanted.table, wanted.id), &wanted);
     Ok(())
 }

@@ -127,3 +127,20 @@ fn the_voters_of_the_catalog_survive_as_much_as_any_choice_of_voters() {
     }
     assert!(repaired > SEEDS / 4, "only {repaired} clusters needed a repair");
 }
+
+#[test]
+fn a_node_leaves_only_if_the_catalog_keeps_its_majority() {
+    for (size, failed) in [(2, 0), (3, 0), (3, 1), (4, 1), (5, 1), (5, 2)] {
+        let founders: Vec<NodeRow> = (1..=size).map(|id| NodeRow { zone: String::new(), ..node(id, 0) }).collect();
+        let mut model = Model::default();
+        model.write(&bootstrap_cluster(ClusterId(1), 0, &founders).expect("valid")).expect("applied");
+        let directory = model.directory();
+        let down: Nodes = (1..=failed).map(NodeId).collect();
+
+        for leaving in voters(&directory) {
+            let staying = &voters(&directory) - &Nodes::from([leaving]);
+            let removal = remove_node(&directory, leaving, 0, |id| !down.contains(&id));
+            assert_eq!(removal.is_ok(), margin(&staying, &down) >= 0, "{leaving} of {size}, with {failed} down");
+        }
+    }
+}
