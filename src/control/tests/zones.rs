@@ -1,9 +1,10 @@
 //! Zones and evacuations among nodes that run in this process.
 
+use trivet_base::runtime::timeout;
 use trivet_base::types::{LeaderPriority, NodeId, ShardId, Site, ZoneChange};
 
 use super::elastic::until;
-use super::{House, Machine, NO_END};
+use super::{House, Machine, NO_END, TIMEOUT};
 use crate::zones::priority_here;
 
 #[test]
@@ -77,4 +78,31 @@ fn the_catalog_moves_its_votes_so_that_it_survives_the_loss_of_a_zone() {
     // Node 1 returns without knowing that it has lost its vote.
     house.start(1, NO_END);
     until_voters(&house, &[1, 3, 4]);
+}
+
+#[test]
+fn a_decommissioned_node_runs_until_the_catalog_no_longer_needs_its_vote() {
+    let mut house = House::new();
+    house.zones = [(1, "a"), (2, "b"), (3, "c"), (4, "a")].into();
+    (1..=3).for_each(|id| house.start(id, NO_END));
+    house.settle(1);
+    house.machines.insert(NodeId(4), Machine::new());
+    house.start(4, NO_END);
+    house.settle(1);
+    until_voters(&house, &[1, 2, 3]);
+
+    house.ask(3, async |control| control.set_balancing(true).await).expect("paused");
+    let leader = house.leader_of(ShardId::SYSTEM);
+    house.ask(leader, async |control| control.writer.hand_over(NodeId(1)).await).expect("transferred");
+    house.crash(2);
+
+    house.ask(1, async |control| {
+        control.decommission(NodeId(1), false).await.expect("nodes 3 and 4 are a majority");
+        let mut fatal = control.node.fatal();
+        let has_ended = timeout(TIMEOUT, fatal.wait_for(Option::is_some)).await.is_some();
+        assert!(has_ended, "it ends by itself");
+    });
+    house.crash(1);
+    until_voters(&house, &[2, 3, 4]);
+    until(&house, "the catalog accepts changes", async |control| control.set_balancing(false).await.is_ok());
 }

@@ -27,6 +27,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use trivet_base::catalog::Directory;
 use trivet_base::runtime::{Instant, spawn, timeout_at};
 use trivet_base::types::{
     Error, NodeId, Reason, ReplicaDescriptor, ReplicaId, ReplicaRole, Result, ShardDescriptor, ShardId,
@@ -206,6 +207,20 @@ async fn leave(host: &Arc<Host>, shard: &Arc<Shard>, descriptor: &ShardDescripto
         return Ok(());
     }
     removal::dissolve(host, shard, answer.members_at).await
+}
+
+/// Whether the catalog's group may still count on this node's vote. A removed replica receives no notification, so this
+/// asks the leader.
+pub async fn may_vote_in_catalog(host: &Host, directory: &Directory) -> bool {
+    let Ok(system) = host.member.system_shard() else { return false };
+    let Some(descriptor) = directory.shard(ShardId::SYSTEM) else { return false };
+    if !system.group().status().voters.contains_key(&system.replica()) {
+        return false;
+    }
+
+    let question = MemberAsk { shard: system.id(), replica: system.replica(), generation: descriptor.generation };
+    let answer = host.member.ask_shard_leader(descriptor, &question).await;
+    !matches!(answer, Ok(MemberAnswer { member: false, .. }))
 }
 
 /// Whether a leader's group has exactly the desired members and no membership change in progress.

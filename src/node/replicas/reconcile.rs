@@ -43,6 +43,8 @@ const FOUND_AFTER: Duration = Duration::from_secs(5);
 const MAINTENANCE_EVERY: Duration = Duration::from_secs(5);
 /// How long maintenance waits for the log entries that it proposes.
 const MAINTENANCE_TIMEOUT: Duration = Duration::from_secs(2);
+/// How long a decommissioned node waits until the catalog's group has removed it.
+const LEAVE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The reconciler's state between rounds.
 #[derive(Default)]
@@ -53,6 +55,8 @@ struct ReconcilerState {
     maintained: Option<Instant>,
     /// The revision of the catalog with which the guests were last compared.
     guests_checked: Option<Timestamp>,
+    /// Since when this node has been decommissioned and without a leadership.
+    decommissioned: Option<Instant>,
 }
 
 /// Starts all replicas stored in the data directory.
@@ -91,7 +95,13 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
     let directory = host.member.directory();
     let leads = || host.replicas().groups().iter().any(|shard| shard.is_leader());
     if directory.left(host.member.id()).is_some_and(|left| left.incarnation == identity.incarnation) && !leads() {
-        return host.member.life().fail(decommissioned());
+        // The catalog's group may need this node's vote to remove it.
+        let now = host.member.clock().now();
+        let waited = now.saturating_duration_since(*memory.decommissioned.get_or_insert(now));
+        if waited >= LEAVE_TIMEOUT || !members::may_vote_in_catalog(host, &directory).await {
+            host.member.life().fail(decommissioned());
+        }
+        return;
     }
     for (descriptor, _) in directory.shards_on(host.member.id(), identity.incarnation) {
         let going = |table: &TableDescriptor| table.state == TableState::Dropping;
