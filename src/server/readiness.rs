@@ -19,7 +19,11 @@ const PUBLISH_EVERY: Duration = Duration::from_millis(100);
 const COMPARE_PAUSE_FIRST: Duration = Duration::from_millis(20);
 const COMPARE_PAUSE_LONGEST: Duration = Duration::from_millis(500);
 
+/// The failure of the check `replicas` until the first comparison.
+const NOT_COMPARED: &str = "this node has not compared its replicas with their leaders yet";
+
 type Verdict = Result<(), String>;
+type NodeCheck = fn(&Node) -> Verdict;
 
 /// Whether the node should receive requests. Each list contains the checks of the one before it.
 #[derive(Clone, Default)]
@@ -69,10 +73,13 @@ impl Readiness {
 
 /// Defines the liveness and readiness checks of the node.
 pub(super) fn check_node(live: &Checks, ready: &Readiness, node: &Arc<Node>) {
-    let check = |test: fn(&Node) -> Verdict| {
+    let check = |test: NodeCheck| {
         let weak = Arc::downgrade(node);
         move || weak.upgrade().map_or_else(|| Err("the node has stopped".to_owned()), |node| test(&node))
     };
+
+    // After a restart, the catalog cache lacks the replicas that the node has been given meanwhile.
+    let needs_no_comparison: NodeCheck = if is_member(node).is_ok() { is_only_node } else { is_new_and_empty };
 
     live.set("node", check(has_not_failed));
     ready.require("member", check(is_member));
@@ -82,23 +89,23 @@ pub(super) fn check_node(live: &Checks, ready: &Readiness, node: &Arc<Node>) {
     ready.require_beyond_any("leader", check(|node| node.reach().check_catalog().map_err(|error| error.message)));
     ready.require_beyond_any("shards", check(|node| node.reach().check_shards().map_err(|error| error.message)));
     ready.require_beyond_any("service", check(is_in_service));
-    ready.require_beyond_any("replicas", check(has_nothing_to_compare));
+    ready.require_beyond_any("replicas", check(needs_no_comparison));
     ready.all.set("role", check(is_not_fenced));
     ready.writes.set("role", check(accepts_writes));
 
     let ready = ready.clone();
     let node = node.clone();
     spawn(async move {
-        node.member().life().run_until_stopping(await_replicas(&ready, &node)).await;
+        node.member().life().run_until_stopping(await_replicas(&ready, &node, needs_no_comparison)).await;
     });
 }
 
 /// Keeps a node that has just started unready until its voters have caught up, because an orchestrator then stops the
 /// next node. Later lag leaves it ready: an overloaded cluster must not lose its nodes one by one.
-async fn await_replicas(ready: &Readiness, node: &Node) {
+async fn await_replicas(ready: &Readiness, node: &Node, needs_no_comparison: NodeCheck) {
     // The status reports the wait too, so the node is ready when `cluster status --wait` returns.
     let mut changes = node.member().directory_changes();
-    if changes.wait_for(|_| is_listed(node).is_ok()).await.is_ok() && has_nothing_to_compare(node).is_err() {
+    if changes.wait_for(|_| is_listed(node).is_ok()).await.is_ok() && needs_no_comparison(node).is_err() {
         let sentence = "it has started, and its replicas are not known to have caught up";
         node.notices().set(ProblemCode::ReplicaLags, Some(sentence.to_owned()));
     }
@@ -120,12 +127,17 @@ async fn await_replicas(ready: &Readiness, node: &Node) {
     node.notices().set(ProblemCode::ReplicaLags, None);
 }
 
-/// The check `replicas` until the first comparison.
-fn has_nothing_to_compare(node: &Node) -> Verdict {
+fn is_only_node(node: &Node) -> Verdict {
+    if node.directory().nodes().count() > 1 { Err(NOT_COMPARED.into()) } else { Ok(()) }
+}
+
+fn is_new_and_empty(node: &Node) -> Verdict {
     let directory = node.directory();
+    // A node that has lost its disk replays the catalog, which lists its former incarnation before any table.
+    let is_replaying = directory.node(node.id()).is_some_and(|row| row.incarnation != node.member().incarnation());
     let mut replicated = directory.groups().filter(|group| group.id != ShardId::SYSTEM && group.replicas.len() > 1);
-    if replicated.any(|group| group.replica_on(node.id()).is_some()) {
-        return Err("this node has not compared its replicas with their leaders yet".into());
+    if is_replaying || replicated.any(|group| group.replica_on(node.id()).is_some()) {
+        return Err(NOT_COMPARED.into());
     }
     Ok(())
 }

@@ -1,11 +1,15 @@
 //! A node that runs, but lacks the data that the stop of another node needs.
 
+use std::time::Duration;
+
 use super::{readiness, says, started, unstarted};
 use crate::harness::http;
 use crate::load::connect;
 
 /// More than a log keeps, so that the node needs a snapshot.
 const MEGABYTES: u32 = 60;
+/// Shorter than the replay of the catalog.
+const PROBE_PAUSE: Duration = Duration::from_millis(2);
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice cluster"]
@@ -29,7 +33,18 @@ async fn every_check_before_a_restart_waits_for_a_node_that_needs_a_snapshot() {
         }
         cluster.start(3);
 
-        readiness(&cluster, 3, 503, "replicas: node 3 has not caught up with shard 1 of t").await;
+        // A single passed probe lets an orchestrator stop the next node.
+        let probes = async {
+            loop {
+                assert_eq!(http(cluster.node(3).http, "/readyz").await.0, 503, "wiped: {is_wiped}");
+                tokio::time::sleep(PROBE_PAUSE).await;
+            }
+        };
+        tokio::select! {
+            () = probes => {}
+            () = readiness(&cluster, 3, 503, "replicas: node 3 has not caught up with shard 1 of t") => {}
+        }
+
         assert_eq!(http(cluster.node(3).http, "/readyz?level=any").await.0, 200);
         says(&cluster, "cluster status --wait 1s", 5, words).await;
         says(&cluster, "zone evacuate z2 --dry-run", 0, "no quorum for 1 shard: 1").await;
