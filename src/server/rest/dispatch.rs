@@ -25,11 +25,18 @@ pub fn is_data_path(path: &str) -> bool {
 pub async fn serve(arrival: Arrival, request: Request) -> Result<Response, Refusal> {
     let (request, body) = request.into_parts();
     let caller = Caller::new(arrival, &request)?;
+    let budget = caller.gateway.services.answers().clone();
+
+    let (head, body) = dispatch(caller, &request, body).await?.into_parts();
+    Ok(Response::from_parts(head, budget.count_http(body).await?))
+}
+
+async fn dispatch(caller: Caller, request: &Parts, body: Body) -> Result<Response, Refusal> {
     let path = request.uri.path();
     let verb = if request.method == "HEAD" { "GET" } else { request.method.as_str() };
     let mut of_verb = ROUTES.iter().filter(|route| route.verb == verb);
     if let Some((route, segments)) = of_verb.find_map(|route| Some((route, route.matches(path)?))) {
-        return serve_route(caller, route, segments, &request, body).await;
+        return serve_route(caller, route, segments, request, body).await;
     }
     match methods::find(path) {
         Ok(method) if verb == "POST" => {

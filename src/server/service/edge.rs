@@ -14,6 +14,7 @@ use trivet_node::rules::Rules;
 use super::entry_point::EntryPoint;
 use super::inbound::RequestBudget;
 use super::metrics::{Meters, Method};
+use super::outbound::AnswerBudget;
 use super::processor::Processor;
 
 /// Maximum number of calls in progress on all connections together, unless `overload.calls_max` lowers it. It limits
@@ -35,6 +36,7 @@ struct Shared {
     limits: Limits,
     budget: Arc<RequestBudget>,
     relayed: Arc<RequestBudget>,
+    answers: AnswerBudget,
     clock: Clock,
     stopping: CancellationToken,
     in_flight: AtomicUsize,
@@ -43,7 +45,7 @@ struct Shared {
     processor: Processor,
 }
 
-trivet_base::thread_safe!(Shared: entry_point, limits, budget, relayed, clock, stopping, in_flight, idle, meters, processor);
+trivet_base::thread_safe!(Shared: entry_point, limits, budget, relayed, answers, clock, stopping, in_flight, idle, meters, processor);
 
 /// One of the places for calls in progress. Dropping it frees the place.
 pub struct CallSlot<'a> {
@@ -70,6 +72,7 @@ impl Edge {
             limits,
             relayed: budget.share_of_relayed(),
             budget,
+            answers: AnswerBudget::default(),
             processor: Processor::new(clock.clone()),
             clock,
             stopping: CancellationToken::new(),
@@ -93,6 +96,11 @@ impl Edge {
     /// See [`RequestBudget::share_of_relayed`].
     pub fn relayed_share(&self) -> &Arc<RequestBudget> {
         &self.shared.relayed
+    }
+
+    /// The memory of the answers that wait for their readers.
+    pub fn answers(&self) -> &AnswerBudget {
+        &self.shared.answers
     }
 
     /// The clock.

@@ -107,6 +107,15 @@ impl Follower {
     }
 }
 
+/// The size of the keys and values of a page.
+fn bytes_of(page: &ChangesPage) -> usize {
+    let sizes = page.changes.iter().map(|change| {
+        let previous = change.previous.as_ref().map_or(0, |previous| previous.value.len());
+        change.key.len() + change.value.as_ref().map_or(0, |value| value.len()) + previous
+    });
+    sizes.sum()
+}
+
 impl Ask for Behind {
     fn ask(&self, request: ChangesRequest) -> BoxFuture<'static, Result<Answer<ChangesPage>>> {
         let (edge, table) = (self.edge.clone(), self.table.clone());
@@ -114,7 +123,11 @@ impl Ask for Behind {
             // An overloaded node does not end streams: their clients would have to start again.
             let context = Context::new(edge.clock().now() + deadline::DEFAULT, Rank::TOP);
             match edge.answer(&table, types::Request::Changes(request), context).await? {
-                Response::Changes(answer) => Ok(answer),
+                Response::Changes(answer) => {
+                    // `Following` requests a refused page again, unless it is the first.
+                    edge.answers().admit(|| bytes_of(&answer.body)).inspect_err(|error| edge.meters().failed(error))?;
+                    Ok(answer)
+                }
                 _ => Err(Error::internal("the response to a request for changes has the wrong type")),
             }
         }

@@ -43,6 +43,7 @@ use super::link::Links;
 use super::listen::{self, Connections};
 use super::mirror::Mirror;
 use super::orders::Orders;
+use super::outbound::counted;
 use super::parts::Caller;
 use super::queue::Queues;
 use super::queue_gauges;
@@ -313,15 +314,18 @@ pub fn services(entry_point: EntryPoint, limits: Limits, clock: Clock) -> Routes
 /// Wraps a service: limits the memory of its messages, adds reasons to its errors, and refuses calls for other clusters.
 macro_rules! bounded {
     ($edge:expr, $service:expr) => {
-        Addressed {
-            service: Explained(metered(
-                $service
-                    .max_decoding_message_size(request_bytes_max($edge.limits()))
-                    .max_encoding_message_size(wire::RESPONSE_BYTES_MAX),
-                $edge.clone(),
-            )),
-            node: $edge.entry_point().node().map(|(node, _)| node.clone()),
-        }
+        counted(
+            $edge.answers().clone(),
+            Addressed {
+                service: Explained(metered(
+                    $service
+                        .max_decoding_message_size(request_bytes_max($edge.limits()))
+                        .max_encoding_message_size(wire::RESPONSE_BYTES_MAX),
+                    $edge.clone(),
+                )),
+                node: $edge.entry_point().node().map(|(node, _)| node.clone()),
+            },
+        )
     };
 }
 

@@ -19,6 +19,7 @@ use trivet_wire::error_of_status;
 use super::edge::Edge;
 use super::idempotency::{IdSource, IdempotencyKey, RequestIds};
 use super::inbound::{PREFIX_BYTES, Reservation};
+use super::outbound::AnswerBudget;
 use super::parts::Caller;
 
 /// The gRPC services of a node.
@@ -88,6 +89,11 @@ impl InProcess {
     /// An empty reservation of the memory that all requests share.
     pub fn reservation(&self) -> Reservation {
         self.edge.budget().reservation()
+    }
+
+    /// The memory of the answers that wait for their readers.
+    pub fn answers(&self) -> &AnswerBudget {
+        self.edge.answers()
     }
 
     /// The node's clock.

@@ -76,6 +76,8 @@ impl Kv {
             Ok((table, question, importance.user, rank))
         });
         let (table, mut question, user, rank) = decoded.map_err(|error| self.refused(&error))?;
+        // `get` checks its answer itself, after it has left out a value that the caller knows.
+        let needs_budget = !question.is_write() && !matches!(method, Method::Get);
         let permit = Caller::permit(&extensions);
         let recheck = Recheck::of(permit.as_ref(), &question);
         let asker = Asker { user: user.as_deref(), address: Caller::address(&extensions) };
@@ -119,6 +121,9 @@ impl Kv {
         let answered = answered.map_err(|error| to_status(&error))?.within_source_age(&table, max_source_age);
         let answer = answered.and_then(A::try_from).map_err(|error| self.refused(&error))?;
         size_limit.check(answer.encoded_len(), ASK_FOR_LESS).map_err(|error| self.refused(&error))?;
+        if needs_budget {
+            self.edge.answers().admit(|| answer.encoded_len()).map_err(|error| self.refused(&error))?;
+        }
         Ok(Response::new(answer))
     }
 
@@ -134,6 +139,7 @@ impl kv_server::Kv for Kv {
         let unless_version = request.get_ref().unless_version;
         let mut response: Response<v1::GetResponse> = self.unary(Method::Get, request).await?;
         response.get_mut().omit_known_value(unless_version);
+        self.edge.answers().admit(|| response.get_ref().encoded_len()).map_err(|error| self.refused(&error))?;
         Ok(response)
     }
 
@@ -405,6 +411,9 @@ impl Pages {
         let response = self.edge.measure(Method::Scan, now, SentBy::Client, trace, work).about(&subject).await?;
         let response = response.within_source_age(&self.table, self.max_source_age);
         let page = v1::ScanResponse::try_from(response.inspect_err(|error| self.edge.meters().failed(error))?)?;
+        if is_first {
+            self.edge.answers().admit(|| page.encoded_len()).inspect_err(|error| self.edge.meters().failed(error))?;
+        }
         self.scan.cursor.clone_from(&page.cursor);
         self.wanted = self.wanted.map(|wanted| wanted.saturating_sub(page.count));
         self.over = page.cursor.is_none() || self.wanted == Some(0);

@@ -16,6 +16,7 @@
 //! - `snapshot` chooses a version at which several tables can be read together.
 //! - `parts` shortens or refuses responses that are longer than the client accepts. `explain` adds a reason to the
 //!   errors that tonic itself returns. `older` serves reads that accept an older state during an outage.
+//! - `outbound` counts the large answers that wait for their readers.
 //! - `coalescing` sends the responses to many unary calls in one system call.
 //!
 //! Administrative calls (`admin`, `auth`, `link`, `rule`) are admitted in the same way and go to `control`. `orders`
@@ -60,6 +61,7 @@ pub mod metrics;
 mod mirror;
 mod older;
 mod orders;
+mod outbound;
 mod parts;
 mod pipeline;
 mod processor;

@@ -3,6 +3,7 @@
 mod bad_input;
 mod caches;
 pub mod client;
+mod downloads;
 mod examples;
 mod faults;
 mod fuzz;

@@ -124,6 +124,9 @@ impl Gets {
         };
         let mut answered = Answered { answers: Vec::with_capacity(values.len()), returned: Vec::new() };
         for (((call, decoded), cached), value) in self.calls.into_iter().zip(&self.cached).zip(values) {
+            let value = value.filter(|value| {
+                edge.answers().admit(|| value.body.as_ref().map_or(0, |found| found.value.len())).is_ok()
+            });
             let Some(value) = value else {
                 answered.returned.push(call);
                 continue;

@@ -5,6 +5,7 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+use prost::Message;
 use tokio::sync::watch;
 use trivet_base::runtime::{self, Instant, Wait, waiting};
 use trivet_base::types::{Class, Error, Result};
@@ -91,6 +92,8 @@ pub(super) async fn serve_call(started: Started) -> Finished {
             return Finished { done: Done::Answer(wire::answer(call.id, false, Err(error))), size, method: None, at };
         }
     };
+    // A call that a node relays for orders or queues may belong to a write that is half done.
+    let is_from_node = call.forwarded || !call.caller_address.is_empty();
     let conditions = match &call.call {
         Some(v1::call::Call::Write(write)) => write.conditions.len() as u32,
         Some(v1::call::Call::Transact(transaction)) => transaction.conditions.len() as u32,
@@ -183,7 +186,17 @@ pub(super) async fn serve_call(started: Started) -> Finished {
         Some(v1::answer::Answer::Get(response)) => response.omit_known_value(unless_version),
         _ => {}
     }
+    if !is_from_node && let Err(error) = edge.answers().admit(|| bytes_read(&answer)) {
+        edge.meters().failed(&error);
+        answer = wire::answer(id, single, Err(error));
+    }
     Finished { done: Done::Answer(answer), size, method, at }
+}
+
+/// The size of an answer, or 0 if it belongs to a write.
+fn bytes_read(answer: &Answer) -> usize {
+    use v1::answer::Answer::{Claim, Feed, Write};
+    if matches!(answer.answer, Some(Write(_) | Claim(_) | Feed(_))) { 0 } else { answer.encoded_len() }
 }
 
 /// The address on whose behalf a node makes this call.
