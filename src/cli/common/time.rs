@@ -5,6 +5,20 @@ use trivet_base::types::Timestamp;
 #[allow(unused_imports, reason = "the fuzz targets compile this file on its own")]
 pub use trivet_base::types::{parse_duration, show_duration_ms};
 
+/// The value of `--as-of`. On a mirror, a time and a version differ in meaning even if they give the same number.
+#[derive(Clone, Copy, Debug)]
+pub struct AsOf {
+    /// The version, or the last version of the time's millisecond.
+    pub version: Timestamp,
+    /// Whether the user has given a time.
+    pub is_time: bool,
+}
+
+/// Like [`parse_version_or_time`], and keeps which of them the text is.
+pub fn parse_as_of(text: &str) -> Result<AsOf, String> {
+    Ok(AsOf { version: parse_version_or_time(text)?, is_time: parse_rfc3339(text).is_some() })
+}
+
 /// Parses a version, or a time in RFC 3339 form. A time means the newest possible version of that millisecond.
 pub fn parse_version_or_time(text: &str) -> Result<Timestamp, String> {
     if !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit()) {
