@@ -21,6 +21,23 @@ async fn put_and_copy(primary: &Region, mirror: &Region, value: &'static str) ->
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice mirror"]
+async fn a_mirror_is_read_at_its_versions_and_never_at_a_time() {
+    let Pair { east, west } = Pair::mirrored(1).await;
+    let copied = put_and_copy(&east, &west, "paid").await;
+    let snapshot = west.client.snapshot(&["t"]).await.expect("a snapshot");
+    let time = east.run("backup place -o json").json()["time"].as_str().expect("a time").to_owned();
+    west.catch_up();
+
+    for read in ["get t k", "scan t", "export t"] {
+        west.fails(&format!("{read} --as-of {time}"), 1, "this cluster is a mirror");
+        assert!(east.run(&format!("{read} --as-of {time}")).ok().contains("paid"));
+        assert!(west.run(&format!("{read} --as-of {snapshot}")).ok().contains("paid"));
+    }
+    assert!(west.run(&format!("get t k --as-of {copied}")).ok().contains("paid"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn the_backups_of_a_stalled_mirror_have_the_time_of_its_cut() {
     let mut pair = Pair::mirrored(1).await;
     let Pair { east, west } = &mut pair;
