@@ -52,6 +52,8 @@ pub struct RestoreRequest {
     pub without: Vec<String>,
     /// The moment to restore.
     pub as_of: Option<Timestamp>,
+    /// Whether `as_of` is known to be a version. Otherwise the last version of a millisecond means that time.
+    pub as_of_is_version: bool,
     /// The number of shards to start with. Range tables get at most as many as they had.
     pub shards: Option<u32>,
     /// Whether to replace existing tables, views and rules.
@@ -134,7 +136,7 @@ impl Restore<'_> {
 
     async fn plan_and_check<'b>(&self, backups: &'b Backups, request: &RestoreRequest) -> Result<RestorePlan<'b>> {
         self.meter.set("planning the restore".to_owned());
-        let mut state = state::State::at(backups, &self.reader.place, request.as_of)?;
+        let mut state = state::State::at(backups, &self.reader.place, request)?;
         request.tables.iter().for_each(|(name, _)| state.include_later_view(name));
         let mut plan = RestorePlan::new(self, backups, &state, request).await?;
         plan.extras = Extras::plan(self, state.base, request, &mut plan.notes).await?;

@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use trivet_base::catalog::change::name_of_next;
 use trivet_base::types::Timestamp;
 
+use super::RestoreRequest;
 use crate::error::{BackupError, Cause, Result};
 use crate::manifest::{Backup, Backups, Settings, Table, View, none_in};
 use crate::place::Place;
@@ -88,26 +89,27 @@ pub fn with_sources(definition: &serde_json::Value, names: &BTreeMap<&str, &str>
 }
 
 impl<'a> State<'a> {
-    /// The state at a moment, or that of the newest backup.
-    pub fn at(backups: &'a Backups, place: &Place, moment: Option<Timestamp>) -> Result<State<'a>> {
+    /// The state at the requested moment, or that of the newest backup.
+    pub fn at(backups: &'a Backups, place: &Place, request: &RestoreRequest) -> Result<State<'a>> {
         let all: Vec<&Backup> = backups.iter().collect();
         let Some(&newest) = all.last() else {
             return Err(backups.damaged().last().map_or_else(|| none_in(place), |damaged| damaged.error()));
         };
         let refuse_damaged = || backups.damaged_after(newest).last().map_or(Ok(()), |damaged| Err(damaged.error()));
-        let Some(moment) = moment else {
+        let Some(moment) = request.as_of else {
             return refuse_damaged().map(|()| State::of(newest, &all[..all.len() - 1]));
         };
         // A time means the last version of its millisecond. If it is the time of a backup, it means this backup.
-        let is_time = moment.counter() == u16::MAX;
+        let is_time = !request.as_of_is_version && moment.counter() == u16::MAX;
         if let Some(at) = all.iter().rposition(|backup| is_time && backup.time_ms() == moment.millis()) {
             return Ok(State::of(all[at], &all[..at]));
         }
 
         // The rows of a mirror are older than their version.
+        let has_other_time = |backup: &Backup| is_time && backup.manifest.of_mirror;
         let reaches = |backup: &&Backup| {
-            let is_too_old = is_time && backup.manifest.of_mirror && backup.time_ms() < moment.millis();
-            backup.version == moment || (backup.version > moment && !is_too_old)
+            let is_too_old = has_other_time(backup) && backup.time_ms() < moment.millis();
+            backup.version >= moment && !is_too_old
         };
         let Some(at) = all.iter().position(reaches) else {
             refuse_damaged()?;
@@ -119,7 +121,7 @@ impl<'a> State<'a> {
             return Err(BackupError::new(Cause::NotFound, message));
         };
         match all[..at].last() {
-            _ if all[at].version == moment => Ok(State::of(all[at], &all[..at])),
+            _ if all[at].version == moment && !has_other_time(all[at]) => Ok(State::of(all[at], &all[..at])),
             Some(_) => Ok(State::between(&all[..at], &all[at..], moment)),
             None => Err(BackupError::new(
                 Cause::Refused,

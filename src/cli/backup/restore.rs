@@ -3,7 +3,7 @@
 use serde_json::json;
 use trivet_backup::{BackupReader, Backups, Names, Restore, RestorePlan, RestoreRequest, Restored};
 use trivet_base::runtime::Clock;
-use trivet_base::types::{SHARDS_MAX, Timestamp, check_table_name};
+use trivet_base::types::{SHARDS_MAX, check_table_name};
 
 use super::{At, Keys, spinner};
 use crate::common::exit::{Ended, Exit, Stop};
@@ -32,8 +32,8 @@ pub struct Args {
     #[arg(long, value_name = "NAME", conflicts_with = "tables")]
     without: Vec<String>,
     /// Restore the state at this version or time [default: that of the newest backup]
-    #[arg(long, value_name = "VERSION|TIME", value_parser = time::parse_version_or_time)]
-    as_of: Option<Timestamp>,
+    #[arg(long, value_name = "VERSION|TIME", value_parser = time::parse_as_of)]
+    as_of: Option<time::AsOf>,
     /// Number of shards to start with; range tables get at most as many as they had [default: as in the backup]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=i64::from(SHARDS_MAX)))]
     shards: Option<u32>,
@@ -60,7 +60,8 @@ impl Args {
         RestoreRequest {
             tables: self.tables.clone(),
             without: self.without.clone(),
-            as_of: self.as_of,
+            as_of: self.as_of.map(|as_of| as_of.version),
+            as_of_is_version: self.as_of.is_some_and(|as_of| !as_of.is_time),
             shards: self.shards,
             replace: self.replace,
             rules: self.rules,

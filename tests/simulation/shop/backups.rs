@@ -58,11 +58,6 @@ impl Archive {
             return;
         }
 
-        // A version is also a time. If it is the time of the second backup, it selects that one.
-        if second.1.time_ms() == first.1.version.millis() {
-            return;
-        }
-
         let mut carts = Vec::new();
         for ((began_ms, backup), as_of) in [(&first, Some(first.1.version)), (&second, None)] {
             let (version, complete_ms) = if region == primary {
@@ -83,7 +78,8 @@ impl Archive {
         if !carts.is_empty() && operator.random.per_mille(600) {
             let (as_of, head) = *operator.random.pick(&carts);
             let tables = vec![(CARTS.to_owned(), CARTS.to_owned())];
-            let request = RestoreRequest { tables, as_of, replace: true, ..RestoreRequest::default() };
+            let request =
+                RestoreRequest { tables, as_of, as_of_is_version: true, replace: true, ..RestoreRequest::default() };
             let replace = async |client: &Client| {
                 let at = self.shop.journal.lock().begin_name_change(primary, head, now_ms());
                 let result = self.restore(client, region, &request).await;
@@ -148,7 +144,7 @@ impl Archive {
         as_of: Option<Timestamp>,
         may_refuse: bool,
     ) -> Tables {
-        let request = RestoreRequest { as_of, ..RestoreRequest::default() };
+        let request = RestoreRequest { as_of, as_of_is_version: true, ..RestoreRequest::default() };
         let attempt = async |client: &Client| match self.restore(client, region, &request).await {
             Err(error) if error.cause == Cause::Refused && may_refuse => Ok(()),
             // An earlier attempt was killed after its last step.
