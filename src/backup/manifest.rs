@@ -13,7 +13,7 @@ use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use trivet_base::keyspace::Layout;
 use trivet_base::text;
-use trivet_base::types::{Partitioning, Timestamp};
+use trivet_base::types::{Edition, Partitioning, Timestamp};
 use trivet_wire::admin::TableDetails;
 
 use crate::error::{BackupError, Cause, Result};
@@ -59,9 +59,6 @@ pub struct Manifest {
     /// The tables whose links had not copied all rows.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub incomplete: Vec<String>,
-    /// The views that followed the rules of an earlier release.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub older_views: Vec<String>,
     /// The number of the backup, which is greater than those of all earlier backups in the place. 0: it has none.
     #[serde(default)]
     pub sequence: u64,
@@ -144,6 +141,9 @@ pub struct View {
     pub replication: u32,
     /// How long replaced versions stay readable, in milliseconds.
     pub history_ms: u64,
+    /// The edition of the view's rules, if the cluster has reported it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub edition: Option<Edition>,
 }
 
 impl Settings {

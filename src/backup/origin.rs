@@ -6,8 +6,8 @@
 use std::time::Duration;
 
 use trivet_base::types::{
-    Edition, Error, Level, LinkState, MirrorCut, MirrorReport, MirrorSchema, MirrorState, Reason, Timestamp,
-    is_mirrored, show_duration_ms,
+    Error, Level, LinkState, MirrorCut, MirrorReport, MirrorSchema, MirrorState, Reason, Timestamp, is_mirrored,
+    show_duration_ms,
 };
 use trivet_client::Client;
 use trivet_wire::admin::TableDetails;
@@ -137,19 +137,23 @@ impl<'a> Origin<'a> {
         Ok(self.client.snapshot(tables).await? < present)
     }
 
-    /// The names of those views that are known to follow the rules of an earlier release.
-    pub async fn older_views(&self, views: &[View]) -> Vec<String> {
-        if views.is_empty() || !self.can_ask() {
-            return Vec::new();
+    /// These views with the editions that the cluster reports.
+    pub async fn with_editions(&self, mut views: Vec<View>) -> Result<Vec<View>> {
+        if views.is_empty() || self.is_catalog_silent {
+            return Ok(views);
         }
 
-        let mut objects = self.client.admin().within(QUESTION_TIMEOUT).objects().await.unwrap_or_default().objects;
-        objects.retain(|object| object.edition.is_some_and(|edition| Edition::from(edition) < Edition::NEWEST));
-        objects
-            .into_iter()
-            .map(|object| object.name)
-            .filter(|name| views.iter().any(|view| view.name == *name))
-            .collect()
+        let admin = self.client.admin();
+        let editions = if self.client.level() >= Level::RESTORED_EDITIONS {
+            admin.view_editions().await?
+        } else {
+            // The node may not know the call.
+            admin.within(QUESTION_TIMEOUT).view_editions().await.unwrap_or_default()
+        };
+        for view in &mut views {
+            view.edition = editions.get(&view.name).copied();
+        }
+        Ok(views)
     }
 
     /// Records the tables whose links have not copied all rows.

@@ -229,7 +229,7 @@ impl Taker<'_> {
                 continue;
             }
             let replication = table.desired_replication.unwrap_or(table.replication);
-            views.push(View { name: table.name, definition, replication, history_ms: table.history_ms });
+            views.push(View { name: table.name, definition, replication, history_ms: table.history_ms, edition: None });
         }
         if let Some(name) = replacements.iter().find(|name| names.contains(name)) {
             return Err(BackupError::new(
@@ -389,7 +389,7 @@ impl Taker<'_> {
             entries.push(Table { name, id, settings: Settings::of(details), continues, files: Vec::new() });
         }
 
-        let older_views = self.origin.older_views(&selection.views).await;
+        let views = self.origin.with_editions(selection.views.clone()).await?;
         let time_ms = backups.next_time_ms(version, self.clock.wall_ms());
         let manifest = Manifest {
             format: FORMAT,
@@ -400,12 +400,11 @@ impl Taker<'_> {
             of_mirror: primary_ms.is_some(),
             history_from: history_from.map(|version| version.to_string()),
             incomplete,
-            older_views,
             sequence: backups.next_sequence(),
             follows: backups.unnumbered(),
             keys: cipher::fingerprints(&self.options.keys),
             tables: entries,
-            views: selection.views.clone(),
+            views,
             ..Manifest::default()
         };
         Ok((manifest::folder_name(time_ms), Progress::new(self.scope(full), manifest, parts)))

@@ -1,9 +1,13 @@
 //! The administrative operations behind `trivet apply`.
 
-use trivet_base::types::{Error, Kind, Reason, Result};
+use std::collections::BTreeMap;
+
+use trivet_base::types::{Edition, Error, Kind, Reason, Result};
+use trivet_wire::admin::NewView;
+use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{ListObjectsRequest, ListObjectsResponse, RunStepRequest, Step};
 
-use super::admin::{Admin, QUESTION_MAX};
+use super::admin::{Admin, Presence, QUESTION_MAX};
 
 impl Admin {
     /// Returns the settings, tables, views, roles, links and rules that this client may see, with every change that was
@@ -29,6 +33,23 @@ impl Admin {
     /// those of the request.
     pub async fn run_step(&self, step: &Step) -> Result<()> {
         self.send_step(&RunStepRequest { step: Some(step.clone()), ..RunStepRequest::default() }).await
+    }
+
+    /// Returns the edition of each view, by name. Nodes of 0.4.0 report none.
+    pub async fn view_editions(&self) -> Result<BTreeMap<String, Edition>> {
+        let objects = self.objects().await?.objects;
+        Ok(objects.into_iter().filter_map(|object| Some((object.name, Edition::from(object.edition?)))).collect())
+    }
+
+    /// Like [`Admin::create_view`], for the view `name` that follows the rules of this edition. Needs feature level 4.
+    pub async fn restore_view(&self, name: &str, view: NewView, edition: Edition) -> Result<()> {
+        let dry_run = view.dry_run;
+        let step = Some(Step { expected: Vec::new(), request: Some(Request::CreateView(view.encode())) });
+        self.send_step(&RunStepRequest { step, mirror: None, view_edition: Some(edition.into()) }).await?;
+        if !dry_run {
+            self.settle(name, Presence::Present).await;
+        }
+        Ok(())
     }
 
     pub(super) async fn send_step(&self, step: &RunStepRequest) -> Result<()> {

@@ -279,7 +279,7 @@ impl Control {
         Box::pin(views::create_view(&self.node, request, None))
     }
 
-    /// Like [`Control::create_view`], for a mirror whose primary has the view in this edition.
+    /// Like [`Control::create_view`], for a mirrored or restored view of this edition.
     pub fn copy_view(&self, request: NewView, edition: Edition) -> BoxFuture<'_, Result<ViewDetails>> {
         Box::pin(views::create_view(&self.node, request, Some(edition)))
     }

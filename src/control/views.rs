@@ -51,13 +51,13 @@ struct VerifyOptions {
 /// The options of comparisons that no operator has requested.
 const BACKGROUND_REPAIR: VerifyOptions = VerifyOptions { repair: true, gently: true };
 
-/// Creates a view. The copy of a primary's view gets its `original` edition, whose rules may be less strict.
+/// Creates a view. A mirrored or restored view gets its `original` edition, whose rules may be less strict.
 pub async fn create_view(node: &Node, request: NewView, original: Option<Edition>) -> Result<ViewDetails> {
     let definition = Definition::parse_without_expressions(&request.definition)?;
     let directory = node.directory();
     crate::levels::once_known(&directory, definition.check_level(directory.level().level))?;
     if original.is_some() {
-        directory.level().level.require(Level::MIRROR_PROMISES, "the editions of mirrored views")?;
+        directory.level().level.require(Level::MIRROR_PROMISES, "the editions of mirrored or restored views")?;
     }
     let view = directory.table_by_name(&definition.name).and_then(|entry| entry.descriptor.view.as_ref());
     // An existing view can be rebuilt even if not all nodes know the functions that it calls.

@@ -6,12 +6,12 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use trivet_base::runtime::{Clock, sleep};
 use trivet_base::text;
-use trivet_base::types::{Reason, TableId};
+use trivet_base::types::{Error, Reason, TableId};
 use trivet_wire::admin::{NewView, Renaming, TableChange, ViewState};
 
 use super::Restore;
 use super::check::{KEY_SHOWN_MAX, fewer_replicas};
-use super::plan::{Names, RestorePlan};
+use super::plan::{Names, PlannedView, RestorePlan};
 use crate::error::{BackupError, Cause, Result};
 
 /// How long a restored view may take until it is ready.
@@ -107,16 +107,26 @@ impl Restore<'_> {
         for view in plan.views.iter().filter(|view| view.names.begun.is_none()) {
             let (Names { name, staging, .. }, request) = (&view.names, plan.new_view(view));
             self.meter.set(format!("creating {name}"));
-            let created = match admin.create_view(request.clone()).await {
+            let created = match self.create_view(view, request.clone()).await {
                 Err(error) if error.reason == Reason::NotEnoughNodes && request.replication.is_some() => {
                     self.meter.note(&fewer_replicas(name));
-                    admin.create_view(NewView { replication: None, ..request }).await
+                    self.create_view(view, NewView { replication: None, ..request }).await
                 }
                 created => created,
             };
-            ids.insert(staging, created.map_err(|error| BackupError::from(error).about(name))?.table.table.id);
+            ids.insert(staging, created.map_err(|error| BackupError::from(error).about(name))?);
         }
         Ok(ids)
+    }
+
+    /// Creates a view in its edition, and returns its id.
+    async fn create_view(&self, planned: &PlannedView, request: NewView) -> std::result::Result<TableId, Error> {
+        let admin = self.client.admin();
+        let Some(edition) = planned.view.edition else {
+            return Ok(admin.create_view(request).await?.table.table.id);
+        };
+        admin.restore_view(&planned.names.staging, request, edition).await?;
+        Ok(admin.table(&planned.names.staging).await?.table.id)
     }
 
     /// Gives the staging tables and views their names, and the former ones other names.

@@ -5,7 +5,9 @@ use std::time::Duration;
 
 use sha2::{Digest, Sha256};
 use trivet_base::text;
-use trivet_base::types::{Partitioning, SHARDS_MAX, TABLE_NAME_BYTES_MAX, TableDescriptor, TableId, Timestamp};
+use trivet_base::types::{
+    Edition, Level, Partitioning, SHARDS_MAX, TABLE_NAME_BYTES_MAX, TableDescriptor, TableId, Timestamp,
+};
 use trivet_client::leftovers::{REPLACED, STAGING, is_leftover, is_staging};
 use trivet_client::queue::{LEASES_TABLE, table_of_queue};
 use trivet_wire::admin::{NewTable, NewView, Renaming, TableChange, ViewDetails};
@@ -94,7 +96,7 @@ pub struct PlannedView {
     /// The names.
     pub names: Names,
     /// The view. Its definition uses the names that the sources have after the restore.
-    view: View,
+    pub(super) view: View,
 }
 
 impl Names {
@@ -201,11 +203,12 @@ impl<'a> RestorePlan<'a> {
             let definition = serde_json::from_str(&view.definition).map_err(BackupError::internal)?;
             let (replication, history_ms) = (table.desired_replication.unwrap_or(table.replication), table.history_ms);
             plan.add_view(
-                View { name: table.name.clone(), definition, replication, history_ms },
+                View { name: table.name.clone(), definition, replication, history_ms, edition: None },
                 &table.name,
                 &existing,
             );
         }
+        plan.choose_editions(job).await?;
         plan.note_left_out(state, request, &existing);
         Ok(plan)
     }
@@ -263,13 +266,44 @@ impl<'a> RestorePlan<'a> {
         Ok(views)
     }
 
+    /// Leaves an edition only to those views that must and can be created with older rules.
+    async fn choose_editions(&mut self, job: &Restore<'_>) -> Result<()> {
+        let admin = job.client.admin();
+        let can_choose = job.client.level() >= Level::RESTORED_EDITIONS;
+        for PlannedView { names, view } in &mut self.views {
+            // Without a recorded edition, a view keeps that of the view which it replaces, if their sources agree.
+            if can_choose && view.edition.is_none() && names.former.is_some() {
+                let former = admin.views().await?.into_iter().find(|former| former.table.table.name == names.name);
+                let definition: Option<serde_json::Value> =
+                    former.and_then(|former| serde_json::from_str(&former.definition).ok());
+                if definition.is_some_and(|definition| definition["sources"] == view.definition["sources"]) {
+                    view.edition = admin.view_editions().await?.remove(&names.name);
+                }
+            }
+
+            let older = view.edition.filter(|edition| *edition < Edition::NEWEST);
+            if older.is_some() && !can_choose {
+                self.notes.push(format!(
+                    "the view {} may get other rows: it keeps the rules of its release only in a restore after \
+                     `trivet cluster upgrade`",
+                    names.name
+                ));
+            }
+            view.edition = older.filter(|_| can_choose);
+        }
+        Ok(())
+    }
+
     fn over_staging_tables(&self, view: &View) -> serde_json::Value {
         let names = self.tables.iter().map(|table| (table.names.name.as_str(), table.names.staging.as_str()));
         with_sources(&view.definition, &names.collect())
     }
 
     fn add_view(&mut self, view: View, name: &str, existing: &Existing) {
-        let names = Names::new(&view.name, name, &self.over_staging_tables(&view).to_string(), existing);
+        let older = view.edition.filter(|edition| *edition < Edition::NEWEST);
+        let suffix = older.map(|edition| u32::from(edition).to_string()).unwrap_or_default();
+        let content = format!("{}{suffix}", self.over_staging_tables(&view));
+        let names = Names::new(&view.name, name, &content, existing);
         self.views.push(PlannedView { names, view });
     }
 
@@ -308,12 +342,6 @@ impl<'a> RestorePlan<'a> {
                 None => {
                     let definition = with_sources(&view.definition, &restored);
                     self.notes.extend(between::view_note(state, &view.name));
-                    if state.base.manifest.older_views.contains(&view.name) {
-                        self.notes.push(format!(
-                            "the view {name} may get other rows, because it followed the rules of an earlier release: \
-                             check it with `trivet view describe`"
-                        ));
-                    }
                     self.add_view(View { definition, ..view.clone() }, name, existing);
                 }
             }

@@ -54,7 +54,7 @@ impl apply_server::Apply for Apply {
         let v1::Step { expected, request: change } = asked.step.unwrap_or_default();
         let conditions = Conditions::of(&expected).map_err(|error| to_status(&error))?;
         let conditions = conditions.for_mirror(asked.mirror.map(LinkId));
-        let edition = asked.mirror.and(asked.view_edition).map(Edition::from);
+        let edition = asked.view_edition.map(Edition::from);
         let call = Request::from_parts(metadata.clone(), extensions, ());
         if let Err(refusal) = conditions.guard(self.pass_on(call, change, edition)).await {
             // The request may be a repetition, which fails because its first copy has succeeded.
@@ -69,7 +69,7 @@ impl apply_server::Apply for Apply {
 }
 
 impl Apply {
-    /// Passes the request of a step to its service. `edition` is that of a mirrored view.
+    /// Passes the request of a step to its service. `edition` is that of a mirrored or restored view.
     async fn pass_on(&self, call: Request<()>, change: Option<Change>, edition: Option<Edition>) -> Result<(), Status> {
         let (edge, invalid) = (self.0.clone(), |text: &str| to_status(&Error::invalid(text)));
         match change.ok_or_else(|| invalid("the step has no request that this node knows"))? {

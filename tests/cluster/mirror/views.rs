@@ -10,7 +10,7 @@ fn view(source: &str) -> String {
     format!("name = 'v'\nkind = 'rekeyed'\nshards = 1\non_bad_document = 'stop'\n[[sources]]\ntable = 't'\n{source}\n")
 }
 
-/// Only a runner's step can choose an edition, so the primary is fenced meanwhile.
+/// Chooses the edition as a runner does, so the primary is fenced meanwhile.
 async fn create_older_view(primary: &Region, old: NewView) {
     let admin = primary.client.admin();
     let row = admin.mirror().await.expect("a report").expect("a row").row;
@@ -74,9 +74,21 @@ async fn a_mirrored_view_keeps_the_rules_of_the_release_that_created_it() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice mirror"]
-async fn a_restore_names_a_view_that_loses_the_rules_of_its_release() {
-    let pair = Pair::mirrored(1).await;
-    create_older_view(&pair.east, NewView::of(&view("partition_by = 'user'"))).await;
-    pair.east.run("backup place").ok();
-    pair.east.fails("restore place --replace --dry-run", 0, "the view v may get other rows");
+async fn a_restored_view_keeps_the_rules_of_the_release_that_created_it() {
+    let Pair { east, west } = Pair::mirrored(1).await;
+    east.run(r#"put t a {"user":"ana","name":"Müller"}"#).ok();
+    let filter = r#"where = """doc.name.matches(r'^\\w+$') && duration('5m') < duration('1h 30m')""""#;
+    create_older_view(&east, NewView::of(&view(&format!("partition_by = 'user'\n{filter}")))).await;
+    serves_one_row(&east).await;
+    east.run("backup place").ok();
+
+    // The cluster's view moves to the restored table.
+    east.run("restore place --table t --replace").ok();
+    serves_one_row(&east).await;
+
+    // Only the backup knows the edition.
+    east.client.admin().drop_table("v", false).await.expect("dropped");
+    east.run("restore place --table v").ok();
+    serves_one_row(&east).await;
+    serves_one_row(&west).await;
 }

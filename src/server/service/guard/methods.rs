@@ -301,6 +301,9 @@ fn run_step(scope: &Scope<'_>, request: v1::RunStepRequest) -> Checked {
     let record = check(scope, message)?;
     if request.mirror.is_some() {
         mirror::check_step(scope.caller, &step)?;
+    } else if request.view_edition.is_some() {
+        // Older editions do not limit the cost of an expression.
+        scope.caller.require(Need::Table(Schema, "*", Keys::ALL))?;
     }
     for object in &step.expected {
         match object.kind() {
