@@ -381,7 +381,8 @@ impl Control {
     /// Removes a node that holds nothing but its replica of the catalog. Its data directory can never join again.
     ///
     /// Errors: `UNKNOWN_NODE`; `INVALID_REQUEST` while replicas are still placed on the node, and for the last node;
-    /// `CONFLICT` while the node is still deleting replicas that have moved.
+    /// `CONFLICT` while the node is still deleting replicas that have moved; `RESULT_UNDETERMINED` if the catalog may
+    /// still need its vote.
     pub fn decommission(&self, node: NodeId, dry_run: bool) -> BoxFuture<'_, Result<()>> {
         Box::pin(node_states::decommission(&self.node, node, dry_run))
     }

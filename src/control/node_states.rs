@@ -1,15 +1,23 @@
 //! Node states that operators request (serving, spare, draining), decommissioning, and the switch for automatic
 //! balancing.
 
+use std::time::Duration;
+
+use futures::StreamExt;
+use futures::stream::FuturesUnordered;
 use trivet_base::catalog::{Directory, NodeState, change};
-use trivet_base::types::{Error, NodeId, Reason, Result, ShardId, Timestamp, Write};
+use trivet_base::runtime::{sleep, timeout};
+use trivet_base::types::{Error, NodeId, Reason, ReplicaId, Result, ShardId, Timestamp, Write};
 use trivet_node::peers::ask::Question;
 use trivet_node::{Node, ReportAsk};
 
 use crate::copies::{ADD_A_NODE, Prospects};
-use crate::requests::{ask_leader, gather, report_of};
+use crate::requests::{VERB_TIMEOUT, ask_leader, gather, report_of};
 use crate::revisions::wait_for_revision;
 use crate::writer::CatalogWriter;
+
+/// Interval between checks whether the catalog's group has removed a node.
+const REMOVAL_CHECK_EVERY: Duration = Duration::from_millis(100);
 
 /// A request between nodes to change a node's state.
 #[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
@@ -80,13 +88,47 @@ pub async fn put_spare_into_service(writer: &CatalogWriter, id: NodeId) -> Resul
     Ok(())
 }
 
-/// Removes a node that holds nothing but its replica of the catalog.
+/// Removes a node that holds nothing but its replica of the catalog. After a success, the node may be killed.
 pub async fn decommission(node: &Node, id: NodeId, dry_run: bool) -> Result<()> {
     if dry_run {
         return check_removal(node, id, &silent_nodes(node).await).await;
     }
     let revision = ask_leader(node, &DecommissionAsk(id)).await?;
-    wait_for_revision(node, revision).await
+    wait_for_revision(node, revision).await?;
+
+    // The leader may change, and a silent node must not delay the answer.
+    let staying: Vec<NodeId> = node.directory().nodes().map(|row| row.id).collect();
+    let mut confirmations: FuturesUnordered<_> =
+        staying.into_iter().map(|other| wait_for_removal(node, other, revision)).collect();
+    timeout(VERB_TIMEOUT, confirmations.next()).await.flatten().ok_or_else(|| {
+        let text = format!(
+            "node {} is leaving, but the catalog may still need its vote: keep it running, start the nodes that are \
+             down, and repeat the command",
+            id.0
+        );
+        Error::new(Reason::ResultUndetermined, text)
+    })
+}
+
+/// Waits until `other` leads the catalog's group at this revision or later, and has committed a configuration without
+/// the replicas that the catalog no longer lists.
+async fn wait_for_removal(node: &Node, other: NodeId, revision: Timestamp) {
+    let is_listed = |member: &ReplicaId| {
+        let directory = node.directory();
+        directory.shard(ShardId::SYSTEM).is_some_and(|row| row.replicas.iter().any(|replica| replica.id == *member))
+    };
+    loop {
+        if let Some(report) = report_of(node, other).await
+            && report.revision >= revision
+            && let Some(group) = report.shards.iter().find(|shard| shard.shard == ShardId::SYSTEM)
+            && group.part == "leader"
+            && group.members_applied
+            && group.voters.iter().chain(&group.learners).all(is_listed)
+        {
+            return;
+        }
+        sleep(REMOVAL_CHECK_EVERY).await;
+    }
 }
 
 /// Writes the removal, on the leader of shard 0.

@@ -80,8 +80,8 @@ fn the_catalog_moves_its_votes_so_that_it_survives_the_loss_of_a_zone() {
     until_voters(&house, &[1, 3, 4]);
 }
 
-#[test]
-fn a_decommissioned_node_runs_until_the_catalog_no_longer_needs_its_vote() {
+/// Node 1 leads the catalog, voter 2 is down, and node 4 has no vote.
+fn with_a_voter_down() -> House {
     let mut house = House::new();
     house.zones = [(1, "a"), (2, "b"), (3, "c"), (4, "a")].into();
     (1..=3).for_each(|id| house.start(id, NO_END));
@@ -95,7 +95,22 @@ fn a_decommissioned_node_runs_until_the_catalog_no_longer_needs_its_vote() {
     let leader = house.leader_of(ShardId::SYSTEM);
     house.ask(leader, async |control| control.writer.hand_over(NodeId(1)).await).expect("transferred");
     house.crash(2);
+    house
+}
 
+#[test]
+fn a_node_may_be_killed_as_soon_as_it_is_decommissioned() {
+    let mut house = with_a_voter_down();
+    house.ask(3, async |control| control.decommission(NodeId(1), false).await).expect("it leaves");
+    house.crash(1);
+
+    until_voters(&house, &[2, 3, 4]);
+    until(&house, "the catalog accepts changes", async |control| control.set_balancing(false).await.is_ok());
+}
+
+#[test]
+fn a_decommissioned_node_runs_until_the_catalog_no_longer_needs_its_vote() {
+    let mut house = with_a_voter_down();
     house.ask(1, async |control| {
         control.decommission(NodeId(1), false).await.expect("nodes 3 and 4 are a majority");
         let mut fatal = control.node.fatal();

@@ -45,6 +45,8 @@ const MAINTENANCE_EVERY: Duration = Duration::from_secs(5);
 const MAINTENANCE_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long a decommissioned node waits until the catalog's group has removed it.
 const LEAVE_TIMEOUT: Duration = Duration::from_secs(30);
+/// How long it runs on afterwards, because it may have to answer the call that has decommissioned it.
+const LEAVE_GRACE: Duration = Duration::from_secs(2);
 
 /// The reconciler's state between rounds.
 #[derive(Default)]
@@ -99,6 +101,7 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
         let now = host.member.clock().now();
         let waited = now.saturating_duration_since(*memory.decommissioned.get_or_insert(now));
         if waited >= LEAVE_TIMEOUT || !members::may_vote_in_catalog(host, &directory).await {
+            sleep(LEAVE_GRACE).await;
             host.member.life().fail(decommissioned());
         }
         return;
