@@ -21,10 +21,12 @@ use trivet_base::types::{Error, Header, ReadLevel, Reason, Result, ShardDescript
 
 use super::core::Core;
 use super::origin::Origin;
-use super::{Client, Table};
+use super::{Client, Connection, Table};
 
 /// Maximum number of shards that are read at the same time.
 const READS_MAX: usize = 64;
+/// Timeout of the first attempt to get a snapshot from a node.
+const FIRST_ATTEMPT_TIMEOUT: Duration = Duration::from_secs(2);
 /// Pause before a version is read again that was ahead of the leader's clock.
 const CLOCK_PAUSE: Duration = Duration::from_millis(10);
 /// Pause before the shards pass the snapshot. Its millisecond is over then, so no shard stamps it any more.
@@ -71,12 +73,29 @@ impl Client {
         let clock = self.core.clock.clone();
         let until = clock.now() + self.core.options.admin_deadline;
         let (asked, beyond_cut) = (&names, self.origin.beyond_cut);
-        let chosen =
-            self.admin().ask(None, |node, until| async move { node.snapshot(asked, beyond_cut, until).await }).await?;
+        let chosen = self
+            .ask_with_growing_attempts(|node, until| async move { node.snapshot(asked, beyond_cut, until).await })
+            .await?;
         if let Some(version) = chosen {
             return Ok(version);
         }
         choose(&Reads { core: self.core.clone(), origin: self.origin.clone() }, &names, &clock, until).await
+    }
+
+    /// Asks one node after another, because a node may be cut off from its peers. A snapshot of many shards is slow on
+    /// every node, so each attempt may take longer than all earlier ones together.
+    pub(super) async fn ask_with_growing_attempts<T, F, Fut>(&self, question: F) -> Result<T>
+    where
+        F: Fn(Connection, Instant) -> Fut,
+        Fut: Future<Output = Result<T>>,
+    {
+        let started = self.core.clock.now();
+        let attempt = |node: Connection, deadline: Instant| {
+            let now = self.core.clock.now();
+            let allowed = FIRST_ATTEMPT_TIMEOUT + now.saturating_duration_since(started);
+            question(node, deadline.min(now + allowed))
+        };
+        self.admin().ask(None, attempt).await
     }
 }
 

@@ -883,3 +883,22 @@ async fn a_scan_stops_at_its_limit_and_resumes_from_a_cursor() {
     let error = table.scan_page(forged).await.expect_err("not ours");
     assert_eq!(error.reason, Reason::InvalidCursor);
 }
+
+#[tokio::test(start_paused = true)]
+async fn growing_attempts_leave_a_stuck_node_and_let_slow_work_end() {
+    let digits = Digits::start();
+    let client = digits.client().await;
+    for (seconds, attempts) in [(1, 2), (7, 3), (14, 4)] {
+        let asked = AtomicUsize::new(0);
+        let question = |_: Connection, until: Instant| {
+            let is_stuck = asked.fetch_add(1, Ordering::Relaxed) == 0;
+            let work = Duration::from_secs(if is_stuck { 3_600 } else { seconds });
+            async move {
+                let ended = trivet_base::runtime::timeout_at(until, sleep(work)).await;
+                ended.ok_or_else(|| Error::new(Reason::DeadlineExceeded, "for a test"))
+            }
+        };
+        assert_eq!(client.ask_with_growing_attempts(question).await, Ok(()));
+        assert_eq!(asked.load(Ordering::Relaxed), attempts, "work of {seconds} s");
+    }
+}
