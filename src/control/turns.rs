@@ -116,7 +116,7 @@ pub async fn send(node: &Node, kind: &str, body: &[u8], timeout: Duration) -> Re
 
 /// Whether an attempt can end with this error after its write: the connection broke, or the leader lost its role.
 fn is_interrupted(error: &Error) -> bool {
-    matches!(error.reason, Reason::NotReady | Reason::NotLeader | Reason::NoQuorum | Reason::DeadlineExceeded)
+    matches!(error.reason, Reason::NotReady | Reason::NotLeader | Reason::DeadlineExceeded)
 }
 
 fn undetermined(last: &Error) -> Error {

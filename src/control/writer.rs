@@ -194,10 +194,15 @@ impl CatalogWriter {
             let Some(write) = build(&directory)? else { return Ok(false) };
             if self.write(write, deadline).await?.applied {
                 // The caller may read this node's catalog cache next, so the cache must contain the change.
-                self.fresh_directory(deadline).await?;
+                self.fresh_directory(deadline).await.map_err(after_write)?;
                 return Ok(true);
             }
         }
         Err(Error::new(Reason::Conflict, "other changes of the catalog kept interfering with this one; try again"))
     }
+}
+
+/// `NO_QUORUM` would promise that the request had no effect. After the other errors, `turns` expects that it had one.
+fn after_write(error: Error) -> Error {
+    if error.reason == Reason::NoQuorum { Error { reason: Reason::ResultUndetermined, ..error } } else { error }
 }
