@@ -76,14 +76,9 @@ impl<'a> Origin<'a> {
         self.client.admin().mirror_schema(None).await.ok()
     }
 
-    /// Whether the cluster is known to be a mirror.
-    pub async fn is_mirror(&self) -> bool {
-        self.schema().await.as_ref().is_some_and(is_mirror)
-    }
-
     /// The newest cut, if the cluster is known to be a mirror.
     pub async fn cut(&self) -> Result<Option<MirrorCut>> {
-        if !self.is_mirror().await {
+        if !self.schema().await.as_ref().is_some_and(is_mirror) {
             return Ok(None);
         }
         Ok(self.client.admin().mirror().await?.and_then(|report| report.cut))

@@ -175,9 +175,7 @@ impl Taker<'_> {
                 Err(Failure::Outdated(error)) => {
                     self.abandon(&name).await;
                     selection = self.select().await?;
-                    // A takeover makes the earlier cuts of a mirror unreadable.
-                    let has_taken_over = began.of_mirror && !self.origin.is_mirror().await;
-                    if !is_continued && !has_taken_over && selection.matches(&began) {
+                    if !is_continued && selection.matches(&began) {
                         return Err(error);
                     }
                     self.meter.note("the backup starts again, because its tables can no longer be read at its version");

@@ -19,25 +19,27 @@ pub async fn role(client: &Client) -> Option<MirrorRole> {
     Some(client.admin().within(ROLE_TIMEOUT).mirror().await.ok()??.row.role)
 }
 
-/// Refuses to read a mirror's table at a time. Its versions tell when it has copied a row, not when that was written.
+/// Refuses a time at which the cluster was a mirror. Its versions tell when it copied a row, not when that was written.
 pub async fn check_as_of(client: &Client, table: &str, as_of: Option<AsOf>) -> Result<(), Stop> {
-    let is_time = as_of.is_some_and(|as_of| as_of.is_time);
-    if !is_time || client.level() < Level::MIRROR || !is_mirrored(table) {
+    let Some(time) = as_of.filter(|as_of| as_of.is_time) else { return Ok(()) };
+    if client.level() < Level::MIRROR || !is_mirrored(table) {
         return Ok(());
     }
 
-    let is_mirror = if let Ok(schema) = client.admin().within(ROLE_TIMEOUT).mirror_schema(None).await {
-        schema.row.is_some_and(|row| row.role.reads_at_cut())
-    } else {
-        // Tables serve without the catalog. A mirror makes no cuts then, so its snapshots lie behind the present.
-        let present = client.beyond_cut().snapshot(&[table]).await?;
-        client.snapshot(&[table]).await? < present
+    let role = match client.admin().within(ROLE_TIMEOUT).mirror_schema(None).await {
+        Ok(schema) if schema.row.as_ref().is_some_and(|row| row.role.reads_at_cut()) => "is a mirror",
+        Ok(schema) if time.version < schema.history_from => "was a mirror",
+        Err(_) if has_stopped_at_cut(client, table).await == Ok(true) => "is a mirror",
+        _ => return Ok(()),
     };
-    if is_mirror {
-        return Err(Stop::error(format!(
-            "this cluster is a mirror, so its history does not show what {table} contained at a time: read the \
-             primary, or use a version from `trivet snapshot` or `trivet history`"
-        )));
-    }
-    Ok(())
+    Err(Stop::error(format!(
+        "this cluster {role}, so its history does not show what {table} contained at that time: read the primary of \
+         that time, or use a version from `trivet snapshot` or `trivet history`"
+    )))
+}
+
+/// Tables serve without the catalog. A mirror makes no cuts then, so its snapshots lie behind the present.
+async fn has_stopped_at_cut(client: &Client, table: &str) -> trivet_base::types::Result<bool> {
+    let present = client.beyond_cut().snapshot(&[table]).await?;
+    Ok(client.snapshot(&[table]).await? < present)
 }

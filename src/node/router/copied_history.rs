@@ -1,23 +1,24 @@
-//! Refuses reads and rollbacks that name a moment before the cluster took over from its primary.
+//! Refuses rollbacks to a moment before the cluster took over from its primary.
 //!
 //! A mirror's versions tell when it copied a row, not when a client wrote it. So the state at such a moment can lack
 //! earlier writes, and contain parts of transactions. Two kinds of moments are exact, and pass: the last cut, and the
 //! version of the key itself, as its history shows it.
+//!
+//! Reads pass as they do on a mirror, because its earlier cuts are snapshots, which stay readable.
 
 use std::sync::Arc;
 
 use bytes::Bytes;
 use trivet_base::catalog::TableEntry;
-use trivet_base::types::{Action, Error, Operation, ReadLevel, Reason, Request, Result, Timestamp, WriteFloor};
+use trivet_base::types::{Action, Error, Operation, Reason, Request, Result, Timestamp, WriteFloor};
 
 use super::entry_point::Router;
 use super::routing::Context;
 
-/// A moment that a request names.
+/// A moment that a rollback names.
 struct NamedMoment<'a> {
     table: &'a str,
-    /// `None` for a scan.
-    key: Option<&'a Bytes>,
+    key: &'a Bytes,
     at: Timestamp,
 }
 
@@ -66,8 +67,7 @@ impl Router {
         moment: &NamedMoment<'_>,
         context: Context,
     ) -> Result<bool> {
-        let Some(key) = moment.key else { return Ok(false) };
-        let history = self.history(entry, key.clone(), Some(moment.at.next()), 1, context).await?;
+        let history = self.history(entry, moment.key.clone(), Some(moment.at.next()), 1, context).await?;
         Ok(history.body.rows.first().is_some_and(|row| row.timestamp == moment.at))
     }
 }
@@ -79,16 +79,12 @@ fn is_copied(floor: WriteFloor, at: Timestamp) -> bool {
 
 fn named_moments<'a>(table: &'a str, request: &'a Request) -> Vec<NamedMoment<'a>> {
     let of_rollback = |table: &'a str, operation: &'a Operation| match operation.action {
-        Action::Rollback { to } => Some(NamedMoment { table, key: Some(&operation.key), at: to }),
+        Action::Rollback { to } => Some(NamedMoment { table, key: &operation.key, at: to }),
         _ => None,
     };
-    match (request, request.level()) {
-        (Request::Read(read), Some(ReadLevel::AsOf(at))) => {
-            read.keys.iter().map(|key| NamedMoment { table, key: Some(key), at }).collect()
-        }
-        (Request::Scan(_), Some(ReadLevel::AsOf(at))) => vec![NamedMoment { table, key: None, at }],
-        (Request::Write(write), _) => write.operations.iter().filter_map(|it| of_rollback(table, it)).collect(),
-        (Request::Transact(transaction), _) => {
+    match request {
+        Request::Write(write) => write.operations.iter().filter_map(|it| of_rollback(table, it)).collect(),
+        Request::Transact(transaction) => {
             transaction.operations.iter().filter_map(|(table, it)| of_rollback(table, it)).collect()
         }
         _ => Vec::new(),

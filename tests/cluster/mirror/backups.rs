@@ -1,10 +1,9 @@
 //! The backups of a mirror have the time of their rows, and restore only states that the primary had.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, mpsc};
 
 use trivet::types::Timestamp;
-use trivet_backup::{BackupOptions, Backups, Credentials, Event, Meter, Place};
+use trivet_backup::{Backups, Credentials, Place};
 
 use super::pair::{Pair, Region};
 
@@ -34,6 +33,12 @@ async fn a_mirror_is_read_at_its_versions_and_never_at_a_time() {
         assert!(west.run(&format!("{read} --as-of {snapshot}")).ok().contains("paid"));
     }
     assert!(west.run(&format!("get t k --as-of {copied}")).ok().contains("paid"));
+
+    west.switch().await;
+    for read in ["get t k --as-of", "export t --as-of", "rollback t --all --dry-run --to"] {
+        west.fails(&format!("{read} {time}"), 1, "this cluster was a mirror");
+    }
+    assert!(west.run(&format!("export t --as-of {snapshot}")).ok().contains("paid"));
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -92,38 +97,4 @@ async fn a_chain_across_takeovers_restores_its_backups_and_only_the_moments_of_a
         west.run(&format!("restore place --table t={value} --shards 1 --as-of {moment}")).ok();
         assert_eq!(west.rows(value).await, BTreeMap::from([("k".to_owned(), value.to_owned())]));
     }
-}
-
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice mirror"]
-async fn a_backup_starts_again_if_its_mirror_takes_over() {
-    let Pair { east, west } = Pair::mirrored(1).await;
-    put_and_copy(&east, &west, "copied").await;
-
-    // The backup pauses once, after it has chosen its cut.
-    let (pause, paused) = tokio::sync::oneshot::channel::<()>();
-    let (resume, resumed) = mpsc::channel::<()>();
-    let gate = Mutex::new(Some((pause, resumed)));
-    let meter = Meter::new(move |event| {
-        if event == Event::Working("waiting for the catalog to keep the history")
-            && let Some((pause, resumed)) = gate.lock().expect("no panic").take()
-        {
-            tokio::task::block_in_place(|| {
-                pause.send(()).expect("the test waits");
-                resumed.recv().expect("the test continues");
-            });
-        }
-    });
-
-    let client = west.client.clone();
-    let folder = west.cluster.root().join("place");
-    std::fs::create_dir(&folder).expect("a folder");
-    let place = Place::open(&folder.to_string_lossy(), Credentials::Env).expect("a place");
-    let backup =
-        tokio::spawn(async move { trivet_backup::take(&client, &place, &BackupOptions::default(), &meter).await });
-
-    paused.await.expect("the backup pauses");
-    west.switch().await;
-    resume.send(()).expect("the backup waits");
-    assert!(!backup.await.expect("no panic").expect("backed up").manifest.of_mirror);
 }

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use trivet::queue::{Acquired, NewJob, Receipt, Take};
-use trivet::types::{Action, ReadLevel, Reason, RequestId, ScanBounds, Transaction};
+use trivet::types::{Action, Reason, RequestId, Transaction};
 
 use super::cuts::{Cut, content};
 use super::pair::{Pair, Region};
@@ -118,10 +118,8 @@ async fn a_moment_before_a_takeover_is_refused_unless_it_is_exact() {
         let copied = table.get("sale").await.expect("read");
         table.put("sale", "mistake").await.expect("written");
 
-        let (past, words) = (table.at(ReadLevel::AsOf(paid)), "was a mirror");
+        let words = "was a mirror";
         let transaction = Transaction::default().then("t", "sale", Action::Rollback { to: paid });
-        fails(past.get("sale").await, Reason::HistoryTrimmed, words);
-        fails(past.scan(ScanBounds::All).collect().await, Reason::HistoryTrimmed, words);
         fails(table.rollback("sale", paid).await, Reason::HistoryTrimmed, words);
         fails(new.client.commit(transaction).await, Reason::HistoryTrimmed, words);
 
