@@ -145,12 +145,21 @@ async fn links_follow_the_primary(engine: Engine) {
 
     // The mirror's own lag stays small, but its source age includes that of the link.
     let age = async |region: &Region| region.client.table("t").get("item-0").await.expect("read").header.source_age;
-    eventually("the link has proven an age", || async { age(east).await.ok_or(()) }).await;
-    east.run("link pause in").ok();
     let is_old = |age: &Duration| *age > Duration::from_secs(5);
-    let behind = eventually("the link lags", || async { age(east).await.filter(is_old).ok_or(()) }).await;
-    west.catch_up();
-    assert!(eventually("the mirror knows the age", || async { age(west).await.ok_or(()) }).await >= behind);
+    east.run("link pause in").ok();
+    let (behind, mirrored) = eventually("the link lags, and the mirror knows its age", || async {
+        // A paused link proves no age again, for example after its shard has joined a carrier.
+        if age(east).await.is_none() {
+            east.run("link resume in").ok();
+            eventually("the link has proven an age", || async { age(east).await.ok_or(()) }).await;
+            east.run("link pause in").ok();
+        }
+        let behind = age(east).await.filter(is_old).ok_or("the primary")?;
+        west.catch_up();
+        age(west).await.map(|mirrored| (behind, mirrored)).ok_or("the mirror")
+    })
+    .await;
+    assert!(mirrored >= behind);
     east.run("link resume in").ok();
 
     for (id, old, new) in [(1, east, west), (2, west, east)] {
