@@ -11,28 +11,21 @@
 //! read levels of views cover it, and no linearizable lookup shows a row that its table has reported as absent.
 
 use bytes::Bytes;
-use trivet_base::runtime::{Instant, timeout_at};
+use trivet_base::runtime::Instant;
 use trivet_base::types::{
-    Action, Condition, Epoch, Error, Observed, Operation, ReadLevel, Reason, Result, Test, Timestamp, Write,
+    Action, Condition, Epoch, Observed, Operation, ReadLevel, Reason, Result, Test, Timestamp, Write,
 };
 
 use super::handle::{Served, Shard};
 use super::proposer::PendingKind;
 use super::reads::{PageRequest, ShardPage};
-use super::shared::ClearedRange;
 use super::state::State;
 
-/// Maximum number of rows that a read deletes with one command.
+/// Maximum number of rows that a read deletes with one command, and that a page deletes at all.
 const DELETED_ROWS_MAX: usize = 256;
 /// The rows and bytes that the search for the expired rows of a page reads at once.
 const SEARCHED_ROWS_MAX: usize = 4_096;
 const SEARCHED_BYTES_MAX: usize = 1 << 20;
-
-impl ClearedRange {
-    fn covers(&self, page: &PageRequest, version: Timestamp) -> bool {
-        self.start <= page.start && page.end <= self.end && version <= self.version
-    }
-}
 
 impl State {
     /// Whether views may contain a value with this expiry until it is deleted.
@@ -127,14 +120,14 @@ impl Shard {
         Ok(())
     }
 
-    /// Deletes the rows that a page has left out because they had expired at `version`. The page ended at `next`.
+    /// Deletes the rows that a page has left out because they had expired by `now_ms`. The page ended at `next`.
     ///
-    /// Scans that find many take turns. Otherwise each would delete all of them again, and none would finish in time.
+    /// A page leaves a mass expiry to the leader's own task, because scans would fail until all those rows are deleted.
     pub(super) async fn delete_for_page(
         &self,
         state: &State,
         (page, next): (&PageRequest, Option<Bytes>),
-        version: Timestamp,
+        now_ms: u64,
         deadline: Instant,
     ) -> Result<()> {
         self.check_writable()?;
@@ -151,38 +144,19 @@ impl Shard {
             None => {}
         }
 
-        let kept_after_ms = state.keeps_expired_after.unwrap_or(version).millis();
-        let mut clearing = ClearedRange { start: rest.start.clone(), end: rest.end.clone(), version };
-        let mut turn = None;
-        let mut found_rows = 0;
+        let kept_after_ms = state.keeps_expired_after.map_or(now_ms, Timestamp::millis);
+        let mut expired = Vec::new();
         loop {
-            let newest = self.state().last_timestamp;
-            let (stored, _) = self.scan_at(rest.clone(), newest, kept_after_ms).await?;
+            let (stored, _) = self.scan_at(rest.clone(), self.state().last_timestamp, kept_after_ms).await?;
             let expiring = stored.rows.into_iter().filter_map(|(key, version)| Some((key, version.expires_ms?)));
-            let expired: Vec<_> = expiring.filter(|(_, expires_ms)| *expires_ms <= newest.millis()).collect();
-
-            found_rows += expired.len();
-            if turn.is_none() && found_rows > DELETED_ROWS_MAX {
-                let cleared = timeout_at(deadline, self.shared.cleared.lock()).await.ok_or_else(|| {
-                    Error::new(Reason::DeadlineExceeded, "the shard is still deleting many expired rows: try again")
-                })?;
-                if cleared.covers(&rest, version) {
-                    return Ok(());
-                }
-                clearing.start = rest.start.clone();
-                clearing.version = self.state().last_timestamp;
-                turn = Some(cleared);
-                continue;
+            expired.extend(expiring.filter(|(_, expires_ms)| *expires_ms <= now_ms));
+            if expired.len() > DELETED_ROWS_MAX {
+                return Ok(());
             }
 
-            self.delete_for_read(state.epoch, &expired, deadline).await?;
             let Some(next) = stored.next else { break };
             rest.start = next;
         }
-
-        if let Some(mut cleared) = turn {
-            *cleared = clearing;
-        }
-        Ok(())
+        self.delete_for_read(state.epoch, &expired, deadline).await
     }
 }

@@ -169,8 +169,7 @@ impl Shard {
             let (found, ran_out_ms) = self.scan_at(page.clone(), at, now_ms).await?;
             if self.gone_for_good(level, &state, ran_out_ms, deadline).await? && self.still_there(level, at, epoch)? {
                 if self.read_deletes(level, &state, ran_out_ms) {
-                    let version = at.max(state.last_timestamp);
-                    Box::pin(self.delete_for_page(&state, (&page, found.next.clone()), version, deadline)).await?;
+                    Box::pin(self.delete_for_page(&state, (&page, found.next.clone()), now_ms, deadline)).await?;
                 }
                 return Ok(self.served_at(found, (level, at), &state, proof));
             }

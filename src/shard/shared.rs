@@ -4,7 +4,6 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use arc_swap::ArcSwap;
-use bytes::Bytes;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 use trivet_base::catalog::SeenRequests;
@@ -31,15 +30,6 @@ pub struct ChecksumMark {
     pub noted: Instant,
 }
 
-/// A range whose expired rows a scan has deleted.
-#[derive(Default)]
-pub(super) struct ClearedRange {
-    pub start: Bytes,
-    pub end: Bytes,
-    /// The rows that had expired at this version are gone.
-    pub version: Timestamp,
-}
-
 /// State that a replica shares with its readers. The state machine updates it.
 pub struct Shared {
     /// The applied state.
@@ -56,8 +46,6 @@ pub struct Shared {
     pub replaced: Replaced,
     /// The request ids that the shard had seen when this replica last applied a fence.
     pub before_fence: Mutex<SeenRequests>,
-    /// Locked while a scan deletes many expired rows. It has the range of the last such scan.
-    pub(super) cleared: tokio::sync::Mutex<ClearedRange>,
     /// Whether the replica was stopped, or the guest has left its carrier. Set before the data may change or disappear.
     ended: AtomicBool,
     /// Whether the replica is known to differ from the majority.
@@ -75,7 +63,6 @@ impl Shared {
             tail: Mutex::default(),
             replaced: Replaced::default(),
             before_fence: Mutex::default(),
-            cleared: tokio::sync::Mutex::default(),
             ended: AtomicBool::new(false),
             damaged: AtomicBool::new(false),
         }

@@ -651,7 +651,7 @@ async fn a_view_does_not_show_an_expired_row_that_its_table_has_reported_as_abse
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice cluster"]
-async fn concurrent_scans_delete_many_expired_rows_only_once() {
+async fn concurrent_scans_leave_a_mass_expiry_to_the_leader() {
     const APPLIED: &str = "trivet_shard_commands_applied_total";
     let cluster = Cluster::of(1).await;
     cluster.create_hash_table("orders", 1).await;
@@ -671,7 +671,7 @@ async fn concurrent_scans_delete_many_expired_rows_only_once() {
     futures::future::try_join_all((0..4).map(|part| orders.batch(write(part)))).await.unwrap();
     futures::future::try_join_all((0..32).map(|_| orders.count(ScanBounds::All))).await.unwrap();
 
-    // The leader's own task needs up to 63 commands for these rows, and one scan needs 16.
+    // The leader's own task needs up to 63 commands for these rows, and each scan would need 16.
     let commands = cluster.metric(1, APPLIED).await - before;
     assert!(commands < 250.0, "{commands} commands");
 }
