@@ -144,8 +144,9 @@ async fn serve_again(client: &Client) {
     }
 }
 
-/// Reads the history of every order and profile, once those with a time to live are deleted.
-async fn all_versions(client: &Client, plan: &ViewPlan) -> Result<Versions, String> {
+/// Reads the history of every order and profile, once those with a time to live are deleted. A row expires by
+/// the time of its leader, which can be `behind` if no majority of the clocks agrees.
+async fn all_versions(client: &Client, plan: &ViewPlan, behind: Duration) -> Result<Versions, String> {
     let mut versions = Versions::new();
     for key in plan.keys() {
         let mut attempts = 0;
@@ -156,7 +157,7 @@ async fn all_versions(client: &Client, plan: &ViewPlan) -> Result<Versions, Stri
                 break page;
             }
             attempts += 1;
-            if AGAIN * attempts > SETTLED_WITHIN {
+            if AGAIN * attempts > SETTLED_WITHIN + behind {
                 return Err(format!("{key:?} has a time to live, but is not deleted: {:?}", page.body.rows[0]));
             }
             sleep(AGAIN).await;
@@ -173,9 +174,14 @@ fn now(versions: &Versions) -> BTreeMap<&Bytes, &Bytes> {
 }
 
 /// Reads the final history. If views stop at bad documents, it first deletes these, so that the views can continue.
-async fn versions_in_the_end(client: &Client, plan: &ViewPlan, report: &Report) -> Result<Versions, String> {
+async fn versions_in_the_end(
+    client: &Client,
+    plan: &ViewPlan,
+    behind: Duration,
+    report: &Report,
+) -> Result<Versions, String> {
     loop {
-        let versions = all_versions(client, plan).await?;
+        let versions = all_versions(client, plan, behind).await?;
         let bad = now(&versions).into_iter().filter(|(_, document)| naive::is_bad(document));
         let bad: Vec<Bytes> = bad.map(|(key, _)| key.clone()).collect();
         if !plan.stops || bad.is_empty() {
@@ -297,7 +303,9 @@ pub async fn settle(
     report: &Report,
 ) -> Result<(), String> {
     let (asking, asked, task_report) = (client.clone(), plan.clone(), report.clone());
-    let versions = scope.spawn(async move { versions_in_the_end(&asking, &asked, &task_report).await });
+    let slowest_ms = cluster.members.iter().map(|member| member.skew_ms).fold(0, i64::min);
+    let behind = Duration::from_millis(slowest_ms.unsigned_abs());
+    let versions = scope.spawn(async move { versions_in_the_end(&asking, &asked, behind, &task_report).await });
     let versions = versions.await.map_err(|error| error.to_string())??;
     let wanted = wanted(plan, &versions);
     let until = report.micros() + u64::try_from(SETTLED_WITHIN.as_micros()).expect("small");
