@@ -30,7 +30,7 @@ use crate::tables::{self, CreateAsk, DropAsk};
 use crate::turns::InTurnAsk;
 use crate::writer::{CatalogWriter, STEP_TIMEOUT};
 use crate::zones::{self, PriorityAsk, ZonesAsk};
-use crate::{carriers, members, repairs, views};
+use crate::{carriers, members, recovery, repairs, views};
 
 /// Answers one request, on a node that has run since `started`.
 pub async fn answer(
@@ -48,6 +48,8 @@ pub async fn answer(
     if turn.is_none() {
         // The sender gets the newest revision. Without a majority, it learns here that nothing has changed.
         writer.fresh_directory(writer.node().clock().now() + STEP_TIMEOUT).await?;
+        // A change right after a recovery, such as a promotion, must know of the loss.
+        recovery::record(writer).await?;
     }
 
     let answer = Box::pin(async {

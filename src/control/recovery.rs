@@ -25,8 +25,8 @@ use crate::writer::CatalogWriter;
 /// How long the cluster's status mentions a recovery, in milliseconds: a week.
 const MENTIONED_MS: u64 = 7 * 24 * 3_600 * 1_000;
 
-/// Does the next step of a recovery, on the leader of shard 0.
-pub async fn look(writer: &CatalogWriter) -> Result<()> {
+/// Copies this node's record of a recovery to the catalog, unless that has it.
+pub async fn record(writer: &CatalogWriter) -> Result<()> {
     let node = writer.node();
     if let Some(mine) = node.member().recovery() {
         let known = |row: &RecoveryRow| row.made_ms >= mine.made_ms;
@@ -35,7 +35,14 @@ pub async fn look(writer: &CatalogWriter) -> Result<()> {
             tracing::warn!(lost = mine.lost.len(), shards = mine.shards.len(), "recovered from a lost quorum");
         }
     }
-    let directory = node.directory();
+    Ok(())
+}
+
+/// Does the next step of a recovery, on the leader of shard 0.
+pub async fn look(writer: &CatalogWriter) -> Result<()> {
+    record(writer).await?;
+
+    let directory = writer.node().directory();
     let Some(row) = directory.recovery() else { return Ok(()) };
     adopt(writer, row).await?;
     if row.shards.is_empty() {
