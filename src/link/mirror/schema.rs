@@ -16,6 +16,8 @@ pub struct Schema {
     pub now_ms: u64,
     /// When the cluster was last recovered from a lost quorum, or zero.
     pub recovered_ms: u64,
+    /// The version from which the history is the cluster's own, after its last takeover.
+    pub history_from: Timestamp,
     /// Changes with each change of a table or view, and with each recovery.
     pub fingerprint: Option<u64>,
     /// Whether the cluster has reached [`Level::MIRROR_PROMISES`].
@@ -31,6 +33,7 @@ impl Schema {
     pub async fn refresh(&mut self, client: &Client) -> Result<()> {
         let read = client.admin().mirror_schema(self.fingerprint).await?;
         (self.row, self.now_ms, self.recovered_ms) = (read.row, read.now_ms, read.recovered_ms);
+        self.history_from = read.history_from;
         self.keeps_promises = read.level >= Level::MIRROR_PROMISES;
         (self.unmirrored, self.access) = (read.unmirrored, read.access);
         if let Some(all) = read.tables {

@@ -39,9 +39,11 @@ impl Losses<'_> {
             self.file.line(&line)?;
             self.file.saved.schema_changes += 1;
         }
+
+        let unchanged_until = self.unchanged_until(schema.history_from);
         for table in schema.tables() {
             let (side, source) = (Side::new(self.local, table, now), self.cut.tables.get(&table.id).copied());
-            let after = if source.is_some() { self.cut.local } else { Timestamp::ZERO };
+            let after = if source.is_some() { unchanged_until } else { Timestamp::ZERO };
             match self.save_versions(&side, after).await {
                 Err(error) if is_history_gone(&error) => {
                     self.file.line(&json!({"type": "compared", "table": table.name}))?;
@@ -55,6 +57,14 @@ impl Losses<'_> {
             }
         }
         Ok(())
+    }
+
+    /// The last version at which the tables are known to equal the cut. If this cluster was itself promoted at the same
+    /// cut, that is the snapshot after its rollback, whose versions are no writes of clients.
+    fn unchanged_until(&self, own_from: Timestamp) -> Timestamp {
+        // A takeover of version 0.4.0 has recorded no snapshot, only a time.
+        let is_snapshot = own_from == own_from.end_of_millisecond();
+        if is_snapshot { self.cut.local.max(own_from) } else { self.cut.local }
     }
 
     async fn save_versions(&mut self, side: &Side, after: Timestamp) -> Result<()> {
