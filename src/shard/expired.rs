@@ -21,7 +21,7 @@ use super::proposer::PendingKind;
 use super::reads::{PageRequest, ShardPage};
 use super::state::State;
 
-/// Maximum number of rows that a read deletes with one command, and that a page deletes at all.
+/// Maximum number of expired rows in one deletion. A page that finds more deletes none.
 const DELETED_ROWS_MAX: usize = 256;
 /// The rows and bytes that the search for the expired rows of a page reads at once.
 const SEARCHED_ROWS_MAX: usize = 4_096;

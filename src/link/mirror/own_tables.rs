@@ -31,7 +31,7 @@ pub struct OwnTables {
     link: LinkId,
     /// The token of the runner's lease.
     token: u64,
-    /// By name: the ids of source and copy, and the version of the source that the copy has reached.
+    /// For each table name: the id of the source, the id of the copy, and the last copied version of the source.
     positions: BTreeMap<&'static str, ([TableId; 2], Timestamp)>,
 }
 
