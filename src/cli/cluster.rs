@@ -5,7 +5,7 @@ use std::time::Duration;
 use clap::Subcommand;
 use serde_json::json;
 use trivet_base::runtime::{Clock, sleep};
-use trivet_base::types::{Error, Level, Reason, in_words};
+use trivet_base::types::{Error, Level, ProblemCode, Reason, in_words};
 use trivet_wire::admin::{ClusterStatus, LevelReport, NodeDetails};
 
 use super::capacity::{self, Capacity};
@@ -186,7 +186,11 @@ async fn status(args: &Status, global: &Global) -> Ended {
     } else {
         say_text!("{}", render::status(&seen));
     }
-    Ok(if seen.healthy { Exit::Ok } else { Exit::Unhealthy })
+
+    // Moves alone are no fault. But a caller that has waited must not rely on a zone that cannot be lost yet.
+    let is_critical = seen.findings.iter().any(|problem| problem.code == ProblemCode::ZoneCritical.as_str());
+    let has_waited_in_vain = args.wait.is_some() && is_critical && !seen.is_complete();
+    Ok(if seen.healthy && !has_waited_in_vain { Exit::Ok } else { Exit::Unhealthy })
 }
 
 async fn look(global: &Global) -> Ended<ClusterStatus> {

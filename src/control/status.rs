@@ -103,7 +103,7 @@ pub async fn status(node: &Node) -> ClusterStatus {
     }
     findings.extend(of_shards.into_problems(&directory));
     findings.extend(lagging.iter().map(|(id, shards)| lag::problem(&directory, *id, shards)));
-    findings.extend(zones::pending_votes(&directory, &reports));
+    findings.extend(zones::pending_changes(&directory, &reports, balance.as_ref()));
     findings.extend(of_links);
     findings.extend(of_mirror);
     tables.retain(|table| table.table.id != TableId::SYSTEM);

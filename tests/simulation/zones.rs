@@ -86,15 +86,12 @@ impl ZoneProbe {
         ZoneProbe { addresses: others.map(|member| member.address.clone()).collect(), obstacle: String::new() }
     }
 
-    /// Waits as `trivet cluster status --wait` does, and until the status warns of no zone. A table that was created
-    /// while a zone was down has two voters in another, until the balancer has moved one.
+    /// Waits as `trivet cluster status --wait` does.
     pub async fn until_healthy(&mut self) {
         let admin = self.connect().await.admin();
         loop {
             self.obstacle = match admin.status().await {
-                Ok(status) if status.is_complete() && status.findings.iter().all(|it| it.code != "ZONE_CRITICAL") => {
-                    return;
-                }
+                Ok(status) if status.is_complete() => return,
                 Ok(status) => format!("{:?}", status.findings),
                 Err(error) => error.to_string(),
             };

@@ -80,6 +80,20 @@ fn the_catalog_moves_its_votes_so_that_it_survives_the_loss_of_a_zone() {
     until_voters(&house, &[1, 3, 4]);
 }
 
+#[test]
+fn the_status_is_complete_only_once_each_table_survives_the_loss_of_a_zone() {
+    let mut house = House::new();
+    house.zones = [(1, "a"), (2, "a"), (3, "b"), (4, "c")].into();
+    (1..=3).for_each(|id| house.start(id, NO_END));
+    house.settle(1);
+    house.create(1, "t", 12);
+
+    house.machines.insert(NodeId(4), Machine::new());
+    house.start(4, NO_END);
+    house.settle(1);
+    assert!(house.node(3).directory().critical_zones().is_empty());
+}
+
 /// Node 1 leads the catalog, voter 2 is down, and node 4 has no vote.
 fn with_a_voter_down() -> House {
     let mut house = House::new();

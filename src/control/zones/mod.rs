@@ -15,7 +15,7 @@ use trivet_node::Node;
 use trivet_node::peers::ask::Question;
 
 pub use self::leaders::{PriorityAsk, outranked, priority_here, run};
-pub use self::report::{critical, note, pending_votes, problems};
+pub use self::report::{critical, note, pending_changes, problems};
 use crate::requests::{GATHER_TIMEOUT, ask_leader};
 use crate::revisions::{prepare_list, wait_for_newest, wait_for_revision, wait_until_known};
 use crate::writer::CatalogWriter;

@@ -5,9 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use trivet_base::catalog::{Directory, NodeRow, NodeState, change};
 use trivet_base::runtime::Instant;
 use trivet_base::types::{
-    Evacuation, NodeId, Problem, ProblemCode, Severity, Site, ZoneNode, ZoneReport, show_duration_ms,
+    Evacuation, NodeId, Problem, ProblemCode, Severity, ShardId, Site, ZoneNode, ZoneReport, show_duration_ms,
 };
 use trivet_node::{Node, NodeReport, ReportAsk};
+use trivet_wire::admin::BalanceReport;
 
 use super::leaders::follows_priorities;
 use crate::copies::{has_majority, name_shards};
@@ -100,16 +101,30 @@ pub fn critical(directory: &Directory) -> impl Iterator<Item = Problem> {
     })
 }
 
-/// A warning if the balancer's next round will change the catalog's voters, so that `cluster status --wait` waits for it.
-pub fn pending_votes(directory: &Directory, reports: &BTreeMap<NodeId, NodeReport>) -> Option<Problem> {
+/// A warning if the balancer is about to spread voters over the zones, so that `cluster status --wait` waits for it.
+pub fn pending_changes(
+    directory: &Directory,
+    reports: &BTreeMap<NodeId, NodeReport>,
+    balance: Option<&BalanceReport>,
+) -> Option<Problem> {
     // Only the balancer knows which silent nodes are lost.
     if directory.balancing_is_paused() || directory.nodes().any(|row| !reports.contains_key(&row.id)) {
         return None;
     }
 
-    change::assign_votes(directory, &BTreeSet::new(), |_| true).ok()??;
-    let problem = Problem::new(ProblemCode::ReplicaJoining, "the voters of the catalog are about to change");
-    Some(Problem { severity: Severity::Warning, remedy: "Wait a few seconds.".to_owned(), ..problem })
+    let votes_change = matches!(change::assign_votes(directory, &BTreeSet::new(), |_| true), Ok(Some(_)));
+    let has_critical_table = || directory.critical_zones().values().flatten().any(|&shard| shard != ShardId::SYSTEM);
+    let sentence = if votes_change {
+        "the voters of the catalog are about to change"
+    } else if balance.is_none_or(|balance| !balance.settled) && has_critical_table() {
+        "replicas are about to move to other zones"
+    } else {
+        return None;
+    };
+
+    let problem = Problem::new(ProblemCode::ReplicaJoining, sentence);
+    let remedy = "Wait; `trivet cluster balance` shows the moves.".to_owned();
+    Some(Problem { severity: Severity::Warning, remedy, ..problem })
 }
 
 /// A warning for each evacuation.
