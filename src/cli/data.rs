@@ -15,7 +15,7 @@ use trivet_client::{Counter, ReadFrom, Refreshed, Table};
 use super::render;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::{files, output, pair, text, time};
+use crate::common::{files, output, text, time};
 
 /// Longest value that `put` reads from a file. No configuration of a node accepts a longer one.
 const VALUE_BYTES_MAX: usize = 32 << 20;
@@ -98,8 +98,8 @@ impl PageAges {
 #[derive(Clone, Debug, clap::Args)]
 pub struct Reading {
     /// Read the state at this version or time; it must be within the table's history
-    #[arg(long, value_name = "VERSION|TIME", value_parser = time::parse_as_of, conflicts_with = "level")]
-    as_of: Option<time::AsOf>,
+    #[arg(long, value_name = "VERSION|TIME", value_parser = time::parse_version_or_time, conflicts_with = "level")]
+    as_of: Option<Timestamp>,
     /// How fresh the data must be: linearizable, any, max-age=DURATION or at-least=VERSION (from the header of an
     /// earlier answer)
     #[arg(long, value_name = "LEVEL", default_value = "linearizable", value_parser = parse_level)]
@@ -122,13 +122,6 @@ pub fn parse_age(text: &str) -> Result<Duration, String> {
 }
 
 impl Reading {
-    /// Connects, and returns a plain handle of the table if it can be read with these options.
-    pub async fn open(&self, name: &str, global: &Global) -> Result<Table, Stop> {
-        let client = global.connect().await?;
-        pair::check_as_of(&client, name, self.as_of).await?;
-        Ok(client.table(name))
-    }
-
     /// Returns a handle of the table whose reads use these options.
     pub fn of(&self, table: &Table) -> Table {
         let table = table.at(self.level()).read_from(self.read_from);
@@ -138,7 +131,7 @@ impl Reading {
 
     /// The read level. `--as-of` overrides `--level`.
     pub fn level(&self) -> ReadLevel {
-        self.as_of.map_or(self.level, |as_of| ReadLevel::AsOf(as_of.version))
+        self.as_of.map_or(self.level, ReadLevel::AsOf)
     }
 }
 
@@ -172,7 +165,7 @@ pub struct Get {
 /// Runs `get`.
 pub async fn get(args: Get, global: &Global) -> Ended {
     let key = text::argument(&args.key, args.hex).map_err(Stop::usage)?;
-    let table = args.reading.open(&args.table, global).await?;
+    let table = global.connect().await?.table(&*args.table);
     let answer = match args.unless_version {
         None => args.reading.of(&table).get(key.clone()).await?,
         Some(known) => match args.reading.of(&table).get_unless(key.clone(), known).await? {

@@ -26,14 +26,14 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use indicatif::ProgressBar;
 use serde_json::value::RawValue;
-use trivet_base::types::{ReadLevel, Row, ScanBounds, ScanRequest};
+use trivet_base::types::{ReadLevel, Row, ScanBounds, ScanRequest, Timestamp};
 use trivet_client::Table;
 
 use super::checkpoint::Checkpoint;
 use super::render;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::{output, pair, text, time};
+use crate::common::{output, text, time};
 
 /// Rows requested per page.
 const PAGE_ROWS: usize = 2_048;
@@ -75,8 +75,8 @@ pub struct Args {
     #[arg(long, value_name = "PREFIX")]
     prefix: Option<String>,
     /// Export the state at this version or time, such as 2026-01-31T12:00:00Z
-    #[arg(long, value_name = "VERSION|TIME", value_parser = time::parse_as_of)]
-    as_of: Option<time::AsOf>,
+    #[arg(long, value_name = "VERSION|TIME", value_parser = time::parse_version_or_time)]
+    as_of: Option<Timestamp>,
     /// Overwrite an existing file
     #[arg(long)]
     force: bool,
@@ -106,9 +106,8 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         return Err(Stop::usage("--fields and --hex only work with --format csv"));
     }
     let bounds = args.prefix.as_ref().map_or(ScanBounds::All, |prefix| ScanBounds::Prefix(prefix.clone().into()));
-    let level = args.as_of.map_or(ReadLevel::Linearizable, |as_of| ReadLevel::AsOf(as_of.version));
+    let level = args.as_of.map_or(ReadLevel::Linearizable, ReadLevel::AsOf);
     let client = global.connect_for_bulk().await?;
-    pair::check_as_of(&client, &args.table, args.as_of).await?;
     let table = client.table(&*args.table);
     let bar = if args.file.is_some() && io::stderr().is_terminal() {
         ProgressBar::new_spinner()
@@ -290,8 +289,7 @@ impl Sink {
         };
         let mut name = path.file_name().unwrap_or_default().to_owned();
         name.push(format!(".{}.export", args.table));
-        let version = args.as_of.map(|as_of| as_of.version);
-        let fingerprint = format!("export {} {layout:?} {:?} {:?}", args.table, args.prefix, version);
+        let fingerprint = format!("export {} {layout:?} {:?} {:?}", args.table, args.prefix, args.as_of);
         let checkpoint = Checkpoint::new(path.with_file_name(name), fingerprint);
         if args.force {
             checkpoint.remove().map_err(Stop::error)?;
@@ -430,12 +428,7 @@ mod tests {
     }
 
     fn row(key: &'static str, value: &'static [u8]) -> Row {
-        Row {
-            key: key.into(),
-            timestamp: trivet_base::types::Timestamp(7),
-            value: Some(value.into()),
-            expires_ms: None,
-        }
+        Row { key: key.into(), timestamp: Timestamp(7), value: Some(value.into()), expires_ms: None }
     }
 
     fn line(layout: &Layout, row: &Row) -> Result<String, String> {

@@ -80,7 +80,7 @@ fn parse_condition(condition: &str) -> Result<FieldTest, String> {
 /// Runs `lookup`.
 pub async fn lookup(args: Args, global: &Global) -> Ended {
     let cursor = args.page.as_deref().map(text::unhex).transpose().map_err(Stop::usage)?;
-    let view = args.reading.of(&args.reading.open(&args.view, global).await?);
+    let view = args.reading.of(&global.connect().await?.table(&*args.view));
     let has_text = args.conditions.iter().any(|condition| condition.operand.starts_with(b"\""));
     let mut scan = view.scan_with(ScanRequest {
         bounds: Lookup { partition: args.partition, conditions: args.conditions }.into(),

@@ -10,7 +10,7 @@ use super::data::VALUE_WIDTH;
 use super::render;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::{output, pair, text, time};
+use crate::common::{output, text, time};
 
 /// Why a rollback deletes a key that had a value at the moment.
 const EXPIRED: &str = "the value of that moment has expired";
@@ -48,7 +48,7 @@ pub struct Args {
     all: bool,
     /// The version or time to restore
     #[arg(long, value_name = "VERSION|TIME", value_parser = parse_moment)]
-    to: time::AsOf,
+    to: Timestamp,
     /// Show the current and the restored state; change nothing
     #[arg(long)]
     dry_run: bool,
@@ -58,13 +58,12 @@ pub struct Args {
 }
 
 /// Refuses a year. As a version it lies before all writes, so the rollback would delete the keys.
-fn parse_moment(text: &str) -> Result<time::AsOf, String> {
-    let moment = time::parse_as_of(text)?;
-    match moment.version {
+fn parse_moment(text: &str) -> Result<Timestamp, String> {
+    match time::parse_version_or_time(text)? {
         Timestamp(year @ 1970..=2200) => Err(format!(
             "{year} looks like a year, but a number is a version: write a time like {year}-01-31T12:00:00Z"
         )),
-        _ => Ok(moment),
+        moment => Ok(moment),
     }
 }
 
@@ -74,20 +73,15 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     let bounds = match (&args.key, &args.tag, &args.prefix) {
         (Some(key), ..) => {
             let key = bytes(key)?;
-            let client = global.connect().await?;
-            pair::check_as_of(&client, &args.table, Some(args.to)).await?;
-            return one_key(&client.table(&*args.table), key, &args, global).await;
+            return one_key(&global.connect().await?.table(&*args.table), key, &args, global).await;
         }
         (None, Some(tag), _) => ScanBounds::Tag(bytes(tag)?),
         (None, None, Some(prefix)) => ScanBounds::Prefix(bytes(prefix)?),
         (None, None, None) if args.all => ScanBounds::All,
         (None, None, None) => return Err(Stop::usage("name a key, or give --tag, --prefix or --all")),
     };
-    let client = global.connect_for_bulk().await?;
-    pair::check_as_of(&client, &args.table, Some(args.to)).await?;
-
-    let table = client.table(&*args.table);
-    let rollback = table.plan_rollback(bounds, args.to.version).await?;
+    let table = global.connect_for_bulk().await?.table(&*args.table);
+    let rollback = table.plan_rollback(bounds, args.to).await?;
     if args.dry_run {
         return preview(rollback, global).await;
     }
@@ -100,9 +94,9 @@ pub async fn run(args: Args, global: &Global) -> Ended {
 }
 
 async fn one_key(table: &Table, key: Bytes, args: &Args, global: &Global) -> Ended {
-    let past = table.at(ReadLevel::AsOf(args.to.version));
+    let past = table.at(ReadLevel::AsOf(args.to));
     if !args.dry_run {
-        let answer = table.rollback(key.clone(), args.to.version).await?;
+        let answer = table.rollback(key.clone(), args.to).await?;
         let exit = super::data::show(&answer, "rolled back, version", global)?;
         // The outcome does not say what was written. The rollback is complete, so a failed read only omits the note.
         if !global.json()

@@ -117,7 +117,7 @@ pub async fn scan(args: Scan, global: &Global) -> Ended {
         _ => None,
     };
     let level = args.reading.level();
-    let table = args.reading.of(&args.reading.open(&args.table, global).await?);
+    let table = args.reading.of(&global.connect().await?.table(&*args.table));
     let mut printer = Printer::new(global, args.full, render::scan_table);
     // For `--count` without a limit, the nodes count the rows and choose the page size. With a limit, this command
     // fetches the rows and counts them.

@@ -14,7 +14,7 @@ use crate::access::{Approvals, Policy};
 use crate::keyspace::{Layout, ShardMap};
 use crate::types::{
     ClusterId, Edition, Incarnation, LinkRow, MirrorRow, NodeId, ReplicaDescriptor, ReplicaRole, Result, Rule,
-    SeenRequests, ShardDescriptor, ShardId, TableDescriptor, TableId, TableState, Timestamp, WriteFloor,
+    SeenRequests, ShardDescriptor, ShardId, TableDescriptor, TableId, TableState, Takeovers, Timestamp, WriteFloor,
 };
 
 /// One state of the catalog cache: all rows with their versions, and indexes derived from them. It never changes.
@@ -27,7 +27,7 @@ pub struct Directory {
     balancing: Option<Stored<BalancingRow>>,
     zones: Option<Stored<ZonesRow>>,
     mirror: Option<Stored<MirrorRow>>,
-    write_floor: Option<Stored<WriteFloor>>,
+    takeovers: Option<Stored<Takeovers>>,
     recovery: Option<Stored<RecoveryRow>>,
     level: Option<Stored<LevelRow>>,
     holds: BTreeMap<String, Stored<HoldRow>>,
@@ -216,7 +216,12 @@ impl Directory {
 
     /// The bounds from the last takeover. They are zero if there was none.
     pub fn write_floor(&self) -> WriteFloor {
-        self.write_floor.as_ref().map(|stored| stored.row).unwrap_or_default()
+        self.takeovers().floor
+    }
+
+    /// The bounds and the copied history that the takeovers of this cluster have left.
+    pub fn takeovers(&self) -> &Takeovers {
+        self.takeovers.as_ref().map_or(const { &Takeovers::NONE }, |stored| &stored.row)
     }
 
     /// All rules, by name.
@@ -420,7 +425,7 @@ impl Directory {
             RowKey::Balancing => self.balancing.as_ref().map(|stored| stored.version),
             RowKey::Zones => self.zones.as_ref().map(|stored| stored.version),
             RowKey::Mirror => self.mirror.as_ref().map(|stored| stored.version),
-            RowKey::WriteFloor => self.write_floor.as_ref().map(|stored| stored.version),
+            RowKey::WriteFloor => self.takeovers.as_ref().map(|stored| stored.version),
             RowKey::Recovery => self.recovery.as_ref().map(|stored| stored.version),
             RowKey::Level => self.level.as_ref().map(|stored| stored.version),
             RowKey::Hold(place) => self.holds.get(place).map(|stored| stored.version),
@@ -461,7 +466,7 @@ impl Directory {
             RowKey::Balancing => self.balancing = read(key, version, value)?,
             RowKey::Zones => self.zones = read(key, version, value)?,
             RowKey::Mirror => self.mirror = read(key, version, value)?,
-            RowKey::WriteFloor => self.write_floor = read(key, version, value)?,
+            RowKey::WriteFloor => self.takeovers = read(key, version, value)?,
             RowKey::Recovery => self.recovery = read(key, version, value)?,
             RowKey::Level => self.level = read(key, version, value)?,
             RowKey::Hold(place) => replace(&mut self.holds, place.clone(), read(key, version, value)?),

@@ -80,7 +80,7 @@ impl Directory {
             fingerprint,
             tables,
             level,
-            history_from: self.write_floor().own_history_from(),
+            history_from: self.takeovers().own_history_from(),
             unmirrored: unmirrored.cloned().collect(),
             access: self.access_checksums(),
             survey: ShardSurvey::default(),

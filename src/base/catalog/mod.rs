@@ -22,7 +22,7 @@
 //! hold/{place}                       HoldRow          history that the backups in a place still need
 //! link/{name}                        LinkRow          a link, and the history that it still needs
 //! mirror                             MirrorRow        the cluster's role in a pair of a primary and its mirror
-//! write_floor                        WriteFloor       bounds for request ids and versions after a takeover
+//! write_floor                        Takeovers        bounds for request ids and versions, and the times as a mirror
 //! rule/{name}                        Rule             what happens to some calls, or a switch of an application
 //! setting/{key}                      text             the value of a configuration key for all nodes
 //! access/…                           Policy           roles, users, tokens and plans; clients cannot read the values

@@ -47,7 +47,7 @@ pub enum RowKey {
     Setting(String),
     /// The cluster's part in a pair of clusters: [`MirrorRow`](crate::types::MirrorRow).
     Mirror,
-    /// The bounds from the last takeover: [`WriteFloor`](crate::types::WriteFloor).
+    /// The bounds from the last takeover, and the times as a mirror: [`Takeovers`](crate::types::Takeovers).
     WriteFloor,
     /// A table is about to give up its name. The row contains that name, and its version is the fence of the shards.
     Fence(TableId),

@@ -55,9 +55,10 @@ pub use link::{
 };
 pub use lookup::{Lookup, ViewKey, ViewRow};
 pub use mirror::{
-    CutSchema, IDEMPOTENCY_TABLE, LEASES_TABLE, MIRROR_HOLD_MS_DEFAULT, MirrorCause, MirrorChange, MirrorCut,
-    MirrorFacts, MirrorReport, MirrorRole, MirrorRow, MirrorSchema, MirrorState, MirrorStatus, MirrorVerification,
-    MirroredTable, ShardSurvey, SwitchReview, WriteFloor, is_mirrored, is_reserved_name, no_mirror,
+    CopiedPeriod, CutSchema, IDEMPOTENCY_TABLE, LEASES_TABLE, MIRROR_HOLD_MS_DEFAULT, MirrorCause, MirrorChange,
+    MirrorCut, MirrorFacts, MirrorReport, MirrorRole, MirrorRow, MirrorSchema, MirrorState, MirrorStatus,
+    MirrorVerification, MirroredTable, ShardSurvey, SwitchReview, Takeovers, WriteFloor, is_mirrored, is_reserved_name,
+    no_mirror,
 };
 pub use outage::{KnownOutage, in_words, lost_majority, nodes_are_down};
 pub use position::{Position, Step};

@@ -9,6 +9,9 @@ use crate::types::RequestId;
 
 /// Maximum number of ids that a summary lists, which take about 27 KiB. It covers older ones by their date alone.
 const LISTED_MAX: usize = 1_024;
+/// How far the date of a new request lies behind and ahead of the present, if the client's clock is right.
+const PUNCTUAL_BEHIND_MS: u64 = 10_000;
+const PUNCTUAL_AHEAD_MS: u64 = 1_000;
 
 /// Contains every request id that was added, and possibly others that are not newer than the oldest listed one.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
@@ -46,9 +49,19 @@ impl SeenRequests {
         self.before_ms == 0 && self.listed.is_empty()
     }
 
-    /// The requests that the summary contains by their ids, without those that it covers by their date.
-    pub fn only_listed(&self) -> SeenRequests {
-        SeenRequests { before_ms: 0, listed: self.listed.clone() }
+    /// Whether the summary contains any request by its id.
+    pub fn has_listed(&self) -> bool {
+        !self.listed.is_empty()
+    }
+
+    /// Like [`SeenRequests::may_contain`], but the date alone does not count if a right clock may have just given it.
+    ///
+    /// So a summary whose date lies in the future stops the repeats of a client whose clock is ahead, but not the new
+    /// requests of the others. It misses a repeat that arrives just when the present has reached its date.
+    pub fn may_contain_unless_punctual(&self, request: &RequestId, now_ms: u64) -> bool {
+        let punctual = now_ms.saturating_sub(PUNCTUAL_BEHIND_MS)..=now_ms.saturating_add(PUNCTUAL_AHEAD_MS);
+        let is_suspect = request.issued_ms < self.before_ms && !punctual.contains(&request.issued_ms);
+        is_suspect || self.listed.contains(&entry(request))
     }
 
     /// Adds one request.
@@ -101,6 +114,16 @@ mod tests {
         assert!(all.listed.len() <= LISTED_MAX);
         assert_eq!(all.newest_ms(), 999);
         assert!(!all.may_contain(&request(5_000, 900)), "a new request among the newest ones is told apart");
+    }
+
+    #[test]
+    fn a_date_in_the_future_spares_only_the_punctual_requests_that_are_not_listed() {
+        let mut seen = SeenRequests::all_before(400_000);
+        seen.insert(&request(1, 400_000));
+        let is_refused = |issued_ms, now_ms| seen.may_contain_unless_punctual(&request(1, issued_ms), now_ms);
+
+        assert!(is_refused(399_999, 100_000) && is_refused(200_000, 300_000) && is_refused(400_000, 400_000));
+        assert!(!is_refused(100_000, 100_000) && !is_refused(95_000, 100_000) && !is_refused(400_001, 100_000));
     }
 
     #[test]

@@ -5,7 +5,7 @@ use trivet_base::types::Timestamp;
 #[allow(unused_imports, reason = "the fuzz targets compile this file on its own")]
 pub use trivet_base::types::{parse_duration, show_duration_ms};
 
-/// The value of `--as-of`. On a mirror, a time and a version differ in meaning even if they give the same number.
+/// The value of `restore --as-of`. For the backups of a mirror, a time and a version differ even if they give one number.
 #[derive(Clone, Copy, Debug)]
 pub struct AsOf {
     /// The version, or the last version of the time's millisecond.

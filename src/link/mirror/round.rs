@@ -137,7 +137,8 @@ impl Follower<'_> {
             tables::align(self.local, self.row.link, &mut self.ours, &schema).await.map_err(obstacle)?;
             session.aligned = fingerprints;
         }
-        let local = self.ours.snapshot(self.local).await?;
+        let written = session.writers.values().map(Writer::written).max().unwrap_or_default();
+        let local = MirrorCut::mark(self.ours.snapshot(self.local).await?, written);
         let local = session.cut.as_ref().map_or(local, |cut| local.max(cut.local));
         let fed_until_ms = session.note_survey(&survey, requested_ms, &tables);
         let requests = survey.requests;

@@ -10,7 +10,9 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::{StreamExt, stream};
 use trivet_base::runtime::{random_u64, sleep};
-use trivet_base::types::{Error, FEED_ROWS_MAX, FedRange, Feed, LinkId, Reason, Result, Row, TableDescriptor, TableId};
+use trivet_base::types::{
+    Error, FEED_ROWS_MAX, FedRange, Feed, LinkId, Reason, Result, Row, TableDescriptor, TableId, Timestamp,
+};
 use trivet_client::{Backoff, Claimed, Client, Table};
 
 /// Maximum number of feeds in flight.
@@ -28,6 +30,7 @@ pub struct Writer {
     link: LinkId,
     token: u64,
     claimed: Claimed,
+    written: Timestamp,
 }
 
 impl Writer {
@@ -36,7 +39,13 @@ impl Writer {
     /// Errors: `PRECONDITION_FAILED` after a greater token, or if the role with this link id has ended.
     pub async fn claim(client: &Client, table: &TableDescriptor, link: LinkId, token: u64) -> Result<Writer> {
         let handle = client.table_with_id(&table.name, table.id).await?;
-        Ok(Writer { claimed: claim(&handle, table.id, link, token).await?, table: handle, link, token })
+        let claimed = claim(&handle, table.id, link, token).await?;
+        Ok(Writer { table: handle, link, token, claimed, written: Timestamp::ZERO })
+    }
+
+    /// The newest version that this writer has written. The claim itself is later than all earlier rows.
+    pub fn written(&self) -> Timestamp {
+        self.written
     }
 
     /// The name under which the table was claimed.
@@ -112,6 +121,7 @@ impl Writer {
             match answer {
                 Ok(fed) if fed.applied => {
                     self.claimed.ranges[index].position = to.clone();
+                    self.written = self.written.max(fed.version);
                     for key in &keys {
                         rows.remove(key);
                     }

@@ -79,6 +79,8 @@ impl Router {
                 cut.local
             )));
         }
+        self.check_time_on_mirror(entry, row, cut, at)?;
+
         let mut request = request;
         match request {
             Request::Read(ref mut read) => read.level = ReadLevel::AsOf(at),

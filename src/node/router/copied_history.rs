@@ -1,16 +1,16 @@
-//! Refuses rollbacks to a moment before the cluster took over from its primary.
+//! Refuses the moments at which the cluster was a mirror, and has no state of its primary ([`CopiedPeriod`]).
 //!
-//! A mirror's versions tell when it copied a row, not when a client wrote it. So the state at such a moment can lack
-//! earlier writes, and contain parts of transactions. Two kinds of moments are exact, and pass: the last cut, and the
-//! version of the key itself, as its history shows it.
-//!
-//! Reads pass as they do on a mirror, because its earlier cuts are snapshots, which stay readable.
+//! Every cut passes. A rollback also accepts a version of the key itself. A read accepts any version, because followers of
+//! changes read at theirs, and refuses only a time: the last version of a millisecond.
 
 use std::sync::Arc;
 
 use bytes::Bytes;
 use trivet_base::catalog::TableEntry;
-use trivet_base::types::{Action, Error, Operation, Reason, Request, Result, Timestamp, WriteFloor};
+use trivet_base::types::{
+    Action, CopiedPeriod, Error, Level, MirrorCut, MirrorRow, Operation, ReadLevel, Reason, Request, Result, Timestamp,
+    is_mirrored,
+};
 
 use super::entry_point::Router;
 use super::routing::Context;
@@ -23,39 +23,75 @@ struct NamedMoment<'a> {
 }
 
 impl Router {
-    /// Checks a client's request. `None` if it needs no check, which costs no allocation.
+    /// Checks the time of a read against the periods that have ended.
     ///
     /// Errors: `HISTORY_TRIMMED`.
-    pub(super) fn check_copied_history<'a>(
+    pub(super) fn check_time_of_read(&self, entry: &TableEntry, request: &Request, context: Context) -> Result<()> {
+        let Some(ReadLevel::AsOf(at)) = request.level() else { return Ok(()) };
+        if context.beyond_cut || !self.is_time_of_mirrored_rows(entry, at) {
+            return Ok(());
+        }
+
+        match self.member.directory().takeovers().lacking_state_at(at) {
+            Some(period) => Err(was_mirror(period, &entry.descriptor.name, at)),
+            None => Ok(()),
+        }
+    }
+
+    /// Checks the time of a read on a mirror whose newest cut is `cut`.
+    ///
+    /// Errors: `HISTORY_TRIMMED`.
+    pub(super) fn check_time_on_mirror(
+        &self,
+        entry: &TableEntry,
+        row: &MirrorRow,
+        cut: &MirrorCut,
+        at: Timestamp,
+    ) -> Result<()> {
+        // The cuts of a runner of version 0.4.0 look like times.
+        let is_time = self.is_time_of_mirrored_rows(entry, at) && MirrorCut::is_marked(cut.local);
+        if !is_time || !CopiedPeriod::of_mirror(row, cut).lacks_state_at(at) {
+            return Ok(());
+        }
+
+        let text = format!(
+            "this cluster is a mirror, so its history does not show what {} contained at that time: read the primary, \
+             or use a version from `trivet snapshot` or `trivet history`",
+            entry.descriptor.name
+        );
+        Err(Error::new(Reason::HistoryTrimmed, text))
+    }
+
+    /// Below the feature level, a program may still read at a cut that version 0.4.0 has made. A view lags in every
+    /// cluster, so a time means the same for it on a mirror.
+    fn is_time_of_mirrored_rows(&self, entry: &TableEntry, at: Timestamp) -> bool {
+        at == at.end_of_millisecond()
+            && entry.descriptor.view.is_none()
+            && is_mirrored(&entry.descriptor.name)
+            && self.member.directory().level().level >= Level::MIRROR_PROMISES
+    }
+
+    /// Checks the rollbacks of a client's request. `None` if it needs no check, which costs no allocation.
+    ///
+    /// Errors: `HISTORY_TRIMMED`.
+    pub(super) fn check_rollbacks<'a>(
         &'a self,
         entry: &'a TableEntry,
         request: &'a Request,
         context: Context,
     ) -> Option<impl Future<Output = Result<()>> + use<'a>> {
-        let mut moments = named_moments(&entry.descriptor.name, request);
-        if moments.is_empty() || context.beyond_cut {
-            return None;
-        }
-
-        let floor = self.member.directory().write_floor();
-        moments.retain(|moment| is_copied(floor, moment.at));
-        (!moments.is_empty()).then(|| Box::pin(self.require_exact(moments, floor, context)))
+        let moments = named_moments(&entry.descriptor.name, request);
+        (!moments.is_empty() && !context.beyond_cut).then(|| Box::pin(self.require_exact(moments, context)))
     }
 
-    async fn require_exact(&self, moments: Vec<NamedMoment<'_>>, floor: WriteFloor, context: Context) -> Result<()> {
+    async fn require_exact(&self, moments: Vec<NamedMoment<'_>>, context: Context) -> Result<()> {
         let context = Context { beyond_cut: true, ..Context::new(context.deadline, context.rank) };
         for moment in moments {
+            let Some(period) = self.member.directory().takeovers().lacking_state_at(moment.at) else { continue };
             let entry = self.table(moment.table, context.deadline).await?;
             let is_mirrored = self.member.directory().has_mirrored_rows(entry.descriptor.id);
             if is_mirrored && !self.is_version_of_key(&entry, &moment, context).await? {
-                let text = format!(
-                    "this cluster was a mirror until version {}, so its history does not show what {} contained at {}: \
-                     choose that version or a later one, read the former primary, or restore a backup",
-                    floor.own_history_from(),
-                    moment.table,
-                    moment.at
-                );
-                return Err(Error::new(Reason::HistoryTrimmed, text));
+                return Err(was_mirror(period, moment.table, moment.at));
             }
         }
         Ok(())
@@ -72,9 +108,13 @@ impl Router {
     }
 }
 
-/// As in `beginning`, a moment in the first millisecond of 1970 means the empty table.
-fn is_copied(floor: WriteFloor, at: Timestamp) -> bool {
-    at.millis() > 0 && at < floor.own_history_from() && at != floor.last_cut
+fn was_mirror(period: CopiedPeriod, table: &str, at: Timestamp) -> Error {
+    let text = format!(
+        "this cluster was a mirror until version {}, so its history does not show what {table} contained at {at}: \
+         choose that version, a later one or a snapshot, read the primary of that time, or restore a backup",
+        period.until
+    );
+    Error::new(Reason::HistoryTrimmed, text)
 }
 
 fn named_moments<'a>(table: &'a str, request: &'a Request) -> Vec<NamedMoment<'a>> {
@@ -88,18 +128,5 @@ fn named_moments<'a>(table: &'a str, request: &'a Request) -> Vec<NamedMoment<'a
             transaction.operations.iter().filter_map(|(table, it)| of_rollback(table, it)).collect()
         }
         _ => Vec::new(),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_takeover_that_has_recorded_only_its_time_ends_the_copied_history_too() {
-        let released = WriteFloor { requests_from_ms: 5_000, ..WriteFloor::default() };
-        assert!(is_copied(released, Timestamp::from_millis(4_999)));
-        assert!(!is_copied(released, Timestamp::from_millis(5_000)));
-        assert!(!is_copied(WriteFloor::default(), Timestamp::from_millis(4_999)));
     }
 }

@@ -120,7 +120,8 @@ impl Router {
                 let text = format!("the name {table} now belongs to another table: look the table up again");
                 return Err(Error::new(Reason::ShardNotHere, text));
             }
-            if let Some(check) = self.check_copied_history(&entry, &request, context) {
+            self.check_time_of_read(&entry, &request, context)?;
+            if let Some(check) = self.check_rollbacks(&entry, &request, context) {
                 check.await?;
             }
 

@@ -39,6 +39,51 @@ async fn a_mirror_is_read_at_its_versions_and_never_at_a_time() {
         west.fails(&format!("{read} {time}"), 1, "this cluster was a mirror");
     }
     assert!(west.run(&format!("export t --as-of {snapshot}")).ok().contains("paid"));
+    assert!(
+        east.run(&format!("get t k --as-of {time}")).ok().contains("paid"),
+        "the former primary knows its own past"
+    );
+}
+
+/// Turns the manifests of a place into those that version 0.4.0 writes.
+fn remove_roles(place: &Path) {
+    for folder in std::fs::read_dir(place).expect("a place") {
+        let path = folder.expect("a folder").path().join("manifest.json");
+        let Ok(content) = std::fs::read(&path) else { continue };
+        let mut manifest: serde_json::Map<String, Value> = serde_json::from_slice(&content).expect("JSON");
+        manifest.retain(|field, _| !["of_mirror", "history_from", "checksum"].contains(&field.as_str()));
+        manifest["trivet"] = "0.4.0".into();
+
+        let json = serde_json::to_string_pretty(&manifest).expect("JSON");
+        let fields = json.strip_suffix("\n}").expect("an object");
+        let digest = ring::digest::digest(&ring::digest::SHA256, fields.as_bytes());
+        let checksum: String = digest.as_ref().iter().map(|byte| format!("{byte:02x}")).collect();
+        std::fs::write(&path, format!("{fields},\n  \"checksum\": \"{checksum}\"\n}}")).expect("written");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
+async fn backups_of_version_0_4_restore_no_moment_of_a_mirror_silently() {
+    let Pair { east, west } = &Pair::mirrored(1).await;
+    put_and_copy(east, west, "first").await;
+    west.run("backup place").ok();
+    let copied = put_and_copy(east, west, "second").await;
+    west.switch().await;
+    let own = put(west, "own").await;
+    put(west, "last").await;
+    west.run("backup place").ok();
+
+    let place = west.cluster.root().join("place");
+    remove_roles(&place);
+    let restore =
+        |name: &str, moment| format!("restore {} --table t={name} --shards 1 --as-of {moment}", place.display());
+    west.fails(&restore("torn", copied), 1, "was a mirror");
+    west.run(&restore("own", own)).ok();
+    assert_eq!(west.rows("own").await["k"], "own");
+
+    east.switch().await;
+    east.fails(&restore("elsewhere", copied), 0, "do not record whether they come from a mirror");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use trivet::queue::{Acquired, NewJob, Receipt, Take};
-use trivet::types::{Action, Reason, RequestId, Transaction};
+use trivet::types::{Action, ReadLevel, Reason, RequestId, Transaction};
 
 use super::cuts::{Cut, content};
 use super::pair::{Pair, Region};
@@ -30,6 +30,13 @@ impl Takeover {
             }
         }
     }
+}
+
+/// Increments a counter under a request id with this date.
+fn add(sequence: u64, issued_ms: u64) -> Transaction {
+    let request = Some(RequestId { client: 7, sequence, issued_ms });
+    let action = Action::Add { delta: 1, min: None, max: None, ttl_ms: None };
+    Transaction { request, ..Transaction::default() }.then("t", "count", action)
 }
 
 /// West takes over by a switch, and then east by a promotion.
@@ -89,12 +96,6 @@ async fn daily_counts_continue_after_a_takeover() {
 #[ignore = "slice mirror"]
 async fn a_takeover_refuses_the_repeats_of_a_client_whose_clock_is_ahead_and_no_new_request() {
     let pair = Pair::mirrored(1).await;
-    let add = |sequence, issued_ms| {
-        let request = Some(RequestId { client: 7, sequence, issued_ms });
-        let action = Action::Add { delta: 1, min: None, max: None, ttl_ms: None };
-        Transaction { request, ..Transaction::default() }.then("t", "count", action)
-    };
-
     for (takeover, old, new) in there_and_back(&pair) {
         let ahead_ms = now_ms() + 300_000;
         old.client.commit(add(1, ahead_ms)).await.expect("applied");
@@ -122,6 +123,7 @@ async fn a_moment_before_a_takeover_is_refused_unless_it_is_exact() {
         let transaction = Transaction::default().then("t", "sale", Action::Rollback { to: paid });
         fails(table.rollback("sale", paid).await, Reason::HistoryTrimmed, words);
         fails(new.client.commit(transaction).await, Reason::HistoryTrimmed, words);
+        fails(table.at(ReadLevel::AsOf(paid)).get("sale").await, Reason::HistoryTrimmed, words);
 
         let cut = Cut::of(&new.status()["took_over"]).expect("a cut");
         for exact in [cut.local, copied.header.as_of] {
@@ -130,6 +132,42 @@ async fn a_moment_before_a_takeover_is_refused_unless_it_is_exact() {
         table.rollback("sale", copied.body.expect("a row").timestamp).await.expect("a version of the key");
         assert_eq!(new.rows("t").await["sale"], "paid");
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
+async fn a_rollback_reaches_every_snapshot_from_before_two_takeovers() {
+    let pair = Pair::mirrored(1).await;
+    let mut snapshots = Vec::new();
+    for (takeover, old, new) in there_and_back(&pair) {
+        old.client.table("t").put("sale", old.name).await.expect("written");
+        new.catch_up();
+        snapshots.push((pair.east.client.snapshot(&["t"]).await.expect("a snapshot"), old.name));
+
+        old.client.table("t").put("sale", "mistake").await.expect("written");
+        takeover.run(old, new).await;
+    }
+
+    // East has taken the first snapshot as the primary, and the second as the mirror.
+    for (snapshot, value) in snapshots {
+        pair.east.client.table("t").rollback("sale", snapshot).await.expect("an exact moment");
+        assert_eq!(pair.east.rows("t").await["sale"], value);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
+async fn a_promotion_that_cannot_list_the_requests_refuses_the_repeats_of_a_client_whose_clock_is_far_ahead() {
+    let Pair { east, west } = &Pair::mirrored(1).await;
+    let ahead_ms = now_ms() + 600_000;
+    east.client.commit(add(1, ahead_ms)).await.expect("applied");
+    west.catch_up();
+
+    Cut::promote(west);
+    fails(west.client.commit(add(1, ahead_ms)).await, Reason::RequestExpired, "former primary");
+    west.client.commit(add(2, ahead_ms + 1)).await.expect("a new request of that client");
+    west.client.commit(add(3, now_ms())).await.expect("a request with the right time");
+    assert_eq!(west.rows("t").await["count"], "3");
 }
 
 #[tokio::test(flavor = "multi_thread")]

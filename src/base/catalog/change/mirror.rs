@@ -7,7 +7,6 @@ use crate::catalog::mirror::FORMER_PRIMARY;
 use crate::catalog::rows::{Counter, RowKey};
 use crate::types::{
     Error, Level, LinkId, MirrorChange, MirrorFacts, MirrorRow, Reason, Result, TableDescriptor, TableState, Timestamp,
-    WriteFloor,
 };
 
 /// Minimum step of [`MirrorRow::keep_from`] in milliseconds, so that a mirror causes few changes of the catalog.
@@ -39,7 +38,7 @@ pub fn change_mirror(
             require_empty(&mut draft)?;
             separate_table_ids(&mut draft, facts);
         }
-        (Some(old), Some(new)) if new.is_primary() && new.term > old.term => take_over(&mut draft, new),
+        (Some(old), Some(new)) if new.is_primary() && new.term > old.term => take_over(&mut draft, old, new),
         (Some(old), None) if old.superseded => pause_links(&mut draft),
         (Some(_), Some(_)) if *change == MirrorChange::Discard => {
             discard_tables(&mut draft)?;
@@ -83,25 +82,18 @@ fn separate_table_ids(draft: &mut Draft<'_>, facts: MirrorFacts) {
     draft.counters.insert(Counter::Table, first.max(draft.directory.next_id(Counter::Table)));
 }
 
-fn take_over(draft: &mut Draft<'_>, row: &MirrorRow) {
+fn take_over(draft: &mut Draft<'_>, before: &MirrorRow, row: &MirrorRow) {
     let directory = draft.directory;
-    let before = directory.write_floor();
-    let cut = row.cut.as_ref().expect("a cluster takes over at a cut");
-    let floor = WriteFloor {
-        requests_from_ms: before.requests_from_ms.max(row.since_ms),
-        versions_after: before.versions_after.max(cut.source),
-        history_from: cut.restored.unwrap_or(cut.local),
-        last_cut: cut.local,
-    };
-    draft.put(&RowKey::WriteFloor, &floor);
+    draft.put(&RowKey::WriteFloor, &directory.takeovers().with(before, row));
 
-    // A date in the future would refuse the writes of all clients. So a takeover waits until the floor covers it.
-    let mut requests = cut.requests.only_listed();
-    if !requests.is_empty() && directory.level().level >= Level::MIRROR_PROMISES {
+    // The floor covers the requests that are dated before the takeover.
+    let mut requests = row.cut.as_ref().expect("a cluster takes over at a cut").requests.clone();
+    let is_beyond_floor = requests.before_ms() > row.since_ms || requests.has_listed();
+    if is_beyond_floor && directory.level().level >= Level::MIRROR_PROMISES {
         if let Some(earlier) = directory.requests_of_former_primary() {
             requests.merge(earlier);
         }
-        draft.put(&RowKey::FormerRequests(FORMER_PRIMARY.to_owned()), &requests.only_listed());
+        draft.put(&RowKey::FormerRequests(FORMER_PRIMARY.to_owned()), &requests);
     }
     pause_links(draft);
 }

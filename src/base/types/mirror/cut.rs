@@ -47,6 +47,19 @@ pub struct CutSchema {
 }
 
 impl MirrorCut {
+    /// The local version of a cut at this snapshot, after writes up to `written`.
+    ///
+    /// A snapshot ends its millisecond, and so does a time. A cut is one version earlier, so that nodes can tell it from
+    /// a time without a list of all cuts. Only a write with the snapshot's own version prevents that.
+    pub fn mark(snapshot: Timestamp, written: Timestamp) -> Timestamp {
+        snapshot.previous().max(written).min(snapshot)
+    }
+
+    /// Whether a version has the form that [`MirrorCut::mark`] gives.
+    pub fn is_marked(version: Timestamp) -> bool {
+        version == version.end_of_millisecond().previous()
+    }
+
     /// The same cut as the peer stores it, with a time of the peer.
     pub fn reversed(&self, requested_ms: u64) -> MirrorCut {
         let tables = self.tables.iter().map(|(&local, &source)| (source, local)).collect();
@@ -63,32 +76,6 @@ impl MirrorCut {
             fed_until_ms,
             requests,
             restored: None,
-        }
-    }
-}
-
-/// Lower bounds for the writes of a cluster that has taken over from another one. They outlast the pair.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct WriteFloor {
-    /// When the cluster took over, in milliseconds since 1970. The other cluster may have applied an older request.
-    pub requests_from_ms: u64,
-    /// The other cluster's version at the last cut. New versions are later.
-    pub versions_after: Timestamp,
-    /// This cluster's history is its own from this version on. An earlier version tells only when a row was copied.
-    #[serde(default)]
-    pub history_from: Timestamp,
-    /// This cluster's version at the last cut, which stays readable.
-    #[serde(default)]
-    pub last_cut: Timestamp,
-}
-
-impl WriteFloor {
-    /// [`WriteFloor::history_from`], or the time of the takeover if version 0.4.0 has recorded only that.
-    pub fn own_history_from(self) -> Timestamp {
-        if self.history_from > Timestamp::ZERO {
-            self.history_from
-        } else {
-            Timestamp::from_millis(self.requests_from_ms)
         }
     }
 }

@@ -9,17 +9,19 @@ mod change;
 mod cut;
 mod report;
 mod row;
+mod takeovers;
 #[cfg(test)]
 mod tests;
 mod transition;
 
 pub use cause::MirrorCause;
 pub use change::MirrorChange;
-pub use cut::{CutSchema, MirrorCut, WriteFloor};
+pub use cut::{CutSchema, MirrorCut};
 pub use report::{
     MirrorReport, MirrorSchema, MirrorState, MirrorStatus, MirrorVerification, MirroredTable, ShardSurvey, SwitchReview,
 };
 pub use row::{
     IDEMPOTENCY_TABLE, LEASES_TABLE, MIRROR_HOLD_MS_DEFAULT, MirrorRole, MirrorRow, is_mirrored, is_reserved_name,
 };
+pub use takeovers::{CopiedPeriod, Takeovers, WriteFloor};
 pub use transition::{MirrorFacts, no_mirror};

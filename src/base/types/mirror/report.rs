@@ -189,7 +189,7 @@ pub struct MirrorSchema {
     pub tables: Option<Vec<MirroredTable>>,
     /// Its feature level. Nodes of version 0.4.0 report neither this field nor the following ones.
     pub level: Level,
-    /// See [`WriteFloor::history_from`](super::WriteFloor::history_from).
+    /// The version from which all history is the cluster's own. Zero if it has never taken over.
     pub history_from: Timestamp,
     /// The tables and views that are no part of a cut.
     pub unmirrored: Vec<TableDescriptor>,

@@ -73,10 +73,7 @@ fn a_promotion_releases_the_tables_and_leaves_bounds_that_outlast_the_pair() {
     take(&mut model, MirrorChange::FinishPromotion(MirrorCut { source: Timestamp(5), ..MirrorCut::default() }));
     assert_eq!(model.directory().fed_by(source), None);
     take(&mut model, MirrorChange::Drop { force: true });
-    assert_eq!(
-        model.directory().write_floor(),
-        WriteFloor { requests_from_ms: NOW_MS, versions_after: Timestamp(5), ..WriteFloor::default() }
-    );
+    assert_eq!(model.directory().write_floor(), WriteFloor { requests_from_ms: NOW_MS, versions_after: Timestamp(5) });
 }
 
 #[test]
