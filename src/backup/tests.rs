@@ -188,6 +188,30 @@ async fn settings_and_views_are_restored_into_another_cluster() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_restore_names_a_view_whose_rules_the_backup_does_not_record() {
+    let Setup { cluster, client, directory, place } = Setup::new().await;
+    client.admin().create_table(NewTable::hash("orders", 1)).await.expect("created");
+    let view = r#"{"name":"by_user","kind":"rekeyed","sources":[{"table":"orders","partition_by":"user"}]}"#;
+    client.admin().create_view(NewView::of(view)).await.expect("created");
+    let mut backup = back_up(&client, &place, false).await;
+    client.admin().drop_table("by_user", false).await.expect("dropped");
+
+    let request = RestoreRequest { replace: true, ..RestoreRequest::default() };
+    let job = Restore { client: &client, reader: &reader(&place), meter: &Meter::silent() };
+    let is_noted = async || {
+        let backups = Backups::load(&place).await.expect("loaded");
+        job.prepare(&backups, &request).await.expect("a plan").notes.iter().any(|note| note.contains("newest rules"))
+    };
+    assert!(!is_noted().await);
+
+    backup.manifest.views[0].edition = None;
+    let manifest = directory.path().join(&backup.name).join(crate::manifest::MANIFEST);
+    std::fs::write(manifest, crate::seal::encode(&backup.manifest).expect("encoded")).expect("written");
+    assert!(is_noted().await);
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_damaged_or_missing_file_is_reported_and_not_restored() {
     let Setup { cluster, client, directory, place } = Setup::new().await;
     client.admin().create_table(NewTable::hash("t", 1)).await.expect("created");

@@ -196,6 +196,9 @@ impl<'a> RestorePlan<'a> {
             });
         }
         between::check_new_tables(job, state, request).await?;
+        if let Some(moment) = request.as_of {
+            plan.notes.extend(between::check_unrecorded_role(job, state, moment).await?);
+        }
         plan.add_views(state, request, &existing)?;
         plan.check_free(request, &existing)?;
         for view in plan.views_to_move(job).await? {
@@ -279,6 +282,14 @@ impl<'a> RestorePlan<'a> {
                 if definition.is_some_and(|definition| definition["sources"] == view.definition["sources"]) {
                     view.edition = admin.view_editions().await?.remove(&names.name);
                 }
+            }
+
+            if view.edition.is_none() && can_choose {
+                self.notes.push(format!(
+                    "the view {} gets the newest rules, because the backup does not record its own. If a release before \
+                     0.4.0 has created it, it now contains rows with a time to live, and its `where` may select others",
+                    names.name
+                ));
             }
 
             let older = view.edition.filter(|edition| *edition < Edition::NEWEST);

@@ -1,7 +1,9 @@
 //! The backups of a mirror have the time of their rows, and restore only states that the primary had.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 
+use serde_json::Value;
 use trivet::types::Timestamp;
 use trivet_backup::{Backups, Credentials, Place};
 
