@@ -7,8 +7,9 @@
 use std::net::IpAddr;
 use std::sync::{Arc, OnceLock, Weak};
 
+use axum::body::HttpBody;
 use axum::extract::{ConnectInfo, DefaultBodyLimit, Request, State};
-use axum::http::{HeaderMap, HeaderValue, Version, header, uri::Authority};
+use axum::http::{HeaderMap, HeaderValue, Method, Version, header, uri::Authority};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
@@ -24,6 +25,7 @@ use trivet_wire::access::LoginRequest;
 use super::connections::Busy;
 use super::listener::Visitor;
 use crate::rest::{self, Arrival, Gateway, Refusal};
+use crate::service::Recipient;
 
 /// The name of the cookie. Browsers accept a cookie with this prefix only over TLS, and only for the host that sets it.
 const COOKIE: &str = "__Host-trivet=";
@@ -67,11 +69,16 @@ async fn check(
     if let Some(caller) = guard.proxies.caller(&visitor.peer, forwarded_for) {
         visitor.peer = Arc::new(caller);
     }
-    let mut response = if rest::is_data_path(request.uri().path()) {
+
+    let (path, recipient) = (request.uri().path(), visitor.recipient.clone());
+    let is_report = request.method() == Method::GET && (path.starts_with("/api/") || path == "/openapi.json");
+    let response = if rest::is_data_path(path) {
         guard.serve_data(visitor, &busy, request).await.into_response()
     } else {
         guard.serve_page(visitor, request, next).await.into_response()
     };
+
+    let mut response = guard.count(response, recipient, is_report).await.into_response();
     let headers = response.headers_mut();
     headers.insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
     headers.entry(header::CACHE_CONTROL).or_insert(HeaderValue::from_static("no-store"));
@@ -84,6 +91,17 @@ async fn require_monitor(permit: &Permit) -> Result<()> {
 }
 
 impl Guard {
+    /// Counts a response for the budget of answers. The budget may refuse a report, which has passed no gRPC service.
+    async fn count(&self, response: Response, recipient: Arc<Recipient>, is_report: bool) -> Result<Response, Refusal> {
+        let budget = self.gateway.read().as_ref().map(|gateway| gateway.answers().clone());
+        let Some(budget) = budget else { return Ok(response) };
+        let (head, body) = response.into_parts();
+        if is_report {
+            budget.admit(|| body.size_hint().lower() as usize)?;
+        }
+        Ok(Response::from_parts(head, budget.count_http(body, recipient).await?))
+    }
+
     /// Serves a data route. The cookie does not count here, so no page can act with the login of a browser.
     async fn serve_data(&self, visitor: Visitor, busy: &Busy, request: Request) -> Result<Response, Refusal> {
         if !visitor.peer.tls {

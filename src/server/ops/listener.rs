@@ -14,6 +14,7 @@ use trivet_base::runtime::{self, Clock, Guarded, Instant};
 use trivet_node::security::{Certificates, MaybeTls, Peer, Port, is_handshake};
 
 use super::connections::{Activity, Connections, Place, connections_max};
+use crate::service::{Recipient, Watched};
 
 /// How often idle connections are closed.
 const SWEEP_EVERY: Duration = Duration::from_secs(5);
@@ -22,13 +23,14 @@ const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 /// How long a connection to a node with TLS may take to send its first bytes and to complete its handshake.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 
-type Accepted = (Guarded<MaybeTls, Place>, Visitor);
+type Accepted = (Guarded<Watched<MaybeTls>, Place>, Visitor);
 
 /// The other end of a connection.
 #[derive(Clone)]
 pub(super) struct Visitor {
     pub(super) peer: Arc<Peer>,
     pub(super) activity: Arc<Activity>,
+    pub(super) recipient: Arc<Recipient>,
 }
 
 impl fmt::Debug for Visitor {
@@ -66,7 +68,7 @@ impl Bounded {
 }
 
 impl Listener for Bounded {
-    type Io = Guarded<MaybeTls, Place>;
+    type Io = Guarded<Watched<MaybeTls>, Place>;
     type Addr = Visitor;
 
     async fn accept(&mut self) -> Accepted {
@@ -91,7 +93,7 @@ impl Listener for Bounded {
 
     fn local_addr(&self) -> io::Result<Visitor> {
         let peer = Arc::new(Peer::plaintext(self.listener.local_addr()?.ip()));
-        Ok(Visitor { peer, activity: self.open.new_activity() })
+        Ok(Visitor { peer, activity: self.open.new_activity(), recipient: Arc::default() })
     }
 }
 
@@ -108,6 +110,6 @@ async fn greet(stream: TcpStream, place: Place, certificates: Option<Arc<Certifi
         Ok((MaybeTls::Left(stream), peer))
     };
     let (stream, peer) = runtime::timeout(HANDSHAKE_TIMEOUT, greeting).await?.ok()?;
-    let visitor = Visitor { peer: Arc::new(peer), activity: place.activity() };
-    Some((Guarded::new(stream, place), visitor))
+    let visitor = Visitor { peer: Arc::new(peer), activity: place.activity(), recipient: Arc::default() };
+    Some((Guarded::new(Watched::new(stream, visitor.recipient.clone()), place), visitor))
 }

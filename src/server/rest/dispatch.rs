@@ -24,11 +24,7 @@ pub fn is_data_path(path: &str) -> bool {
 /// Answers a request for a data path.
 pub async fn serve(arrival: Arrival, request: Request) -> Result<Response, Refusal> {
     let (request, body) = request.into_parts();
-    let caller = Caller::new(arrival, &request)?;
-    let budget = caller.gateway.services.answers().clone();
-
-    let (head, body) = dispatch(caller, &request, body).await?.into_parts();
-    Ok(Response::from_parts(head, budget.count_http(body).await?))
+    dispatch(Caller::new(arrival, &request)?, &request, body).await
 }
 
 async fn dispatch(caller: Caller, request: &Parts, body: Body) -> Result<Response, Refusal> {

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use trivet_base::access;
 use trivet_node::security::Peer;
 
-use crate::service::InProcess;
+use crate::service::{AnswerBudget, InProcess};
 
 /// Headers that reverse proxies add to a request.
 const PROXY_HEADERS: [&str; 4] = ["x-forwarded-for", "forwarded", "x-real-ip", "via"];
@@ -48,6 +48,11 @@ impl Gateway {
             HttpData::On => true,
             HttpData::Off => false,
         }
+    }
+
+    /// The memory of the answers that wait for their readers.
+    pub fn answers(&self) -> &AnswerBudget {
+        self.services.answers()
     }
 
     /// Whether shared caches may store the rows of this table.

@@ -162,6 +162,10 @@ impl Grpc {
                     .await
             }
         });
+        runtime::spawn({
+            let edge = edge.clone();
+            async move { edge.stopping().run_until_cancelled(edge.answers().watch()).await }
+        });
         let library = Library::of(address, edge.clone());
         runtime::spawn({
             let library = library.clone();
@@ -315,7 +319,7 @@ pub fn services(entry_point: EntryPoint, limits: Limits, clock: Clock) -> Routes
 macro_rules! bounded {
     ($edge:expr, $service:expr) => {
         counted(
-            $edge.answers().clone(),
+            $edge.clone(),
             Addressed {
                 service: Explained(metered(
                     $service

@@ -33,6 +33,8 @@ use super::{deadline, snapshot};
 
 /// Shortest pause of a scan whose next page a rule does not allow yet.
 const LIMITED_WAIT_MIN: Duration = Duration::from_millis(5);
+/// Longest pause of a scan whose next page does not fit into the budget of answers.
+const MEMORY_WAIT_MAX: Duration = Duration::from_secs(60);
 
 /// The implementation behind `KvServer`.
 pub struct Kv {
@@ -76,8 +78,6 @@ impl Kv {
             Ok((table, question, importance.user, rank))
         });
         let (table, mut question, user, rank) = decoded.map_err(|error| self.refused(&error))?;
-        // `get` checks its answer itself, after it has left out a value that the caller knows.
-        let needs_budget = !question.is_write() && !matches!(method, Method::Get);
         let permit = Caller::permit(&extensions);
         let recheck = Recheck::of(permit.as_ref(), &question);
         let asker = Asker { user: user.as_deref(), address: Caller::address(&extensions) };
@@ -119,9 +119,11 @@ impl Kv {
             None => answered,
         };
         let answered = answered.map_err(|error| to_status(&error))?.within_source_age(&table, max_source_age);
+        let is_unapplied = matches!(&answered, Ok(types::Response::Written(outcome)) if !outcome.body.applied);
         let answer = answered.and_then(A::try_from).map_err(|error| self.refused(&error))?;
         size_limit.check(answer.encoded_len(), ASK_FOR_LESS).map_err(|error| self.refused(&error))?;
-        if needs_budget {
+        // A write that is not applied has only read a value.
+        if is_unapplied {
             self.edge.answers().admit(|| answer.encoded_len()).map_err(|error| self.refused(&error))?;
         }
         Ok(Response::new(answer))
@@ -139,7 +141,6 @@ impl kv_server::Kv for Kv {
         let unless_version = request.get_ref().unless_version;
         let mut response: Response<v1::GetResponse> = self.unary(Method::Get, request).await?;
         response.get_mut().omit_known_value(unless_version);
-        self.edge.answers().admit(|| response.get_ref().encoded_len()).map_err(|error| self.refused(&error))?;
         Ok(response)
     }
 
@@ -400,6 +401,34 @@ impl Pages {
         let rank = self.clear(&request).await?;
         // Only the first page can be refused. Otherwise the work for the earlier pages would be wasted.
         let is_first = !std::mem::replace(&mut self.begun, true);
+
+        let latest = self.edge.clock().now() + MEMORY_WAIT_MAX;
+        let until = self.deadline.map_or(latest, |deadline| deadline.min(latest));
+        let page = loop {
+            let page = self.read(request.clone(), rank, is_first).await?;
+            let Err(refusal) = self.edge.answers().admit(|| page.encoded_len()) else { break page };
+            // The page must not use memory during the pause.
+            drop(page);
+            if is_first || !self.await_memory(until).await? {
+                self.edge.meters().failed(&refusal);
+                return Err(refusal);
+            }
+        };
+
+        self.scan.cursor.clone_from(&page.cursor);
+        self.wanted = self.wanted.map(|wanted| wanted.saturating_sub(page.count));
+        self.over = page.cursor.is_none() || self.wanted == Some(0);
+        Ok(page)
+    }
+
+    /// Waits for the budget of answers. Returns whether it is free in time.
+    async fn await_memory(&self, until: Instant) -> types::Result<bool> {
+        let freed = runtime::timeout_at(until, self.edge.answers().freed());
+        let freed = self.edge.stopping().run_until_cancelled(freed).await.ok_or_else(stopping_error)?;
+        Ok(freed.is_some() && self.edge.clock().now() < until)
+    }
+
+    async fn read(&self, request: types::Request, rank: Rank, is_first: bool) -> types::Result<v1::ScanResponse> {
         let asker = Asker { user: self.user.as_deref(), address: self.address };
         let subject = RowCall::of(&self.table, &request, asker, self.permit.as_deref());
         let (edge, table, timeout) = (&self.edge, &self.table, self.timeout());
@@ -410,14 +439,7 @@ impl Pages {
         let (now, trace) = (self.edge.clock().now(), self.trace.clone());
         let response = self.edge.measure(Method::Scan, now, SentBy::Client, trace, work).about(&subject).await?;
         let response = response.within_source_age(&self.table, self.max_source_age);
-        let page = v1::ScanResponse::try_from(response.inspect_err(|error| self.edge.meters().failed(error))?)?;
-        if is_first {
-            self.edge.answers().admit(|| page.encoded_len()).inspect_err(|error| self.edge.meters().failed(error))?;
-        }
-        self.scan.cursor.clone_from(&page.cursor);
-        self.wanted = self.wanted.map(|wanted| wanted.saturating_sub(page.count));
-        self.over = page.cursor.is_none() || self.wanted == Some(0);
-        Ok(page)
+        v1::ScanResponse::try_from(response.inspect_err(|error| self.edge.meters().failed(error))?)
     }
 
     /// Clears the next page, and returns its rank. A limit only delays the pages after the first.

@@ -36,6 +36,7 @@ use trivet_node::security::{Gatekeeper, MaybeTls, Peer, Port, is_handshake};
 use super::authority::Readable;
 use super::coalescing::Coalescing;
 use super::metrics::{CONNECTIONS, CONNECTIONS_REFUSED};
+use super::outbound::{Recipient, Watched};
 use super::parts::Caller;
 
 /// Maximum number of open connections. A client needs one or a few. Each costs a file descriptor and some tens of KiB.
@@ -149,7 +150,10 @@ impl Connections {
         let count = open.switches.len();
         assert!(count <= CONNECTIONS_MAX, "{count} connections are open, more than {CONNECTIONS_MAX}");
         gauge!(CONNECTIONS).increment(1);
-        let entry = Entry { switch, id, connections: self.clone(), _place: place };
+
+        let recipient = Arc::new(Recipient::default());
+        let stream = Watched::new(stream, recipient.clone());
+        let entry = Entry { switch, recipient, id, connections: self.clone(), _place: place };
         Readable::new(Guarded::new(Coalescing::new(stream), entry))
     }
 }
@@ -280,11 +284,12 @@ impl RefusalLog {
 }
 
 /// A connection that speaks HTTP/2.
-pub type Connection = Readable<Guarded<Coalescing<MaybeTls>, Entry>>;
+pub type Connection = Readable<Guarded<Coalescing<Watched<MaybeTls>>, Entry>>;
 
 /// The entry of an open connection in [`Connections`]. Dropping it removes the connection from there.
 pub struct Entry {
     switch: Arc<Switch>,
+    recipient: Arc<Recipient>,
     id: u64,
     connections: Connections,
     _place: OwnedSemaphorePermit,
@@ -310,7 +315,10 @@ impl Connected for Connection {
     type ConnectInfo = Caller;
 
     fn connect_info(&self) -> Caller {
-        Caller::of(self.stream().guard().switch.peer.clone())
+        let entry = self.stream().guard();
+        let mut caller = Caller::of(entry.switch.peer.clone());
+        caller.recipient = Some(entry.recipient.clone());
+        caller
     }
 }
 

@@ -16,7 +16,7 @@
 //! - `snapshot` chooses a version at which several tables can be read together.
 //! - `parts` shortens or refuses responses that are longer than the client accepts. `explain` adds a reason to the
 //!   errors that tonic itself returns. `older` serves reads that accept an older state during an outage.
-//! - `outbound` counts the large answers that wait for their readers.
+//! - `outbound` bounds the large answers that wait for their readers.
 //! - `coalescing` sends the responses to many unary calls in one system call.
 //!
 //! Administrative calls (`admin`, `auth`, `link`, `rule`) are admitted in the same way and go to `control`. `orders`
@@ -85,3 +85,4 @@ pub use former_names::*;
 pub use grpc::{Grpc, GrpcOptions, Health, services};
 pub(crate) use idempotency::IdempotencyKey;
 pub(crate) use in_process::{Framed, InProcess, Messages, Origin};
+pub(crate) use outbound::{AnswerBudget, Recipient, Watched};

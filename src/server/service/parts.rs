@@ -20,6 +20,7 @@ use trivet_node::router::{ANSWER_BYTES_MAX, Context};
 use trivet_node::security::{Peer, Permit};
 
 use super::edge::Edge;
+use super::outbound::Recipient;
 
 /// The largest message that gRPC clients accept by default, in bytes.
 const CLIENT_BYTES_MAX: usize = 4 << 20;
@@ -39,12 +40,14 @@ pub struct Caller {
     pub peer: Arc<Peer>,
     /// The identity of this call. `guard` sets it on a node with TLS.
     pub permit: Option<Arc<Permit>>,
+    /// The large answers that wait for the connection. `None` for a call of the HTTP port, which counts them itself.
+    pub recipient: Option<Arc<Recipient>>,
 }
 
 impl Caller {
     /// The client of a new connection.
     pub fn of(peer: impl Into<Arc<Peer>>) -> Caller {
-        Caller { pipelines: Arc::default(), peer: peer.into(), permit: None }
+        Caller { pipelines: Arc::default(), peer: peer.into(), permit: None, recipient: None }
     }
 
     /// The address that a call comes from. `None` in a simulation, which has no connections.
@@ -55,6 +58,11 @@ impl Caller {
     /// The identity of a call. `None` on a node without TLS.
     pub fn permit(extensions: &Extensions) -> Option<Arc<Permit>> {
         extensions.get::<Caller>()?.permit.clone()
+    }
+
+    /// The connection of a call, for the budget of answers.
+    pub fn recipient(extensions: &Extensions) -> Option<Arc<Recipient>> {
+        extensions.get::<Caller>()?.recipient.clone()
     }
 
     /// Records that the client of this call opens a pipelined stream.

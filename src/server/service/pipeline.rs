@@ -60,6 +60,8 @@ pub const BYTES_MAX: usize = 32 << 20;
 /// Once the collected answers have this size, they are sent as one message, and further answers go into the next one.
 /// At this size, the fixed cost of a message does not matter, and every client accepts it.
 pub const FLUSH_BYTES: usize = 1 << 20;
+/// Replaces [`FLUSH_BYTES`] while the budget of answers is used, so that small answers do not add up to large messages.
+const SCARCE_FLUSH_BYTES: usize = 16 << 10;
 /// Once this many gets are answered, the stream sends them before it continues. One confirmation of leadership wakes all
 /// waiting gets. If they left in one message, client and node would take turns, and each would idle while the other works.
 pub const FLUSH_GETS: usize = 32;
@@ -300,7 +302,8 @@ where
     fn poll_running(&mut self, cx: &mut Context<'_>) -> Vec<Answer> {
         let mut answers = std::mem::take(&mut self.refused);
         let (mut bytes, mut gets, mut now) = (0, 0, None);
-        while bytes < FLUSH_BYTES
+        let bytes_max = if self.edge.answers().is_used() { SCARCE_FLUSH_BYTES } else { FLUSH_BYTES };
+        while bytes < bytes_max
             && !self.flushing
             && let Poll::Ready(Some(finished)) = self.running.poll_next_unpin(cx)
         {

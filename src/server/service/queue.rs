@@ -7,6 +7,7 @@ use std::time::Duration;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use futures::stream::BoxStream;
+use prost::Message;
 use tonic::{Request, Response, Status, Streaming};
 use trivet_base::access::{Keys, Need, Right};
 use trivet_base::runtime::timeout;
@@ -117,6 +118,9 @@ impl queue_server::Queue for Queues {
             let answer = call.client().await?.commit_with_jobs(transaction, &jobs).await?;
             let mut response = WriteResponse::try_from(types::Response::Written(answer))?;
             name_failed_operation(&mut response, conditions);
+            if !response.applied {
+                self.0.edge().answers().admit(|| response.encoded_len())?;
+            }
             Ok(response)
         })
         .await

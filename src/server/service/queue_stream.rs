@@ -1,7 +1,7 @@
 //! `Queue.Receive`: a stream of leased jobs, one for each credit that the worker has granted.
 //!
-//! The node admits the opening of the stream like a `Take`, so overload and rules can refuse it. Later they only pause the
-//! deliveries. The node leases further jobs only when the connection has accepted the previous response.
+//! The node admits the opening of the stream like a `Take`, so overload, rules and the budget of answers can refuse it.
+//! Later they only pause the deliveries. The node leases further jobs only when the connection has accepted the previous response.
 //!
 //! The stream ends when the worker closes its requests, loses its rights, or reaches its deadline. When the node stops, the
 //! stream ends with NOT_READY. The leases belong to the queue, so the worker can finish its jobs through another node.
@@ -27,6 +27,7 @@ use super::edge::{Edge, stopping_error};
 use super::importance::Importance;
 use super::library::Library;
 use super::metrics::Method;
+use super::outbound::Recipient;
 use super::parts::Caller;
 use super::queue::{allow_queue, lease, while_allowed};
 use super::steering::Asker;
@@ -50,6 +51,7 @@ struct Deliveries {
     /// The caller's deadline for the whole stream, if it set one.
     deadline: Option<Instant>,
     worker: Worker,
+    recipient: Option<Arc<Recipient>>,
 }
 
 /// The worker, as rules see it.
@@ -83,6 +85,7 @@ pub async fn open(
     };
     let importance = Importance::of(&metadata);
     let address = Caller::address(&extensions);
+    let recipient = Caller::recipient(&extensions);
     let opened = library.call(Method::QueueTake, Effect::Change, metadata, extensions, move |call| {
         async move {
             let importance = importance?;
@@ -99,7 +102,8 @@ pub async fn open(
             let jobs = receiver.due().await?;
             let response = response(queue.clone(), jobs).await;
             let (name, worker) = (first.queue, Worker { user: importance.user, class: rank.class(), address });
-            let rest = Deliveries { edge, name, queue, receiver, requests, ended: None, permit, deadline, worker };
+            let rest =
+                Deliveries { edge, name, queue, receiver, requests, ended: None, permit, deadline, worker, recipient };
             Ok(stream::iter([Ok(response)]).chain(rest.responses()).boxed())
         }
         .boxed()
@@ -144,7 +148,11 @@ impl Deliveries {
     /// Waits for jobs, and meanwhile reads the worker's requests.
     async fn jobs(&mut self, wait: Duration) -> Result<Option<Vec<Job>>> {
         let (credit, table) = (self.receiver.credit(), table_of_queue(&self.name));
-        let mut jobs = pin!(self.receiver.next_unless(wait, || self.worker.is_refused(&self.edge, &table)));
+        let is_paused = || {
+            self.worker.is_refused(&self.edge, &table)
+                || self.edge.answers().admit_change(self.recipient.as_deref()).is_err()
+        };
+        let mut jobs = pin!(self.receiver.next_unless(wait, is_paused));
         loop {
             let request = tokio::select! {
                 biased;

@@ -303,3 +303,30 @@ async fn closing_the_server_aborts_connections_that_are_still_open_at_the_deadli
 
     assert!(answers.next().await.is_none_or(|answer| answer.is_err()));
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_scan_pauses_while_its_next_page_does_not_fit_into_the_budget_of_answers() {
+    let large_rows = EntryPoint::Fake(Arc::new(|request, context| {
+        Box::pin(async move {
+            let mut response = testing::echo_node().execute("t", request, context).await?;
+            if let trivet_base::types::Response::Page(page) = &mut response {
+                page.body.rows[0].value = Some(vec![0; 100_000].into());
+            }
+            Ok(response)
+        })
+    }));
+    let edge = Edge::new(large_rows, Limits::default(), Clock::system());
+    let use_budget = || edge.answers().count(vec![0; 128 << 20].into(), None);
+    let scan = Request::new(v1::ScanRequest { table: "t".into(), ..Default::default() });
+    let mut pages = v1::kv_server::Kv::scan(&Kv::new(edge.clone()), scan).await.expect("it begins").into_inner();
+    pages.next().await.expect("open").expect("the first page");
+
+    let unread = use_budget();
+    assert!(runtime::timeout(Duration::from_secs(30), pages.next()).await.is_none(), "a page has passed");
+    drop(unread);
+    assert_eq!(pages.next().await.expect("open").expect("the second page").rows[0].key, "3");
+
+    let _unread = use_budget();
+    let refusal = pages.next().await.expect("open").expect_err("the pause has a bound");
+    assert_eq!(error_of_status(&refusal, true).reason, Reason::Overloaded);
+}

@@ -193,10 +193,13 @@ pub(super) async fn serve_call(started: Started) -> Finished {
     Finished { done: Done::Answer(answer), size, method, at }
 }
 
-/// The size of an answer, or 0 if it belongs to a write.
+/// The size of an answer, or 0 if its call has had an effect.
 fn bytes_read(answer: &Answer) -> usize {
     use v1::answer::Answer::{Claim, Feed, Write};
-    if matches!(answer.answer, Some(Write(_) | Claim(_) | Feed(_))) { 0 } else { answer.encoded_len() }
+    match &answer.answer {
+        Some(Write(v1::WriteResponse { applied: true, .. }) | Claim(_) | Feed(_)) => 0,
+        _ => answer.encoded_len(),
+    }
 }
 
 /// The address on whose behalf a node makes this call.

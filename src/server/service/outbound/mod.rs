@@ -1,0 +1,22 @@
+//! Bounds the memory of the answers that wait for their readers.
+//!
+//! Promise: each large frame of a response counts until its connection has sent it. While the budget is used, the node
+//! refuses large reads, pauses streams, and closes the connections that do not read. It refuses a call with an effect only
+//! before the effect.
+//!
+//! - `budget`: the bytes that wait, and their limits.
+//! - `kinds`: the limit that applies to each method.
+//! - `counted`: puts both in front of a service. A stream also pauses itself, because only it can repeat a page.
+//! - `recipient`: the large frames of one connection, and whether it sends them.
+//!
+//! Out of scope: small answers, which the number of streams limits, and the traffic of Raft.
+
+mod budget;
+mod counted;
+mod kinds;
+mod recipient;
+
+pub use budget::AnswerBudget;
+pub use counted::counted;
+pub use kinds::CallKind;
+pub use recipient::{Recipient, Watched};
