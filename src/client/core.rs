@@ -167,9 +167,10 @@ impl Core {
         let refused = &self.refused[origin.class_of(request, ruled) as usize];
         refused.lock().earn(now);
         let mut trouble = Trouble::new(repeatable, now, deadline);
+        let mut is_first = true;
         loop {
             let requirements = Requirements { level, read_from: if is_read { read_from } else { ReadFrom::Leader } };
-            let target = match self.target(table, anchor, requirements, &trouble)? {
+            let mut target = match self.target(table, anchor, requirements, &trouble)? {
                 Some(target) => target,
                 None => {
                     let target =
@@ -178,6 +179,12 @@ impl Core {
                     target
                 }
             };
+            if let Some(last_node) = &origin.last_node {
+                if std::mem::take(&mut is_first) {
+                    self.redirect(&mut target, NodeId(last_node.load(Ordering::Relaxed)));
+                }
+                last_node.store(target.node.0, Ordering::Relaxed);
+            }
             let until = trouble.attempt_until(now, deadline);
             // Unary calls cannot read beyond the cut.
             let result = if self.options.pipelined || origin.beyond_cut {
@@ -282,6 +289,15 @@ impl Core {
             responses_seen,
             seen,
         }))
+    }
+
+    /// Sends an attempt through this node, if it is known and healthy.
+    fn redirect(&self, target: &mut Target, node: NodeId) {
+        let map = self.topologies.current();
+        let connection = map.as_ref().and_then(|map| map.nodes.get(&node));
+        if let Some(connection) = connection.filter(|connection| connection.is_healthy()) {
+            (target.node, target.connection) = (node, connection.clone());
+        }
     }
 
     /// Fetches newer cluster maps until one contains the table, and selects the target from it.

@@ -21,6 +21,8 @@ pub(super) struct Origin {
     pub(super) unless_version: Option<Timestamp>,
     /// Whether reads want the stored rows, whatever the role of the cluster.
     pub(super) beyond_cut: bool,
+    /// The id of the node that received the last call. The next call goes there too, while that node is healthy.
+    pub(super) last_node: Option<Arc<AtomicU64>>,
 }
 
 impl Origin {

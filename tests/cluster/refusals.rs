@@ -1,14 +1,15 @@
 //! Orders, queues and leases refuse what a direct call would refuse, and a refusal leaves nothing behind.
 
 use tonic::transport::Endpoint;
-use trivet::queue::NewJob;
+use trivet::client::Client;
+use trivet::queue::{NewJob, table_of_queue};
 use trivet::types::{Action, Failed, Reason, RequestId, Test, Transaction};
 use trivet::wire::proto::orders::v1::{CreateOrderRequest, orders_client::OrdersClient};
 use trivet::wire::proto::queue::v1::{self as queue, leases_client::LeasesClient, queue_client::QueueClient};
-use trivet::wire::proto::v1::{TableOperation, TransactRequest};
+use trivet::wire::proto::v1::{self, TableCondition, TableOperation, TransactRequest};
 
-use crate::harness::{Cluster, now_ms, refused, set};
-use crate::rules::{apply, client};
+use crate::harness::{Cluster, if_absent, now_ms, reason, refused, set};
+use crate::rules::{apply, client, of_user};
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice cluster"]
@@ -105,12 +106,56 @@ async fn a_failed_transaction_creates_no_queue_and_its_repeat_gets_the_first_out
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice cluster"]
-async fn the_attempts_that_find_no_queue_do_not_use_up_a_daily_limit() {
-    let cluster = Cluster::with_table(1).await;
+async fn a_transaction_with_jobs_counts_once_for_each_limit() {
+    let cluster = Cluster::relaxed_with_table(3).await;
     let client = client(&cluster).await;
-    apply(&client, "[coupons]\nmatch = { table = 't', verb = 'write' }\nlimit = '2/day per key'").await;
+    let limits = [
+        ("all", "", "2/day per user"),
+        ("keys", "table = 't', ", "2/day per key"),
+        ("queues", "table = 'queue.*', ", "2/h per user"),
+    ];
+    let rules = limits.map(|(name, table, limit)| {
+        format!("[{name}]\nmatch = {{ {table}user = ['rust', 'grpc', 'tests'] }}\nlimit = '{limit}'\n")
+    });
+    apply(&client, &rules.concat()).await;
 
-    let jobs = [(client.queue("mails").expect("a name"), NewJob::new("j", ""))];
-    let transaction = Transaction::default().then("t", "n", Action::Delete);
-    assert!(client.commit_with_jobs(transaction, &jobs).await.expect("within the limit").body.applied);
+    let add = || Action::Add { delta: 1, min: Some(0), max: None, ttl_ms: None };
+    for (caller, user) in (1..).zip(["rust", "grpc", "tests"]) {
+        let commit = async |sequence: u64| {
+            let (id, key) = (RequestId { client: caller, sequence, issued_ms: now_ms() }, format!("j{sequence}"));
+            if user == "grpc" {
+                let operations = vec![TableOperation { table: "t".into(), operation: Some(set(user, "v")) }];
+                let conditions = vec![TableCondition { table: "t".into(), condition: Some(if_absent("none")) }];
+                let request = Some(v1::RequestId { client: caller, sequence, issued_ms: id.issued_ms });
+                let transaction = Some(TransactRequest { operations, conditions, request });
+                let jobs = vec![queue::PutRequest { queue: user.into(), key, ..Default::default() }];
+                let asked = of_user(user, queue::PutInTransactionRequest { transaction, jobs });
+                let answer = QueueClient::new(cluster.bare(sequence)).put_in_transaction(asked).await;
+                return answer.map(|answer| answer.into_inner().applied).map_err(|status| reason(&status));
+            }
+
+            // Without operations, the rehearsal and the attempt can have different coordinators.
+            let transaction = match user {
+                "rust" => Transaction { request: Some(id), ..Default::default() }.then("t", user, add()),
+                _ => Transaction::default().when("t", user, Test::Absent),
+            };
+            let client = client.on_behalf_of(user);
+            let jobs = [(client.queue(user).expect("a name"), NewJob::new(key, ""))];
+            let answer = client.commit_with_jobs(transaction, &jobs).await;
+            answer.map(|answer| answer.body.applied).map_err(|error| error.reason.as_str().to_owned())
+        };
+
+        assert_eq!(commit(1).await, Ok(true), "{user} creates the queue");
+        move_floors(&client, user).await;
+        assert_eq!(commit(2).await, Ok(true), "{user} finds that the floor has moved");
+        assert_eq!(commit(3).await, Err("RATE_LIMITED".to_owned()), "{user} has made two calls");
+    }
+}
+
+/// Sets the floors of all lanes of a queue, as workers do.
+async fn move_floors(client: &Client, queue: &str) {
+    let table = client.table(&*table_of_queue(queue));
+    for lane in 0..16 {
+        table.put(format!("floor/{{{lane:x}}}"), "1").await.expect("written");
+    }
 }

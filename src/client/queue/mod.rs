@@ -73,4 +73,5 @@ pub use job::{
 pub use lease::{Acquired, LEASES_TABLE, Lease, Leases, portable_lease};
 pub use receive::{Credit, Receiver};
 pub use take::{TAKE_MAX, Take};
+pub use transact::next_attempt_id;
 pub use work::{CONCURRENCY_MAX, Handled, Work};

@@ -10,8 +10,12 @@
 //!
 //! If a queue is missing, each `rehearsal` takes the id of one of the first attempts. A repeat that finds the queue
 //! learns that from `REQUEST_MISMATCH`.
+//!
+//! All attempts go to one node, which recognises them by their ids and counts them once for the limits of rules.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
 
 use futures::FutureExt;
 use trivet_base::runtime::Instant;
@@ -28,6 +32,13 @@ use crate::Client;
 
 /// The ids of two attempts differ by this odd number in `client`. No other client is likely to have such a number.
 const ID_STEP: u64 = 0x9e37_79b9_7f4a_7c15;
+/// An id that no node has.
+const NO_NODE: u64 = u64::MAX;
+
+/// The id of the attempt that follows one that was not applied.
+pub fn next_attempt_id(id: RequestId) -> RequestId {
+    RequestId { client: id.client.wrapping_add(ID_STEP), ..id }
+}
 
 /// A lane that gets jobs, and the floor that the next attempt assumes.
 struct Assumed<'a> {
@@ -68,43 +79,45 @@ impl Client {
         if jobs.is_empty() {
             return self.commit_until(transaction, deadline).await;
         }
+
+        let mut client = self.clone();
+        client.origin.last_node = Some(Arc::new(AtomicU64::new(NO_NODE)));
+        client.attempt_until_settled(transaction, jobs, deadline).await
+    }
+
+    async fn attempt_until_settled(
+        &self,
+        transaction: Transaction,
+        jobs: &[(Queue, NewJob)],
+        deadline: Instant,
+    ) -> Result<Answer<Outcome>> {
         let mut id = transaction.request.unwrap_or_else(|| self.core.request_id());
         let mut plan = Plan::new(jobs, id.issued_ms, transaction.request.is_some())?;
 
         // An outcome reveals only one floor.
         for round in 0..plan.lanes.len() + CONFLICTS_MAX {
-            let mut result = self.attempt_with_jobs(&transaction, &plan, id, deadline).await;
+            let mut result = self.attempt_with_jobs(&transaction, &plan, id, round == 0, deadline).await;
             let reason = result.as_ref().err().map(|error| error.reason);
             // A node reports all other faults of a transaction first, unless the missing table has the first key.
             let is_missing = reason == Some(Reason::UnknownTable);
 
             let is_due = (is_missing && self.level() >= Level::REHEARSALS) || reason == Some(Reason::RequestMismatch);
             let rehearses = round == 0 && is_due;
-            if rehearses {
-                let rehearsed = self.rehearse(&transaction, &mut id, deadline).boxed().await;
-                match rehearsed {
-                    Ok(Some(failure)) => return Ok(failure),
-                    Ok(None) => {}
-                    // A small limit may never admit the rehearsals. With the queue, the next call needs none.
-                    Err(error) if is_missing && error.reason == Reason::RateLimited => {
-                        self.create_queues(&transaction, &plan, deadline).boxed().await?;
-                        return Err(error);
-                    }
-                    Err(error) => return Err(error),
-                }
+            if rehearses && let Some(failure) = self.rehearse(&transaction, &mut id, deadline).boxed().await? {
+                return Ok(failure);
             }
             if is_missing {
                 self.create_queues(&transaction, &plan, deadline).boxed().await?;
             }
             if is_missing || rehearses {
-                result = self.attempt_with_jobs(&transaction, &plan, id, deadline).await;
+                result = self.attempt_with_jobs(&transaction, &plan, id, is_missing, deadline).await;
             }
 
             let mut answer = result?;
             if plan.settle(&transaction, &mut answer.body)? {
                 return Ok(answer);
             }
-            id.client = id.client.wrapping_add(ID_STEP);
+            id = next_attempt_id(id);
         }
         Err(contended())
     }
@@ -114,9 +127,12 @@ impl Client {
         transaction: &Transaction,
         plan: &Plan<'_>,
         id: RequestId,
+        announces: bool,
         deadline: Instant,
     ) -> Result<Answer<Outcome>> {
-        plan.announce(deadline).await?;
+        if announces {
+            plan.announce(deadline).await?;
+        }
         self.commit_until(plan.attempt(transaction, id), deadline).await
     }
 
@@ -130,7 +146,7 @@ impl Client {
         for rehearsal in Rehearsal::all(transaction) {
             match self.commit_until(rehearsal.with_id(*id), deadline).await {
                 Ok(answer) if rehearsal.has_failed(&answer.body) => return Ok(Some(answer)),
-                Ok(_) => id.client = id.client.wrapping_add(ID_STEP),
+                Ok(_) => *id = next_attempt_id(*id),
                 // Another copy of the call may have found the queue, and made an attempt with this id.
                 Err(error) if error.reason == Reason::RequestMismatch => break,
                 Err(error) => return Err(error),
@@ -146,9 +162,10 @@ impl Client {
             self.admin().within(left()).table(table).await?.table.check_writable()?;
         }
         self.level().require(Level::TRANSACTIONS, "transactions")?;
-        for Assumed { queue, lane, .. } in &plan.lanes {
-            let rows = queue.rows.within(left());
-            rows.creating(|| rows.get(lane.key("floor", ""))).await?;
+        for assumed in &plan.lanes {
+            // A read of a row would count for the limits of the caller.
+            let describe = || async move { self.admin().within(left()).table(assumed.table()).await }.boxed();
+            assumed.queue.rows.within(left()).creating(describe).await?;
         }
         Ok(())
     }

@@ -173,6 +173,19 @@ impl Active {
     }
 
     async fn count_once(&self, limit: RateLimit, call: &Call<'_>, key: &[u8], counters: &Counters) -> Result<Counted> {
+        let hash = self.wanted(limit, call, key).quota.key;
+        if call.counted.is_some_and(|earlier| earlier.contains(hash)) {
+            return Ok(Counted::FREE);
+        }
+
+        let counted = self.take_place(limit, call, key, counters).await?;
+        if let Some(earlier) = call.counted.filter(|_| counted.decision.is_ok()) {
+            earlier.insert(hash);
+        }
+        Ok(counted)
+    }
+
+    async fn take_place(&self, limit: RateLimit, call: &Call<'_>, key: &[u8], counters: &Counters) -> Result<Counted> {
         if self.daily_limit().is_some() {
             let claim = self.daily_claim(limit, call, key);
             return match Box::pin(counters.daily.count(&claim, call.facts.class, call.now + call.timeout)).await {

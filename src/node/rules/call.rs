@@ -1,7 +1,9 @@
 //! What rules know about a call while they decide.
 
+use std::collections::HashSet;
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use trivet_base::runtime::Instant;
 use trivet_base::types::{Facts, Request};
 
@@ -16,6 +18,26 @@ pub enum Keys<'a> {
     Of(&'a Request),
 }
 
+/// The limits that have counted a call with several attempts, each for one user, address or key.
+#[derive(Debug, Default)]
+pub struct CountedLimits(Mutex<HashSet<u64>>);
+
+impl CountedLimits {
+    /// Whether no limit has counted the call.
+    pub fn is_empty(&self) -> bool {
+        self.0.lock().is_empty()
+    }
+
+    /// Notes that the limit with this hash has counted the call.
+    pub fn insert(&self, limit: u64) {
+        self.0.lock().insert(limit);
+    }
+
+    pub(super) fn contains(&self, limit: u64) -> bool {
+        self.0.lock().contains(&limit)
+    }
+}
+
 /// The node checks this call against the rules. A transaction has one `Call` for each table.
 #[derive(Clone, Copy, Debug)]
 pub struct Call<'a> {
@@ -27,6 +49,8 @@ pub struct Call<'a> {
     pub cost: u32,
     /// Decide, but count nothing.
     pub dry_run: bool,
+    /// The limits that must not count the call again.
+    pub counted: Option<&'a CountedLimits>,
     /// How long its caller still waits.
     pub timeout: Duration,
     /// The current time.
@@ -36,7 +60,7 @@ pub struct Call<'a> {
 impl<'a> Call<'a> {
     /// A call without keys that counts once.
     pub fn new(facts: Facts<'a>, timeout: Duration, now: Instant) -> Call<'a> {
-        Call { facts, keys: Keys::None, cost: 1, dry_run: false, timeout, now }
+        Call { facts, keys: Keys::None, cost: 1, dry_run: false, counted: None, timeout, now }
     }
 
     /// The keys that the call names in its table, each once. Scans and requests for changes name none.

@@ -38,6 +38,7 @@ use futures::FutureExt;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
+pub use call::CountedLimits;
 pub(crate) use daily::Rows;
 pub(crate) use exact::CountAsk;
 pub use exchange::DemandAsk;
@@ -154,12 +155,26 @@ impl Rules {
         request: Option<&Request>,
         deadline: Instant,
     ) -> Result<Verdict> {
+        self.judge_attempt(parts, request, None, deadline).await
+    }
+
+    /// Like [`Rules::judge_exactly`], for one attempt of a call. The limits in `counted` admit it without counting it
+    /// again, and the others are added.
+    #[doc(hidden)]
+    pub async fn judge_attempt(
+        &self,
+        parts: &[Facts<'_>],
+        request: Option<&Request>,
+        counted: Option<&CountedLimits>,
+        deadline: Instant,
+    ) -> Result<Verdict> {
         let active = self.active.load_full();
         if active.is_empty() {
             return Ok(Verdict::default());
         }
         let keys = request.map_or(Keys::None, Keys::Of);
-        let parts: Vec<Call<'_>> = parts.iter().map(|facts| Call { keys, ..self.call(facts, deadline) }).collect();
+        let parts: Vec<Call<'_>> =
+            parts.iter().map(|facts| Call { keys, counted, ..self.call(facts, deadline) }).collect();
         active.judge_parts(&parts, &self.counters).await
     }
 

@@ -11,6 +11,7 @@ use trivet_base::types::{Class, Error, Limits, Rank, Reason, Request, RequestId,
 use trivet_node::router::Context;
 use trivet_node::rules::Rules;
 
+use super::attempts::Attempts;
 use super::entry_point::EntryPoint;
 use super::inbound::RequestBudget;
 use super::metrics::{Meters, Method};
@@ -37,6 +38,7 @@ struct Shared {
     budget: Arc<RequestBudget>,
     relayed: Arc<RequestBudget>,
     answers: AnswerBudget,
+    attempts: Attempts,
     clock: Clock,
     stopping: CancellationToken,
     in_flight: AtomicUsize,
@@ -45,7 +47,7 @@ struct Shared {
     processor: Processor,
 }
 
-trivet_base::thread_safe!(Shared: entry_point, limits, budget, relayed, answers, clock, stopping, in_flight, idle, meters, processor);
+trivet_base::thread_safe!(Shared: entry_point, limits, budget, relayed, answers, attempts, clock, stopping, in_flight, idle, meters, processor);
 
 /// One of the places for calls in progress. Dropping it frees the place.
 pub struct CallSlot<'a> {
@@ -73,6 +75,7 @@ impl Edge {
             relayed: budget.share_of_relayed(),
             budget,
             answers: AnswerBudget::default(),
+            attempts: Attempts::default(),
             processor: Processor::new(clock.clone()),
             clock,
             stopping: CancellationToken::new(),
@@ -101,6 +104,11 @@ impl Edge {
     /// The memory of the answers that wait for their readers.
     pub fn answers(&self) -> &AnswerBudget {
         &self.shared.answers
+    }
+
+    /// The transactions that a further attempt may continue.
+    pub fn attempts(&self) -> &Attempts {
+        &self.shared.attempts
     }
 
     /// The clock.

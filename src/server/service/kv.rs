@@ -82,7 +82,7 @@ impl Kv {
         let recheck = Recheck::of(permit.as_ref(), &question);
         let asker = Asker { user: user.as_deref(), address: Caller::address(&extensions) };
         let steered = self.edge.clear(permit.as_deref(), asker, &table, &question, &Context::new(deadline, rank)).await;
-        let Steered { rank, fallback, .. } = steered.map_err(|error| to_status(&error))?.delayed().await;
+        let Steered { rank, fallback, attempt, .. } = steered.map_err(|error| to_status(&error))?.delayed().await;
         let context = Context::new(deadline, rank);
         let mut admitted = self.edge.processor().admit(rank);
         if admitted.is_ok()
@@ -110,6 +110,9 @@ impl Kv {
                 self.edge.measure(method, started, SentBy::Client, trace_of(&metadata), refusal).about(&subject).await
             }
         };
+        if let Some(attempt) = attempt {
+            self.edge.attempts().finish(*attempt, &answered);
+        }
         if let Err(error) = &answered {
             self.edge.hold_back(error, rank, deadline).await;
         }

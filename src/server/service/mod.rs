@@ -9,7 +9,8 @@
 //! - `addressed` refuses calls for another cluster. `inbound` reserves memory for the messages, and tonic decodes them.
 //! - `kv` and `pipeline` convert each message to a plain request, which `wire` checks. `deadline` determines its
 //!   deadline.
-//! - `clearance` checks the rights for its keys, and has `steering` apply the rules of operators.
+//! - `clearance` checks the rights for its keys, and has `steering` apply the rules of operators. `attempts` lets a
+//!   transaction with jobs count once for them.
 //! - `edge` admits the request, up to a limit, and passes it through `entry_point` to the node. The node answers it
 //!   from one of its own replicas, or forwards it to a node that has one.
 //! - `measure` has the call measured, for the slow log, traces and metrics by table. `subjects` names its key.
@@ -35,6 +36,7 @@ mod addressed;
 mod admin;
 mod apply;
 mod approval;
+mod attempts;
 mod auth;
 mod authority;
 mod backup;

@@ -11,9 +11,11 @@ use trivet_base::access::{Keys, Need, Right};
 use trivet_base::runtime;
 use trivet_base::runtime::Instant;
 use trivet_base::types::{Facts, LINKS_TABLE, Rank, Request, Result, Transaction, Verb};
+use trivet_client::queue::queue_of_table;
 use trivet_node::rules::Verdict;
 use trivet_node::security::Permit;
 
+use super::attempts::Attempt;
 use super::edge::Edge;
 
 /// The caller of a call, as far as rules need it.
@@ -26,7 +28,7 @@ pub struct Asker<'a> {
 }
 
 /// How to execute a call.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Debug)]
 pub struct Steered {
     /// How important the call is.
     pub rank: Rank,
@@ -34,12 +36,14 @@ pub struct Steered {
     pub fallback: bool,
     /// How long to delay the call, because a rule spreads calls evenly.
     pub wait: Duration,
+    /// For a transaction that a rule concerns. Pass it with the result to `Attempts::finish`.
+    pub attempt: Option<Box<Attempt>>,
 }
 
 impl Steered {
     /// A call that no rule concerns.
     pub const fn unchanged(rank: Rank) -> Self {
-        Self { rank, fallback: false, wait: Duration::ZERO }
+        Self { rank, fallback: false, wait: Duration::ZERO, attempt: None }
     }
 
     /// Delays the call if a rule requires that.
@@ -121,9 +125,12 @@ impl Edge {
         for (table, verb) in transaction.tables() {
             parts.push(Facts { table, verb, user: asker.user, class: rank.class(), address: asker.address });
         }
+        if !parts.iter().any(|part| rules.concern(part)) {
+            return Ok(Steered::unchanged(rank));
+        }
 
-        // A client makes several attempts before it creates a missing queue. They must not use up a small limit.
-        if parts.iter().any(|part| rules.counts_exactly(part))
+        // A client may ask several nodes before it creates a missing queue. That must not use up a limit.
+        if parts.iter().any(|part| rules.counts_exactly(part) || queue_of_table(part.table).is_some())
             && !parts.iter().any(|part| rules.refuses(part))
             && let Some((node, _)) = self.entry_point().node()
         {
@@ -132,8 +139,10 @@ impl Edge {
             }
         }
 
-        let verdict = rules.judge_exactly(&parts, Some(request), deadline).await;
-        self.steered(verdict, asker, rank)
+        let attempt = self.attempts().begin(transaction, self.clock().now());
+        let counted = attempt.as_ref().map(|attempt| &attempt.counted);
+        let verdict = rules.judge_attempt(&parts, Some(request), counted, deadline).await;
+        Ok(Steered { attempt, ..self.steered(verdict, asker, rank)? })
     }
 
     fn steered(&self, verdict: Result<Verdict>, asker: Asker<'_>, rank: Rank) -> Result<Steered> {
@@ -142,7 +151,7 @@ impl Edge {
             Some(class) => self.rank_of(class, asker.user),
             None => rank,
         };
-        Ok(Steered { rank, fallback: verdict.fallback, wait: verdict.wait })
+        Ok(Steered { rank, fallback: verdict.fallback, wait: verdict.wait, attempt: None })
     }
 
     /// Returns a future that ends when the rules change after this call.

@@ -135,13 +135,13 @@ pub(super) async fn serve_call(started: Started) -> Finished {
             let mut context = router::Context { deadline, forwarded, table: table_id, rank, beyond_cut };
             let steered = edge.clear(permit.as_deref(), asker, &table, &request, &context).await;
             let result = match steered {
-                Ok(Steered { rank, fallback, wait }) => {
+                Ok(Steered { rank, fallback, wait, attempt }) => {
                     context.rank = rank;
                     let size_limit = SizeLimit::on_stream(partial);
                     let sent_by = if forwarded { SentBy::Node } else { SentBy::Client };
                     let subject =
                         RowCall::of(&table, &request, Asker { user: Some(&user), address }, permit.as_deref());
-                    match ages {
+                    let result = match ages {
                         None if matches!(wait, Duration::ZERO) => {
                             let work = pin!(size_limit.ask(&edge, &table, request, context));
                             edge.measure(method, at, sent_by, trace, work).about(&subject).await
@@ -166,7 +166,11 @@ pub(super) async fn serve_call(started: Started) -> Finished {
                             });
                             edge.measure(method, at, sent_by, trace, work).about(&subject).await
                         }
+                    };
+                    if let Some(attempt) = attempt {
+                        edge.attempts().finish(*attempt, &result);
                     }
+                    result
                 }
                 Err(error) => Err(error),
             };
