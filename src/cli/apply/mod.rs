@@ -1,9 +1,9 @@
 //! `trivet apply`: brings the cluster to the state that a file declares.
 //!
 //! `file` reads the file, and one call lists the objects of the cluster. `settings`, `tables`, `links`, `rows`, `rules`
-//! and `roles` compare the two, and add steps to a `plan`. `show` describes the steps, `rights` and `rehearsal` check
-//! them, and `steps` sends them. Each is an ordinary request with the condition that its objects are still as the plan
-//! saw them. If no step is left, `pending` checks that the views serve. `export` writes a file.
+//! and `roles` compare the two, and add steps to a `plan`. `show` describes the steps, `rights`, `row_rules` and
+//! `rehearsal` check them, and `steps` sends them. Each is an ordinary request with the condition that its objects are
+//! still as the plan saw them. If no step is left, `pending` checks that the views serve. `export` writes a file.
 
 mod exact;
 mod export;
@@ -14,6 +14,7 @@ mod plan;
 mod rehearsal;
 mod rights;
 mod roles;
+mod row_rules;
 mod rows;
 mod rules;
 mod settings;
@@ -30,6 +31,7 @@ use trivet_wire::proto::v1::{ListObjectsResponse, ObjectKind};
 
 use self::file::Declared;
 use self::plan::{Options, Plan};
+use self::row_rules::RowRules;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::{Global, Output};
 use crate::common::{files, text};
@@ -101,10 +103,10 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     let caller = client.admin().rights().await?;
 
     let mut plan = make_plan(&file, list, options, &caller, &client, global).await?;
-    let mut denial = rights::check(&plan.steps, caller).err();
+    let mut refusals = rights::check(&plan.steps, caller, RowRules::load(&plan, &client, global).await?);
     if args.dry_run {
-        // A reviewer may preview the steps that another caller will run.
-        plan.warnings.extend(denial.take().map(|stop| stop.message));
+        // A reviewer may preview the changes of the catalog that another caller will make.
+        plan.warnings.extend(refusals.of_catalog.take().map(|stop| stop.message));
     }
     plan.warnings.iter().for_each(|warning| eprintln!("warning: {warning}"));
     plan.obstacles.iter().for_each(|obstacle| eprintln!("trivet: {}: {obstacle}", path.display()));
@@ -129,7 +131,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
 
     let untouched =
         |stop: Stop| Stop { message: format!("{}\nsteps done: 0 of {}", stop.message, plan.steps.len()), ..stop };
-    let mut checked = match denial {
+    let mut checked = match refusals.of_catalog.or(refusals.of_row) {
         Some(stop) => Err(untouched(stop)),
         None => rehearsal::rehearse(&plan.steps, &client).await,
     };

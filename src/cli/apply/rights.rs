@@ -1,6 +1,7 @@
-//! Checks the caller's rights for all steps, before the first one runs.
+//! Checks the caller's rights for all steps, and the rules for all rows, before the first step runs.
 //!
-//! A plan can change the caller's own roles. So the check follows the order of `steps`, which repeats a refused row last.
+//! A plan can change the rules and the caller's own roles. So the check follows the order of `steps`, which repeats a
+//! refused row last.
 
 use trivet_base::access::{Keys, Need, Right};
 use trivet_base::types::{Error, Result};
@@ -10,30 +11,47 @@ use trivet_wire::proto::v1::{self, ObjectKind};
 
 use super::file::RoleFields;
 use super::plan::{Action, Step};
+use super::row_rules::RowRules;
+use super::rows::REFUSAL_ADVICE;
 use super::show;
-use crate::common::exit::{Ended, Stop};
+use crate::common::exit::Stop;
 use crate::common::rights::require_for_link;
 
-/// Fails if the cluster would refuse a step for a missing right.
-pub fn check(steps: &[Step], mut rights: CallerRights) -> Ended<()> {
+/// The steps that the cluster would refuse.
+pub struct Refusals {
+    /// The first change of the catalog that lacks a right.
+    pub of_catalog: Option<Stop>,
+    /// The first row that lacks a right, or that a rule refuses.
+    pub of_row: Option<Stop>,
+}
+
+/// Finds the steps that the cluster would refuse for a missing right or by a rule.
+pub fn check(steps: &[Step], mut rights: CallerRights, mut rules: RowRules<'_>) -> Refusals {
     let refusal = |step: &Step, error: Error| Stop::from(error).about(format!("cannot {}", show::title(step)));
 
+    let mut of_catalog = None;
     let mut refused_rows = Vec::new();
     for step in steps {
-        let allowed = require(&rights, &step.action);
+        let allowed = require(&rights, &step.action).and_then(|()| rules.admit(&step.action));
         let Some(change) = step.of_catalog() else {
             refused_rows.extend(allowed.is_err().then_some(step));
             continue;
         };
-        allowed.map_err(|error| refusal(step, error))?;
+        of_catalog = of_catalog.or(allowed.err().map(|error| refusal(step, error)));
 
+        rules.assume(change);
         for role in change.expected.iter().filter(|object| object.kind() == ObjectKind::Role) {
             let grants = serde_json::from_str(&role.after).map(RoleFields::grants).unwrap_or_default();
             rights.assume_role(&role.name, grants);
         }
     }
 
-    refused_rows.into_iter().try_for_each(|step| require(&rights, &step.action).map_err(|error| refusal(step, error)))
+    let of_row = refused_rows.into_iter().find_map(|step| {
+        let error = require(&rights, &step.action).and_then(|()| rules.admit(&step.action)).err()?;
+        let stop = refusal(step, error);
+        Some(Stop { message: format!("{}\n{REFUSAL_ADVICE}", stop.message), ..stop })
+    });
+    Refusals { of_catalog, of_row }
 }
 
 fn require(rights: &CallerRights, action: &Action) -> Result<()> {

@@ -42,8 +42,9 @@ impl auth_server::Auth for Auth {
     }
 
     async fn who_am_i(&self, request: Request<v1::WhoAmIRequest>) -> Answered<v1::WhoAmIResponse> {
+        let address = Caller::address(request.extensions()).map(|address| address.to_string()).unwrap_or_default();
         let Some(permit) = Caller::permit(request.extensions()) else {
-            return Ok(Response::new(v1::WhoAmIResponse { name: "anonymous".into(), ..Default::default() }));
+            return Ok(Response::new(v1::WhoAmIResponse { name: "anonymous".into(), address, ..Default::default() }));
         };
         let enforced = permit.keeper().enforces();
         let node = self.0.entry_point().node();
@@ -52,7 +53,13 @@ impl auth_server::Auth for Auth {
 
         let answer = permit.check(|caller| {
             role_grants.retain(|role| caller.roles.contains(&role.name));
-            Ok(v1::WhoAmIResponse { name: caller.name.into(), roles: caller.roles.into(), enforced, role_grants })
+            Ok(v1::WhoAmIResponse {
+                name: caller.name.into(),
+                roles: caller.roles.into(),
+                enforced,
+                role_grants,
+                address,
+            })
         });
         answer.map(Response::new).map_err(|error| to_status(&error))
     }

@@ -171,6 +171,49 @@ async fn a_file_corrects_the_rule_that_refuses_its_rows() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_file_with_a_row_that_a_rule_would_refuse_changes_nothing() {
+    let cluster = Cluster::of(1).await;
+    let file = |rules: &str| {
+        let row = |key: &str| format!("[[rows]]\ntable = 't'\nkey = '{key}'\nvalue = 1\n");
+        format!("[tables.t]\n[rules]\n{rules}\n{}{}", row("a"), row("b"))
+    };
+    let refuses = |rules: &str, flags: &str, code: i32, words: &str| {
+        let before = run(&cluster, "apply --export").ok();
+        for mode in ["", "--dry-run"] {
+            assert_ends(&apply(&cluster, &file(rules), &format!("{flags} {mode}")), code, words);
+        }
+        assert_eq!(run(&cluster, "apply --export").ok(), before, "{rules}");
+    };
+
+    let old = "old = { match = { table = 't', verb = 'write' }, refuse = true }";
+    apply(&cluster, &format!("[rules]\n{old}"), "").ok();
+    refuses("", "", 7, "the rule old refuses writes to t");
+
+    // The file ends this rule, and brings another one.
+    let prune = "--prune --yes";
+    refuses("new = { match.table = 't*', refuse = true }", prune, 7, "the rule new refuses");
+    refuses("new = { match.address = '127.0.0.0/8', refuse = true }", prune, 7, "the rule new refuses");
+    refuses("new = { match.table = 't', limit = '1/h' }", prune, 4, "the rule new allows 1/h");
+    let for_user = "new = { match.user = 'ada', refuse = true }";
+    refuses(for_user, &format!("{prune} --on-behalf-of ada"), 7, "the rule new refuses");
+
+    // A plan keeps the rule on, whatever the file says.
+    apply(&cluster, "[rules]\nfreeze.plan.on = 'old'", "").ok();
+    run(&cluster, "rule on freeze").ok();
+    refuses(&old.replace("true", "true, on = false"), "--switches", 7, "the rule old refuses");
+
+    let harmless = [
+        for_user,
+        "elsewhere = { match.address = '192.0.2.1', refuse = true }",
+        "outsiders = { match.table = 't', except.address = '127.0.0.0/8', refuse = true }",
+        "observed = { match.table = 't', refuse = true, observe = true }",
+        "keys = { match.verb = 'write', limit = '1/h per key' }",
+    ];
+    apply(&cluster, &file(&harmless.join("\n")), &format!("{prune} --switches")).ok();
+    assert_eq!(run(&cluster, "get t b").ok().trim(), "1");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_stale_file_needs_confirmation_and_the_leftovers_of_a_restore_are_ignored() {
     let cluster = Cluster::of(1).await;
     let file = format!("[tables.gifts]\n{}", view("v", "gifts", "a"));

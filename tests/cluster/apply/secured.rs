@@ -87,6 +87,25 @@ async fn a_caller_regains_the_right_for_a_row_and_loses_the_right_for_roles_last
     apply(&cluster, &next, "--cert tls --check").ok();
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_file_that_ends_the_rule_against_a_row_and_revokes_the_right_for_it_changes_nothing() {
+    let cluster = Secured::of(1);
+    let file = |rights: &str, verb: &str| {
+        let role = format!("[roles.a]\ngrants = [{{ tables = '*', allow = ['users', 'cluster', 'read', {rights}] }}]");
+        format!("[tables.t]\n{role}\n[rules.r]\nmatch = {{ table = 't', verb = '{verb}' }}\nrefuse = true\n")
+    };
+    let first = file("'write'", "write");
+    apply(&cluster, &first, "--cert tls").ok();
+    cluster.token("app", "a");
+
+    let next = format!("{}[[rows]]\ntable = 't'\nkey = 'k'\nvalue = 1", file("", "history"));
+    for mode in ["--yes", "--dry-run"] {
+        let ended = apply(&cluster, &next, &format!("--ca ca/ca.crt --token-file app {mode}"));
+        assert_ends(&ended, 7, "cannot create row t k: PERMISSION_DENIED");
+    }
+    apply(&cluster, &first, "--cert tls --check").ok();
+}
+
 /// Gives the role `own` each of these pairs of tables and a right, except one.
 fn grant_all_but(cluster: &Secured, grants: &[(&str, &str)], omitted: Option<usize>) {
     let kept = grants.iter().enumerate().filter(|(index, _)| Some(*index) != omitted);
