@@ -256,19 +256,23 @@ async fn tables_show_their_rows_and_count_each_call_once() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice cluster"]
 async fn the_rows_of_a_large_shard_are_estimated() {
-    let mut cluster = Cluster::unstarted(1);
+    let limits = ["limits.batch_operations_max=50000", "limits.batch_bytes_max=8000000"];
+    let mut cluster = Cluster::of_nodes(1, |node| node.settings.extend(limits.map(String::from)));
     start_with_table(&mut cluster).await;
+
+    // A node flushes its write buffer soon after its start, and the size of a shard with a sorted file omits the rows in
+    // memory. No flush can divide a single batch.
     let mut random = SmallRng::seed_from_u64(1);
-    for tag in 0..500 {
-        let rows = (0..100).map(|row| set(format!("{{{tag}}}{row}"), random.random::<[u8; 100]>())).collect();
-        cluster.kv(1).batch(batch("t", vec![], rows)).await.expect("written");
-    }
+    let rows = (0..50_000).map(|row| set(format!("{{tag}}{row}"), random.random::<[u8; 100]>())).collect();
+    cluster.kv(1).batch(batch("t", vec![], rows)).await.expect("written");
     eventually("rows in memory have a size", || async {
         let tables = cluster.trivet(&["table", "list", "--sort", "size", "-o", "json"]).json();
         find(&tables, |table| table["bytes"].as_u64() > Some(4_000_000))
     })
     .await;
-    // The restart moves the rows into a sorted file.
+
+    // The next write makes the applied rows durable, so the restart moves them into a sorted file.
+    cluster.kv(1).put(put("t", "last", "v")).await.expect("written");
     cluster.crash(1);
     cluster.healthy().await;
     eventually("rows and size are about right", || async {
