@@ -5,8 +5,24 @@
 
 # A busy machine must not change an answer, so calls have a long deadline, and the status waits for elections.
 trivet() {
+  if [ "$*" = 'view list -o json' ]; then
+    examined_views
+    return
+  fi
   if [ "$*" = 'cluster status -o json' ]; then set -- "$@" --wait 60s; fi
   command trivet --deadline=60s "$@"
+}
+
+# Lists the views once all their documents are examined, or after a minute. Nodes examine for half a second in each call,
+# and keep their results.
+examined_views() {
+  local views end=$((SECONDS + 60))
+  while true; do
+    views=$(command trivet --deadline=60s view list -o json) || return
+    if [[ $views != *'"complete":false'* ]] || ((SECONDS >= end)); then break; fi
+    sleep 0.1
+  done
+  printf '%s\n' "$views"
 }
 
 # Replaces the versions and expiry times of new writes in the JSON on the standard input.
