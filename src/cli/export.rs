@@ -26,8 +26,8 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use indicatif::ProgressBar;
 use serde_json::value::RawValue;
-use trivet_base::types::{ReadLevel, Row, ScanBounds, ScanRequest, Timestamp};
-use trivet_client::Table;
+use trivet_base::types::{ReadLevel, Row, ScanBounds, Timestamp};
+use trivet_client::bulk::PageReader;
 
 use super::checkpoint::Checkpoint;
 use super::render;
@@ -108,7 +108,6 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     let bounds = args.prefix.as_ref().map_or(ScanBounds::All, |prefix| ScanBounds::Prefix(prefix.clone().into()));
     let level = args.as_of.map_or(ReadLevel::Linearizable, ReadLevel::AsOf);
     let client = global.connect_for_bulk().await?;
-    let table = client.table(&*args.table);
     let bar = if args.file.is_some() && io::stderr().is_terminal() {
         ProgressBar::new_spinner()
     } else {
@@ -116,10 +115,10 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     };
     bar.enable_steady_tick(Duration::from_millis(200));
 
-    let request = ScanRequest { bounds, rows_max: PAGE_ROWS, level, ..ScanRequest::default() };
+    let reader = PageReader::new(client.table(&*args.table).at(level)).within(bounds).rows_max(PAGE_ROWS);
     let mut sink = Sink::open(&args, &layout)?;
     let unsaid = loop {
-        match write_rows(&table, &request, &layout, &mut sink, &bar).await? {
+        match write_rows(&reader, &layout, &mut sink, &bar).await? {
             Some(unsaid) => break unsaid,
             None => sink = sink.restart_with_expires(&args, &layout)?,
         }
@@ -143,19 +142,12 @@ pub async fn run(args: Args, global: &Global) -> Ended {
 
 /// Writes all remaining rows. Returns the number of rows whose time to live is missing in the output. Returns `None` if
 /// the file must be written again from the beginning, because it needs the column `expires`.
-async fn write_rows(
-    table: &Table,
-    request: &ScanRequest,
-    layout: &Layout,
-    sink: &mut Sink,
-    bar: &ProgressBar,
-) -> Ended<Option<u64>> {
+async fn write_rows(reader: &PageReader, layout: &Layout, sink: &mut Sink, bar: &ProgressBar) -> Ended<Option<u64>> {
     let mut headless = sink.cursor.is_none();
-    let mut scan = table.scan_with(ScanRequest { cursor: sink.cursor.take(), ..request.clone() });
     let (mut pages, mut unsaid) = (0, 0);
-    while let Some(page) = scan.next_page().await? {
-        let page = page.body;
-        let ending = page.rows.iter().filter(|row| row.expires_ms.is_some()).count() as u64;
+    loop {
+        let (rows, next) = reader.page(sink.cursor.take()).await?;
+        let ending = rows.iter().filter(|row| row.expires_ms.is_some()).count() as u64;
         if ending > 0 && !sink.expires && layout.format == Format::Csv {
             if layout.fields.is_empty() && headless {
                 sink.expires = true;
@@ -166,20 +158,23 @@ async fn write_rows(
             }
         }
         let mut text = Vec::new();
-        if headless && !page.rows.is_empty() {
+        if headless && !rows.is_empty() {
             text = layout.header(sink.expires)?;
             headless = false;
         }
-        for row in &page.rows {
+        for row in &rows {
             layout.row(row, sink.expires, &mut text)?;
         }
-        sink.rows += page.rows.len() as u64;
+        sink.rows += rows.len() as u64;
         sink.write(&text)?;
         bar.set_message(text::count(sink.rows, "row"));
+
+        let Some(cursor) = next else { break };
         pages += 1;
-        if let (Some(cursor), false, 0) = (&page.cursor, headless, pages % PAGES_PER_CHECKPOINT) {
-            sink.save(cursor)?;
+        if !headless && pages % PAGES_PER_CHECKPOINT == 0 {
+            sink.save(&cursor)?;
         }
+        sink.cursor = Some(cursor);
     }
     if headless {
         sink.write(&layout.header(sink.expires)?)?;

@@ -1,6 +1,7 @@
-//! The parts that backups, imports, rollbacks, links and mirrors share to move many rows.
+//! The parts that backups, imports, exports, rollbacks, links and mirrors share to move many rows.
 //!
-//! - A [`TableReader`] reads one table, whichever table takes its name meanwhile.
+//! - A [`PageReader`] reads one table from its start, whichever table takes its name meanwhile.
+//! - A [`TableReader`] adds positions, so that a caller can begin at any key.
 //! - A [`TableComparison`] finds the differences between two readers.
 //! - A [`RowWriter`] writes rows with their expiry times, also if the local clock is wrong.
 //!
@@ -11,5 +12,5 @@ mod reader;
 mod writer;
 
 pub use comparison::{ComparedKeys, Mismatch, TableComparison};
-pub use reader::{TableReader, is_history_gone, is_table_replaced};
+pub use reader::{PageReader, TableReader, is_history_gone, is_table_replaced};
 pub use writer::{EXPIRY_ERROR_MS_MAX, RowWriter};
