@@ -11,7 +11,8 @@ use std::collections::HashMap;
 
 use bytes::Bytes;
 use trivet_base::runtime::planted::{self, Bug};
-use trivet_base::types::{ScanRequest, Timestamp};
+use trivet_base::types::Timestamp;
+use trivet_client::bulk::PageReader;
 
 use super::compare::{Finding, Probe};
 use super::feeder::Feeder;
@@ -102,10 +103,11 @@ impl<'a, 'link> Round<'a, 'link> {
     /// Finds the rows of one page of Trivet's table that their source tables lack.
     async fn read_keys(&mut self, tables: &TableSet, cursor: Vec<u8>) -> Result<Step, Failure> {
         let cursor = Some(Bytes::from(cursor)).filter(|cursor| !cursor.is_empty());
-        let request = ScanRequest { cursor, rows_max: CHUNK_ROWS_MAX, ..ScanRequest::default() };
-        let page = self.feeder.client.table(self.feeder.context.link.table()).scan_page(request).await?.body;
+        let reader = PageReader::new(self.feeder.client.table(self.feeder.context.link.table()));
+        let (rows, next) = reader.rows_max(CHUNK_ROWS_MAX).page(cursor).await?;
+
         let (writer, mut probes) = (self.feeder.writer.lock().await, Vec::new());
-        for row in page.rows {
+        for row in rows {
             let holders = writer.origins.holders(row.value.as_ref());
             let probe = |table| Probe { table, key: row.key.clone(), document: row.value.clone().unwrap_or_default() };
             probes.extend(holders.is_empty().then(|| probe(None)));
@@ -114,7 +116,7 @@ impl<'a, 'link> Round<'a, 'link> {
         drop(writer);
         self.look_up(probes).await?;
         self.findings.retain(|finding| finding.value == Ok(None));
-        Ok(page.cursor.map_or(Step::End, |cursor| Step::Keys(cursor.to_vec())))
+        Ok(next.map_or(Step::End, |cursor| Step::Keys(cursor.to_vec())))
     }
 
     /// Finds what the source tables have under these keys.

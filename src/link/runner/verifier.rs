@@ -7,7 +7,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use trivet_base::types::{Difference, Reason, Result, ScanRequest, Timestamp, Verification};
+use trivet_base::types::{Difference, Reason, Result, Timestamp, Verification};
+use trivet_client::bulk::PageReader;
 use trivet_client::{Client, Table};
 
 use crate::reader::read_failure;
@@ -128,11 +129,12 @@ impl Verifier {
         cursor: Option<Bytes>,
     ) -> Result<Vec<(Bytes, Difference)>, Failure> {
         let Extras { table, context, .. } = &self.extras;
-        let page = table.scan_page(ScanRequest { cursor, ..Default::default() }).await;
-        let page = page.map_err(|error| read_failure(&error, context))?.body;
-        self.pass = if page.cursor.is_some() { Pass::Rows(page.cursor) } else { Pass::Extras };
-        self.found.rows += page.rows.len() as u64;
-        target.compare(&page.rows).await
+        let page = PageReader::new(table.clone()).page(cursor).await;
+        let (rows, next) = page.map_err(|error| read_failure(&error, context))?;
+
+        self.pass = if next.is_some() { Pass::Rows(next) } else { Pass::Extras };
+        self.found.rows += rows.len() as u64;
+        target.compare(&rows).await
     }
 
     async fn find_extras(&mut self, target: &mut dyn TableSink) -> Result<Vec<(Bytes, Difference)>, Failure> {
