@@ -4,30 +4,51 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use trivet_base::runtime::Clock;
-use trivet_base::types::{Error, Link, LinkId};
+use trivet_base::types::{Error, Link, LinkCause, LinkId};
 
 /// Why a link cannot continue as it is.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Failure {
-    /// The runner starts the link again from its last delivered position.
-    Restart(String),
-    /// The link needs an operator. The text names the cause and the next step.
-    Stop(String),
+#[non_exhaustive]
+pub struct Failure {
+    /// The cause, for programs.
+    pub cause: LinkCause,
+    /// The cause and the next step, for people. It contains no address and no secret.
+    pub text: String,
+    /// Whether the link needs an operator. Otherwise the runner starts it again from its last delivered position.
+    pub stops: bool,
 }
 
 impl Failure {
+    /// A failure after which the runner starts the link again.
+    pub fn restart(text: String) -> Failure {
+        Failure { cause: LinkCause::Other, text, stops: false }
+    }
+
+    /// A failure that needs an operator.
+    pub fn stop(text: String) -> Failure {
+        Failure { cause: LinkCause::Other, text, stops: true }
+    }
+
+    /// Stops a link that cannot continue at its position.
+    pub(crate) fn position_lost(text: String) -> Failure {
+        Failure::stop(text).because(LinkCause::PositionLost)
+    }
+
+    /// Gives the failure its cause.
+    pub(crate) fn because(self, cause: LinkCause) -> Failure {
+        Failure { cause, ..self }
+    }
+
     /// Names the connection at which the failure has happened.
-    pub(crate) fn at(mut self, connection: &str) -> Failure {
-        let (Failure::Restart(why) | Failure::Stop(why)) = &mut self;
-        why.insert_str(0, &format!("connection '{connection}': "));
-        self
+    pub(crate) fn at(self, connection: &str) -> Failure {
+        Failure { text: format!("connection '{connection}': {}", self.text), ..self }
     }
 }
 
 /// An error of the cluster never stops a link.
 impl From<Error> for Failure {
     fn from(error: Error) -> Failure {
-        Failure::Restart(error.message)
+        Failure { cause: LinkCause::of(&error), text: error.message, stops: false }
     }
 }
 
@@ -50,12 +71,17 @@ pub struct Context {
 
 /// The error that the status of a link shows while it is retrying. It contains no address and no secret.
 #[derive(Clone, Default)]
-pub struct LastError(Arc<Mutex<Option<String>>>);
+pub struct LastError(Arc<Mutex<Option<Failure>>>);
 
 impl LastError {
-    /// Records an error.
+    /// Records an error of the other system.
     pub fn set(&self, error: String) {
-        *self.0.lock() = Some(error);
+        self.note(Failure::restart(error));
+    }
+
+    /// Records a failure.
+    pub fn note(&self, failure: Failure) {
+        *self.0.lock() = Some(failure);
     }
 
     /// Forgets the error. The runner does this when the link works again.
@@ -64,7 +90,7 @@ impl LastError {
     }
 
     /// The last error.
-    pub fn get(&self) -> Option<String> {
+    pub fn get(&self) -> Option<Failure> {
         self.0.lock().clone()
     }
 }

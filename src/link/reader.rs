@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use trivet_base::runtime::{Instant, sleep, timeout, timeout_at};
-use trivet_base::types::{Answer, Change, ChangesPage, Error, ReadLevel, Reason, Result, Row, ScanBounds, ScanRequest};
-use trivet_client::bulk::is_history_gone;
+use trivet_base::types::{Answer, Change, ChangesPage, Error, LinkCause, ReadLevel, Reason, Result, Row, ScanBounds};
+use trivet_client::bulk::{PageReader, is_history_gone};
 use trivet_client::{Backoff, Client, Followed, Table};
 
 use crate::position::{Phase, Position};
@@ -40,12 +40,12 @@ pub struct Chunk {
 pub fn read_failure(error: &Error, context: &Context) -> Failure {
     let (table, link) = (&context.link.from.table, &context.name);
     if is_history_gone(error) || error.reason == Reason::InvalidCursor {
-        return Failure::Stop(format!(
+        return Failure::position_lost(format!(
             "the table {table} no longer has the history that the link needs: run `trivet link sweep {link}` to send \
              all rows again"
         ));
     }
-    Failure::Restart(format!("cannot read the table {table}: {}", error.message))
+    Failure::restart(format!("cannot read the table {table}: {}", error.message)).because(LinkCause::of(error))
 }
 
 /// Reads chunk after chunk.
@@ -75,10 +75,11 @@ impl Reader {
                 Ok(records) => break records,
                 Err(error) => error,
             };
-            match read_failure(&error, &self.context) {
-                Failure::Restart(why) => self.context.error.set(why),
-                stop => return Err(stop),
+            let failure = read_failure(&error, &self.context);
+            if failure.stops {
+                return Err(failure);
             }
+            self.context.error.note(failure);
             sleep(pauses.next()).await;
         };
         self.position.records += records.len() as u64;
@@ -105,13 +106,14 @@ impl Reader {
 
     async fn read_rows(&mut self) -> Result<Vec<Record>> {
         let timestamp = self.position.version;
-        let request = ScanRequest { cursor: self.cursor(), level: ReadLevel::AsOf(timestamp), ..Default::default() };
-        let page = self.table.scan_page(request).await?.body;
-        if page.cursor.is_none() {
+        let reader = PageReader::new(self.table.at(ReadLevel::AsOf(timestamp)));
+        let (rows, next) = reader.page(self.cursor()).await?;
+
+        if next.is_none() {
             self.position.phase = Phase::SweepEnd;
         }
-        self.position.cursor = page.cursor.unwrap_or_default().to_vec();
-        Ok(page.rows.into_iter().map(|row| Record::Row(Row { timestamp, ..row })).collect())
+        self.position.cursor = next.unwrap_or_default().to_vec();
+        Ok(rows.into_iter().map(|row| Record::Row(Row { timestamp, ..row })).collect())
     }
 
     async fn read_changes(&mut self) -> Result<Vec<Record>> {

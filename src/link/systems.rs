@@ -44,9 +44,9 @@ impl Systems {
 
     async fn check_sink(&self, context: &Context) -> Result<(), Failure> {
         let Context { name, link, clock, .. } = context;
-        let folder = async |folder| try_folder(folder, name, link).await.map_err(Failure::Stop);
+        let folder = async |folder| try_folder(folder, name, link).await.map_err(Failure::stop);
         match &self.0[&link.to.connection].target {
-            Target::Webhook(hook) => Receiver::new(hook, name, clock.clone()).check().await.map_err(Failure::Stop),
+            Target::Webhook(hook) => Receiver::new(hook, name, clock.clone()).check().await.map_err(Failure::stop),
             Target::Files(directory) => folder(Folder::in_directory(directory, link.path(name))).await,
             Target::S3(s3) => folder(Folder::in_bucket(s3, link.path(name))).await,
             Target::Mysql(database) => sql::check(Dialect::Mysql, database, context.clone()).await,
@@ -94,5 +94,5 @@ pub async fn check(connections: &Connections, name: &str, link: &Link) -> trivet
         true => feed::check(&systems, &context).await,
         false => systems.check_sink(&context).await.map_err(|failure| failure.at(&link.to.connection)),
     };
-    tried.map_err(|(Failure::Restart(why) | Failure::Stop(why))| Error::invalid(why))
+    tried.map_err(|failure| Error::invalid(failure.text))
 }

@@ -10,9 +10,10 @@ const MESSAGES: &str = "message msg error why cause note problem warning refusal
 /// Calls that pass a text on.
 const CONVERSIONS: [&str; 5] = [".to_string()", ".as_str()", ".to_lowercase()", ".to_ascii_lowercase()", "()"];
 
-/// The files that may search messages.
+/// The files that may search messages. Each reads a text that this build does not control.
 const ALLOWED: &[&str] = &[
-    // The released type has no field for the cause, so one file has the constructor, the words and the predicate.
+    // Released nodes send only this text, in a released type without a field for the cause. Later nodes must send the
+    // same words, so one file has the constructor, the words and the predicate.
     "src/base/types/credentials.rs",
     "src/base/types/outage.rs",
     "src/control/hot_keys.rs",

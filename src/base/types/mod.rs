@@ -49,8 +49,8 @@ pub use increment::BoundedIncrement;
 pub use level::Level;
 pub use limits::{Limits, SHARDS_MAX};
 pub use link::{
-    Cascades, ConnectionKind, ConnectionOffer, Difference, LINKS_TABLE, Link, LinkAction, LinkId, LinkReport,
-    LinkRequests, LinkRow, LinkSource, LinkState, LinkStatus, LinkTarget, OnBadRow, PeerOffer, RUNNERS_TAG,
+    Cascades, ConnectionKind, ConnectionOffer, Difference, LINKS_TABLE, Link, LinkAction, LinkCause, LinkId,
+    LinkReport, LinkRequests, LinkRow, LinkSource, LinkState, LinkStatus, LinkTarget, OnBadRow, PeerOffer, RUNNERS_TAG,
     RetainedLog, RunnerOffer, SourceTable, TopicFormat, Verification,
 };
 pub use lookup::{Lookup, ViewKey, ViewRow};

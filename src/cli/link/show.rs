@@ -141,7 +141,8 @@ pub fn to_json(link: &LinkReport) -> Value {
         "bad_rows": status.bad_rows, "mismatches": status.mismatches, "collisions": status.collisions,
         "retained_bytes": status.retained.map(|log| log.bytes),
         "retained_bytes_max": status.retained.map(|log| log.bytes_max),
-        "verification": status.verification, "error": status.error, "definition": row.link,
+        "verification": status.verification, "error": status.error, "cause": status.cause(),
+        "definition": row.link,
     })
 }
 

@@ -152,7 +152,7 @@ async fn new_plan(
     while let Some(page) = scan.next_page().await? {
         for value in page.body.rows.into_iter().filter_map(|row| row.value) {
             if !has_origin(&value) {
-                return Err(Failure::Stop(format!(
+                return Err(Failure::stop(format!(
                     "the table {} has rows that no link has written, and the link would delete them: run `trivet link \
                      drop {}`, and link an empty table",
                     table.name(),
@@ -174,7 +174,7 @@ fn note_schemas(
 ) -> Result<(), Failure> {
     let (plan, link) = (&mut writer.position.plan, &writer.context.name);
     if let Some(name) = plan.present.iter().find(|it| schemas[*it].is_none()).and_then(|it| writer.origins.name(it)) {
-        return Err(Failure::Stop(format!(
+        return Err(Failure::stop(format!(
             "the table {name} is missing: restore it and run `trivet link resume {link}`, or run `trivet link sweep \
              {link}` to continue without its rows"
         )));

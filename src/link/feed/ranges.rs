@@ -72,7 +72,7 @@ impl Ranges {
             json => serde_json::from_slice(json).map(|position| (range, position)),
         };
         let ranges = ranges.into_iter().map(decode).collect::<Result<Vec<_>, _>>();
-        let ranges = ranges.map_err(|_| Failure::Restart("this runner cannot read the position: upgrade it".into()))?;
+        let ranges = ranges.map_err(|_| Failure::restart("this runner cannot read the position: upgrade it".into()))?;
         assert!(!ranges.is_empty(), "the ranges of a claim cover the table");
         let (table, context, (versions, marks, newest)) = (table.clone(), context.clone(), Default::default());
         Ok(Ranges { table, context, layout, ranges, versions, marks, newest, key_bytes_max, value_bytes_max })
@@ -101,7 +101,7 @@ impl Ranges {
         loop {
             match self.attempt(batch, to).await {
                 Ok(skipped) => return Ok(skipped == 0 && attempts == 1),
-                Err(Failure::Restart(_)) if attempts < ATTEMPTS_MAX => attempts += 1,
+                Err(failure) if !failure.stops && attempts < ATTEMPTS_MAX => attempts += 1,
                 Err(failure) => return Err(failure),
             }
             sleep(pauses.next()).await;
@@ -109,7 +109,7 @@ impl Ranges {
             let order = |ranges: &Ranges, key: &[u8]| ranges.ranges[ranges.index_of(key)].1.plan.order();
             let mut starts = self.ranges.iter().chain(&claimed.ranges).map(|(range, _)| &range.start);
             if starts.any(|start| order(&claimed, start) < order(self, start)) {
-                return Err(Failure::Restart(format!("a shard of {} has lost writes", self.table.name())));
+                return Err(Failure::restart(format!("a shard of {} has lost writes", self.table.name())));
             }
             (self.ranges, self.versions) = (claimed.ranges, Versions::new());
         }
@@ -145,7 +145,7 @@ impl Ranges {
                     self.newest = self.newest.max(fed.version);
                     result = result.map(|skipped| skipped + fed.skipped);
                 }
-                Ok(_) => result = Err(Failure::Restart(format!("a shard of {} has refused a feed", table.name()))),
+                Ok(_) => result = Err(Failure::restart(format!("a shard of {} has refused a feed", table.name()))),
                 Err(error) => result = Err(error.into()),
             }
         }
@@ -162,7 +162,7 @@ impl Ranges {
         }
         let (link, token, to) = (self.context.id, self.context.token, to_json(&position));
         if to.len() > FEED_POSITION_BYTES_MAX {
-            return Err(Failure::Stop(format!(
+            return Err(Failure::stop(format!(
                 "the position of the link exceeds {} KiB: link fewer servers or partitions to one table",
                 FEED_POSITION_BYTES_MAX >> 10
             )));

@@ -112,16 +112,16 @@ impl Servers {
         if let Some(name) =
             (0..self.names).find(|name| schemas[*name..].iter().step_by(self.names).all(Option::is_none))
         {
-            return Err(Failure::Stop(format!("no connection has the table {}: {advice} it", tables[name])));
+            return Err(Failure::stop(format!("no connection has the table {}: {advice} it", tables[name])));
         }
         if let Some(server) = schemas.chunks(self.names).position(|own| own.iter().all(Option::is_none)) {
             let text = format!("the server has none of the tables: {advice} them");
-            return Err(Failure::Stop(text).at(&self.scopes[server].connection));
+            return Err(Failure::stop(text).at(&self.scopes[server].connection));
         }
         let columns = || schemas.iter().flatten().flat_map(|schema| &schema.columns);
         let is_unknown = |name: &&String| !columns().any(|column| column.to_lowercase() == name.to_lowercase());
         match context.link.to.exclude.iter().find(is_unknown) {
-            Some(name) => Err(Failure::Stop(format!("no table has the column '{name}': correct `to.exclude`"))),
+            Some(name) => Err(Failure::stop(format!("no table has the column '{name}': correct `to.exclude`"))),
             None => Ok(()),
         }
     }
@@ -137,13 +137,13 @@ fn check_key(scope: &Scope, name: usize, schema: &Schema) -> Result<(), Failure>
     let table = &scope.tables[name];
     Shape::new(scope, name, schema.columns.clone())?;
     if schema.primary.is_empty() {
-        return Err(Failure::Stop(format!("{table} has no primary key: add one")));
+        return Err(Failure::stop(format!("{table} has no primary key: add one")));
     }
-    let template = Template::parse(scope.context.link.to.key.as_deref().unwrap_or_default()).map_err(Failure::Stop)?;
+    let template = Template::parse(scope.context.link.to.key.as_deref().unwrap_or_default()).map_err(Failure::stop)?;
     if schema.primary.iter().all(|column| template.fields().any(|field| field == column)) {
         return Ok(());
     }
-    Err(Failure::Stop(format!(
+    Err(Failure::stop(format!(
         "`to.key` must contain the primary key of {table}: create the link with a key such as \"{{{}}}\"",
         schema.primary.join("}/{")
     )))

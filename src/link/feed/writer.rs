@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use trivet_base::types::{FEED_BYTES_MAX, FEED_ROWS_MAX, OnBadRow, Versioned};
+use trivet_base::types::{FEED_BYTES_MAX, FEED_ROWS_MAX, LinkCause, OnBadRow, Versioned};
 use trivet_client::Table;
 
 use super::origins::{Edit, Origins};
@@ -101,15 +101,18 @@ impl Writer<'_> {
         let is_new = !letters.contains(&key);
         match letters.add(DeadLetter { key, version: self.ranges.newest, reason: reason.to_owned(), from }) {
             true => Ok(is_new),
-            false => Err(self.stop_at_letters(&format!("the link has {LETTERS_MAX} dead letters"), "sweep")),
+            false => {
+                let why = format!("the link has {LETTERS_MAX} dead letters");
+                Err(self.stop_at_letters(LinkCause::TooManyBadRows, &why, "sweep"))
+            }
         }
     }
 
-    fn stop_at_letters(&self, cause: &str, command: &str) -> Failure {
+    fn stop_at_letters(&self, cause: LinkCause, why: &str, command: &str) -> Failure {
         let name = &self.context.name;
-        Failure::Stop(format!(
-            "{cause}: see `trivet link bad {name}`, correct the rows, and run `trivet link {command} {name}`"
-        ))
+        let text =
+            format!("{why}: see `trivet link bad {name}`, correct the rows, and run `trivet link {command} {name}`");
+        Failure::stop(text).because(cause)
     }
 
     /// Adds the new state of a key to the open batch.
@@ -152,7 +155,11 @@ impl Writer<'_> {
         }
         let Counts { rows, mismatches, collisions } = plan.counts;
         self.saver.progress.lock().note_feed(rows, mismatches, collisions, plan.is_complete());
-        if stops { Err(self.stop_at_letters("a source has a bad row", "resume")) } else { Ok(is_whole) }
+        if stops {
+            Err(self.stop_at_letters(LinkCause::BadRow, "a source has a bad row", "resume"))
+        } else {
+            Ok(is_whole)
+        }
     }
 
     /// Gives all ranges the position and their marks.

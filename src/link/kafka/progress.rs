@@ -41,7 +41,7 @@ pub fn check_identity(link: &str, known: &Cursor, id: u128) -> Result<(), Failur
 }
 
 fn gap(link: &str, cause: &str) -> Failure {
-    Failure::Stop(format!("{cause}: run `trivet link sweep {link}` to read the topic from its oldest record"))
+    Failure::position_lost(format!("{cause}: run `trivet link sweep {link}` to read the topic from its oldest record"))
 }
 
 fn truncated(link: &str, partition: usize) -> Failure {

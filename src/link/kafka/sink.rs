@@ -95,7 +95,7 @@ impl TopicSink {
             self.watch(&mut answered_at, !reports.is_empty(), || topic.explain(Code::MessageTimedOut))?;
             pending -= reports.len();
             for (index, code) in reports.into_iter().filter(|(_, code)| *code != Code::NoError) {
-                failed.insert(index, refusal(code).ok_or_else(|| Failure::Restart(topic.explain(code)))?);
+                failed.insert(index, refusal(code).ok_or_else(|| Failure::restart(topic.explain(code)))?);
             }
         }
         Ok(failed)
@@ -107,7 +107,7 @@ impl TopicSink {
         if has_answer {
             *answered_at = now;
         } else if now > *answered_at + SILENCE_MAX {
-            return Err(Failure::Restart(why()));
+            return Err(Failure::restart(why()));
         } else if now > *answered_at + SILENCE_SHOWN {
             self.context.error.set(why());
         }
@@ -121,7 +121,7 @@ impl TopicSink {
             for keys in search.end_pass().chunks(QUEUED_MAX) {
                 let rows = keys.iter().cloned().map(|key| Row { key, timestamp: sweep, value: None, expires_ms: None });
                 if let Some(refused) = self.send_rows(rows.enumerate().collect()).await?.pop() {
-                    return Err(Failure::Stop(format!("the sweep cannot delete a key, because {}", refused.reason)));
+                    return Err(Failure::stop(format!("the sweep cannot delete a key, because {}", refused.reason)));
                 }
             }
         }

@@ -21,9 +21,9 @@ impl Topic {
     /// Reads the secrets, and creates a client.
     pub async fn open(kafka: &Kafka, name: &str, role: Role) -> Result<Topic, Failure> {
         let (kafka, name) = (kafka.clone(), name.to_owned());
-        let secrets = kafka.files.load().await.map_err(Failure::Restart)?;
+        let secrets = kafka.files.load().await.map_err(Failure::restart)?;
         let client = blocking(move || Client::new(&kafka, &secrets, &name, role)).await?;
-        Ok(Topic(Arc::new(client.map_err(Failure::Restart)?)))
+        Ok(Topic(Arc::new(client.map_err(Failure::restart)?)))
     }
 
     /// Runs calls of the client on the blocking pool.
@@ -48,7 +48,7 @@ impl Topic {
     /// One end of each partition. The leader of a new partition may not know it yet, so no error stops the link.
     pub async fn offsets(&self, partitions: usize, edge: Edge) -> Result<Vec<u64>, Failure> {
         let offsets = self.request(move |client| client.offsets(partitions, edge)).await?;
-        offsets.map_err(|code| Failure::Restart(self.explain(code)))
+        offsets.map_err(|code| Failure::restart(self.explain(code)))
     }
 
     async fn request<T: Send + 'static>(
@@ -68,5 +68,5 @@ impl Topic {
 }
 
 async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, Failure> {
-    spawn_blocking(work).await.map_err(|_| Failure::Restart("a call to Kafka was interrupted".into()))
+    spawn_blocking(work).await.map_err(|_| Failure::restart("a call to Kafka was interrupted".into()))
 }

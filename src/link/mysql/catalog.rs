@@ -109,7 +109,7 @@ impl Catalog {
             }
             problems.extend(found?);
         }
-        if problems.is_empty() { Ok(()) } else { Err(Failure::Stop(Vec::from_iter(problems).join("\n"))) }
+        if problems.is_empty() { Ok(()) } else { Err(Failure::stop(Vec::from_iter(problems).join("\n"))) }
     }
 
     /// Reads one definition, and returns its problems.

@@ -42,10 +42,10 @@ pub async fn check(server: &Server, catalog: &Catalog, conn: &mut Conn) -> Resul
         problems.push(format!("the user may not read the binary log: run\n{grant}"));
     }
     match tables {
-        Err(Failure::Stop(text)) => problems.push(text),
+        Err(failure) if failure.stops => problems.push(failure.text),
         other => other?,
     }
-    if problems.is_empty() { Ok(()) } else { Err(Failure::Stop(problems.join("\n"))) }
+    if problems.is_empty() { Ok(()) } else { Err(Failure::stop(problems.join("\n"))) }
 }
 
 fn settings(flavor: Flavor, variables: &BTreeMap<String, String>) -> Vec<String> {

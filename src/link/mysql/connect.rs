@@ -21,15 +21,15 @@ pub async fn connect(database: &Database) -> Result<Conn, Failure> {
 
 /// The same with further options.
 pub async fn connect_with(database: &Database, options: OptsBuilder) -> Result<Conn, Failure> {
-    let secrets = database.files.load().await.map_err(Failure::Restart)?;
+    let secrets = database.files.load().await.map_err(Failure::restart)?;
     let mut tls = None;
     if database.uses_tls {
-        let authorities = secrets.authorities().await.map_err(Failure::Restart)?;
+        let authorities = secrets.authorities().await.map_err(Failure::restart)?;
         let roots = authorities.iter().map(|certificate| certificate.to_vec().into()).collect();
         tls = Some(SslOpts::default().with_disable_built_in_roots(true).with_root_certs(roots));
     }
     let password = secrets.password.map(String::from_utf8).transpose();
-    let password = password.map_err(|_| Failure::Restart("`password_file` is not UTF-8: correct it".into()))?;
+    let password = password.map_err(|_| Failure::restart("`password_file` is not UTF-8: correct it".into()))?;
     let options = options
         .ip_or_hostname(&database.host)
         .tcp_port(database.port)
@@ -47,7 +47,7 @@ pub async fn connect_with(database: &Database, options: OptsBuilder) -> Result<C
 pub async fn within<T>(limit: Duration, call: impl Future<Output = T>) -> Result<T, Failure> {
     let seconds = limit.as_secs();
     timeout(limit, call).await.ok_or_else(|| {
-        Failure::Restart(format!("the database has not answered for {seconds} s: check its load and the network"))
+        Failure::restart(format!("the database has not answered for {seconds} s: check its load and the network"))
     })
 }
 
@@ -68,7 +68,7 @@ pub fn is_denied(error: &Error) -> bool {
 
 /// Describes an error. Each may pass by itself, so callers handle those that must stop the link.
 pub fn failure(error: Error) -> Failure {
-    Failure::Restart(match &error {
+    Failure::restart(match &error {
         Error::Server(answer) => format!("the database answered with error {}: {}", answer.code, advice(&error)),
         Error::Io(_) | Error::Driver(DriverError::ConnectionClosed) => {
             cause::of_socket(&error).unwrap_or("the database has closed the connection: check its log".into())

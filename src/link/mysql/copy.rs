@@ -89,7 +89,7 @@ impl Copier {
     ) -> Result<(), Failure> {
         let (scope, mut conn, mut may_repeat) = (&self.catalog.scope, self.conn.lock().await, true);
         loop {
-            let missing = || Failure::Restart(format!("the table {} is missing: restore it", scope.tables[index]));
+            let missing = || Failure::restart(format!("the table {} is missing: restore it", scope.tables[index]));
             let table = self.catalog.table(index).ok_or_else(missing)?;
             let shape = Shape::new(scope, index, table.names())?;
             let Some((condition, parameters)) = condition(&table) else { return Ok(()) };

@@ -52,7 +52,7 @@ impl Server {
         let version @ (major, minor) = (numbers.next().unwrap_or(0), numbers.next().unwrap_or(0));
         if version < oldest {
             let text = format!("the server has version {major}.{minor}: upgrade it to MySQL 8.0 or MariaDB 10.5");
-            return Err(Failure::Stop(text));
+            return Err(Failure::stop(text));
         }
         let [identity] = row(&mut conn, identity_query(flavor)).await?;
         Ok(Server { database: database.clone(), flavor, version, identity, conn: conn.into(), last: Mutex::default() })
@@ -68,7 +68,7 @@ impl Server {
     /// Checks the answer of another connection to [`identity_query`].
     pub fn recognize(&self, identity: &[u8]) -> Result<(), Failure> {
         let text = "the address leads to several servers: name one server in `url`, not a load balancer";
-        if identity == self.identity.as_bytes() { Ok(()) } else { Err(Failure::Restart(text.into())) }
+        if identity == self.identity.as_bytes() { Ok(()) } else { Err(Failure::restart(text.into())) }
     }
 
     /// The query for the file, the offset, the two filters and MySQL's GTIDs of the log.
@@ -133,7 +133,7 @@ impl Server {
             Ok(())
         };
         let text = "a logged transaction does not become visible: check the server's semi-synchronous replicas";
-        within(QUERY_TIMEOUT, wait).await.map_err(|_| Failure::Restart(text.into()))?
+        within(QUERY_TIMEOUT, wait).await.map_err(|_| Failure::restart(text.into()))?
     }
 
     async fn snapshot(&self) -> Result<Point, Failure> {
@@ -156,14 +156,14 @@ impl Server {
             let query = "SELECT @@gtid_binlog_pos, @@gtid_binlog_state, @@log_slave_updates OR @@gtid_slave_pos = ''";
             let [end, history, logs_all] = row(&mut conn, query).await?;
             if logs_all != "1" {
-                return Err(Failure::Restart("the server has become a replica: run `trivet link check`".into()));
+                return Err(Failure::restart("the server has become a replica: run `trivet link check`".into()));
             }
             let end = parse(&end)?;
             Status { history: parse(&history)?.union(&end), end }
         };
         let former = std::mem::replace(&mut *self.last.lock(), status.clone());
         let text = "the server's GTIDs have gone back: check whether its binary log was reset";
-        if status.history.includes(&former.history) { Ok(status) } else { Err(Failure::Restart(text.into())) }
+        if status.history.includes(&former.history) { Ok(status) } else { Err(Failure::restart(text.into())) }
     }
 }
 

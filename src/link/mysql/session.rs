@@ -53,7 +53,7 @@ pub async fn row<const N: usize>(conn: &mut Conn, query: &str) -> Result<[String
 
 /// The failure for an answer that has the wrong form.
 pub fn unexpected() -> Failure {
-    Failure::Restart("the database has sent an unexpected answer: connect to it directly, without a proxy".into())
+    Failure::restart("the database has sent an unexpected answer: connect to it directly, without a proxy".into())
 }
 
 /// An expression, repeated with a separator.

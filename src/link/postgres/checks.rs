@@ -68,7 +68,7 @@ impl Problems {
             lines.push(if statements.is_empty() { cause } else { format!("{cause}:") });
             lines.extend(statements.iter().map(|statement| format!("  {statement};")));
         }
-        if lines.is_empty() { Ok(()) } else { Err(Failure::Stop(lines.join("\n"))) }
+        if lines.is_empty() { Ok(()) } else { Err(Failure::stop(lines.join("\n"))) }
     }
 
     /// Checks the server.

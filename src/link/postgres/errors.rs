@@ -65,15 +65,15 @@ impl From<io::Error> for Error {
 impl From<Error> for Failure {
     fn from(error: Error) -> Failure {
         let (code, message) = match error {
-            Error::Broken(text) => return Failure::Restart(text),
+            Error::Broken(text) => return Failure::restart(text),
             Error::Refused(code, message) => (code, message),
         };
-        Failure::Restart(match code.as_str() {
-            DENIED => return Failure::Stop(format!("{message}: grant that right to the user of the connection")),
+        Failure::restart(match code.as_str() {
+            DENIED => return Failure::stop(format!("{message}: grant that right to the user of the connection")),
             "22P05" | "22021" => {
                 let text = "the server cannot convert a text between its encoding and UTF-8: see its log, correct the \
                             row, and run `trivet link sweep`";
-                return Failure::Stop(text.into());
+                return Failure::stop(text.into());
             }
             "28P01" => "the server refuses the password: correct the user in `url`, or `password_file`".into(),
             "28000" => "the server refuses the login: check the user in `url`, `tls`, and pg_hba.conf".into(),
@@ -104,7 +104,7 @@ pub fn is_disconnected(error: &tokio_postgres::Error) -> bool {
 
 /// Stops a link whose position is of no further use.
 pub fn gap(context: &Context, cause: &str) -> Failure {
-    Failure::Stop(format!("{cause}: run `trivet link sweep {}` to copy the tables again", context.name))
+    Failure::position_lost(format!("{cause}: run `trivet link sweep {}` to copy the tables again", context.name))
 }
 
 /// Waits for other sessions of the server. The status shows `why` during a long wait, which fails after `limit`.

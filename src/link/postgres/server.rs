@@ -50,10 +50,10 @@ pub async fn source(database: &Database, scope: Scope) -> Result<Box<dyn Source>
     let settings = Settings::load(&mut control, &slot::name(&scope)).await?;
     let version = settings.version;
     if version < VERSION_MIN {
-        return Err(Failure::Stop(format!("the server is PostgreSQL {version}: upgrade it to {VERSION_MIN} or later")));
+        return Err(Failure::stop(format!("the server is PostgreSQL {version}: upgrade it to {VERSION_MIN} or later")));
     }
     if settings.is_standby {
-        return Err(Failure::Restart("the server is a standby: name the primary in `url`".into()));
+        return Err(Failure::restart("the server is a standby: name the primary in `url`".into()));
     }
     let catalog = Catalog::load(&mut control, version, &scope, &scope.tables).await?;
     let mut problems = Problems::default();
@@ -67,7 +67,7 @@ pub async fn source(database: &Database, scope: Scope) -> Result<Box<dyn Source>
     problems.finish()?;
     let (mut replication, reading) = (replication?, Session::open(database, &name, false).await?);
     if replication.started != control.started || reading.started != control.started {
-        return Err(Failure::Restart("the sessions have reached different servers: name the primary in `url`".into()));
+        return Err(Failure::restart("the sessions have reached different servers: name the primary in `url`".into()));
     }
     Ok(Box::new(Server {
         timelines: Timelines::load(&mut replication).await?,
@@ -93,7 +93,7 @@ impl Server {
     /// A reader for the present columns of a table, which may be newer than the last description.
     async fn reader(&self, index: usize) -> Result<Reader, Failure> {
         let catalog = self.checked_catalog(&self.scope.tables[index..=index]).await?;
-        let missing = || Failure::Restart(format!("{} was dropped or renamed", self.scope.tables[index]));
+        let missing = || Failure::restart(format!("{} was dropped or renamed", self.scope.tables[index]));
         Reader::new(&self.scope, index, catalog.tables[0].as_ref().ok_or_else(missing)?, &catalog.types)
     }
 

@@ -10,7 +10,9 @@ mod table;
 use std::time::Duration;
 
 use trivet_base::runtime::Instant;
-use trivet_base::types::{LinkRequests, LinkState, LinkStatus, OnBadRow, RetainedLog, Timestamp, Verification};
+use trivet_base::types::{
+    LinkCause, LinkRequests, LinkState, LinkStatus, OnBadRow, RetainedLog, Timestamp, Verification,
+};
 
 pub use self::claim::{Claim, OWNER, read, set, to_json};
 pub use self::saver::Saver;
@@ -39,7 +41,7 @@ pub struct Progress {
     is_new: bool,
     paused: bool,
     /// Why the link has stopped.
-    stopped: Option<String>,
+    stopped: Option<Failure>,
     /// The lag at the time `lag_at`.
     lag: Duration,
     lag_at: Instant,
@@ -48,8 +50,10 @@ pub struct Progress {
 impl Progress {
     /// Continues after this status, whose lag refers to the time `now`.
     pub fn new(status: LinkStatus, position: Position, letters: Letters, now: Instant) -> Progress {
+        let cause = status.cause().filter(|_| status.state == LinkState::Stopped);
         let LinkStatus { state, lag_ms, error, handled, retained, verification, mismatches, collisions, .. } = status;
-        let (paused, stopped) = (state == LinkState::Paused, error.filter(|_| state == LinkState::Stopped));
+        let paused = state == LinkState::Paused;
+        let stopped = error.zip(cause).map(|(text, cause)| Failure::stop(text).because(cause));
         let is_new = position.records == 0;
         Progress {
             position,
@@ -116,8 +120,8 @@ impl Progress {
     }
 
     /// Stops the link until a request follows these.
-    pub fn stop(&mut self, why: String, requests: LinkRequests) {
-        (self.stopped, self.handled) = (Some(why), requests);
+    pub fn stop(&mut self, failure: Failure, requests: LinkRequests) {
+        (self.stopped, self.handled) = (Some(failure), requests);
     }
 
     /// Notes that the target has a chunk, except for the refused rows. Fails if these rows stop the link.
@@ -135,7 +139,12 @@ impl Progress {
     /// Fails if there are bad rows, and the link is to stop at them.
     pub fn obey_on_bad_row(has_bad_rows: bool, context: &Context) -> Result<(), Failure> {
         if has_bad_rows && context.link.on_bad_row == OnBadRow::Stop {
-            return Err(Progress::stop_at_letters("the receiver has refused a row", "retry", context));
+            return Err(Progress::stop_at_letters(
+                LinkCause::BadRow,
+                "the receiver has refused a row",
+                "retry",
+                context,
+            ));
         }
         Ok(())
     }
@@ -160,22 +169,24 @@ impl Progress {
             return Ok(());
         }
         // The position stays before the refused rows. Only a sweep reaches their corrected versions.
-        Err(Progress::stop_at_letters(&format!("the link has {LETTERS_MAX} dead letters"), "sweep", context))
+        let why = format!("the link has {LETTERS_MAX} dead letters");
+        Err(Progress::stop_at_letters(LinkCause::TooManyBadRows, &why, "sweep", context))
     }
 
-    fn stop_at_letters(cause: &str, command: &str, Context { name, .. }: &Context) -> Failure {
-        Failure::Stop(format!(
-            "{cause}: see `trivet link bad {name}`, correct the rows or the receiver, and run \
+    fn stop_at_letters(cause: LinkCause, why: &str, command: &str, Context { name, .. }: &Context) -> Failure {
+        let text = format!(
+            "{why}: see `trivet link bad {name}`, correct the rows or the receiver, and run \
              `trivet link {command} {name}`"
-        ))
+        );
+        Failure::stop(text).because(cause)
     }
 
     /// The status of the link now.
     pub fn status(&self, runner: &str, context: &Context) -> LinkStatus {
         let is_sweeping = self.position.phase != Phase::Changes || self.position.sweeps != self.handled.sweeps;
-        let (state, error) = match &self.stopped {
+        let (state, failure) = match &self.stopped {
             _ if self.paused => (LinkState::Paused, None),
-            Some(why) => (LinkState::Stopped, Some(why.clone())),
+            Some(failure) => (LinkState::Stopped, Some(failure.clone())),
             None if self.is_new => (LinkState::Starting, context.error.get()),
             None if is_sweeping => (LinkState::Sweeping, context.error.get()),
             None => (LinkState::Following, context.error.get()),
@@ -187,7 +198,8 @@ impl Progress {
             lag_ms: u64::try_from(lag.as_millis()).unwrap_or(u64::MAX),
             rows: self.position.rows,
             bad_rows: self.letters.all().len() as u64,
-            error,
+            cause: failure.as_ref().map(|failure| failure.cause),
+            error: failure.map(|failure| failure.text),
             handled: self.handled,
             keep_from: self.position.version,
             mismatches: self.mismatches,

@@ -173,7 +173,7 @@ impl Pump<'_> {
             self.progress.lock().letters.all().filter(|letter| letter.from.is_none()).cloned().collect();
         for part in letters.chunks(RETRY_ROWS_MAX) {
             let keys: Vec<Bytes> = part.iter().map(|letter| letter.key.clone().into()).collect();
-            let current = table.batch_get(&keys).await.map_err(|error| Failure::Restart(error.message))?;
+            let current = table.batch_get(&keys).await?;
             let records: Vec<_> =
                 part.iter().zip(current).filter_map(|(letter, row)| letter.repetition(row.body)).collect();
             position.records += records.len() as u64;

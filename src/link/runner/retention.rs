@@ -38,7 +38,7 @@ pub async fn keep_measuring(sources: &dyn Sources, context: &Context, saver: &Sa
 pub async fn remove_if_dropped(client: &Client, sources: &dyn Sources, context: &Context) {
     let mut pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
     for attempt in 1..=REMOVALS_MAX {
-        let Err(Failure::Restart(why) | Failure::Stop(why)) = try_remove(client, sources, context).await else {
+        let Err(Failure { text: why, .. }) = try_remove(client, sources, context).await else {
             return;
         };
         if attempt == 1 || attempt == REMOVALS_MAX {

@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 
 use trivet_base::runtime::{Clock, timeout};
-use trivet_base::types::{LINKS_TABLE, Limits, Link, LinkId, LinkRequests, LinkSource, LinkState, LinkStatus, Reason};
+use trivet_base::types::{
+    Error, LINKS_TABLE, Limits, Link, LinkCause, LinkId, LinkRequests, LinkSource, LinkState, LinkStatus, Reason,
+};
 use trivet_server::testing::Cluster;
 use trivet_wire::admin::NewTable;
 
@@ -11,7 +13,7 @@ use crate::context::LastError;
 use crate::letters::{LETTERS_MAX, Letters};
 use crate::position::{Phase, Position};
 use crate::progress::{Claim, Progress};
-use crate::reader::{Chunk, Reader};
+use crate::reader::{Chunk, Reader, read_failure};
 use crate::record::Record;
 use crate::sink::{Context, Failure, Refused};
 
@@ -103,11 +105,34 @@ async fn a_new_reader_at_every_position_returns_each_row_and_each_later_change_o
 fn a_stop_outlasts_a_change_of_runners_and_ends_with_the_next_request() {
     let requests = LinkRequests { retries: 1, ..LinkRequests::default() };
     let mut first = progress(LinkStatus::default());
-    first.stop("why".into(), requests);
+    first.stop(Failure::position_lost("why".into()), requests);
     let mut second = progress(first.status("first", &context()));
     assert!(!second.obey(false, requests));
-    assert_eq!(second.status("second", &context()).state, LinkState::Stopped);
+    let status = second.status("second", &context());
+    assert_eq!((status.state, status.cause), (LinkState::Stopped, Some(LinkCause::PositionLost)));
     assert!(second.obey(false, LinkRequests { sweeps: 1, ..requests }));
+}
+
+#[test]
+fn the_status_names_the_cause_of_an_error_of_the_cluster() {
+    let context = context();
+    let shown = |failure: Failure| {
+        context.error.note(failure);
+        progress(LinkStatus::default()).status("runner", &context).cause
+    };
+
+    for (reason, cause) in [
+        (Reason::RefusedByRule, LinkCause::ClusterRefuses),
+        (Reason::RateLimited, LinkCause::ClusterRefuses),
+        (Reason::NoQuorum, LinkCause::ClusterUnavailable),
+        (Reason::ResultUndetermined, LinkCause::ClusterUnavailable),
+        (Reason::KeyTooLarge, LinkCause::Other),
+    ] {
+        let error = Error::new(reason, "why");
+        assert_eq!(shown(read_failure(&error, &context)), Some(cause), "{reason:?}");
+        assert_eq!(shown(Failure::from(error).at("db")), Some(cause), "{reason:?}");
+    }
+    assert_eq!(read_failure(&Error::new(Reason::CursorTrimmed, "why"), &context).cause, LinkCause::PositionLost);
 }
 
 #[test]
@@ -120,7 +145,8 @@ fn the_position_does_not_pass_a_refused_row_without_a_dead_letter() {
     let chunk = Chunk { records: (0..=LETTERS_MAX).map(row).collect(), after, complete_at: None };
     let refused = (0..=LETTERS_MAX).map(|index| Refused { index, reason: String::new() }).collect();
     let mut progress = progress(LinkStatus::default());
-    assert!(matches!(progress.note(chunk, refused, &context()), Err(Failure::Stop(_))));
+    let failure = progress.note(chunk, refused, &context()).unwrap_err();
+    assert_eq!((failure.stops, failure.cause), (true, LinkCause::TooManyBadRows));
     assert_eq!(progress.position, Position::default());
 }
 

@@ -178,8 +178,8 @@ impl Worker {
             tokio::select! {
                 biased;
                 received = receiver.changed() => if received.is_err() { return },
-                why = self.work_until_stopped(&desired, saver, changed), if is_active => {
-                    saver.progress.lock().stop(why, desired.requests);
+                failure = self.work_until_stopped(&desired, saver, changed), if is_active => {
+                    saver.progress.lock().stop(failure, desired.requests);
                 }
                 never = measure, if self.context.link.is_source() => match never {},
             }
@@ -187,13 +187,13 @@ impl Worker {
     }
 
     /// Returns why the link has stopped.
-    async fn work_until_stopped(&self, desired: &Desired, saver: &Saver, changed: &Notify) -> String {
+    async fn work_until_stopped(&self, desired: &Desired, saver: &Saver, changed: &Notify) -> Failure {
         let mut pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
         loop {
             let began = self.context.clock.now();
             match self.work(desired, saver, changed).await {
-                Err(Failure::Stop(why)) => return why,
-                Err(Failure::Restart(why)) => self.context.error.set(why),
+                Err(failure) if failure.stops => return failure,
+                Err(failure) => self.context.error.note(failure),
             }
             if self.context.clock.now() > began + PAUSE_LONGEST {
                 pauses.reset();

@@ -15,7 +15,7 @@ use futures::future::BoxFuture;
 use object_store::{PutMode, PutPayload};
 use ring::digest;
 use trivet_base::runtime::{Instant, random_u64, sleep, yield_now};
-use trivet_base::types::hex_bytes;
+use trivet_base::types::{LinkCause, hex_bytes};
 
 use super::interface::{Context, Failure, Sent, Sink};
 use super::manifest::{FORMAT, Manifest};
@@ -87,11 +87,12 @@ impl<S: Store> FileSink<S> {
         if let Some(last) = self.last
             && self.retry(|| self.store.manifest(last)).await.is_none()
         {
-            return Err(Failure::Restart(format!(
+            let text = format!(
                 "the target has lost {}: put it back, or run `trivet link sweep {}` to send all rows again",
                 Manifest::name(last),
                 self.context.name
-            )));
+            );
+            return Err(Failure::restart(text).because(LinkCause::PositionLost));
         }
         self.is_checked = true;
         Ok(())
@@ -101,7 +102,7 @@ impl<S: Store> FileSink<S> {
     async fn publish(&mut self, file: OpenFile, after: &Position) -> Result<(), Failure> {
         let (first, next) = (self.first, after.records);
         if next.checked_sub(first) != Some(file.records) {
-            return Err(Failure::Restart(format!("{} records do not lead from {first} to {next}", file.records)));
+            return Err(Failure::restart(format!("{} records do not lead from {first} to {next}", file.records)));
         }
         self.check_last().await?;
         let own = Manifest {
@@ -119,12 +120,12 @@ impl<S: Store> FileSink<S> {
         let content = PutPayload::from_iter(file.chunks);
         self.retry(|| self.store.put(&own.file, content.clone(), PutMode::Overwrite)).await;
         self.store.expect_folder(true);
-        let stored = Manifest::parse(first, &self.retry(|| self.create(&own)).await).map_err(Failure::Stop)?;
+        let stored = Manifest::parse(first, &self.retry(|| self.create(&own)).await).map_err(Failure::stop)?;
         if stored.file != own.file {
             // One attempt is enough, because a file without a manifest only takes space.
             let _ = self.store.remove(&own.file).await;
             self.position_of(stored)?;
-            return Err(Failure::Restart(format!("another runner has written {}", Manifest::name(first))));
+            return Err(Failure::restart(format!("another runner has written {}", Manifest::name(first))));
         }
         (self.first, self.last) = (next, Some(first));
         Ok(())
@@ -155,7 +156,7 @@ impl<S: Store> FileSink<S> {
     /// The position in a manifest, which must belong to this link.
     fn position_of(&self, manifest: Manifest) -> Result<Position, Failure> {
         if manifest.link_id != self.context.id.to_string() {
-            return Err(Failure::Stop(manifest.foreign()));
+            return Err(Failure::stop(manifest.foreign()));
         }
         Ok(manifest.position)
     }
@@ -182,7 +183,7 @@ impl<S: Store> Sink for FileSink<S> {
                 let Some((first, content)) = self.retry(|| self.following(self.first)).await else {
                     return Ok(position);
                 };
-                position = self.position_of(Manifest::parse(first, &content).map_err(Failure::Stop)?)?;
+                position = self.position_of(Manifest::parse(first, &content).map_err(Failure::stop)?)?;
                 self.last = Some(first);
             }
         })

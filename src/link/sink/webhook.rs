@@ -69,7 +69,7 @@ impl WebhookSink {
                 Err(_) if count > 1 => stack.extend([&part[count / 2..count], &part[..count / 2]]),
                 Err(reason) if matches!(records[index], Record::Row(_)) => refused.push(Refused { index, reason }),
                 Err(reason) => {
-                    return Err(Failure::Stop(format!(
+                    return Err(Failure::stop(format!(
                         "{reason} to a marker: make it accept the types sweep_begin and sweep_end, then run `trivet \
                          link resume {}`",
                         self.context.name

@@ -38,10 +38,10 @@ impl Shape {
     /// The shape of the rows of a table that have these columns. Stops the link if its definition does not fit them.
     pub fn new(scope: &Scope, table: usize, columns: Vec<String>) -> Result<Shape, Failure> {
         let (link, name) = (&scope.context.link, &scope.tables[table]);
-        let template = Template::parse(link.to.key.as_deref().unwrap_or_default()).map_err(Failure::Stop)?;
+        let template = Template::parse(link.to.key.as_deref().unwrap_or_default()).map_err(Failure::stop)?;
         let find = |field: &str| {
             columns.iter().position(|column| column == field).ok_or_else(|| {
-                Failure::Stop(format!(
+                Failure::stop(format!(
                     "{name} has no column '{field}', which `to.key` names: create the link with another key, or restore \
                      the column and run `trivet link sweep {}`",
                     scope.context.name
@@ -53,7 +53,7 @@ impl Shape {
         for (index, column) in columns.iter().enumerate().filter(|(_, column)| !link.excludes(column)) {
             if column == FROM_FIELD || column == ALSO_FIELD {
                 let text = format!("links reserve the name of the column '{column}' of {name}: add it to `to.exclude`");
-                return Err(Failure::Stop(text));
+                return Err(Failure::stop(text));
             }
             fields.push((index, label(column)));
         }

@@ -55,7 +55,7 @@ impl Fence {
             _ if target.keys(&[]).await?.is_empty() => return Ok(()),
             _ => "has rows that this link has not written: choose an empty table".to_owned(),
         };
-        Err(Failure::Stop(format!(
+        Err(Failure::stop(format!(
             "{} {cause}, or run `trivet link sweep {name}` once the link exists. That overwrites the table, and DELETES \
              all rows that Trivet does not have",
             target.mapping.table
@@ -72,7 +72,7 @@ impl Fence {
         let (found, link_id, link) = (Fence::read(target).await?, context.id.to_string(), context.name.clone());
         let own = found.as_ref().filter(|found| found.link_id == link_id);
         if own.is_some_and(|own| own.token.parse().is_ok_and(|token: u64| token > context.token)) {
-            return Err(Failure::Restart("another runner has taken the link".into()));
+            return Err(Failure::restart("another runner has taken the link".into()));
         }
         // A position without new records is not written, so the saved one can be later.
         let position = match own.and_then(|own| serde_json::from_str::<Position>(&own.progress).ok()) {
@@ -84,7 +84,7 @@ impl Fence {
                 saved
             }
             _ => {
-                return Err(Failure::Stop(format!(
+                return Err(Failure::position_lost(format!(
                     "{} lacks changes that the link has committed, as after a restore or a failover of the database: \
                      run `trivet link sweep {link}` to make it equal to Trivet's table",
                     target.mapping.table
@@ -136,7 +136,7 @@ impl Fence {
         let condition = equations(dialect.placeholders()).join(" AND ");
         let query = format!("SELECT link FROM {} WHERE {condition} {lock}", dialect.table(&table));
         if session.texts::<1>(&query, &self.values()).await?.is_empty() {
-            return Err(Failure::Restart(format!("another runner or a restore has changed the link's row in {table}")));
+            return Err(Failure::restart(format!("another runner or a restore has changed the link's row in {table}")));
         }
         Ok(())
     }

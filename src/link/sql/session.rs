@@ -88,7 +88,7 @@ pub enum Fault {
 impl From<Fault> for Failure {
     fn from(fault: Fault) -> Failure {
         match fault {
-            Fault::Rejected { reason, .. } => Failure::Restart(format!("{reason}: see the log of the database")),
+            Fault::Rejected { reason, .. } => Failure::restart(format!("{reason}: see the log of the database")),
             Fault::Denied(failure) | Fault::Failed(failure) => failure,
         }
     }
@@ -149,7 +149,7 @@ impl From<tokio_postgres::Error> for Fault {
         }
         if server.routine() == Some("check_enable_rls") {
             let advice = "give the user BYPASSRLS, or disable row security for that table";
-            return Fault::Denied(Failure::Stop(format!("{}: {advice}", server.message())));
+            return Fault::Denied(Failure::stop(format!("{}: {advice}", server.message())));
         }
         if state == "42501" { Fault::Denied(postgres::failure(error)) } else { Fault::Failed(postgres::failure(error)) }
     }
@@ -237,7 +237,7 @@ impl Session {
 
 async fn answered<T, E: Into<Fault>>(call: impl Future<Output = Result<T, E>>) -> Result<T, Fault> {
     let silent = || format!("the database has not answered within {ANSWER_MAX:?}: check its load and the network");
-    timeout(ANSWER_MAX, call).await.ok_or_else(|| Fault::Failed(Failure::Restart(silent())))?.map_err(Into::into)
+    timeout(ANSWER_MAX, call).await.ok_or_else(|| Fault::Failed(Failure::restart(silent())))?.map_err(Into::into)
 }
 
 fn to_mysql(value: &Value) -> mysql_async::Value {

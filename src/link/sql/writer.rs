@@ -26,13 +26,13 @@ const RIGHTS: [&str; 4] = ["SELECT", "INSERT", "UPDATE", "DELETE"];
 
 /// Creates the sink of a link. Opens no connection.
 pub fn sink(dialect: Dialect, database: &Database, context: Context) -> Result<Box<dyn Sink>, Failure> {
-    let table = SourceTable::parse(&context.link.to.table).map_err(|error| Failure::Stop(error.message))?;
+    let table = SourceTable::parse(&context.link.to.table).map_err(|error| Failure::stop(error.message))?;
     Ok(Box::new(Writer { dialect, database: database.clone(), table, context, will_sweep: false, open: None }))
 }
 
 /// Checks the tables and the rights of a link. Changes nothing.
 pub async fn check(dialect: Dialect, database: &Database, context: Context) -> Result<(), Failure> {
-    let table = SourceTable::parse(&context.link.to.table).map_err(|error| Failure::Stop(error.message))?;
+    let table = SourceTable::parse(&context.link.to.table).map_err(|error| Failure::stop(error.message))?;
     let (mut target, _) = connect(dialect, database, &table, &context).await?;
     Fence::check(&mut target, &context.name).await
 }
@@ -77,7 +77,7 @@ async fn connect(
     let packet_bytes_max = session.packet_bytes_max().await?;
     match mapping {
         Ok(mapping) if problems.is_empty() => Ok((Target { session, mapping, packet_bytes_max }, schema)),
-        _ => Err(Failure::Stop(problems.join("\n"))),
+        _ => Err(Failure::stop(problems.join("\n"))),
     }
 }
 
@@ -138,7 +138,7 @@ impl Sink for Writer {
             if !refused.is_empty() || now >= *described_at + DESCRIBE_EVERY {
                 let table = &target.mapping.table;
                 if schema::describe(&mut target.session, table).await? != *schema {
-                    return Err(Failure::Restart(format!("{table} was altered, so the link reads its columns again")));
+                    return Err(Failure::restart(format!("{table} was altered, so the link reads its columns again")));
                 }
                 *described_at = now;
             }

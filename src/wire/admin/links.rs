@@ -1,8 +1,8 @@
 //! The messages of the service `trivet.v1.Link`, and their conversion from and to plain values.
 
 use trivet_base::types::{
-    ConnectionKind, Error, Link, LinkAction, LinkId, LinkReport, LinkRequests, LinkRow, LinkState, LinkStatus, Result,
-    RetainedLog, TableId, Timestamp, Verification,
+    ConnectionKind, Error, Link, LinkAction, LinkCause, LinkId, LinkReport, LinkRequests, LinkRow, LinkState,
+    LinkStatus, Result, RetainedLog, TableId, Timestamp, Verification,
 };
 
 use crate::proto::v1;
@@ -90,10 +90,21 @@ convert_fields!(LinkRequests, LinkRequests: sweeps, retries, resumes, verifies);
 convert_fields!(RetainedLog, RetainedLog: bytes, bytes_max);
 convert_fields!(Verification, LinkVerification: request, rows, missing, extra, different, examples);
 
+/// The causes of links with their values in messages.
+const CAUSES: [(LinkCause, v1::LinkCause); 6] = [
+    (LinkCause::PositionLost, v1::LinkCause::PositionLost),
+    (LinkCause::BadRow, v1::LinkCause::BadRow),
+    (LinkCause::TooManyBadRows, v1::LinkCause::TooManyBadRows),
+    (LinkCause::ClusterRefuses, v1::LinkCause::ClusterRefuses),
+    (LinkCause::ClusterUnavailable, v1::LinkCause::ClusterUnavailable),
+    (LinkCause::Other, v1::LinkCause::Other),
+];
+
 impl From<LinkStatus> for v1::LinkStatus {
     fn from(status: LinkStatus) -> v1::LinkStatus {
         v1::LinkStatus {
             state: v1::LinkState::from(status.state).into(),
+            cause: CAUSES.iter().find(|(plain, _)| Some(*plain) == status.cause).map_or(0, |&(_, sent)| sent.into()),
             handled: Some(status.handled.into()),
             keep_from: status.keep_from.0,
             runner: status.runner,
@@ -115,6 +126,7 @@ impl TryFrom<v1::LinkStatus> for LinkStatus {
     fn try_from(status: v1::LinkStatus) -> Result<LinkStatus> {
         Ok(LinkStatus {
             state: status.state().try_into()?,
+            cause: CAUSES.iter().find(|(_, sent)| *sent == status.cause()).map(|&(plain, _)| plain),
             handled: status.handled.unwrap_or_default().into(),
             keep_from: Timestamp(status.keep_from),
             runner: status.runner,
@@ -204,6 +216,7 @@ mod tests {
             rows: 8,
             bad_rows: 9,
             error: Some("503".into()),
+            cause: Some(LinkCause::PositionLost),
             handled: LinkRequests { sweeps: 0, ..requests },
             keep_from: Timestamp(10),
             mismatches: 11,

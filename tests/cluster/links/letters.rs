@@ -87,6 +87,7 @@ async fn a_link_that_stops_at_a_bad_row_continues_only_when_it_is_resumed() {
     site.described("hook", "the next runner reports", |found| found["runner"] == "second").await;
     site.has_problems(&["LINK_BAD_ROWS", "LINK_STOPPED"]).await;
     assert_eq!(site.describe("hook")["state"], "stopped");
+    assert_eq!(site.describe("hook")["cause"], "bad_row");
     assert_eq!(site.shown("hook"), "");
 
     site.run("link resume hook").ok();

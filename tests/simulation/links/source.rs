@@ -67,7 +67,7 @@ impl Session {
         let latency = self.model.random.lock().span(Duration::ZERO, self.model.plan.latency);
         sleep(latency).await;
         if self.opened_at < self.model.databases.lock().servers[self.server].down_until {
-            return Err(Failure::Restart("the server is down".into()));
+            return Err(Failure::restart("the server is down".into()));
         }
         Ok(())
     }
@@ -136,7 +136,7 @@ impl Source for Session {
                 from.includes(&databases.servers[*server].purged)
             });
             if !is_kept.await? {
-                return Err(Failure::Stop("the runner needs a part of the log that was confirmed".into()));
+                return Err(Failure::stop("the runner needs a part of the log that was confirmed".into()));
             }
             // The log begins with the whole transaction in which the cursor ends.
             let next = Point(from.intervals().next().map_or(0, |(_, _, end)| end.0), 0);

@@ -4,6 +4,7 @@
 //! the operator wants ([`LinkRow`]). A *runner*, a process outside the nodes, does the work and writes what it has
 //! done ([`LinkStatus`]) to the table [`LINKS_TABLE`]. Neither contains an address or a secret.
 
+mod cause;
 mod check;
 mod definition;
 mod keys;
@@ -15,6 +16,7 @@ mod tables;
 mod tests;
 mod verification;
 
+pub use cause::LinkCause;
 pub use definition::{Cascades, Link, LinkSource, LinkTarget, OnBadRow, TopicFormat};
 pub use keys::{LINKS_TABLE, RUNNERS_TAG};
 pub use offer::{ConnectionKind, ConnectionOffer, PeerOffer, RunnerOffer};

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::{LinkRequests, LinkRow, Verification};
+use super::{LinkCause, LinkRequests, LinkRow, Verification};
 use crate::types::Timestamp;
 
 /// A link whose status is older than this many milliseconds has no runner. A change of runners takes less.
@@ -60,6 +60,8 @@ pub struct LinkStatus {
     pub bad_rows: u64,
     /// Why the link has stopped, or why it is retrying. `None` while it works.
     pub error: Option<String>,
+    /// The cause of the error. Runners and nodes of 0.4.0 omit it, so prefer [`LinkStatus::cause`].
+    pub cause: Option<LinkCause>,
     /// The requests of operators that the runner has handled. A sweep counts when it begins.
     pub handled: LinkRequests,
     /// The link needs the table's history from this version on. Zero before the first sweep.
@@ -72,6 +74,13 @@ pub struct LinkStatus {
     pub retained: Option<RetainedLog>,
     /// The result of the last comparison that an operator has requested.
     pub verification: Option<Verification>,
+}
+
+impl LinkStatus {
+    /// The cause of the error. `None` only while the link works.
+    pub fn cause(&self) -> Option<LinkCause> {
+        self.error.as_ref().map(|_| self.cause.unwrap_or(LinkCause::Other))
+    }
 }
 
 /// The log that a database keeps for a link.

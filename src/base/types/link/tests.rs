@@ -186,3 +186,12 @@ fn a_verification_counts_all_differences_and_keeps_few_short_examples() {
     assert_eq!((found.missing, found.extra, found.differences(), found.examples.len()), (1, 1, 22, 10));
     assert_eq!(found.examples[..2], [r"missing: ä\xff".to_owned(), format!("extra: {}…", "k".repeat(100))]);
 }
+
+#[test]
+fn each_error_of_a_status_has_a_cause_whichever_release_has_written_it() {
+    let cause = |json: &str| serde_json::from_str::<LinkStatus>(json).expect("a status").cause();
+    assert_eq!(cause(r#"{"error": "why", "cause": "position_lost"}"#), Some(LinkCause::PositionLost));
+    assert_eq!(cause(r#"{"error": "why", "cause": "of_a_later_release"}"#), Some(LinkCause::Other));
+    assert_eq!(cause(r#"{"error": "why"}"#), Some(LinkCause::Other));
+    assert_eq!(cause("{}"), None);
+}

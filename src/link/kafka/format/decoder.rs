@@ -53,7 +53,7 @@ impl<'a> Part<'a> {
 impl Decoder {
     /// The decoder of a link. Stops the link if its definition is invalid.
     pub fn new(link: &Link) -> Result<Decoder, Failure> {
-        let (mapping, schema) = (Mapping::new(link).map_err(Failure::Stop)?, LastSchema::default());
+        let (mapping, schema) = (Mapping::new(link).map_err(Failure::stop)?, LastSchema::default());
         Ok(Decoder { keys_differ: false, mapping, key_schema: schema.clone(), value_schema: schema })
     }
 
@@ -89,7 +89,7 @@ impl Decoder {
             "c" | "r" | "u" | "d" => {}
             "m" => return Ok(EventKind::Passed),
             "t" => {
-                return Err(Failure::Stop(format!(
+                return Err(Failure::stop(format!(
                     "the source table was truncated at {}: remove the topic's records up to that event with \
                      kafka-delete-records, drop the link, truncate the table {}, and create the link again",
                     place(message),
@@ -101,7 +101,7 @@ impl Decoder {
             }
         }
         if *schema == Encoding::Plain && self.mapping.link.from.types.is_empty() {
-            return Err(Failure::Stop(format!(
+            return Err(Failure::stop(format!(
                 "the record at {} has no schema, so decimals and times cannot be recognised: create the link again \
                  with their types in `from.types`, or with one column as \"plain\" if the table has none",
                 place(message)

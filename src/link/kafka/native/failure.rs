@@ -25,8 +25,8 @@ impl Client {
     pub fn failure(&self, code: Code) -> Failure {
         let text = self.explain(code);
         match code {
-            Code::UnknownTopicOrPartition | Code::InvalidTopic => Failure::Stop(text),
-            _ => Failure::Restart(text),
+            Code::UnknownTopicOrPartition | Code::InvalidTopic => Failure::stop(text),
+            _ => Failure::restart(text),
         }
     }
 

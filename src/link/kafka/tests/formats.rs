@@ -114,7 +114,7 @@ fn each_operation_of_debezium_has_its_effect() {
         r#"k | {"op":"c","after":{}} | Stop("the record at partition 0 offset 0 has no…"#,
     );
     let refused = decoder("from.types = { a = 'money', b = 'date', c = 'time(4)' }");
-    assert!(matches!(refused, Err(Failure::Stop(why)) if why.contains("'a', 'c'")));
+    assert!(matches!(refused, Err(Failure { stops: true, text, .. }) if text.contains("'a', 'c'")));
 }
 
 #[test]

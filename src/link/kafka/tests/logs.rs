@@ -56,7 +56,7 @@ fn a_log_that_lacks_an_applied_record_stops_the_link() {
     let known = after(&read(&[record(4, "a", None, 1, 1)], &none, &none).unwrap()[..2]);
     for (from, applied) in [(&known, &known), (&none, &known), (&none, &cursor(&[21])), (&none, &cursor(&[0, 1]))] {
         let found = read(&[record(4, "b", None, 1, 1)], from, applied);
-        assert!(matches!(&found, Err(Failure::Stop(why)) if why.contains("truncated")), "{found:?}");
+        assert!(matches!(&found, Err(Failure { stops: true, text, .. }) if text.contains("truncated")), "{found:?}");
     }
     assert!(read(&[record(5, "a", None, 1, 1)], &known, &known).is_ok(), "compaction may remove the last record");
 }

@@ -58,6 +58,9 @@ impl Fault {
                     .into()
             }
         };
-        Failure::Stop(format!("{cause} run `trivet link sweep {}` to copy the tables again", scope.context.name))
+        Failure::position_lost(format!(
+            "{cause} run `trivet link sweep {}` to copy the tables again",
+            scope.context.name
+        ))
     }
 }

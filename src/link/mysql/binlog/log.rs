@@ -107,8 +107,8 @@ pub async fn follow(
 
 async fn connect(server: &Server) -> Result<Wire, Failure> {
     let database = &server.database;
-    let secrets = database.files.load().await.map_err(Failure::Restart)?;
-    let tls = if database.uses_tls { Some(secrets.connector().await.map_err(Failure::Restart)?) } else { None };
+    let secrets = database.files.load().await.map_err(Failure::restart)?;
+    let tls = if database.uses_tls { Some(secrets.connector().await.map_err(Failure::restart)?) } else { None };
     let password = secrets.password.unwrap_or_default();
     let mut wire = within(CONNECT_TIMEOUT, Wire::open(database, &password, tls)).await?.map_err(failure)?;
     server.recognize(&answer(wire.query(identity_query(server.flavor))).await?)?;
@@ -235,7 +235,7 @@ impl Binlog {
         match self.idle.as_ref().filter(|(_, offset, _)| *offset == self.decoder.offset) {
             Some((since, _, end)) if !self.read.includes(end) => {
                 let text = "the server has transactions that its binary log lacks: check whether a dump was restored";
-                if now - *since > STALL_MAX { Err(Failure::Restart(text.into())) } else { Ok(()) }
+                if now - *since > STALL_MAX { Err(Failure::restart(text.into())) } else { Ok(()) }
             }
             _ => {
                 self.idle = Some((now, self.decoder.offset, self.server.last_end()));

@@ -70,7 +70,7 @@ async fn a_bucket_gets_each_record_once_despite_conflicts_and_lost_answers() {
         assert_eq!(send_file(&mut sink, 0..2).await, DELIVERED);
         state.lock().next = Some(Reply::Status(409));
         assert_eq!(send_file(&mut sink, 2..5).await, DELIVERED);
-        assert!(matches!(send_file(&mut late, 0..3).await, Err(Failure::Restart(_))));
+        assert!(matches!(send_file(&mut late, 0..3).await, Err(Failure { stops: false, .. })));
         assert_eq!(consume(|name| state.lock().files.get(name).cloned()), 5);
         assert_eq!(state.lock().files.len(), 4);
         state.lock().files.pop_first();

@@ -48,7 +48,7 @@ async fn a_sink_continues_after_the_newest_manifest_unless_that_is_foreign_or_da
     for numbers in [0..2, 2..5, 5..9] {
         assert_eq!(send_file(&mut sink, numbers).await, DELIVERED);
     }
-    assert!(matches!(send_file(&mut late, 0..2).await, Err(Failure::Restart(_))));
+    assert!(matches!(send_file(&mut late, 0..2).await, Err(Failure { stops: false, .. })));
     assert_stops(send_file(&mut foreign, 0..3).await, "another link");
     assert_eq!((consumed(&directory), entries(&directory.join("out/records"))), (9, 3));
 
@@ -111,7 +111,10 @@ async fn only_a_sweep_continues_after_the_loss_of_the_newest_manifest() {
     let mut next = setup.open();
     next.resume(saved.clone()).await.unwrap();
     for sent in [send_file(&mut sink, 4..6).await, next.send(&[], &at(4)).await] {
-        assert!(matches!(&sent, Err(Failure::Restart(why)) if why.contains("link sweep out")), "{sent:?}");
+        assert!(
+            matches!(&sent, Err(Failure { stops: false, text, .. }) if text.contains("link sweep out")),
+            "{sent:?}"
+        );
     }
 
     fs::remove_dir_all(directory.join("out")).unwrap();

@@ -93,7 +93,7 @@ impl Setup {
     /// Runs a call until the sink reports an error with these words.
     async fn until_error(&self, call: impl Future<Output: Debug>, words: &str) {
         self.context.error.clear();
-        until(call, || self.context.error.get().is_some_and(|why| why.contains(words))).await;
+        until(call, || self.context.error.get().is_some_and(|failure| failure.text.contains(words))).await;
     }
 }
 
@@ -160,5 +160,5 @@ fn consume(read: impl Fn(&str) -> Option<Vec<u8>>) -> u64 {
 }
 
 fn assert_stops<T: Debug>(result: Result<T, Failure>, words: &str) {
-    assert!(matches!(&result, Err(Failure::Stop(why)) if why.contains(words)), "{words}: {result:?}");
+    assert!(matches!(&result, Err(Failure { stops: true, text, .. }) if text.contains(words)), "{words}: {result:?}");
 }

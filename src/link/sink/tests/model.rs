@@ -100,7 +100,7 @@ async fn runner(model: &Model) -> [u64; 3] {
         let (mut life, mut polls) = (Box::pin(live(model, &mut saved)), 0..below(60));
         match poll_fn(|cx| polls.next().map_or(Poll::Ready(None), |_| life.as_mut().poll(cx).map(Some))).await {
             None => drops += 1,
-            Some(Err(Failure::Restart(_))) => races += 1,
+            Some(Err(Failure { stops: false, .. })) => races += 1,
             Some(ended) => ended.unwrap(),
         }
         assert!(drops + races < 10_000, "the runner makes no progress");

@@ -97,7 +97,7 @@ async fn a_receiver_that_refuses_everything_causes_no_dead_letter_whenever_it_is
     for refusals in 1..=6 {
         let setup = setup(&scripted(vec![400; refusals]).await, "");
         assert_eq!(send(&setup, rows(0..2, 1)).await, DELIVERED, "{refusals}");
-        assert_eq!(setup.context.error.get().is_some_and(|why| why.contains("empty list")), refusals > 2);
+        assert_eq!(setup.context.error.get().is_some_and(|failure| failure.text.contains("empty list")), refusals > 2);
     }
 }
 
