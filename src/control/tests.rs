@@ -12,6 +12,7 @@ mod copies;
 mod elastic;
 mod large_clusters;
 mod links;
+mod lost_coordinators;
 mod merges;
 mod reads;
 mod recovery;
