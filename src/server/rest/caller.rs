@@ -15,6 +15,7 @@ use super::gateway::Gateway;
 use super::methods::{self, Unary};
 use super::refusal::Refusal;
 use crate::service::inbound::Reservation;
+use crate::service::protections::{CONDITION_HEADERS, KEY_HEADER};
 use crate::service::{Framed, IdempotencyKey, Messages, Origin};
 
 /// The timeout of a call, as a duration such as `500ms`.
@@ -22,7 +23,6 @@ const TIMEOUT_HEADER: &str = "trivet-timeout";
 const GRPC_TIMEOUT_HEADER: &str = "grpc-timeout";
 /// The greatest number that the header `grpc-timeout` can hold.
 const GRPC_TIMEOUT_MAX: u128 = 99_999_999;
-const KEY_HEADER: &str = "idempotency-key";
 
 /// The facts about a request that the HTTP port has established.
 #[derive(Clone)]
@@ -41,8 +41,6 @@ pub struct Caller {
     pub(super) gateway: Arc<Gateway>,
     origin: Origin,
     key: Option<String>,
-    /// Whether the request has a header with a condition.
-    is_conditional: bool,
 }
 
 impl<S: Send + Sync> FromRequestParts<S> for Caller {
@@ -76,14 +74,7 @@ impl Caller {
             return Err(Refusal::with_status(StatusCode::UNSUPPORTED_MEDIA_TYPE, error));
         }
         let key = single(headers, KEY_HEADER)?.map(IdempotencyKey::parse).transpose()?.map(str::to_owned);
-        let conditions = [header::IF_MATCH, header::IF_NONE_MATCH, header::IF_UNMODIFIED_SINCE];
-        let is_conditional = conditions.iter().any(|name| headers.contains_key(name));
-        Ok(Caller {
-            gateway,
-            origin: Origin { peer, metadata: metadata(headers, authorization)? },
-            key,
-            is_conditional,
-        })
+        Ok(Caller { gateway, origin: Origin { peer, metadata: metadata(headers, authorization)? }, key })
     }
 
     /// Calls a unary method such as `/trivet.v1.Kv/Get` with ProtoJSON. Returns ProtoJSON, or the error.
@@ -103,18 +94,6 @@ impl Caller {
         json: Bytes,
         memory: Option<Reservation>,
     ) -> Result<Response, Refusal> {
-        // The caller would otherwise rely on a protection that does not exist.
-        if self.key.is_some() && !method.takes_key() {
-            return Err(
-                Error::invalid(format!("{} takes no Idempotency-Key: leave the header out", method.path)).into()
-            );
-        }
-        if self.is_conditional {
-            let text = "a method takes no If-Match, If-None-Match or If-Unmodified-Since: put the condition into the \
-                        message, or use /v1/tables/TABLE/rows/KEY";
-            return Err(Error::invalid(text).into());
-        }
-
         let request = method.parse(json, *self.gateway.services.limits()).await?;
         // The text is gone, and the service reserves memory for the message.
         drop(memory);
@@ -141,7 +120,15 @@ impl Caller {
     /// This caller for a further attempt of its write. The blank keeps the attempt's key apart from all that callers send.
     pub(super) fn for_attempt(&self, attempt: usize) -> Caller {
         let key = self.key.as_ref().map(|key| format!("{key} {attempt}"));
-        Caller { gateway: self.gateway.clone(), origin: self.origin.clone(), key, is_conditional: self.is_conditional }
+        Caller { gateway: self.gateway.clone(), origin: self.origin.clone(), key }
+    }
+
+    /// This caller for a route that tests the conditions of the request itself. The services would refuse them.
+    pub(super) fn without_conditions(mut self) -> Caller {
+        for name in CONDITION_HEADERS {
+            self.origin.metadata.remove(name);
+        }
+        self
     }
 
     /// Checks that the node admits the caller at all. `name` names the request in the audit log.
@@ -190,7 +177,10 @@ fn metadata(headers: &HeaderMap, authorization: Option<HeaderValue>) -> Result<H
                 .map_err(|why| Error::invalid(format!("Trivet-Timeout: {why}")))?;
             let value = HeaderValue::try_from(format!("{}m", timeout.as_millis().min(GRPC_TIMEOUT_MAX)));
             metadata.insert(GRPC_TIMEOUT_HEADER, value.map_err(|error| Error::internal(error.to_string()))?);
-        } else if text.starts_with("trivet-") || matches!(text, "traceparent" | "tracestate" | GRPC_TIMEOUT_HEADER) {
+        } else if text.starts_with("trivet-")
+            || matches!(text, "traceparent" | "tracestate" | GRPC_TIMEOUT_HEADER)
+            || CONDITION_HEADERS.contains(name)
+        {
             metadata.insert(name, value.clone());
         }
     }

@@ -58,6 +58,14 @@ pub(super) fn of_write(headers: &HeaderMap) -> Result<Vec<Test>> {
     }
 }
 
+/// Tests the condition of a read whose response has no entity tag. Only `If-Match` can fail, as in RFC 9110.
+pub(super) fn require_none(headers: &HeaderMap) -> Result<()> {
+    if tags(headers, header::IF_MATCH).all(|tag| tag == b"*") {
+        return Ok(());
+    }
+    Err(Error::new(Reason::PreconditionFailed, "only a single row has an ETag: leave If-Match out"))
+}
+
 /// The error for a condition that does not hold. `current` is the version of the row, if it exists.
 pub(super) fn failed(current: Option<u64>) -> Error {
     let state = current.map_or("the row does not exist".to_owned(), |version| format!("the row has version {version}"));

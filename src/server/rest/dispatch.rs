@@ -14,7 +14,7 @@ use super::reads::Read;
 use super::refusal::Refusal;
 use super::routes::{Action, ROUTES, Route, Segments};
 use super::writes::Write;
-use super::{events, methods, openapi};
+use super::{conditions, events, methods, openapi};
 
 /// Whether a path belongs to the data routes. They check the caller's rights themselves, through the gRPC services.
 pub fn is_data_path(path: &str) -> bool {
@@ -59,6 +59,11 @@ async fn serve_route(
     let (parameters, headers) = (Parameters::parse(request.uri.query(), route.parameters)?, &request.headers);
     let table = String::from_utf8_lossy(&parameters::decode("table", segments.table)?).into_owned();
     let key = segments.key.map(|key| parameters::decode("key", key)).transpose()?.or_else(|| parameters.bytes("key"));
+
+    if route.verb == "GET" && key.is_none() {
+        conditions::require_none(headers)?;
+    }
+    let caller = caller.without_conditions();
     match (route.action, key) {
         (Action::Describe, _) => {
             caller.admit(route.path).await?;

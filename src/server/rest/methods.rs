@@ -18,14 +18,6 @@ use crate::service::Framed;
 const INLINE_BYTES_MAX: usize = 64 << 10;
 /// Maximum number of long messages that are converted at once. Each can need many times its length in memory.
 const LONG_CONVERSIONS_MAX: usize = 2;
-/// The service whose writes get their request id from an idempotency key.
-const KV: &str = "trivet.v1.Kv";
-/// The methods whose `request_id` can be an idempotency key.
-const ORDER_CHANGES: [&str; 3] = [
-    "/trivet.orders.v1.Orders/CreateOrder",
-    "/trivet.orders.v1.Orders/Checkout",
-    "/trivet.orders.v1.Orders/Transition",
-];
 
 static LONG_CONVERSIONS: Semaphore = Semaphore::const_new(LONG_CONVERSIONS_MAX);
 
@@ -94,11 +86,6 @@ impl Unary {
             Ok(writer.into_inner())
         })
         .await
-    }
-
-    /// Whether an `Idempotency-Key` protects the method against repeats.
-    pub(super) fn takes_key(&self) -> bool {
-        self.descriptor.parent_service().full_name() == KV || ORDER_CHANGES.contains(&self.path.as_str())
     }
 }
 

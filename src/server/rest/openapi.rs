@@ -9,6 +9,7 @@ use serde_json::{Map, Value, json};
 use super::methods::{self, POOL, Unary};
 use super::parameters::Form;
 use super::routes::{Action, ROUTES, Route};
+use crate::service::protections::takes_key;
 
 const JSON: &str = "application/json";
 const RAW: &str = "application/octet-stream";
@@ -130,7 +131,7 @@ fn method_operation(method: &Unary) -> Value {
         "operationId": format!("{}_{}", service.name(), descriptor.name()),
         "tags": [service.full_name()],
         "description": comment(&descriptor.parent_file(), descriptor.path()),
-        "parameters": Vec::from_iter(method.takes_key().then(key_header).into_iter().chain(call_headers())),
+        "parameters": Vec::from_iter(takes_key(&method.path).then(key_header).into_iter().chain(call_headers())),
         "requestBody": body(JSON, reference(descriptor.input().full_name())),
         "responses": {
             "200": content("The response.", JSON, reference(descriptor.output().full_name())),

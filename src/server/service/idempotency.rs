@@ -198,7 +198,17 @@ impl IdSource {
         let id = match request {
             Request::Write(write) => &mut write.request,
             Request::Transact(transaction) => &mut transaction.request,
-            _ => return Ok(()),
+            Request::Feed(feed) if self.key.is_some() && !feed.is_repeatable() => {
+                let text = "an Idempotency-Key does not protect a feed: give the feed a new position, or set `seen`";
+                return Err(Error::invalid(text));
+            }
+            // A repeat of these changes nothing.
+            Request::Feed(_)
+            | Request::Claim(_)
+            | Request::Read(_)
+            | Request::Scan(_)
+            | Request::History { .. }
+            | Request::Changes(_) => return Ok(()),
         };
         let Some(key) = &self.key else {
             id.get_or_insert_with(|| self.ids.next(edge));

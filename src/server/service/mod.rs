@@ -7,6 +7,7 @@
 //! - `listen` accepts connections that speak HTTP/2. `authority` corrects the invalid authority that some clients send.
 //! - On a node with TLS, `guard` identifies the caller and checks its rights.
 //! - `addressed` refuses calls for another cluster. `inbound` reserves memory for the messages, and tonic decodes them.
+//!   Before that, `protections` refuses an idempotency key or a condition that the method would ignore.
 //! - `kv` and `pipeline` convert each message to a plain request, which `wire` checks. `deadline` determines its
 //!   deadline.
 //! - `clearance` checks the rights for its keys, and has `steering` apply the rules of operators. `attempts` lets a
@@ -67,6 +68,7 @@ mod outbound;
 mod parts;
 mod pipeline;
 mod processor;
+pub(crate) mod protections;
 mod queue;
 mod queue_gauges;
 mod queue_list;

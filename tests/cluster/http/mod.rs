@@ -7,6 +7,7 @@ mod downloads;
 mod examples;
 mod faults;
 mod fuzz;
+mod protections;
 mod rows;
 mod speed;
 mod uploads;

@@ -96,7 +96,7 @@ fn drawn_requests_of_all_methods_are_converted_as_the_library_does() {
         if let Some(encoded) = &mut found {
             Shape::of_method(&method.path).weigh(encoded, &Limits::default()).expect("within the limits");
             // The library packs a list of numbers more tightly. No request with an idempotency key has such a list.
-            if !method.takes_key() {
+            if !crate::service::protections::takes_key(&method.path) {
                 *encoded = DynamicMessage::decode(input, &encoded[..]).expect("valid").encode_to_vec();
             }
         }

@@ -18,6 +18,7 @@ use super::calls::{PIPELINE, PipelineBody};
 use super::reader::{BodyReader, PREFIX_BYTES};
 use super::shape::Shape;
 use crate::service::edge::Edge;
+use crate::service::protections;
 
 /// Maximum size of a message that has only a name and a few numbers. Such a message needs no reservation.
 pub const SHORT_MESSAGE_BYTES_MAX: usize = 4 << 10;
@@ -50,15 +51,19 @@ where
     S: Service<CheckedRequest, Response = Response, Error = Infallible>,
 {
     let (mut parts, body) = request.into_parts();
-    let reader = BodyReader::new(edge.clone(), body);
+    let refuse = |error: Error| {
+        edge.meters().failed(&error);
+        Ok(to_status(&error).into_http())
+    };
+    if let Err(error) = protections::check(&parts) {
+        return refuse(error);
+    }
 
+    let reader = BodyReader::new(edge.clone(), body);
     let (body, _memory) = match Shape::of_single_request(parts.uri.path()) {
         Some(shape) => match single_request(reader, shape, parts.uri.path(), &edge).await {
             Ok((framed, memory, share)) => (Either::Left(Full::new(framed)), Some((memory, share))),
-            Err(error) => {
-                edge.meters().failed(&error);
-                return Ok(to_status(&error).into_http());
-            }
+            Err(error) => return refuse(error),
         },
         None if parts.uri.path() == PIPELINE => {
             parts.extensions.insert(PipelineBody::new(reader));

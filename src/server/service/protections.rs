@@ -1,0 +1,49 @@
+//! Refuses a call whose idempotency key or condition would not protect it.
+//!
+//! Every call of a service passes [`check`]: over gRPC, as a pipelined stream, and from the HTTP port. The HTTP port passes
+//! these headers on, unless a row route has put the condition into its message. So a new method or route refuses them until
+//! it supports them.
+
+use tonic::codegen::http::request::Parts;
+use tonic::codegen::http::{HeaderName, header};
+use trivet_base::types::{Error, Result};
+
+use super::idempotency::IdSource;
+use super::outbound::CallKind;
+
+/// The header with an idempotency key.
+pub const KEY_HEADER: &str = "idempotency-key";
+/// The headers that make a write conditional.
+pub const CONDITION_HEADERS: [HeaderName; 3] = [header::IF_MATCH, header::IF_NONE_MATCH, header::IF_UNMODIFIED_SINCE];
+/// The methods whose `request_id` can be an idempotency key.
+const ORDER_CHANGES: [&str; 3] = [
+    "/trivet.orders.v1.Orders/CreateOrder",
+    "/trivet.orders.v1.Orders/Checkout",
+    "/trivet.orders.v1.Orders/Transition",
+];
+
+/// Whether the method with this path accepts an `Idempotency-Key` over HTTP.
+pub fn takes_key(path: &str) -> bool {
+    path.starts_with("/trivet.v1.Kv/") || ORDER_CHANGES.contains(&path)
+}
+
+/// Checks that the service will honour the key and the conditions of a call.
+///
+/// Errors: `INVALID_REQUEST`.
+pub(super) fn check(request: &Parts) -> Result<()> {
+    let path = request.uri.path();
+    if CONDITION_HEADERS.iter().any(|name| request.headers.contains_key(name)) {
+        let text = "a method takes no If-Match, If-None-Match or If-Unmodified-Since: put the condition into the \
+                    message, or use /v1/tables/TABLE/rows/KEY";
+        return Err(Error::invalid(text));
+    }
+
+    if IdSource::key_of(&request.extensions).is_some() && !takes_key(path) {
+        return Err(Error::invalid(format!("{path} takes no Idempotency-Key: leave the header out")));
+    }
+    if request.headers.contains_key(KEY_HEADER) && !CallKind::of(path).only_reads() {
+        let text = "the gRPC port takes no Idempotency-Key: leave it out and put a request id into the message";
+        return Err(Error::invalid(text));
+    }
+    Ok(())
+}
