@@ -1,6 +1,6 @@
 //! Tests the promises of the state machine, on the in-memory engine.
 
-mod heap;
+pub(crate) mod heap;
 mod work;
 
 use std::collections::BTreeMap;

@@ -1,4 +1,4 @@
-//! Tests the state machine of a carrier, on the in-memory engine.
+//! Tests the state machine of a carrier, on the in-memory engine unless a test needs files.
 
 use std::sync::Arc;
 
@@ -10,13 +10,14 @@ use trivet_base::types::{
     ShardId, TableId, Timestamp, Write,
 };
 use trivet_raft::{Entry, Machine};
-use trivet_storage::{self as storage, Engine, Lookup, Memory, Tier, mvcc};
+use trivet_storage::{self as storage, Engine, Family, Lookup, Memory, Options, Rocks, Tier, mvcc};
 
 use super::Departure;
 use crate::command::Command;
 use crate::feeds::FeedCommand;
 use crate::machine::ShardMachine;
 use crate::proposal::{ChildReplica, Exchange, Leaver, Piece, Proposal, Seal};
+use crate::tests::heap::measure;
 use crate::transactions::TransactionStep;
 use crate::{Home, Record, State, other_owner, survivors};
 
@@ -100,14 +101,21 @@ fn sums(outcomes: &Outcomes) -> Vec<Result<i64, Reason>> {
 
 impl Node {
     fn empty() -> Node {
-        let engine: Arc<dyn Engine> = Memory::new().unwrap();
+        Node::on(Memory::new().unwrap())
+    }
+
+    fn on(engine: Arc<dyn Engine>) -> Node {
         let carrier = open(&engine, CARRIER, TableId::CARRIERS, side::carrier_range(CARRIER));
         Node { engine, carrier, index: 0 }
     }
 
     /// A node whose shards 1 and 2 have each applied request 1, and are sealed for the carrier.
     fn sealed() -> Node {
-        let node = Node::empty();
+        Node::sealed_on(Memory::new().unwrap())
+    }
+
+    fn sealed_on(engine: Arc<dyn Engine>) -> Node {
+        let node = Node::on(engine);
         for shard in [1, 2] {
             let mut own = open(&node.engine, ShardId(shard.into()), TableId(shard), layout(shard).table_range());
             apply(&mut own, 1, &increments(shard, Epoch(1), &[1])).unwrap();
@@ -118,7 +126,11 @@ impl Node {
     }
 
     fn with_guests() -> Node {
-        let mut node = Node::sealed();
+        Node::with_guests_on(Memory::new().unwrap())
+    }
+
+    fn with_guests_on(engine: Arc<dyn Engine>) -> Node {
+        let mut node = Node::sealed_on(engine);
         assert!(node.apply(&exchange(Epoch(1), &[1, 2], &[]))[0].is_ok());
         node
     }
@@ -283,4 +295,75 @@ fn a_claimed_guest_refuses_joint_transactions_until_its_link_is_dropped() {
     assert!(leader.apply(&piece(2, Command { epoch: JOINED, fence: Timestamp(8), ..Command::default() }))[0].is_ok());
     assert_eq!(sums(&leader.apply(&joint(7))), [Err(Reason::WrongEpoch)]);
     assert_eq!(sums(&leader.apply(&joint(8))), [Ok(2)]);
+}
+
+/// The piece in which a guest applies one command without limits on its work.
+fn piece_of(shard: u32, operations: Vec<Operation>, step: Option<TransactionStep>) -> Piece {
+    let write = Write { operations, ..Write::default() };
+    let command = Command { epoch: JOINED, write, step: step.map(Box::new), ..Command::default() };
+    let proposal = Proposal { commands: vec![command], ..increments(shard, JOINED, &[]) };
+    Piece { shard: ShardId(shard.into()), epoch: JOINED, proposal }
+}
+
+/// The key and the checksum of each stored version of the guests 1 and 2.
+fn stored_versions(node: &Node) -> Vec<(Vec<u8>, u32)> {
+    let mut cursor = node.engine.cursor(Family::Data, &layout(1).table_range().0, &layout(2).table_range().1);
+    cursor.seek_first();
+
+    let mut versions = Vec::new();
+    while let Some((key, value)) = cursor.entry() {
+        versions.push((key.to_vec(), crc32fast::hash(value)));
+        cursor.next();
+    }
+    versions
+}
+
+/// Each guest alone stays below the limit of a spill. The engine in memory never spills.
+#[test]
+fn an_oversized_entry_of_several_guests_needs_bounded_memory_and_has_the_same_result() {
+    const KEYS: u8 = 44;
+    const REREAD_KEYS: usize = 10;
+    const VALUE_BYTES: usize = 1_000_000;
+    const PEAK_BYTES_MAX: usize = 72 << 20;
+
+    let directory = tempfile::tempdir().unwrap();
+    let options = Options { row_cache_bytes: 0, ..Options::new(directory.path()) };
+    let mut node = Node::with_guests_on(Rocks::open(&options).unwrap());
+    let mut naive = Node::with_guests();
+    let entry = |pieces: Vec<Piece>| Proposal { pieces, ..Proposal::default() };
+
+    let mut filled = Timestamp::ZERO;
+    for (shard, number) in [1, 2].into_iter().flat_map(|shard| (0..KEYS).map(move |number| (shard, number))) {
+        let action = Action::Put { value: vec![shard as u8 * KEYS + number; VALUE_BYTES].into(), ttl_ms: None };
+        let put = entry(vec![piece_of(shard, vec![Operation { key: layout(shard).encode(&[number]), action }], None)]);
+        naive.apply(&put);
+        filled = filled.max(node.apply(&put).remove(0).unwrap().timestamp);
+    }
+
+    let on_each = |shard: u32, action: &Action| -> Vec<Operation> {
+        (0..KEYS).map(|number| Operation { key: layout(shard).encode(&[number]), action: action.clone() }).collect()
+    };
+    let rollback = |shard: u32| on_each(shard, &Action::Rollback { to: filled });
+    let joint = TransactionStep::Joint { others: vec![ShardId(2)], now: Timestamp::from_millis(NOW_MS) };
+    let both = piece_of(1, [rollback(1), rollback(2)].concat(), Some(joint));
+    let mut expiries = on_each(2, &Action::Expire { ttl_ms: Some(60_000) });
+    let rereading = piece_of(2, expiries.split_off(expiries.len() - REREAD_KEYS), None);
+
+    for (name, proposal) in [
+        ("a piece for each guest", entry(vec![piece_of(1, rollback(1), None), piece_of(2, rollback(2), None)])),
+        ("a joint transaction, and a piece that reads its spilled values", entry(vec![both, rereading])),
+    ] {
+        for (_, guest) in node.carrier.guests().unwrap().all() {
+            guest.tail.lock().hold(Timestamp::ZERO, Timestamp::ZERO, Clock::system().now());
+        }
+        let (outcomes, heap) = measure(|| node.apply(&proposal));
+        assert!(heap.peak < PEAK_BYTES_MAX, "{name}: {heap:?}");
+        assert!(outcomes.iter().all(|outcome| outcome.as_ref().is_ok_and(|outcome| outcome.applied)), "{outcomes:?}");
+        assert_eq!(outcomes, naive.apply(&proposal), "{name}");
+    }
+
+    let versions = stored_versions(&node);
+    assert_eq!(versions.len(), 2 + 6 * usize::from(KEYS) + REREAD_KEYS, "two counters, and all versions of the keys");
+    assert!(versions == stored_versions(&naive));
+    assert_eq!(std::fs::read_dir(node.engine.staging()).unwrap().count(), 0);
 }
