@@ -1,14 +1,32 @@
 //! A name changes hands only behind a fence in the shards of its table.
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use futures::future::join_all;
+use parking_lot::Mutex;
+use tokio::net::TcpListener;
+use tokio_stream::StreamExt;
+use tokio_stream::wrappers::TcpListenerStream;
+use tonic::codegen::BoxStream;
+use tonic::transport::{Channel, Server};
+use tonic::{Request, Response, Status, Streaming};
+use trivet::client::Client;
+use trivet::types::Reason;
+use trivet::wire::proto::v1::cluster_client::ClusterClient;
+use trivet::wire::proto::v1::cluster_server::{self, ClusterServer};
 use trivet::wire::proto::v1::kv_client::KvClient;
+use trivet::wire::proto::v1::kv_server::{self, KvServer};
 use trivet::wire::proto::v1::table_client::TableClient;
-use trivet::wire::proto::v1::{DropTableRequest, RequestId, TopologyRequest, TruncateTableRequest};
+use trivet::wire::proto::v1::table_server::{self, TableServer};
+use trivet::wire::proto::v1::{
+    ChangesResponse, DropTableRequest, PipelineRequest, PipelineResponse, RequestId, ScanResponse, TableInfo,
+    TopologyRequest, TopologyResponse, TruncateTableRequest,
+};
 
 use crate::harness::{
-    Cluster, Finished, count_reaches, eventually, fresh_id, get, increment, now_ms, put, refused, with_long_deadline,
+    Cluster, Finished, client_options, count_reaches, eventually, fresh_id, get, increment, now_ms, put, refused,
+    with_long_deadline,
 };
 
 fn run(cluster: &Cluster, line: &str) -> Finished {
@@ -117,7 +135,7 @@ async fn a_late_drop_spares_the_next_table_of_its_name() {
     cluster.create_hash_table("t", 1).await;
     let issued = cluster.cluster(1).topology(TopologyRequest {}).await.expect("answered").into_inner().revision;
     let drop_at = async |revision: &str| {
-        let mut request = tonic::Request::new(DropTableRequest { name: "t".into(), ..Default::default() });
+        let mut request = Request::new(DropTableRequest { name: "t".into(), ..Default::default() });
         request.metadata_mut().insert("trivet-revision", revision.parse().expect("ASCII"));
         TableClient::drop(&mut cluster.tables(1), request).await
     };
@@ -129,4 +147,76 @@ async fn a_late_drop_spares_the_next_table_of_its_name() {
 
     refused(drop_at(&issued.to_string()).await, "CONFLICT");
     assert_eq!(run(&cluster, "get t k").ok().trim(), "v");
+}
+
+/// A proxy that passes truncations on to a node, and loses their answers. Meanwhile another caller writes a row.
+#[derive(Clone)]
+struct LossyProxy {
+    address: String,
+    node: Channel,
+    /// The truncations that it has passed on, with their metadata.
+    truncations: Arc<Mutex<Vec<Request<TruncateTableRequest>>>>,
+}
+
+#[tonic::async_trait]
+impl cluster_server::Cluster for LossyProxy {
+    async fn topology(&self, _: Request<TopologyRequest>) -> Result<Response<TopologyResponse>, Status> {
+        let mut topology = ClusterClient::new(self.node.clone()).topology(TopologyRequest {}).await?.into_inner();
+        topology.nodes.iter_mut().for_each(|node| node.address.clone_from(&self.address));
+        Ok(Response::new(topology))
+    }
+}
+
+#[tonic::async_trait]
+impl kv_server::Kv for LossyProxy {
+    type ScanStream = BoxStream<ScanResponse>;
+    type ChangesStream = BoxStream<ChangesResponse>;
+    type PipelineStream = BoxStream<PipelineResponse>;
+
+    /// A client uses only connections on which it can open this stream.
+    async fn pipeline(
+        &self,
+        calls: Request<Streaming<PipelineRequest>>,
+    ) -> Result<Response<Self::PipelineStream>, Status> {
+        let calls = calls.into_inner().map_while(Result::ok);
+        let answers = KvClient::new(self.node.clone()).pipeline(calls).await?.into_inner();
+        Ok(Response::new(Box::pin(answers)))
+    }
+}
+
+#[tonic::async_trait]
+impl table_server::Table for LossyProxy {
+    async fn truncate(&self, request: Request<TruncateTableRequest>) -> Result<Response<TableInfo>, Status> {
+        let copy = || Request::from_parts(request.metadata().clone(), Default::default(), request.get_ref().clone());
+        TableClient::new(self.node.clone()).truncate(copy()).await?;
+        self.truncations.lock().push(copy());
+
+        let key = format!("after-{}", self.truncations.lock().len());
+        KvClient::with_interceptor(self.node.clone(), with_long_deadline).put(put("t", key, "v")).await?;
+        Err(Status::unavailable("the connection to the node broke"))
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_write_survives_the_repeat_of_a_truncation_whose_answer_was_lost() {
+    let cluster = Cluster::of(1).await;
+    cluster.create_hash_table("t", 1).await;
+    run(&cluster, "put t before v").ok();
+
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+    let address = listener.local_addr().expect("bound").to_string();
+    let proxy = LossyProxy { address: address.clone(), node: cluster.bare(1), truncations: Arc::default() };
+    let server = Server::builder().add_service(ClusterServer::new(proxy.clone()));
+    let server = server.add_service(KvServer::new(proxy.clone())).add_service(TableServer::new(proxy.clone()));
+    tokio::spawn(server.serve_with_incoming(TcpListenerStream::new(listener)));
+
+    // A new attempt of the client would state a newer revision, and so empty the table again.
+    let client = Client::connect(&[address], client_options()).await.expect("connected");
+    let lost = client.admin().truncate_table("t", false).await.expect_err("the answer is lost");
+    assert_eq!((lost.reason, proxy.truncations.lock().len()), (Reason::ResultUndetermined, 1), "{lost}");
+
+    let repeat = proxy.truncations.lock().remove(0);
+    refused(cluster.tables(1).truncate(repeat).await, "CONFLICT");
+    assert_eq!(run(&cluster, "get t after-1").ok().trim(), "v");
+    assert_eq!(run(&cluster, "get t before").code, 3);
 }
