@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use futures::FutureExt;
 use tonic::Streaming;
 use tonic::transport::{Channel, Endpoint};
 use trivet::wire::proto::queue::v1::{self as queue, queue_client::QueueClient};
@@ -152,26 +153,23 @@ async fn a_used_budget_closes_a_grpc_connection_that_does_not_read_but_no_slow_o
     for _ in 0..100 {
         scans.push(slow.scan(ScanRequest { table: "t".into(), ..ScanRequest::default() }).await.expect("it begins"));
     }
-    let _stalled = stall_scans(&cluster).await;
+    let (_channel, mut stalled) = stall_scans(&cluster).await;
 
-    let mut scans = scans.into_iter().map(tonic::Response::into_inner);
-    let mut reading = scans.next().expect("a scan");
+    let mut reading = scans.pop().expect("a scan").into_inner();
     let trickle = async {
-        loop {
-            // One poll takes one window.
-            if let Some(page) = futures::FutureExt::now_or_never(reading.message()) {
-                page.expect("the slow connection stays open");
-                reading = scans.next().expect("a further scan");
-            }
-            tokio::time::sleep(Duration::from_millis(200)).await;
+        // Each poll takes one window, so the page needs minutes.
+        while reading.message().now_or_never().is_none() {
+            tokio::time::sleep(Duration::from_millis(500)).await;
         }
     };
     tokio::select! {
         () = await_large_read(port) => {}
-        () = trickle => {}
+        () = trickle => panic!("the slow scan has ended"),
     }
-    let page = scans.next().expect("a scan").message().await.expect("the slow connection stays open");
+
+    let page = reading.message().await.expect("the slow connection stays open");
     assert_eq!(page.expect("a page").rows.len(), 1);
+    assert!(stalled[0].get_mut().message().await.is_err(), "the stalled connection is still open");
 }
 
 async fn await_large_read(port: u16) {
