@@ -15,7 +15,7 @@ use super::gateway::Gateway;
 use super::methods::{self, Unary};
 use super::refusal::Refusal;
 use crate::service::inbound::Reservation;
-use crate::service::protections::{CONDITION_HEADERS, KEY_HEADER};
+use crate::service::protections::CONDITION_HEADERS;
 use crate::service::{Framed, IdempotencyKey, Messages, Origin};
 
 /// The timeout of a call, as a duration such as `500ms`.
@@ -23,6 +23,7 @@ const TIMEOUT_HEADER: &str = "trivet-timeout";
 const GRPC_TIMEOUT_HEADER: &str = "grpc-timeout";
 /// The greatest number that the header `grpc-timeout` can hold.
 const GRPC_TIMEOUT_MAX: u128 = 99_999_999;
+const KEY_HEADER: &str = "idempotency-key";
 
 /// The facts about a request that the HTTP port has established.
 #[derive(Clone)]

@@ -1,18 +1,17 @@
-//! Refuses a call whose idempotency key or condition would not protect it.
+//! Refuses a call from the HTTP port whose idempotency key or condition would not protect it.
 //!
-//! Every call of a service passes [`check`]: over gRPC, as a pipelined stream, and from the HTTP port. The HTTP port passes
-//! these headers on, unless a row route has put the condition into its message. So a new method or route refuses them until
-//! it supports them.
+//! Every call of a service passes [`check`]. The HTTP port passes these headers on, unless a row route has put the
+//! condition into its message. So a new method or route refuses them until it supports them.
+//!
+//! In gRPC, these names have no meaning, and a service ignores metadata that it does not know. Released programs may send
+//! them beside a request id, for example from a proxy.
 
 use tonic::codegen::http::request::Parts;
 use tonic::codegen::http::{HeaderName, header};
 use trivet_base::types::{Error, Result};
 
 use super::idempotency::IdSource;
-use super::outbound::CallKind;
 
-/// The header with an idempotency key.
-pub const KEY_HEADER: &str = "idempotency-key";
 /// The headers that make a write conditional.
 pub const CONDITION_HEADERS: [HeaderName; 3] = [header::IF_MATCH, header::IF_NONE_MATCH, header::IF_UNMODIFIED_SINCE];
 /// The methods whose `request_id` can be an idempotency key.
@@ -31,19 +30,19 @@ pub fn takes_key(path: &str) -> bool {
 ///
 /// Errors: `INVALID_REQUEST`.
 pub(super) fn check(request: &Parts) -> Result<()> {
-    let path = request.uri.path();
+    if request.extensions.get::<IdSource>().is_none() {
+        return Ok(());
+    }
+
     if CONDITION_HEADERS.iter().any(|name| request.headers.contains_key(name)) {
         let text = "a method takes no If-Match, If-None-Match or If-Unmodified-Since: put the condition into the \
                     message, or use /v1/tables/TABLE/rows/KEY";
         return Err(Error::invalid(text));
     }
 
+    let path = request.uri.path();
     if IdSource::key_of(&request.extensions).is_some() && !takes_key(path) {
         return Err(Error::invalid(format!("{path} takes no Idempotency-Key: leave the header out")));
-    }
-    if request.headers.contains_key(KEY_HEADER) && !CallKind::of(path).only_reads() {
-        let text = "the gRPC port takes no Idempotency-Key: leave it out and put a request id into the message";
-        return Err(Error::invalid(text));
     }
     Ok(())
 }

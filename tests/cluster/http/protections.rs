@@ -1,12 +1,6 @@
-//! No method or route ignores an idempotency key or a condition.
+//! No HTTP method or route ignores an idempotency key or a condition.
 
-use bytes::Bytes;
-use http_body_util::Full;
 use serde_json::json;
-use tonic::Status;
-use tonic::body::Body;
-use tonic::codegen::http;
-use tower::ServiceExt;
 use trivet::server::rest::routes;
 
 use super::client::{JSON, ask};
@@ -73,25 +67,11 @@ async fn every_http_route_honours_or_refuses_a_key_and_a_condition() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice cluster"]
-async fn every_grpc_method_refuses_a_condition_and_every_change_a_key_in_its_metadata() {
-    let cluster = Cluster::of(1).await;
-    let unary = routes().into_iter().map(|(_, path)| path).filter(|path| path.starts_with("/trivet."));
-    let streams =
-        ["/trivet.v1.Kv/Scan", "/trivet.v1.Kv/Changes", "/trivet.v1.Kv/Pipeline", "/trivet.queue.v1.Queue/Receive"];
-    let is_refused = async |path: &'static str, name: &'static str, value: &str| {
-        let request = http::Request::post(path).header("content-type", "application/grpc").header(name, value);
-        let empty_message = Body::new(Full::new(Bytes::from_static(&[0; 5])));
-        let response = cluster.bare(1).oneshot(request.body(empty_message).expect("valid")).await.expect("a response");
-        Status::from_header_map(response.headers()).is_some_and(|status| status.message().to_lowercase().contains(name))
-    };
-
-    let reads = "Get BatchGet Scan Lookup History Changes Snapshot List Describe Topology Status SlowCalls TableLoads \
-                 Checksum Balance Capacity Switches Limits ExportAccess WhoAmI Callers UserStats Count";
-    for path in unary.chain(streams) {
-        for (name, value) in CONDITIONS {
-            assert!(is_refused(path, name, value).await, "{path} ignores {name}");
-        }
-        let only_reads = reads.split_whitespace().any(|name| path.contains(&format!("/{name}")));
-        assert_eq!(is_refused(path, "idempotency-key", "once").await, !only_reads, "{path}");
+async fn the_grpc_port_ignores_metadata_with_the_names_of_these_headers() {
+    let cluster = Cluster::with_table(1).await;
+    let mut request = tonic::Request::new(put("t", "k", "1"));
+    for (name, value) in CONDITIONS.into_iter().chain([("idempotency-key", "once")]) {
+        request.metadata_mut().insert(name, value.parse().expect("valid"));
     }
+    assert!(cluster.kv(1).put(request).await.expect("written").into_inner().applied);
 }

@@ -38,11 +38,6 @@ impl CallKind {
             _ => CallKind::Change,
         }
     }
-
-    /// Whether the method changes nothing.
-    pub fn only_reads(self) -> bool {
-        matches!(self, CallKind::Read | CallKind::Topology | CallKind::Pages)
-    }
 }
 
 #[cfg(test)]
@@ -65,7 +60,8 @@ mod tests {
         let mut reads = BTreeSet::new();
         for service in pool.services() {
             for method in service.methods() {
-                if CallKind::of(&format!("/{}/{}", service.full_name(), method.name())).only_reads() {
+                let kind = CallKind::of(&format!("/{}/{}", service.full_name(), method.name()));
+                if matches!(kind, CallKind::Read | CallKind::Topology | CallKind::Pages) {
                     reads.insert(format!("{}/{}", service.name(), method.name()));
                 }
             }

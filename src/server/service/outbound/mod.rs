@@ -18,5 +18,4 @@ mod recipient;
 
 pub use budget::AnswerBudget;
 pub use counted::counted;
-pub use kinds::CallKind;
 pub use recipient::{Recipient, Watched};
