@@ -105,8 +105,8 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     let mut plan = make_plan(&file, list, options, &caller, &client, global).await?;
     let mut refusals = rights::check(&plan.steps, caller, RowRules::load(&plan, &client, global).await?);
     if args.dry_run {
-        // A reviewer may preview the changes of the catalog that another caller will make.
-        plan.warnings.extend(refusals.of_catalog.take().map(|stop| stop.message));
+        // A reviewer may preview the steps that another caller will run.
+        plan.warnings.extend(refusals.by_rights.take().map(|stop| stop.message));
     }
     plan.warnings.iter().for_each(|warning| eprintln!("warning: {warning}"));
     plan.obstacles.iter().for_each(|obstacle| eprintln!("trivet: {}: {obstacle}", path.display()));
@@ -131,7 +131,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
 
     let untouched =
         |stop: Stop| Stop { message: format!("{}\nsteps done: 0 of {}", stop.message, plan.steps.len()), ..stop };
-    let mut checked = match refusals.of_catalog.or(refusals.of_row) {
+    let mut checked = match refusals.by_rights.or(refusals.by_rules) {
         Some(stop) => Err(untouched(stop)),
         None => rehearsal::rehearse(&plan.steps, &client).await,
     };

@@ -19,17 +19,17 @@ use crate::common::rights::require_for_link;
 
 /// The steps that the cluster would refuse.
 pub struct Refusals {
-    /// The first change of the catalog that lacks a right.
-    pub of_catalog: Option<Stop>,
-    /// The first row that lacks a right, or that a rule refuses.
-    pub of_row: Option<Stop>,
+    /// The first step that lacks a right.
+    pub by_rights: Option<Stop>,
+    /// The first row that a rule refuses.
+    pub by_rules: Option<Stop>,
 }
 
 /// Finds the steps that the cluster would refuse for a missing right or by a rule.
 pub fn check(steps: &[Step], mut rights: CallerRights, mut rules: RowRules<'_>) -> Refusals {
     let refusal = |step: &Step, error: Error| Stop::from(error).about(format!("cannot {}", show::title(step)));
 
-    let mut of_catalog = None;
+    let mut by_rights = None;
     let mut refused_rows = Vec::new();
     for step in steps {
         let allowed = require(&rights, &step.action).and_then(|()| rules.admit(&step.action));
@@ -37,7 +37,7 @@ pub fn check(steps: &[Step], mut rights: CallerRights, mut rules: RowRules<'_>) 
             refused_rows.extend(allowed.is_err().then_some(step));
             continue;
         };
-        of_catalog = of_catalog.or(allowed.err().map(|error| refusal(step, error)));
+        by_rights = by_rights.or(allowed.err().map(|error| refusal(step, error)));
 
         rules.assume(change);
         for role in change.expected.iter().filter(|object| object.kind() == ObjectKind::Role) {
@@ -46,12 +46,16 @@ pub fn check(steps: &[Step], mut rights: CallerRights, mut rules: RowRules<'_>) 
         }
     }
 
-    let of_row = refused_rows.into_iter().find_map(|step| {
-        let error = require(&rights, &step.action).and_then(|()| rules.admit(&step.action)).err()?;
-        let stop = refusal(step, error);
-        Some(Stop { message: format!("{}\n{REFUSAL_ADVICE}", stop.message), ..stop })
-    });
-    Refusals { of_catalog, of_row }
+    let mut by_rules = None;
+    for step in refused_rows {
+        let with_advice = |error| {
+            let stop = refusal(step, error);
+            Stop { message: format!("{}\n{REFUSAL_ADVICE}", stop.message), ..stop }
+        };
+        by_rights = by_rights.or(require(&rights, &step.action).err().map(with_advice));
+        by_rules = by_rules.or(rules.admit(&step.action).err().map(with_advice));
+    }
+    Refusals { by_rights, by_rules }
 }
 
 fn require(rights: &CallerRights, action: &Action) -> Result<()> {

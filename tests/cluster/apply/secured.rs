@@ -99,9 +99,9 @@ async fn a_file_that_ends_the_rule_against_a_row_and_revokes_the_right_for_it_ch
     cluster.token("app", "a");
 
     let next = format!("{}[[rows]]\ntable = 't'\nkey = 'k'\nvalue = 1", file("", "history"));
-    for mode in ["--yes", "--dry-run"] {
+    for (mode, code) in [("--yes", 7), ("--dry-run", 0)] {
         let ended = apply(&cluster, &next, &format!("--ca ca/ca.crt --token-file app {mode}"));
-        assert_ends(&ended, 7, "cannot create row t k: PERMISSION_DENIED");
+        assert_ends(&ended, code, "cannot create row t k: PERMISSION_DENIED");
     }
     apply(&cluster, &first, "--cert tls --check").ok();
 }
