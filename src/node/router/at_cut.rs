@@ -79,7 +79,7 @@ impl Router {
                 cut.local
             )));
         }
-        self.check_time_on_mirror(entry, row, cut, at)?;
+        self.check_read_of_mirror((row, cut), entry, &request, context).await?;
 
         let mut request = request;
         match request {

@@ -1,12 +1,13 @@
 //! Refuses the moments at which the cluster was a mirror, and has no state of its primary ([`CopiedPeriod`]).
 //!
-//! Every cut passes. A rollback also accepts a version of the key itself. A read accepts any version, because followers of
-//! changes read at theirs, and refuses only a time: the last version of a millisecond.
+//! Two kinds of moments are exact, and pass: every cut, and a version of the key itself, as its history shows it. A view
+//! lags in every cluster, so its moments mean the same on a mirror.
 
 use std::sync::Arc;
 
 use bytes::Bytes;
-use trivet_base::catalog::TableEntry;
+use futures::future::{BoxFuture, FutureExt};
+use trivet_base::catalog::{RowKey, TableEntry};
 use trivet_base::types::{
     Action, CopiedPeriod, Error, Level, MirrorCut, MirrorRow, Operation, ReadLevel, Reason, Request, Result, Timestamp,
     is_mirrored,
@@ -23,74 +24,91 @@ struct NamedMoment<'a> {
 }
 
 impl Router {
-    /// Checks the time of a read against the periods that have ended.
+    /// Checks a client's request against the periods that have ended. `None` if it needs no check, which costs no
+    /// allocation.
     ///
     /// Errors: `HISTORY_TRIMMED`.
-    pub(super) fn check_time_of_read(&self, entry: &TableEntry, request: &Request, context: Context) -> Result<()> {
+    pub(super) fn check_copied_history<'a>(
+        &'a self,
+        entry: &'a Arc<TableEntry>,
+        request: &'a Request,
+        context: Context,
+    ) -> Option<BoxFuture<'a, Result<()>>> {
+        if context.beyond_cut {
+            return None;
+        }
+
+        if let Some(ReadLevel::AsOf(at)) = request.level() {
+            let period = self.member.directory().takeovers().lacking_state_at(at)?;
+            return Some(Box::pin(async move {
+                let is_allowed = self.may_read_between_cuts(entry, request, at, context).await?;
+                if is_allowed { Ok(()) } else { Err(was_mirror(period, &entry.descriptor.name, at)) }
+            }));
+        }
+
+        let moments = named_moments(&entry.descriptor.name, request);
+        (!moments.is_empty()).then(|| self.require_exact(moments, context).boxed())
+    }
+
+    /// Checks a read on a mirror whose newest cut is `cut`.
+    ///
+    /// Errors: `HISTORY_TRIMMED`.
+    pub(super) async fn check_read_of_mirror(
+        &self,
+        (row, cut): (&MirrorRow, &MirrorCut),
+        entry: &Arc<TableEntry>,
+        request: &Request,
+        context: Context,
+    ) -> Result<()> {
         let Some(ReadLevel::AsOf(at)) = request.level() else { return Ok(()) };
-        if context.beyond_cut || !self.is_time_of_mirrored_rows(entry, at) {
+        if !CopiedPeriod::of_mirror(row, cut).lacks_state_at(at) {
             return Ok(());
         }
 
-        match self.member.directory().takeovers().lacking_state_at(at) {
-            Some(period) => Err(was_mirror(period, &entry.descriptor.name, at)),
-            None => Ok(()),
-        }
-    }
-
-    /// Checks the time of a read on a mirror whose newest cut is `cut`.
-    ///
-    /// Errors: `HISTORY_TRIMMED`.
-    pub(super) fn check_time_on_mirror(
-        &self,
-        entry: &TableEntry,
-        row: &MirrorRow,
-        cut: &MirrorCut,
-        at: Timestamp,
-    ) -> Result<()> {
-        // The cuts of a runner of version 0.4.0 look like times.
-        let is_time = self.is_time_of_mirrored_rows(entry, at) && MirrorCut::is_marked(cut.local);
-        if !is_time || !CopiedPeriod::of_mirror(row, cut).lacks_state_at(at) {
+        // A runner of version 0.4.0 that still works marks no cuts. Each of them ends its millisecond.
+        let level_since = self.member.directory().version(&RowKey::Level).unwrap_or_default();
+        let has_older_runner = !MirrorCut::is_marked(cut.local) && cut.local > level_since;
+        let may_be_cut = has_older_runner && at == at.end_of_millisecond();
+        if may_be_cut || self.may_read_between_cuts(entry, request, at, context).await? {
             return Ok(());
         }
 
         let text = format!(
-            "this cluster is a mirror, so its history does not show what {} contained at that time: read the primary, \
-             or use a version from `trivet snapshot` or `trivet history`",
+            "this cluster is a mirror, so its history does not show what {} contained at that moment: read the \
+             primary, or use a version from `trivet snapshot`, or one from the key's own `trivet history`",
             entry.descriptor.name
         );
         Err(Error::new(Reason::HistoryTrimmed, text))
     }
 
-    /// Below the feature level, a program may still read at a cut that version 0.4.0 has made. A view lags in every
-    /// cluster, so a time means the same for it on a mirror.
-    fn is_time_of_mirrored_rows(&self, entry: &TableEntry, at: Timestamp) -> bool {
-        at == at.end_of_millisecond()
-            && entry.descriptor.view.is_none()
-            && is_mirrored(&entry.descriptor.name)
-            && self.member.directory().level().level >= Level::MIRROR_PROMISES
-    }
-
-    /// Checks the rollbacks of a client's request. `None` if it needs no check, which costs no allocation.
-    ///
-    /// Errors: `HISTORY_TRIMMED`.
-    pub(super) fn check_rollbacks<'a>(
-        &'a self,
-        entry: &'a TableEntry,
-        request: &'a Request,
+    async fn may_read_between_cuts(
+        &self,
+        entry: &Arc<TableEntry>,
+        request: &Request,
+        at: Timestamp,
         context: Context,
-    ) -> Option<impl Future<Output = Result<()>> + use<'a>> {
-        let moments = named_moments(&entry.descriptor.name, request);
-        (!moments.is_empty() && !context.beyond_cut).then(|| Box::pin(self.require_exact(moments, context)))
+    ) -> Result<bool> {
+        // Below the feature level, a program may still read at a cut that version 0.4.0 has made.
+        let knows_cuts = self.member.directory().level().level >= Level::MIRROR_PROMISES;
+        if !knows_cuts || entry.descriptor.view.is_some() || !is_mirrored(&entry.descriptor.name) {
+            return Ok(true);
+        }
+
+        let Request::Read(read) = request else { return Ok(false) };
+        for key in &read.keys {
+            if !self.is_version_of_key(entry, key, at, context).await? {
+                return Ok(false);
+            }
+        }
+        Ok(true)
     }
 
     async fn require_exact(&self, moments: Vec<NamedMoment<'_>>, context: Context) -> Result<()> {
-        let context = Context { beyond_cut: true, ..Context::new(context.deadline, context.rank) };
         for moment in moments {
             let Some(period) = self.member.directory().takeovers().lacking_state_at(moment.at) else { continue };
             let entry = self.table(moment.table, context.deadline).await?;
             let is_mirrored = self.member.directory().has_mirrored_rows(entry.descriptor.id);
-            if is_mirrored && !self.is_version_of_key(&entry, &moment, context).await? {
+            if is_mirrored && !self.is_version_of_key(&entry, moment.key, moment.at, context).await? {
                 return Err(was_mirror(period, moment.table, moment.at));
             }
         }
@@ -100,11 +118,13 @@ impl Router {
     async fn is_version_of_key(
         &self,
         entry: &Arc<TableEntry>,
-        moment: &NamedMoment<'_>,
+        key: &Bytes,
+        at: Timestamp,
         context: Context,
     ) -> Result<bool> {
-        let history = self.history(entry, moment.key.clone(), Some(moment.at.next()), 1, context).await?;
-        Ok(history.body.rows.first().is_some_and(|row| row.timestamp == moment.at))
+        let context = Context { beyond_cut: true, ..Context::new(context.deadline, context.rank) };
+        let history = self.history(entry, key.clone(), Some(at.next()), 1, context).await?;
+        Ok(history.body.rows.first().is_some_and(|row| row.timestamp == at))
     }
 }
 

@@ -120,8 +120,7 @@ impl Router {
                 let text = format!("the name {table} now belongs to another table: look the table up again");
                 return Err(Error::new(Reason::ShardNotHere, text));
             }
-            self.check_time_of_read(&entry, &request, context)?;
-            if let Some(check) = self.check_rollbacks(&entry, &request, context) {
+            if let Some(check) = self.check_copied_history(&entry, &request, context) {
                 check.await?;
             }
 

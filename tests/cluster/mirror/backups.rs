@@ -36,9 +36,15 @@ async fn a_mirror_is_read_at_its_versions_and_never_at_a_time() {
     }
     assert!(west.run(&format!("get t k --as-of {copied}")).ok().contains("paid"));
 
+    // A program sends a time as the first version of its millisecond.
+    let between = Timestamp::from_millis(copied.millis() - 1);
+    west.fails(&format!("get t k --as-of {between}"), 1, "this cluster is a mirror");
+    west.fails(&format!("scan t --as-of {copied}"), 1, "this cluster is a mirror");
+
     west.switch().await;
     for read in ["get t k --as-of", "export t --as-of", "rollback t --all --dry-run --to"] {
         west.fails(&format!("{read} {time}"), 1, "this cluster was a mirror");
+        west.fails(&format!("{read} {between}"), 1, "this cluster was a mirror");
     }
     assert!(west.run(&format!("export t --as-of {snapshot}")).ok().contains("paid"));
     assert!(
