@@ -72,27 +72,23 @@ fn check_own_history(state: &State<'_>, source: &Source<'_>) -> Result<()> {
 }
 
 /// Does for the backups of version 0.4.0 what their manifests cannot: they do not record the role of their cluster.
-/// Only that cluster itself knows when it was a mirror. Returns a note for any other.
+/// Only that cluster itself can know that it was a mirror, and only if it has taken over since. Otherwise returns a note.
 pub async fn check_unrecorded_role(job: &Restore<'_>, state: &State<'_>, moment: Timestamp) -> Result<Option<String>> {
     let Some(next) = state.next.filter(|next| next.manifest.trivet == RELEASE_WITHOUT_ROLES) else { return Ok(None) };
     let listed = format!("use --as-of {} or --as-of {}", time_of(state.base), time_of(next));
 
     let is_origin = job.client.cluster().to_string() == next.manifest.cluster && job.client.level() >= Level::MIRROR;
     let schema = if is_origin { job.client.admin().mirror_schema(None).await.ok() } else { None };
-    match schema.filter(|schema| schema.level >= Level::MIRROR_PROMISES).map(|schema| schema.history_from) {
-        Some(own_from) if own_from <= moment => Ok(None),
-        Some(_) => {
-            let time = time::show_time_ms(state.time_ms);
-            let text = format!(
-                "the backups lack the state at {time}, because their cluster was a mirror at that time or later"
-            );
-            Err(BackupError::new(Cause::Refused, format!("{text}: {listed}")))
-        }
-        None => Ok(Some(format!(
-            "backups of version {RELEASE_WITHOUT_ROLES} do not record whether they come from a mirror. If these do, this \
-             moment can lack earlier writes and parts of transactions: {listed}"
-        ))),
+    if schema.is_some_and(|schema| schema.takeovers.lacking_state_at(moment).is_some()) {
+        let time = time::show_time_ms(state.time_ms);
+        let text = format!("the backups lack the state at {time}, because their cluster was a mirror then: {listed}");
+        return Err(BackupError::new(Cause::Refused, text));
     }
+
+    Ok(Some(format!(
+        "backups of version {RELEASE_WITHOUT_ROLES} do not record whether they come from a mirror. If these do, this \
+         moment can lack earlier writes and parts of transactions: {listed}"
+    )))
 }
 
 /// Why the next backup does not contain a table under its name.

@@ -81,6 +81,7 @@ impl Directory {
             tables,
             level,
             history_from: self.takeovers().own_history_from(),
+            takeovers: self.takeovers().clone(),
             unmirrored: unmirrored.cloned().collect(),
             access: self.access_checksums(),
             survey: ShardSurvey::default(),

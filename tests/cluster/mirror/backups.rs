@@ -87,11 +87,14 @@ async fn backups_of_version_0_4_restore_no_moment_of_a_mirror_silently() {
     let restore =
         |name: &str, moment| format!("restore {} --table t={name} --shards 1 --as-of {moment}", place.display());
     west.fails(&restore("torn", copied), 1, "was a mirror");
-    west.run(&restore("own", own)).ok();
-    assert_eq!(west.rows("own").await["k"], "own");
 
     east.switch().await;
     east.fails(&restore("elsewhere", copied), 0, "do not record whether they come from a mirror");
+
+    // A later period as a mirror does not concern the cluster's own earlier moments.
+    west.switch().await;
+    west.run(&restore("own", own)).ok();
+    assert_eq!(west.rows("own").await["k"], "own");
 }
 
 #[tokio::test(flavor = "multi_thread")]

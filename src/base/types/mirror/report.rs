@@ -6,7 +6,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::{MirrorCause, MirrorCut, MirrorRow};
-use crate::types::{ClusterId, Level, SeenRequests, TableDescriptor, TableId, Timestamp};
+use crate::types::{ClusterId, Level, SeenRequests, TableDescriptor, TableId, Takeovers, Timestamp};
 
 /// A status that is older than this many milliseconds has no runner. A change of runners takes less.
 const STATUS_AGE_MS_MAX: u64 = 10_000;
@@ -191,6 +191,8 @@ pub struct MirrorSchema {
     pub level: Level,
     /// The version from which all history is the cluster's own. Zero if it has never taken over.
     pub history_from: Timestamp,
+    /// The periods in which it was a mirror.
+    pub takeovers: Takeovers,
     /// The tables and views that are no part of a cut.
     pub unmirrored: Vec<TableDescriptor>,
     /// For `role`, `user` and `token`: a checksum of their names and rights. No secret affects it.
