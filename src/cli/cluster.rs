@@ -187,8 +187,9 @@ async fn status(args: &Status, global: &Global) -> Ended {
         say_text!("{}", render::status(&seen));
     }
 
-    // Moves alone are no fault. But a caller that has waited must not rely on a zone that cannot be lost yet.
-    let is_critical = seen.findings.iter().any(|problem| problem.code == ProblemCode::ZoneCritical.as_str());
+    // Moves alone are no fault. But a caller that has waited must not rely on copies that do not exist yet.
+    let risks = [ProblemCode::ZoneCritical, ProblemCode::ReplicasMissing].map(ProblemCode::as_str);
+    let is_critical = seen.findings.iter().any(|problem| risks.contains(&problem.code.as_str()));
     let has_waited_in_vain = args.wait.is_some() && is_critical && !seen.is_complete();
     Ok(if seen.healthy && !has_waited_in_vain { Exit::Ok } else { Exit::Unhealthy })
 }

@@ -114,6 +114,13 @@ pub fn note(directory: &Directory) -> Option<String> {
     Some(format!("replicas are missing ({}): {remedy}", named.join(", ")))
 }
 
+/// Whether a table lacks voters although serving nodes are left for them.
+pub fn can_add_voters(directory: &Directory) -> bool {
+    let serving = directory.nodes().filter(|node| node.standing.is_serving()).count() as u32;
+    let mut tables = directory.tables().map(|entry| &entry.descriptor).filter(|table| table.id != TableId::SYSTEM);
+    tables.any(|table| voters(directory, table) < table.desired_voters().min(serving))
+}
+
 /// Names shards by their tables: `the catalog and 5 shards of carts and stock`, or `shard 7 of stock`.
 pub fn name_shards(directory: &Directory, shards: &[ShardId]) -> String {
     let of_tables: Vec<ShardId> = shards.iter().copied().filter(|&shard| shard != ShardId::SYSTEM).collect();

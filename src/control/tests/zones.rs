@@ -2,6 +2,7 @@
 
 use trivet_base::runtime::timeout;
 use trivet_base::types::{LeaderPriority, NodeId, ShardId, Site, ZoneChange};
+use trivet_wire::admin::TableChange;
 
 use super::elastic::until;
 use super::{House, Machine, NO_END, TIMEOUT};
@@ -92,6 +93,20 @@ fn the_status_is_complete_only_once_each_table_survives_the_loss_of_a_zone() {
     house.start(4, NO_END);
     house.settle(1);
     assert!(house.node(3).directory().critical_zones().is_empty());
+}
+
+#[test]
+fn the_status_is_complete_only_once_each_table_has_the_voters_that_it_can_get() {
+    let mut house = House::founded();
+    house.create(1, "t", 12);
+    house.machines.extend([4, 5].map(|id| (NodeId(id), Machine::new())));
+    (4..=5).for_each(|id| house.start(id, NO_END));
+    house.settle(1);
+
+    let more = TableChange { table: "t".into(), replication: Some(5), ..TableChange::default() };
+    house.ask(3, async |control| control.alter_table(more).await).expect("altered");
+    house.settle(1);
+    assert!(house.shards().iter().all(|shard| shard.voter_nodes().count() == 5));
 }
 
 /// Node 1 leads the catalog, voter 2 is down, and node 4 has no vote.

@@ -11,7 +11,7 @@ use trivet_node::{Node, NodeReport, ReportAsk};
 use trivet_wire::admin::BalanceReport;
 
 use super::leaders::follows_priorities;
-use crate::copies::{has_majority, name_shards};
+use crate::copies::{can_add_voters, has_majority, name_shards};
 use crate::lag;
 use crate::requests::{gather, led_by};
 
@@ -101,7 +101,7 @@ pub fn critical(directory: &Directory) -> impl Iterator<Item = Problem> {
     })
 }
 
-/// A warning if the balancer is about to spread voters over the zones, so that `cluster status --wait` waits for it.
+/// A warning if the balancer is about to add voters or spread them over the zones, so that `cluster status --wait` waits for it.
 pub fn pending_changes(
     directory: &Directory,
     reports: &BTreeMap<NodeId, NodeReport>,
@@ -114,9 +114,12 @@ pub fn pending_changes(
 
     let votes_change = matches!(change::assign_votes(directory, &BTreeSet::new(), |_| true), Ok(Some(_)));
     let has_critical_table = || directory.critical_zones().values().flatten().any(|&shard| shard != ShardId::SYSTEM);
+    let has_steps = balance.is_none_or(|balance| !balance.settled);
     let sentence = if votes_change {
         "the voters of the catalog are about to change"
-    } else if balance.is_none_or(|balance| !balance.settled) && has_critical_table() {
+    } else if has_steps && can_add_voters(directory) {
+        "replicas are about to be added"
+    } else if has_steps && has_critical_table() {
         "replicas are about to move to other zones"
     } else {
         return None;
