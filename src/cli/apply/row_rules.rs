@@ -2,7 +2,7 @@
 //!
 //! The prediction counts only the calls of the plan, so it cannot know that other calls have used up a limit.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 use std::time::Duration;
 
@@ -37,12 +37,18 @@ impl<'a> RowRules<'a> {
         // The definitions of objects lack the state that plans and `auto_off` have set.
         let rules = client.admin().rules().await?.rules;
         let declared = plan.file.rules.values().map(|written| &written.rule);
-        if !rules.values().chain(declared).any(Rule::names_addresses) {
-            return Ok(RowRules { rules, ..none });
-        }
+        let needs_address = rules.values().chain(declared).any(Rule::names_addresses);
+        let address = if needs_address { client.admin().who_am_i().await?.address.parse().ok() } else { None };
+        let mut loaded = RowRules { rules, address, ..none };
 
-        let address = client.admin().who_am_i().await?.address.parse().ok();
-        Ok(RowRules { rules, address, ..none })
+        // Planning has read the rows of each existing table with one call. A refused read has not counted.
+        let tables: BTreeSet<&str> = plan.file.rows.iter().map(|row| row.table.get_ref().as_str()).collect();
+        for table in tables {
+            if plan.object(ObjectKind::Table, table).is_some_and(|table| table.id != 0) {
+                let _ = loaded.admit_call(table, Verb::Read);
+            }
+        }
+        Ok(loaded)
     }
 
     /// Changes the rules as the cluster would for this step.
@@ -99,16 +105,21 @@ impl<'a> RowRules<'a> {
             return Err(Error::new(Reason::RefusedByRule, format!("the rule {name} refuses {calls} {table}")));
         }
 
+        let mut counted = Vec::new();
         for (name, rule) in deciding {
             // Each row has its own key, and the client waits for a period that ends within its deadline.
             let Some(limit) = rule.limit.filter(|limit| limit.per != Sharing::Key) else { continue };
-            let period = limit.period.length();
-            let count = self.counts.entry((name.clone(), period)).or_default();
-            *count += 1;
-            if *count > limit.calls && period > self.global.deadline {
+            let counter = (name.clone(), limit.period.length());
+            let is_used = self.counts.get(&counter).copied().unwrap_or_default() >= limit.calls;
+            if is_used && limit.period.length() > self.global.deadline {
                 let text = format!("the rule {name} allows {limit}, and the rows need more calls");
                 return Err(Error::new(Reason::RateLimited, text));
             }
+            counted.push(counter);
+        }
+
+        for counter in counted {
+            *self.counts.entry(counter).or_default() += 1;
         }
         Ok(())
     }

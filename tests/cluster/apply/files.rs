@@ -214,6 +214,20 @@ async fn a_file_with_a_row_that_a_rule_would_refuse_changes_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_file_counts_its_own_read_for_a_limit_but_no_refused_row() {
+    let cluster = Cluster::with_table(1).await;
+    let rows = ["x", "y", "z"].map(|key| format!("[[rows]]\ntable = 't'\nkey = '{key}'\nvalue = 1\n")).concat();
+    let rule =
+        |verbs: &str, limit: &str| format!("[rules]\nr = {{ match = {{ table = 't'{verbs} }}, limit = '{limit}' }}\n");
+
+    apply(&cluster, &rule("", "3/h"), "").ok();
+    assert_ends(&apply(&cluster, &format!("[tables.new]\n{rows}"), ""), 4, "steps done: 0 of 4");
+
+    apply(&cluster, &rule(", verb = 'write'", "1/day"), "").ok();
+    apply(&cluster, &(rule(", verb = 'write'", "3/day") + &rows), "").ok();
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_stale_file_needs_confirmation_and_the_leftovers_of_a_restore_are_ignored() {
     let cluster = Cluster::of(1).await;
     let file = format!("[tables.gifts]\n{}", view("v", "gifts", "a"));
