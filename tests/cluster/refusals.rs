@@ -171,7 +171,7 @@ async fn commit_with_job(cluster: &Cluster, client: &Client, way: Way, user: &st
     };
 
     let client = client.on_behalf_of(user);
-    let jobs = [(client.queue(user).expect("a name"), NewJob::new(key, ""))];
+    let jobs = [(client.queue(user).expect("a name"), NewJob::new(key, "").priority(node as u32))];
     let answer = client.commit_with_jobs(transaction, &jobs).await;
     answer.map(|answer| answer.body.applied).map_err(|error| error.reason.as_str().to_owned())
 }

@@ -71,6 +71,7 @@ pub use job::{
     LEASE_MIN, NewJob, PRIORITY_MAX, Receipt, Reschedule, State,
 };
 pub use lease::{Acquired, LEASES_TABLE, Lease, Leases, portable_lease};
+pub use priority::is_announcement;
 pub use receive::{Credit, Receiver};
 pub use take::{TAKE_MAX, Take};
 pub use transact::next_attempt_id;

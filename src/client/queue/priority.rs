@@ -11,9 +11,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use bytes::Bytes;
 use futures::FutureExt;
 use futures::future::try_join_all;
-use trivet_base::types::{Result, Timestamp, Versioned, Write};
+use trivet_base::types::{Request, Result, Timestamp, Versioned, Write};
 
 use super::handle::Queue;
 use super::job::PRIORITY_MAX;
@@ -51,6 +52,18 @@ enum Seen {
     Due,
     /// No job is due before this time, while the lane's stamp has this version.
     Idle { stamp: Timestamp, until_ms: u64 },
+}
+
+/// Whether a request for the table of a queue only reads or writes the announcements of its priorities.
+pub fn is_announcement(request: &Request) -> bool {
+    let is_row = |key: &Bytes| Lane::all_from(0).any(|lane| *key == lane.key("priorities", ""));
+    match request {
+        Request::Read(read) => read.keys.iter().all(is_row),
+        Request::Write(write) => {
+            write.operations.iter().all(|it| is_row(&it.key)) && write.conditions.iter().all(|it| is_row(&it.key))
+        }
+        _ => false,
+    }
 }
 
 impl Queue {

@@ -11,7 +11,7 @@ use trivet_base::access::{Keys, Need, Right};
 use trivet_base::runtime;
 use trivet_base::runtime::Instant;
 use trivet_base::types::{Facts, LINKS_TABLE, Rank, Request, Result, Transaction, Verb};
-use trivet_client::queue::queue_of_table;
+use trivet_client::queue::{is_announcement, queue_of_table};
 use trivet_node::rules::Verdict;
 use trivet_node::security::Permit;
 
@@ -86,6 +86,12 @@ impl Edge {
     ) -> Result<Steered> {
         let Some(rules) = self.rules().filter(|_| table != LINKS_TABLE) else { return Ok(Steered::unchanged(rank)) };
         let call = Facts { table, verb, user: asker.user, class: rank.class(), address: asker.address };
+
+        // The first job with a priority announces it in every lane. Only the job itself counts for limits.
+        if queue_of_table(table).is_some() && request.is_some_and(is_announcement) && !rules.refuses(&call) {
+            return Ok(Steered::unchanged(rank));
+        }
+
         let verdict = if rules.counts_exactly(&call) {
             // Boxed, because the future of every call would otherwise have space for this rare one.
             Box::pin(rules.judge_exactly(std::slice::from_ref(&call), request, deadline)).await
