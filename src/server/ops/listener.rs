@@ -14,7 +14,7 @@ use trivet_base::runtime::{self, Clock, Guarded, Instant};
 use trivet_node::security::{Certificates, MaybeTls, Peer, Port, is_handshake};
 
 use super::connections::{Activity, Connections, Place, connections_max};
-use crate::service::{Recipient, Watched};
+use crate::service::{Recipient, Watched, show_progress};
 
 /// How often idle connections are closed.
 const SWEEP_EVERY: Duration = Duration::from_secs(5);
@@ -100,6 +100,7 @@ impl Listener for Bounded {
 async fn greet(stream: TcpStream, place: Place, certificates: Option<Arc<Certificates>>) -> Option<Accepted> {
     let greeting = async {
         stream.set_nodelay(true)?;
+        show_progress(&stream);
         let (mut head, peer) = ([0], Peer::plaintext(stream.peer_addr()?.ip()));
         if let Some(certificates) = certificates
             && stream.peek(&mut head).await? > 0

@@ -36,7 +36,7 @@ use trivet_node::security::{Gatekeeper, MaybeTls, Peer, Port, is_handshake};
 use super::authority::Readable;
 use super::coalescing::Coalescing;
 use super::metrics::{CONNECTIONS, CONNECTIONS_REFUSED};
-use super::outbound::{Recipient, Watched};
+use super::outbound::{Recipient, Watched, show_progress};
 use super::parts::Caller;
 
 /// Maximum number of open connections. A client needs one or a few. Each costs a file descriptor and some tens of KiB.
@@ -215,6 +215,7 @@ impl NewConnection {
     async fn run(mut self, connections: Connections, sender: mpsc::Sender<io::Result<Connection>>) {
         // Disables Nagle's algorithm, which delays small frames until the previous ones are acknowledged.
         let _ = self.stream.set_nodelay(true);
+        show_progress(&self.stream);
         let mut head = [0; PREFACE.len()];
         let spoken = match runtime::timeout(PREFACE_TIMEOUT, self.stream.peek(&mut head)).await {
             None => "nothing",

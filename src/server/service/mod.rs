@@ -89,4 +89,4 @@ pub use former_names::*;
 pub use grpc::{Grpc, GrpcOptions, Health, services};
 pub(crate) use idempotency::IdempotencyKey;
 pub(crate) use in_process::{Framed, InProcess, Messages, Origin};
-pub(crate) use outbound::{AnswerBudget, Recipient, Watched};
+pub(crate) use outbound::{AnswerBudget, Recipient, Watched, show_progress};

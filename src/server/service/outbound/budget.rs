@@ -23,8 +23,10 @@ const CHANGES_BYTES_MAX: usize = 192 << 20;
 const WAITING_BYTES_MAX: usize = 256 << 20;
 /// A connection with this many waiting bytes cannot use the reserve for changes, which so remains for other callers.
 const RECIPIENT_BYTES_MAX: usize = 8 << 20;
-/// An answer up to this size is neither counted nor refused.
+/// An answer up to this size is refused only at [`WAITING_BYTES_MAX`].
 const SMALL_BYTES_MAX: usize = 64 << 10;
+/// An answer up to this size is neither counted nor refused. It takes less memory than its stream does anyway.
+const UNCOUNTED_BYTES_MAX: usize = 4 << 10;
 /// Pause before a client or a stream repeats a refused read.
 const RETRY_AFTER: Duration = Duration::from_millis(100);
 /// Interval at which the node looks for stalled connections.
@@ -82,7 +84,8 @@ impl AnswerBudget {
     /// Errors: `OVERLOADED`, or `RESULT_UNDETERMINED` if the call may have had an effect.
     pub(super) fn admit_frame(&self, kind: CallKind, bytes: usize) -> Result<()> {
         match kind {
-            _ if bytes <= SMALL_BYTES_MAX => Ok(()),
+            _ if bytes <= UNCOUNTED_BYTES_MAX => Ok(()),
+            _ if bytes <= SMALL_BYTES_MAX && self.waiting() < WAITING_BYTES_MAX => Ok(()),
             CallKind::Read if self.is_used() => Err(overloaded()),
             CallKind::Topology if self.waiting() >= CHANGES_BYTES_MAX => Err(overloaded()),
             CallKind::Pages if self.waiting() >= WAITING_BYTES_MAX => Err(overloaded()),
@@ -109,9 +112,9 @@ impl AnswerBudget {
         }
     }
 
-    /// Counts a large frame until its last slice is dropped. A call within this process has no `recipient`.
+    /// Counts a frame until its last slice is dropped. A call within this process has no `recipient`.
     pub fn count(&self, bytes: Bytes, recipient: Option<&Arc<Recipient>>) -> Bytes {
-        if bytes.len() <= SMALL_BYTES_MAX {
+        if bytes.len() <= UNCOUNTED_BYTES_MAX {
             return bytes;
         }
 
@@ -238,6 +241,25 @@ mod tests {
         assert!(!is_open(&mut slow).await, "small answers are no progress of a large one");
     }
 
+    #[tokio::test]
+    async fn many_small_answers_use_the_budget_and_a_reader_that_takes_them_in_turn_stays_open() {
+        let budget = AnswerBudget::default();
+        let recipient = Arc::new(Recipient::default());
+        let mut connection = Watched::new(sink(), recipient.clone());
+        let answer = |_| budget.count(vec![0; SMALL_BYTES_MAX].into(), Some(&recipient));
+        let mut unread: std::collections::VecDeque<Bytes> = (0..3_000).map(answer).collect();
+        assert!(budget.is_used());
+
+        for _ in 0..2 * IDLE_CHECKS_MAX {
+            unread.pop_front();
+            budget.close_stalled();
+        }
+        assert!(is_open(&mut connection).await);
+
+        (0..IDLE_CHECKS_MAX).for_each(|_| budget.close_stalled());
+        assert!(!is_open(&mut connection).await);
+    }
+
     #[test]
     fn each_kind_of_call_has_its_limit_and_no_change_is_refused_after_its_effect() {
         use CallKind::{Change, Pages, Pipeline, Read, Topology, Write};
@@ -256,7 +278,8 @@ mod tests {
                 kinds.map(|kind| budget.admit_frame(kind, bytes).err().map(|error| error.reason))
             };
             assert_eq!(reasons(SMALL_BYTES_MAX + 1), expected, "{waiting} MiB");
-            assert_eq!(reasons(SMALL_BYTES_MAX), [None; 6], "{waiting} MiB");
+            assert_eq!(reasons(SMALL_BYTES_MAX), if waiting < 256 { [None; 6] } else { expected }, "{waiting} MiB");
+            assert_eq!(reasons(UNCOUNTED_BYTES_MAX), [None; 6], "{waiting} MiB");
             assert_eq!(budget.admit_change(None).is_ok(), may_change, "{waiting} MiB");
         }
     }

@@ -9,7 +9,7 @@
 //! - `counted`: puts both in front of a service. A stream also pauses itself, because only it can repeat a page.
 //! - `recipient`: the large frames of one connection, and whether it sends them.
 //!
-//! Out of scope: small answers, which the number of streams limits, and the traffic of Raft.
+//! Out of scope: answers of a few KiB, which the number of streams limits, and the traffic of Raft.
 
 mod budget;
 mod counted;
@@ -18,4 +18,4 @@ mod recipient;
 
 pub use budget::AnswerBudget;
 pub use counted::counted;
-pub use recipient::{Recipient, Watched};
+pub use recipient::{Recipient, Watched, show_progress};

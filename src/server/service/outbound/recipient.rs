@@ -13,12 +13,23 @@ use std::task::{Context, Poll, ready};
 
 use futures::task::AtomicWaker;
 use parking_lot::Mutex;
+use socket2::SockRef;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+use tokio::net::TcpStream;
+
+/// The kernel accepts no further bytes of a connection while it has not sent this many.
+const UNSENT_BYTES_MAX: u32 = 256 << 10;
+
+/// Makes writes follow the reader closely. A send buffer of several MiB would hide a slow reader's progress for minutes.
+pub fn show_progress(stream: &TcpStream) {
+    // Without the option, only a reader that is slow on a node that is short of memory counts as stalled.
+    let _ = SockRef::from(stream).set_tcp_notsent_lowat(UNSENT_BYTES_MAX);
+}
 
 /// A connection, as the budget of answers sees it.
 #[derive(Debug, Default)]
 pub struct Recipient {
-    /// The addresses of the waiting frames.
+    /// The addresses of the waiting frames, oldest first.
     frames: Mutex<Vec<Range<usize>>>,
     /// Number of checks that have found waiting frames since the last progress.
     idle_checks: AtomicU32,
@@ -46,10 +57,11 @@ impl Recipient {
     /// Notes a frame that was sent or cancelled.
     pub(super) fn remove(&self, frame: &[u8]) {
         let mut frames = self.frames.lock();
-        if let Some(at) = frames.iter().position(|waiting| *waiting == addresses(frame)) {
-            frames.swap_remove(at);
-        }
-        if frames.is_empty() {
+        let Some(at) = frames.iter().position(|waiting| *waiting == addresses(frame)) else { return };
+        frames.remove(at);
+
+        // A buffer may have copied a small frame, so that no write has shown its progress.
+        if at == 0 {
             self.idle_checks.store(0, Relaxed);
         }
     }
@@ -140,5 +152,27 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for Watched<S> {
     fn poll_shutdown(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
         self.recipient.require_open(cx)?;
         Pin::new(&mut self.stream).poll_shutdown(cx)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::Write;
+
+    use tokio::net::TcpListener;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn the_kernel_accepts_little_more_than_a_reader_has_taken() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let reader = TcpStream::connect(listener.local_addr().expect("bound")).await.expect("connected");
+        let (stream, _) = listener.accept().await.expect("accepted");
+        show_progress(&stream);
+
+        let mut stream = stream.into_std().expect("a socket");
+        let accepted: usize = std::iter::from_fn(|| stream.write(&[0; 16 << 10]).ok()).sum();
+        let received_max = SockRef::from(&reader).recv_buffer_size().expect("a size");
+        assert!(accepted <= received_max + 2 * UNSENT_BYTES_MAX as usize, "{accepted} bytes");
     }
 }
