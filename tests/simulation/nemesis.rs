@@ -570,6 +570,15 @@ impl Nemesis {
         });
     }
 
+    /// Asks again for the end of each drain. The node that got the first request may have crashed with it.
+    pub fn end_drains(&mut self, cluster: &Cluster) {
+        let Some(node) = cluster.members.iter().find_map(|member| member.node()) else { return };
+        let directory = node.directory();
+        for row in directory.nodes().filter(|row| row.standing == NodeState::Draining) {
+            self.want(cluster, row.id.0, NodeState::Serving);
+        }
+    }
+
     /// Asks any running node to change the state of the node `id` to serving or draining. Does not wait for the result,
     /// so the change may happen late.
     fn want(&mut self, cluster: &Cluster, id: u64, state: NodeState) {

@@ -42,6 +42,8 @@ const FORMED_WITHIN: Duration = Duration::from_secs(60);
 const GATHERED_WITHIN: Duration = Duration::from_secs(8);
 /// Time limit, after the faults are repaired, for every node to be ready and every shard to have a leader.
 const RECOVERED_WITHIN: Duration = Duration::from_secs(40);
+/// How often a run that has not recovered repeats the requests that end its drains.
+const DRAINS_ENDED_EVERY: Duration = Duration::from_secs(10);
 /// Time limit for the replicas to become equal.
 const CONVERGED_WITHIN: Duration = Duration::from_secs(40);
 /// Calls per client that a repaired cluster must answer at the first attempt.
@@ -451,7 +453,13 @@ pub async fn recover(
     report: &Report,
 ) -> Result<(), String> {
     let until = now() + RECOVERED_WITHIN;
+    let mut next_reminder = now() + DRAINS_ENDED_EVERY;
     loop {
+        if now() >= next_reminder {
+            nemesis.end_drains(cluster);
+            next_reminder = now() + DRAINS_ENDED_EVERY;
+        }
+
         let nodes: Vec<_> = cluster.members.iter().map(|member| (member.id, member.node())).collect();
         let unready = nodes.iter().filter_map(|(id, node)| match node {
             Some(node) => node.is_ready().err().map(|error| format!("node {id}: {error}")),
