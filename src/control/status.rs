@@ -19,7 +19,7 @@ use crate::{clocks, copies, holds, lag, levels, links, mirror, recovery, zones};
 use reports::Reports;
 use shards::ShardProblems;
 
-/// Timeout of the request for the balance, which the leader of shard 0 reports.
+/// Timeout of the requests to the leader of shard 0, for its revision and for the balance.
 const NOTES_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Everything a client needs for routing, from this node's catalog cache.
@@ -53,6 +53,12 @@ fn nodes(node: &Node, alive: impl Fn(NodeId) -> bool) -> Vec<NodeDetails> {
 
 /// The current status, as the nodes report it.
 pub async fn status(node: &Node) -> ClusterStatus {
+    // A node that has just returned may not know the tables that were placed while its zone was down.
+    let has_zones = node.directory().nodes().any(|row| !row.zone.is_empty());
+    let deadline = node.clock().now() + NOTES_TIMEOUT;
+    let catch_up = timeout(NOTES_TIMEOUT, node.member().catch_up_with_catalog(deadline));
+    let is_current = !has_zones || catch_up.await.is_some_and(|done| done.is_ok());
+
     let survey = async {
         let began = node.clock().now();
         let (directory, reports) = reports::collect(node).await;
@@ -103,7 +109,7 @@ pub async fn status(node: &Node) -> ClusterStatus {
     }
     findings.extend(of_shards.into_problems(&directory));
     findings.extend(lagging.iter().map(|(id, shards)| lag::problem(&directory, *id, shards)));
-    findings.extend(zones::pending_changes(&directory, &reports, balance.as_ref()));
+    findings.extend(zones::pending_changes(&directory, &reports, balance.as_ref(), is_current));
     findings.extend(of_links);
     findings.extend(of_mirror);
     tables.retain(|table| table.table.id != TableId::SYSTEM);

@@ -102,10 +102,12 @@ pub fn critical(directory: &Directory) -> impl Iterator<Item = Problem> {
 }
 
 /// A warning if the balancer is about to add voters or spread them over the zones, so that `cluster status --wait` waits for it.
+/// So does a `directory` that is not known to be current.
 pub fn pending_changes(
     directory: &Directory,
     reports: &BTreeMap<NodeId, NodeReport>,
     balance: Option<&BalanceReport>,
+    is_current: bool,
 ) -> Option<Problem> {
     // Only the balancer knows which silent nodes are lost.
     if directory.balancing_is_paused() || directory.nodes().any(|row| !reports.contains_key(&row.id)) {
@@ -114,13 +116,19 @@ pub fn pending_changes(
 
     let votes_change = matches!(change::assign_votes(directory, &BTreeSet::new(), |_| true), Ok(Some(_)));
     let has_critical_table = || directory.critical_zones().values().flatten().any(|&shard| shard != ShardId::SYSTEM);
-    let has_steps = balance.is_none_or(|balance| !balance.settled);
+
+    // The balancer plans nothing for a node that was silent a moment before these reports.
+    let is_settled =
+        |balance: &BalanceReport| balance.settled && balance.nodes.iter().all(|node| node.silent.is_none());
+    let has_steps = !balance.is_some_and(is_settled);
     let sentence = if votes_change {
         "the voters of the catalog are about to change"
     } else if has_steps && can_add_voters(directory) {
         "replicas are about to be added"
     } else if has_steps && has_critical_table() {
         "replicas are about to move to other zones"
+    } else if !is_current {
+        "this node has not confirmed that it knows where all replicas lie"
     } else {
         return None;
     };
