@@ -13,6 +13,7 @@ use trivet_base::types::{Error, Outcome, Outcomes, Reason, RequestId, ShardId, T
 use trivet_storage::mvcc::{Origin, Version};
 use trivet_storage::{self as storage, Batch, Engine, Family};
 
+use super::clients_ahead;
 use super::command::Command;
 use super::evaluate::{Evaluated, evaluate};
 use super::outcomes::{self, OutcomeKey, Recent, RecentOutcomes, Record, Verdict};
@@ -176,6 +177,10 @@ impl Ledger {
             work.hold_observed(&mut record.verdict)?;
         }
         self.state.issued_max_ms = self.state.issued_max_ms.max(request.issued_ms);
+        if clients_ahead::is_ahead(&request, self.state.last_timestamp) {
+            self.shared.clients_ahead.lock().insert(&request);
+        }
+
         // Insert the record before the batch is stored, because the same batch may contain a repeat.
         work.recent.insert((anchor.clone(), request), record);
         Ok(())

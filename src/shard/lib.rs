@@ -30,6 +30,7 @@
 //!   reader waits for them (`awaited`).
 //! - `feeds` applies the claims and feeds of links, and keeps their positions.
 //! - `fence` stops the requests of nodes that have missed a change of the table's name.
+//! - `clients_ahead` remembers the clients whose clocks are ahead, for a cluster that takes over.
 //! - `redating` keeps a shard writable after a wrong clock has left timestamps from the future in it.
 //! - `work_limits` bounds the stored values that a command, an entry and a storage batch work on.
 //! - `load` counts the requests and samples their keys.
@@ -55,6 +56,7 @@ mod changes;
 mod changes_page;
 mod checking;
 mod checksum;
+mod clients_ahead;
 mod command;
 mod evaluate;
 mod expired;

@@ -38,7 +38,7 @@ pub const RECENT_OUTCOMES_MAX: usize = 8_192;
 const OBSERVED_BYTES_MAX: usize = 4 << 20;
 /// The same limit within a storage batch. Further values are not copied, and leave the cache when the batch is stored.
 const COPIED_BYTES_MAX: usize = 3 * OBSERVED_BYTES_MAX;
-/// Maximum number of stored records that a fence reads. The calls to the table wait meanwhile.
+/// Maximum number of stored records that a summary reads. The calls to a fenced table wait meanwhile.
 const SUMMARIZED_RECORDS_MAX: usize = 200_000;
 
 /// Minimum history window of a table whose versions carry outcomes. Such a version must not be trimmed before its
@@ -47,7 +47,7 @@ const SUMMARIZED_RECORDS_MAX: usize = 200_000;
 pub const CARRYING_HISTORY_MS_MIN: u64 = 2 * REQUEST_RETENTION_MS;
 /// A version can carry the outcome of its request only if its timestamp is at most this much earlier than the request's
 /// time of issue. The tolerance allows for a difference between the clocks of client and leader.
-const CARRIED_EARLY_MS: u64 = 500;
+pub const CARRIED_EARLY_MS: u64 = 500;
 /// A version can carry the outcome of its request only if its timestamp is at most this much later than the request's
 /// time of issue. This is enough for the first attempt on a busy shard. A longer interval would slow down repeated
 /// requests: the shard searches all versions of the key in this interval for the outcome.
@@ -183,17 +183,24 @@ pub fn seen_on_disk(reader: &dyn Reader, state: &State) -> storage::Result<Optio
     let carried_ms = state.carried_until.millis().saturating_add(CARRIED_EARLY_MS + 1);
     let mut seen = SeenRequests::all_before(carried_ms.max(state.requests_from_ms));
 
+    let is_complete = visit_stored(reader, state, |request| seen.insert(request))?;
+    Ok(is_complete.then_some(seen))
+}
+
+/// Calls `visit` for the request of each stored record. Returns false if there are too many. Reads the disk.
+pub fn visit_stored(reader: &dyn Reader, state: &State, mut visit: impl FnMut(&RequestId)) -> storage::Result<bool> {
     let (start, end) = side::outcome_range(&state.start, &state.end);
     let mut cursor = reader.cursor(Family::Data, &start, &end);
     cursor.seek_first();
+
     for _ in 0..SUMMARIZED_RECORDS_MAX {
-        let Some((key, _)) = cursor.entry() else { return cursor.status().map(|()| Some(seen)) };
+        let Some((key, _)) = cursor.entry() else { return cursor.status().map(|()| true) };
         let undecodable = || storage::Error::corruption("the key of an outcome record cannot be decoded");
         let (_, request) = side::outcome_split(key).ok_or_else(undecodable)?;
-        seen.insert(&request);
+        visit(&request);
         cursor.next();
     }
-    Ok(None)
+    Ok(false)
 }
 
 /// Finds the version that carries the outcome of a request, and makes a record from it. Reads the disk.

@@ -31,7 +31,7 @@ use super::state::{REQUEST_RETENTION_MS, State, of_the_future, requests_from};
 
 /// How far a shard's time must be ahead of the clocks before the leader changes request ids. A smaller difference does
 /// no harm and soon disappears.
-const AHEAD_MS: u64 = 60_000;
+pub const AHEAD_MS: u64 = 60_000;
 /// The common date, in milliseconds, is a multiple of this number plus an offset. The offset is another date, in
 /// seconds and modulo this number: the leader does not change ids up to that date.
 const DATE_STEP: u64 = 60_000;

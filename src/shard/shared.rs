@@ -11,6 +11,7 @@ use trivet_base::runtime::Instant;
 use trivet_base::types::Timestamp;
 use trivet_storage::Reader;
 
+use super::clients_ahead::ClientsAhead;
 use super::replaced::Replaced;
 use super::state::State;
 use super::tail::Tail;
@@ -46,6 +47,8 @@ pub struct Shared {
     pub replaced: Replaced,
     /// The request ids that the shard had seen when this replica last applied a fence.
     pub before_fence: Mutex<SeenRequests>,
+    /// The clients whose clocks are ahead.
+    pub clients_ahead: Mutex<ClientsAhead>,
     /// Whether the replica was stopped, or the guest has left its carrier. Set before the data may change or disappear.
     ended: AtomicBool,
     /// Whether the replica is known to differ from the majority.
@@ -63,6 +66,7 @@ impl Shared {
             tail: Mutex::default(),
             replaced: Replaced::default(),
             before_fence: Mutex::default(),
+            clients_ahead: Mutex::default(),
             ended: AtomicBool::new(false),
             damaged: AtomicBool::new(false),
         }

@@ -3,17 +3,16 @@
 //! The outcomes of requests stay with their table. When another table gets the name, this summary tells a possible repeat
 //! from a new request. It compares only dates that clients have given, so it never misses a repeat, whatever the clocks say.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::types::RequestId;
 
 /// Maximum number of ids that a summary lists, which take about 27 KiB. It covers older ones by their date alone.
 const LISTED_MAX: usize = 1_024;
-/// How far the date of a new request lies behind and ahead of the present, if the client's clock is right.
-const PUNCTUAL_BEHIND_MS: u64 = 10_000;
-const PUNCTUAL_AHEAD_MS: u64 = 1_000;
+/// Maximum number of clients that a summary lists, which take about 15 KiB.
+const CLIENTS_MAX: usize = 256;
 
-/// Contains every request id that was added, and possibly others that are not newer than the oldest listed one.
+/// Contains every request id that was added, and possibly older ones.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
 #[non_exhaustive]
 pub struct SeenRequests {
@@ -21,17 +20,24 @@ pub struct SeenRequests {
     before_ms: u64,
     /// The later requests: the time of issue, and the CRC-32 of client and sequence.
     listed: BTreeSet<(u64, u32)>,
+    /// Clients whose later requests count together: the newest time of issue, and the greatest sequence.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    clients: BTreeMap<u64, (u64, u64)>,
 }
 
 impl SeenRequests {
     /// A summary that contains all requests that were issued before this time.
     pub fn all_before(before_ms: u64) -> SeenRequests {
-        SeenRequests { before_ms, listed: BTreeSet::new() }
+        SeenRequests { before_ms, ..SeenRequests::default() }
     }
 
     /// Whether the request may have been seen.
     pub fn may_contain(&self, request: &RequestId) -> bool {
-        request.issued_ms < self.before_ms || self.listed.contains(&entry(request))
+        let covers =
+            |&(newest_ms, sequence): &(u64, u64)| request.issued_ms <= newest_ms && request.sequence <= sequence;
+        request.issued_ms < self.before_ms
+            || self.listed.contains(&entry(request))
+            || self.clients.get(&request.client).is_some_and(covers)
     }
 
     /// The summary contains all requests that were issued before this time, seen or not.
@@ -41,27 +47,13 @@ impl SeenRequests {
 
     /// No request of the summary was issued later.
     pub fn newest_ms(&self) -> u64 {
-        self.listed.last().map_or(self.before_ms, |&(issued_ms, _)| issued_ms)
+        let dates = self.clients.values().map(|&(newest_ms, _)| newest_ms);
+        dates.fold(self.listed.last().map_or(self.before_ms, |&(issued_ms, _)| issued_ms), u64::max)
     }
 
     /// Whether the summary contains no request.
     pub fn is_empty(&self) -> bool {
-        self.before_ms == 0 && self.listed.is_empty()
-    }
-
-    /// Whether the summary contains any request by its id.
-    pub fn has_listed(&self) -> bool {
-        !self.listed.is_empty()
-    }
-
-    /// Like [`SeenRequests::may_contain`], but the date alone does not count if a right clock may have just given it.
-    ///
-    /// So a summary whose date lies in the future stops the repeats of a client whose clock is ahead, but not the new
-    /// requests of the others. It misses a repeat that arrives just when the present has reached its date.
-    pub fn may_contain_unless_punctual(&self, request: &RequestId, now_ms: u64) -> bool {
-        let punctual = now_ms.saturating_sub(PUNCTUAL_BEHIND_MS)..=now_ms.saturating_add(PUNCTUAL_AHEAD_MS);
-        let is_suspect = request.issued_ms < self.before_ms && !punctual.contains(&request.issued_ms);
-        is_suspect || self.listed.contains(&entry(request))
+        self.before_ms == 0 && self.listed.is_empty() && self.clients.is_empty()
     }
 
     /// Adds one request.
@@ -70,20 +62,43 @@ impl SeenRequests {
         self.shrink();
     }
 
+    /// Adds one request, and with it the earlier ones of its client. So a busy client takes no more space than an idle one.
+    pub fn insert_client(&mut self, request: &RequestId) {
+        if request.issued_ms >= self.before_ms {
+            self.cover_client(request.client, request.issued_ms, request.sequence);
+            self.shrink();
+        }
+    }
+
     /// Adds the requests of another summary.
     pub fn merge(&mut self, other: &SeenRequests) {
         self.before_ms = self.before_ms.max(other.before_ms);
         self.listed.extend(&other.listed);
+        for (&client, &(newest_ms, sequence)) in &other.clients {
+            self.cover_client(client, newest_ms, sequence);
+        }
         self.shrink();
     }
 
+    fn cover_client(&mut self, client: u64, issued_ms: u64, sequence: u64) {
+        let covered = self.clients.entry(client).or_default();
+        *covered = (covered.0.max(issued_ms), covered.1.max(sequence));
+    }
+
     fn shrink(&mut self) {
+        if self.clients.len() > CLIENTS_MAX {
+            let mut dates: Vec<u64> = self.clients.values().map(|&(newest_ms, _)| newest_ms).collect();
+            let (_, dropped_ms, _) = dates.select_nth_unstable(self.clients.len() - CLIENTS_MAX - 1);
+            self.before_ms = self.before_ms.max(dropped_ms.saturating_add(1));
+        }
+
         while let Some(&(oldest_ms, _)) = self.listed.first()
             && (oldest_ms < self.before_ms || self.listed.len() > LISTED_MAX)
         {
             self.before_ms = self.before_ms.max(oldest_ms.saturating_add(1));
             self.listed.pop_first();
         }
+        self.clients.retain(|_, &mut (newest_ms, _)| newest_ms >= self.before_ms);
     }
 }
 
@@ -117,13 +132,29 @@ mod tests {
     }
 
     #[test]
-    fn a_date_in_the_future_spares_only_the_punctual_requests_that_are_not_listed() {
-        let mut seen = SeenRequests::all_before(400_000);
-        seen.insert(&request(1, 400_000));
-        let is_refused = |issued_ms, now_ms| seen.may_contain_unless_punctual(&request(1, issued_ms), now_ms);
+    fn summaries_by_client_are_bounded_and_miss_no_request() {
+        let of_client =
+            |client, sequence| RequestId { client, ..request(sequence, (client + sequence) * 7_919 % 1_000) };
+        let requests: Vec<_> = (0..5_000).map(|sequence| of_client(sequence % 700, sequence)).collect();
+        let mut all = SeenRequests::default();
+        for of_shard in requests.chunks(1_500) {
+            let mut seen = SeenRequests::default();
+            of_shard.iter().for_each(|request| seen.insert_client(request));
+            all.merge(&seen);
+        }
 
-        assert!(is_refused(399_999, 100_000) && is_refused(200_000, 300_000) && is_refused(400_000, 400_000));
-        assert!(!is_refused(100_000, 100_000) && !is_refused(95_000, 100_000) && !is_refused(400_001, 100_000));
+        assert!(requests.iter().all(|request| all.may_contain(request)));
+        assert!(all.clients.len() <= CLIENTS_MAX);
+    }
+
+    #[test]
+    fn a_client_that_is_ahead_stops_no_new_request() {
+        let mut seen = SeenRequests::all_before(100);
+        (1..=5_000).for_each(|sequence| seen.insert_client(&request(sequence, 400_000 + sequence)));
+
+        assert_eq!((seen.before_ms(), seen.newest_ms()), (100, 405_000));
+        assert!(!seen.may_contain(&RequestId { client: 8, ..request(1, 400_001) }));
+        assert!(!seen.may_contain(&request(5_001, 200)), "the client has corrected its clock");
     }
 
     #[test]
@@ -132,5 +163,8 @@ mod tests {
         seen.insert(&request(1, 4));
         seen.insert(&request(1, 9));
         assert_eq!(serde_json::to_string(&seen).unwrap(), r#"{"before_ms":5,"listed":[[9,4292679178]]}"#);
+
+        seen.insert_client(&request(2, 8));
+        assert!(serde_json::to_string(&seen).unwrap().ends_with(r#"]],"clients":{"7":[8,2]}}"#));
     }
 }

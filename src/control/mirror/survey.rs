@@ -27,11 +27,10 @@ pub async fn survey(node: &Node) -> Result<ShardSurvey> {
     let mut answered = BTreeSet::new();
     for _ in 0..ATTEMPTS_MAX {
         let directory = node.directory();
-        let lists_requests = directory.passive_mirror().is_some();
         let mut asks = Vec::new();
         for entry in directory.mirrored_tables().filter(|entry| entry.descriptor.view.is_none()) {
             for shard in entry.shards.iter().filter(|shard| !answered.contains(&(shard.id, shard.epoch))) {
-                let question = SurveyAsk { shard: shard.id, lists_requests };
+                let question = SurveyAsk { shard: shard.id };
                 asks.push(async move { (shard, node.member().ask_shard_leader(shard, &question).await) });
             }
         }

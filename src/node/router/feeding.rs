@@ -14,7 +14,7 @@ use trivet_base::catalog::TableEntry;
 use trivet_base::runtime::Instant;
 use trivet_base::types::{
     Answer, Claim, ClaimedShard, Error, Feed, Level, LinkId, Reason, Request, RequestId, Response, Result,
-    SeenRequests, ShardDescriptor, Timestamp, is_mirrored,
+    ShardDescriptor, Timestamp, is_mirrored,
 };
 use trivet_shard::Shard;
 
@@ -166,10 +166,8 @@ impl Router {
         }
         let floor = directory.write_floor();
         let is_older = request.is_some_and(|request| {
-            let may_contain =
-                |seen: &SeenRequests| seen.may_contain_unless_punctual(request, self.member.clock().wall_ms());
             request.issued_ms < floor.requests_from_ms
-                || directory.requests_of_former_primary().is_some_and(may_contain)
+                || directory.requests_of_former_primary().is_some_and(|seen| seen.may_contain(request))
         });
         if is_older && tables.iter().any(|entry| is_mirrored(&entry.descriptor.name)) {
             let text = "the request was issued before this cluster became the primary, and the former primary may have \

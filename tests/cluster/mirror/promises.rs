@@ -157,17 +157,56 @@ async fn a_rollback_reaches_every_snapshot_from_before_two_takeovers() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice mirror"]
-async fn a_promotion_that_cannot_list_the_requests_refuses_the_repeats_of_a_client_whose_clock_is_far_ahead() {
-    let Pair { east, west } = &Pair::mirrored(1).await;
-    let ahead_ms = now_ms() + 600_000;
-    east.client.commit(add(1, ahead_ms)).await.expect("applied");
+async fn a_promotion_refuses_the_repeats_of_a_client_that_is_ahead_even_when_their_date_has_come() {
+    let Pair { mut east, west } = Pair::mirrored(1).await;
+    let far_ms = now_ms() + 600_000;
+    east.client.commit(add(2, far_ms)).await.expect("applied");
+
+    // The restarted node finds the first request only on its disk.
+    east.cluster.kill(1);
+    east.cluster.start(1);
+    let of_other_client = |issued_ms| {
+        let request = Some(RequestId { client: 8, sequence: 1, issued_ms });
+        Transaction { request, ..add(0, 0) }
+    };
+    let near_ms = now_ms() + 8_000;
+    east.client.commit(of_other_client(near_ms)).await.expect("applied");
     west.catch_up();
 
-    Cut::promote(west);
-    fails(west.client.commit(add(1, ahead_ms)).await, Reason::RequestExpired, "former primary");
-    west.client.commit(add(2, ahead_ms + 1)).await.expect("a new request of that client");
+    Cut::promote(&west);
     west.client.commit(add(3, now_ms())).await.expect("a request with the right time");
+    fails(west.client.commit(add(2, far_ms)).await, Reason::RequestExpired, "former primary");
+    loop {
+        let has_come = now_ms() > near_ms;
+        fails(west.client.commit(of_other_client(near_ms)).await, Reason::RequestExpired, "former primary");
+        if has_come {
+            break;
+        }
+        tokio::time::sleep(Duration::from_millis(200)).await;
+    }
     assert_eq!(west.rows("t").await["count"], "3");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
+async fn a_promotion_that_cannot_list_the_clients_that_are_ahead_refuses_all_their_dates() {
+    let Pair { east, west } = &Pair::mirrored(1).await;
+    let ahead_ms = now_ms() + 600_000;
+    let of_client = |client, issued_ms| {
+        let request = Some(RequestId { client, sequence: 1, issued_ms });
+        Transaction { request, ..add(0, 0) }
+    };
+    for client in 1..=300 {
+        east.client.commit(of_client(client, ahead_ms + client)).await.expect("applied");
+    }
+    west.catch_up();
+
+    west.fails("mirror switch", 1, "cannot list the clients");
+    west.fails("mirror promote --accept-loss", 0, "could not list the clients");
+    for (client, issued_ms) in [(1, ahead_ms + 1), (300, ahead_ms + 300), (301, now_ms())] {
+        fails(west.client.commit(of_client(client, issued_ms)).await, Reason::RequestExpired, "former primary");
+    }
+    assert_eq!(west.rows("t").await["count"], "300");
 }
 
 #[tokio::test(flavor = "multi_thread")]

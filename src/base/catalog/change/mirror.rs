@@ -88,7 +88,7 @@ fn take_over(draft: &mut Draft<'_>, before: &MirrorRow, row: &MirrorRow) {
 
     // The floor covers the requests that are dated before the takeover.
     let mut requests = row.cut.as_ref().expect("a cluster takes over at a cut").requests.clone();
-    let is_beyond_floor = requests.before_ms() > row.since_ms || requests.has_listed();
+    let is_beyond_floor = requests.newest_ms() >= row.since_ms;
     if is_beyond_floor && directory.level().level >= Level::MIRROR_PROMISES {
         if let Some(earlier) = directory.requests_of_former_primary() {
             requests.merge(earlier);

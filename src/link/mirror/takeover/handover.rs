@@ -220,8 +220,8 @@ fn requests_wait(report: &MirrorReport) -> Result<Duration> {
     let wait = Duration::from_millis(ahead_ms);
     if wait > REQUESTS_WAIT_MAX {
         return Err(refused(format!(
-            "the clock of a client is {ahead_ms} ms ahead, so its repeated writes could take effect twice: correct that \
-             clock, and wait for as long as it was ahead"
+            "the primary cannot list the clients whose clocks are up to {ahead_ms} ms ahead, so the mirror would refuse \
+             all writes for that long: correct these clocks, and wait for as long as they were ahead"
         )));
     }
     Ok(wait)

@@ -104,8 +104,8 @@ async fn attempt(local: &Client, clock: &Clock, row: &MirrorRow) -> Result<Promo
         sleep_until(read_at + ahead).await;
     } else {
         warnings.push(format!(
-            "the clock of a client is {0} s ahead, so a write that it repeats {0} s after the first attempt can take effect \
-             twice: restart that client before you send it here",
+            "writes fail with REQUEST_EXPIRED for {} s, because the old primary could not list the clients whose clocks \
+             are that far ahead, and a repeated write must not take effect twice: correct these clocks",
             ahead.as_secs()
         ));
     }
