@@ -159,21 +159,22 @@ impl<'a> Origin<'a> {
 
         self.meter.set("reading the states of the links".to_owned());
         for link in self.client.admin().within(QUESTION_TIMEOUT).links().await.unwrap_or_default() {
-            let Some(fed) = tables.iter().find(|details| details.table.id == link.row.table) else { continue };
             if !link.row.link.is_source() || link.status.state == LinkState::Following {
                 continue;
             }
 
             // The state of a paused link does not say how far it has come. A table has a source age once it is complete.
-            let name = &fed.table.name;
-            let probed = self.client.table(name.as_str()).within(QUESTION_TIMEOUT).get("any key").await;
-            if !probed.is_ok_and(|answer| answer.header.source_age.is_some()) {
-                moment.notes.push(format!(
-                    "{name} may lack rows, because its link has not finished copying: run `trivet link wait {}`, then \
-                     back up again",
-                    link.name
-                ));
-                moment.incomplete.push(name.clone());
+            for fed in tables.iter().filter(|details| link.row.uses(&details.table)) {
+                let name = &fed.table.name;
+                let probed = self.client.table(name.as_str()).within(QUESTION_TIMEOUT).get("any key").await;
+                if !probed.is_ok_and(|answer| answer.header.source_age.is_some()) {
+                    moment.notes.push(format!(
+                        "{name} may lack rows, because its link has not finished copying: run `trivet link wait {}`, \
+                         then back up again",
+                        link.name
+                    ));
+                    moment.incomplete.push(name.clone());
+                }
             }
         }
     }

@@ -450,6 +450,26 @@ impl Control {
         Box::pin(links::create_link(&self.node, name, link))
     }
 
+    /// Gives a link another definition, and waits until the nodes that respond know it. Returns false if nothing changes.
+    pub fn alter_link<'a>(&'a self, name: &'a str, link: Link) -> BoxFuture<'a, Result<bool>> {
+        Box::pin(links::alter_link(&self.node, name, link))
+    }
+
+    /// Fails as [`Control::alter_link`] would after the earlier changes. Changes nothing.
+    pub fn check_link_alteration<'a>(
+        &'a self,
+        name: &'a str,
+        link: Link,
+        earlier: trivet_wire::proto::v1::EarlierChanges,
+    ) -> BoxFuture<'a, Result<()>> {
+        Box::pin(links::dry_run::check(&self.node, name, link, true, earlier))
+    }
+
+    /// Requests that a link forgets its dead letters.
+    pub fn dismiss_dead_letters<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<()>> {
+        Box::pin(links::dismiss_dead_letters(&self.node, name))
+    }
+
     /// Fails as [`Control::create_link`] would after the earlier changes. Changes nothing.
     pub fn check_link<'a>(
         &'a self,
@@ -457,7 +477,7 @@ impl Control {
         link: Link,
         earlier: trivet_wire::proto::v1::EarlierChanges,
     ) -> BoxFuture<'a, Result<()>> {
-        Box::pin(links::dry_run::check(&self.node, name, link, earlier))
+        Box::pin(links::dry_run::check(&self.node, name, link, false, earlier))
     }
 
     /// Records an action for a link, and waits until the nodes that respond know it. The runner acts afterwards.

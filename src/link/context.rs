@@ -1,5 +1,6 @@
 //! What sources and sinks know about their link, and how they fail.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
@@ -67,6 +68,44 @@ pub struct Context {
     pub clock: Clock,
     /// Why the link is retrying.
     pub error: LastError,
+    /// What an operator should know although the link works.
+    pub notes: Notes,
+}
+
+impl Context {
+    /// The context of `link check`, which has no cluster and changes nothing.
+    pub fn for_check(name: &str, link: Link) -> Context {
+        Context {
+            name: name.to_owned(),
+            id: LinkId::default(),
+            link,
+            token: 0,
+            clock: Clock::system(),
+            error: LastError::default(),
+            notes: Notes::default(),
+        }
+    }
+
+    /// Whether this is the context of `link check`.
+    pub fn is_check(&self) -> bool {
+        self.id == LinkId::default()
+    }
+}
+
+/// The warnings that `link check` prints and the status shows. They contain no address and no secret.
+#[derive(Clone, Default)]
+pub struct Notes(Arc<Mutex<BTreeMap<String, Vec<String>>>>);
+
+impl Notes {
+    /// Replaces the warnings about a subject, such as one connection. Each names its cause and the next step.
+    pub fn set(&self, subject: &str, warnings: Vec<String>) {
+        self.0.lock().insert(subject.to_owned(), warnings);
+    }
+
+    /// All warnings.
+    pub fn all(&self) -> Vec<String> {
+        self.0.lock().values().flatten().cloned().collect()
+    }
 }
 
 /// The error that the status of a link shows while it is retrying. It contains no address and no secret.

@@ -32,9 +32,21 @@ pub struct DeadLetter {
     /// For a row of a database: its server and its table.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
+    /// In a link with `tables`: Trivet's table.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub table: Option<String>,
+}
+
+/// What tells the dead letter of a key from all others of its link.
+pub fn letter_id(table: Option<&str>, key: &[u8]) -> Vec<u8> {
+    table.map_or_else(|| key.to_vec(), |table| [table.as_bytes(), b"\0", key].concat())
 }
 
 impl DeadLetter {
+    fn id(&self) -> Vec<u8> {
+        letter_id(self.table.as_deref(), &self.key)
+    }
+
     /// The record that repeats this one, given the key's current value. `None` if that is newer: the link sends it in
     /// its turn, which keeps the versions of the key in order.
     pub(crate) fn repetition(&self, current: Option<Versioned>) -> Option<Record> {
@@ -46,7 +58,7 @@ impl DeadLetter {
     }
 }
 
-/// Reads the dead letters of a link, ordered by key.
+/// Reads the dead letters of a link, ordered by table and key.
 pub async fn dead_letters(client: &Client, link: LinkId) -> Result<Vec<DeadLetter>> {
     let scan = client.table(LINKS_TABLE).scan(ScanBounds::Prefix(link.key(PREFIX)));
     let decode = |row: Row| {
@@ -58,7 +70,7 @@ pub async fn dead_letters(client: &Client, link: LinkId) -> Result<Vec<DeadLette
     // An interrupted save can leave letters that it was about to remove.
     let rows = scan.limit(2 * LETTERS_MAX as u64).collect().await?;
     let mut letters = rows.into_iter().map(decode).collect::<Result<Vec<_>>>()?;
-    letters.sort_by(|one, other| one.key.cmp(&other.key));
+    letters.sort_by_cached_key(DeadLetter::id);
     Ok(letters)
 }
 
@@ -67,7 +79,7 @@ pub fn row_key(link: LinkId, key: &[u8]) -> Bytes {
     link.key(&format!("{PREFIX}{:x}", Sha256::digest(key)))
 }
 
-/// The dead letters of a running link.
+/// The dead letters of a running link, by their [ids](letter_id).
 #[derive(Default)]
 pub struct Letters {
     by_key: BTreeMap<Vec<u8>, DeadLetter>,
@@ -78,7 +90,7 @@ pub struct Letters {
 impl Letters {
     /// Begins with the saved letters.
     pub fn new(saved: Vec<DeadLetter>) -> Letters {
-        Letters { by_key: saved.into_iter().map(|letter| (letter.key.clone(), letter)).collect(), ..Letters::default() }
+        Letters { by_key: saved.into_iter().map(|letter| (letter.id(), letter)).collect(), ..Letters::default() }
     }
 
     /// All letters, ordered by key.
@@ -106,7 +118,9 @@ impl Letters {
         match reason {
             // The record is a repetition from before the letter.
             _ if self.by_key.get(key).is_some_and(|letter| letter.version > version) => {}
-            Some(reason) => return self.add(DeadLetter { key: key.to_vec(), version, reason, from: None }),
+            Some(reason) => {
+                return self.add(DeadLetter { key: key.to_vec(), version, reason, from: None, table: None });
+            }
             None => self.remove(key, None),
         }
         true
@@ -119,10 +133,11 @@ impl Letters {
 
     /// Adds or replaces the letter of a key. Returns false if [`LETTERS_MAX`] prevents that.
     pub fn add(&mut self, letter: DeadLetter) -> bool {
-        let fits = self.by_key.len() < LETTERS_MAX || self.contains(&letter.key);
+        let id = letter.id();
+        let fits = self.by_key.len() < LETTERS_MAX || self.contains(&id);
         if fits {
-            self.unsaved.insert(letter.key.clone());
-            self.by_key.insert(letter.key.clone(), letter);
+            self.unsaved.insert(id.clone());
+            self.by_key.insert(id, letter);
         }
         fits
     }
@@ -137,8 +152,20 @@ impl Letters {
 
     /// Removes the letters that fail a test.
     pub fn retain(&mut self, stays: impl Fn(&DeadLetter) -> bool) {
-        self.unsaved.extend(self.by_key.values().filter(|letter| !stays(letter)).map(|letter| letter.key.clone()));
+        self.unsaved.extend(self.by_key.values().filter(|letter| !stays(letter)).map(DeadLetter::id));
         self.by_key.retain(|_, letter| stays(letter));
+    }
+
+    /// Gives each letter the table that `assign` returns for its present one, or removes it.
+    pub fn reassign(&mut self, assign: impl Fn(Option<&str>) -> Option<Option<String>>) {
+        let stays = |letter: &DeadLetter| assign(letter.table.as_deref()).as_ref() == Some(&letter.table);
+        let moved: Vec<DeadLetter> = self.all().filter(|letter| !stays(letter)).cloned().collect();
+        self.retain(stays);
+        for letter in moved {
+            if let Some(table) = assign(letter.table.as_deref()) {
+                self.add(DeadLetter { table, ..letter });
+            }
+        }
     }
 
     /// Whether the stored letters may differ from these.
@@ -222,7 +249,8 @@ mod tests {
 
     #[test]
     fn a_repetition_has_the_current_value_unless_a_newer_change_follows() {
-        let letter = DeadLetter { key: b"1".to_vec(), version: Timestamp(5), reason: String::new(), from: None };
+        let letter =
+            DeadLetter { key: b"1".to_vec(), version: Timestamp(5), reason: String::new(), from: None, table: None };
         let current =
             |version| Some(Versioned { timestamp: Timestamp(version), value: "v".into(), expires_ms: Some(9) });
         let put = Row { key: "1".into(), timestamp: Timestamp(5), value: Some("v".into()), expires_ms: Some(9) };

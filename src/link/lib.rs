@@ -38,7 +38,7 @@ mod sql;
 mod systems;
 
 pub use connections::Connections;
-pub use context::{Context, Failure, LastError};
+pub use context::{Context, Failure, LastError, Notes};
 pub use letters::{DeadLetter, dead_letters};
 pub use runner::Runner;
 pub use systems::check;

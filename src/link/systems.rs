@@ -2,11 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use trivet_base::runtime::Clock;
-use trivet_base::types::{Error, Link, LinkId, RetainedLog};
+use trivet_base::types::{Error, Link, RetainedLog};
 
 use crate::connections::{Connection, Connections, Target};
-use crate::context::{Context, Failure, LastError};
+use crate::context::{Context, Failure};
 #[cfg(feature = "kafka")]
 use crate::kafka;
 use crate::sink::{FileSink, Folder, Receiver, Sink, WebhookSink, try_folder};
@@ -61,7 +60,9 @@ impl Sources for Systems {
     fn connect(&self, scope: Scope) -> Call<'_, Box<dyn Source>> {
         match &self.0[&scope.connection].target {
             Target::Mysql(database) => Box::pin(mysql::source(database, scope)),
-            Target::Postgres(database) => Box::pin(postgres::source(database, scope)),
+            Target::Postgres(database) => {
+                Box::pin(postgres::source(database, Scope { appends_columns: true, ..scope }))
+            }
             #[cfg(feature = "kafka")]
             Target::Kafka(brokers) => Box::pin(kafka::source(brokers, scope)),
             Target::Webhook(_) | Target::Files(_) | Target::S3(_) => unreachable!("no runner permits such a source"),
@@ -83,16 +84,15 @@ impl Sources for Systems {
     }
 }
 
-/// Tries the other systems of the link `name` once. Sends no row, and leaves nothing behind.
+/// Tries the other systems of the link `name` once. Sends no row, and leaves nothing behind. Returns warnings.
 ///
 /// Errors: `INVALID_REQUEST`, with what to correct.
-pub async fn check(connections: &Connections, name: &str, link: &Link) -> trivet_base::types::Result<()> {
+pub async fn check(connections: &Connections, name: &str, link: &Link) -> trivet_base::types::Result<Vec<String>> {
     let systems = Systems::of(connections, name, link)?;
-    let (name, clock, error) = (name.to_owned(), Clock::system(), LastError::default());
-    let context = Context { name, id: LinkId::default(), link: link.clone(), token: 0, clock, error };
+    let context = Context::for_check(name, link.clone());
     let tried = match link.is_source() {
         true => feed::check(&systems, &context).await,
         false => systems.check_sink(&context).await.map_err(|failure| failure.at(&link.to.connection)),
     };
-    tried.map_err(|failure| Error::invalid(failure.text))
+    tried.map(|()| context.notes.all()).map_err(|failure| Error::invalid(failure.text))
 }

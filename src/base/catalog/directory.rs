@@ -50,6 +50,8 @@ pub struct Directory {
     by_name: HashMap<String, Arc<TableEntry>>,
     /// Derived from `links`: the name of the link that feeds each table.
     fed: BTreeMap<TableId, String>,
+    /// The same for links with several tables, whose rows have only the id of the first one.
+    fed_by_name: BTreeMap<String, String>,
 }
 
 /// A table that serves requests, with everything needed to find the shard of a key.
@@ -205,7 +207,11 @@ impl Directory {
 
     /// The source link that feeds a table, with its name. No other writer may change such a table.
     pub fn feeding_link(&self, table: TableId) -> Option<(&str, &LinkRow)> {
-        let name = self.fed.get(&table)?;
+        let by_name = || {
+            let fed = Some(&self.fed_by_name).filter(|fed| !fed.is_empty())?;
+            fed.get(&self.descriptor(table)?.name)
+        };
+        let name = self.fed.get(&table).or_else(by_name)?;
         Some((name, self.link(name)?))
     }
 
@@ -253,7 +259,8 @@ impl Directory {
     pub fn held_from(&self, table: TableId, now_ms: u64) -> Option<Timestamp> {
         let holds = self.holds().map(|(_, hold)| hold);
         let holds = holds.filter(|hold| hold.until_ms > now_ms && hold.tables.contains(&table));
-        let links = self.links().filter(|(_, row)| row.table == table);
+        let descriptor = self.descriptor(table);
+        let links = self.links().filter(|(_, row)| descriptor.map_or(row.table == table, |it| row.uses(it)));
         let mirror = self.mirror().filter(|_| self.has_mirrored_rows(table)).map(|row| row.held_from(now_ms));
         holds.map(|hold| hold.from).chain(links.map(|(_, row)| row.keep_from)).chain(mirror).min()
     }
@@ -474,6 +481,9 @@ impl Directory {
                 replace(&mut self.links, name.clone(), read(key, version, value)?);
                 let sources = self.links().filter(|(_, row)| row.link.is_source());
                 self.fed = sources.map(|(name, row)| (row.table, name.to_owned())).collect();
+
+                let parts = self.links().flat_map(|(name, row)| row.link.tables.keys().map(move |table| (table, name)));
+                self.fed_by_name = parts.map(|(table, name)| (table.clone(), name.to_owned())).collect();
             }
             // A rule of a newer release that this build cannot read has no effect here.
             RowKey::Rule(name) => replace(&mut self.rules, name.clone(), read(key, version, value).unwrap_or_default()),

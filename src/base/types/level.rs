@@ -43,6 +43,8 @@ impl Level {
     pub const FENCES: Level = Level(4);
     /// From this level on, shards can replace a value and keep its expiry.
     pub const REPLACING: Level = Level(4);
+    /// From this level on, a link can feed several tables, change in place, and have its dead letters dismissed.
+    pub const LINK_CHANGES: Level = Level(4);
     /// From this level on, a mirror gets its primary's leases, daily counts, request ids, source ages and view editions.
     pub const MIRROR_PROMISES: Level = Level(4);
     /// From this level on, a restore can choose the edition of a view.

@@ -49,9 +49,9 @@ pub use increment::BoundedIncrement;
 pub use level::Level;
 pub use limits::{Limits, SHARDS_MAX};
 pub use link::{
-    Cascades, ConnectionKind, ConnectionOffer, Difference, LINKS_TABLE, Link, LinkAction, LinkCause, LinkId,
-    LinkReport, LinkRequests, LinkRow, LinkSource, LinkState, LinkStatus, LinkTarget, OnBadRow, PeerOffer, RUNNERS_TAG,
-    RetainedLog, RunnerOffer, SourceTable, TopicFormat, Verification,
+    Cascades, ConnectionKind, ConnectionOffer, Difference, LINKS_TABLE, Link, LinkAction, LinkCause, LinkCopy, LinkId,
+    LinkReport, LinkRequests, LinkRow, LinkSource, LinkState, LinkStatus, LinkTarget, LinkedTable, OnBadRow, PeerOffer,
+    RUNNERS_TAG, RetainedLog, RunnerOffer, SourceTable, TopicFormat, Verification,
 };
 pub use lookup::{Lookup, ViewKey, ViewRow};
 pub use mirror::{

@@ -1,4 +1,5 @@
-//! Plans the steps for links. A link cannot be altered, so one with another definition is dropped and created again.
+//! Plans the steps for links. A link with another definition is altered if it can be, and otherwise dropped and created
+//! again.
 
 use std::collections::BTreeMap;
 
@@ -20,7 +21,8 @@ pub fn drops(plan: &mut Plan<'_>) -> Ended<()> {
     for (place, link) in &plan.file.links {
         let name = place.get_ref();
         let Some((old, paused)) = stored.get(name) else { continue };
-        match (normal(name, old) == normal(name, link), paused) {
+        let is_kept = normal(name, old) == normal(name, link) || changes_in_place(plan, name, old, link);
+        match (is_kept, paused) {
             (true, false) => {}
             (true, true) => plan.warn(place, format!("the link {name} stays paused")),
             (false, false) => dropped.push(name.clone()),
@@ -36,6 +38,18 @@ pub fn drops(plan: &mut Plan<'_>) -> Ended<()> {
         plan.add(expected, request).loses("the link loses its position and its dead letters");
     }
     Ok(())
+}
+
+/// Whether the plan alters a link. If it loses a table that the file gives to another link or lets expire, it must free
+/// that table first, and so is dropped.
+fn changes_in_place(plan: &Plan<'_>, name: &str, old: &Link, new: &Link) -> bool {
+    let mut freed = old.table_names().filter(|table| old.is_source() && new.table_names().all(|kept| kept != *table));
+    let is_needed = |table: &str| {
+        let is_fed = |link: &Link| link.is_source() && link.table_names().any(|fed| fed == table);
+        let expires = plan.file.tables.values().any(|it| it.new.name == table && it.ttl_ms.is_some());
+        expires || plan.file.links.iter().any(|(other, link)| is_fed(link) && other.get_ref().as_str() < name)
+    };
+    plan.options.level >= Level::LINK_CHANGES && old.fixed_difference(new, name).is_none() && !freed.any(is_needed)
 }
 
 /// Refuses a new link that takes the folder of a link that the plan drops. It would stop at that link's manifests.
@@ -79,25 +93,40 @@ pub async fn warn_of_stops(plan: &mut Plan<'_>, admin: &Admin) {
     }
 }
 
-/// Creates links.
+/// Creates and alters links.
 pub fn creations(plan: &mut Plan<'_>) -> Ended<()> {
+    let stored = stored(plan)?;
     for (place, link) in &plan.file.links {
         let name = place.get_ref();
-        if plan.object(ObjectKind::Link, name).is_some() {
+        let old = stored.get(name).map(|(old, _)| old);
+        if old.is_some_and(|old| normal(name, old) == normal(name, link) || !changes_in_place(plan, name, old, link)) {
             continue;
         }
-        if let Err(error) = plan.options.level.require(Level::LINKS, "links") {
+        let has_new_fields = !link.tables.is_empty() || link.to.batch_rows.is_some();
+        if let Err(error) =
+            plan.options.level.require(if has_new_fields { Level::LINK_CHANGES } else { Level::LINKS }, "links")
+        {
             plan.refuse(place, error.message);
         }
-        let table: Value = plan.read(ObjectKind::Table, link.table())?.unwrap_or_default();
-        if link.is_source() && table["ttl"].as_str().is_some_and(|ttl| ttl != "never") {
-            plan.refuse(place, format!("a link cannot feed {}, which has a `ttl`: remove it", link.table()));
+
+        let mut after = json!(link);
+        if stored.get(name).is_some_and(|(_, paused)| *paused) {
+            after["paused"] = true.into();
         }
-        let expected =
-            vec![plan.change(ObjectKind::Link, name, Some(&json!(link))), plan.need_table(place, link.table())];
-        let [from, to] = link.ends();
-        let request = Request::CreateLink(CreateLinkRequest::of(name, link));
-        plan.add(expected, request).causes(format!("copies all rows from {from} to {to}"));
+        let mut expected = vec![plan.change(ObjectKind::Link, name, Some(&after))];
+        for name in link.table_names() {
+            let table: Value = plan.read(ObjectKind::Table, name)?.unwrap_or_default();
+            if link.is_source() && table["ttl"].as_str().is_some_and(|ttl| ttl != "never") {
+                plan.refuse(place, format!("a link cannot feed {name}, which has a `ttl`: remove it"));
+            }
+            expected.push(plan.need_table(place, name));
+        }
+
+        let request = CreateLinkRequest { alter: old.is_some(), ..CreateLinkRequest::of(name, link) };
+        let step = plan.add(expected, Request::CreateLink(request));
+        if let Some(cost) = copied(name, old, link) {
+            step.causes(cost);
+        }
     }
 
     let links = plan.names(ObjectKind::Link).count();
@@ -105,6 +134,20 @@ pub fn creations(plan: &mut Plan<'_>) -> Ended<()> {
         plan.obstacles.push(format!("there would be {links} links, but at most {LINKS_MAX} are allowed: remove some"));
     }
     Ok(())
+}
+
+/// What a link copies when it gets a definition. `None` if it only continues.
+fn copied(name: &str, old: Option<&Link>, link: &Link) -> Option<String> {
+    let Some(old) = old.filter(|old| !old.sweeps_for(link)) else {
+        let [from, to] = link.ends();
+        return Some(format!("copies all rows from {from} to {to}"));
+    };
+
+    let mapping = |part: Link| (part.from.tables, part.to.table, part.to.key, part.to.exclude);
+    let kept: Vec<_> = normal(name, old).parts().into_iter().map(mapping).collect();
+    let changed = normal(name, link).parts().into_iter().map(mapping).filter(|part| !kept.contains(part));
+    let tables: Vec<String> = changed.map(|(_, table, ..)| table).collect();
+    (!tables.is_empty()).then(|| format!("copies the rows of {}", tables.join(", ")))
 }
 
 /// The links after the steps so far, and whether each is paused.
@@ -127,5 +170,6 @@ fn normal(name: &str, link: &Link) -> Link {
     normal.to.path = Some(link.path(name).to_owned());
     normal.from.format.get_or_insert_default();
     normal.to.exclude.sort();
+    normal.tables.values_mut().for_each(|table| table.exclude.sort());
     normal
 }

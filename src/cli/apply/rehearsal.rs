@@ -41,7 +41,7 @@ pub async fn rehearse(steps: &[Step], client: &Client) -> Ended<()> {
             Some(Request::ChangeLink(request)) => {
                 earlier.dropped.push(request.name.clone());
                 let old = Link::deserialize(Value::from(fields(ObjectKind::Link, &expected[0].before)));
-                freed.extend(old.ok().filter(Link::is_source).map(|link| link.table().to_owned()));
+                freed.extend(old.iter().filter(|link| link.is_source()).flat_map(Link::table_names).map(str::to_owned));
                 continue;
             }
             Some(Request::CreateTable(request)) => {
@@ -57,7 +57,8 @@ pub async fn rehearse(steps: &[Step], client: &Client) -> Ended<()> {
                 }
             }
             Some(Request::CreateLink(request)) => {
-                earlier.prepares_table = prepared.contains(&request.link()?.table().to_owned());
+                earlier.prepares_table =
+                    request.link()?.table_names().any(|table| prepared.contains(&table.to_owned()));
                 request.dry_run = Some(earlier.clone());
                 earlier
                     .created

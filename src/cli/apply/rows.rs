@@ -31,7 +31,9 @@ pub async fn rows(plan: &mut Plan<'_>, client: &Client, global: &Global) -> Ende
     let (links, mut unread) = (links::stored(plan)?, Vec::new());
     for (table, rows) in by_table {
         plan.need_table(&rows[0].table, table);
-        if let Some((name, _)) = links.iter().find(|(_, (link, _))| link.is_source() && link.table() == table) {
+        if let Some((name, _)) =
+            links.iter().find(|(_, (link, _))| link.is_source() && link.table_names().any(|fed| fed == table))
+        {
             plan.refuse(&rows[0].table, format!("the link {name} feeds {table}: change the rows in its source"));
         }
         // A table that the plan creates has no id yet.

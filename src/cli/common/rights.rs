@@ -23,5 +23,5 @@ pub async fn require_writes(client: &Client, tables: &[&str]) -> Result<()> {
 pub fn require_for_link(rights: &CallerRights, link: &Link) -> Result<()> {
     let on_table = if link.is_source() { Right::Write } else { Right::Read };
     rights.require(Need::Cluster(Right::Cluster))?;
-    rights.require(Need::Table(on_table, link.table(), Keys::ALL))
+    link.table_names().try_for_each(|table| rights.require(Need::Table(on_table, table, Keys::ALL)))
 }

@@ -1,4 +1,4 @@
-//! `trivet link check` and `trivet link create`, which read definitions from a file.
+//! `trivet link check`, `create` and `alter`, which read definitions from a file.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -46,6 +46,16 @@ pub struct Create {
     file: PathBuf,
 }
 
+/// Gives existing links the definitions in a file. Each keeps its position, and copies only what the change requires.
+///
+/// A link from a database can change its tables, keys and excluded columns. No link can change its connections.
+#[derive(Clone, Debug, clap::Args)]
+#[command(after_help = "Example:\n  trivet link alter shop.toml")]
+pub struct Alter {
+    /// File with the links; '-' reads the standard input
+    file: PathBuf,
+}
+
 /// The content of a file with definitions.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -73,7 +83,10 @@ pub async fn check(args: Check, global: &Global) -> Ended {
     let (links, connections) = (read::<AmongOthers>(&args.file)?, Connections::read(&args.connections)?);
     let (mut rows, mut exit) = (Vec::new(), Exit::Ok);
     for (name, link) in &links {
-        let error = trivet_link::check(&connections, name, link).await.err().map(|error| error.message);
+        let checked = trivet_link::check(&connections, name, link).await;
+        let notes = checked.clone().unwrap_or_default();
+        let error = checked.err().map(|error| error.message);
+        notes.iter().for_each(|note| eprintln!("trivet: link {name}: note: {note}"));
         if let Some(error) = &error {
             eprintln!("trivet: link {name}: {error}");
             exit = Exit::Error;
@@ -83,7 +96,7 @@ pub async fn check(args: Check, global: &Global) -> Ended {
                 several => say!("link {name}: the connections {} work", several.join(", ")),
             }
         }
-        rows.push(json!({"name": name, "error": error}));
+        rows.push(json!({"name": name, "error": error, "notes": notes}));
     }
     if global.json() {
         global.say_rows(rows)?;
@@ -96,7 +109,7 @@ pub async fn create(args: Create, global: &Global) -> Ended {
     let links = read::<Definitions>(&args.file)?;
     let admin = global.connect().await?.admin();
     if links.len() > 1 {
-        rehearse(&links, &admin).await?;
+        rehearse(&links, CreateLinkRequest::of, &admin).await?;
     }
 
     for (name, link) in &links {
@@ -112,8 +125,33 @@ pub async fn create(args: Create, global: &Global) -> Ended {
     Ok(Exit::Ok)
 }
 
-/// Fails if the cluster would refuse one of the links, so that the command creates none of them.
-async fn rehearse(links: &BTreeMap<String, Link>, admin: &Admin) -> Ended<()> {
+/// Runs `link alter`.
+pub async fn alter(args: Alter, global: &Global) -> Ended {
+    let links = read::<Definitions>(&args.file)?;
+    let admin = global.connect().await?.admin();
+    if links.len() > 1 {
+        rehearse(&links, CreateLinkRequest::altering, &admin).await?;
+    }
+
+    for (name, link) in &links {
+        match admin.alter_link(name, link).await? {
+            altered if global.json() => say!("{}", json!({"name": name, "altered": altered})),
+            true => say!("altered link {name}"),
+            false => say!("link {name} has this definition already"),
+        }
+    }
+    for name in links.keys() {
+        super::steer::check_start(name, global).await?;
+    }
+    Ok(Exit::Ok)
+}
+
+/// Fails if the cluster would refuse the request for one of the links, so that the command changes none of them.
+async fn rehearse(
+    links: &BTreeMap<String, Link>,
+    request_for: fn(&str, &Link) -> CreateLinkRequest,
+    admin: &Admin,
+) -> Ended<()> {
     let caller = admin.rights().await?;
     links.values().try_for_each(|link| rights::require_for_link(&caller, link))?;
 
@@ -124,7 +162,7 @@ async fn rehearse(links: &BTreeMap<String, Link>, admin: &Admin) -> Ended<()> {
         if existing.iter().any(|old| old.name == *name && old.row.link == *link) {
             continue;
         }
-        let request = CreateLinkRequest { dry_run: Some(earlier.clone()), ..CreateLinkRequest::of(name, link) };
+        let request = CreateLinkRequest { dry_run: Some(earlier.clone()), ..request_for(name, link) };
         earlier.created.push(EarlierLink { name: name.clone(), definition: request.definition.clone() });
         admin.run_step(&Step { expected: Vec::new(), request: Some(Request::CreateLink(request)) }).await?;
     }
@@ -198,7 +236,7 @@ mod tests {
             ("to = { connection = 'https://a:hunter2@b' }", "connections file"),
             ("to = {}\n[links.in]\nfrom.connection = 'hunter2'", "line 5: `from` takes a list"),
             ("to.exclude = 'hunter2'", "line 3: expected a list"),
-            ("", "missing field `to`"),
+            ("", "`to.connection` is missing"),
         ] {
             let error = parse(&format!("{START}{line}")).unwrap_err();
             assert!(error.contains(expected) && !error.contains("hunter2"), "{error}");

@@ -1,4 +1,4 @@
-//! The subcommands of `trivet link`: `define` checks and creates links, `steer` changes them, `verify` compares them
+//! The subcommands of `trivet link`: `define` checks, creates and alters links, `steer` pauses and resumes them, `verify` compares them
 //! with their databases, `watch` waits for their runner, `show` prints them, and `runner` runs them.
 
 mod define;
@@ -23,6 +23,7 @@ pub enum Verb {
     Run(runner::Args),
     Check(define::Check),
     Create(define::Create),
+    Alter(define::Alter),
     /// Lists the links with their state and lag.
     #[command(after_help = "Example:\n  trivet link list")]
     List,
@@ -50,9 +51,7 @@ pub enum Verb {
     /// returns when the sweep has begun, and `trivet link wait` waits for its end. It is refused while the link is paused.
     #[command(after_help = "Example:\n  trivet link sweep orders-out")]
     Sweep(steer::Args),
-    /// Lists the dead letters of a link: the keys whose newest row it could not copy, with the reason.
-    #[command(after_help = "Example:\n  trivet link bad orders-out")]
-    Bad(Named),
+    Bad(steer::Bad),
     /// Copies the current rows of the dead letters again. The exit code is 6 if dead letters remain.
     ///
     /// A link from a database reads all its tables for that, and repairs every row that differs. The command is refused
@@ -74,9 +73,10 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         Verb::Run(args) => runner::run(args, global).await,
         Verb::Check(args) => define::check(args, global).await,
         Verb::Create(args) => define::create(args, global).await,
+        Verb::Alter(args) => define::alter(args, global).await,
         Verb::List => show::list(global).await,
         Verb::Describe(link) => show::describe(&link.name, global).await,
-        Verb::Bad(link) => show::dead_letters(&link.name, global).await,
+        Verb::Bad(args) => steer::bad(args, global).await,
         Verb::Wait(args) => steer::wait(args, global).await,
         Verb::Verify(args) => verify::run(args, global).await,
         Verb::Pause(args) => steer::request(args, LinkAction::Pause, global).await,

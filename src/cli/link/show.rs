@@ -1,7 +1,7 @@
 //! `trivet link list`, `describe` and `bad`.
 
 use serde_json::{Map, Value, json};
-use trivet_base::types::{LinkReport, Verification};
+use trivet_base::types::{LinkCopy, LinkReport, Verification};
 use trivet_link::DeadLetter;
 
 use super::define::Definitions;
@@ -66,9 +66,10 @@ pub async fn dead_letters(name: &str, global: &Global) -> Ended {
         say!("link {name} has no dead letters");
     } else {
         let mut table = Table::new(&["key", "version", "reason"]);
-        for DeadLetter { key, version, reason, from } in letters {
+        for DeadLetter { key, version, reason, from, table: fed } in letters {
             let reason = from.map(|table| table + ": ").unwrap_or_default() + &reason;
-            table.row(vec![text::show(&key), version.to_string(), reason]);
+            let key = fed.map(|name| name + " ").unwrap_or_default() + &text::show(&key);
+            table.row(vec![key, version.to_string(), reason]);
         }
         say_text!("{}", table.render());
     }
@@ -100,23 +101,38 @@ fn details(link: &LinkReport) -> impl Iterator<Item = (&'static str, String)> {
         0 => format!("{} MiB, without a limit", log.bytes >> 20),
         limit => format!("{} MiB of at most {} MiB", log.bytes >> 20, limit >> 20),
     });
-    let repaired = (row.link.from.tables.is_some() || status.mismatches > 0).then(|| status.mismatches.to_string());
+    let repaired = (row.link.is_source() && row.link.sql_tables().is_some() || status.mismatches > 0)
+        .then(|| status.mismatches.to_string());
+    let lines = |lines: Vec<String>| Some(lines.join("\n")).filter(|text| !text.is_empty());
     let details = [
+        ("copying", lines(status.copies.iter().map(copy).collect())),
         ("repaired rows", repaired),
         ("retained log", retained),
         ("last verify", status.verification.as_ref().map(verification)),
-        ("warning", collisions(link)),
+        ("warning", lines(collisions(link).into_iter().chain(status.warnings.clone()).collect())),
         ("error", status.error.clone()),
     ];
     details.into_iter().filter_map(|(label, text)| Some((label, text?)))
+}
+
+/// Why a table is copied, and how far that is.
+fn copy(LinkCopy { table, reason, rows_read, rows_estimate, rows_checked, .. }: &LinkCopy) -> String {
+    let read = match rows_estimate {
+        _ if *rows_checked > 0 => {
+            format!("read {}, and checked {rows_checked} for deletions", text::count(*rows_read, "row"))
+        }
+        estimate if estimate > rows_read => format!("read {rows_read} of about {}", text::count(*estimate, "row")),
+        _ => format!("read {}", text::count(*rows_read, "row")),
+    };
+    format!("{table}, because {reason}; {read}")
 }
 
 /// The warning for a link that has seen the same key in several tables.
 pub fn collisions(link: &LinkReport) -> Option<String> {
     let count = text::count(Some(link.status.collisions).filter(|count| *count > 0)?, "collision");
     Some(format!(
-        "{count} of keys, where one row hides another: if the ids of the tables overlap, create the link with \
-         `{{_from}}` in `to.key`"
+        "{count} of keys, where one row hides another: if the ids of the tables overlap, put `{{_from}}` into \
+         `to.key`, and run `trivet link alter`"
     ))
 }
 
@@ -142,6 +158,7 @@ pub fn to_json(link: &LinkReport) -> Value {
         "retained_bytes": status.retained.map(|log| log.bytes),
         "retained_bytes_max": status.retained.map(|log| log.bytes_max),
         "verification": status.verification, "error": status.error, "cause": status.cause(),
+        "tables": row.link.table_names().collect::<Vec<_>>(), "copies": status.copies, "warnings": status.warnings,
         "definition": row.link,
     })
 }
@@ -151,6 +168,7 @@ fn letter_json(letter: DeadLetter) -> Value {
     text::insert(&mut object, "key", &letter.key);
     object.insert("version".into(), letter.version.to_string().into());
     object.insert("reason".into(), letter.reason.into());
+    object.insert("table".into(), letter.table.into());
     object.insert("from".into(), letter.from.into());
     object.into()
 }

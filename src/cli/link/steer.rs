@@ -13,6 +13,8 @@ use crate::common::time;
 
 /// How long `link create` waits for the start of a link.
 const START_MAX: Duration = Duration::from_secs(5);
+/// How long `link bad --dismiss` waits for the runner.
+const DISMISS_MAX: Duration = Duration::from_secs(30);
 
 #[derive(Clone, Debug, clap::Args)]
 pub struct Args {
@@ -35,6 +37,27 @@ pub struct Drop {
     /// Confirm that pending changes are never to be copied
     #[arg(long)]
     yes: bool,
+}
+
+/// Lists the dead letters of a link: the keys whose newest row it could not copy, with the reason.
+#[derive(Clone, Debug, clap::Args)]
+#[command(after_help = "Examples:\n  trivet link bad orders-out\n  trivet link bad orders-in --dismiss")]
+pub struct Bad {
+    /// Name of the link
+    name: String,
+    /// List the dead letters, and then forget them; their rows stay uncopied until they change
+    #[arg(long)]
+    dismiss: bool,
+}
+
+/// Runs `link bad`.
+pub async fn bad(Bad { name, dismiss }: Bad, global: &Global) -> Ended {
+    show::dead_letters(&name, global).await?;
+    if dismiss {
+        Watch::new(name.clone(), DISMISS_MAX, global).await?.dismiss().await?;
+        eprintln!("trivet: link {name} has dismissed its dead letters");
+    }
+    Ok(Exit::Ok)
 }
 
 /// Runs `link drop`.
@@ -77,7 +100,10 @@ fn slots(row: &LinkRow) -> Vec<(String, String)> {
 /// folder of another link.
 pub async fn check_start(name: &str, global: &Global) -> Ended<()> {
     let watch = Watch::new(name.to_owned(), START_MAX, global).await?;
-    let has_started = |link: &LinkReport| link.state() != LinkState::Starting || link.status.error.is_some();
+    let has_started = |link: &LinkReport| {
+        let has_definition = link.status.handled.alterations == link.row.requests.alterations;
+        has_definition && (link.state() != LinkState::Starting || link.status.error.is_some())
+    };
     let Ok(link) = watch.until("started", has_started).await else { return Ok(()) };
     match (link.state(), &link.status.error) {
         (LinkState::Stopped, _) if link.status.keep_from == Timestamp::ZERO => return refuse_stop(&link),

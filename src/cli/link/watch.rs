@@ -54,6 +54,13 @@ impl Watch {
         if link.state() == LinkState::NotRunning { Err(unavailable(&link, goal)) } else { Ok(link) }
     }
 
+    /// Requests that the link forgets its dead letters, and waits until the runner has handled that.
+    pub async fn dismiss(&self) -> Ended<LinkReport> {
+        self.client.admin().dismiss_dead_letters(&self.name).await?;
+        let is_handled = |link: &LinkReport| link.status.handled.dismissals == link.row.requests.dismissals;
+        self.until("handled the request, which stays in force", is_handled).await
+    }
+
     /// Waits until the link has reached `goal`, also through an outage. Prints each lasting obstacle.
     pub async fn until(&self, goal: &str, is_reached: impl Fn(&LinkReport) -> bool) -> Ended<LinkReport> {
         let (mut explained, mut quiet_since) = (String::new(), self.clock.now());
@@ -85,7 +92,7 @@ impl Watch {
     /// Waits until the link has passed a new snapshot, is paused or has stopped. The result depends on no clock.
     pub async fn until_delivered(&self) -> Ended<LinkReport> {
         let link = self.read().await?;
-        let version = self.client.snapshot(&[link.row.link.table()]).await?;
+        let version = self.client.snapshot(&link.row.link.table_names().collect::<Vec<_>>()).await?;
         self.until(delivered(&link), |link| {
             let has_passed = link.status.state == LinkState::Following && link.status.keep_from >= version;
             is_halted(link) || (has_passed && has_obeyed(link))
@@ -127,7 +134,7 @@ fn obstacle(report: &LinkReport) -> Option<String> {
     if report.status_age_ms <= SILENT_MS {
         return report.status.error.clone();
     }
-    let table = report.row.link.table();
+    let table = report.row.link.table_names().collect::<Vec<_>>().join(", ");
     Some(match report.row.link.connections() {
         [one] => format!("start a runner whose connection {one} allows the table {table}"),
         several => format!("start a runner whose connections {} allow the table {table}", several.join(", ")),

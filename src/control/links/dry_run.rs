@@ -13,29 +13,35 @@ use crate::revisions::wait_for_newest;
 /// Maximum number of earlier drops, and of earlier creations.
 const EARLIER_MAX: usize = 64;
 
-/// Fails as the creation of the link would after the earlier changes.
-pub async fn check(node: &Node, name: &str, link: Link, earlier: EarlierChanges) -> Result<()> {
+/// Fails as the creation or alteration of the link would after the earlier changes.
+pub async fn check(node: &Node, name: &str, link: Link, alter: bool, earlier: EarlierChanges) -> Result<()> {
     if earlier.dropped.len().max(earlier.created.len()) > EARLIER_MAX {
         return Err(Error::invalid(format!("a dry run assumes at most {EARLIER_MAX} links: name fewer")));
     }
     wait_for_newest(node).await?;
     let kind = offers::wait_for_permission(node, &link).await?;
+    offers::refuse_unreadable(node, &link).await?;
+    if alter {
+        offers::refuse_older_runners(node, name).await?;
+    }
     if earlier.prepares_table {
         return Ok(());
     }
     // The kind matters only between links with the same connection.
-    let create = |directory: &Directory, name: &str, link: &Link| {
-        change::create_link(directory, name, link, kind, LinkId(directory.revision().0), 0)
+    let define = |directory: &Directory, name: &str, link: &Link, alter: bool| match alter {
+        true => change::alter_link(directory, name, link),
+        false => change::create_link(directory, name, link, kind, LinkId(directory.revision().0), 0),
     };
     let mut directory = Directory::clone(&node.directory());
     for name in &earlier.dropped {
         directory = after(&directory, change::change_link(&directory, name, LinkAction::Drop))?;
     }
     for EarlierLink { name, definition } in earlier.created {
-        let request = CreateLinkRequest { name, definition, dry_run: None };
-        directory = after(&directory, create(&directory, &request.name, &request.link()?))?;
+        let request = CreateLinkRequest { name, definition, ..Default::default() };
+        let exists = directory.link(&request.name).is_some();
+        directory = after(&directory, define(&directory, &request.name, &request.link()?, exists))?;
     }
-    create(&directory, name, &link).map(drop)
+    define(&directory, name, &link, alter).map(drop)
 }
 
 /// The catalog after a change. A refused change has no effect.

@@ -34,6 +34,10 @@ pub use reports::reports;
 pub enum LinkAsk {
     /// Create a link that a runner permits.
     Create { name: String, link: Box<Link>, kind: ConnectionKind },
+    /// Give a link a definition that a runner permits.
+    Alter { name: String, link: Box<Link> },
+    /// Record a request to forget the dead letters.
+    Dismiss { name: String },
     /// Record an action.
     Change { name: String, action: LinkAction },
 }
@@ -53,7 +57,29 @@ pub async fn create_link(node: &Node, name: &str, link: Link) -> Result<bool> {
         return Ok(false);
     }
     let kind = offers::wait_for_permission(node, &link).await?;
+    offers::refuse_unreadable(node, &link).await?;
     request(node, LinkAsk::Create { name: name.to_owned(), link: Box::new(link), kind }).await
+}
+
+/// Gives a link another definition. Returns false if that is its definition.
+pub async fn alter_link(node: &Node, name: &str, link: Link) -> Result<bool> {
+    wait_for_newest(node).await?;
+    let directory = node.directory();
+    if crate::levels::once_known(&directory, change::alter_link(&directory, name, &link))?.is_none() {
+        wait_until_known(node, directory.revision()).await;
+        return Ok(false);
+    }
+
+    offers::wait_for_permission(node, &link).await?;
+    offers::refuse_unreadable(node, &link).await?;
+    offers::refuse_older_runners(node, name).await?;
+    request(node, LinkAsk::Alter { name: name.to_owned(), link: Box::new(link) }).await
+}
+
+/// Records a request to forget the dead letters of a link.
+pub async fn dismiss_dead_letters(node: &Node, name: &str) -> Result<()> {
+    offers::refuse_older_runners(node, name).await?;
+    request(node, LinkAsk::Dismiss { name: printable(name) }).await.map(drop)
 }
 
 /// Records an action for a link.
@@ -76,6 +102,8 @@ pub async fn change_here(writer: &CatalogWriter, question: LinkAsk) -> Result<(b
         LinkAsk::Create { name, link, kind } => {
             change::create_link(directory, name, link, *kind, LinkId(random_u64()), now_ms)
         }
+        LinkAsk::Alter { name, link } => change::alter_link(directory, name, link),
+        LinkAsk::Dismiss { name } => change::dismiss_dead_letters(directory, name),
         LinkAsk::Change { name, action } => change::change_link(directory, name, *action),
     });
     let changed = written.await?;

@@ -4,7 +4,9 @@ use std::time::Duration;
 
 use trivet_base::catalog::change::no_runner;
 use trivet_base::runtime::sleep;
-use trivet_base::types::{ConnectionKind, Error, LINKS_TABLE, Link, RUNNERS_TAG, Result, RunnerOffer, ScanBounds};
+use trivet_base::types::{
+    ConnectionKind, Error, LINKS_TABLE, Level, Link, RUNNERS_TAG, Result, RunnerOffer, ScanBounds,
+};
 use trivet_node::Node;
 
 use super::table;
@@ -19,6 +21,29 @@ const PAGES_MAX: usize = 8;
 /// Waits until a runner permits the link. Returns the kind of its connections.
 pub async fn wait_for_permission(node: &Node, link: &Link) -> Result<ConnectionKind> {
     wait_for(node, |offers| permission(offers, link)).await
+}
+
+/// Fails while a runner of 0.4.0 may run this link. It would keep the former definition and the dead letters.
+pub async fn refuse_older_runners(node: &Node, name: &str) -> Result<()> {
+    let directory = node.directory();
+    let Some(row) = directory.link(name) else { return Ok(()) };
+    refuse_older(node, |offer| offer.permits(&row.link).is_ok()).await
+}
+
+/// Fails for a definition with new fields while a runner of 0.4.0 runs. That runner could no longer list any link.
+pub async fn refuse_unreadable(node: &Node, link: &Link) -> Result<()> {
+    if link.tables.is_empty() && link.to.batch_rows.is_none() {
+        return Ok(());
+    }
+    refuse_older(node, |_| true).await
+}
+
+async fn refuse_older(node: &Node, is_concerned: impl Fn(&RunnerOffer) -> bool) -> Result<()> {
+    let is_older = |offer: &RunnerOffer| offer.level < Some(Level::LINK_CHANGES) && is_concerned(offer);
+    if offers(node).await?.iter().any(is_older) {
+        return Err(Error::invalid("a link runner is too old for this: upgrade all runners, and try again in 10 s"));
+    }
+    Ok(())
 }
 
 /// Waits until a runner has a connection of this name to a Trivet cluster.

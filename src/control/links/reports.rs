@@ -10,6 +10,8 @@ use crate::printable::printable;
 
 /// Maximum number of lines of an error. `link check` shows all of them.
 const ERROR_LINES_MAX: usize = 24;
+/// Maximum number of warnings of a link.
+const WARNINGS_MAX: usize = 16;
 
 /// All links in this node's catalog cache, each with its newest status. Without links, it reads nothing.
 pub async fn reports(node: &Node) -> Result<Vec<LinkReport>> {
@@ -43,6 +45,12 @@ pub(super) fn report(name: &str, row: &LinkRow, stored: Option<Versioned>, now_m
     };
     status.runner = printable(&status.runner);
     status.error = status.error.as_deref().map(printable_lines);
+    status.warnings = status.warnings.iter().take(WARNINGS_MAX).map(|warning| printable_lines(warning)).collect();
+    status.copies.truncate(row.link.table_names().count());
+    for copy in &mut status.copies {
+        copy.table = printable(&copy.table);
+        copy.reason = printable(&copy.reason);
+    }
     if let Some(Verification { examples, .. }) = &mut status.verification {
         *examples = examples.iter().take(Verification::EXAMPLES_MAX).map(|example| printable(example)).collect();
     }

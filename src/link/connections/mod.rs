@@ -83,6 +83,7 @@ impl Connections {
         RunnerOffer {
             connections: self.systems.iter().map(|(name, it)| (name.clone(), it.offer())).collect(),
             clusters: self.clusters.keys().map(|name| (name.clone(), PeerOffer::default())).collect(),
+            level: Some(trivet_base::types::Level::NEWEST),
         }
     }
 

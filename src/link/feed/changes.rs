@@ -5,13 +5,15 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use serde_json::value::RawValue;
 
+use super::position::CopyCause;
+use super::servers::fields;
 use super::writer::{Stored, Writer};
 use crate::context::Failure;
 use crate::source::{Event, EventKind, SourceKey, SourceRow};
 
 impl Writer<'_> {
-    /// Applies events, each with the number of its server. `names` is the number of names in `from.tables`.
-    pub async fn apply(&mut self, mut events: Vec<(usize, Event)>, names: usize) -> Result<(), Failure> {
+    /// Applies events, each with the number of its server.
+    pub async fn apply(&mut self, mut events: Vec<(usize, Event)>) -> Result<(), Failure> {
         let mut rest = &mut events[..];
         while !rest.is_empty() {
             let (length, mut keys) = (rest.len().min(self.slice_rows()), Vec::new());
@@ -19,7 +21,7 @@ impl Writer<'_> {
             let (stored, mut done) = (self.read(keys).await?, 0);
             while done < length && !self.is_full() {
                 let (server, event) = &mut rest[done];
-                self.add_event(*server, *server * names, event, &stored)?;
+                self.add_event(*server, *server * self.sources.names, event, &stored)?;
                 done += 1;
             }
             rest = &mut rest[done..];
@@ -44,6 +46,13 @@ impl Writer<'_> {
     /// Adds an event to the open batch. `first` is the number of the server's first table.
     fn add_event(&mut self, server: usize, first: usize, event: &mut Event, stored: &Stored) -> Result<(), Failure> {
         let Event { span, kind } = event;
+        if let EventKind::Cascaded { table, parent } = kind {
+            match parent {
+                Some(parent) => self.doubts.raise_children(first + *table, parent),
+                None => self.doubts.raise_table(first + *table),
+            }
+            self.position.plan.doubted.set(first + *table, true);
+        }
         if self.position.cursors[server].contains(span) {
             return Ok(());
         }
@@ -55,19 +64,21 @@ impl Writer<'_> {
         match kind {
             EventKind::Changed { table, old, new } => {
                 self.position.plan.counts.rows += u64::from(is_new);
+                let table = first + *table;
+                let mut new = new.as_mut().filter(|row| is_needed(self, &row.key));
+                new.take_if(|row| !self.fill(table, old.as_ref(), row, stored));
                 if let Some(key) = old.as_ref().filter(|key| is_needed(self, key)) {
-                    self.add_change(first + *table, key, Ok(None), stored)?;
+                    self.add_change(table, key, Ok(None), stored)?;
                 }
-                if let Some(row) = new.as_mut().filter(|row| is_needed(self, &row.key)) {
-                    self.fill(row, stored);
-                    self.add_change(first + *table, &row.key, row.value.as_ref().map(Some), stored)?;
+                if let Some(row) = new {
+                    self.add_change(table, &row.key, row.value.as_ref().map(Some), stored)?;
                 }
             }
             // Also if some range has the event: an earlier runner may have read the transaction as rows.
             EventKind::Altered(tables) => {
-                tables.iter().for_each(|table| self.position.plan.make_stale(first + table));
+                tables.iter().for_each(|table| self.position.plan.make_stale(first + table, CopyCause::Statement));
             }
-            EventKind::Passed => {}
+            EventKind::Cascaded { .. } | EventKind::Passed => {}
         }
         self.position.cursors[server].add(span);
         Ok(())
@@ -85,7 +96,7 @@ impl Writer<'_> {
             self.add_letter(table, key, reason)?;
             self.has_bad_row = true;
         } else {
-            self.saver.progress.lock().letters.remove(key.as_bytes(), self.origins.name(table));
+            self.remove_letter(table, key.as_bytes());
         }
         self.recent.note(table, key.as_bytes());
         let Some(key) = key.valid() else { return Ok(()) };
@@ -98,13 +109,39 @@ impl Writer<'_> {
         Ok(())
     }
 
-    /// Fills the fields that the log lacks from the stored document.
-    fn fill(&self, row: &mut SourceRow, stored: &Stored) {
-        if let (Some(key), Ok(document), false) = (row.key.valid(), &row.value, row.kept.is_empty()) {
+    /// Fills the fields that the log lacks from the stored document. Returns false if the row must be looked up instead.
+    fn fill(&mut self, table: usize, old: Option<&SourceKey>, row: &mut SourceRow, stored: &Stored) -> bool {
+        let (Some(key), Ok(document), false) = (row.key.valid(), &row.value, row.kept.is_empty()) else { return true };
+        if !self.sources.servers.have_tables() {
             row.value = with_kept(document, &row.kept, self.value(stored, key).map_or(&[], |value| value));
             self.screen(row);
+            return true;
         }
+
+        // After a restart, the range of a former key may be ahead of this event.
+        let is_same_key = old.is_none();
+        let is_current = is_same_key && self.position.plan.is_complete() && !self.doubts.cover(table, key);
+        let earlier = self.value(stored, key).filter(|value| self.origins.holders(Some(value)).first() == Some(&table));
+        if let Some(Ok(filled)) = earlier.filter(|_| is_current).map(|earlier| with_kept(document, &row.kept, earlier))
+        {
+            row.value = Ok(filled);
+            self.screen(row);
+            return true;
+        }
+
+        match self.schemas[table].as_ref().and_then(|schema| only_fields(document, &schema.primary)) {
+            Some(primary_key) => self.doubts.raise_row(table, key, primary_key),
+            None => self.doubts.raise_table(table),
+        }
+        self.position.plan.doubted.set(table, true);
+        false
     }
+}
+
+/// A document with only these fields. `None` if one is absent.
+fn only_fields(document: &[u8], names: &[String]) -> Option<Bytes> {
+    let values = fields(document, names)?.into_iter().map(RawValue::from_string).collect::<Result<Vec<_>, _>>().ok()?;
+    Some(crate::progress::to_json(&names.iter().zip(values).collect::<BTreeMap<_, _>>()))
 }
 
 /// Replaces the values of some fields by those of the stored document. All other bytes stay.

@@ -148,7 +148,7 @@ impl Writer<'_> {
             let (stored, mut absent) = (self.read_for(slice).await?, Vec::new());
             for finding in slice {
                 let key = finding.key.as_bytes();
-                let is_reported = finding.value.is_err() && self.saver.progress.lock().letters.contains(key);
+                let is_reported = finding.value.is_err() && self.has_letter(key);
                 result.rows += u64::from(finding.value != Ok(None));
                 match (finding.key.valid(), stored.get(key)) {
                     _ if is_reported => {}

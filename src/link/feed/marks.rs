@@ -1,17 +1,20 @@
 //! Proves the age of the sources, without a wall clock.
 //!
-//! The runner feeds all ranges, and then asks each source for the end of its log. Once these ends are applied, the table
-//! has all changes that were committed before those feeds. Later feeds carry their versions as *marks*.
+//! The runner feeds all ranges, and then asks each source for the end of its log. Once these ends are applied, and their
+//! doubts are resolved, a table has all changes that were committed before those feeds. Later feeds carry their versions
+//! as *marks*. Each table has its own marks, so the copy of one does not age the others.
 
 use std::collections::VecDeque;
 use std::convert::Infallible;
+use std::sync::Arc;
 use std::time::Duration;
 
+use futures::future::try_join_all;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, sleep_until};
 use trivet_base::types::Timestamp;
 
-use super::feeder::Feeder;
+use super::feeder::{Feeder, StartedLink};
 use super::ranges::Versions;
 use crate::context::Failure;
 use crate::source::Cursor;
@@ -28,47 +31,87 @@ const DESCRIBE_PAUSE_MAX: Duration = Duration::from_secs(10);
 struct Waiting {
     versions: Versions,
     asked: Instant,
-    ends: Vec<Cursor>,
+    ends: Arc<[Cursor]>,
     /// The version of the feeds before the last read of the schemas. `link wait` also covers changes of columns.
+    described: Timestamp,
+    /// Once the ends are applied: the number of doubts until then.
+    doubts: Option<u64>,
+}
+
+/// The marks of one table.
+#[derive(Default)]
+struct TableMarks {
+    waiting: VecDeque<Waiting>,
     described: Timestamp,
 }
 
+/// The feeds that all ranges of a table have got.
+struct Sent {
+    versions: Versions,
+    newest: Timestamp,
+    cursors: Vec<Cursor>,
+}
+
 /// Sends marks and the position to all ranges, and watches the schemas.
-pub async fn keep_marking(feeder: &Feeder<'_>) -> Result<Infallible, Failure> {
-    let (clock, mut waiting) = (&feeder.context.clock, VecDeque::<Waiting>::new());
-    let (mut describe_at, mut described) = (clock.now(), Timestamp::ZERO);
+pub async fn keep_marking(link: &StartedLink<'_>) -> Result<Infallible, Failure> {
+    let clock = &link.context.clock;
+    let mut tables: Vec<TableMarks> = link.feeders.iter().map(|_| TableMarks::default()).collect();
+    let mut describe_at = clock.now();
     loop {
         let next = clock.now() + MARK_EVERY;
-        let (versions, newest) = send(feeder, &mut waiting).await?;
+        let calls = link.feeders.iter().zip(&mut tables).map(|(feeder, marks)| send(link, feeder, &mut marks.waiting));
+        let sent = try_join_all(calls.collect::<Vec<_>>()).await?;
+        confirm(link, &sent);
+
         let asked = clock.now();
-        let ends = feeder.servers.ends(|_| true).await?;
+        let ends: Arc<[Cursor]> = link.servers.ends(|_| true).await?.into();
         let before = clock.now();
         if before >= describe_at {
-            feeder.refresh_schemas().await?;
+            link.refresh_schemas().await?;
+            link.feeders[0].saver.progress.lock().note_exclusions(link.servers.parts());
             describe_at = clock.now() + DESCRIBE_PAUSE_MAX.min((clock.now() - before) * DESCRIBE_PAUSE_FACTOR);
-            described = newest;
+            tables.iter_mut().zip(&sent).for_each(|(marks, sent)| marks.described = sent.newest);
         }
-        if waiting.len() == WAITING_MAX {
-            waiting = waiting.into_iter().step_by(2).collect();
+
+        for (TableMarks { waiting, described }, Sent { versions, .. }) in tables.iter_mut().zip(sent) {
+            if waiting.len() == WAITING_MAX {
+                *waiting = waiting.drain(..).step_by(2).collect();
+            }
+            waiting.push_back(Waiting { versions, asked, ends: ends.clone(), described: *described, doubts: None });
         }
-        waiting.push_back(Waiting { versions, asked, ends, described });
         sleep_until(next).await;
     }
 }
 
-/// Feeds all ranges with the newest marks that hold. Returns the versions of the feeds, and the greatest one.
-async fn send(feeder: &Feeder<'_>, waiting: &mut VecDeque<Waiting>) -> Result<(Versions, Timestamp), Failure> {
+/// Tells each source which part of its log all tables have stored.
+fn confirm(link: &StartedLink<'_>, sent: &[Sent]) {
+    for (server, source) in link.servers.sources.iter().enumerate() {
+        let cursors = sent.iter().map(|sent| sent.cursors[server].clone());
+        source.confirm(&cursors.reduce(|one, other| one.intersection(&other)).expect("a link has a table"));
+    }
+}
+
+/// Feeds all ranges of a table with the newest marks that hold.
+async fn send(link: &StartedLink<'_>, feeder: &Feeder<'_>, waiting: &mut VecDeque<Waiting>) -> Result<Sent, Failure> {
     let mut writer = feeder.writer.lock().await;
-    let last = waiting.iter().rposition(|it| feeder.has_applied(&it.ends) || planted::is(Bug::MarkBeforeEnd));
+    for mark in waiting.iter_mut().filter(|mark| mark.doubts.is_none()) {
+        if feeder.has_applied(&mark.ends) || planted::is(Bug::MarkBeforeEnd) {
+            mark.doubts = Some(writer.doubts.raised());
+            link.note_progress();
+        }
+    }
+
+    let last = waiting.iter().rposition(|mark| mark.doubts.is_some_and(|count| writer.doubts.have_resolved(count)));
     let reached = last.and_then(|last| waiting.drain(..=last).next_back());
-    let reached = reached.inspect(|_| feeder.note_progress()).filter(|_| writer.position.plan.is_complete());
+    let reached = reached.filter(|_| writer.position.plan.is_complete());
     if let Some(reached) = &reached {
         writer.ranges.marks.clone_from(&reached.versions);
     }
+
     writer.flush_all().await?;
-    feeder.servers.sources.iter().zip(&writer.position.cursors).for_each(|(source, stored)| source.confirm(stored));
     if let Some(reached) = reached {
-        feeder.saver.progress.lock().note_mark(reached.described, reached.asked);
+        feeder.saver.progress.lock().note_mark(feeder.sources.index, reached.described, reached.asked);
     }
-    Ok((writer.ranges.versions.clone(), writer.ranges.newest))
+    let ranges = &writer.ranges;
+    Ok(Sent { versions: ranges.versions.clone(), newest: ranges.newest, cursors: writer.position.cursors.clone() })
 }

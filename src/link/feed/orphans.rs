@@ -7,17 +7,26 @@
 use bytes::Bytes;
 use trivet_base::types::FEED_BYTES_MAX;
 
+use super::position::CopyCause;
+use super::servers::LookedUp;
 use super::writer::Writer;
 use crate::context::Failure;
 
 impl Writer<'_> {
     /// Completes the open batch with the rows that its orphans have now.
     pub async fn look_up_orphans(&mut self) -> Result<(), Failure> {
-        let (servers, schemas) = (self.servers.clone(), self.schemas.clone());
+        let schemas = self.schemas.clone();
         for (table, keys) in std::mem::take(&mut self.batch.orphans) {
-            let (server, Some(schema)) = (table / servers.names, &schemas[table]) else { continue };
-            servers.wait_until_visible(server, &self.position.cursors[server].union(&self.ahead[server])).await?;
-            let mut rows = servers.look_up(table, schema, keys.values().collect()).await?;
+            let Some(schema) = &schemas[table] else { continue };
+            let server = self.sources.server_of(table);
+            let applied = self.position.cursors[server].union(&self.ahead[server]);
+            self.sources.servers.wait_until_visible(server, &applied).await?;
+
+            let LookedUp { mut rows, unknown } = self.sources.look_up(table, schema, keys.values().collect()).await?;
+            if !unknown.is_empty() {
+                self.position.plan.make_stale(table, CopyCause::Other);
+                self.batch.removes_marks = true;
+            }
             for (key, reserved) in keys {
                 self.batch.bytes -= reserved.len();
                 // A row that has become bad gets its dead letter from the log.
@@ -41,7 +50,7 @@ impl Writer<'_> {
         let (plan, bytes) = (&mut self.position.plan, self.batch.bytes + value.len() - before.map_or(0, Bytes::len));
         if bytes > FEED_BYTES_MAX {
             // The rows are much larger than those that they replace. A copy brings them.
-            plan.make_stale(table);
+            plan.make_stale(table, CopyCause::Other);
             self.batch.removes_marks = true;
             return;
         }

@@ -5,6 +5,7 @@
 use serde::{Deserialize, Serialize};
 use trivet_base::types::{Timestamp, hex_bytes};
 
+use super::definition::FedDefinition;
 use crate::source::Cursor;
 
 /// The position of one range.
@@ -16,7 +17,7 @@ pub struct Position {
     pub plan: Plan,
 }
 
-/// The state of the whole link. Every feed contains it, so it is never older than the rows of any range.
+/// The state of the whole table. Every feed contains it, so it is never older than the rows of any range.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Plan {
@@ -46,6 +47,88 @@ pub struct Plan {
     pub largest: usize,
     /// The totals.
     pub counts: Counts,
+    /// The definition that the rows and the numbers of the tables follow. Runners of 0.4.0 have stored none.
+    #[serde(skip_serializing_if = "is_default")]
+    pub definition: Option<FedDefinition>,
+    /// Why the last table has become stale.
+    #[serde(skip_serializing_if = "is_default")]
+    pub cause: Option<CopyCause>,
+    /// The tables with unresolved doubts.
+    #[serde(skip_serializing_if = "TableSet::is_empty")]
+    pub doubted: TableSet,
+    /// Whether the link has stopped before deleting most rows.
+    #[serde(skip_serializing_if = "is_default")]
+    pub has_asked: bool,
+    /// Whether an operator has allowed that for the running copy.
+    #[serde(skip_serializing_if = "is_default")]
+    pub may_delete_bad_rows: bool,
+    /// Whether this start is the first one for the table.
+    #[serde(skip)]
+    pub is_first: bool,
+}
+
+fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
+}
+
+/// Why a link reads all rows of a table.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum CopyCause {
+    /// The table is new in the link.
+    First,
+    /// An operator has requested a sweep.
+    Requested,
+    /// A range has no usable position.
+    LostPosition,
+    /// An operator has altered the link.
+    Definition,
+    /// The schema of a source table has changed.
+    Schema,
+    /// A source table has appeared.
+    NewTable,
+    /// A source table is gone.
+    DroppedTable,
+    /// The log has a statement without its rows.
+    Statement,
+    /// Doubts cover a whole table.
+    Doubt,
+    /// Any other cause, or one that only another release knows.
+    #[default]
+    #[serde(other)]
+    Other,
+}
+
+impl CopyCause {
+    /// The cause, for people.
+    pub fn in_words(self) -> &'static str {
+        match self {
+            CopyCause::First => "the table is new in the link",
+            CopyCause::Requested => "a sweep was requested",
+            CopyCause::LostPosition => "a shard has no usable position",
+            CopyCause::Definition => "the definition has changed",
+            CopyCause::Schema => "the schema of a source table has changed",
+            CopyCause::NewTable => "a source table has appeared",
+            CopyCause::DroppedTable => "a source table was dropped",
+            CopyCause::Statement => "the log lacks the rows of a statement, such as TRUNCATE or ALTER TABLE",
+            CopyCause::Doubt => "the log lacks rows or values, such as those that a foreign key has changed",
+            CopyCause::Other => "the table may differ from its source",
+        }
+    }
+}
+
+/// How far a sweep has come.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Tally {
+    /// About how many rows the source tables have. Zero if that is unknown.
+    pub estimate: u64,
+    /// The rows that it has read from the sources.
+    pub read: u64,
+    /// How many of them were bad, and have lost their documents.
+    pub spoiled: u64,
+    /// The keys of Trivet that it has looked up.
+    pub checked: u64,
 }
 
 /// The totals of a link.
@@ -71,6 +154,9 @@ pub struct Sweep {
     pub retries: u64,
     /// Its next step.
     pub step: Step,
+    /// Its counts.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub tally: Tally,
 }
 
 /// A step of a sweep.
@@ -92,7 +178,8 @@ impl Plan {
     }
 
     /// Notes that a table needs a new copy. Running sweeps skip it.
-    pub fn make_stale(&mut self, table: usize) {
+    pub fn make_stale(&mut self, table: usize, cause: CopyCause) {
+        self.cause = Some(cause);
         self.stale.set(table, true);
         self.was_empty = false;
         self.copy.iter_mut().chain(&mut self.repair).for_each(|sweep| sweep.tables.set(table, false));
@@ -124,7 +211,8 @@ impl TableSet {
         (0..8 * self.0.len()).filter(|table| self.contains(*table))
     }
 
-    fn set(&mut self, table: usize, is_member: bool) {
+    /// Adds or removes a table.
+    pub fn set(&mut self, table: usize, is_member: bool) {
         self.0.resize(self.0.len().max(table / 8 + 1), 0);
         self.0[table / 8] = self.0[table / 8] & !(1 << (table % 8)) | u8::from(is_member) << (table % 8);
     }
@@ -152,7 +240,7 @@ mod tests {
         let mut position: Position = serde_json::from_str(stored).unwrap();
         assert_eq!(serde_json::to_string(&position).unwrap(), stored.replace([' ', '\n'], ""));
 
-        position.plan.make_stale(1);
+        position.plan.make_stale(1, CopyCause::Schema);
         let Plan { stale, copy, repair, .. } = position.plan;
         let sets = [stale, copy.unwrap().tables, repair.unwrap().tables];
         assert_eq!(sets.map(|set| set.iter().collect::<Vec<_>>()), [vec![1], vec![0, 9], vec![]]);

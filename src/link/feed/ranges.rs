@@ -49,7 +49,8 @@ pub type Versions = BTreeMap<(Bytes, Bytes), Timestamp>;
 pub struct Ranges {
     table: Table,
     context: Context,
-    layout: Layout,
+    /// How the table orders its keys.
+    pub layout: Layout,
     ranges: Vec<(FedRange, Position)>,
     /// The last feed of each range.
     pub versions: Versions,

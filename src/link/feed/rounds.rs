@@ -7,7 +7,7 @@
 //! If a key then has no version after the snapshot, its row has not changed between steps 1 and 3. So the row that was
 //! read is the one that the table must have.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use bytes::Bytes;
 use trivet_base::runtime::planted::{self, Bug};
@@ -15,11 +15,17 @@ use trivet_base::types::Timestamp;
 use trivet_client::bulk::PageReader;
 
 use super::compare::{Finding, Probe};
+use super::deletions::{DELETIONS_MIN, test_look_ups};
 use super::feeder::Feeder;
-use super::position::{Step, TableSet};
+use super::position::{Step, TableSet, Tally};
 use super::recent::{Changed, Recent};
 use crate::context::Failure;
 use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX, Cursor, SourceKey, SourceRow};
+
+/// How often a sweep reads a key again that other tables keep inserting and deleting.
+const REREADS_MAX: usize = 16;
+/// The reason in the dead letter of a key that the source cannot look up.
+const UNKNOWN_KEY: &str = "the database cannot look up this key, so its row may have been deleted";
 
 /// The rows that are read after one snapshot.
 pub struct Round<'a, 'link> {
@@ -32,6 +38,10 @@ pub struct Round<'a, 'link> {
     changes: u64,
     /// What the round has read.
     pub findings: Vec<Finding>,
+    /// The keys that their tables cannot look up.
+    unknown: Vec<(usize, SourceKey)>,
+    /// The number of Trivet's keys that it has looked up.
+    checked: u64,
 }
 
 impl<'a, 'link> Round<'a, 'link> {
@@ -40,7 +50,15 @@ impl<'a, 'link> Round<'a, 'link> {
         let seen = feeder.client.snapshot(&[feeder.context.link.table()]).await?;
         let writer = feeder.writer.lock().await;
         let unread = writer.position.cursors.iter().zip(&writer.ahead).map(|(all, some)| Some(all.union(some)));
-        Ok(Round { feeder, unread: unread.collect(), seen, changes: writer.recent.count(), findings: vec![] })
+        Ok(Round {
+            feeder,
+            unread: unread.collect(),
+            seen,
+            changes: writer.recent.count(),
+            findings: vec![],
+            unknown: vec![],
+            checked: 0,
+        })
     }
 
     /// Takes a step of a sweep over these tables, and returns the next one.
@@ -52,11 +70,40 @@ impl<'a, 'link> Round<'a, 'link> {
         }
     }
 
-    /// Waits until the table has all changes that the reads can have seen.
-    pub async fn settle(&self) -> Result<(), Failure> {
-        let ends = self.feeder.servers.ends(|server| self.unread[server].is_none()).await?;
-        self.feeder.until_applied(&ends).await;
-        Ok(())
+    /// Writes the differences, and returns their number. Returns `None` if the stale tables are no longer these, because
+    /// the round may then have rows that a truncation has removed.
+    pub async fn write(mut self, stale: &TableSet, tally: &mut Tally) -> Result<Option<u64>, Failure> {
+        let feeder = self.feeder;
+        tally.read += self.findings.iter().filter(|finding| finding.value != Ok(None)).count() as u64;
+        tally.checked += self.checked;
+
+        let mut corrected = 0;
+        for rereads in 0.. {
+            feeder.catch_up(|server| self.unread[server].is_none()).await?;
+            let mut writer = feeder.writer.lock().await;
+            if writer.position.plan.stale != *stale {
+                return Ok(None);
+            }
+
+            let changed = self.forget_changed_bad_rows(&writer.recent);
+            writer.check_bad_rows(&self.findings, tally).await?;
+            for (table, key) in self.unknown.iter().filter(|(table, key)| !changed.contains(*table, key.as_bytes())) {
+                writer.add_letter(*table, key, UNKNOWN_KEY)?;
+            }
+            let (written, mut probes) = writer.repair(self.findings, self.seen).await?;
+            writer.position.plan.counts.rows += written;
+            corrected += written;
+            drop(writer);
+
+            // The log of a row's own table has brought its present state.
+            probes.retain(|probe| probe.table.is_none_or(|table| !changed.contains(table, &probe.key)));
+            if probes.is_empty() || rereads == REREADS_MAX {
+                break;
+            }
+            self = Round::begin(feeder).await?;
+            self.look_up(probes).await?;
+        }
+        Ok(Some(corrected))
     }
 
     /// Forgets the bad rows that the logs have changed since the snapshot, because the logs decide on their dead letters.
@@ -67,27 +114,26 @@ impl<'a, 'link> Round<'a, 'link> {
         changed
     }
 
-    /// Prepares a read of a table. Returns its server, and the index of its name.
-    async fn open(&mut self, table: usize) -> Result<(usize, usize), Failure> {
-        let servers = &self.feeder.servers;
-        let server = table / servers.names;
+    /// Prepares a read of a table.
+    async fn open(&mut self, table: usize) -> Result<(), Failure> {
+        let server = self.feeder.sources.server_of(table);
         if let Some(applied) = self.unread[server].take().filter(|_| !planted::is(Bug::SweepBeforeVisible)) {
-            servers.wait_until_visible(server, &applied).await?;
+            self.feeder.sources.servers.wait_until_visible(server, &applied).await?;
         }
-        Ok((server, table % servers.names))
+        Ok(())
     }
 
     /// Reads one chunk, or several small tables.
     async fn read_rows(&mut self, tables: &TableSet, first: usize, after: Option<String>) -> Result<Step, Failure> {
-        let (servers, schemas) = (&self.feeder.servers, self.feeder.schemas.lock().await.clone());
+        let schemas = self.feeder.writer.lock().await.schemas.clone();
         let (mut rows, mut bytes, mut next) = (Vec::new(), 0, Step::Keys(Vec::new()));
         for table in tables.iter().filter(|table| *table >= first && schemas[*table].is_some()).collect::<Vec<_>>() {
             if rows.len() >= CHUNK_ROWS_MAX || bytes >= CHUNK_BYTES_MAX {
                 next = Step::Rows(table, None);
                 break;
             }
-            let ((server, name), after) = (self.open(table).await?, after.as_deref().filter(|_| table == first));
-            let chunk = servers.named(server, servers.tables(server).read(name, after)).await?;
+            self.open(table).await?;
+            let chunk = self.feeder.sources.read(table, after.as_deref().filter(|_| table == first)).await?;
             bytes += chunk.rows.iter().map(SourceRow::bytes).sum::<usize>();
             rows.extend(chunk.rows.into_iter().map(|row| (table, row)));
             if chunk.next.is_some() {
@@ -106,7 +152,9 @@ impl<'a, 'link> Round<'a, 'link> {
         let reader = PageReader::new(self.feeder.client.table(self.feeder.context.link.table()));
         let (rows, next) = reader.rows_max(CHUNK_ROWS_MAX).page(cursor).await?;
 
-        let (writer, mut probes) = (self.feeder.writer.lock().await, Vec::new());
+        self.checked += rows.len() as u64;
+        let writer = self.feeder.writer.lock().await;
+        let mut probes = Vec::new();
         for row in rows {
             let holders = writer.origins.holders(row.value.as_ref());
             let probe = |table| Probe { table, key: row.key.clone(), document: row.value.clone().unwrap_or_default() };
@@ -115,27 +163,43 @@ impl<'a, 'link> Round<'a, 'link> {
         }
         drop(writer);
         self.look_up(probes).await?;
+        let probed = self.findings.len();
         self.findings.retain(|finding| finding.value == Ok(None));
+        if self.findings.len() as u64 >= DELETIONS_MIN && 2 * self.findings.len() > probed {
+            let table = self.findings[self.findings.len() / 2].table;
+            let schemas = self.feeder.writer.lock().await.schemas.clone();
+            if let Some(schema) = &schemas[table] {
+                test_look_ups(&self.feeder.sources, table, schema).await?;
+            }
+        }
         Ok(next.map_or(Step::End, |cursor| Step::Keys(cursor.to_vec())))
     }
 
     /// Finds what the source tables have under these keys.
     pub async fn look_up(&mut self, mut probes: Vec<Probe>) -> Result<(), Failure> {
-        let (servers, schemas) = (&self.feeder.servers, self.feeder.schemas.lock().await.clone());
+        let schemas = self.feeder.writer.lock().await.schemas.clone();
         let mut rows = HashMap::new();
+        let mut unknown = HashSet::new();
         probes.sort_by_key(|probe| probe.table);
         for group in probes.chunk_by(|one, other| one.table == other.table).collect::<Vec<_>>() {
             let Some((table, Some(schema))) = group[0].table.map(|table| (table, &schemas[table])) else { continue };
             self.open(table).await?;
             let documents = group.iter().map(|probe| &probe.document).collect();
-            rows.insert(Some(table), servers.look_up(table, schema, documents).await?);
+            let found = self.feeder.sources.look_up(table, schema, documents).await?;
+            unknown.extend(found.unknown.into_iter().map(|index| (table, group[index].key.clone())));
+            rows.insert(Some(table), found.rows);
         }
+
         let writer = self.feeder.writer.lock().await;
         for Probe { table, key, .. } in probes {
+            let row = rows.get(&table).and_then(|rows| rows.get(&key)).cloned();
             // The absence from any table removes a row that belongs to none.
-            let (row, table) = (rows.get(&table).and_then(|rows| rows.get(&key)).cloned(), table.unwrap_or_default());
-            let absent = Finding { table, key: SourceKey::Valid(key), value: Ok(None) };
-            self.findings.push(row.map_or(absent, |row| writer.finding(table, row)));
+            let table = table.unwrap_or_default();
+            match row {
+                Some(row) => self.findings.push(writer.finding(table, row)),
+                None if unknown.contains(&(table, key.clone())) => self.unknown.push((table, SourceKey::Valid(key))),
+                None => self.findings.push(Finding { table, key: SourceKey::Valid(key), value: Ok(None) }),
+            }
         }
         Ok(())
     }

@@ -1,35 +1,44 @@
-//! The connected sources of a link, and the checks of their tables against its definition.
+//! The connected sources of a link, as the whole link and as one of its parts sees them.
 
 use std::collections::{BTreeMap, HashMap};
+use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::future::{join_all, try_join_all};
 use serde_json::value::RawValue;
-use trivet_base::types::Template;
 
+use super::suitability::check_key;
 use crate::context::{Context, Failure};
-use crate::source::{CHUNK_ROWS_MAX, Call, Cursor, Schema, Scope, Shape, Source, SourceRow, Sources, Tables};
+use crate::source::{CHUNK_ROWS_MAX, Call, Chunk, Cursor, LinkPart, Schema, Scope, Source, SourceRow, Sources, Tables};
 
-/// The schema of each table of each server, or `None` if the server lacks it.
+/// For one part, the schema of each table of each server, or `None` if the server lacks it.
 pub type Schemas = Vec<Option<Schema>>;
 
 /// The sources, in the order of `from.connections`.
 pub struct Servers {
-    scopes: Vec<Scope>,
+    /// What each source serves.
+    pub scopes: Vec<Scope>,
     /// The source of each connection.
     pub sources: Vec<Box<dyn Source>>,
-    /// The number of names in `from.tables`.
-    pub names: usize,
 }
 
 impl Servers {
     /// Connects to all sources.
-    pub async fn connect(sources: &dyn Sources, context: &Context) -> Result<Servers, Failure> {
-        let scopes = Scope::all(context);
-        let mut servers = Servers { names: scopes[0].tables.len(), scopes, sources: Vec::new() };
+    pub async fn connect(sources: &dyn Sources, scopes: Vec<Scope>) -> Result<Arc<Servers>, Failure> {
+        let mut servers = Servers { scopes, sources: Vec::new() };
         let calls = servers.scopes.iter().map(|scope| sources.connect(scope.clone())).collect();
         servers.sources = servers.all(calls).await?;
-        Ok(servers)
+        Ok(Arc::new(servers))
+    }
+
+    /// The link.
+    pub fn context(&self) -> &Context {
+        &self.scopes[0].context
+    }
+
+    /// Its parts.
+    pub fn parts(&self) -> &[LinkPart] {
+        &self.scopes[0].parts
     }
 
     /// Adds the name of a server's connection to the failure of a call.
@@ -54,97 +63,129 @@ impl Servers {
 
     /// Whether the sources are databases.
     pub fn have_tables(&self) -> bool {
-        self.names > 0
+        !self.scopes[0].tables.is_empty()
     }
 
-    /// The tables of a database.
-    pub fn tables(&self, server: usize) -> &dyn Tables {
+    fn tables(&self, server: usize) -> &dyn Tables {
         self.sources[server].tables().expect("only links from databases name tables")
     }
 
     /// Waits until new reads of a database see this part of its log.
     pub async fn wait_until_visible(&self, server: usize, applied: &Cursor) -> Result<(), Failure> {
         self.named(server, self.tables(server).wait_until_visible(applied)).await?;
-        self.scopes[server].context.error.clear();
+        self.context().error.clear();
         Ok(())
     }
 
-    /// Reads the rows of a table that have the primary keys of these documents. Returns them by their keys in Trivet.
-    pub async fn look_up(
-        &self,
-        table: usize,
-        schema: &Schema,
-        documents: Vec<&Bytes>,
-    ) -> Result<HashMap<Bytes, SourceRow>, Failure> {
-        let keys: Vec<_> = documents.into_iter().filter_map(|document| fields(document, &schema.primary)).collect();
-        let (server, mut rows) = (table / self.names, HashMap::new());
-        for keys in keys.chunks(CHUNK_ROWS_MAX) {
-            let found = self.named(server, self.tables(server).look_up(table % self.names, keys)).await?;
-            rows.extend(found.into_iter().filter_map(|row| Some((row.key.valid()?.clone(), row))));
+    /// Reads the schemas of each part. Stops the link if a key cannot identify the rows of its table.
+    pub async fn describe(&self) -> Result<Vec<Arc<Schemas>>, Failure> {
+        let calls = self.sources.iter().filter_map(|source| Some(source.tables()?.describe())).collect();
+        let by_server = self.all(calls).await?;
+
+        let mut by_part = vec![Schemas::new(); self.parts().len()];
+        for (scope, schemas) in self.scopes.iter().zip(by_server) {
+            assert_eq!(schemas.len(), scope.tables.len(), "a source describes each table of its scope");
+            for (table, schema) in schemas.into_iter().enumerate() {
+                if let Some(schema) = &schema {
+                    check_key(scope, table, schema).map_err(|failure| failure.at(&scope.connection))?;
+                }
+                by_part[scope.part_of(table)].push(schema);
+            }
         }
-        Ok(rows)
+        Ok(by_part.into_iter().map(Arc::new).collect())
+    }
+}
+
+/// The source tables of one part. A table has the number `server * names + name`.
+#[derive(Clone)]
+pub struct PartSources {
+    /// The sources of the link.
+    pub servers: Arc<Servers>,
+    /// The index of the part.
+    pub index: usize,
+    /// The number of names in the part's `from.tables`.
+    pub names: usize,
+}
+
+/// The result of a look-up.
+#[derive(Default)]
+pub struct LookedUp {
+    /// The rows, by their keys in Trivet.
+    pub rows: HashMap<Bytes, SourceRow>,
+    /// The indexes of the documents whose primary keys the source cannot look up.
+    pub unknown: Vec<usize>,
+}
+
+impl PartSources {
+    /// The tables of the part with this index.
+    pub fn new(servers: &Arc<Servers>, index: usize) -> PartSources {
+        PartSources { servers: servers.clone(), index, names: servers.parts()[index].tables.len() }
+    }
+
+    /// The part.
+    pub fn part(&self) -> &LinkPart {
+        &self.servers.parts()[self.index]
+    }
+
+    /// The number of tables.
+    pub fn count(&self) -> usize {
+        self.names * self.servers.sources.len()
+    }
+
+    /// The server of a table.
+    pub fn server_of(&self, table: usize) -> usize {
+        table / self.names
+    }
+
+    /// The server of a table, and its index in the scope.
+    fn locate(&self, table: usize) -> (usize, usize) {
+        (self.server_of(table), self.part().tables.start + table % self.names)
     }
 
     /// The value of `_from` for each table.
     pub fn origins(&self) -> Vec<String> {
-        self.scopes.iter().flat_map(|scope| (0..self.names).map(|name| scope.origin(name))).collect()
+        let of_server = |scope: &Scope| self.part().tables.clone().map(|name| scope.origin(name)).collect::<Vec<_>>();
+        self.servers.scopes.iter().flat_map(of_server).collect()
     }
 
-    /// Reads the schemas. Stops the link if its key cannot identify the rows of a table.
-    pub async fn describe(&self) -> Result<Schemas, Failure> {
-        let calls = self.sources.iter().filter_map(|source| Some(source.tables()?.describe())).collect();
-        let schemas = self.all(calls).await?.concat();
-        assert_eq!(schemas.len(), self.names * self.scopes.len(), "a source describes each table of its scope");
-        for (table, schema) in schemas.iter().enumerate() {
-            let (scope, Some(schema)) = (&self.scopes[table / self.names], schema) else { continue };
-            check_key(scope, table % self.names, schema).map_err(|failure| failure.at(&scope.connection))?;
-        }
-        Ok(schemas)
+    /// As [`Tables::read`].
+    pub async fn read(&self, table: usize, after: Option<&str>) -> Result<Chunk, Failure> {
+        let (server, name) = self.locate(table);
+        self.servers.named(server, self.servers.tables(server).read(name, after)).await
     }
 
-    /// Refuses names in the definition of a new link that match nothing, because they are probably misspelled.
-    pub fn check_new(&self, schemas: &Schemas) -> Result<(), Failure> {
-        if !self.have_tables() {
-            return Ok(());
+    /// As [`Tables::estimate_rows`].
+    pub async fn estimate_rows(&self, table: usize) -> Result<u64, Failure> {
+        let (server, name) = self.locate(table);
+        self.servers.named(server, self.servers.tables(server).estimate_rows(name)).await
+    }
+
+    /// As [`Tables::is_gone`].
+    pub async fn is_gone(&self, table: usize) -> Result<bool, Failure> {
+        let (server, name) = self.locate(table);
+        self.servers.named(server, self.servers.tables(server).is_gone(name)).await
+    }
+
+    /// Reads the rows of a table that have the primary keys of these documents.
+    ///
+    /// A document that lacks a column of the primary key is from before a change of that key, so it matches no row.
+    pub async fn look_up(&self, table: usize, schema: &Schema, documents: Vec<&Bytes>) -> Result<LookedUp, Failure> {
+        let (server, name) = self.locate(table);
+        let with_key = |(index, document): (usize, &Bytes)| Some((index, fields(document, &schema.primary)?));
+        let (indexes, keys): (Vec<_>, Vec<_>) = documents.into_iter().enumerate().filter_map(with_key).unzip();
+
+        let mut all = LookedUp::default();
+        for (indexes, keys) in indexes.chunks(CHUNK_ROWS_MAX).zip(keys.chunks(CHUNK_ROWS_MAX)) {
+            let found = self.servers.named(server, self.servers.tables(server).look_up(name, keys)).await?;
+            all.rows.extend(found.rows.into_iter().filter_map(|row| Some((row.key.valid()?.clone(), row))));
+            all.unknown.extend(found.unknown.into_iter().map(|index| indexes[index]));
         }
-        let Scope { context, tables, .. } = &self.scopes[0];
-        let advice = "correct `from.tables`, which takes groups such as {0..63} but no wildcards, or grant the user the right to read";
-        if let Some(name) =
-            (0..self.names).find(|name| schemas[*name..].iter().step_by(self.names).all(Option::is_none))
-        {
-            return Err(Failure::stop(format!("no connection has the table {}: {advice} it", tables[name])));
-        }
-        if let Some(server) = schemas.chunks(self.names).position(|own| own.iter().all(Option::is_none)) {
-            let text = format!("the server has none of the tables: {advice} them");
-            return Err(Failure::stop(text).at(&self.scopes[server].connection));
-        }
-        let columns = || schemas.iter().flatten().flat_map(|schema| &schema.columns);
-        let is_unknown = |name: &&String| !columns().any(|column| column.to_lowercase() == name.to_lowercase());
-        match context.link.to.exclude.iter().find(is_unknown) {
-            Some(name) => Err(Failure::stop(format!("no table has the column '{name}': correct `to.exclude`"))),
-            None => Ok(()),
-        }
+        Ok(all)
     }
 }
 
-/// The JSON of some fields of a document. `None` if it lacks one, as after a change of the primary key.
-fn fields(document: &[u8], names: &[String]) -> Option<Vec<String>> {
+/// The JSON of some fields of a document. `None` if it lacks one.
+pub fn fields(document: &[u8], names: &[String]) -> Option<Vec<String>> {
     let all: BTreeMap<String, &RawValue> = serde_json::from_slice(document).ok()?;
     names.iter().map(|name| Some(all.get(name)?.get().to_owned())).collect()
-}
-
-fn check_key(scope: &Scope, name: usize, schema: &Schema) -> Result<(), Failure> {
-    let table = &scope.tables[name];
-    Shape::new(scope, name, schema.columns.clone())?;
-    if schema.primary.is_empty() {
-        return Err(Failure::stop(format!("{table} has no primary key: add one")));
-    }
-    let template = Template::parse(scope.context.link.to.key.as_deref().unwrap_or_default()).map_err(Failure::stop)?;
-    if schema.primary.iter().all(|column| template.fields().any(|field| field == column)) {
-        return Ok(());
-    }
-    Err(Failure::stop(format!(
-        "`to.key` must contain the primary key of {table}: create the link with a key such as \"{{{}}}\"",
-        schema.primary.join("}/{")
-    )))
 }

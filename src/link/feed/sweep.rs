@@ -1,8 +1,10 @@
-//! Schedules and runs sweeps. A sweep reads all rows of its source tables, and then looks up Trivet's keys in them.
+//! Schedules and runs the sweeps of one table. A sweep reads all rows of its source tables, and then looks up Trivet's
+//! keys in them.
 //!
-//! | sweep, in order of precedence | tables | writes | survives a restart |
+//! | work, in order of precedence | tables | writes | survives a restart |
 //! |---|---|---|---|
 //! | copy | the stale ones | yes; no marks flow | yes |
+//! | inquiry | the doubted rows | yes; later marks wait | it begins again |
 //! | requested repair | all | yes | yes |
 //! | verification | all | no | no |
 //! | regular repair | all | yes, slowly | yes |
@@ -11,175 +13,265 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use futures::future::try_join;
+use tokio::sync::SemaphorePermit;
 use trivet_base::runtime::sleep;
 use trivet_base::types::{Timestamp, Verification};
 
-use super::feeder::Feeder;
-use super::position::{Plan, Step, Sweep, TableSet};
+use super::feeder::{Feeder, StartedLink};
+use super::inquiry::inquire;
+use super::position::{Plan, Step, Sweep, TableSet, Tally};
 use super::rounds::Round;
+use super::suitability;
 use crate::context::Failure;
 
-/// How often an idle link checks whether a sweep is due.
+/// How often an idle table checks whether a sweep is due.
 const IDLE_EVERY: Duration = Duration::from_millis(100);
+/// How long a sweep keeps its turn in a link with several tables.
+const TURN_MAX: Duration = Duration::from_secs(5);
 /// A regular repair pauses this many times as long as it works, up to the maximum.
 const SLOW_PAUSE_FACTOR: u32 = 9;
 const SLOW_PAUSE_MAX: Duration = Duration::from_secs(2);
-/// How often a sweep reads a key again that other tables keep inserting and deleting.
-const REREADS_MAX: usize = 16;
+/// A copy asks for the sizes of at most this many tables. Otherwise it states no estimate.
+const ESTIMATES_MAX: usize = 256;
 
 /// The sweeps that write.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Kind {
+enum SweepKind {
     Copy,
     /// A repair that serves this number of requests.
     Requested(u64),
     Regular,
 }
 
-impl Kind {
+impl SweepKind {
     fn slot(self, plan: &mut Plan) -> &mut Option<Sweep> {
-        if self == Kind::Copy { &mut plan.copy } else { &mut plan.repair }
+        if self == SweepKind::Copy { &mut plan.copy } else { &mut plan.repair }
     }
 
     fn retries(self) -> u64 {
-        if let Kind::Requested(retries) = self { retries } else { 0 }
+        if let SweepKind::Requested(retries) = self { retries } else { 0 }
     }
 }
 
-/// Runs each sweep that becomes due.
-pub async fn keep_sweeping(feeder: &Feeder<'_>) -> Result<Infallible, Failure> {
+/// What a table needs next, besides an inquiry.
+enum Due {
+    MissingTable,
+    Sweep(SweepKind),
+    Verification,
+    Nothing,
+}
+
+/// Runs each sweep of a table that becomes due.
+pub async fn keep_sweeping(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Result<Infallible, Failure> {
+    let clock = &link.context.clock;
+    let mut slow_until = clock.now();
     loop {
-        let (is_complete, is_due, retries, verifies) = {
+        let is_doubted = {
             let writer = feeder.writer.lock().await;
-            let (plan, progress) = (&writer.position.plan, feeder.saver.progress.lock());
-            let idle = Duration::from_millis(writer.ranges.newest.millis().saturating_sub(plan.swept.millis()));
-            let is_due = plan.repair.is_some() || idle >= feeder.context.link.sweep_every();
-            (plan.is_complete(), is_due, progress.needs_retry(), progress.needs_verification())
+            writer.doubts.are_open() && writer.position.plan.is_complete()
         };
-        match retries {
-            _ if !is_complete => sweep(feeder, Kind::Copy).await?,
-            Some(retries) => sweep(feeder, Kind::Requested(retries)).await?,
-            None if verifies => verify(feeder).await?,
-            None if is_due => sweep(feeder, Kind::Regular).await?,
-            None => sleep(IDLE_EVERY).await,
+        if is_doubted {
+            inquire(link, feeder).await?;
+        }
+
+        let began = clock.now();
+        match due(feeder).await {
+            Due::MissingTable => {
+                feeder.accept_dropped_tables().await?;
+                sleep(IDLE_EVERY).await;
+            }
+            Due::Sweep(SweepKind::Regular) if began < slow_until => sleep(IDLE_EVERY.min(slow_until - began)).await,
+            Due::Sweep(SweepKind::Regular) => {
+                sweep(link, feeder, SweepKind::Regular).await?;
+                slow_until = clock.now() + SLOW_PAUSE_MAX.min((clock.now() - began) * SLOW_PAUSE_FACTOR);
+            }
+            Due::Sweep(kind) => sweep(link, feeder, kind).await?,
+            Due::Verification => verify(link, feeder).await?,
+            Due::Nothing => sleep(IDLE_EVERY).await,
         }
     }
+}
+
+async fn due(feeder: &Feeder<'_>) -> Due {
+    let writer = feeder.writer.lock().await;
+    let plan = &writer.position.plan;
+    let progress = feeder.saver.progress.lock();
+
+    let idle = Duration::from_millis(writer.ranges.newest.millis().saturating_sub(plan.swept.millis()));
+    match progress.table_needs_retry(feeder.sources.index) {
+        _ if !writer.missing_tables().is_empty() => Due::MissingTable,
+        _ if !plan.is_complete() => Due::Sweep(SweepKind::Copy),
+        Some(retries) => Due::Sweep(SweepKind::Requested(retries)),
+        None if progress.table_needs_verification(feeder.sources.index) => Due::Verification,
+        None if plan.repair.is_some() || idle >= feeder.context.link.sweep_every() => Due::Sweep(SweepKind::Regular),
+        None => Due::Nothing,
+    }
+}
+
+/// Waits until few enough tables of the link hold rows in memory.
+pub async fn take_turn<'a>(link: &'a StartedLink<'_>) -> SemaphorePermit<'a> {
+    link.sweep_turns.acquire().await.expect("the link never closes its semaphore")
 }
 
 /// Applies the logs up to the present schemas, and returns their checksums. Otherwise, an event with the former columns
 /// could give a key a new version, and so hide it from the sweep.
-async fn catch_up(feeder: &Feeder<'_>) -> Result<Vec<u32>, Failure> {
-    feeder.refresh_schemas().await?;
-    let schemas = feeder.writer.lock().await.position.plan.schemas.clone();
-    feeder.until_applied(&feeder.servers.ends(|_| true).await?).await;
-    Ok(schemas)
+async fn catch_up(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Result<Vec<u32>, Failure> {
+    link.refresh_schemas().await?;
+    let schemas = feeder.writer.lock().await.schemas.clone();
+    let exclusions = &feeder.sources.part().exclusions;
+    let known = exclusions.lock().clone();
+    feeder.catch_up(|_| true).await?;
+
+    // No later event has the columns that were gone before.
+    let writer = feeder.writer.lock().await;
+    if writer.schemas == schemas && writer.missing_tables().is_empty() && *exclusions.lock() == known {
+        exclusions.lock().keep_only(&schemas.iter().flatten().flat_map(|schema| &schema.columns).collect());
+        suitability::warn(&feeder.sources, &schemas);
+    }
+    Ok(super::schemas::checksums(&schemas, feeder.sources.names))
 }
 
 fn all_tables(feeder: &Feeder<'_>) -> TableSet {
-    (0..feeder.servers.names * feeder.servers.sources.len()).collect()
+    (0..feeder.sources.count()).collect()
 }
 
 /// Adds a sweep to the plan, unless tables change meanwhile.
-async fn begin(feeder: &Feeder<'_>, kind: Kind) -> Result<(), Failure> {
-    let schemas = catch_up(feeder).await?;
-    let mut writer = feeder.writer.lock().await;
+async fn begin(link: &StartedLink<'_>, feeder: &Feeder<'_>, kind: SweepKind) -> Result<(), Failure> {
+    let schemas = catch_up(link, feeder).await?;
+    let estimate = if kind == SweepKind::Copy { estimate_rows(feeder).await? } else { 0 };
+
+    let writer = &mut *feeder.writer.lock().await;
     writer.flush_all().await?;
-    let (began, plan) = (writer.ranges.newest, &mut writer.position.plan);
-    if plan.schemas == schemas && (kind == Kind::Copy || plan.is_complete()) {
-        let tables = if kind == Kind::Copy { std::mem::take(&mut plan.stale) } else { all_tables(feeder) };
-        *kind.slot(plan) = Some(Sweep { tables, began, retries: kind.retries(), step: Step::Rows(0, None) });
+    let is_ready = writer.position.plan.schemas == schemas && writer.missing_tables().is_empty();
+    let plan = &mut writer.position.plan;
+    if !is_ready || (kind != SweepKind::Copy && !plan.is_complete()) {
+        return Ok(());
     }
+
+    if kind == SweepKind::Copy {
+        let reason = plan.cause.unwrap_or_default().in_words();
+        tracing::info!(link = feeder.context.name, table = writer.table.name(), reason, "the link copies a table");
+    }
+    let tables = if kind == SweepKind::Copy { std::mem::take(&mut plan.stale) } else { all_tables(feeder) };
+    let tally = Tally { estimate, ..Tally::default() };
+    let sweep =
+        Sweep { tables, began: writer.ranges.newest, retries: kind.retries(), step: Step::Rows(0, None), tally };
+    *kind.slot(plan) = Some(sweep);
     Ok(())
 }
 
-/// Begins or continues a sweep. Returns early if another table becomes stale. It reads one round while it writes another.
-async fn sweep(feeder: &Feeder<'_>, kind: Kind) -> Result<(), Failure> {
-    let mut plan = feeder.writer.lock().await.position.plan.clone();
-    let Some(Sweep { tables, step, .. }) = kind.slot(&mut plan).take().filter(|it| it.retries >= kind.retries()) else {
-        return begin(feeder, kind).await;
+/// About how many rows the stale tables have. Zero if that is unknown.
+async fn estimate_rows(feeder: &Feeder<'_>) -> Result<u64, Failure> {
+    let tables: Vec<usize> = {
+        let writer = feeder.writer.lock().await;
+        writer.position.plan.stale.iter().filter(|&table| writer.schemas[table].is_some()).collect()
     };
+
+    let mut rows = 0_u64;
+    if tables.len() <= ESTIMATES_MAX {
+        for table in tables {
+            rows = rows.saturating_add(feeder.sources.estimate_rows(table).await?);
+        }
+    }
+    Ok(rows)
+}
+
+/// Begins or continues a sweep. It reads one round while it writes another, and returns early if other work is waiting.
+async fn sweep(link: &StartedLink<'_>, feeder: &Feeder<'_>, kind: SweepKind) -> Result<(), Failure> {
+    let _turn = take_turn(link).await;
+    let turn_ends = link.context.clock.now() + TURN_MAX;
+    let mut plan = feeder.writer.lock().await.position.plan.clone();
+    let Some(Sweep { tables, step, mut tally, .. }) =
+        kind.slot(&mut plan).take().filter(|it| it.retries >= kind.retries())
+    else {
+        return begin(link, feeder, kind).await;
+    };
+
     let mut round = Round::begin(feeder).await?;
     let mut next = round.read(&tables, step).await?;
     loop {
-        let before = feeder.context.clock.now();
-        let mut following = Round::begin(feeder).await?;
-        let (is_done, later) =
-            try_join(repair(feeder, kind, round, &plan.stale, &next), following.read(&tables, next.clone())).await?;
-        if !is_done {
+        let must_yield = match kind {
+            SweepKind::Regular => true,
+            SweepKind::Requested(_) if feeder.writer.lock().await.doubts.are_open() => true,
+            _ => link.feeders.len() > 1 && link.context.clock.now() >= turn_ends,
+        };
+        let read_ahead = async {
+            if must_yield || next == Step::End {
+                return Ok(None);
+            }
+            let mut following = Round::begin(feeder).await?;
+            let later = following.read(&tables, next.clone()).await?;
+            Ok(Some((following, later)))
+        };
+        let (Some(corrected), following) = try_join(round.write(&plan.stale, &mut tally), read_ahead).await? else {
+            return Ok(());
+        };
+
+        let mut writer = feeder.writer.lock().await;
+        if writer.position.plan.stale != plan.stale {
             return Ok(());
         }
-        if next == Step::End {
-            return end(feeder, kind).await;
-        }
-        (round, next) = (following, later);
-        if kind == Kind::Regular {
-            sleep(SLOW_PAUSE_MAX.min((feeder.context.clock.now() - before) * SLOW_PAUSE_FACTOR)).await;
-        }
-    }
-}
-
-/// Writes the differences of a round, and moves the sweep to `next`. Returns false if the stale tables have changed,
-/// because the round may then have rows that a truncation has removed.
-async fn repair<'a, 'link>(
-    feeder: &'a Feeder<'link>,
-    kind: Kind,
-    mut round: Round<'a, 'link>,
-    stale: &TableSet,
-    next: &Step,
-) -> Result<bool, Failure> {
-    let mut rereads = 0;
-    loop {
-        round.settle().await?;
-        let mut writer = feeder.writer.lock().await;
-        if writer.position.plan.stale != *stale {
-            return Ok(false);
-        }
-        let changed = round.forget_changed_bad_rows(&writer.recent);
-        let (corrected, mut probes) = writer.repair(round.findings, round.seen).await?;
-        // The log of a row's own table has brought its present state.
-        probes.retain(|probe| probe.table.is_none_or(|table| !changed.contains(table, &probe.key)));
-        let plan = &mut writer.position.plan;
-        plan.counts.rows += corrected;
-        plan.counts.mismatches += if kind == Kind::Copy { 0 } else { corrected };
-        if probes.is_empty() || rereads == REREADS_MAX {
-            kind.slot(plan).as_mut().expect("only this task ends a sweep").step = next.clone();
-            return Ok(true);
-        }
+        writer.position.plan.counts.mismatches += if kind == SweepKind::Copy { 0 } else { corrected };
+        let stored = kind.slot(&mut writer.position.plan).as_mut().expect("only this task ends a sweep");
+        stored.step = next.clone();
+        stored.tally = tally;
         drop(writer);
-        (round, rereads) = (Round::begin(feeder).await?, rereads + 1);
-        round.look_up(probes).await?;
+
+        match following {
+            Some(following) => (round, next) = following,
+            None if next == Step::End => return end(feeder, kind).await,
+            None => return Ok(()),
+        }
     }
 }
 
 /// Removes a finished sweep from the plan, with the dead letters whose rows it has not found to be bad.
-async fn end(feeder: &Feeder<'_>, kind: Kind) -> Result<(), Failure> {
+async fn end(feeder: &Feeder<'_>, kind: SweepKind) -> Result<(), Failure> {
     let writer = &mut *feeder.writer.lock().await;
     let plan = &mut writer.position.plan;
     let sweep = kind.slot(plan).take().expect("only this task ends a sweep");
-    (plan.was_empty, writer.written) = (false, None);
-    if kind != Kind::Copy || plan.swept == Timestamp::ZERO {
+    if kind != SweepKind::Copy || plan.swept == Timestamp::ZERO {
         plan.swept = writer.ranges.newest;
     }
+    plan.was_empty = false;
+    plan.has_asked = false;
+    plan.may_delete_bad_rows = false;
+    plan.cause = plan.cause.filter(|_| !plan.stale.is_empty());
+    writer.written = None;
+
     feeder.saver.progress.lock().letters.retain(|letter| {
         let table = letter.from.as_deref().and_then(|name| writer.origins.number(name));
-        letter.version >= sweep.began || table.is_some_and(|table| !sweep.tables.contains(table))
+        let is_unread = letter.table != writer.letter_table || table.is_some_and(|table| !sweep.tables.contains(table));
+        is_unread || letter.version >= sweep.began
     });
     writer.flush_all().await?;
-    if let Kind::Requested(retries) = kind {
-        feeder.saver.progress.lock().handled.retries = retries;
+    if let SweepKind::Requested(retries) = kind {
+        feeder.saver.progress.lock().table_retried(feeder.sources.index, retries);
     }
     Ok(())
 }
 
 /// Compares all tables, and reports the result. Returns without one if a table becomes stale.
-async fn verify(feeder: &Feeder<'_>) -> Result<(), Failure> {
-    catch_up(feeder).await?;
-    let (tables, mut step, mut result) = (all_tables(feeder), Step::Rows(0, None), Verification::default());
+async fn verify(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Result<(), Failure> {
+    catch_up(link, feeder).await?;
+    let tables = all_tables(feeder);
+    let mut step = Step::Rows(0, None);
+    let mut result = Verification::default();
     while step != Step::End {
+        let turn = take_turn(link).await;
         let mut round = Round::begin(feeder).await?;
         step = round.read(&tables, step).await?;
+
         // A row that has moved here collides until the log of its former server brings the deletion.
-        feeder.until_applied(&feeder.servers.ends(|_| true).await?).await;
+        feeder.catch_up(|_| true).await?;
+        drop(turn);
+        let doubts = feeder.writer.lock().await.doubts.raised();
+        while !feeder.writer.lock().await.doubts.have_resolved(doubts) {
+            if !inquire(link, feeder).await? {
+                return Ok(());
+            }
+        }
+
         let writer = feeder.writer.lock().await;
         if !writer.position.plan.is_complete() {
             return Ok(());
@@ -190,11 +282,12 @@ async fn verify(feeder: &Feeder<'_>) -> Result<(), Failure> {
         }
         writer.verify(&round.findings, round.seen, &mut result).await?;
     }
+
     if result.differences() > 0 {
-        feeder.refresh_schemas().await?;
+        link.refresh_schemas().await?;
     }
     if feeder.writer.lock().await.position.plan.is_complete() {
-        feeder.saver.progress.lock().verified(result);
+        feeder.saver.progress.lock().table_verified(feeder.sources.index, result);
     }
     Ok(())
 }

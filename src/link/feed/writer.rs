@@ -4,18 +4,20 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use trivet_base::types::{FEED_BYTES_MAX, FEED_ROWS_MAX, LinkCause, OnBadRow, Versioned};
+use trivet_base::runtime::Instant;
+use trivet_base::types::{FEED_BYTES_MAX, FEED_ROWS_MAX, LinkCause, LinkCopy, OnBadRow, Versioned};
 use trivet_client::Table;
 
+use super::doubts::Doubts;
 use super::origins::{Edit, Origins};
-use super::position::{Counts, Position};
+use super::position::{CopyCause, Counts, Position, Tally};
 use super::ranges::{Batch, Ranges};
 use super::recent::Recent;
-use super::servers::{Schemas, Servers};
+use super::servers::{PartSources, Schemas};
 use super::written::Written;
 use crate::context::{Context, Failure};
-use crate::letters::{DeadLetter, LETTERS_MAX};
-use crate::progress::Saver;
+use crate::letters::{DeadLetter, LETTERS_MAX, letter_id};
+use crate::progress::{FeedReport, Saver};
 use crate::source::{CHUNK_ROWS_MAX, Cursor, SourceKey, SourceRow};
 
 /// Maximum size of the stored values that are read at once.
@@ -28,19 +30,19 @@ pub type Stored = HashMap<Bytes, Versioned>;
 
 /// The only writer of a table. After a failure, the link starts again with a new one.
 pub struct Writer<'a> {
-    /// The link.
-    pub context: &'a Context,
+    /// The link, with only this table.
+    pub context: Context,
     /// Its dead letters and its status.
     pub saver: &'a Saver,
     /// Its table.
     pub table: Table,
     /// The ranges of the table.
     pub ranges: Ranges,
-    /// The sources.
-    pub servers: Arc<Servers>,
+    /// The source tables.
+    pub sources: PartSources,
     /// The schemas that the plan knows.
     pub schemas: Arc<Schemas>,
-    /// The source tables.
+    /// Their names.
     pub origins: Origins,
     /// The position after the open batch. Between batches, each range has all its rows up to there.
     pub position: Position,
@@ -54,9 +56,52 @@ pub struct Writer<'a> {
     pub has_bad_row: bool,
     /// The rows that the logs have changed.
     pub recent: Recent,
+    /// The rows that may have changed without events.
+    pub doubts: Doubts,
+    /// The progress of an inquiry that compares whole tables.
+    pub inquiry: Option<Tally>,
+    /// Since when a source table is missing.
+    pub missing_since: Option<Instant>,
+    /// The table that its dead letters name.
+    pub letter_table: Option<String>,
 }
 
-impl Writer<'_> {
+impl<'a> Writer<'a> {
+    /// A writer at a position that all ranges have.
+    pub fn new(
+        context: Context,
+        saver: &'a Saver,
+        table: Table,
+        ranges: Ranges,
+        sources: PartSources,
+        schemas: Arc<Schemas>,
+        position: Position,
+    ) -> Writer<'a> {
+        let mut doubts = Doubts::default();
+        position.plan.doubted.iter().for_each(|table| doubts.raise_table(table));
+
+        let is_one_of_several = !sources.servers.context().link.tables.is_empty();
+        Writer {
+            letter_table: is_one_of_several.then(|| table.name().to_owned()),
+            origins: Origins::new(sources.origins(), ranges.value_bytes_max),
+            ahead: position.cursors.clone(),
+            context,
+            saver,
+            table,
+            ranges,
+            sources,
+            schemas,
+            position,
+            written: None,
+            batch: Batch::default(),
+            has_bad_row: false,
+            recent: Recent::default(),
+            doubts,
+            inquiry: None,
+            missing_since: None,
+        }
+    }
+
     /// How many rows to handle at once, so that the stored values of their old and new keys need little memory.
     pub fn slice_rows(&self) -> usize {
         (READ_BYTES_MAX / (2 * self.position.plan.largest.max(1))).clamp(1, CHUNK_ROWS_MAX)
@@ -96,15 +141,33 @@ impl Writer<'_> {
 
     /// Records the dead letter of a row. Returns whether its key had none.
     pub fn add_letter(&self, table: usize, key: &SourceKey, reason: &str) -> Result<bool, Failure> {
-        let (key, from) = (key.as_bytes().to_vec(), self.origins.name(table).map(String::from));
-        let letters = &mut self.saver.progress.lock().letters;
-        let is_new = !letters.contains(&key);
-        match letters.add(DeadLetter { key, version: self.ranges.newest, reason: reason.to_owned(), from }) {
+        let is_new = !self.has_letter(key.as_bytes());
+        let letter = DeadLetter {
+            key: key.as_bytes().to_vec(),
+            version: self.ranges.newest,
+            reason: reason.to_owned(),
+            from: self.origins.name(table).map(String::from),
+            table: self.letter_table.clone(),
+        };
+        match self.saver.progress.lock().letters.add(letter) {
             true => Ok(is_new),
             false => {
                 let why = format!("the link has {LETTERS_MAX} dead letters");
                 Err(self.stop_at_letters(LinkCause::TooManyBadRows, &why, "sweep"))
             }
+        }
+    }
+
+    /// Whether a key has a dead letter.
+    pub fn has_letter(&self, key: &[u8]) -> bool {
+        self.saver.progress.lock().letters.contains(&letter_id(self.letter_table.as_deref(), key))
+    }
+
+    /// Removes the dead letter of a key, unless it is about another source table.
+    pub fn remove_letter(&self, table: usize, key: &[u8]) {
+        let letters = &mut self.saver.progress.lock().letters;
+        if letters.all().len() > 0 {
+            letters.remove(&letter_id(self.letter_table.as_deref(), key), self.origins.name(table));
         }
     }
 
@@ -153,13 +216,34 @@ impl Writer<'_> {
         if batch.is_for_all {
             plan.floor = plan.sequence;
         }
-        let Counts { rows, mismatches, collisions } = plan.counts;
-        self.saver.progress.lock().note_feed(rows, mismatches, collisions, plan.is_complete());
+        self.saver.progress.lock().note_feed(self.sources.index, self.report());
         if stops {
             Err(self.stop_at_letters(LinkCause::BadRow, "a source has a bad row", "resume"))
         } else {
             Ok(is_whole)
         }
+    }
+
+    fn report(&self) -> FeedReport {
+        let plan = &self.position.plan;
+        let Counts { rows, mismatches, collisions } = plan.counts;
+        let copying = match self.inquiry {
+            _ if !plan.is_complete() => {
+                Some((plan.cause.unwrap_or_default(), plan.copy.as_ref().map(|copy| copy.tally).unwrap_or_default()))
+            }
+            inquiry => inquiry.map(|tally| (CopyCause::Doubt, tally)),
+        };
+
+        let copy = copying.map(|(cause, tally)| {
+            let mut copy = LinkCopy::default();
+            copy.table = self.table.name().to_owned();
+            copy.reason = cause.in_words().to_owned();
+            copy.rows_read = tally.read;
+            copy.rows_estimate = tally.estimate;
+            copy.rows_checked = tally.checked;
+            copy
+        });
+        FeedReport { rows, mismatches, collisions, is_complete: plan.is_complete(), copy, obstacle: self.obstacle() }
     }
 
     /// Gives all ranges the position and their marks.

@@ -4,35 +4,49 @@
 //! look it up. The fuller the filter, the more keys are compared as in any other sweep.
 
 use std::hash::{DefaultHasher, Hasher};
+use std::sync::Arc;
+
+use parking_lot::Mutex;
 
 /// The size of the filter. With ten million keys, it mistakes one key in fifty for a written one.
 const FILTER_BYTES: usize = 16 << 20;
 
-/// The written keys.
-pub struct Written(Vec<u8>);
+/// The written keys of one table. The tables of a link share the filter.
+pub struct Written {
+    filter: Arc<Mutex<Vec<u8>>>,
+    table: usize,
+}
 
 impl Written {
     /// The filter of an empty table.
     pub fn none() -> Written {
-        Written(vec![0; FILTER_BYTES])
+        Written { filter: Arc::new(Mutex::new(vec![0; FILTER_BYTES])), table: 0 }
+    }
+
+    /// The same filter, for the keys of the table with this index.
+    pub fn for_table(&self, table: usize) -> Written {
+        Written { filter: self.filter.clone(), table }
     }
 
     /// Adds a key.
     pub fn add(&mut self, key: &[u8]) {
-        bits(key).into_iter().for_each(|(byte, bit)| self.0[byte] |= bit);
+        let mut filter = self.filter.lock();
+        self.bits(key).into_iter().for_each(|(byte, bit)| filter[byte] |= bit);
     }
 
     /// Whether the key was certainly never added.
     pub fn lacks(&self, key: &[u8]) -> bool {
-        bits(key).into_iter().any(|(byte, bit)| self.0[byte] & bit == 0)
+        let filter = self.filter.lock();
+        self.bits(key).into_iter().any(|(byte, bit)| filter[byte] & bit == 0)
     }
-}
 
-fn bits(key: &[u8]) -> [(usize, u8); 2] {
-    let mut hasher = DefaultHasher::new();
-    hasher.write(key);
-    let hash = hasher.finish();
-    [hash, hash >> 32].map(|half| ((half / 8) as usize % FILTER_BYTES, 1 << (half % 8)))
+    fn bits(&self, key: &[u8]) -> [(usize, u8); 2] {
+        let mut hasher = DefaultHasher::new();
+        hasher.write_usize(self.table);
+        hasher.write(key);
+        let hash = hasher.finish();
+        [hash, hash >> 32].map(|half| ((half / 8) as usize % FILTER_BYTES, 1 << (half % 8)))
+    }
 }
 
 #[cfg(test)]

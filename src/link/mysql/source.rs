@@ -9,7 +9,7 @@ use super::copy::Copier;
 use super::server::Server;
 use crate::connections::Database;
 use crate::context::Failure;
-use crate::source::{Call, Chunk, Cursor, Log, Schema, Scope, Source, SourceRow, Tables};
+use crate::source::{Call, Chunk, Cursor, Found, Log, Schema, Scope, Source, Tables};
 
 struct Mysql {
     server: Arc<Server>,
@@ -60,7 +60,7 @@ impl Tables for Mysql {
         Box::pin(self.copier.read(table, after))
     }
 
-    fn look_up<'a>(&'a self, table: usize, keys: &'a [Vec<String>]) -> Call<'a, Vec<SourceRow>> {
-        Box::pin(self.copier.look_up(table, keys))
+    fn look_up<'a>(&'a self, table: usize, keys: &'a [Vec<String>]) -> Call<'a, Found> {
+        Box::pin(async move { self.copier.look_up(table, keys).await.map(Found::from) })
     }
 }

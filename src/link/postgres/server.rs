@@ -20,7 +20,7 @@ use super::timelines::{Timelines, last_point};
 use super::visibility::Visibility;
 use crate::connections::Database;
 use crate::context::Failure;
-use crate::source::{Call, Chunk, Cursor, Log, Schema, Scope, Source, SourceRow, Tables};
+use crate::source::{Call, Chunk, Cursor, Found, Log, Schema, Scope, Source, Tables};
 
 /// How long a sweep waits for invisible transactions before the link starts again, and the pause between two looks.
 const INVISIBLE_MAX: Duration = Duration::from_secs(600);
@@ -192,7 +192,9 @@ impl Tables for Server {
         Box::pin(async move { Ok(self.reader(table).await?.read(&mut *self.reading.lock().await, after).await?) })
     }
 
-    fn look_up<'a>(&'a self, table: usize, keys: &'a [Vec<String>]) -> Call<'a, Vec<SourceRow>> {
-        Box::pin(async move { Ok(self.reader(table).await?.look_up(&mut *self.reading.lock().await, keys).await?) })
+    fn look_up<'a>(&'a self, table: usize, keys: &'a [Vec<String>]) -> Call<'a, Found> {
+        Box::pin(
+            async move { Ok(self.reader(table).await?.look_up(&mut *self.reading.lock().await, keys).await?.into()) },
+        )
     }
 }

@@ -101,7 +101,8 @@ fn log() -> Vec<Vec<u8>> {
 fn scope() -> Scope {
     let link = toml::from_str("from = { connections = ['db'], tables = 'shop.t' }\nto = { table = 't', key = '{id}' }");
     let (link, clock, error) = (link.unwrap(), Clock::system(), Default::default());
-    Scope::all(&Context { name: "in".into(), id: LinkId(1), link, token: 1, clock, error }).remove(0)
+    Scope::all(&Context { name: "in".into(), id: LinkId(1), link, token: 1, clock, error, notes: Default::default() })
+        .remove(0)
 }
 
 fn decode(scope: &Scope, log: &[Vec<u8>], from: Point) -> Result<Vec<Event>, Error> {

@@ -4,11 +4,14 @@
 //! {ID}/owner          the greatest token of a lease
 //! {ID}/status         LinkStatus
 //! {ID}/position       Position
+//! {ID}/tables         the tables that the link has fed, with their Exclusions
 //! {ID}/bad/HASH       DeadLetter
 //! ```
 //!
 //! A runner *claims* these rows by writing its token. Each save requires the version of that write. So a new claim
 //! fences a frozen runner, and also an earlier save of the same runner whose outcome is unknown.
+
+use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use serde::Serialize;
@@ -19,13 +22,15 @@ use trivet_base::types::{
 };
 use trivet_client::{Client, Table};
 
-use super::Progress;
+use super::{FedTables, Progress};
 use crate::letters::{self, DeadLetter, Letters, dead_letters};
 use crate::position::Position;
+use crate::source::Exclusions;
 
 /// The row with the token.
 pub const OWNER: &str = "owner";
 const POSITION: &str = "position";
+const TABLES: &str = "tables";
 /// Maximum number of dead letters in one write.
 const LETTERS_PER_WRITE: usize = 100;
 
@@ -63,7 +68,11 @@ impl Claim {
         status.lag_ms = status.lag_ms.saturating_add(self.version.millis().saturating_sub(written.millis()));
         let (position, _) = read(&self.table, self.link.key(POSITION)).await?.unwrap_or_default();
         let letters = Letters::new(dead_letters(&self.client, self.link).await?);
-        Ok(Progress::new(status, position, letters, now))
+        let (tables, _) = read(&self.table, self.link.key(TABLES)).await?.unwrap_or_default();
+
+        let mut progress = Progress::new(status, position, letters, now);
+        progress.fed = FedTables::new(tables);
+        Ok(progress)
     }
 
     /// Saves the changed dead letters, and then the position behind them. Returns the version of the position. After an
@@ -79,6 +88,11 @@ impl Claim {
             self.write(rows.collect()).await?;
         }
         self.write(vec![set(self.link.key(POSITION), Some(position)), set(self.link.status_key(), Some(status))]).await
+    }
+
+    /// Saves the tables that the link feeds.
+    pub async fn save_tables(&self, tables: &BTreeMap<String, Exclusions>) -> Result<()> {
+        self.write(vec![set(self.link.key(TABLES), Some(tables))]).await.map(drop)
     }
 
     /// The version of the claim. Each later claim has a greater one.

@@ -4,17 +4,17 @@
 //! runners. A link from a source keeps its real position in the shards of its table, and only reports here.
 
 mod claim;
+mod fed_tables;
 mod saver;
 mod table;
 
 use std::time::Duration;
 
 use trivet_base::runtime::Instant;
-use trivet_base::types::{
-    LinkCause, LinkRequests, LinkState, LinkStatus, OnBadRow, RetainedLog, Timestamp, Verification,
-};
+use trivet_base::types::{LinkCause, LinkRequests, LinkState, LinkStatus, OnBadRow, RetainedLog, Verification};
 
 pub use self::claim::{Claim, OWNER, read, set, to_json};
+pub use self::fed_tables::{FedTables, FeedReport};
 pub use self::saver::Saver;
 pub use self::table::{create_table, put_row};
 use crate::letters::{DeadLetter, LETTERS_MAX, Letters};
@@ -33,6 +33,8 @@ pub struct Progress {
     pub handled: LinkRequests,
     /// The log that a source keeps for the link.
     pub retained: Option<RetainedLog>,
+    /// The tables that the link feeds.
+    pub fed: FedTables,
     requested: LinkRequests,
     verification: Option<Verification>,
     mismatches: u64,
@@ -60,6 +62,7 @@ impl Progress {
             letters,
             handled,
             retained,
+            fed: FedTables::default(),
             requested: handled,
             verification,
             mismatches,
@@ -78,6 +81,10 @@ impl Progress {
         if requests != (LinkRequests { verifies: requests.verifies, ..self.handled }) {
             self.stopped = None;
         }
+        if requests.dismissals != self.handled.dismissals {
+            self.letters.retain(|_| false);
+        }
+
         // A retry or a verification counts as handled when it has ended.
         let LinkRequests { retries, verifies, .. } = if self.stopped.is_some() { requests } else { self.handled };
         (self.handled, self.requested, self.paused) =
@@ -99,19 +106,6 @@ impl Progress {
     pub fn verified(&mut self, result: Verification) {
         self.handled.verifies = self.requested.verifies;
         self.verification = Some(Verification { request: self.requested.verifies, ..result });
-    }
-
-    /// Notes the totals of a link from a source, and whether its table needs no copy.
-    pub fn note_feed(&mut self, rows: u64, mismatches: u64, collisions: u64, is_complete: bool) {
-        let position = &mut self.position;
-        position.phase = if is_complete { Phase::Changes } else { Phase::Rows };
-        (position.records, position.rows, position.sweeps) = (position.records + 1, rows, self.handled.sweeps);
-        (self.mismatches, self.collisions, self.is_new) = (mismatches, collisions, false);
-    }
-
-    /// Notes that the table has all that its sources had committed at one of its versions, and at this time.
-    pub fn note_mark(&mut self, version: Timestamp, complete_at: Instant) {
-        (self.position.version, self.lag, self.lag_at) = (version, Duration::ZERO, complete_at);
     }
 
     /// Notes the position at which the target continues.
@@ -184,12 +178,13 @@ impl Progress {
     /// The status of the link now.
     pub fn status(&self, runner: &str, context: &Context) -> LinkStatus {
         let is_sweeping = self.position.phase != Phase::Changes || self.position.sweeps != self.handled.sweeps;
+        let obstacle = || context.error.get().or_else(|| self.fed.obstacle().map(Failure::restart));
         let (state, failure) = match &self.stopped {
             _ if self.paused => (LinkState::Paused, None),
             Some(failure) => (LinkState::Stopped, Some(failure.clone())),
             None if self.is_new => (LinkState::Starting, context.error.get()),
-            None if is_sweeping => (LinkState::Sweeping, context.error.get()),
-            None => (LinkState::Following, context.error.get()),
+            None if is_sweeping => (LinkState::Sweeping, obstacle()),
+            None => (LinkState::Following, obstacle()),
         };
         let lag = self.lag + context.clock.now().saturating_duration_since(self.lag_at);
         LinkStatus {
@@ -206,6 +201,8 @@ impl Progress {
             collisions: self.collisions,
             retained: self.retained,
             verification: self.verification.clone(),
+            copies: self.fed.copies(),
+            warnings: context.notes.all(),
         }
     }
 }

@@ -33,10 +33,15 @@ impl Saver {
             let mut progress = self.progress.lock();
             (progress.letters.take_unsaved(), progress.position.clone(), progress.status(&self.runner, &self.context))
         };
-        let saved = match &claim {
-            Ok(claim) => claim.save(&letters, &position, &status).await,
-            Err(error) => Err(error.clone()),
+        let tables = self.progress.lock().fed.take_unsaved();
+        let save = async {
+            let claim = claim.as_ref().map_err(Error::clone)?;
+            if let Some(tables) = &tables {
+                claim.save_tables(tables).await?;
+            }
+            claim.save(&letters, &position, &status).await
         };
+        let saved = save.await;
         *slot = saved.clone().and(claim);
         saved.inspect(|_| self.progress.lock().letters.note_saved()).map(|version| (version, status))
     }

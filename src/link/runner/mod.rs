@@ -34,7 +34,7 @@ use self::successors::{offer_key, successors};
 use self::warnings::Warnings;
 use self::worker::{Desired, Worker};
 use crate::connections::Connections;
-use crate::context::{Context, LastError};
+use crate::context::{Context, LastError, Notes};
 use crate::mirror::Peers;
 use crate::progress::{put_row, to_json};
 use crate::source::Sources;
@@ -63,7 +63,8 @@ pub struct Runner {
 
 /// Sources that replace those of the connections.
 type Replaced = Option<Arc<dyn Sources>>;
-type Workers = BTreeMap<LinkId, (watch::Sender<Desired>, Task<()>)>;
+/// A worker has one definition, so the key includes the number of alterations.
+type Workers = BTreeMap<(LinkId, u64), (watch::Sender<Desired>, Task<()>)>;
 
 impl Runner {
     /// Runs until `end` completes. `connections` is the present content of the file.
@@ -157,15 +158,24 @@ impl Runner {
         for LinkReport { name, row, .. } in links {
             let Ok(systems) = Systems::of(connections, name, &row.link) else { continue };
             let desired = Desired { paused: row.paused, requests: row.requests, systems };
-            let (sender, task) = former.remove(&row.id).unwrap_or_else(|| {
+            let key = (row.id, row.requests.alterations);
+            let (sender, task) = former.remove(&key).unwrap_or_else(|| {
                 let (sender, desired) = watch::channel(desired.clone());
                 let (name, link, clock) = (name.clone(), row.link.clone(), self.clock.clone());
-                let context = Context { name, id: row.id, link, token: 0, clock, error: LastError::default() };
+                let context = Context {
+                    name,
+                    id: row.id,
+                    link,
+                    token: 0,
+                    clock,
+                    error: LastError::default(),
+                    notes: Notes::default(),
+                };
                 let (client, runner, sources) = (self.client.clone(), self.name.clone(), sources.clone());
                 (sender, spawn(Worker { client, runner, context, desired, sources }.run()))
             });
             update(&sender, desired);
-            workers.insert(row.id, (sender, task));
+            workers.insert(key, (sender, task));
         }
     }
 }

@@ -107,8 +107,11 @@ impl Pump<'_> {
         while let Some(keys) = extras.next(target).await? {
             for Refused { index, reason } in target.remove(&keys).await? {
                 let letter = match &keys[index] {
-                    TargetKey { key: Some(key), .. } => DeadLetter { key: key.to_vec(), version, reason, from: None },
+                    TargetKey { key: Some(key), .. } => {
+                        DeadLetter { key: key.to_vec(), version, reason, from: None, table: None }
+                    }
                     TargetKey { key: None, columns } => DeadLetter {
+                        table: None,
                         key: [b"(", &columns.join(&b',')[..], b")"].concat(),
                         version,
                         reason: format!("{reason}; no key maps to this row, so only `trivet link sweep` tries again"),

@@ -19,7 +19,15 @@ use crate::sink::{Context, Failure, Refused};
 
 fn context() -> Context {
     let link = Link { from: LinkSource { table: "rows".into(), ..LinkSource::default() }, ..Link::default() };
-    Context { name: "out".into(), id: LinkId(1), link, token: 1, clock: Clock::system(), error: LastError::default() }
+    Context {
+        name: "out".into(),
+        id: LinkId(1),
+        link,
+        token: 1,
+        clock: Clock::system(),
+        error: LastError::default(),
+        notes: Default::default(),
+    }
 }
 
 fn progress(status: LinkStatus) -> Progress {

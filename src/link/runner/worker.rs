@@ -207,7 +207,7 @@ impl Worker {
         let (version, _) = saver.store().await?;
         let (client, context) = (&self.client, &Context { token: version.0, ..self.context.clone() });
         if context.link.is_source() {
-            return Box::pin(feed::run(client, self.sources(desired), context, saver, desired.requests.sweeps)).await;
+            return Box::pin(feed::run(client, self.sources(desired), context, saver, desired.requests)).await;
         }
         let sink = desired.systems.sink(context.clone())?;
         Pump { client, context, progress: &saver.progress, saver, changed, sink }.run(desired.requests).await

@@ -89,6 +89,11 @@ impl Cursor {
         common
     }
 
+    /// Whether the cursor has only a part of some transaction.
+    pub fn is_inside_transaction(&self) -> bool {
+        self.intervals().any(|(_, _, end)| end.1 > 0)
+    }
+
     /// The point after the last row of a stream. `None` if the cursor has none of its rows.
     pub fn end(&self, stream: &str) -> Option<Point> {
         self.of(stream).last().map(|it| it.1)

@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use trivet_base::types::{RetainedLog, SourceTable};
+use trivet_base::types::RetainedLog;
 
-use super::{Cursor, Span};
-use crate::context::{Context, Failure};
+use super::{Cursor, Scope, Span};
+use crate::context::Failure;
 
 /// A chunk of a table, or a list of events, takes no further row once it has this many rows.
 pub const CHUNK_ROWS_MAX: usize = 4_000;
@@ -16,32 +16,6 @@ pub const CHUNK_BYTES_MAX: usize = 2 << 20;
 
 /// The result of a call to a source. The runner adds the name of the connection to a failure.
 pub type Call<'a, T> = BoxFuture<'a, Result<T, Failure>>;
-
-/// The part of a link that one source serves.
-#[derive(Clone)]
-pub struct Scope {
-    /// The link.
-    pub context: Context,
-    /// The name of the connection.
-    pub connection: String,
-    /// The tables of `from.tables`. Calls and events name them by their index. A server may have only some of them.
-    pub tables: Arc<[SourceTable]>,
-}
-
-impl Scope {
-    /// The scope of each connection of `from.connections`. The definition must be valid.
-    pub(crate) fn all(context: &Context) -> Vec<Scope> {
-        let tables: Arc<[_]> = context.link.source_tables().expect("the runner has checked the definition").into();
-        let scope =
-            |name: &String| Scope { context: context.clone(), connection: name.clone(), tables: tables.clone() };
-        context.link.from.connections.iter().map(scope).collect()
-    }
-
-    /// The value of the field `_from` for the rows of a table, such as `db0/shop.orders_7`.
-    pub fn origin(&self, table: usize) -> String {
-        format!("{}/{}", self.connection, self.tables[table])
-    }
-}
 
 /// One server or topic.
 ///
@@ -87,7 +61,17 @@ pub trait Tables: Send + Sync {
 
     /// Reads the rows with these primary keys, in any order. A key has the JSON of each column of [`Schema::primary`].
     /// A key that does not fit the types of the columns matches no row.
-    fn look_up<'a>(&'a self, table: usize, keys: &'a [Vec<String>]) -> Call<'a, Vec<SourceRow>>;
+    fn look_up<'a>(&'a self, table: usize, keys: &'a [Vec<String>]) -> Call<'a, Found>;
+
+    /// About how many rows a table has, from the statistics of the server. Zero if it has none.
+    fn estimate_rows(&self, _table: usize) -> Call<'_, u64> {
+        Box::pin(async { Ok(0) })
+    }
+
+    /// Whether a table without a schema certainly does not exist. False if the user may only lack the right to see it.
+    fn is_gone(&self, _table: usize) -> Call<'_, bool> {
+        Box::pin(async { Ok(false) })
+    }
 }
 
 /// Reaches the sources of links. The simulation replaces the real systems.
@@ -126,6 +110,21 @@ pub struct Chunk {
     pub next: Option<String>,
 }
 
+/// The result of a look-up.
+#[derive(Debug, Default)]
+pub struct Found {
+    /// The rows.
+    pub rows: Vec<SourceRow>,
+    /// The indexes of the keys that the source cannot look up. Their rows may exist.
+    pub unknown: Vec<usize>,
+}
+
+impl From<Vec<SourceRow>> for Found {
+    fn from(rows: Vec<SourceRow>) -> Found {
+        Found { rows, unknown: Vec::new() }
+    }
+}
+
 /// One step of a log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Event {
@@ -150,8 +149,27 @@ pub enum EventKind {
     },
     /// Rows of these tables may have changed without events, as by `TRUNCATE` or `ALTER TABLE`.
     Altered(Vec<usize>),
+    /// A foreign key may have changed rows of a table without events. The span must be empty, and the event must precede
+    /// the one whose span has the parent row.
+    Cascaded {
+        /// The table of the children.
+        table: usize,
+        /// The deleted parent row. `None` if any row may have changed, or if children may have got new primary keys.
+        parent: Option<Reference>,
+    },
     /// Only the cursor advances, as at the end of a transaction.
     Passed,
+}
+
+/// The values by which rows refer to a parent row.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Reference {
+    /// The columns of the foreign key, in the table of the children.
+    pub columns: Arc<[String]>,
+    /// The JSON of each value, as the documents of the children have it.
+    pub values: Vec<String>,
+    /// Whether every child has exactly this JSON. False for texts, because a collation makes different ones equal.
+    pub is_exact: bool,
 }
 
 /// The key of a row of a source.
@@ -170,7 +188,8 @@ pub struct SourceRow {
     pub key: SourceKey,
     /// Its document, or why it is a dead letter. The reason repeats no value.
     pub value: Result<Bytes, String>,
-    /// The fields of the document that keep their stored values, because the log lacks them.
+    /// The fields of the document that keep their stored values, because the log lacks them. The document has
+    /// a placeholder for each. If the table lacks the values, the runner looks the row of a database up.
     pub kept: Vec<String>,
 }
 
@@ -199,7 +218,12 @@ impl SourceRow {
 impl Event {
     /// The size of its keys and its document.
     pub fn bytes(&self) -> usize {
-        let EventKind::Changed { old, new, .. } = &self.kind else { return 0 };
-        old.as_ref().map_or(0, |key| key.as_bytes().len()) + new.as_ref().map_or(0, SourceRow::bytes)
+        match &self.kind {
+            EventKind::Changed { old, new, .. } => {
+                old.as_ref().map_or(0, |key| key.as_bytes().len()) + new.as_ref().map_or(0, SourceRow::bytes)
+            }
+            EventKind::Cascaded { parent, .. } => parent.iter().flat_map(|it| &it.values).map(String::len).sum(),
+            EventKind::Altered(_) | EventKind::Passed => 0,
+        }
     }
 }

@@ -3,13 +3,19 @@
 //! | file | job |
 //! |---|---|
 //! | `interface` | what the runner needs from a source |
+//! | `scope` | the tables that one source serves, and their definitions |
 //! | `cursor` | the part of a log that has been read, in one form for all kinds of logs |
 //! | `shape` | builds the key and the document of a row from its columns |
+//! | `exclusions` | keeps an excluded column out after a rename |
 
 mod cursor;
+mod exclusions;
 mod interface;
+mod scope;
 mod shape;
 
 pub use self::cursor::{Cursor, Point, Span};
+pub use self::exclusions::Exclusions;
 pub use self::interface::*;
+pub use self::scope::{LinkPart, Scope};
 pub use self::shape::{ALSO_FIELD, FROM_FIELD, Shape, write_base64, write_text};

@@ -28,6 +28,8 @@ pub struct Shape {
     columns: Vec<String>,
     /// The columns that the key needs.
     key_columns: Vec<usize>,
+    /// The columns whose values are bytes in base64.
+    binary_columns: Vec<usize>,
     /// The columns that are not excluded, each with the text before its value.
     fields: Vec<(usize, Vec<u8>)>,
     /// The end of each document.
@@ -37,30 +39,45 @@ pub struct Shape {
 impl Shape {
     /// The shape of the rows of a table that have these columns. Stops the link if its definition does not fit them.
     pub fn new(scope: &Scope, table: usize, columns: Vec<String>) -> Result<Shape, Failure> {
-        let (link, name) = (&scope.context.link, &scope.tables[table]);
-        let template = Template::parse(link.to.key.as_deref().unwrap_or_default()).map_err(Failure::stop)?;
+        let link = scope.definition(table);
+        let name = &scope.tables[table];
+        let stop = |text: String| Failure::stop(scope.context.link.in_own_terms(link, &text));
+
+        let template = Template::parse(link.to.key.as_deref().unwrap_or_default()).map_err(stop)?;
         let find = |field: &str| {
             columns.iter().position(|column| column == field).ok_or_else(|| {
-                Failure::stop(format!(
-                    "{name} has no column '{field}', which `to.key` names: create the link with another key, or restore \
-                     the column and run `trivet link sweep {}`",
+                stop(format!(
+                    "{name} has no column '{field}', which `to.key` names: give the link another key with `trivet link \
+                     alter`, or restore the column and run `trivet link sweep {}`",
                     scope.context.name
                 ))
             })
         };
-        let key_columns = template.fields().filter(|field| *field != FROM_FIELD).map(find).collect::<Result<_, _>>()?;
+        let key_columns: Vec<usize> =
+            template.fields().filter(|field| *field != FROM_FIELD).map(find).collect::<Result<_, _>>()?;
+
+        let omitted = scope.parts[scope.part_of(table)].exclusions.lock().note(link, &columns, scope.appends_columns);
         let mut fields = Vec::new();
-        for (index, column) in columns.iter().enumerate().filter(|(_, column)| !link.excludes(column)) {
+        for (index, column) in
+            columns.iter().enumerate().filter(|(index, _)| !omitted[*index] || key_columns.contains(index))
+        {
             if column == FROM_FIELD || column == ALSO_FIELD {
-                let text = format!("links reserve the name of the column '{column}' of {name}: add it to `to.exclude`");
-                return Err(Failure::stop(text));
+                return Err(stop(format!(
+                    "links reserve the name of the column '{column}' of {name}: add it to `to.exclude`"
+                )));
             }
             fields.push((index, label(column)));
         }
+
         let (origin, mut tail) = (scope.origin(table), label(FROM_FIELD));
         write_text(&origin, &mut tail);
         tail.push(b'}');
-        Ok(Shape { origin, template, columns, key_columns, fields, tail })
+        Ok(Shape { origin, template, columns, key_columns, binary_columns: Vec::new(), fields, tail })
+    }
+
+    /// Names the columns whose values are bytes in base64.
+    pub fn with_binary_columns(self, binary_columns: impl IntoIterator<Item = usize>) -> Shape {
+        Shape { binary_columns: binary_columns.into_iter().collect(), ..self }
     }
 
     /// Builds a row. It requests no excluded column, and those of the key twice.
@@ -90,23 +107,56 @@ impl Shape {
     }
 
     fn build_key(&self, values: Values<'_>) -> Result<Bytes, String> {
-        let (mut texts, mut strings) = (Vec::with_capacity(self.key_columns.len()), 0);
+        let mut texts = Vec::with_capacity(self.key_columns.len());
+        let mut strings = 0;
         for &column in &self.key_columns {
             let (text, is_string) = self.key_text(column, values)?;
-            texts.push((self.columns[column].as_str(), text));
+            texts.push(text);
             strings += usize::from(is_string);
         }
-        let find = |field: &str| texts.iter().find(|(name, _)| *name == field).map(|(_, text)| text.as_str());
-        if strings > 1 {
-            // Two rows such as ("a/b", "c") and ("a", "b/c") must not share a key. The origin is the same for both.
-            let value = |field: &str| find(field).unwrap_or("\0");
-            let key = self.template.key(|field| Ok(Cow::Borrowed(value(field))))?;
-            if self.template.values(&String::from_utf8_lossy(&key)) != Some(self.template.fields().map(value).collect())
-            {
-                return Err("a column of the key contains the separator of `to.key`: choose another separator".into());
+
+        // Two rows such as ("a/b", "c") and ("a", "b/c") must not share a key.
+        if strings > 1 && !self.can_split(&texts)? {
+            self.replace_slashes_of_base64(&mut texts)?;
+            if !self.can_split(&texts)? {
+                return self.escaped_key(&texts);
             }
         }
-        self.template.key(|field| Ok(Cow::Borrowed(find(field).unwrap_or(&self.origin))))
+        self.join(&texts, &self.origin)
+    }
+
+    /// The key with these texts of [`Shape::key_columns`].
+    fn join(&self, texts: &[String], origin: &str) -> Result<Bytes, String> {
+        self.template.key(|field| Ok(Cow::Borrowed(self.text_of(field, texts).unwrap_or(origin))))
+    }
+
+    fn text_of<'a>(&self, field: &str, texts: &'a [String]) -> Option<&'a str> {
+        self.key_columns.iter().position(|&column| self.columns[column] == field).map(|index| texts[index].as_str())
+    }
+
+    /// Whether the key shows where each text ends. The origin is the same for all rows.
+    fn can_split(&self, texts: &[String]) -> Result<bool, String> {
+        let key = self.join(texts, "\0")?;
+        let expected = self.template.fields().map(|field| self.text_of(field, texts).unwrap_or("\0")).collect();
+        Ok(self.template.values(&String::from_utf8_lossy(&key)) == Some(expected))
+    }
+
+    /// Writes '_' for '/' in each binary column that would end too early. Base64 has no '_', so the key stays unique.
+    fn replace_slashes_of_base64(&self, texts: &mut [String]) -> Result<(), String> {
+        for index in (0..texts.len()).filter(|&index| self.binary_columns.contains(&self.key_columns[index])) {
+            let mut alone = vec!["\0".to_owned(); texts.len()];
+            alone[index].clone_from(&texts[index]);
+            if !self.can_split(&alone)? {
+                texts[index] = texts[index].replace('/', "_");
+            }
+        }
+        Ok(())
+    }
+
+    /// The plain key, followed by the byte 0xFF and the lengths of the texts. No text has that byte, so the key is unique.
+    fn escaped_key(&self, texts: &[String]) -> Result<Bytes, String> {
+        let lengths: Vec<String> = texts.iter().map(|text| text.len().to_string()).collect();
+        Ok([&self.join(texts, &self.origin)?[..], b"\xff", lengths.join(",").as_bytes()].concat().into())
     }
 
     /// The text of a column in a key, and whether its JSON is a string.
@@ -151,26 +201,27 @@ pub fn write_base64(bytes: &[u8], out: &mut Vec<u8>) {
 
 #[cfg(test)]
 mod tests {
-    use trivet_base::runtime::Clock;
-    use trivet_base::types::LinkId;
-
     use super::*;
     use crate::context::Context;
 
     #[test]
     fn two_rows_never_share_a_key_because_of_a_separator_in_a_column() {
         let link = "from = { connections = ['db'], tables = 's.t' }\nto = { table = 't', key = '{_from}/{a}/{b}' }";
-        let (link, clock, error) = (toml::from_str(link).unwrap(), Clock::system(), Default::default());
-        let scopes = Scope::all(&Context { name: "in".into(), id: LinkId(1), link, token: 1, clock, error });
+        let scopes = Scope::all(&Context::for_check("in", toml::from_str(link).unwrap()));
         let shape = Shape::new(&scopes[0], 0, vec!["a".into(), "b".into()]).unwrap();
-        let key = |row: [&str; 2]| {
+        let key = |shape: &Shape, row: [&str; 2]| {
             shape.key(&mut |column, out| {
                 out.extend(row[column].bytes());
                 Ok(())
             })
         };
-        assert_eq!(key([r#""x""#, r#""y/z""#]), SourceKey::Valid("db/s.t/x/y/z".into()));
-        assert_eq!(key([r#""x/y""#, r#""z""#]), SourceKey::Missing("db/s.t a=x/y b=z".into()));
-        assert_eq!(key([r#""x/y""#, "7"]), SourceKey::Valid("db/s.t/x/y/7".into()));
+        let valid = |key: &'static [u8]| SourceKey::Valid(key.into());
+        assert_eq!(key(&shape, [r#""x""#, r#""y/z""#]), valid(b"db/s.t/x/y/z"));
+        assert_eq!(key(&shape, [r#""x/y""#, r#""z""#]), valid(b"db/s.t/x/y/z\xff3,1"));
+        assert_eq!(key(&shape, [r#""x/y""#, "7"]), valid(b"db/s.t/x/y/7"));
+
+        let binary = shape.with_binary_columns([0, 1]);
+        assert_eq!(key(&binary, [r#""a+/=""#, r#""b/c=""#]), valid(b"db/s.t/a+_=/b/c="));
+        assert_eq!(key(&binary, [r#""ab+=""#, r#""b/c=""#]), valid(b"db/s.t/ab+=/b/c="));
     }
 }

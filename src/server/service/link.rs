@@ -27,11 +27,15 @@ impl link_server::Link for Links {
     async fn create_link(&self, request: Request<v1::CreateLinkRequest>) -> Answered<v1::CreateLinkResponse> {
         let (metadata, _, request) = request.into_parts();
         let create = async |control: &Control| {
-            if let Some(earlier) = request.dry_run.clone() {
-                control.check_link(&request.name, request.link()?, earlier).await?;
-                return Ok(v1::CreateLinkResponse { created: false });
-            }
-            Ok(v1::CreateLinkResponse { created: control.create_link(&request.name, request.link()?).await? })
+            let name = &request.name;
+            let link = request.link()?;
+            let created = match (request.dry_run.clone(), request.alter) {
+                (Some(earlier), true) => control.check_link_alteration(name, link, earlier).await.map(|()| false),
+                (Some(earlier), false) => control.check_link(name, link, earlier).await.map(|()| false),
+                (None, true) => control.alter_link(name, link).await,
+                (None, false) => control.create_link(name, link).await,
+            };
+            Ok(v1::CreateLinkResponse { created: created? })
         };
         self.0.administer(&metadata, Effect::Change, create).await
     }
@@ -39,7 +43,11 @@ impl link_server::Link for Links {
     async fn change_link(&self, request: Request<v1::ChangeLinkRequest>) -> Answered<v1::ChangeLinkResponse> {
         let (metadata, _, request) = request.into_parts();
         let change = async |control: &Control| {
-            control.change_link(&request.name, request.action().try_into()?).await.map(|()| v1::ChangeLinkResponse {})
+            match request.action() {
+                v1::LinkAction::Dismiss => control.dismiss_dead_letters(&request.name).await?,
+                action => control.change_link(&request.name, action.try_into()?).await?,
+            }
+            Ok(v1::ChangeLinkResponse {})
         };
         self.0.administer(&metadata, Effect::Change, change).await
     }

@@ -1,14 +1,14 @@
 //! The messages of the service `trivet.v1.Link`, and their conversion from and to plain values.
 
 use trivet_base::types::{
-    ConnectionKind, Error, Link, LinkAction, LinkCause, LinkId, LinkReport, LinkRequests, LinkRow, LinkState,
+    ConnectionKind, Error, Link, LinkAction, LinkCause, LinkCopy, LinkId, LinkReport, LinkRequests, LinkRow, LinkState,
     LinkStatus, Result, RetainedLog, TableId, Timestamp, Verification,
 };
 
 use crate::proto::v1;
 
 /// Maximum length of a definition, in bytes.
-const DEFINITION_BYTES_MAX: usize = 4 << 10;
+const DEFINITION_BYTES_MAX: usize = 32 << 10;
 
 fn json(link: &Link) -> String {
     serde_json::to_string(link).expect("a link is plain data with text keys, which JSON always holds")
@@ -17,7 +17,12 @@ fn json(link: &Link) -> String {
 impl v1::CreateLinkRequest {
     /// The request for this link.
     pub fn of(name: &str, link: &Link) -> v1::CreateLinkRequest {
-        v1::CreateLinkRequest { name: name.to_owned(), definition: json(link), dry_run: None }
+        v1::CreateLinkRequest { name: name.to_owned(), definition: json(link), ..Default::default() }
+    }
+
+    /// The request that gives an existing link this definition.
+    pub fn altering(name: &str, link: &Link) -> v1::CreateLinkRequest {
+        v1::CreateLinkRequest { alter: true, ..v1::CreateLinkRequest::of(name, link) }
     }
 
     /// Parses and checks the definition.
@@ -52,7 +57,7 @@ macro_rules! convert {
             fn try_from(sent: v1::$name) -> Result<$name> {
                 match sent {
                     $(v1::$name::$variant => Ok($name::$variant),)*
-                    v1::$name::Unspecified => Err(Error::invalid($unknown)),
+                    _ => Err(Error::invalid($unknown)),
                 }
             }
         }
@@ -86,17 +91,36 @@ macro_rules! convert_fields {
     };
 }
 
-convert_fields!(LinkRequests, LinkRequests: sweeps, retries, resumes, verifies);
+convert_fields!(LinkRequests, LinkRequests: sweeps, retries, resumes, verifies, alterations, dismissals);
 convert_fields!(RetainedLog, RetainedLog: bytes, bytes_max);
 convert_fields!(Verification, LinkVerification: request, rows, missing, extra, different, examples);
 
+impl From<LinkCopy> for v1::LinkCopy {
+    fn from(LinkCopy { table, reason, rows_read, rows_estimate, rows_checked, .. }: LinkCopy) -> v1::LinkCopy {
+        v1::LinkCopy { table, reason, rows_read, rows_estimate, rows_checked }
+    }
+}
+
+impl From<v1::LinkCopy> for LinkCopy {
+    fn from(sent: v1::LinkCopy) -> LinkCopy {
+        let mut copy = LinkCopy::default();
+        copy.table = sent.table;
+        copy.reason = sent.reason;
+        copy.rows_read = sent.rows_read;
+        copy.rows_estimate = sent.rows_estimate;
+        copy.rows_checked = sent.rows_checked;
+        copy
+    }
+}
+
 /// The causes of links with their values in messages.
-const CAUSES: [(LinkCause, v1::LinkCause); 6] = [
+const CAUSES: [(LinkCause, v1::LinkCause); 7] = [
     (LinkCause::PositionLost, v1::LinkCause::PositionLost),
     (LinkCause::BadRow, v1::LinkCause::BadRow),
     (LinkCause::TooManyBadRows, v1::LinkCause::TooManyBadRows),
     (LinkCause::ClusterRefuses, v1::LinkCause::ClusterRefuses),
     (LinkCause::ClusterUnavailable, v1::LinkCause::ClusterUnavailable),
+    (LinkCause::WouldDeleteRows, v1::LinkCause::WouldDeleteRows),
     (LinkCause::Other, v1::LinkCause::Other),
 ];
 
@@ -116,6 +140,8 @@ impl From<LinkStatus> for v1::LinkStatus {
             collisions: status.collisions,
             retained: status.retained.map(Into::into),
             verification: status.verification.map(Into::into),
+            copies: status.copies.into_iter().map(Into::into).collect(),
+            warnings: status.warnings,
         }
     }
 }
@@ -138,6 +164,8 @@ impl TryFrom<v1::LinkStatus> for LinkStatus {
             collisions: status.collisions,
             retained: status.retained.map(Into::into),
             verification: status.verification.map(Into::into),
+            copies: status.copies.into_iter().map(Into::into).collect(),
+            warnings: status.warnings,
         })
     }
 }
@@ -191,13 +219,15 @@ mod tests {
     const VALID: &str = r#"{"from": {"table": "orders"}, "to": {"connection": "search"}}"#;
 
     fn parse(definition: &str) -> Result<Link> {
-        v1::CreateLinkRequest { name: "out".into(), definition: definition.into(), dry_run: None }.link()
+        v1::CreateLinkRequest { name: "out".into(), definition: definition.into(), ..Default::default() }.link()
     }
 
     #[test]
     fn a_link_report_survives_the_wire() {
-        let (link, requests) =
-            (parse(VALID).expect("valid"), LinkRequests { sweeps: 1, retries: 2, resumes: 3, verifies: 4 });
+        let (link, requests) = (
+            parse(VALID).expect("valid"),
+            LinkRequests { sweeps: 1, retries: 2, resumes: 3, verifies: 4, alterations: 5, dismissals: 6 },
+        );
         let (id, table, keep_from) = (LinkId(u64::MAX), TableId(4), Timestamp(5));
         let row = LinkRow {
             id,
@@ -223,6 +253,8 @@ mod tests {
             collisions: 12,
             retained: Some(RetainedLog { bytes: 13, bytes_max: 14 }),
             verification: Some(Verification { request: 4, examples: vec!["extra: k".into()], ..Default::default() }),
+            copies: vec![serde_json::from_str(r#"{"table":"t","reason":"r","rows_read":1,"rows_checked":2}"#).unwrap()],
+            warnings: vec!["w".into()],
         };
         let report = LinkReport { name: "out".into(), row, status, status_age_ms: 60_000 };
         let info = v1::LinkInfo::from(report.clone());

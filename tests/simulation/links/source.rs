@@ -194,11 +194,11 @@ impl Tables for Session {
         }))
     }
 
-    fn look_up<'a>(&'a self, table: usize, keys: &'a [Vec<String>]) -> Call<'a, Vec<SourceRow>> {
+    fn look_up<'a>(&'a self, table: usize, keys: &'a [Vec<String>]) -> Call<'a, trivet_link::source::Found> {
         Box::pin(self.query(move |databases, now| {
             let ids = IDS.rev().filter(|id| keys.contains(&vec![id.to_string()]));
             let rows = ids.filter_map(|id| databases.visible(Place::new(self.server, table), id, now));
-            rows.map(|row| self.row(row)).collect()
+            rows.map(|row| self.row(row)).collect::<Vec<_>>().into()
         }))
     }
 }

@@ -21,23 +21,40 @@ pub(super) fn refuse_shared_folder(directory: &Directory, name: &str, link: &Lin
 }
 
 /// Refuses a second link into a table of Trivet or of a database. Links may share a topic.
-pub(super) fn refuse_shared_table(directory: &Directory, link: &Link) -> Result<()> {
-    let Link { to, .. } = link;
-    let is_same = |table: &str| if link.is_source() { table == to.table } else { is_same_sql_table(table, &to.table) };
-    let mut others = directory.links().filter(|(_, row)| row.link.to.connection == to.connection);
-    match others.find(|(_, row)| !to.table.is_empty() && is_same(&row.link.to.table)) {
-        None => Ok(()),
-        Some((other, _)) => Err(Error::invalid(format!(
-            "the link '{other}' writes to {} already: set `to.table` to another table, or run `trivet link drop \
-             {other}` first",
-            to.table
-        ))),
+pub(super) fn refuse_shared_table(directory: &Directory, name: &str, link: &Link) -> Result<()> {
+    for (other, row) in directory.links().filter(|(other, _)| *other != name) {
+        if let Some(table) = shared_target(link, &row.link) {
+            let field = if link.tables.is_empty() { "set `to.table` to" } else { "name in `tables`" };
+            return Err(Error::invalid(format!(
+                "the link '{other}' writes to {table} already: {field} another table, or run `trivet link drop {other}` \
+                 first"
+            )));
+        }
     }
+    Ok(())
 }
 
-/// Refuses a link whose rows would return to its source. The search goes upstream, and visits each link once.
+fn shared_target<'a>(link: &'a Link, other: &Link) -> Option<&'a str> {
+    if link.is_source() {
+        return link.table_names().find(|table| other.is_source() && other.table_names().any(|it| it == *table));
+    }
+    let is_same = link.to.connection == other.to.connection && is_same_sql_table(&link.to.table, &other.to.table);
+    Some(&*link.to.table).filter(|table| is_same && !table.is_empty())
+}
+
+/// Refuses a link whose rows would return to their source.
 pub(super) fn refuse_cycle(directory: &Directory, name: &str, link: &Link) -> Result<()> {
-    let mut unvisited: Vec<(&str, &Link)> = directory.links().map(|(name, row)| (name, &row.link)).collect();
+    let others = directory.links().filter(|(other, _)| *other != name).map(|(other, row)| (other, &row.link));
+    let with_parts = |(name, link): (_, &Link)| link.parts().into_iter().map(move |part| (name, part));
+    let parts: Vec<(&str, Link)> = others.chain([(name, link)]).flat_map(with_parts).collect();
+
+    let mut own = parts.iter().filter(|(owner, _)| *owner == name);
+    own.try_for_each(|(_, part)| refuse_cycle_of_part(&parts, name, part))
+}
+
+/// Searches upstream, and visits each part once.
+fn refuse_cycle_of_part(parts: &[(&str, Link)], name: &str, link: &Link) -> Result<()> {
+    let mut unvisited: Vec<(&str, &Link)> = parts.iter().map(|(name, part)| (*name, part)).collect();
     let mut readers = vec![(link, name.to_owned())];
     while let Some((reader, path)) = readers.pop() {
         let tables: Vec<String> = reader.source_tables()?.iter().map(ToString::to_string).collect();

@@ -24,21 +24,35 @@ pub fn check_link<'a>(directory: &'a Directory, name: &str, link: &Link) -> Resu
     link.check(name)?;
     if let Some(row) = directory.link(name) {
         let text = format!(
-            "the link '{name}' exists with another definition: choose another name, or run `trivet link drop {name}` \
-             first"
+            "the link '{name}' exists with another definition: choose another name, change it with `trivet link \
+             alter`, or run `trivet link drop {name}` first"
         );
         return if row.link == *link { Ok(None) } else { Err(Error::invalid(text)) };
     }
     if directory.links().count() >= LINKS_MAX {
         return Err(Error::invalid(format!("there can be at most {LINKS_MAX} links: drop one first")));
     }
-    let table = &directory.table_by_name(link.table()).ok_or_else(|| super::unknown_table(link.table()))?.descriptor;
-    if let Some(why) = unsuitable(table, link) {
-        return Err(Error::invalid(format!("{} {why}", table.name)));
+    Ok(usable_tables(directory, name, link)?.first().copied())
+}
+
+/// The tables of a link, if it may use them beside the other links.
+fn usable_tables<'a>(directory: &'a Directory, name: &str, link: &Link) -> Result<Vec<&'a TableDescriptor>> {
+    if !link.tables.is_empty() || link.to.batch_rows.is_some() {
+        directory.level().level.require(Level::LINK_CHANGES, "the fields `tables` and `to.batch_rows`")?;
     }
-    refuse_shared_table(directory, link)?;
+
+    let mut tables = Vec::new();
+    for table in link.table_names() {
+        let table = &directory.table_by_name(table).ok_or_else(|| super::unknown_table(table))?.descriptor;
+        if let Some(why) = unsuitable(table, link) {
+            return Err(Error::invalid(format!("{} {why}", table.name)));
+        }
+        tables.push(table);
+    }
+
+    refuse_shared_table(directory, name, link)?;
     refuse_cycle(directory, name, link)?;
-    Ok(Some(table))
+    Ok(tables)
 }
 
 /// Why a link cannot use this table, if it cannot.
@@ -79,7 +93,6 @@ pub fn create_link(
     now_ms: u64,
 ) -> Result<Option<Write>> {
     let Some(table) = check_link(directory, name, link)? else { return Ok(None) };
-    let statuses = &directory.table_by_name(LINKS_TABLE).ok_or_else(no_runner)?.descriptor;
     if kind.has_folders() {
         refuse_shared_folder(directory, name, link)?;
     }
@@ -93,23 +106,67 @@ pub fn create_link(
         requests: LinkRequests::default(),
         keep_from: Timestamp::from_millis(now_ms),
     };
+    put_definition(directory, name, &row).map(Some)
+}
+
+/// Gives a link another definition, with which it continues at its position. Returns `None` if that is its definition.
+///
+/// Errors: `UNKNOWN_DOCUMENT`; `UNKNOWN_TABLE`; `INVALID_REQUEST`, also for a field that cannot change.
+pub fn alter_link(directory: &Directory, name: &str, link: &Link) -> Result<Option<Write>> {
+    directory.level().level.require(Level::LINK_CHANGES, "changes of links")?;
+    link.check(name)?;
+    let old = existing_link(directory, name)?;
+    if old.link == *link {
+        return Ok(None);
+    }
+    if let Some(field) = old.link.fixed_difference(link, name) {
+        return Err(Error::invalid(format!(
+            "`{field}` of the link '{name}' cannot change: run `trivet link drop {name}`, and create the link again"
+        )));
+    }
+
+    let table = usable_tables(directory, name, link)?[0].id;
+    let mut row = LinkRow { link: link.clone(), table, ..old.clone() };
+    row.requests.alterations += 1;
+    row.requests.sweeps += u64::from(old.link.sweeps_for(link));
+    put_definition(directory, name, &row).map(Some)
+}
+
+fn put_definition(directory: &Directory, name: &str, row: &LinkRow) -> Result<Write> {
     let mut draft = Draft::new(directory);
-    draft.put(&RowKey::Link(name.to_owned()), &row);
+    draft.put(&RowKey::Link(name.to_owned()), row);
+
     // The new versions of these rows defeat every drop, alteration and new link that was computed without this link.
-    for unchanged in [table, statuses] {
+    for table in row.link.table_names().chain([LINKS_TABLE]) {
+        let unchanged = &directory.table_by_name(table).ok_or_else(no_runner)?.descriptor;
         draft.put(&RowKey::Table(unchanged.id), unchanged);
     }
+    draft.finish()
+}
+
+/// Records a request to forget the dead letters of a link.
+///
+/// Errors: `UNKNOWN_DOCUMENT`; `INVALID_REQUEST` below the feature level.
+pub fn dismiss_dead_letters(directory: &Directory, name: &str) -> Result<Option<Write>> {
+    directory.level().level.require(Level::LINK_CHANGES, "dismissals of dead letters")?;
+    let mut row = existing_link(directory, name)?.clone();
+    row.requests.dismissals += 1;
+
+    let mut draft = Draft::new(directory);
+    draft.put(&RowKey::Link(name.to_owned()), &row);
     draft.finish().map(Some)
+}
+
+fn existing_link<'a>(directory: &'a Directory, name: &str) -> Result<&'a LinkRow> {
+    let text = || format!("there is no link '{name}'; `trivet link list` shows them");
+    directory.link(name).ok_or_else(|| Error::new(Reason::UnknownDocument, text()))
 }
 
 /// Records an action of an operator. Returns `None` if nothing changes.
 ///
 /// Errors: `UNKNOWN_DOCUMENT`; `INVALID_REQUEST` if the link is paused or does not support the action.
 pub fn change_link(directory: &Directory, name: &str, action: LinkAction) -> Result<Option<Write>> {
-    let Some(mut row) = directory.link(name).cloned() else {
-        let text = format!("there is no link '{name}'; `trivet link list` shows them");
-        return Err(Error::new(Reason::UnknownDocument, text));
-    };
+    let mut row = existing_link(directory, name)?.clone();
     if let Some(mirror) = directory.passive_mirror().filter(|_| !matches!(action, LinkAction::Pause | LinkAction::Drop))
     {
         let role = mirror.role.in_words();
@@ -127,7 +184,7 @@ pub fn change_link(directory: &Directory, name: &str, action: LinkAction) -> Res
         LinkAction::Retry if row.link.from.topic.is_some() => {
             return Err(Error::invalid(format!(
                 "the link '{name}' cannot read single records of its topic again: produce corrected records, or run \
-                 `trivet link sweep {name}`"
+                 `trivet link bad {name} --dismiss` or `trivet link sweep {name}`"
             )));
         }
         LinkAction::Sweep | LinkAction::Retry | LinkAction::Verify if row.paused => {
@@ -179,7 +236,7 @@ pub(super) fn refuse_linked(directory: &Directory, table: &TableDescriptor) -> R
         let text = format!("the mirror needs {LINKS_TABLE}: run `trivet mirror drop` first");
         return Err(Error::new(Reason::TableInUse, text));
     }
-    let needing = directory.links().filter(|(_, row)| row.table == table.id || table.name == LINKS_TABLE);
+    let needing = directory.links().filter(|(_, row)| row.uses(table) || table.name == LINKS_TABLE);
     let names: Vec<&str> = needing.map(|(name, _)| name).collect();
     let text = match names[..] {
         [] => return Ok(()),

@@ -49,7 +49,9 @@ pub use fences::{Fenced, ReleasedName, begin_fence, finish_fence, forget_request
 pub use former_names::*;
 pub use holds::hold_history;
 pub use levels::{check_level, set_level};
-pub use links::{LINKS_MAX, advance_links, change_link, check_link, create_link, no_runner};
+pub use links::{
+    LINKS_MAX, advance_links, alter_link, change_link, check_link, create_link, dismiss_dead_letters, no_runner,
+};
 pub use merges::{abandon_merge, begin_merge, finish_merge};
 pub use mirror::{advance_mirror, change_mirror};
 pub use nodes::{

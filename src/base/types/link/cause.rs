@@ -19,6 +19,8 @@ pub enum LinkCause {
     ClusterRefuses,
     /// The cluster cannot answer the runner's calls at present.
     ClusterUnavailable,
+    /// A copy or repair would delete most rows of a table, although the source still has them.
+    WouldDeleteRows,
     /// Any other cause, such as a failure of the other system, or one that only a later release knows.
     #[serde(other)]
     Other,

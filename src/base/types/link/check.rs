@@ -14,6 +14,10 @@ const PATH_BYTES_MAX: usize = 200;
 const TOPIC_BYTES_MAX: usize = 249;
 /// Maximum number of connections of a link. Their positions must fit into one feed.
 const CONNECTIONS_MAX: usize = 16;
+/// Maximum number of entries of `tables`.
+const PARTS_MAX: usize = 64;
+/// The allowed values of `to.batch_rows`.
+const BATCH_ROWS: RangeInclusive<u32> = 1..=10_000;
 /// The allowed values of `to.interval`, `max_lag` and `from.sweep_every`, in milliseconds.
 const INTERVAL_MS: RangeInclusive<u64> = 100..=3_600_000;
 const LAG_MS: RangeInclusive<u64> = 5_000..=86_400_000;
@@ -32,6 +36,8 @@ const FROM_DATABASE: Form = Form {
     required: &[("from.tables", "shop.orders"), ("to.table", "orders"), ("to.key", "{order_id}")],
     optional: &["from.cascades", "from.publication", "from.sweep_every", "to.exclude"],
 };
+const FROM_SCHEMA: Form =
+    Form { name: "with `tables`", required: &[], optional: &["from.cascades", "from.publication", "from.sweep_every"] };
 const FROM_TOPIC: Form = Form {
     name: "from a topic",
     required: &[("from.topic", "orders"), ("to.table", "orders")],
@@ -40,14 +46,14 @@ const FROM_TOPIC: Form = Form {
 const TO_DATABASE: Form = Form {
     name: "to a database",
     required: &[("to.connection", "db0"), ("to.table", "shop.orders"), ("to.key", "{order_id}")],
-    optional: &["to.exclude"],
+    optional: &["to.exclude", "to.batch_rows"],
 };
 const TO_TOPIC: Form =
     Form { name: "to a topic", required: &[("to.connection", "bus"), ("to.topic", "orders")], optional: &[] };
 const TO_OTHER: Form = Form {
     name: "without `to.table`",
     required: &[("to.connection", "search")],
-    optional: &["to.path", "to.interval"],
+    optional: &["to.path", "to.interval", "to.batch_rows"],
 };
 
 impl Link {
@@ -61,6 +67,10 @@ impl Link {
 
     fn check_fields(&self, name: &str) -> Result<()> {
         self.check_form()?;
+        if !self.tables.is_empty() {
+            return self.check_parts(name);
+        }
+
         check_table_name(self.table())?;
         self.check_connections()?;
         self.check_other_end()?;
@@ -68,6 +78,10 @@ impl Link {
         check_duration("from.sweep_every", self.from.sweep_every.as_deref(), SWEEP_EVERY_MS)?;
         check_duration("to.interval", self.to.interval.as_deref(), INTERVAL_MS)?;
         check_duration("max_lag", self.max_lag.as_deref(), LAG_MS)?;
+        if self.to.batch_rows.is_some_and(|rows| !BATCH_ROWS.contains(&rows)) {
+            let text = format!("`to.batch_rows` must lie between {} and {}", BATCH_ROWS.start(), BATCH_ROWS.end());
+            return Err(Error::invalid(text));
+        }
         if name.starts_with(['.', '-']) {
             return Err(Error::invalid("begin its name with a letter or a digit"));
         }
@@ -80,6 +94,29 @@ impl Link {
             )));
         }
         Ok(())
+    }
+
+    fn check_parts(&self, name: &str) -> Result<()> {
+        if self.tables.len() > PARTS_MAX {
+            return Err(Error::invalid(format!("`tables` can have at most {PARTS_MAX} entries: use a second link")));
+        }
+        for part in self.parts() {
+            check_table_name(part.table())?;
+            part.check_fields(name).map_err(|error| Error::invalid(self.in_own_terms(&part, &error.message)))?;
+        }
+        self.source_tables().map(drop).map_err(|error| about("tables", &error.message))
+    }
+
+    /// Gives the fields in a message about one of the [parts](Link::parts) the names that they have in this definition.
+    pub fn in_own_terms(&self, part: &Link, message: &str) -> String {
+        if self.tables.is_empty() {
+            return message.to_owned();
+        }
+        let own = |field: &str| format!("`tables.{}.{field}`", part.table());
+        message
+            .replace("`from.tables`", &own("from"))
+            .replace("`to.key`", &own("key"))
+            .replace("`to.exclude`", &own("exclude"))
     }
 
     /// Checks the name of a connection. The error does not repeat it, because it may be a URL with a password.
@@ -100,9 +137,13 @@ impl Link {
                 "`from.table` does not go with `from.connections`: name the database's tables in `from.tables`, and \
                  Trivet's table in `to.table`",
             )),
+            (true, _) if !self.tables.is_empty() => Ok(&FROM_SCHEMA),
+            (false, _) if !self.tables.is_empty() => {
+                Err(Error::invalid("only a link from a database takes `tables`: create one link for each table"))
+            }
             (true, _) if self.from.tables.is_some() => Ok(&FROM_DATABASE),
             (true, _) if self.from.topic.is_some() => Ok(&FROM_TOPIC),
-            (true, _) => Err(Error::invalid("set `from.tables` for a database, or `from.topic` for Kafka")),
+            (true, _) => Err(Error::invalid("set `from.tables` or `tables` for a database, or `from.topic` for Kafka")),
             _ if self.to.topic.is_some() => Ok(&TO_TOPIC),
             _ if self.sql_tables().is_some() => Ok(&TO_DATABASE),
             _ => Ok(&TO_OTHER),
@@ -127,6 +168,7 @@ impl Link {
             ("to.exclude", !to.exclude.is_empty()),
             ("to.path", to.path.is_some()),
             ("to.interval", to.interval.is_some()),
+            ("to.batch_rows", to.batch_rows.is_some()),
         ] {
             let text = match required.iter().find(|(required, _)| *required == field) {
                 Some((_, example)) if !is_set => {

@@ -1,4 +1,5 @@
 //! The definition of a link. One of its ends is a table of Trivet: a *source link* feeds it, and a *sink* sends its rows.
+//! A link from a database can feed several tables. Each is a *part*, which has the form of a link with one table.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -21,14 +22,39 @@ const SWEEP_EVERY_DEFAULT: Duration = Duration::from_secs(86_400);
 pub struct Link {
     /// Where the rows come from.
     pub from: LinkSource,
-    /// Where the rows go.
+    /// Where the rows go, unless the link has `tables`.
+    #[serde(default, skip_serializing_if = "LinkTarget::is_empty")]
     pub to: LinkTarget,
+    /// For a link from a database that feeds several tables: the source of each one, by its name in Trivet.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub tables: BTreeMap<String, LinkedTable>,
     /// What the link does with a row that it cannot copy.
     #[serde(default)]
     pub on_bad_row: OnBadRow,
     /// The lag above which the cluster reports a problem, such as "5m".
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_lag: Option<String>,
+}
+
+/// One of the tables that a link feeds from a database.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, expecting = "a table such as { from = \"shop.orders\", key = \"{id}\" }")]
+#[non_exhaustive]
+pub struct LinkedTable {
+    /// The tables of the database, as in [`LinkSource::tables`].
+    pub from: String,
+    /// As [`LinkTarget::key`].
+    pub key: String,
+    /// As [`LinkTarget::exclude`].
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub exclude: Vec<String>,
+}
+
+impl LinkedTable {
+    /// A table with all columns of its source.
+    pub fn new(from: impl Into<String>, key: impl Into<String>) -> LinkedTable {
+        LinkedTable { from: from.into(), key: key.into(), exclude: Vec::new() }
+    }
 }
 
 /// The source of a link.
@@ -53,7 +79,7 @@ pub struct LinkSource {
     /// For Kafka records without a schema: the types of columns, such as `decimal(2)`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub types: BTreeMap<String, String>,
-    /// For MySQL: accepts tables that foreign keys change without a record in the log.
+    /// For MySQL. It has no effect, because every link applies the cascades of foreign keys.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cascades: Option<Cascades>,
     /// For PostgreSQL: the publication that contains the tables.
@@ -108,6 +134,15 @@ pub struct LinkTarget {
     /// For a sink into Kafka: the topic.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub topic: Option<String>,
+    /// For a webhook or a database as the target: the most rows in one request or transaction.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub batch_rows: Option<u32>,
+}
+
+impl LinkTarget {
+    fn is_empty(&self) -> bool {
+        *self == LinkTarget::default()
+    }
 }
 
 /// What a link does with a row that it cannot copy.
@@ -127,9 +162,33 @@ impl Link {
         !self.from.connections.is_empty()
     }
 
-    /// The name of Trivet's table.
+    /// The name of Trivet's table, or the first of [`Link::table_names`].
     pub fn table(&self) -> &str {
-        if self.is_source() { &self.to.table } else { &self.from.table }
+        let single = if self.is_source() { &self.to.table } else { &self.from.table };
+        self.tables.keys().next().unwrap_or(single)
+    }
+
+    /// The names of all of Trivet's tables. There is at least one.
+    pub fn table_names(&self) -> impl Iterator<Item = &str> + Clone {
+        std::iter::once(self.table()).chain(self.tables.keys().skip(1).map(String::as_str))
+    }
+
+    /// For each of [`Link::table_names`], the link that has only this table.
+    pub fn parts(&self) -> Vec<Link> {
+        let Link { from, to, tables, on_bad_row, max_lag } = self;
+        let part = |(name, table): (&String, &LinkedTable)| Link {
+            from: LinkSource { tables: Some(table.from.clone()), ..from.clone() },
+            to: LinkTarget {
+                table: name.clone(),
+                key: Some(table.key.clone()),
+                exclude: table.exclude.clone(),
+                ..to.clone()
+            },
+            tables: BTreeMap::new(),
+            on_bad_row: *on_bad_row,
+            max_lag: max_lag.clone(),
+        };
+        if tables.is_empty() { vec![self.clone()] } else { tables.iter().map(part).collect() }
     }
 
     /// The names of the connections. There is at least one.
@@ -137,9 +196,14 @@ impl Link {
         if self.is_source() { &self.from.connections } else { std::slice::from_ref(&self.to.connection) }
     }
 
-    /// The tables of the database at the other end, as the definition names them. `None` for other systems.
+    /// The tables of the database at the other end, as the definition or its first part names them. `None` for other
+    /// systems.
     pub fn sql_tables(&self) -> Option<&str> {
-        if self.is_source() { self.from.tables.as_deref() } else { Some(&*self.to.table).filter(|it| !it.is_empty()) }
+        match self.tables.values().next() {
+            Some(first) => Some(&first.from),
+            None if self.is_source() => self.from.tables.as_deref(),
+            None => Some(&*self.to.table).filter(|it| !it.is_empty()),
+        }
     }
 
     /// The topic at the other end. `None` for other systems.
@@ -149,16 +213,21 @@ impl Link {
 
     /// The source and the target for people to read, such as `db0,db1/shop.orders_{0..63}` and `orders`.
     pub fn ends(&self) -> [String; 2] {
+        if self.tables.len() > 1 {
+            return [self.connections().join(","), format!("{} tables", self.tables.len())];
+        }
+
         let object = self.sql_tables().or(self.topic()).map(|name| format!("/{name}")).unwrap_or_default();
         let (own, other) = (self.table().to_owned(), self.connections().join(",") + &object);
         if self.is_source() { [other, own] } else { [own, other] }
     }
 
-    /// The tables that `from.tables` stands for. Empty without that field.
+    /// The tables that `from.tables` stands for, or those of all parts in their order. Empty for other links.
     ///
     /// Errors: `INVALID_REQUEST`.
     pub fn source_tables(&self) -> Result<Vec<SourceTable>> {
-        self.from.tables.as_deref().map_or(Ok(Vec::new()), |text| SourceTable::expand(text, self.connections().len()))
+        let patterns = self.from.tables.iter().chain(self.tables.values().map(|table| &table.from));
+        SourceTable::expand_all(patterns.map(String::as_str), self.connections().len())
     }
 
     /// Whether `to.exclude` names this column, in any case.

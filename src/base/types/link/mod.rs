@@ -4,6 +4,7 @@
 //! the operator wants ([`LinkRow`]). A *runner*, a process outside the nodes, does the work and writes what it has
 //! done ([`LinkStatus`]) to the table [`LINKS_TABLE`]. Neither contains an address or a secret.
 
+mod alteration;
 mod cause;
 mod check;
 mod definition;
@@ -17,10 +18,10 @@ mod tests;
 mod verification;
 
 pub use cause::LinkCause;
-pub use definition::{Cascades, Link, LinkSource, LinkTarget, OnBadRow, TopicFormat};
+pub use definition::{Cascades, Link, LinkSource, LinkTarget, LinkedTable, OnBadRow, TopicFormat};
 pub use keys::{LINKS_TABLE, RUNNERS_TAG};
 pub use offer::{ConnectionKind, ConnectionOffer, PeerOffer, RunnerOffer};
 pub use row::{LinkAction, LinkId, LinkRequests, LinkRow};
-pub use status::{LinkReport, LinkState, LinkStatus, RetainedLog};
+pub use status::{LinkCopy, LinkReport, LinkState, LinkStatus, RetainedLog};
 pub use tables::SourceTable;
 pub use verification::{Difference, Verification};

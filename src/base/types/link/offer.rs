@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::Link;
-use crate::types::{ClusterId, Error, Result};
+use crate::types::{ClusterId, Error, Level, Result};
 
 /// The kind of system behind a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,11 +53,12 @@ impl ConnectionKind {
             Webhook if to.path.is_some() || to.interval.is_some() => {
                 "remove `to.path` and `to.interval`, which are for files"
             }
+            Files | S3 if to.batch_rows.is_some() => "remove `to.batch_rows`: `to.interval` limits a file",
             Mysql | Postgres if from.topic.is_some() => "set `from.tables` in place of `from.topic`",
             Mysql | Postgres if link.sql_tables().is_none() => "set `to.table` and `to.key`",
             Mysql if from.publication.is_some() => "remove `from.publication`, which is for PostgreSQL",
             Postgres if from.cascades.is_some() => "remove `from.cascades`, because its log contains cascaded changes",
-            Kafka if from.tables.is_some() => "set `from.topic` in place of `from.tables`",
+            Kafka if link.is_source() && from.topic.is_none() => "set `from.topic` in place of `from.tables`",
             Kafka if link.topic().is_none() => "set `to.topic`",
             _ => return None,
         })
@@ -97,6 +98,9 @@ pub struct RunnerOffer {
     /// The connections to other clusters, by name. Only a mirror uses them.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub clusters: BTreeMap<String, PeerOffer>,
+    /// The newest feature level that the runner knows. Runners of 0.4.0 omit it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub level: Option<Level>,
 }
 
 impl RunnerOffer {
@@ -112,6 +116,8 @@ impl RunnerOffer {
         let mut first = None;
         for name in link.connections() {
             let kind = self.kind_for(name, link.table())?;
+            link.table_names().try_for_each(|table| self.kind_for(name, table).map(drop))?;
+
             let is = format!("the connection '{name}' is {}", kind.in_words());
             let (other, expected) = *first.get_or_insert((name, kind));
             if kind != expected {

@@ -5,7 +5,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use super::{ConnectionKind, Link};
-use crate::types::{TableId, Timestamp};
+use crate::types::{TableDescriptor, TableId, Timestamp};
 
 /// A random number that distinguishes a link from all others with its name, also in other clusters.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -37,6 +37,16 @@ pub struct LinkRequests {
     pub resumes: u64,
     /// Requests to compare the table with the database.
     pub verifies: u64,
+    /// Changes of the definition.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub alterations: u64,
+    /// Requests to forget the dead letters.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub dismissals: u64,
+}
+
+fn is_zero(count: &u64) -> bool {
+    *count == 0
 }
 
 /// A command for an existing link.
@@ -67,7 +77,7 @@ pub struct LinkRow {
     /// The kind that its connections had when it was created, if known.
     #[serde(default)]
     pub kind: Option<ConnectionKind>,
-    /// The table that the definition names.
+    /// The table that the definition names, or the first one. Tables keep their names while a link uses them.
     pub table: TableId,
     /// When the link was created, in milliseconds since 1970.
     pub created_ms: u64,
@@ -77,4 +87,11 @@ pub struct LinkRow {
     pub requests: LinkRequests,
     /// The table keeps its history from this version on. It follows [`super::LinkStatus::keep_from`].
     pub keep_from: Timestamp,
+}
+
+impl LinkRow {
+    /// Whether the link sends or feeds this table.
+    pub fn uses(&self, table: &TableDescriptor) -> bool {
+        self.table == table.id || self.link.tables.contains_key(&table.name)
+    }
 }

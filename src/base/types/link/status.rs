@@ -74,6 +74,29 @@ pub struct LinkStatus {
     pub retained: Option<RetainedLog>,
     /// The result of the last comparison that an operator has requested.
     pub verification: Option<Verification>,
+    /// For a link from a database: the tables that it is copying, or that wait for their copy.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub copies: Vec<LinkCopy>,
+    /// What an operator should know about a link that works, each with its next step.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
+}
+
+/// Why a link copies a table, and how far it is.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct LinkCopy {
+    /// The name of Trivet's table.
+    pub table: String,
+    /// The cause, for people.
+    pub reason: String,
+    /// The number of rows that the copy has read from the database.
+    pub rows_read: u64,
+    /// The database's estimate of all its rows. Zero if it has none.
+    pub rows_estimate: u64,
+    /// The number of Trivet's rows that the copy has then looked up, to find the deleted ones.
+    pub rows_checked: u64,
 }
 
 impl LinkStatus {

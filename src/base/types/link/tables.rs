@@ -47,24 +47,36 @@ impl SourceTable {
         }
     }
 
-    /// The tables that a pattern stands for, in a link with this many connections.
-    pub(super) fn expand(pattern: &str, connections: usize) -> Result<Vec<SourceTable>> {
+    /// The tables that these patterns stand for, in a link with this many connections.
+    pub(super) fn expand_all<'a>(
+        patterns: impl Iterator<Item = &'a str>,
+        connections: usize,
+    ) -> Result<Vec<SourceTable>> {
+        let mut tables = Vec::new();
+        for pattern in patterns {
+            let count_max = (TABLES_MAX / connections.max(1)).saturating_sub(tables.len());
+            tables.extend(SourceTable::expand(pattern, count_max)?);
+        }
+
+        let mut seen = BTreeSet::new();
+        if let Some(twice) = tables.iter().find(|table| !seen.insert(*table)) {
+            return Err(Error::invalid(format!("the names give {twice} twice: name each table once")));
+        }
+        Ok(tables)
+    }
+
+    fn expand(pattern: &str, count_max: usize) -> Result<Vec<SourceTable>> {
         if pattern.len() > PATTERN_BYTES_MAX {
             return Err(Error::invalid(format!("use at most {PATTERN_BYTES_MAX} bytes")));
         }
         let (mut names, mut rest) = (vec![String::new()], pattern);
         while let Some((before, after)) = rest.split_once('{') {
             let (group, after) = after.split_once('}').ok_or_else(wrong_group)?;
-            let choices = choices(group, TABLES_MAX / connections / names.len())?;
+            let choices = choices(group, count_max / names.len())?;
             names = names.iter().flat_map(|name| choices.iter().map(move |it| format!("{name}{before}{it}"))).collect();
             rest = after;
         }
-        let tables: Vec<_> = names.into_iter().map(|name| SourceTable::parse(&(name + rest))).collect::<Result<_>>()?;
-        let mut seen = BTreeSet::new();
-        if let Some(twice) = tables.iter().find(|table| !seen.insert(*table)) {
-            return Err(Error::invalid(format!("the groups give {twice} twice: name each table once")));
-        }
-        Ok(tables)
+        names.into_iter().map(|name| SourceTable::parse(&(name + rest))).collect()
     }
 }
 

@@ -23,7 +23,8 @@ fn scope() -> Scope {
     let link =
         toml::from_str("from = { connections = ['db'], tables = 'shop.{t,U}' }\nto = { table = 't', key = '{i}' }");
     let (link, clock, error) = (link.unwrap(), Clock::system(), Default::default());
-    Scope::all(&Context { name: "in".into(), id: LinkId(1), link, token: 1, clock, error }).remove(0)
+    Scope::all(&Context { name: "in".into(), id: LinkId(1), link, token: 1, clock, error, notes: Default::default() })
+        .remove(0)
 }
 
 fn random(state: &mut u64, bound: u64) -> u64 {

@@ -35,7 +35,15 @@ struct Setup {
 
 fn context() -> Context {
     let link = toml::from_str("from.table = 't'\nto.connection = 'c'").unwrap();
-    Context { name: "out".into(), id: LinkId(171), link, token: 1, clock: Clock::system(), error: LastError::default() }
+    Context {
+        name: "out".into(),
+        id: LinkId(171),
+        link,
+        token: 1,
+        clock: Clock::system(),
+        error: LastError::default(),
+        notes: Default::default(),
+    }
 }
 
 impl Setup {

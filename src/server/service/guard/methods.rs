@@ -336,7 +336,9 @@ fn create_link(scope: &Scope<'_>, request: v1::CreateLinkRequest) -> Checked {
     scope.looks(Need::Cluster(Cluster))?;
     let link = request.link()?;
     let right = if link.is_source() { Write } else { Read };
-    scope.looks(Need::Table(right, scope.directory.granted_name(link.table()), Keys::ALL))?;
+    for table in link.table_names() {
+        scope.looks(Need::Table(right, scope.directory.granted_name(table), Keys::ALL))?;
+    }
     Ok(request.dry_run.is_none().then(|| format!("{} {link:?}", request.name)))
 }
 

@@ -225,16 +225,18 @@ fn create_link(asked: &mut v1::CreateLinkRequest) -> Result<Option<Summary>> {
         return Ok(None);
     }
     let link = asked.link()?;
-    *asked = v1::CreateLinkRequest::of(&asked.name, &link);
-    let summary = Summary::new(format!("create link {}", asked.name), [RowKey::Link(asked.name.clone())]);
-    Ok(Some(summary.tied_to([link.table()])))
+    *asked = v1::CreateLinkRequest { alter: asked.alter, ..v1::CreateLinkRequest::of(&asked.name, &link) };
+
+    let verb = if asked.alter { "alter" } else { "create" };
+    let summary = Summary::new(format!("{verb} link {}", asked.name), [RowKey::Link(asked.name.clone())]);
+    Ok(Some(summary.tied_to(link.table_names())))
 }
 
 fn change_link(asked: &v1::ChangeLinkRequest) -> Option<Summary> {
-    use v1::LinkAction::{Drop, Pause, Resume, Retry, Sweep, Unspecified, Verify};
+    use v1::LinkAction::{Dismiss, Drop, Pause, Resume, Retry, Sweep, Unspecified, Verify};
     match asked.action() {
         Drop => Some(Summary::new(format!("drop link {}", asked.name), [RowKey::Link(asked.name.clone())])),
-        Unspecified | Pause | Resume | Sweep | Retry | Verify => None,
+        Unspecified | Pause | Resume | Sweep | Retry | Verify | Dismiss => None,
     }
 }
 

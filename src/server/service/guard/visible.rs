@@ -33,13 +33,20 @@ impl Visible {
 
     /// A link, if the caller may see it. A reader of the runners' table sees all: that table has their statuses and
     /// names their tables, and a runner must be able to report that it may not read one. Other callers see keys only
-    /// if they may read the link's table.
+    /// if they may read all tables of the link.
     pub fn link(&self, mut report: LinkReport) -> Option<LinkReport> {
-        let (table, sees_all) = (report.row.link.table(), self.rows(LINKS_TABLE));
-        if let Some(found) = report.status.verification.as_mut().filter(|_| !sees_all && !self.rows(table)) {
+        if self.rows(LINKS_TABLE) {
+            return Some(report);
+        }
+
+        let mut tables = report.row.link.table_names();
+        let reads_all = tables.clone().all(|table| self.rows(table));
+        let is_visible = tables.all(|table| self.table(table));
+        drop(tables);
+        if let Some(found) = report.status.verification.as_mut().filter(|_| !reads_all) {
             found.examples.clear();
         }
-        (sees_all || self.table(table)).then_some(report)
+        is_visible.then_some(report)
     }
 
     /// Removes the keys from a report, and the names of tables, unless the caller may see them.

@@ -90,7 +90,10 @@ fn requests_are_counted_and_a_paused_link_refuses_work() {
     }
     let directory = model.directory();
     let row = directory.link("out").expect("a link");
-    assert_eq!((row.paused, row.requests), (false, LinkRequests { sweeps: 1, retries: 2, resumes: 3, verifies: 0 }));
+    assert_eq!(
+        (row.paused, row.requests),
+        (false, LinkRequests { sweeps: 1, retries: 2, resumes: 3, alterations: 0, dismissals: 0, verifies: 0 })
+    );
     assert_eq!(reason(change_link(&directory, "other", pause)), Reason::UnknownDocument);
 }
 

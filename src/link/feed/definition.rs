@@ -1,0 +1,101 @@
+//! Adapts the plan of a table to a definition that an operator has altered.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+use trivet_base::types::{Link, LinkSource, SourceTable};
+
+use super::position::{CopyCause, Plan, Position, TableSet};
+use super::schemas::{checksums, checksums_of_present};
+use super::servers::{PartSources, Schemas};
+use crate::progress::to_json;
+
+/// The definition with which a table has been fed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FedDefinition {
+    /// Its `from.tables`, which gives the tables their numbers.
+    tables: String,
+    /// A checksum of the key and the excluded columns.
+    mapping: u32,
+    /// A checksum of the source tables of the whole link. A log numbers only their rows.
+    stream: u32,
+}
+
+impl FedDefinition {
+    /// The present definition of a part.
+    pub fn of(sources: &PartSources) -> FedDefinition {
+        let link = &sources.part().link;
+        let excluded: BTreeSet<String> = link.to.exclude.iter().map(|name| name.to_lowercase()).collect();
+        let all_tables: BTreeSet<String> = sources.servers.scopes[0].tables.iter().map(ToString::to_string).collect();
+        FedDefinition {
+            tables: link.from.tables.clone().unwrap_or_default(),
+            mapping: crc32fast::hash(&to_json(&(&link.to.key, excluded))),
+            stream: crc32fast::hash(&to_json(&all_tables)),
+        }
+    }
+}
+
+/// Gives a stored position the present definition, and plans the copies that this needs.
+///
+/// `is_altered` says that the link has ever been altered. Plans of 0.4.0 have no definition. `is_inside_transaction` says
+/// that the position of some range lies inside a transaction.
+pub fn adapt(
+    position: &mut Position,
+    sources: &PartSources,
+    schemas: &Schemas,
+    is_altered: bool,
+    is_inside_transaction: bool,
+) {
+    let plan = &mut position.plan;
+    let present = FedDefinition::of(sources);
+    let former = plan.definition.replace(present.clone());
+    let keeps_rows = match &former {
+        None => !is_altered,
+        Some(former) if former.mapping != present.mapping => false,
+        Some(former) if former.stream != present.stream && is_inside_transaction => false,
+        Some(former) => former.tables == present.tables || renumber(plan, &former.tables, sources, schemas),
+    };
+    if keeps_rows {
+        return;
+    }
+
+    // With the same names, a table that is missing must still be noticed.
+    if former.is_none_or(|former| former.tables != present.tables) {
+        plan.present = TableSet::default();
+        plan.schemas.clear();
+    }
+    plan.stale = TableSet::default();
+    plan.doubted = TableSet::default();
+    plan.copy = None;
+    plan.repair = None;
+    (0..sources.count()).for_each(|table| plan.make_stale(table, CopyCause::Definition));
+}
+
+/// Follows a definition that only adds names, so that only the new tables need a copy. Returns false for any other one.
+fn renumber(plan: &mut Plan, former_pattern: &str, sources: &PartSources, schemas: &Schemas) -> bool {
+    let link = &sources.part().link;
+    let from = LinkSource { tables: Some(former_pattern.to_owned()), ..link.from.clone() };
+    let (Ok(former), Ok(present)) = (Link { from, ..link.clone() }.source_tables(), link.source_tables()) else {
+        return false;
+    };
+    let index_of = |name: &SourceTable| present.iter().position(|it| it == name);
+    let Some(indexes) = former.iter().map(index_of).collect::<Option<Vec<usize>>>() else { return false };
+
+    let servers = sources.servers.sources.len();
+    let numbers: Vec<usize> =
+        (0..servers).flat_map(|server| indexes.iter().map(move |index| server * sources.names + index)).collect();
+    let former_schemas: Schemas = numbers.iter().map(|&table| schemas[table].clone()).collect();
+    if checksums(&former_schemas, former.len()) != plan.schemas {
+        return false;
+    }
+
+    let renumbered = |tables: &TableSet| tables.iter().filter_map(|table| numbers.get(table).copied()).collect();
+    let copied: TableSet = plan.copy.take().map(|copy| renumbered(&copy.tables)).unwrap_or_default();
+    plan.repair = None;
+    plan.stale = renumbered(&plan.stale);
+    plan.doubted = renumbered(&plan.doubted);
+    plan.present = renumbered(&plan.present);
+    plan.schemas = checksums_of_present(plan, schemas, sources.names);
+    copied.iter().for_each(|table| plan.make_stale(table, CopyCause::Definition));
+    true
+}

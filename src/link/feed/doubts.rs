@@ -1,0 +1,152 @@
+//! The rows that may differ from their source, although the log has been applied.
+//!
+//! A log can say that rows have changed without showing them: a foreign key has deleted them, or an update omits a large
+//! value that the table lacks. Each such event raises a *doubt*, and `inquiry` reads the rows from the source. A mark flows
+//! only when all doubts before it are resolved. So the source age grows by the time of the inquiry, and no further.
+//!
+//! The plan stores only which tables have doubts. After a restart, or with too many doubts, the link compares them whole.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+use super::position::TableSet;
+use super::references::References;
+use crate::source::Reference;
+
+/// Maximum size of the doubts of one table of Trivet that wait for an inquiry.
+const DOUBT_BYTES_MAX: usize = 2 << 20;
+/// What one doubt takes besides its texts.
+const DOUBT_OVERHEAD_BYTES: usize = 96;
+
+/// The doubts that one inquiry resolves.
+#[derive(Clone, Default)]
+pub struct DoubtList {
+    /// The tables of which any row may differ.
+    pub tables: TableSet,
+    /// For each table, the parent rows whose children may differ.
+    pub references: BTreeMap<usize, References>,
+    /// Single rows by table and key, each with a document that has its primary key.
+    pub rows: BTreeMap<(usize, Bytes), Bytes>,
+    /// The number of doubts so far, including these.
+    raised: u64,
+    bytes: usize,
+}
+
+/// The doubts about one table of Trivet.
+#[derive(Default)]
+pub struct Doubts {
+    waiting: DoubtList,
+    running: Arc<DoubtList>,
+    resolved: u64,
+}
+
+impl DoubtList {
+    fn doubted_tables(&self) -> impl Iterator<Item = usize> {
+        self.tables.iter().chain(self.references.keys().copied()).chain(self.rows.keys().map(|(table, _)| *table))
+    }
+}
+
+impl Doubts {
+    /// Doubts all rows of a table.
+    pub fn raise_table(&mut self, table: usize) {
+        self.waiting.raised += 1;
+        self.waiting.tables.set(table, true);
+    }
+
+    /// Doubts the rows of a table that refer to a parent row.
+    pub fn raise_children(&mut self, table: usize, parent: &Reference) {
+        if self.admit(table, parent.values.iter().map(String::len).sum())
+            && !self.waiting.references.entry(table).or_default().add(parent)
+        {
+            self.raise_table(table);
+        }
+    }
+
+    /// Doubts one row.
+    pub fn raise_row(&mut self, table: usize, key: &Bytes, primary_key: Bytes) {
+        if self.admit(table, key.len() + primary_key.len()) {
+            self.waiting.rows.insert((table, key.clone()), primary_key);
+        }
+    }
+
+    /// Counts a doubt. Returns false if one about its whole table covers it.
+    fn admit(&mut self, table: usize, bytes: usize) -> bool {
+        if self.waiting.tables.contains(table) || self.waiting.bytes + bytes > DOUBT_BYTES_MAX {
+            self.raise_table(table);
+            return false;
+        }
+        self.waiting.raised += 1;
+        self.waiting.bytes += bytes + DOUBT_OVERHEAD_BYTES;
+        true
+    }
+
+    /// Whether the stored document of a key may lack an earlier change of the row.
+    pub fn cover(&self, table: usize, key: &Bytes) -> bool {
+        let covers = |list: &DoubtList| list.tables.contains(table) || list.rows.contains_key(&(table, key.clone()));
+        self.are_open() && (covers(&self.waiting) || covers(&self.running))
+    }
+
+    /// The number of doubts so far.
+    pub fn raised(&self) -> u64 {
+        self.waiting.raised
+    }
+
+    /// Whether the first `count` doubts are resolved.
+    pub fn have_resolved(&self, count: u64) -> bool {
+        self.resolved >= count
+    }
+
+    /// Whether any doubt is unresolved.
+    pub fn are_open(&self) -> bool {
+        !self.have_resolved(self.raised())
+    }
+
+    /// The tables with unresolved doubts.
+    pub fn tables(&self) -> TableSet {
+        self.waiting.doubted_tables().chain(self.running.doubted_tables()).collect()
+    }
+
+    /// The doubts for the next inquiry. They are those of the last one if that has not ended.
+    pub fn begin(&mut self) -> Arc<DoubtList> {
+        if self.running.raised <= self.resolved {
+            let next = DoubtList { raised: self.waiting.raised, ..DoubtList::default() };
+            self.running = Arc::new(std::mem::replace(&mut self.waiting, next));
+        }
+        self.running.clone()
+    }
+
+    /// Notes that the inquiry has ended.
+    pub fn end(&mut self) {
+        self.resolved = self.resolved.max(std::mem::take(&mut self.running).raised);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_inquiry_resolves_only_the_doubts_before_it_and_an_interrupted_one_none() {
+        let key = Bytes::from_static(b"k");
+        let mut doubts = Doubts::default();
+        doubts.raise_row(0, &key, Bytes::new());
+        doubts.begin();
+        doubts.raise_table(1);
+        assert_eq!(doubts.begin().rows.len(), 1);
+        assert!(doubts.cover(0, &key) && !doubts.have_resolved(1));
+
+        doubts.end();
+        assert!(doubts.have_resolved(1) && doubts.are_open() && !doubts.cover(0, &key));
+        assert_eq!(doubts.tables().iter().collect::<Vec<_>>(), [1]);
+    }
+
+    #[test]
+    fn too_many_doubts_become_one_about_their_table() {
+        let mut doubts = Doubts::default();
+        (0..100_000).for_each(|number| doubts.raise_row(3, &number.to_string().into(), Bytes::new()));
+        let list = doubts.begin();
+        assert!(list.tables.contains(3) && list.rows.len() <= DOUBT_BYTES_MAX / DOUBT_OVERHEAD_BYTES + 1);
+    }
+}

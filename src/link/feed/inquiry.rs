@@ -1,0 +1,160 @@
+//! Resolves doubts: reads the doubted rows from the sources, and corrects the table.
+//!
+//! An inquiry never overlaps with a round of a sweep. That round could write a row that it has read before the cascade.
+
+use std::collections::BTreeSet;
+
+use bytes::Bytes;
+use futures::{StreamExt, TryStreamExt, stream};
+use trivet_base::types::{Row, ScanBounds, Template};
+use trivet_client::bulk::PageReader;
+
+use super::compare::Probe;
+use super::feeder::{Feeder, StartedLink};
+use super::position::{Step, TableSet, Tally};
+use super::references::References;
+use super::rounds::Round;
+use super::sweep::take_turn;
+use crate::context::Failure;
+use crate::source::CHUNK_ROWS_MAX;
+
+/// Maximum number of prefixes that are read at once, and of the rows in each of their pages.
+const SCANS_MAX: usize = 16;
+const PREFIX_ROWS_MAX: usize = CHUNK_ROWS_MAX / SCANS_MAX;
+
+/// Resolves the doubts so far. Returns false if a table has become stale, so that its copy comes first.
+pub async fn inquire(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Result<bool, Failure> {
+    let doubts = feeder.writer.lock().await.doubts.begin();
+    let mut inquiry = Inquiry { feeder, tally: Tally::default() };
+
+    let rows = doubts.rows.iter().filter(|((table, _), _)| !doubts.tables.contains(*table));
+    let probe = |((table, key), document): (&(usize, Bytes), &Bytes)| Probe {
+        table: Some(*table),
+        key: key.clone(),
+        document: document.clone(),
+    };
+    if !inquiry.look_up(rows.map(probe).collect()).await? {
+        return Ok(false);
+    }
+
+    let parents: Vec<_> = doubts.references.iter().filter(|(table, _)| !doubts.tables.contains(**table)).collect();
+    if !parents.is_empty() && !inquiry.find_children(&parents).await? {
+        return Ok(false);
+    }
+    if !doubts.tables.is_empty() && !inquiry.compare_tables(link, &doubts.tables).await? {
+        return Ok(false);
+    }
+
+    let writer = &mut *feeder.writer.lock().await;
+    writer.doubts.end();
+    writer.position.plan.doubted = writer.doubts.tables();
+    Ok(true)
+}
+
+/// A running inquiry. Each step returns false if a table has become stale.
+struct Inquiry<'a, 'link> {
+    feeder: &'a Feeder<'link>,
+    tally: Tally,
+}
+
+impl<'a, 'link> Inquiry<'a, 'link> {
+    async fn write(&mut self, round: Round<'a, 'link>) -> Result<bool, Failure> {
+        Ok(round.write(&TableSet::default(), &mut self.tally).await?.is_some())
+    }
+
+    async fn look_up(&mut self, mut probes: Vec<Probe>) -> Result<bool, Failure> {
+        while !probes.is_empty() {
+            let rows_max = self.feeder.writer.lock().await.slice_rows();
+            let mut round = Round::begin(self.feeder).await?;
+            round.look_up(probes.split_off(probes.len().saturating_sub(rows_max))).await?;
+            if !self.write(round).await? {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    /// Looks up the rows that may refer to these parents. It reads only their prefixes if the keys allow that.
+    async fn find_children(&mut self, parents: &[(&usize, &References)]) -> Result<bool, Failure> {
+        let reader = PageReader::new(self.feeder.client.table(self.feeder.context.link.table()));
+        let mut scans: Vec<(PageReader, Option<Bytes>)> = match self.prefixes(parents).await {
+            Some(prefixes) => {
+                let within = |prefix| reader.clone().within(ScanBounds::Prefix(prefix)).rows_max(PREFIX_ROWS_MAX);
+                prefixes.into_iter().map(|prefix| (within(prefix), None)).collect()
+            }
+            None => vec![(reader.rows_max(CHUNK_ROWS_MAX), None)],
+        };
+
+        let mut probes = Vec::new();
+        let mut probe_bytes = 0;
+        while !scans.is_empty() {
+            let read = |(reader, cursor): (PageReader, Option<Bytes>)| async move {
+                reader.page(cursor).await.map(|(rows, next)| (reader, rows, next))
+            };
+            let reads: Vec<_> = scans.split_off(scans.len().saturating_sub(SCANS_MAX)).into_iter().map(read).collect();
+            let pages: Vec<_> = stream::iter(reads).buffered(SCANS_MAX).try_collect().await?;
+            for (reader, rows, next) in pages {
+                let found = self.candidates(rows, parents).await;
+                probe_bytes += found.iter().map(|probe| probe.document.len()).sum::<usize>();
+                probes.extend(found);
+                scans.extend(next.map(|cursor| (reader, Some(cursor))));
+            }
+
+            if scans.is_empty() || probes.len() >= CHUNK_ROWS_MAX || probe_bytes >= crate::source::CHUNK_BYTES_MAX {
+                probe_bytes = 0;
+                if !self.look_up(std::mem::take(&mut probes)).await? {
+                    return Ok(false);
+                }
+            }
+        }
+        Ok(true)
+    }
+
+    async fn prefixes(&self, parents: &[(&usize, &References)]) -> Option<BTreeSet<Bytes>> {
+        let template = Template::parse(self.feeder.context.link.to.key.as_deref()?).ok()?;
+        let writer = self.feeder.writer.lock().await;
+
+        let mut all = BTreeSet::new();
+        for (table, references) in parents {
+            all.extend(references.prefixes(&template, writer.origins.name(**table)?, &writer.ranges.layout)?);
+        }
+        Some(all)
+    }
+
+    /// The rows of a page that may be children. A document says nothing about the rows that it hides.
+    async fn candidates(&self, rows: Vec<Row>, parents: &[(&usize, &References)]) -> Vec<Probe> {
+        let writer = self.feeder.writer.lock().await;
+        let mut probes = Vec::new();
+        for Row { key, value, .. } in rows {
+            let holders = writer.origins.holders(value.as_ref());
+            let document = value.unwrap_or_default();
+            for (place, table) in holders.into_iter().enumerate() {
+                let references = parents.iter().find(|(doubted, _)| **doubted == table);
+                if references.is_some_and(|(_, references)| place > 0 || references.may_match(&document)) {
+                    // A slice would keep its whole page in memory.
+                    let key = Bytes::copy_from_slice(&key);
+                    probes.push(Probe { table: Some(table), key, document: Bytes::copy_from_slice(&document) });
+                }
+            }
+        }
+        probes
+    }
+
+    async fn compare_tables(&mut self, link: &StartedLink<'_>, tables: &TableSet) -> Result<bool, Failure> {
+        let mut step = Step::Rows(0, None);
+        self.tally = Tally::default();
+        while step != Step::End {
+            self.feeder.writer.lock().await.inquiry = Some(self.tally);
+            let _turn = take_turn(link).await;
+            let mut round = Round::begin(self.feeder).await?;
+            step = round.read(tables, step).await?;
+            if !self.write(round).await? {
+                break;
+            }
+        }
+
+        let mut writer = self.feeder.writer.lock().await;
+        writer.inquiry = None;
+        Ok(writer.position.plan.is_complete())
+    }
+}

@@ -1,0 +1,132 @@
+//! Finds the rows of Trivet's table that may refer to deleted parent rows. The database no longer knows them.
+//!
+//! The search may find too many rows, because each one is then looked up. It must miss none, although a collation makes
+//! different texts equal. So texts are compared only as ASCII, without case and trailing spaces.
+
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use bytes::Bytes;
+use trivet_base::keyspace::{self, Layout};
+use trivet_base::types::{Partitioning, Template};
+
+use super::servers::fields;
+use crate::source::{FROM_FIELD, Reference};
+
+/// Stands for the unknown fields of a key.
+const UNKNOWN: &str = "\0";
+
+/// The deleted parents of one table, by the columns of the foreign key and by whether its values are exact.
+#[derive(Clone, Default)]
+pub struct References(BTreeMap<(Arc<[String]>, bool), BTreeSet<Vec<String>>>);
+
+impl References {
+    /// Adds a parent. Returns false if any row may refer to it.
+    pub fn add(&mut self, parent: &Reference) -> bool {
+        let Some(values) = comparable(parent.values.clone(), parent.is_exact) else { return false };
+        self.0.entry((parent.columns.clone(), parent.is_exact)).or_default().insert(values);
+        true
+    }
+
+    /// Whether a document may refer to one of the parents. It may if it omits a column of the foreign key.
+    pub fn may_match(&self, document: &[u8]) -> bool {
+        self.0.iter().any(|((columns, is_exact), parents)| {
+            let values = fields(document, columns).and_then(|values| comparable(values, *is_exact));
+            values.is_none_or(|values| parents.contains(&values))
+        })
+    }
+
+    /// Prefixes that cover the keys of all children, and that the table can read cheaply. `None` if there are none.
+    pub fn prefixes(&self, template: &Template, origin: &str, layout: &Layout) -> Option<BTreeSet<Bytes>> {
+        let mut prefixes = BTreeSet::new();
+        for ((columns, is_exact), parents) in &self.0 {
+            let first = template.fields().find(|field| *field != FROM_FIELD)?;
+            if !is_exact || !columns.iter().any(|column| column == first) {
+                return None;
+            }
+            for values in parents {
+                let prefix = prefix(template, origin, columns, values)?;
+                let is_cheap =
+                    matches!(layout.partitioning, Partitioning::Range { .. }) || keyspace::tag(&prefix) != &prefix[..];
+                prefixes.insert(is_cheap.then_some(prefix)?);
+            }
+        }
+        Some(prefixes)
+    }
+}
+
+/// The values in a form in which all that a database may call equal are equal. `None` if there is no such form.
+fn comparable(values: Vec<String>, is_exact: bool) -> Option<Vec<String>> {
+    if is_exact {
+        return Some(values);
+    }
+    let fold = |json: String| match json.strip_prefix('"').and_then(|text| text.strip_suffix('"')) {
+        Some(text) if text.is_ascii() && !text.contains('\\') => Some(text.trim_end().to_ascii_lowercase()),
+        Some(_) => None,
+        None => Some(json),
+    };
+    values.into_iter().map(fold).collect()
+}
+
+/// The start of the keys that have these values.
+fn prefix(template: &Template, origin: &str, columns: &[String], values: &[String]) -> Option<Bytes> {
+    let texts: Vec<String> =
+        values.iter().map(|json| serde_json::from_str(json).unwrap_or_else(|_| json.clone())).collect();
+    let value = |field: &str| columns.iter().position(|column| column == field).map_or(UNKNOWN, |index| &texts[index]);
+
+    // A key escapes a value that contains its separator.
+    let plain = template.key(|field| Ok(Cow::Borrowed(value(field)))).ok()?;
+    if template.values(std::str::from_utf8(&plain).ok()?)? != template.fields().map(value).collect::<Vec<_>>() {
+        return None;
+    }
+
+    let key = template.key(|field| Ok(Cow::Borrowed(if field == FROM_FIELD { origin } else { value(field) }))).ok()?;
+    let length = key.iter().position(|byte| *byte == UNKNOWN.as_bytes()[0]).unwrap_or(key.len());
+    Some(key.slice(..length))
+}
+
+#[cfg(test)]
+mod tests {
+    use trivet_base::types::TableId;
+
+    use super::*;
+
+    fn of(value: &str, is_exact: bool) -> Option<References> {
+        let mut references = References::default();
+        let parent = Reference { columns: ["order".to_owned()].into(), values: vec![value.to_owned()], is_exact };
+        references.add(&parent).then_some(references)
+    }
+
+    #[test]
+    fn every_text_that_a_collation_may_call_equal_matches() {
+        let references = of(r#""Ab""#, false).unwrap();
+        for (document, may_match) in [
+            (r#"{"order":"aB  "}"#, true),
+            (r#"{"order":"äb"}"#, true),
+            (r#"{"order":"a\u0000b"}"#, true),
+            (r#"{"other":1}"#, true),
+            (r#"{"order":"abc"}"#, false),
+            (r#"{"order":null}"#, false),
+        ] {
+            assert_eq!(references.may_match(document.as_bytes()), may_match, "{document}");
+        }
+        assert!(of(r#""é""#, false).is_none());
+    }
+
+    #[test]
+    fn only_a_key_that_begins_with_the_foreign_key_gives_a_prefix() {
+        let range = Partitioning::Range { group_delimiter: None };
+        for (template, value, partitioning, expected) in [
+            ("{{{order}}}/{id}", "7", Partitioning::Hash, Some("{7}/")),
+            ("{order}/{id}", "7", Partitioning::Hash, None),
+            ("{_from}/{order}/{id}", "7", range.clone(), Some("db/s.t/7/")),
+            ("{id}/{order}", "7", range.clone(), None),
+            ("{order}/{id}", r#""a/b""#, range, None),
+        ] {
+            let layout = Layout { table: TableId(1), partitioning };
+            let prefixes = of(value, true).unwrap().prefixes(&Template::parse(template).unwrap(), "db/s.t", &layout);
+            assert_eq!(prefixes, expected.map(|prefix| [Bytes::from(prefix)].into()), "{template}");
+        }
+    }
+}

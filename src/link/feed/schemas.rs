@@ -1,0 +1,114 @@
+//! Follows the schemas of the source tables, and waits for tables that are missing.
+//!
+//! A table that was there and is missing keeps its rows, and the source age grows. A swap by two renames or the restore of
+//! a dump soon brings it back. Only one of several tables on a server counts as dropped, such as that of an old month.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::feeder::Feeder;
+use super::position::{CopyCause, Plan};
+use super::servers::Schemas;
+use super::suitability;
+use super::writer::Writer;
+use crate::context::Failure;
+use crate::progress::to_json;
+use crate::source::Schema;
+
+/// How long one of several tables must be missing before the link deletes its rows.
+const MISSING_WAIT: Duration = Duration::from_secs(15);
+
+/// For each server, a checksum of the schemas of its tables.
+pub fn checksums(schemas: &Schemas, names: usize) -> Vec<u32> {
+    let checksum = |schemas: &[Option<Schema>]| {
+        let fields = schemas.iter().map(|it| it.as_ref().map(|it| (&it.columns, &it.primary, &it.fingerprint)));
+        crc32fast::hash(&to_json(&fields.collect::<Vec<_>>()))
+    };
+    schemas.chunks(names.max(1)).map(checksum).collect()
+}
+
+/// The same without the tables that the plan does not know yet.
+pub fn checksums_of_present(plan: &Plan, schemas: &Schemas, names: usize) -> Vec<u32> {
+    let if_known = |(table, schema): (usize, &Option<Schema>)| schema.clone().filter(|_| plan.present.contains(table));
+    checksums(&schemas.iter().enumerate().map(if_known).collect(), names)
+}
+
+impl Writer<'_> {
+    /// Brings the schemas of a start into the plan. A change on a server counts for all its tables, unless tables have
+    /// only appeared.
+    pub fn note_first_schemas(&mut self) {
+        let plan = &self.position.plan;
+        let names = self.sources.names;
+        let former = checksums_of_present(plan, &self.schemas, names);
+
+        let has_changed = |&table: &usize| match plan.schemas.get(table / names) {
+            None => false,
+            Some(stored) => {
+                *stored != former[table / names] || plan.present.contains(table) != self.schemas[table].is_some()
+            }
+        };
+        self.note_changes((0..self.schemas.len()).filter(has_changed).collect());
+    }
+
+    /// Brings new schemas into the plan.
+    pub fn note_schemas(&mut self, schemas: &Arc<Schemas>) {
+        let former = std::mem::replace(&mut self.schemas, schemas.clone());
+        self.note_changes((0..schemas.len()).filter(|&table| former[table] != schemas[table]).collect());
+    }
+
+    fn note_changes(&mut self, changed: Vec<usize>) {
+        let plan = &mut self.position.plan;
+        for table in changed {
+            let cause = if plan.present.contains(table) { CopyCause::Schema } else { CopyCause::NewTable };
+            if plan.present.contains(table) || self.schemas[table].is_some() {
+                plan.make_stale(table, cause);
+            }
+        }
+
+        let is_expected = |&table: &usize| self.schemas[table].is_some() || plan.present.contains(table);
+        plan.present = (0..self.schemas.len()).filter(is_expected).collect();
+        plan.schemas = checksums(&self.schemas, self.sources.names);
+
+        let now = self.context.clock.now();
+        self.missing_since = self.missing_tables().first().map(|_| self.missing_since.unwrap_or(now));
+        suitability::warn(&self.sources, &self.schemas);
+    }
+
+    /// The tables that were there and are missing now.
+    pub fn missing_tables(&self) -> Vec<usize> {
+        self.position.plan.present.iter().filter(|&table| self.schemas[table].is_none()).collect()
+    }
+
+    /// Why the part makes no progress, if it waits for a table.
+    pub fn obstacle(&self) -> Option<String> {
+        let name = self.origins.name(*self.missing_tables().first()?)?;
+        let link = &self.context.name;
+        Some(format!(
+            "the table {name} is missing: the link continues when it is back, or run `trivet link sweep {link}` to \
+             continue without its rows"
+        ))
+    }
+}
+
+impl Feeder<'_> {
+    /// Stops waiting for the missing tables that were dropped beside others. The next copy deletes their rows.
+    pub async fn accept_dropped_tables(&self) -> Result<(), Failure> {
+        let mut writer = self.writer.lock().await;
+        if writer.missing_since.is_none_or(|since| self.context.clock.now() < since + MISSING_WAIT) {
+            return Ok(());
+        }
+
+        writer.missing_since = Some(self.context.clock.now());
+        for table in writer.missing_tables() {
+            let first = self.sources.server_of(table) * self.sources.names;
+            let has_others = writer.schemas[first..][..self.sources.names].iter().any(Option::is_some);
+            if has_others && self.sources.is_gone(table).await? {
+                tracing::info!(link = self.context.name, table = writer.origins.name(table), "a source table is gone");
+                let plan = &mut writer.position.plan;
+                plan.present = plan.present.iter().filter(|&other| other != table).collect();
+                plan.make_stale(table, CopyCause::DroppedTable);
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,215 @@
+//! Starts a link: claims its tables, and opens the logs at the oldest position of their ranges.
+//!
+//! A table without a usable position joins the others where they are, and is copied. Only if no table has one, the
+//! sources begin again.
+
+use std::sync::Arc;
+
+use futures::future::try_join_all;
+use trivet_base::types::{FEED_BYTES_MAX, LinkRequests, ScanBounds};
+use trivet_client::{Client, Table};
+
+use super::definition::{self, FedDefinition};
+use super::feeder::StartedLink;
+use super::origins::has_origin;
+use super::position::{CopyCause, Plan, Position};
+use super::ranges::Ranges;
+use super::servers::{PartSources, Schemas, Servers};
+use super::suitability;
+use super::writer::Writer;
+use super::written::Written;
+use crate::context::{Context, Failure};
+use crate::progress::Saver;
+use crate::source::{Cursor, Log, Scope, Sources};
+
+/// A claimed table, with what its ranges have stored.
+struct ClaimedTable {
+    context: Context,
+    table: Table,
+    ranges: Ranges,
+    /// The newest plan, unless the table is new in the link.
+    plan: Plan,
+    /// The cursors, if the table can continue at them.
+    resumed: Option<Resumed>,
+}
+
+/// For each server, the part of its log that all ranges have, and the part that some range has.
+#[derive(Clone)]
+struct Resumed {
+    all: Vec<Cursor>,
+    some: Vec<Cursor>,
+}
+
+impl Resumed {
+    fn at(cursors: &[Cursor]) -> Resumed {
+        Resumed { all: cursors.to_vec(), some: cursors.to_vec() }
+    }
+
+    fn join(self, other: Resumed) -> Resumed {
+        Resumed {
+            all: self.all.iter().zip(&other.all).map(|(one, other)| one.intersection(other)).collect(),
+            some: self.some.iter().zip(&other.some).map(|(one, other)| one.union(other)).collect(),
+        }
+    }
+}
+
+/// Starts a link after these requests of operators. Returns it with the log of each server.
+pub async fn start<'a>(
+    client: &'a Client,
+    sources: &dyn Sources,
+    context: &'a Context,
+    saver: &'a Saver,
+    requests: LinkRequests,
+) -> Result<(StartedLink<'a>, Vec<Box<dyn Log>>), Failure> {
+    let scopes = Scope::all(context);
+    let mut claims = Vec::new();
+    for part in scopes[0].parts.iter() {
+        let saved = saver.progress.lock().fed.saved(part.link.table());
+        claims.push(claim(client, Context { link: part.link.clone(), ..context.clone() }, saved.is_some(), requests));
+        *part.exclusions.lock() = saved.unwrap_or_default();
+    }
+    let mut claimed = try_join_all(claims).await?;
+
+    let servers = Servers::connect(sources, scopes).await?;
+    let parts: Vec<PartSources> = (0..claimed.len()).map(|index| PartSources::new(&servers, index)).collect();
+    let schemas = servers.describe().await?;
+    for ((table, sources), schemas) in claimed.iter_mut().zip(&parts).zip(&schemas) {
+        if table.resumed.is_none() {
+            table.plan = new_plan(table, sources, schemas, requests).await?;
+        }
+    }
+    if servers.have_tables() && claimed.iter().all(|table| table.plan.is_first) {
+        suitability::check_servers(parts.iter().zip(schemas.iter().map(|schemas| &**schemas)))?;
+    }
+
+    let common = match claimed.iter().filter_map(|table| table.resumed.clone()).reduce(Resumed::join) {
+        Some(common) => common,
+        None => Resumed::at(&servers.all(servers.sources.iter().map(|source| source.begin()).collect()).await?),
+    };
+    let follow = |server: usize| servers.sources[server].follow(&common.all[server], &common.some[server]);
+    let logs = servers.all((0..servers.sources.len()).map(follow).collect()).await?;
+
+    saver.progress.lock().begin_feeding(&context.link);
+    let mut first_copy = None;
+    let mut writers = Vec::new();
+    for ((table, sources), schemas) in claimed.into_iter().zip(parts).zip(schemas) {
+        let is_empty = table.resumed.is_none() && table.plan.is_first && table.plan.was_empty;
+        let written = is_empty.then(|| first_copy.get_or_insert_with(Written::none).for_table(sources.index));
+        let mut writer = open_writer(table, sources, schemas, &common, saver, requests);
+        writer.written = written;
+        writers.push(writer);
+    }
+    try_join_all(writers.iter_mut().map(Writer::flush_all).collect::<Vec<_>>()).await?;
+
+    // From now on, the sources discard the log that a removed table would need.
+    saver.progress.lock().note_exclusions(servers.parts());
+    saver.save().await?;
+    Ok((StartedLink::new(client, context, writers), logs))
+}
+
+/// Claims a table. `is_member` says that the link has fed it until now. Otherwise its positions are from an earlier time.
+async fn claim(
+    client: &Client,
+    context: Context,
+    is_member: bool,
+    requests: LinkRequests,
+) -> Result<ClaimedTable, Failure> {
+    let table = client.table(context.link.table());
+    let mut ranges = Ranges::claim(&table, &context).await?;
+    // The two keys of one change must fit into a feed.
+    ranges.value_bytes_max = ranges.value_bytes_max.min((FEED_BYTES_MAX / 3).saturating_sub(ranges.key_bytes_max));
+
+    let newest = ranges.positions().map(|position| &position.plan).max_by_key(|plan| plan.order());
+    let plan = newest.filter(|_| is_member).cloned().unwrap_or_default();
+
+    // A range is below the floor after an interrupted start, or if it has lost writes with its quorum.
+    let is_intact =
+        plan.generation > 0 && ranges.positions().all(|it| it.plan.order() >= (plan.generation, plan.floor));
+    let cursors = ranges.positions().map(|position| Resumed::at(&position.cursors));
+    let resumed = cursors.filter(|_| is_intact && plan.sweeps >= requests.sweeps).reduce(Resumed::join);
+    Ok(ClaimedTable { context, table, ranges, plan, resumed })
+}
+
+/// The plan of a table that begins, or that begins again.
+async fn new_plan(
+    claimed: &ClaimedTable,
+    sources: &PartSources,
+    schemas: &Schemas,
+    requests: LinkRequests,
+) -> Result<Plan, Failure> {
+    let former = &claimed.plan;
+    let is_requested = former.sweeps < requests.sweeps;
+    let cause = match former.generation {
+        0 => CopyCause::First,
+        _ if is_requested => CopyCause::Requested,
+        _ => CopyCause::LostPosition,
+    };
+    let mut plan = Plan {
+        generation: claimed.context.token,
+        sweeps: requests.sweeps,
+        stale: (0..schemas.len()).collect(),
+        cause: Some(cause),
+        counts: former.counts,
+        largest: former.largest,
+        definition: sources.servers.have_tables().then(|| FedDefinition::of(sources)),
+        may_delete_bad_rows: former.has_asked && is_requested,
+        is_first: former.generation == 0,
+        ..Plan::default()
+    };
+    if former.generation > 0 || !sources.servers.have_tables() {
+        return Ok(plan);
+    }
+
+    suitability::check_new(sources, schemas)?;
+    plan.largest = largest_document(claimed).await?;
+    Ok(Plan { was_empty: plan.largest == 0, ..plan })
+}
+
+/// The size of the largest document of a new table. Stops the link if a client has written one.
+async fn largest_document(ClaimedTable { context, table, .. }: &ClaimedTable) -> Result<usize, Failure> {
+    let mut largest = 0;
+    let mut scan = table.scan(ScanBounds::All);
+    while let Some(page) = scan.next_page().await? {
+        for value in page.body.rows.into_iter().filter_map(|row| row.value) {
+            if !has_origin(&value) {
+                return Err(Failure::stop(format!(
+                    "the table {} has rows that no link has written, and the link would delete them: link an empty \
+                     table with `trivet link alter`, or run `trivet link drop {}`",
+                    table.name(),
+                    context.name
+                )));
+            }
+            largest = largest.max(value.len());
+        }
+    }
+    Ok(largest)
+}
+
+/// The writer of a table, with the present definition and schemas in its plan.
+fn open_writer<'a>(
+    claimed: ClaimedTable,
+    sources: PartSources,
+    schemas: Arc<Schemas>,
+    common: &Resumed,
+    saver: &'a Saver,
+    requests: LinkRequests,
+) -> Writer<'a> {
+    let ClaimedTable { context, table, ranges, plan, resumed } = claimed;
+    let begins = resumed.is_none();
+    let Resumed { all, some } = resumed.unwrap_or_else(|| Resumed::at(&common.all));
+    let mut position = Position { cursors: all, plan };
+
+    if !begins && sources.servers.have_tables() {
+        let is_inside_transaction = ranges.positions().flat_map(|it| &it.cursors).any(Cursor::is_inside_transaction);
+        definition::adapt(&mut position, &sources, &schemas, requests.alterations > 0, is_inside_transaction);
+    }
+
+    let mut writer = Writer::new(context, saver, table, ranges, sources, schemas, position);
+    writer.ahead = some;
+    writer.note_first_schemas();
+    if begins {
+        // The copy finds the rows that are still bad.
+        saver.progress.lock().letters.retain(|letter| letter.table != writer.letter_table);
+    }
+    writer
+}

@@ -1,0 +1,127 @@
+//! Keeps an excluded column out of the documents after it has been renamed.
+//!
+//! A log shows only the names of columns, so a rename looks like one column that goes and another one that comes. The link
+//! remembers the names that it has seen. If an excluded one goes, it excludes all names that come with that change.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::{Deserialize, Serialize};
+use trivet_base::types::Link;
+
+/// What a link knows about the columns of one of its tables. It is empty without `to.exclude`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Exclusions {
+    /// The names that the link has seen, in the order of the table.
+    known: Vec<String>,
+    /// The further excluded columns, each with the entry of `to.exclude` from which it may have been renamed.
+    renamed: BTreeMap<String, String>,
+}
+
+impl Exclusions {
+    /// Notes the columns of a table, and returns for each one whether the documents omit it. `appends_columns` says that
+    /// the database adds new columns only at the end.
+    pub fn note(&mut self, link: &Link, columns: &[String], appends_columns: bool) -> Vec<bool> {
+        self.renamed.retain(|_, original| link.excludes(original));
+        if link.to.exclude.is_empty() {
+            self.known.clear();
+            return vec![false; columns.len()];
+        }
+
+        let is_new = |name: &String| !self.known.is_empty() && !self.known.contains(name) && !link.excludes(name);
+        let new: Vec<usize> = (0..columns.len()).filter(|&index| is_new(&columns[index])).collect();
+        for index in new {
+            if let Some(original) = self.original_of(link, columns, index, appends_columns) {
+                self.renamed.insert(columns[index].clone(), original);
+            }
+        }
+
+        let absent: Vec<String> = self.known.iter().filter(|name| !columns.contains(name)).cloned().collect();
+        self.known = columns.iter().cloned().chain(absent).collect();
+        columns.iter().map(|name| self.entry_of(link, name).is_some()).collect()
+    }
+
+    /// Forgets the columns that no table has any more. The link must have read all changes that can have them.
+    pub fn keep_only(&mut self, present: &BTreeSet<&String>) {
+        self.known.retain(|name| present.contains(name));
+        self.renamed.retain(|name, _| present.contains(name));
+    }
+
+    /// The columns that are excluded because of a rename, each with its entry of `to.exclude`.
+    pub fn renamed(&self) -> impl Iterator<Item = (&String, &String)> {
+        self.renamed.iter()
+    }
+
+    /// The entry of `to.exclude` that covers a column.
+    fn entry_of(&self, link: &Link, column: &str) -> Option<String> {
+        if link.excludes(column) { Some(column.to_owned()) } else { self.renamed.get(column).cloned() }
+    }
+
+    /// The entry of `to.exclude` whose column may now have the new name at this index.
+    fn original_of(&self, link: &Link, columns: &[String], index: usize, appends_columns: bool) -> Option<String> {
+        let name = &columns[index];
+        self.known.iter().enumerate().find_map(|(place, former)| {
+            let entry = self.entry_of(link, former)?;
+            let Some(now) = columns.iter().position(|column| column == former) else { return Some(entry) };
+
+            // A new column has taken the former name. In MySQL, `ADD COLUMN … AFTER` can give the same order.
+            let has_its_place = place == index && now > index;
+            let is_told_apart = appends_columns || now > index + 1 || name.contains(former.as_str());
+            let follows_others =
+                columns.get(index + 1..now).is_some_and(|it| it.iter().any(|it| self.known.contains(it)));
+            let is_renamed = has_its_place && is_told_apart && (appends_columns || now == index + 1 || follows_others);
+            is_renamed.then_some(entry)
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn link(exclude: &str) -> Link {
+        toml::from_str(&format!("from.connections = ['db']\nto.exclude = [{exclude}]")).unwrap()
+    }
+
+    fn copied(exclusions: &mut Exclusions, link: &Link, columns: &str, appends_columns: bool) -> String {
+        let columns: Vec<String> = columns.split(' ').map(String::from).collect();
+        let omitted = exclusions.note(link, &columns, appends_columns);
+        let stays = columns.iter().zip(omitted).filter(|(_, is_omitted)| !is_omitted);
+        stays.map(|(name, _)| name.as_str()).collect::<Vec<_>>().join(" ")
+    }
+
+    #[test]
+    fn a_renamed_excluded_column_stays_excluded_and_an_added_one_is_copied() {
+        for (after, appends_columns, expected) in [
+            ("id pan total", false, "id total"),
+            ("id total pan", false, "id total"),
+            ("id card total note", false, "id total note"),
+            ("id note card total", false, "id note total"),
+            ("id note tax card total", false, "id note tax total"),
+            ("id card sum", false, "id sum"),
+            ("id old_card card total", false, "id total"),
+            ("id legacy total card", false, "id total"),
+            ("id legacy card total", true, "id total"),
+        ] {
+            let mut exclusions = Exclusions::default();
+            let link = link("'card'");
+            assert_eq!(copied(&mut exclusions, &link, "id card total", appends_columns), "id total");
+            for _ in 0..2 {
+                assert_eq!(copied(&mut exclusions, &link, after, appends_columns), expected, "{after}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_chain_of_renames_ends_with_the_column_or_its_entry() {
+        let mut exclusions = Exclusions::default();
+        let excluding = link("'card'");
+        for columns in ["id card", "id pan", "id secret"] {
+            assert_eq!(copied(&mut exclusions, &excluding, columns, true), "id");
+        }
+        assert_eq!(copied(&mut exclusions.clone(), &link("'other'"), "id secret", true), "id secret");
+
+        exclusions.keep_only(&[&"id".to_owned()].into());
+        assert_eq!(copied(&mut exclusions, &excluding, "id note", true), "id note");
+    }
+}

@@ -1,0 +1,74 @@
+//! The tables of a link that one source serves, and how each of them maps to Trivet.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use parking_lot::Mutex;
+use trivet_base::types::{Link, SourceTable};
+
+use super::Exclusions;
+use crate::context::Context;
+
+/// What one source serves of a link.
+#[derive(Clone)]
+pub struct Scope {
+    /// The link. Use [`Scope::definition`] for the key and the excluded columns of a table.
+    pub context: Context,
+    /// The name of the connection.
+    pub connection: String,
+    /// The source tables of all parts. Calls and events name them by their index. A server may have only some of them.
+    pub tables: Arc<[SourceTable]>,
+    /// Whether the database adds new columns only at the end of a table.
+    pub(crate) appends_columns: bool,
+    /// One part for each table of Trivet. All scopes of a start share them.
+    pub(crate) parts: Arc<[LinkPart]>,
+}
+
+/// One table of Trivet, with its sources.
+pub struct LinkPart {
+    /// The definition of a link that has only this table.
+    pub link: Link,
+    /// The indexes of its source tables in [`Scope::tables`].
+    pub tables: Range<usize>,
+    /// What the link knows about their columns.
+    pub exclusions: Mutex<Exclusions>,
+}
+
+impl Scope {
+    /// The scope of each connection of `from.connections`. The definition must be valid.
+    pub(crate) fn all(context: &Context) -> Vec<Scope> {
+        let mut tables = Vec::new();
+        let mut parts = Vec::new();
+        for link in context.link.parts() {
+            let first = tables.len();
+            tables.extend(link.source_tables().expect("the runner has checked the definition"));
+            parts.push(LinkPart { link, tables: first..tables.len(), exclusions: Mutex::default() });
+        }
+
+        let tables: Arc<[_]> = tables.into();
+        let parts: Arc<[_]> = parts.into();
+        let scope = |name: &String| Scope {
+            context: context.clone(),
+            connection: name.clone(),
+            tables: tables.clone(),
+            appends_columns: false,
+            parts: parts.clone(),
+        };
+        context.link.from.connections.iter().map(scope).collect()
+    }
+
+    /// The definition for the rows of a table. It has the fields `to.table`, `to.key` and `to.exclude`.
+    pub fn definition(&self, table: usize) -> &Link {
+        &self.parts[self.part_of(table)].link
+    }
+
+    /// The index of the part that a table belongs to. A topic has one part.
+    pub(crate) fn part_of(&self, table: usize) -> usize {
+        self.parts.partition_point(|part| part.tables.end <= table).min(self.parts.len() - 1)
+    }
+
+    /// The value of the field `_from` for the rows of a table, such as `db0/shop.orders_7`.
+    pub fn origin(&self, table: usize) -> String {
+        format!("{}/{}", self.connection, self.tables[table])
+    }
+}
