@@ -96,13 +96,13 @@ async fn daily_counts_continue_after_a_takeover() {
 #[ignore = "slice mirror"]
 async fn a_takeover_refuses_the_repeats_of_a_client_whose_clock_is_ahead_and_no_new_request() {
     let pair = Pair::mirrored(1).await;
-    for (takeover, old, new) in there_and_back(&pair) {
+    for (first, (takeover, old, new)) in [1, 4].into_iter().zip(there_and_back(&pair)) {
         let ahead_ms = now_ms() + 300_000;
-        old.client.commit(add(1, ahead_ms)).await.expect("applied");
+        old.client.commit(add(first, ahead_ms)).await.expect("applied");
         takeover.run(old, new).await;
-        fails(new.client.commit(add(1, ahead_ms)).await, Reason::RequestExpired, "former primary");
-        new.client.commit(add(2, ahead_ms)).await.expect("a new request of that client");
-        new.client.commit(add(3, now_ms())).await.expect("a request with the right time");
+        fails(new.client.commit(add(first, ahead_ms)).await, Reason::RequestExpired, "former primary");
+        new.client.commit(add(first + 1, ahead_ms)).await.expect("a new request of that client");
+        new.client.commit(add(first + 2, now_ms())).await.expect("a request with the right time");
     }
     assert_eq!(pair.east.rows("t").await["count"], "6");
 }
